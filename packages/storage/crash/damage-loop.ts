@@ -140,7 +140,7 @@ class Trials {
     let suspects = 0;
     for (const partition of engine.suspectPartitions) suspects |= 1 << partition;
     this.#expectAllBut(suspects, (key, hash) => engine.get(key, hash)?.record.bytes);
-    const incarnation = suspects === 0 ? 1 : 2;
+    const incarnation = suspects === 0 ? 1 : 3;
     if (engine.incarnation !== incarnation) {
       throw new Error(`incarnation ${engine.incarnation}, not ${incarnation}`);
     }

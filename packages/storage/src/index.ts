@@ -20,6 +20,7 @@ export type {
   ApplyOptions,
   ApplyResults,
   EngineStats,
+  HashPage,
   LogPosition,
   RangePage,
   RangePageBounds,
@@ -33,6 +34,9 @@ export type {
 } from './engine/engine.js';
 export { type DamageMode, type Durability, type EngineOptions } from './options.js';
 export { digestBuckets } from './memory/digests.js';
+export { hashesOfPartition, type HashRange } from './memory/hash-range.js';
+export type { Purging, RoundDigests } from './purge/purging.js';
+export { nextIncarnation } from './recovery/suspect-marks.js';
 export type {
   Clock,
   DirectoryLock,

@@ -140,3 +140,6 @@ export const removalStepBytes = 4 * mebibyte;
 
 /** … with such a pause before each. */
 export const removalPauseMs = 40;
+
+/** Records that purging looks at in one turn of the event loop: less than a millisecond. */
+export const purgeSliceRecords = 2_048;

@@ -116,13 +116,13 @@ describe('log and recovery', () => {
       const found = contents(memory);
       expect(Object.keys(found).length).toBeGreaterThanOrEqual(3);
       for (const [key, value] of Object.entries(found)) expect(value).toBe(key.replace('key', 'value'));
-      expect(files.suspects.incarnation).toBe(2);
+      expect(files.suspects.incarnation).toBe(3);
       expect(files.suspects.partitions.size).toBe(bit < fileHeaderBytes * 8 ? 8 : 1);
       if (bit % 98 !== 0) continue;
       const reopened = rotten.kill();
       const again = await openOn(reopened);
       expect(contents(again.memory)).toEqual(found);
-      expect(again.files.suspects.incarnation).toBe(2);
+      expect(again.files.suspects.incarnation).toBe(3);
       await again.files.snapshots.take();
       await again.files.suspects.clear([...Array(8).keys()])();
       const healthy = await openOn(reopened.crash());

@@ -1,6 +1,8 @@
 import type { ErrorCode } from '@kv/errors';
 import type { Timestamp } from '@kv/hlc';
 
+import type { HashRange } from '../memory/hash-range.js';
+import type { Purging } from '../purge/purging.js';
 import type { RecordView } from '../record/record.js';
 
 /** Where a record stands in the log of this run of the engine: later ones are larger. Not kept across restarts. */
@@ -103,6 +105,13 @@ export interface RangePage {
   readonly position: LogPosition;
 }
 
+/** The first records of a range of hashes, in the order of these. */
+export interface HashPage {
+  readonly records: readonly RecordView[];
+  /** What is left of the range. */
+  readonly rest: HashRange;
+}
+
 /**
  * An ordered-by-version set of records, cut into partitions by the top bits of the key's hash. It decides nothing about
  * time: expired records and tombstones are given out as they are.
@@ -160,6 +169,9 @@ export interface StorageEngine {
    * @returns undefined where the range should have few keys, and has not
    */
   readRange(range: ScanOptions, bounds: RangePageBounds): Promise<RangePage | undefined>;
+  /** For comparing copies, which needs no order of keys. More than `recordsMax` only where the last ones have one hash. */
+  readHashes(range: HashRange, recordsMax: number): HashPage;
+  readonly purging: Purging;
   /** When a record expires next whose value is here, or earlier. Unix milliseconds; Infinity = never. */
   readonly nextExpiryMs: number;
   /**
@@ -175,7 +187,7 @@ export interface StorageEngine {
   markSuspect(partitions: Iterable<number>): Promise<void>;
   /** After everything applied so far is on stable storage, takes the marks away; they are gone when it resolves. */
   clearSuspect(partitions: Iterable<number>): Promise<void>;
-  /** Of this data directory: 1 for a new one, one more after each loss, durable together with the marks (rule 15). */
+  /** Of this data directory: 1 for a new one, the next odd number after each loss, durable together with the marks (rule 15). */
   readonly incarnation: number;
   /**
    * For a wiped or restored disk that only peers can notice: marks all partitions suspect; durable when it resolves.

@@ -7,6 +7,7 @@ import type {
   ApplyOptions,
   ApplyResults,
   EngineStats,
+  HashPage,
   LogPosition,
   RangePage,
   RangePageBounds,
@@ -24,6 +25,7 @@ import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import { Cleaner } from '../memory/cleaner.js';
 import { ExpirySweep } from '../memory/expiry-sweep.js';
 import { fetchedAhead } from '../memory/fetch-ahead.js';
+import { type HashRange, locationsIn } from '../memory/hash-range.js';
 import { KeyOrders } from '../memory/key-orders.js';
 import { KeyRange } from '../memory/key-range.js';
 import { KeyView } from '../memory/key-view.js';
@@ -33,6 +35,7 @@ import { wordOf } from '../memory/segment.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { ResolvedEngineOptions } from '../options.js';
 import type { Clock, Logger, Timers } from '../ports.js';
+import { LocalPurging } from '../purge/local-purging.js';
 import type { RecordView } from '../record/record.js';
 import { partitionOfHash } from '../record/record.js';
 import type { EngineFiles } from '../recovery/open-files.js';
@@ -60,6 +63,7 @@ export interface LocalEnginePorts {
 export class LocalEngine implements StorageEngine {
   readonly partitions: number;
   readonly memory: SegmentedMemory;
+  readonly purging: LocalPurging;
   readonly #files: LocalEngineFiles;
   readonly #log: WriteAheadLog;
   readonly #memoryBytesMax: number;
@@ -85,7 +89,15 @@ export class LocalEngine implements StorageEngine {
     this.#orders = new KeyOrders(memory);
     this.#rangePages = new RangePages({ memory, orders: this.#orders, timers: ports.timers });
     this.#moments = new Moments(memory);
-    this.#losses = new Losses(files, { snapshot: () => this.snapshot() });
+    this.purging = new LocalPurging({
+      ...{ memory, log, snapshots, floors: files.floors },
+      betweenSlices: async () => {
+        await new Promise<void>((resolve) => ports.timers.nextTurn(resolve));
+        this.throwIfClosed();
+      },
+      onFreed: () => this.#maintenance.freed(),
+    });
+    this.#losses = new Losses(files, { snapshot: () => this.snapshot(), purging: this.purging });
     this.#refused = damage === 'refuse' ? suspects.partitions : new Set();
     const cleaner = new Cleaner(memory, {
       deadBytesMin: Math.min(memoryBytesMax * idleDeadShare, idleDeadBytesMax),
@@ -219,6 +231,12 @@ export class LocalEngine implements StorageEngine {
     return page;
   }
 
+  readHashes(range: HashRange, recordsMax: number): HashPage {
+    this.throwIfClosed();
+    const { locations, rest } = locationsIn(this.memory.index, range, recordsMax);
+    return { records: locations.map((location) => this.memory.viewAt(location)), rest };
+  }
+
   /** The records of a moment in order. @throws KvError `corrupt` if a partition is not served */
   viewAt(moment: Moment, options: ScanOptions): KeyView {
     this.throwIfClosed();
@@ -277,7 +295,8 @@ export class LocalEngine implements StorageEngine {
   }
 
   get ceiling(): Timestamp {
-    return this.#log.ceiling;
+    // What had expired below a floor stays so after a restart, whatever the wall clock says then.
+    return Math.max(this.#log.ceiling, this.purging.durableFloor) as Timestamp;
   }
 
   persistCeiling(ceiling: Timestamp): Promise<void> {
@@ -338,6 +357,7 @@ export class LocalEngine implements StorageEngine {
       await this.#log.close();
       synced = this.#log.state.kind === 'closed';
     } finally {
+      await this.purging.idle();
       await this.#files.release({ synced });
     }
   }

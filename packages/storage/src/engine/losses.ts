@@ -1,16 +1,22 @@
 import { isKvError, KvError } from '@kv/errors';
 
 import type { LocalEngineFiles } from './local-engine.js';
+import type { Purging } from '../purge/purging.js';
 import { toFileError } from '../system/file-errors.js';
+
+interface LossesPorts {
+  snapshot(): Promise<void>;
+  readonly purging: Purging;
+}
 
 /** Marks of what may be lost, and when they may go (protocol rules 14, 15). */
 export class Losses {
   readonly #files: LocalEngineFiles;
-  readonly #snapshot: () => Promise<void>;
+  readonly #ports: LossesPorts;
 
-  constructor(files: LocalEngineFiles, ports: { readonly snapshot: () => Promise<void> }) {
+  constructor(files: LocalEngineFiles, ports: LossesPorts) {
     this.#files = files;
-    this.#snapshot = ports.snapshot;
+    this.#ports = ports;
   }
 
   mark(partitions: readonly number[]): Promise<void> {
@@ -21,7 +27,8 @@ export class Losses {
     const clear = this.#files.suspects.clear(partitions);
     await noting(this.#files.log.sync());
     // Or the next opening would find the damage again, and take it for another loss.
-    if (this.#files.damaged) await this.#snapshot();
+    if (this.#files.damaged) await this.#ports.snapshot();
+    await noting(this.#ports.purging.flush());
     await noting(clear());
   }
 

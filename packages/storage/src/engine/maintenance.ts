@@ -81,10 +81,16 @@ export class Maintenance {
       }
       this.#sweeping = false;
       this.expiryNoted();
-      this.#cleanInTurns();
-      this.#snapshotIfMostlyDropped();
+      this.freed();
     };
     turn();
+  }
+
+  /** Records went without anything being appended. */
+  freed(): void {
+    if (this.#stopped) return;
+    this.#cleanInTurns();
+    this.#snapshotIfMostlyDropped();
   }
 
   stop(): void {

@@ -38,6 +38,7 @@ export async function openLocalEngine(options: EngineOptions, ports: EnginePorts
       : await filesOf(resolved, ports, memory);
   const engine = new LocalEngine(resolved, { memory, files }, { clock, timers, logger });
   try {
+    await engine.purging.recover();
     if (resolved.damage === 'accept' && engine.suspectPartitions.size > 0) {
       await engine.clearSuspect(engine.suspectPartitions);
     }
@@ -91,6 +92,7 @@ function noFiles(
     log,
     snapshots: createNoSnapshots(),
     suspects,
+    floors: { store: () => Promise.resolve() },
     backup: (directory, beforeSlice) =>
       backUp({ fileSystem, timers, directory, memory, log, suspects, retainTombstones, beforeSlice }),
     recovery: { records: 0, cutBytes: 0, damage: [] },

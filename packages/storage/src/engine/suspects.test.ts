@@ -53,7 +53,7 @@ async function rotten(): Promise<MemoryFileSystem> {
 describe('suspect partitions', () => {
   it('log corruption in mode rebuild: what is left is read and written, and marks and incarnation are durable', async () => {
     const { engine } = await openWith(await rotten(), rebuild);
-    expect(engine.incarnation).toBe(2);
+    expect(engine.incarnation).toBe(3);
     expect(engine.suspectPartitions.size).toBe(1);
     const [partition] = engine.suspectPartitions;
     expect(read(engine, 'a')).toBeUndefined();
@@ -68,14 +68,14 @@ describe('suspect partitions', () => {
     const fileSystem = await rotten();
     for (let round = 0; round < 3; round += 1) {
       const { engine } = await openWith(fileSystem, rebuild);
-      expect([engine.incarnation, engine.suspectPartitions.size]).toEqual([2, 1]);
+      expect([engine.incarnation, engine.suspectPartitions.size]).toEqual([3, 1]);
       await engine.close();
     }
     const { engine } = await openWith(fileSystem, rebuild);
     await engine.clearSuspect(engine.suspectPartitions);
     expect(engine.suspectPartitions.size).toBe(0);
     const after = await openWith(fileSystem.crash(), rebuild);
-    expect([after.engine.incarnation, after.engine.suspectPartitions.size]).toEqual([2, 0]);
+    expect([after.engine.incarnation, after.engine.suspectPartitions.size]).toEqual([3, 0]);
     expect(read(after.engine, 'b')).toBe('sound');
   });
 
@@ -90,7 +90,7 @@ describe('suspect partitions', () => {
     const accepting = await openWith(fileSystem, { damage: 'accept' });
     expect(accepting.engine.suspectPartitions.size).toBe(0);
     expect(read(accepting.engine, 'a')).toBeUndefined();
-    expect(accepting.engine.incarnation).toBe(2);
+    expect(accepting.engine.incarnation).toBe(3);
   });
 
   it('marks are durable once marked, until cleared; a mark made while another is cleared stays', async () => {
@@ -136,9 +136,9 @@ describe('a crash of the machine', () => {
   it.each([
     ['always', 'boot 2', 'rebuild', 1],
     ['os', 'boot 1', 'rebuild', 1],
-    ['os', 'boot 2', 'rebuild', 2],
-    ['interval', 'boot 2', 'rebuild', 2],
-    ['interval', undefined, 'rebuild', 2],
+    ['os', 'boot 2', 'rebuild', 3],
+    ['interval', 'boot 2', 'rebuild', 3],
+    ['interval', undefined, 'rebuild', 3],
     ['interval', 'boot 2', 'refuse', 1],
   ] as const)(
     'at durability %s, opened in %s, mode %s: incarnation %d',

@@ -78,7 +78,7 @@ describe('a directory looked at offline', () => {
     expect(torn.recovery!.cutBytes).toBeGreaterThan(0);
     fileSystem.replace(log, flipped(whole, whole.length * 8 - 70));
     const rotten = await inspect(fileSystem);
-    expect(rotten.recovery).toMatchObject({ records: 5, cutBytes: 0, incarnation: 2 });
+    expect(rotten.recovery).toMatchObject({ records: 5, cutBytes: 0, incarnation: 3 });
     expect(rotten.recovery!.suspectPartitions).toHaveLength(1);
     expect(rotten.files.at(2)?.content?.damage).toHaveLength(1);
     const opened = await openFilesOn(fileSystem);

@@ -6,6 +6,7 @@ import { viewRecord } from '../record/record.js';
 import { joinPath } from '../recovery/file-names.js';
 import { type Manifest, readManifest } from '../recovery/manifest.js';
 import { replay, type Replayed } from '../recovery/replay.js';
+import { nextIncarnation } from '../recovery/suspect-marks.js';
 import { naming, refuseWithoutManifest } from '../recovery/take-directory.js';
 import { inspectFiles } from './inspect-file.js';
 import type { DirectoryInspection, ManifestInspection, RecoveryForecast } from './inspection.js';
@@ -96,7 +97,8 @@ function recoveryOf(manifest: Manifest, memory: SegmentedMemory, found: Replayed
     cutBytes,
     damage: damage.reasons,
     suspectPartitions: [...suspect].sort((a, b) => a - b),
-    incarnation: manifest.incarnation + (suspect.size > manifest.suspect.length ? 1 : 0),
+    incarnation:
+      suspect.size > manifest.suspect.length ? nextIncarnation(manifest.incarnation) : manifest.incarnation,
     newestTimestamp: memory.newestTimestamp,
     ceiling,
   };

@@ -34,11 +34,8 @@ export class Digests {
     const checksum = wholeChecksumAt(words, record);
     const keyHash = words[record + keyHashWord]!;
     const place = this.#placeOf(keyHash);
-    let mix = checksum ^ imul(keyHash, 0x9e3779b1);
-    mix = imul(mix ^ (mix >>> 15), 0x85ebca77) ^ words[record + timestampLowWord]!;
-    mix = imul(mix ^ (mix >>> 13), 0xc2b2ae3d);
     this.#sums[place] = (this.#sums[place]! + sign * checksum) | 0;
-    this.#sums[place + 1] = (this.#sums[place + 1]! + sign * (mix ^ (mix >>> 16))) | 0;
+    this.#sums[place + 1] = (this.#sums[place + 1]! + sign * secondHashAt(words, record, checksum)) | 0;
   }
 
   /** Has what `add` will change for a key loaded. @returns anything */
@@ -56,4 +53,12 @@ export class Digests {
   of(partition: number): Uint32Array {
     return this.#unsigned.slice(partition * wordsEach, (partition + 1) * wordsEach);
   }
+}
+
+/** The half of a record's hash that is not its checksum. */
+export function secondHashAt(words: Int32Array, record: number, checksum: number): number {
+  let mix = checksum ^ imul(words[record + keyHashWord]!, 0x9e3779b1);
+  mix = imul(mix ^ (mix >>> 15), 0x85ebca77) ^ words[record + timestampLowWord]!;
+  mix = imul(mix ^ (mix >>> 13), 0xc2b2ae3d);
+  return mix ^ (mix >>> 16);
 }

@@ -1,3 +1,4 @@
+import { allHashes, hashesOfPartition } from './hash-range.js';
 import { KeyOrder } from './key-order.js';
 import type { KeyObserver } from './key-observers.js';
 import type { SegmentedMemory } from './segmented-memory.js';
@@ -24,15 +25,14 @@ export class KeyOrders implements KeyObserver {
 
   whole(): KeyOrder {
     this.#observe();
-    return (this.#whole ??= new KeyOrder(this.#memory, { first: 0, last: 0xffff_ffff }));
+    return (this.#whole ??= new KeyOrder(this.#memory, allHashes));
   }
 
   ofPartition(partition: number): KeyOrder {
     this.#observe();
     let order = this.#partitions.get(partition);
     if (order === undefined) {
-      const hashes = 0x1_0000_0000 / this.#memory.partitions;
-      order = new KeyOrder(this.#memory, { first: partition * hashes, last: (partition + 1) * hashes - 1 });
+      order = new KeyOrder(this.#memory, hashesOfPartition(partition, this.#memory.partitions));
       this.#partitions.set(partition, order);
     }
     return order;

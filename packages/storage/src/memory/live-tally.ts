@@ -8,6 +8,7 @@ export class LiveTally {
   readonly digests: Digests | undefined;
   #keys = 0;
   #tombstones = 0;
+  #tombstoneBytes = 0;
   #bytes = 0;
   #passedMs = 0;
 
@@ -23,6 +24,10 @@ export class LiveTally {
   /** What stays of deleted and expired records. */
   get tombstones(): number {
     return this.#tombstones;
+  }
+
+  get tombstoneBytes(): number {
+    return this.#tombstoneBytes;
   }
 
   get bytes(): number {
@@ -42,6 +47,7 @@ export class LiveTally {
     this.#bytes += length;
     if ((flagsAt(words, record) & withoutValue) !== 0) {
       this.#tombstones += 1;
+      this.#tombstoneBytes += length;
       if (isRemainderAt(words, record)) this.#passedMs = Math.max(this.#passedMs, expiryAt(words, record));
     } else this.#keys += 1;
     this.digests?.add(words, record, 1);
@@ -55,8 +61,10 @@ export class LiveTally {
     segment.markDead(offset);
     segment.liveBytes -= length;
     this.#bytes -= length;
-    if ((flagsAt(words, record) & withoutValue) !== 0) this.#tombstones -= 1;
-    else this.#keys -= 1;
+    if ((flagsAt(words, record) & withoutValue) !== 0) {
+      this.#tombstones -= 1;
+      this.#tombstoneBytes -= length;
+    } else this.#keys -= 1;
     this.digests?.add(words, record, -1);
   }
 }

@@ -85,6 +85,10 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     return this.#live.tombstones;
   }
 
+  get tombstoneBytes(): number {
+    return this.#live.tombstoneBytes;
+  }
+
   get passedMs(): number {
     return this.#live.passedMs;
   }
@@ -272,7 +276,7 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
 
   // --- removing and moving
 
-  /** Forgets a key without a trace. Only where this is the only copy. */
+  /** Forgets a key without a trace. Only where no other copy can bring an older record back. */
   forget(location: number): void {
     const words = this.wordsAt(location);
     const record = wordOf(location);
@@ -292,8 +296,6 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     const { words } = segment;
     const record = wordOf(location);
     const length = remainderBytesOf(words, record);
-    // Of a short value it would take more.
-    if (length >= lengthAt(words, record)) return;
     const to = this.space.roomForMoved(length);
     const offset = to.usedBytes;
     writeRemainder(words, record, { to: to.words, at: offset >>> 2, length });

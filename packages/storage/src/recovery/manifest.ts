@@ -19,7 +19,7 @@ import { xxh32 } from '../record/xxh32.js';
  *
  * It is replaced as a whole, and always before anything depends on what it says.
  */
-export interface Manifest {
+export interface Manifest extends PurgeFloors {
   readonly partitions: number;
   /** Written with tombstones kept; a directory that let some go must never replicate. */
   readonly retainTombstones: boolean;
@@ -35,7 +35,7 @@ export interface Manifest {
   readonly ceiling: Timestamp;
   /** Likewise: of records that may be gone from the files since. */
   readonly newestTimestamp: Timestamp;
-  /** 1 for a new directory, one more after each loss. */
+  /** 1 for a new directory, the next odd number after each loss. */
   readonly incarnation: number;
   /** Partitions that may have lost acknowledged records. */
   readonly suspect: readonly number[];
@@ -45,6 +45,14 @@ export interface Manifest {
   readonly running: Run | null;
   /** Where the newest log ended when a run closed in order. Of another log than `logLast` it says nothing. */
   readonly closed?: ClosedLog | undefined;
+}
+
+/** Of a replica (protocol rule 18). Absent = 0. */
+export interface PurgeFloors {
+  /** Of the newest round that was entered. */
+  readonly purgeFloor?: Timestamp | undefined;
+  /** Index = partition: what was deleted, or had expired, before this time is gone. */
+  readonly purgedBelow?: readonly Timestamp[] | undefined;
 }
 
 export interface ClosedLog {
@@ -226,14 +234,16 @@ function isNearlyOurs(text: string): boolean {
 function isManifest(value: unknown): value is Manifest {
   if (typeof value !== 'object' || value === null) return false;
   const manifest = value as { readonly [Name in keyof Manifest]?: unknown };
-  const { partitions, suspect, running, closed } = manifest;
+  const { partitions, suspect, running, closed, purgeFloor = 0, purgedBelow = [] } = manifest;
   return (
     isPartitionCount(partitions) &&
     typeof manifest.retainTombstones === 'boolean' &&
     [manifest.snapshot, manifest.logFirst, manifest.logLast, manifest.batchFirst].every(isCount) &&
     isCount(manifest.incarnation) &&
     manifest.incarnation >= 1 &&
-    [manifest.ceiling, manifest.newestTimestamp].every((time) => isCount(time) && isTimestamp(time)) &&
+    [manifest.ceiling, manifest.newestTimestamp, purgeFloor].every(isTime) &&
+    Array.isArray(purgedBelow) &&
+    purgedBelow.every(isTime) &&
     Array.isArray(suspect) &&
     suspect.every((partition) => isCount(partition) && partition < partitions) &&
     Array.isArray(manifest.quarantine) &&
@@ -255,6 +265,10 @@ function isClosedLog(value: unknown): value is ClosedLog {
   if (typeof value !== 'object' || value === null) return false;
   const { log, lastBatch } = value as { readonly [Name in keyof ClosedLog]?: unknown };
   return isCount(log) && isCount(lastBatch);
+}
+
+function isTime(value: unknown): boolean {
+  return isCount(value) && isTimestamp(value);
 }
 
 function isCount(value: unknown): value is number {

@@ -1,4 +1,5 @@
 import { isKvError } from '@kv/errors';
+import { zeroTimestamp } from '@kv/hlc';
 
 import { backUp } from '../backup/back-up.js';
 import type { RecoveryReport } from '../engine/engine.js';
@@ -8,14 +9,15 @@ import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import type { RecordMemory, RecoverySegment } from '../memory/record-memory.js';
 import type { ResolvedEngineOptions } from '../options.js';
 import type { EnginePorts, Logger } from '../ports.js';
+import type { StoredFloors } from '../purge/local-purging.js';
 import { createDirectorySnapshots } from '../snapshot/directory-snapshots.js';
 import type { Snapshots } from '../snapshot/snapshots.js';
 import { isSystemError } from '../system/file-errors.js';
-import { inChain, type ManifestFile } from './manifest.js';
+import { inChain, type ManifestFile, type PurgeFloors } from './manifest.js';
 import { releaseOldFiles } from './old-files.js';
 import type { Tidy } from './record-walk.js';
 import { replay, type Replayed } from './replay.js';
-import { createSuspectMarks, type SuspectMarks } from './suspect-marks.js';
+import { createSuspectMarks, nextIncarnation, type SuspectMarks } from './suspect-marks.js';
 import { naming, takeDirectory, unlessFull } from './take-directory.js';
 
 /** The part of an engine that is on the disk. */
@@ -23,6 +25,7 @@ export interface EngineFiles {
   readonly log: WriteAheadLog;
   readonly snapshots: Snapshots;
   readonly suspects: SuspectMarks;
+  readonly floors: StoredFloors;
   readonly recovery: RecoveryReport;
   /** Files with damage are still part of what the next opening reads: a snapshot takes their place. */
   readonly damaged: boolean;
@@ -61,9 +64,10 @@ export async function openFiles(
       const crash = crashOfTheMachine(manifest, options, ports.bootId);
       into.memory.raiseNewest(manifest.current.newestTimestamp);
       const found = await replay({ fileSystem, timers, directory, manifest: manifest.current, ...into });
+      const floors = floorsAfter(found, manifest.current);
       if (crash !== undefined) found.damage.addAll(crash);
       tell(logger, directory, found);
-      const loss = lossOf(manifest, found);
+      const loss = lossOf(manifest, found, floors);
       const onFatal = (error: Error): void => {
         // While opening, it is the opening that fails.
         if (opened) ports.onFatal?.(error);
@@ -74,7 +78,7 @@ export async function openFiles(
       else await releaseOldFiles({ fileSystem, directory }, manifest.current, names).catch(unlessFull);
       await writeAgain(files.log, into.memory);
       opened = true;
-      return files;
+      return { ...files, floors: { ...floors, store: (change: PurgeFloors) => manifest.update(change) } };
     });
     return {
       ...files,
@@ -149,6 +153,18 @@ function assemble(
   };
 }
 
+/**
+ * Damage may have hit a tombstone, and bared the value before it. So a damaged partition has purged nothing: when it is rebuilt,
+ * copies that did purge replace its old records (protocol rule 18).
+ */
+function floorsAfter({ damage }: Replayed, { purgeFloor, purgedBelow }: PurgeFloors): PurgeFloors {
+  const left = purgedBelow?.map((below, partition) =>
+    damage.partitions.has(partition) ? zeroTimestamp : below,
+  );
+  const isSame = left?.every((below, partition) => below === purgedBelow?.[partition]);
+  return { purgeFloor, purgedBelow: isSame === false ? left : purgedBelow };
+}
+
 interface Loss {
   /** Durable when it resolves. Does nothing after that: it would bring back marks that were taken away since. */
   note(): Promise<void>;
@@ -158,16 +174,21 @@ interface Loss {
  * Each loss begins a new incarnation (protocol rule 15), durable together with the marks and before anything else is
  * touched. Damage found again before a snapshot took its place is no new loss.
  */
-function lossOf(manifest: ManifestFile, { damage, damagedFiles }: Replayed): Loss {
+function lossOf(
+  manifest: ManifestFile,
+  { damage, damagedFiles }: Replayed,
+  { purgedBelow }: PurgeFloors,
+): Loss {
   const { suspect, incarnation, quarantine } = manifest.current;
   const union = new Set([...suspect, ...damage.partitions]);
-  let noted = union.size === suspect.length;
+  let noted = union.size === suspect.length && purgedBelow === manifest.current.purgedBelow;
   return {
     async note() {
       if (noted) return;
       await manifest.update({
         suspect: [...union].sort((a, b) => a - b),
-        incarnation: incarnation + 1,
+        incarnation: nextIncarnation(incarnation),
+        purgedBelow,
         quarantine: [...new Set([...quarantine, ...damagedFiles])],
       });
       noted = true;

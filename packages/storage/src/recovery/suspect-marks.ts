@@ -12,6 +12,11 @@ export interface SuspectMarks {
   begin(incarnation: number): Promise<void>;
 }
 
+/** A member's own incarnations are odd. Even ones are given by peers who purge without it (protocol rule 35). */
+export function nextIncarnation(incarnation: number): number {
+  return incarnation + 1 + (incarnation % 2);
+}
+
 /**
  * @param manifest absent for an engine that keeps nothing
  * @param found marked, and perhaps not durably yet

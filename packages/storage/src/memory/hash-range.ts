@@ -1,0 +1,43 @@
+import type { HashIndex } from './hash-index.js';
+
+/** Unsigned hashes of keys, both ends included. Empty if `first` lies behind `last`. */
+export interface HashRange {
+  readonly first: number;
+  readonly last: number;
+}
+
+export const allHashes: HashRange = { first: 0, last: 0xffff_ffff };
+
+export function hashesOfPartition(partition: number, partitions: number): HashRange {
+  const hashes = 2 ** 32 / partitions;
+  return { first: partition * hashes, last: (partition + 1) * hashes - 1 };
+}
+
+/**
+ * Where the first records of a range lie, in the order of their hashes. Records of one hash are never parted, so a walk can go on
+ * with `rest`, whatever happened to the index meanwhile.
+ */
+export function locationsIn(
+  index: HashIndex,
+  { first, last }: HashRange,
+  countMax: number,
+): { readonly locations: number[]; readonly rest: HashRange } {
+  const locations: number[] = [];
+  let previous = -1;
+  for (let from = first; from <= last;) {
+    const table = index.tableOf(from | 0);
+    const { words } = table;
+    for (let slot = table.firstOf(from | 0); 2 * slot < words.length; slot += 1) {
+      if (words[2 * slot + 1] === 0) continue;
+      const hash = words[2 * slot]! >>> 0;
+      if (hash > last) break;
+      if (locations.length >= countMax && hash !== previous)
+        return { locations, rest: { first: hash, last } };
+      locations.push(words[2 * slot + 1]!);
+      previous = hash;
+    }
+    const span = 2 ** (32 - table.depth);
+    from += span - (from % span);
+  }
+  return { locations, rest: { first: last + 1, last } };
+}

@@ -1,0 +1,150 @@
+import { type Timestamp, zeroTimestamp } from '@kv/hlc';
+
+import { purgeSliceRecords } from '../limits.js';
+import type { WriteAheadLog } from '../log/write-ahead-log.js';
+import { hashesOfPartition, locationsIn } from '../memory/hash-range.js';
+import { wordOf } from '../memory/segment.js';
+import type { SegmentedMemory } from '../memory/segmented-memory.js';
+import type { PurgeFloors } from '../recovery/manifest.js';
+import type { Snapshots } from '../snapshot/snapshots.js';
+import { isPurgedAt } from './is-purged.js';
+import type { Purging, RoundDigests } from './purging.js';
+import { takeRoundDigests } from './round-digest.js';
+
+/** The floors as opening found them, and the way to the disk for newer ones. */
+export interface StoredFloors extends PurgeFloors {
+  store(floors: PurgeFloors): Promise<void>;
+}
+
+export interface PurgingParts {
+  readonly memory: SegmentedMemory;
+  readonly log: WriteAheadLog;
+  readonly snapshots: Snapshots;
+  readonly floors: StoredFloors;
+  /** Lets others have their turn. Rejects once the engine is closed. */
+  readonly betweenSlices: () => Promise<void>;
+  readonly onFreed: () => void;
+}
+
+/** Purged records stay in the files until the next checkpoint. The floors say which they are, so opening frees them again. */
+export class LocalPurging implements Purging {
+  floor: Timestamp;
+  durableFloor: Timestamp;
+  purgedRecords = 0;
+  readonly #parts: PurgingParts;
+  /** Index = partition. */
+  readonly #purgedBelow: Timestamp[];
+  /** The same, as of the last flush. */
+  #flushed: readonly Timestamp[];
+  #discards = 0;
+  #discardsFlushed = 0;
+  #writing: Promise<void> = Promise.resolve();
+
+  constructor(parts: PurgingParts) {
+    const { purgeFloor = zeroTimestamp, purgedBelow = [] } = parts.floors;
+    const length = parts.memory.partitions;
+    this.#parts = parts;
+    this.floor = this.durableFloor = purgeFloor;
+    this.#flushed = Array.from({ length }, (_, partition) => purgedBelow[partition] ?? zeroTimestamp);
+    this.#purgedBelow = [...this.#flushed];
+  }
+
+  get remainderBytes(): number {
+    return this.#parts.memory.tombstoneBytes;
+  }
+
+  /** Frees what recovery has read again. */
+  recover(): Promise<void> {
+    return this.#free((partition) => this.#flushed[partition] !== zeroTimestamp);
+  }
+
+  async enter(floor: Timestamp): Promise<RoundDigests> {
+    const { memory, betweenSlices } = this.#parts;
+    if (floor > this.floor) this.floor = floor;
+    const [digests] = await Promise.all([
+      takeRoundDigests(memory, { floor, purgedBelow: [...this.#purgedBelow] }, betweenSlices),
+      this.#inTurn(() => this.#storeFloor()),
+    ]);
+    return digests;
+  }
+
+  purgedBelow(partition: number): Timestamp {
+    return this.#purgedBelow[partition] ?? zeroTimestamp;
+  }
+
+  purge(partition: number, below: Timestamp): void {
+    if (below > this.purgedBelow(partition)) this.#purgedBelow[partition] = below;
+  }
+
+  discard(key: Uint8Array): void {
+    const { memory } = this.#parts;
+    const location = memory.find(key);
+    if (location === 0) return;
+    memory.forget(location);
+    this.#discards += 1;
+  }
+
+  flush(): Promise<void> {
+    return this.#inTurn(() => this.#flush());
+  }
+
+  /** Resolves once nothing is being written. */
+  idle(): Promise<void> {
+    return this.#writing;
+  }
+
+  #inTurn(write: () => Promise<void>): Promise<void> {
+    const written = this.#writing.then(write);
+    this.#writing = written.catch(() => undefined);
+    return written;
+  }
+
+  async #storeFloor(): Promise<void> {
+    const purgeFloor = this.floor;
+    await this.#parts.log.sync();
+    await this.#parts.floors.store({ purgeFloor });
+    this.durableFloor = purgeFloor;
+  }
+
+  async #flush(): Promise<void> {
+    const { log, snapshots, floors } = this.#parts;
+    const [before, purgedBelow, discards] = [this.#flushed, [...this.#purgedBelow], this.#discards];
+    const isRaised = (partition: number): boolean => purgedBelow[partition] !== before[partition];
+    if (discards === this.#discardsFlushed && !before.some((_, partition) => isRaised(partition))) return;
+    await log.sync();
+    if (discards > this.#discardsFlushed) {
+      // Nothing in the log says that a record was discarded, and a checkpoint under way may have copied it.
+      if (snapshots.running) await snapshots.take();
+      await snapshots.take();
+      this.#discardsFlushed = discards;
+    }
+    await floors.store({ purgedBelow });
+    this.#flushed = purgedBelow;
+    await this.#free(isRaised);
+    this.#parts.onFreed();
+  }
+
+  async #free(isChosen: (partition: number) => boolean): Promise<void> {
+    const { memory, betweenSlices } = this.#parts;
+    let looked = 0;
+    for (const [partition, below] of this.#flushed.entries()) {
+      if (!isChosen(partition)) continue;
+      for (let range = hashesOfPartition(partition, memory.partitions); range.first <= range.last;) {
+        const { locations, rest } = locationsIn(memory.index, range, purgeSliceRecords - looked);
+        for (const location of locations) this.#freeIfPurged(location, below);
+        range = rest;
+        looked += locations.length;
+        if (looked < purgeSliceRecords) continue;
+        looked = 0;
+        await betweenSlices();
+      }
+    }
+  }
+
+  #freeIfPurged(location: number, below: Timestamp): void {
+    const { memory } = this.#parts;
+    if (!isPurgedAt(memory.wordsAt(location), wordOf(location), below)) return;
+    memory.forget(location);
+    this.purgedRecords += 1;
+  }
+}

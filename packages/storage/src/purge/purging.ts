@@ -1,0 +1,37 @@
+import type { Timestamp } from '@kv/hlc';
+
+/**
+ * A replica's side of purging (protocol rule 18): the floors that it keeps, and the records that go with them. Whether a floor may
+ * be raised is for replication to prove.
+ */
+export interface Purging {
+  /** Of the newest round that was entered; 0 before the first. */
+  readonly floor: Timestamp;
+  /** The same, as far as it outlives a crash. */
+  readonly durableFloor: Timestamp;
+  /**
+   * Raises the floor, and takes the digests of this very moment, beside the traffic. Resolves once floor and records are on stable
+   * storage.
+   */
+  enter(floor: Timestamp): Promise<RoundDigests>;
+  /** What was deleted, or had expired, before this time may be missing from the partition. */
+  purgedBelow(partition: number): Timestamp;
+  /** Raises `purgedBelow` at once; `flush` carries it out. */
+  purge(partition: number, below: Timestamp): void;
+  /** Removes a key's record, whatever it is, because a copy that purged further does not have it. Durable after `flush`. */
+  discard(key: Uint8Array): void;
+  /** Makes what `purge` and `discard` did durable, then frees what was purged. */
+  flush(): Promise<void>;
+  /** Bytes of tombstones and of the remainders of expired records. */
+  readonly remainderBytes: number;
+  /** Records freed by this run. */
+  readonly purgedRecords: number;
+}
+
+/** What all partitions held when a round was entered. */
+export interface RoundDigests {
+  /** Two words a partition: the sum of its records below the floor, but for those that were purged before. */
+  readonly below: Uint32Array;
+  /** One word a partition: the sum of the keys that have a newer record (rule 35). */
+  readonly newerKeys: Uint32Array;
+}

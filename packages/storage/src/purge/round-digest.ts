@@ -1,0 +1,85 @@
+import type { Timestamp } from '@kv/hlc';
+
+import { purgeSliceRecords } from '../limits.js';
+import { secondHashAt } from '../memory/digests.js';
+import { allHashes, locationsIn } from '../memory/hash-range.js';
+import type { KeyObserver } from '../memory/key-observers.js';
+import { keyHashWord, timestampAt, wholeChecksumAt } from '../memory/record-words.js';
+import { wordOf } from '../memory/segment.js';
+import type { SegmentedMemory } from '../memory/segmented-memory.js';
+import { partitionOfHash } from '../record/record.js';
+import { isPurgedAt } from './is-purged.js';
+import type { RoundDigests } from './purging.js';
+
+interface Floors {
+  readonly floor: Timestamp;
+  /** Index = partition. */
+  readonly purgedBelow: readonly Timestamp[];
+}
+
+/**
+ * The digests of the moment of this call, taken in slices while writes go on. A change that the walk has yet to meet is undone in
+ * the sums beforehand. So writes pay for purging only while a walk lasts.
+ */
+export async function takeRoundDigests(
+  memory: SegmentedMemory,
+  floors: Floors,
+  betweenSlices: () => Promise<void>,
+): Promise<RoundDigests> {
+  const walk = new DigestWalk(memory, floors);
+  memory.observers.add(walk);
+  try {
+    while (walk.step()) await betweenSlices();
+    return walk.digests;
+  } finally {
+    memory.observers.remove(walk);
+  }
+}
+
+class DigestWalk implements KeyObserver {
+  readonly digests: RoundDigests;
+  readonly #memory: SegmentedMemory;
+  readonly #floors: Floors;
+  #ahead = allHashes;
+
+  constructor(memory: SegmentedMemory, floors: Floors) {
+    const { partitions } = memory;
+    this.digests = { below: new Uint32Array(2 * partitions), newerKeys: new Uint32Array(partitions) };
+    this.#memory = memory;
+    this.#floors = floors;
+  }
+
+  /** @returns whether there is more to do */
+  step(): boolean {
+    const { locations, rest } = locationsIn(this.#memory.index, this.#ahead, purgeSliceRecords);
+    for (const location of locations) this.#addIfAhead(location, 1);
+    this.#ahead = rest;
+    return rest.first <= rest.last;
+  }
+
+  changed(previous: number, next: number): void {
+    if (previous !== 0) this.#addIfAhead(previous, 1);
+    if (next !== 0) this.#addIfAhead(next, -1);
+  }
+
+  #addIfAhead(location: number, sign: 1 | -1): void {
+    const words = this.#memory.wordsAt(location);
+    const record = wordOf(location);
+    const keyHash = words[record + keyHashWord]! >>> 0;
+    if (keyHash < this.#ahead.first) return;
+    const partition = partitionOfHash(keyHash, this.#memory.partitions);
+    const { below, newerKeys } = this.digests;
+    if (timestampAt(words, record) >= this.#floors.floor) newerKeys[partition]! += sign * spread(keyHash);
+    else if (!isPurgedAt(words, record, this.#floors.purgedBelow[partition]!)) {
+      const checksum = wholeChecksumAt(words, record);
+      below[2 * partition]! += sign * checksum;
+      below[2 * partition + 1]! += sign * secondHashAt(words, record, checksum);
+    }
+  }
+}
+
+/** Hashes of one partition share their top bits: their plain sums would be equal by chance too often. */
+function spread(keyHash: number): number {
+  const mix = Math.imul(~keyHash, 0x9e3779b1);
+  return Math.imul(mix ^ (mix >>> 15), 0x85ebca77);
+}
