@@ -6,6 +6,8 @@ export {
   type ReplicaServiceImplementation,
 } from './gen/kv/internal/v1/link.js';
 export {
+  CompareRequest,
+  CompareResponse,
   DigestRequest,
   DigestResponse,
   Directory,
@@ -22,6 +24,8 @@ export {
   RepairRequest,
   RepairResponse,
   ReplyHeader,
+  ReportRequest,
+  ReportResponse,
   RequestHeader,
   ScanPartitionRequest,
   ScanPartitionResponse,

@@ -1,4 +1,6 @@
 import {
+  CompareRequest,
+  CompareResponse,
   DigestRequest,
   DigestResponse,
   PingRequest,
@@ -9,6 +11,8 @@ import {
   ReadResponse,
   RepairRequest,
   RepairResponse,
+  ReportRequest,
+  ReportResponse,
   ScanPartitionRequest,
   ScanPartitionResponse,
   WriteRequest,
@@ -27,6 +31,8 @@ export const replicaMethods = {
   ping: method('Ping', PingRequest, PingResponse),
   readRange: method('ReadRange', ReadRangeRequest, ReadRangeResponse),
   digest: method('Digest', DigestRequest, DigestResponse),
+  compare: method('Compare', CompareRequest, CompareResponse),
+  report: method('Report', ReportRequest, ReportResponse),
 } as const;
 
 function method<RequestType, ResponseType>(

@@ -29,6 +29,7 @@ export function addStatusCommand(program: Command, act: Act): void {
         if (global.json) await out.line(JSON.stringify(answers.map(objectOf)));
         else {
           await out.line(formatTable(header, answers.map(rowOf)));
+          for (const line of answers.flatMap(purgingLinesOf)) await out.line(line);
           for (const answer of answers) if ('error' in answer) await err.line(sentenceOf(answer.error));
         }
         const allServe = answers.every((answer) => 'status' in answer && answer.status.serving);
@@ -74,6 +75,19 @@ function stateOf({ serving, damagedPartitions, leadMs = 0 }: NodeStatus): string
   const damage = damagedPartitions.length === 0 ? [] : [`${damagedPartitions.length} partitions damaged`];
   const lead = leadMs === 0 ? [] : [`time leads by ${formatDuration(leadMs)}`];
   return [state, ...damage, ...lead].join(', ');
+}
+
+function purgingLinesOf(answer: Answer): string[] {
+  if (!('status' in answer) || answer.status.purging === undefined) return [];
+  const { remainderBytes, blockers } = answer.status.purging;
+  return blockers.map(({ id, reason, durationMs }) => {
+    const duration = formatDuration(durationMs);
+    const what =
+      reason === 'left-out'
+        ? `goes on without ${id} (away, ${duration}), which is rebuilt when it comes back`
+        : `waits for ${id} (${reason}, ${duration}); deleted and expired records take ${formatBytes(remainderBytes)}`;
+    return shown(`${answer.status.id}: purging ${what}`);
+  });
 }
 
 function objectOf(answer: Answer): object {

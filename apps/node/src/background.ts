@@ -1,4 +1,4 @@
-/** What a node does by itself, beside its clients' work: rebuilding what it may have lost, and comparing its copies. */
+/** What a node does by itself, beside its clients' work: rebuilding what it may have lost, comparing its copies, purging. */
 import type { ClockFence, HybridLogicalClock } from '@kv/hlc';
 import {
   type Background,
@@ -8,6 +8,7 @@ import {
   createPacer,
   createRebuilder,
   type Decisions,
+  Purger,
   type ReplicaObserver,
 } from '@kv/replication';
 import type { StorageEngine } from '@kv/storage';
@@ -18,6 +19,7 @@ import {
   backgroundBytesPerSecondMax,
   backgroundPagesMax,
   backgroundTimeoutMs,
+  remainderShareMax,
   secondLookMsMax,
 } from './limits.js';
 import type { Timing } from './options.js';
@@ -28,12 +30,13 @@ export interface BackgroundParts {
   readonly engine: StorageEngine;
   readonly hlc: HybridLogicalClock;
   readonly fence: ClockFence;
-  readonly membership: Pick<MembershipStatus, 'isAdmitted' | 'areRulesShared'>;
+  readonly membership: MembershipStatus;
   readonly placement: FixedPlacement;
   readonly replicationFactor: number;
   readonly peers: Peers;
   readonly decisions: Decisions;
   readonly observer: ReplicaObserver | undefined;
+  readonly remainderBytesMax: number | undefined;
 }
 
 export function createBackgroundWork(
@@ -54,17 +57,33 @@ export function createBackgroundWork(
   const intervalMs = timing.antiEntropyIntervalMs;
   const secondLookMs = Math.min(secondLookMsMax, intervalMs / 4);
   const antiEntropy = createAntiEntropy({ intervalMs, secondLookMs }, background, gatherer);
-  const { membership } = parts;
+  const { engine, fence, membership, peers } = parts;
   const expiredValues = createExpiredValues({
     ...{ ...parts, timers, logger },
     // Whoever was admitted has heard peers, and what time it is there.
     mayDrop: () => membership.isAdmitted() && membership.areRulesShared(),
   });
+  const purger = new Purger(
+    {
+      peers: peers.probed.map(({ number }) => number),
+      intervalMs: timing.purgeIntervalMs,
+      delayMs: timing.purgeDelayMs,
+      awayAfterMs: timing.purgeDelayMs + timing.probeIntervalMs,
+      remainderBytesMax: parts.remainderBytesMax ?? engine.stats().memoryBytesMax * remainderShareMax,
+    },
+    { ...background, fence, membership, askForReport: (...call) => peers.askForReport(...call) },
+  );
   return {
     rebuilder,
     antiEntropy,
-    expiredValues,
+    purger,
+    start: () => {
+      antiEntropy.start();
+      expiredValues.start();
+      purger.start();
+    },
     stop: () => {
+      purger.stop();
       expiredValues.stop();
       antiEntropy.stop();
       rebuilder.stop();

@@ -27,6 +27,8 @@ export interface NodeComposition {
   readonly retainTombstones?: boolean | undefined;
   /** How far ahead of its wall clock a node lets other times be. Default 500. */
   readonly maxDriftMs?: number | undefined;
+  /** Above it purging goes on without an owner that is away. Default: a tenth of the memory limit. */
+  readonly remainderBytesMax?: number | undefined;
   readonly observer?: NodeObserver | undefined;
 }
 

@@ -136,6 +136,9 @@ export const secondLookMsMax = 1_000;
 /** Messages of background repairs in flight to one peer: what clients wait for has eight. */
 export const backgroundBatchesMax = 1;
 
+/** Share of the memory limit that remainders may take before purging goes on without an owner that is away. */
+export const remainderShareMax = 0.1;
+
 /** How long a stopping node lets running requests finish. */
 export const drainMs = 5_000;
 

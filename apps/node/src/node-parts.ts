@@ -31,7 +31,7 @@ export async function openNodeParts(
   { composition, teardown }: { readonly composition: NodeComposition; readonly teardown: Teardown },
 ) {
   const { clock, timers } = ports;
-  const { observer } = composition;
+  const { observer, remainderBytesMax } = composition;
   const decisions = { ...soundDecisions, ...composition.decisions };
   const { identity, engine, memory } = await openStores(options, ports, { composition, teardown });
 
@@ -56,8 +56,12 @@ export async function openNodeParts(
     clusterId: Buffer.from(identity.clusterId, 'hex'),
     self: () => membership.node(),
     incarnations: () => membership.incarnations(),
+    purgeFloor: () => engine.purging.durableFloor,
   };
-  const peers = connectPeers(identity, header, { ...ports, hlc, fence, membership });
+  const peers = connectPeers(identity, header, {
+    ...{ ...ports, hlc, fence, membership },
+    onAnswer: (member, floor): void => background.purger.answered(member, floor),
+  });
   teardown.defer(() => peers.close());
 
   const view = {
@@ -76,6 +80,7 @@ export async function openNodeParts(
       ...{ clock, timers, hlc, placement, decisions, observer },
       replica: (member) => (member === placement.self ? own : peers.replica(member)),
       peek: (key) => engine.peek(key),
+      purgeFloor: () => engine.purging.floor,
       timestamps: createTimestampIssuer({
         ...{ hlc, fence, ceilings: engine, decisions },
         isAdmitted: () => membership.isAdmitted(),
@@ -85,7 +90,18 @@ export async function openNodeParts(
   teardown.defer(() => coordinator.close());
   const background = createBackgroundWork(
     timingOf(options),
-    { engine, hlc, fence, membership, placement, replicationFactor, peers, decisions, observer },
+    {
+      engine,
+      hlc,
+      fence,
+      membership,
+      placement,
+      replicationFactor,
+      peers,
+      decisions,
+      observer,
+      remainderBytesMax,
+    },
     ports,
   );
   teardown.defer(() => background.stop());

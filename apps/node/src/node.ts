@@ -98,13 +98,13 @@ async function bringOnline(
   parts.membership.start({
     onAdmitted: () => {
       parts.background.rebuilder.wake();
+      parts.background.antiEntropy.wake();
       serving.admitted();
     },
     onLoss: () => parts.background.rebuilder.restart(),
     onShown: (member) => serving.reachedBy(member),
   });
-  parts.background.antiEntropy.start();
-  parts.background.expiredValues.start();
+  parts.background.start();
   serving.start((isServing) => listener.setServing(isServing));
   teardown.defer(() => serving.stop());
   return {
@@ -142,6 +142,7 @@ function createServices(
   { parts, serving, members }: { parts: NodeParts; serving: Serving; members: () => readonly Member[] },
 ): NodeServices {
   const { identity, placement, engine, hlc, fence, header, membership, replica, coordinator } = parts;
+  const { purger } = parts.background;
   const requestTimeoutMs = options.requestTimeoutMs ?? defaults.requestTimeoutMs;
   const admission = createAdmission(
     { bytesMax: admittedBytesMax, delayMsMax: loopDelayMsMax, retryAfterMs: admissionRetryMs },
@@ -161,11 +162,12 @@ function createServices(
         hlc,
         fence,
         clock,
+        purger,
         members,
         isServing: () => serving.isServing() && fence.verdict() === 'ok',
       },
     ),
-    replica: createReplicaService(header, { replica, membership, hlc, fence, clock }),
+    replica: createReplicaService(header, { replica, membership, purger, hlc, fence, clock }),
   };
 }
 

@@ -44,6 +44,10 @@ export interface NodeOptions {
   readonly requestTimeoutMs?: number | undefined;
   /** Between two comparisons with the other copies, spread by a fifth; default 10,000. */
   readonly antiEntropyIntervalMs?: number | undefined;
+  /** Between two purge rounds, at least; default 10,000. */
+  readonly purgeIntervalMs?: number | undefined;
+  /** How long a delete or an expiry lies back before it is purged; older writes are refused. Above 1,000; default 10,000. */
+  readonly purgeDelayMs?: number | undefined;
   /** Before partitions are tried again of which too few owners could be merged from; default 1,000. */
   readonly rebuildPauseMs?: number | undefined;
   /** Between two questions to each peer whether it is there; default 1,000. */
@@ -68,6 +72,8 @@ export const defaults = {
   snapshotIntervalMs: 300_000,
   requestTimeoutMs: 5_000,
   antiEntropyIntervalMs: 10_000,
+  purgeIntervalMs: 10_000,
+  purgeDelayMs: 10_000,
   rebuildPauseMs: 1_000,
   probeIntervalMs: 1_000,
   probeIntervalAtStartMs: 100,
@@ -77,6 +83,8 @@ export const defaults = {
 
 const timings = [
   'antiEntropyIntervalMs',
+  'purgeIntervalMs',
+  'purgeDelayMs',
   'rebuildPauseMs',
   'probeIntervalMs',
   'probeIntervalAtStartMs',

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 
 import type { NodeComposition, OpenedEvent } from '../src/index.js';
-import { createInMemoryCluster, type InMemoryCluster } from './in-memory-cluster.js';
+import { createInMemoryCluster, type InMemoryCluster, until } from './in-memory-cluster.js';
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 const options = { antiEntropyIntervalMs: 50, probeIntervalMs: 50 };
@@ -32,10 +32,6 @@ function digestOf(id: string): string {
 }
 
 const recordsOf = (id: string) => opened.get(id)!.engine.stats().keys;
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setTimeout(resolve, 10));
-}
 
 const areAlike = () => new Set(ids.map(digestOf)).size === 1;
 

@@ -1,3 +1,4 @@
+import type { StatusResponse } from '@kv/proto';
 import { systemClock, systemTimers } from '@kv/storage';
 import {
   createMemoryFileSystem,
@@ -13,6 +14,7 @@ import {
   type NodeComposition,
   type NodeOptions,
   type NodePorts,
+  type NodeServices,
 } from '../src/index.js';
 import { createInMemoryNetwork, type InMemoryNetwork } from './in-memory-network.js';
 
@@ -22,6 +24,8 @@ export interface InMemoryCluster {
   /** The one with this id. */
   node(id: string): Node;
   start(id: string, options?: Partial<NodeOptions>, composition?: NodeComposition): Promise<Node>;
+  /** As clients are told. */
+  status(id: string): Promise<StatusResponse>;
   /** What is on its disk now, as a copy of its own. The node must be stopped. */
   copyDisk(id: string): MemoryFileSystem;
   /** Before its next start; undefined = an empty one. */
@@ -42,6 +46,7 @@ export function createInMemoryCluster(count: number): InMemoryCluster {
   }));
   const fileSystems = new Map(peers.map(({ id }) => [id, createMemoryFileSystem()]));
   const loggers = new Map(peers.map(({ id }) => [id, createRecordingLogger()]));
+  const services = new Map<string, NodeServices>();
   const nodes: Node[] = [];
 
   const clock = systemClock();
@@ -49,13 +54,20 @@ export function createInMemoryCluster(count: number): InMemoryCluster {
   let seed = 0;
 
   function portsOf(id: string): NodePorts {
+    const transport = network.transport(`${id}:1`);
     return {
       fileSystem: fileSystems.get(id)!,
       clock: { ...clock, nowMs: () => clock.nowMs() + (aheadMs.get(id) ?? 0) },
       timers: systemTimers(),
       random: createSeededRandom((seed += 1)),
       logger: loggers.get(id)!,
-      transport: network.transport(`${id}:1`),
+      transport: {
+        ...transport,
+        listen: (endpoint, served) => {
+          services.set(id, served);
+          return transport.listen(endpoint, served);
+        },
+      },
     };
   }
   return {
@@ -69,6 +81,7 @@ export function createInMemoryCluster(count: number): InMemoryCluster {
       nodes.splice(old < 0 ? nodes.length : old, old < 0 ? 0 : 1, node);
       return node;
     },
+    status: (id) => services.get(id)!.cluster.status({}, undefined as never),
     copyDisk: (id) => fileSystems.get(id)!.crash(),
     putDisk: (id, disk = createMemoryFileSystem()) => void fileSystems.set(id, disk),
     setClock: (id, ms) => void aheadMs.set(id, ms),
@@ -89,4 +102,12 @@ export async function startInMemoryCluster(
   await Promise.all(ids.map((id) => cluster.start(id, options)));
   await Promise.all(cluster.nodes.map((node) => node.serving()));
   return cluster;
+}
+
+/** Fails after a minute: only against a test that hangs. */
+export async function until(isSo: () => boolean | Promise<boolean>): Promise<void> {
+  for (let looks = 0; !(await isSo()); looks += 1) {
+    if (looks === 6_000) throw new Error(`never: ${isSo.toString()}`);
+    await new Promise((resolve) => setTimeout(resolve, 10));
+  }
 }

@@ -67,6 +67,8 @@ export function createInMemoryNetwork(): InMemoryNetwork {
       scanPartition: call(methods.scanPartition, ({ replica }) => replica.scanPartition),
       ping: call(methods.ping, ({ replica }) => replica.ping),
       digest: call(methods.digest, ({ replica }) => replica.digest),
+      compare: call(methods.compare, ({ replica }) => replica.compare),
+      report: call(methods.report, ({ replica }) => replica.report),
       describe: call(ClusterDefinition.methods.describe, ({ cluster }) => cluster.describe),
       close: () => {
         isClosed = true;

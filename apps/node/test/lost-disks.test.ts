@@ -1,7 +1,12 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 
 import type { Node } from '../src/index.js';
-import { createInMemoryCluster, type InMemoryCluster, startInMemoryCluster } from './in-memory-cluster.js';
+import {
+  createInMemoryCluster,
+  type InMemoryCluster,
+  startInMemoryCluster,
+  until,
+} from './in-memory-cluster.js';
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 const ids = ['a', 'b', 'c'];
@@ -27,10 +32,6 @@ async function put(
 async function get(node: Node, key: string): Promise<string | undefined> {
   const found = await node.coordinator.get({ key: bytes(key), consistency: 'quorum' }, { timeoutMs: 2_000 });
   return found.found ? new TextDecoder().decode(found.value) : undefined;
-}
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setTimeout(resolve, 10));
 }
 
 const isRebuilt = (id: string) => () =>

@@ -42,6 +42,7 @@ export {
   type ClusterDescription,
   type ClusterMember,
   type NodeStatus,
+  type PurgingStatus,
 } from './operations/cluster-description.js';
 export { checkedLifetimeMs, type Lifetime } from './lifetime.js';
 export { keyBytesMax, timeoutMsDefault, valueBytesMax } from './limits.js';

@@ -38,6 +38,7 @@ export {
 export { PageOfBytes } from './messages/page-of-bytes.js';
 export { bitAt, type Bits, countBits } from './messages/bits.js';
 export {
+  type CompareReply,
   type DigestReply,
   type Incarnation,
   notSent,
@@ -89,6 +90,10 @@ export { createRebuilder, type RebuildCounters, type Rebuilder } from './rebuild
 export { type AntiEntropy, type AntiEntropyCounters, createAntiEntropy } from './repair/anti-entropy.js';
 export type { Background } from './repair/background.js';
 export { createExpiredValues, type ExpiredValues } from './purge/expired-values.js';
+export type { PurgeBlocker } from './purge/attendance.js';
+export { type Evidence, weakestEvidence } from './purge/evidence.js';
+export type { Report } from './purge/proof.js';
+export { Purger, type ReportRequest } from './purge/purger.js';
 export { createDigestGatherer } from './repair/digest-gatherer.js';
 export { createPacer } from './repair/pacer.js';
 

@@ -101,3 +101,21 @@ export const expiredValuesKeptMs = 1_000;
 
 /** Between two looks for records that expired. */
 export const expiredValuesIntervalMs = 1_000;
+
+/** A floor that is younger by a member's own clock is not taken over: clocks in order differ by as much (rule 18). */
+export const purgeFloorAgeMsMin = 500;
+
+/** How often a member looks whether a purge round is due. */
+export const purgeLooksPerInterval = 4;
+
+/** A round looks at each record twice. With this rest between rounds, 20 s for a million, that takes about a hundredth of a core. */
+export const purgeRestMsPerRecord = 0.02;
+
+/** Records of one comparison of two copies: a millisecond of work. A copy with more than twice as many there is read whole. */
+export const comparedRecordsMax = 2_048;
+
+/** Records that share a sum in it. Sums and heads together are least where about a hundredth of the records differ. */
+export const recordsPerLeaf = 3;
+
+/** Records that differ, fetched in one message: as many as a reply may hold. */
+export const fetchedRecordsMax = 64;

@@ -21,6 +21,7 @@ async function setUp(fileSystem = createMemoryFileSystem()) {
     incarnation: 1,
     logSequence: 5,
     suspectPartitions: new Set<number>(),
+    markSuspect: () => Promise.resolve(),
     beginIncarnation: (incarnation: number) => Promise.resolve(void (engine.incarnation = incarnation)),
   };
   const timers = createManualTimers(createManualClock({ nowMs: 0 }));
@@ -92,10 +93,10 @@ describe('how a node stands with its peers', () => {
     const { engine, membership, hear } = await setUp();
     const before = membership.directory();
     await hear(2, { verdict: 'outdated', remembered: [{ ...before, id: 'bb' }], confirmed: true });
-    expect(engine.incarnation).toBe(2);
+    expect(engine.incarnation).toBe(3);
     const remembered = [membership.directory()];
     await membership.judged(3, before, { verdict: 'outdated', remembered, confirmed: true });
-    expect(engine.incarnation).toBe(2);
+    expect(engine.incarnation).toBe(3);
   });
 
   it('rule 15: in a rolling upgrade a peer of the older version that got late news makes no loss of it', async () => {

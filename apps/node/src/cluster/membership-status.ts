@@ -35,7 +35,7 @@ export interface JudgedAnswer extends Omit<Judgement, 'verdict'> {
   readonly rules?: number;
 }
 
-/** 1: remainders of expired records. */
+/** 1: remainders of expired records, purging, comparisons by leaves, leads. */
 export const rulesKnown = 1;
 
 export interface MembershipOptions {
@@ -65,6 +65,8 @@ export class MembershipStatus {
   /** The incarnation that the core goes by. */
   #judged: number;
   #beginning = false;
+  /** The newest incarnation that began with all partitions suspect. */
+  #begun = 1;
   /** Peers that know this release's rules. */
   readonly #sharingRules = new Set<number>();
   /** Undefined = it does not count. */
@@ -176,6 +178,22 @@ export class MembershipStatus {
     return this.#ports.memory.note(incarnation);
   }
 
+  knowsRules(member: number): boolean {
+    return this.areRulesShared() || this.#sharingRules.has(member);
+  }
+
+  /** Rule 35: gives a peer the next even incarnation. What it shows from now on is outdated, so it begins the odd one above. */
+  leaveOut(member: number): Promise<void> {
+    const known = this.#ports.memory.get(member)?.incarnation ?? 1;
+    return this.note({ member, incarnation: known + 2 - (known % 2) });
+  }
+
+  /** The first release began even incarnations, too; but of those a directory is remembered. */
+  isLeftOut(member: number): boolean {
+    const known = this.#ports.memory.get(member);
+    return known?.id === '' && known.incarnation % 2 === 0;
+  }
+
   async #agreeOnRules(): Promise<void> {
     if (this.areRulesShared() || this.#sharingRules.size < this.#options.members - 1) return;
     // Else the next answer tries again.
@@ -217,7 +235,7 @@ export class MembershipStatus {
     } finally {
       this.#beginning = false;
     }
-    this.#judged = incarnation;
+    this.#judged = this.#begun = incarnation;
     logger.warn({ incarnation }, 'everything here is rebuilt from the other members before it counts');
     this.#events?.onLoss();
     await this.#execute(this.#core.step({ kind: 'begun', incarnation }));
@@ -225,6 +243,10 @@ export class MembershipStatus {
 
   async #admit(incarnation: number): Promise<void> {
     const { engine, memory, logger } = this.#ports;
+    if (incarnation !== memory.admitted && incarnation !== this.#begun && this.#options.members > 2) {
+      // Damage to a few partitions began it, perhaps above the number by which peers left all of them out (rule 35).
+      await engine.markSuspect(Array.from({ length: engine.partitions }, (_, partition) => partition));
+    }
     await memory.admit(incarnation);
     if (engine.incarnation !== incarnation) return;
     this.#admitted = incarnation;

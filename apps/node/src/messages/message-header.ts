@@ -14,6 +14,8 @@ export interface HeaderOptions {
   self(): number;
   /** Of members that ever lost data, as every reply names them. */
   incarnations(): readonly Incarnation[];
+  /** Of the newest purge round that was durably entered. */
+  purgeFloor(): Timestamp;
 }
 
 export interface HeaderPorts {
@@ -64,13 +66,18 @@ export function checkedHeader(
   return { from, deadlineMs, at };
 }
 
-export function replyHeader(options: HeaderOptions, { hlc, clock }: HeaderPorts): ReplyHeader {
+export function replyHeader(
+  options: HeaderOptions,
+  { hlc, clock }: HeaderPorts,
+  purgeFloor: Timestamp,
+): ReplyHeader {
   return {
     epoch: fixedEpoch,
     from: options.self(),
     hlcTime: hlc.current(),
     wallTimeMs: Math.floor(clock.nowMs()),
     incarnations: [...options.incarnations()],
+    purgeFloor,
   };
 }
 
@@ -79,16 +86,13 @@ export function replyHeader(options: HeaderOptions, { hlc, clock }: HeaderPorts)
  * @throws ReplicaUnreachable, sent, if somebody else than the member asked replied: whatever happened there counts for
  * nothing, and is no refusal either
  */
-export function openReplyHeader(
-  header: ReplyHeader | undefined,
-  member: number,
-): Omit<ReplyFacts, 'purgeFloor'> {
+export function openReplyHeader(header: ReplyHeader | undefined, member: number): ReplyFacts {
   if (header === undefined || !isTimestamp(header.hlcTime) || memberOf(header.from) !== member) {
     const who = header === undefined ? 'nobody known' : `member ${memberOf(header.from)}`;
     throw new ReplicaUnreachable(`${who} replied in the place of member ${member}`, { sent: true });
   }
   const { epoch, hlcTime, incarnations } = header;
-  return { epoch, hlcTime, incarnations };
+  return { epoch, hlcTime, incarnations, purgeFloor: checkedTimestamp(header.purgeFloor) };
 }
 
 /** @throws ReplicaUnreachable, sent: a number that is no timestamp makes the reply unusable */

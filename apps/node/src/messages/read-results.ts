@@ -18,7 +18,7 @@ import {
   recordHeadBytes,
 } from '@kv/storage';
 
-import { floorAt, noteFloor, refusal } from './reply-columns.js';
+import { refusal } from './refusal.js';
 import { noBytes } from './wire-bytes.js';
 
 /** An answer that is none has no status. */
@@ -35,7 +35,6 @@ export function fromReadAnswers(
   const heads = Buffer.allocUnsafe(count * recordHeadBytes);
   let headsEnd = 0;
   const refusals: string[] = [];
-  const purgeFloors: number[] = [];
   for (let index = 0; index < count; index += 1) {
     const record = answers.recordAt(index);
     if (record !== undefined && bitAt(wantValue, index)) {
@@ -54,7 +53,6 @@ export function fromReadAnswers(
         heads.set(reply.head.bytes, headsEnd);
         headsEnd += recordHeadBytes;
       }
-      noteFloor(purgeFloors, { index, count, purgeFloor: reply.purgeFloor });
     }
   }
   return {
@@ -63,12 +61,12 @@ export function fromReadAnswers(
     records: records.length === 0 ? noBytes : Buffer.concat(records),
     heads: heads.subarray(0, headsEnd),
     refusals,
-    purgeFloors,
+    purgeFloors: [],
   };
 }
 
 /** Answers that cannot be read are none. */
-export function toReadAnswers(response: ReadResponse, facts: Omit<ReplyFacts, 'purgeFloor'>): ReadAnswers {
+export function toReadAnswers(response: ReadResponse, facts: ReplyFacts): ReadAnswers {
   return new RemoteReadAnswers(response, facts);
 }
 
@@ -76,13 +74,13 @@ class RemoteReadAnswers implements ReadAnswers {
   readonly isNone = false;
   readonly incarnations: ReplyFacts['incarnations'];
   readonly #response: ReadResponse;
-  readonly #facts: Omit<ReplyFacts, 'purgeFloor'>;
+  readonly #facts: ReplyFacts;
   /** Where the head of each operation begins, if it has one. */
   readonly #headAt: Int32Array;
   /** Made of the columns once somebody asks for more than heads. */
   #replies: readonly (ReadReply | undefined)[] | undefined;
 
-  constructor(response: ReadResponse, facts: Omit<ReplyFacts, 'purgeFloor'>) {
+  constructor(response: ReadResponse, facts: ReplyFacts) {
     this.incarnations = facts.incarnations;
     this.#response = response;
     this.#facts = facts;
@@ -123,14 +121,13 @@ function headOffsets(statuses: Uint8Array): Int32Array {
 
 /** One reply for each operation; undefined: none that is known here. Columns that do not fit each other tell nothing. */
 function readReplies(
-  { statuses, records, heads, refusals, purgeFloors }: ReadResponse,
-  { hlcTime, epoch, incarnations }: Omit<ReplyFacts, 'purgeFloor'>,
+  { statuses, records, heads, refusals }: ReadResponse,
+  facts: ReplyFacts,
 ): readonly (ReadReply | undefined)[] {
   let recordsAt = 0;
   let headsAt = 0;
   let refusalsAt = 0;
-  const read = (status: ReadStatus, index: number): ReadReply | undefined => {
-    const facts = { hlcTime, epoch, incarnations, purgeFloor: floorAt(purgeFloors, index) };
+  const read = (status: ReadStatus): ReadReply | undefined => {
     switch (status) {
       case ReadStatus.FOUND: {
         const record = readRecord(records, recordsAt);
@@ -156,7 +153,7 @@ function readReplies(
   try {
     const replies = [];
     // eslint-disable-next-line @typescript-eslint/no-unsafe-enum-assignment -- whatever is no status has no answer
-    for (let index = 0; index < statuses.length; index += 1) replies.push(read(statuses[index]!, index));
+    for (let index = 0; index < statuses.length; index += 1) replies.push(read(statuses[index]!));
     return replies;
   } catch {
     return [];

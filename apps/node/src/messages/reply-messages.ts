@@ -1,44 +1,60 @@
-/** Pages and digests, between the domain's words and the wire's. The two directions stand beside each other. */
+/** Pages, digests and reports, between the domain's words and the wire's. The two directions stand beside each other. */
 import { KvError } from '@kv/errors';
 import { zeroTimestamp } from '@kv/hlc';
 import type {
+  CompareResponse,
   DigestResponse,
   ReadRangeResponse,
   ReplyHeader,
+  ReportResponse,
   ScanPartitionResponse,
 } from '@kv/proto/internal';
 import {
+  type CompareReply,
   type DigestReply,
   PageOfBytes,
   type PartitionDigest,
   type ReplyFacts,
+  type Report,
   type ScanReply,
 } from '@kv/replication';
-import { readRecords } from '@kv/storage';
+import { readRecordHead, readRecords, recordHeadBytes } from '@kv/storage';
 
+import { fromKeys, toKeys } from './key-column.js';
 import { checkedTimestamp } from './message-header.js';
-import { refusal } from './reply-columns.js';
+import { refusal } from './refusal.js';
 import { asBuffer, noBytes } from './wire-bytes.js';
 
-type MessageFacts = Omit<ReplyFacts, 'purgeFloor'>;
-
 export function fromScanReply(reply: ScanReply, header: ReplyHeader): ScanPartitionResponse {
-  const { purgeFloor } = reply;
   switch (reply.kind) {
     case 'page': {
       const records = Buffer.concat(reply.records.map(({ bytes }) => bytes));
-      return { header, records, more: reply.more, purgeFloor, refusal: '', suspect: reply.suspect ?? false };
+      return {
+        header,
+        records,
+        more: reply.more,
+        purgeFloor: reply.purgedBelow ?? zeroTimestamp,
+        refusal: '',
+        suspect: reply.suspect ?? false,
+      };
     }
     case 'refused':
-      return { header, records: noBytes, more: false, purgeFloor, refusal: reply.code, suspect: false };
+      return {
+        header,
+        records: noBytes,
+        more: false,
+        purgeFloor: zeroTimestamp,
+        refusal: reply.code,
+        suspect: false,
+      };
   }
 }
 
-export function toScanReply(response: ScanPartitionResponse, message: MessageFacts): ScanReply {
-  const facts = { ...message, purgeFloor: checkedTimestamp(response.purgeFloor) };
+export function toScanReply(response: ScanPartitionResponse, facts: ReplyFacts): ScanReply {
   if (response.refusal !== '') return { ...facts, ...refusal(response.refusal) };
   const { more, suspect } = response;
-  return { ...facts, kind: 'page', records: readRecords(response.records), more, suspect };
+  const purgedBelow = checkedTimestamp(response.purgeFloor);
+  return { ...facts, kind: 'page', records: readRecords(response.records), more, suspect, purgedBelow };
 }
 
 export function fromRangeReply(reply: ScanReply, header: ReplyHeader): ReadRangeResponse {
@@ -52,42 +68,83 @@ export function fromRangeReply(reply: ScanReply, header: ReplyHeader): ReadRange
   }
 }
 
-export function toRangeReply(response: ReadRangeResponse, message: MessageFacts): ScanReply {
-  const facts = { ...message, purgeFloor: zeroTimestamp };
+export function toRangeReply(response: ReadRangeResponse, facts: ReplyFacts): ScanReply {
   if (response.refusal !== '') return { ...facts, ...refusal(response.refusal) };
   const { records, more, suspectPartitions: suspects } = response;
   return new PageOfBytes(records, { more, suspects }, facts);
 }
 
 export function fromDigestReply(reply: DigestReply, header: ReplyHeader): DigestResponse {
-  const { purgeFloor } = reply;
   if (reply.kind === 'refused') {
     throw new KvError(reply.code, 'no digests', { outcome: 'not-applied' });
   }
   const digests = reply.digests.map((digest) =>
     digest.kind === 'refused'
-      ? { words: noBytes, suspect: false, purgeFloor, refusal: digest.code }
-      : { words: wordBytes(digest.words), suspect: digest.suspect, purgeFloor, refusal: '' },
+      ? { words: noBytes, suspect: false, purgeFloor: zeroTimestamp, refusal: digest.code }
+      : {
+          words: fromWords(digest.words),
+          suspect: digest.suspect,
+          purgeFloor: digest.purgedBelow,
+          refusal: '',
+        },
   );
   return { header, digests };
 }
 
-export function toDigestReply(response: DigestResponse, message: MessageFacts): DigestReply {
+export function toDigestReply(response: DigestResponse, facts: ReplyFacts): DigestReply {
   const digests = response.digests.map((digest): PartitionDigest => {
     if (digest.refusal !== '') return refusal(digest.refusal);
-    return { kind: 'digest', words: toWords(digest.words), suspect: digest.suspect };
+    const purgedBelow = checkedTimestamp(digest.purgeFloor);
+    return { kind: 'digest', words: toWords(digest.words), suspect: digest.suspect, purgedBelow };
   });
-  const purgeFloor = checkedTimestamp(response.digests[0]?.purgeFloor ?? 0);
-  return { ...message, purgeFloor, kind: 'digests', digests };
+  return { ...facts, kind: 'digests', digests };
 }
 
-function wordBytes(words: Uint32Array): Buffer {
+export function fromCompareReply(reply: CompareReply, header: ReplyHeader): CompareResponse {
+  if (reply.kind === 'refused') throw new KvError(reply.code, 'no comparison', { outcome: 'not-applied' });
+  const keys = fromKeys(reply.held.map(({ key }) => key));
+  const heads = Buffer.concat(reply.held.map(({ head }) => head.bytes));
+  return { header, leaves: [...reply.leaves], keys, heads };
+}
+
+export function toCompareReply({ leaves, keys, heads }: CompareResponse, facts: ReplyFacts): CompareReply {
+  const held = toKeys(keys).map((key, index) => ({
+    key,
+    head: readRecordHead(heads.subarray(index * recordHeadBytes, (index + 1) * recordHeadBytes)),
+  }));
+  return { ...facts, kind: 'differences', leaves, held };
+}
+
+export function fromReport(report: Report, header: ReplyHeader): ReportResponse {
+  return {
+    header,
+    floor: report.floor,
+    incarnations: [...report.incarnations],
+    below: fromWords(report.below),
+    newerKeys: fromWords(report.newerKeys),
+    suspectPartitions: [...report.suspects],
+    absent: [...report.absent],
+  };
+}
+
+export function toReport(response: ReportResponse): Report {
+  return {
+    floor: checkedTimestamp(response.floor),
+    incarnations: response.incarnations,
+    below: toWords(response.below),
+    newerKeys: toWords(response.newerKeys),
+    suspects: new Set(response.suspectPartitions),
+    absent: response.absent,
+  };
+}
+
+export function fromWords(words: Uint32Array): Buffer {
   const bytes = Buffer.allocUnsafe(words.length * 4);
   for (let index = 0; index < words.length; index += 1) bytes.writeUInt32LE(words[index]!, index * 4);
   return bytes;
 }
 
-function toWords(bytes: Buffer): Uint32Array {
+export function toWords(bytes: Buffer): Uint32Array {
   const words = new Uint32Array(bytes.length >>> 2);
   for (let index = 0; index < words.length; index += 1) words[index] = bytes.readUInt32LE(index * 4);
   return words;

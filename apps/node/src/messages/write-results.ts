@@ -12,7 +12,7 @@ import { readRecord, type RecordView } from '@kv/storage';
 
 import { recordBytesReturnedMax } from '../limits.js';
 import { checkedTimestamp } from './message-header.js';
-import { floorAt, noteFloor, refusal } from './reply-columns.js';
+import { refusal } from './refusal.js';
 import { noBytes } from './wire-bytes.js';
 
 const hasRecord = 16;
@@ -26,7 +26,6 @@ export function fromWriteAnswers(answers: WriteAnswers, count: number): WriteRes
   const records: Uint8Array[] = [];
   const newer: Buffer[] = [];
   const refusals: string[] = [];
-  const purgeFloors: number[] = [];
   let recordBytes = 0;
   for (let index = 0; index < count; index += 1) {
     if (answers.isStored(index)) {
@@ -39,7 +38,6 @@ export function fromWriteAnswers(answers: WriteAnswers, count: number): WriteRes
     }
     const reply = answers.answerAt(index);
     if (reply.kind === 'unreachable') continue;
-    noteFloor(purgeFloors, { index, count, purgeFloor: reply.purgeFloor });
     statuses[index] = statusOf[reply.kind];
     switch (reply.kind) {
       case 'stored':
@@ -70,15 +68,12 @@ export function fromWriteAnswers(answers: WriteAnswers, count: number): WriteRes
     records: records.length === 0 ? noBytes : Buffer.concat(records),
     newerVersions: newer.length === 0 ? noBytes : Buffer.concat(newer),
     refusals,
-    purgeFloors,
+    purgeFloors: [],
   };
 }
 
 /** Answers that cannot be read are none. */
-export function toWriteAnswers(
-  results: WriteResults | undefined,
-  facts: Omit<ReplyFacts, 'purgeFloor'>,
-): WriteAnswers {
+export function toWriteAnswers(results: WriteResults | undefined, facts: ReplyFacts): WriteAnswers {
   return results === undefined ? sameAnswer(perhapsSent) : new RemoteWriteAnswers(results, facts);
 }
 
@@ -86,11 +81,11 @@ class RemoteWriteAnswers implements WriteAnswers {
   readonly isNone = false;
   readonly incarnations: ReplyFacts['incarnations'];
   readonly #results: WriteResults;
-  readonly #facts: Omit<ReplyFacts, 'purgeFloor'>;
+  readonly #facts: ReplyFacts;
   /** Made of the columns once somebody asks for more than their statuses. */
   #replies: readonly (WriteReply | undefined)[] | undefined;
 
-  constructor(results: WriteResults, facts: Omit<ReplyFacts, 'purgeFloor'>) {
+  constructor(results: WriteResults, facts: ReplyFacts) {
     this.incarnations = facts.incarnations;
     this.#results = results;
     this.#facts = facts;
@@ -112,8 +107,8 @@ class RemoteWriteAnswers implements WriteAnswers {
 
 /** One reply for each operation; undefined: none that is known here. Columns that do not fit each other tell nothing. */
 function readReplies(
-  { statuses, records, newerVersions, refusals, purgeFloors }: WriteResults,
-  { hlcTime, epoch, incarnations }: Omit<ReplyFacts, 'purgeFloor'>,
+  { statuses, records, newerVersions, refusals }: WriteResults,
+  facts: ReplyFacts,
 ): readonly (WriteReply | undefined)[] {
   let recordsAt = 0;
   let newerAt = -newerBytes;
@@ -123,8 +118,7 @@ function readReplies(
     recordsAt += record.bytes.length;
     return record;
   };
-  const read = (status: number, index: number): WriteReply | undefined => {
-    const facts = { hlcTime, epoch, incarnations, purgeFloor: floorAt(purgeFloors, index) };
+  const read = (status: number): WriteReply | undefined => {
     const previous = (status & hasRecord) === 0 ? undefined : nextRecord();
     const kind = kindOf[status & ~(hasRecord | asExpected)];
     switch (kind) {
@@ -140,7 +134,7 @@ function readReplies(
   };
   try {
     const replies = [];
-    for (let index = 0; index < statuses.length; index += 1) replies.push(read(statuses[index]!, index));
+    for (let index = 0; index < statuses.length; index += 1) replies.push(read(statuses[index]!));
     return replies;
   } catch {
     return [];

@@ -68,6 +68,8 @@ export function connectGrpc(
     readRange: callOn(cluster, 'readRange'),
     ping: callOn(cluster, 'ping'),
     digest: callOn(cluster, 'digest'),
+    compare: callOn(cluster, 'compare'),
+    report: callOn(cluster, 'report'),
     describe: (request, options) => describe(connection, request, { ...options, address }),
     close: () => connection.close(),
   };

@@ -3,6 +3,7 @@ import { type ErrorCode, isKvError } from '@kv/errors';
 import { type HybridLogicalClock, zeroTimestamp } from '@kv/hlc';
 import {
   type Bits,
+  type Evidence,
   notSent,
   perhapsSent,
   type ReadAnswers,
@@ -17,6 +18,7 @@ import {
   unreachableBy,
   type VersionColumn,
   versionBytes,
+  weakestEvidence,
   type WriteAnswers,
   type WriteReply,
   type WriteRequest,
@@ -39,6 +41,10 @@ export interface ChannelPorts {
   readonly hlc: HybridLogicalClock;
   readonly clock: Clock;
   readonly timers: Timers;
+}
+
+interface QueuedRepair extends WriteRequest {
+  readonly evidence: Evidence;
 }
 
 export function createMemberChannel(
@@ -65,10 +71,10 @@ export function createMemberChannel(
     { ...ports, budget },
   );
   const repairQueue = (own: ByteBudget, batchesMax?: number) =>
-    new RequestQueue<WriteRequest, WriteAnswers>(
+    new RequestQueue<QueuedRepair, WriteAnswers>(
       {
         ...{ ...shared, batchesMax, sizeOf: writeSize },
-        send: (batch, deadlineMs) => replica.repairBatch({ records: recordsOf(batch), deadlineMs }),
+        send: (batch, deadlineMs) => sendRepairs(replica, batch, deadlineMs),
       },
       { ...ports, budget: own },
     );
@@ -77,11 +83,16 @@ export function createMemberChannel(
   return {
     write: (request, receiver) => writes.add(request, receiver),
     read: (request, receiver) => reads.add(request, receiver),
-    repair: ({ record, timeoutMs, isBackground }) =>
-      repair(isBackground ? backgroundRepairs : repairs, record, ports.clock.monotonicMs() + timeoutMs),
+    repair: ({ record, evidence, timeoutMs, isBackground }) =>
+      repair(isBackground ? backgroundRepairs : repairs, {
+        records: record,
+        evidence,
+        deadlineAtMs: ports.clock.monotonicMs() + timeoutMs,
+      }),
     scanPartition: (operation) => orRefusal(replica.scanPartition(operation), ports.hlc),
     readRange: (operation) => orRefusal(replica.readRange(operation), ports.hlc),
     digest: (operation) => orRefusal(replica.digest(operation), ports.hlc),
+    compare: (operation) => orRefusal(replica.compare(operation), ports.hlc),
   };
 }
 
@@ -92,6 +103,11 @@ function sendWrites(replica: Replica, batch: readonly WriteRequest[], deadlineMs
     expected: expectedOf(batch),
     deadlineMs,
   });
+}
+
+function sendRepairs(replica: Replica, batch: readonly QueuedRepair[], deadlineMs: number) {
+  const evidence = weakestEvidence(batch.map((request) => request.evidence));
+  return replica.repairBatch({ records: recordsOf(batch), evidence, deadlineMs });
 }
 
 function sendReads(replica: Replica, batch: readonly ReadRequest[], deadlineMs: number) {
@@ -107,11 +123,14 @@ function recordsOf(batch: readonly WriteRequest[]): Buffer {
   return joined(batch.map(({ records }) => records));
 }
 
-function repair(queue: RequestQueue<WriteRequest, WriteAnswers>, record: Uint8Array, deadlineAtMs: number) {
+function repair(
+  queue: RequestQueue<QueuedRepair, WriteAnswers>,
+  request: Pick<QueuedRepair, 'records' | 'evidence' | 'deadlineAtMs'>,
+) {
   const facts = { count: 1, wantPrevious: false, expected: undefined, isAlone: false };
   return new Promise<WriteReply>((resolve, reject) => {
     queue.add(
-      { records: record, deadlineAtMs, ...facts },
+      { ...request, ...facts },
       {
         onAnswers: (_from, answers, first) => {
           const answer = answers.answerAt(first);

@@ -68,7 +68,12 @@ const write = (bytes = 10) => ({
   wantPrevious: none,
   expected: none,
 });
-const repair = (bytes = 10) => ({ header: undefined, records: Buffer.alloc(bytes) });
+const repair = (bytes = 10) => ({
+  header: undefined,
+  purgeFloor: 0,
+  sources: [],
+  records: Buffer.alloc(bytes),
+});
 const until = async (isTrue: () => boolean) => {
   while (!isTrue()) await new Promise((resolve) => setTimeout(resolve, 2));
 };

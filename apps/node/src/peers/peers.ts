@@ -1,5 +1,5 @@
-import type { ClockFence } from '@kv/hlc';
-import type { ReplicaChannel } from '@kv/replication';
+import type { ClockFence, Timestamp } from '@kv/hlc';
+import type { ReplicaChannel, Report, ReportRequest } from '@kv/replication';
 
 import type { NodeIdentity } from '../cluster/node-file.js';
 import type { MembershipStatus } from '../cluster/membership-status.js';
@@ -13,6 +13,7 @@ import {
   requestHeader,
 } from '../messages/message-header.js';
 import { fromDirectory, toJudgedAnswer } from '../messages/directory-messages.js';
+import { toReport } from '../messages/reply-messages.js';
 import { createMemberChannel } from './member-channel.js';
 import { createRemoteReplica } from './remote-replica.js';
 
@@ -21,6 +22,8 @@ export interface Peers {
   readonly probed: readonly ProbedPeer[];
   /** Undefined for a number that is no peer's. */
   replica(member: number): ReplicaChannel | undefined;
+  /** Has a peer enter a purge round. */
+  askForReport(member: number, request: ReportRequest, timeoutMs: number): Promise<Report>;
   close(): void;
 }
 
@@ -29,17 +32,19 @@ export interface PeersPorts extends HeaderPorts {
   readonly timers: Timers;
   readonly fence: ClockFence;
   readonly membership: MembershipStatus;
+  /** A peer answered a probe, and what it knows of losses was taken over. */
+  onAnswer(member: number, purgeFloor: Timestamp): void;
 }
 
 export function connectPeers(identity: NodeIdentity, options: HeaderOptions, ports: PeersPorts): Peers {
-  const connections: PeerConnection[] = [];
+  const connections = new Map<number, PeerConnection>();
   const channels = new Map<number, ReplicaChannel>();
   const probed: ProbedPeer[] = [];
   for (const [index, { id, address }] of identity.peers.entries()) {
     if (id === identity.id) continue;
     const number = index + 1;
     const connection = ports.transport.connect(address);
-    connections.push(connection);
+    connections.set(number, connection);
     const replica = createRemoteReplica({ ...options, member: number }, { ...ports, connection });
     channels.set(number, createMemberChannel({ member: number }, replica, ports));
     const ping: ProbedPeer['ping'] = ({ timeoutMs }) =>
@@ -49,8 +54,15 @@ export function connectPeers(identity: NodeIdentity, options: HeaderOptions, por
   return {
     probed,
     replica: (member) => channels.get(member),
+    askForReport: async (member, { floor, incarnations }, timeoutMs) => {
+      const header = requestHeader(options, ports, { deadlineMs: timeoutMs });
+      const request = { header, floor, incarnations: [...incarnations] };
+      const response = await connections.get(member)!.report(request, { timeoutMs });
+      openReplyHeader(response.header, member);
+      return toReport(response);
+    },
     close: () => {
-      for (const connection of connections) connection.close();
+      for (const connection of connections.values()) connection.close();
     },
   };
 }
@@ -66,10 +78,11 @@ async function pingPeer(
   const header = requestHeader(options, ports, { deadlineMs: timeoutMs });
   const shown = membership.directory();
   const response = await connection.ping({ header, directory: fromDirectory(shown) }, { timeoutMs });
-  openReplyHeader(response.header, number);
+  const { purgeFloor } = openReplyHeader(response.header, number);
   const receivedAtMonotonicMs = clock.monotonicMs();
   const peerWallMs = response.header?.wallTimeMs ?? 0;
   const peer = { member: number, peerWallMs, peerLeadMs: response.leadMs };
   fence.observePeer({ ...peer, sentAtMonotonicMs, receivedAtMonotonicMs });
   await membership.judged(number, shown, toJudgedAnswer(response));
+  ports.onAnswer(number, purgeFloor);
 }

@@ -54,8 +54,15 @@ function remote(
   const hlc = createHybridLogicalClock({}, { clock });
   const service = {
     ...createReplicaService(
-      { clusterId, self: () => self, incarnations: () => [] },
-      { hlc, clock, replica: replica as Replica, membership },
+      { clusterId, self: () => self, incarnations: () => [], purgeFloor: () => zeroTimestamp },
+      {
+        hlc,
+        clock,
+        replica: replica as Replica,
+        membership,
+        fence: { leadMs: () => 0 },
+        purger: undefined as never,
+      },
     ),
     ...change,
   };
@@ -68,7 +75,13 @@ function remote(
     digest: (request) => service.digest(request, context),
   } satisfies Partial<PeerConnection> as unknown as PeerConnection;
   const ports = { connection, hlc, clock, timers: systemTimers() };
-  const options = { clusterId, self: () => asker, incarnations: () => [], member: 2 };
+  const options = {
+    clusterId,
+    self: () => asker,
+    incarnations: () => [],
+    purgeFloor: () => zeroTimestamp,
+    member: 2,
+  };
   return createMemberChannel({ member: 2 }, createRemoteReplica(options, ports), ports);
 }
 
@@ -112,7 +125,7 @@ describe('a remote replica', () => {
     { ...facts, kind: 'already' },
     { ...facts, kind: 'newer', version: { timestamp: now, node: 5 }, previous },
     { ...facts, kind: 'newer', version: { timestamp: now, node: 5 }, previous: undefined },
-    { ...facts, kind: 'below-floor', purgeFloor: now },
+    { ...facts, kind: 'below-floor' },
     { ...facts, kind: 'abstained' },
     { ...facts, kind: 'refused', code: 'memory-full' },
   ];
@@ -122,7 +135,12 @@ describe('a remote replica', () => {
       ...writing(() => reply),
       repairBatch: () => Promise.resolve(writeAnswersOf([reply])),
     });
-    const repair = { record, timeoutMs: deadlineMs, isBackground: false };
+    const repair = {
+      record,
+      timeoutMs: deadlineMs,
+      evidence: { purgeFloor: zeroTimestamp, sources: [] },
+      isBackground: false,
+    };
     for (const got of [await write(replica, record, true), await replica.repair(repair)]) {
       const { hlcTime, ...rest } = got as WriteReply;
       expect(hlcTime).toBeGreaterThanOrEqual(now);
@@ -267,7 +285,7 @@ describe('a remote replica', () => {
   ])('believes nothing of a reply that lacks %s', async (_what, columns) => {
     const empty = Buffer.alloc(0);
     const results = { records: empty, newerVersions: empty, refusals: [], purgeFloors: [], ...columns };
-    const header = { epoch: 1, from: asked, hlcTime: now, wallTimeMs: 0, incarnations: [] };
+    const header = { epoch: 1, from: asked, hlcTime: now, wallTimeMs: 0, incarnations: [], purgeFloor: 0 };
     const replica = remote({}, { change: { write: () => Promise.resolve({ header, results }) } });
     expect(await write(replica, record)).toEqual({ kind: 'unreachable', sent: true });
   });

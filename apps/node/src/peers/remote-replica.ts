@@ -11,7 +11,13 @@ import {
   requestHeader,
 } from '../messages/message-header.js';
 import { toReadAnswers } from '../messages/read-results.js';
-import { toDigestReply, toRangeReply, toScanReply } from '../messages/reply-messages.js';
+import {
+  fromWords,
+  toCompareReply,
+  toDigestReply,
+  toRangeReply,
+  toScanReply,
+} from '../messages/reply-messages.js';
 import { asBuffer, noBytes } from '../messages/wire-bytes.js';
 import { toWriteAnswers } from '../messages/write-results.js';
 
@@ -44,7 +50,9 @@ export function createRemoteReplica(options: RemoteReplicaOptions, ports: Remote
       return toWriteAnswers(response.results, facts(response));
     },
     repairBatch: async (operation) => {
-      const request = { header: header(operation), records: asBuffer(operation.records) };
+      const { purgeFloor, sources } = operation.evidence;
+      const records = asBuffer(operation.records);
+      const request = { header: header(operation), records, purgeFloor, sources: [...sources] };
       const response = await connection.repair(request, giveUpAfter(operation));
       return toWriteAnswers(response.results, facts(response));
     },
@@ -67,6 +75,12 @@ export function createRemoteReplica(options: RemoteReplicaOptions, ports: Remote
       const request = { header: header(operation), ...page };
       const response = await connection.readRange(request, giveUpAfter(operation));
       return toRangeReply(response, facts(response));
+    },
+    compare: async (operation) => {
+      const { first, last, sums } = operation;
+      const request = { header: header(operation), first, last, sums: fromWords(sums) };
+      const response = await connection.compare(request, giveUpAfter(operation));
+      return toCompareReply(response, facts(response));
     },
     digest: async (operation) => {
       const request = { header: header(operation), partitions: [...operation.partitions] };

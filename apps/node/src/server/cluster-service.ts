@@ -1,5 +1,6 @@
 import { type DescribeResponse, MemberState, type PartitionOwners } from '@kv/proto';
 import type { ClockFence, HybridLogicalClock } from '@kv/hlc';
+import type { Purger } from '@kv/replication';
 import type { Durability, StorageEngine } from '@kv/storage';
 
 import type { Member } from '../cluster/members.js';
@@ -22,6 +23,7 @@ export interface ClusterServicePorts {
   readonly hlc: HybridLogicalClock;
   readonly fence: ClockFence;
   readonly clock: Clock;
+  readonly purger: Pick<Purger, 'blockers'>;
   /** As this node sees them now. */
   readonly members: () => readonly Member[];
   /** Takes reads and writes: not while its clock is wrong, since clients take their time from those who serve. */
@@ -32,7 +34,7 @@ const stateOf = { up: MemberState.UP, down: MemberState.DOWN } as const;
 
 export function createClusterService(
   { identity, durability, version, owners }: ClusterServiceOptions,
-  { engine, hlc, fence, clock, members, isServing }: ClusterServicePorts,
+  { engine, hlc, fence, clock, purger, members, isServing }: ClusterServicePorts,
 ): ClusterService {
   const startedMs = clock.monotonicMs();
   const partitions = owners.map((list): PartitionOwners => ({ members: [...list] }));
@@ -59,6 +61,13 @@ export function createClusterService(
         damagedPartitions: [...engine.suspectPartitions],
         serverTime: hlc.wallTime(),
         leadMs: Math.round(fence.leadMs()),
+        purging: {
+          remainderBytes: engine.purging.remainderBytes,
+          purgedRecords: engine.purging.purgedRecords,
+          blockers: purger
+            .blockers()
+            .map(({ member, ...blocker }) => ({ id: identity.peers[member - 1]!.id, ...blocker })),
+        },
       }),
   };
 }

@@ -4,7 +4,7 @@
  */
 import { KvError, toKvError } from '@kv/errors';
 import { type ClockFence, incarnationOf, memberOf } from '@kv/hlc';
-import { type Bits, countBits, type Replica, type WriteAnswers } from '@kv/replication';
+import { type Bits, countBits, type Purger, type Replica, type WriteAnswers } from '@kv/replication';
 import { countRecords } from '@kv/storage';
 
 import type { MembershipStatus } from '../cluster/membership-status.js';
@@ -18,13 +18,21 @@ import { fromJudgement, toDirectory } from '../messages/directory-messages.js';
 import { toKeys } from '../messages/key-column.js';
 import {
   checkedHeader,
+  checkedTimestamp,
   type CheckedHeader,
   type HeaderOptions,
   type HeaderPorts,
   replyHeader,
 } from '../messages/message-header.js';
 import { fromReadAnswers } from '../messages/read-results.js';
-import { fromDigestReply, fromRangeReply, fromScanReply } from '../messages/reply-messages.js';
+import {
+  fromCompareReply,
+  fromDigestReply,
+  fromRangeReply,
+  fromReport,
+  fromScanReply,
+  toWords,
+} from '../messages/reply-messages.js';
 import { fromWriteAnswers } from '../messages/write-results.js';
 import type { ReplicaService } from '../transport.js';
 
@@ -32,11 +40,12 @@ export interface ReplicaServicePorts extends HeaderPorts {
   readonly replica: Replica;
   readonly membership: Pick<MembershipStatus, 'judge' | 'note'>;
   readonly fence: Pick<ClockFence, 'leadMs'>;
+  readonly purger: Pick<Purger, 'report'>;
 }
 
 export function createReplicaService(options: HeaderOptions, ports: ReplicaServicePorts): ReplicaService {
-  const { replica, membership, fence } = ports;
-  const reply = () => replyHeader(options, ports);
+  const { replica, membership, fence, purger } = ports;
+  const reply = (purgeFloor = options.purgeFloor()) => replyHeader(options, ports, purgeFloor);
 
   /** A reply's header speaks for all of its results, so they must be of the incarnation that it names (rule 15). */
   async function ofOneIncarnation<Result>(work: Promise<Result>): Promise<Result> {
@@ -62,29 +71,36 @@ export function createReplicaService(options: HeaderOptions, ports: ReplicaServi
       const answers = await ofOneIncarnation(orNotApplied(work));
       return { header: reply(), results: fromWriteAnswers(answers, count) };
     },
-    repair: async ({ header, records }) => {
+    repair: async ({ header, records, purgeFloor, sources }) => {
       const { deadlineMs } = checkedHeader(header, options);
       const count = countRecords(records);
       checkCounts(count);
-      const answers = await ofOneIncarnation(orNotApplied(replica.repairBatch({ records, deadlineMs })));
+      const evidence = { purgeFloor: checkedTimestamp(purgeFloor), sources };
+      const answers = await ofOneIncarnation(
+        orNotApplied(replica.repairBatch({ records, evidence, deadlineMs })),
+      );
       return { header: reply(), results: fromWriteAnswers(answers, count) };
     },
     read: async ({ header, keys: column, wantValue }, { signal }) => {
       const { deadlineMs, at } = checkedHeader(header, options);
       const keys = toKeys(column);
       checkCounts(keys.length, wantValue);
+      // Rule 9: the floor from before the look.
+      const purgeFloor = options.purgeFloor();
       const answers = await ofOneIncarnation(replica.readBatch({ keys, wantValue, at, deadlineMs, signal }));
-      return fromReadAnswers(answers, { count: keys.length, wantValue, header: reply() });
+      return fromReadAnswers(answers, { count: keys.length, wantValue, header: reply(purgeFloor) });
     },
     scanPartition: async ({ header, ...page }, { signal }) => {
       const checked = checkedHeader(header, options);
       if (page.rebuild) await noteIncarnation(checked);
       const operation = { ...page, ...boundsOf(page, checked), signal };
-      return fromScanReply(await ofOneIncarnation(replica.scanPartition(operation)), reply());
+      const answer = await ofOneIncarnation(replica.scanPartition(operation));
+      return fromScanReply(answer, reply(answer.purgeFloor));
     },
     readRange: async ({ header, ...page }, { signal }) => {
       const operation = { ...page, ...boundsOf(page, checkedHeader(header, options)), signal };
-      return fromRangeReply(await ofOneIncarnation(replica.readRange(operation)), reply());
+      const answer = await ofOneIncarnation(replica.readRange(operation));
+      return fromRangeReply(answer, reply(answer.purgeFloor));
     },
     digest: async ({ header, partitions }, { signal }) => {
       const checked = checkedHeader(header, options);
@@ -93,6 +109,17 @@ export function createReplicaService(options: HeaderOptions, ports: ReplicaServi
       const { deadlineMs } = checked;
       const answer = await ofOneIncarnation(replica.digest({ partitions, deadlineMs, signal }));
       return fromDigestReply(answer, reply());
+    },
+    compare: async ({ header, first, last, sums }) => {
+      const { deadlineMs } = checkedHeader(header, options);
+      return fromCompareReply(
+        await replica.compare({ first, last, sums: toWords(sums), deadlineMs }),
+        reply(),
+      );
+    },
+    report: async ({ header, floor, incarnations }) => {
+      checkedHeader(header, options);
+      return fromReport(await purger.report({ floor: checkedTimestamp(floor), incarnations }), reply());
     },
     ping: async ({ header, directory }) => {
       checkedHeader(header, options);

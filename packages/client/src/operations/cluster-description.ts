@@ -46,6 +46,18 @@ export interface NodeStatus {
   readonly serverTimeMs: number;
   /** By how much that is ahead of its wall clock, since the clocks of most members were ahead and were put right. */
   readonly leadMs?: number;
+  /** Undefined: the node is of a release that purges nothing. */
+  readonly purging?: PurgingStatus | undefined;
+}
+
+/** How deleted and expired records are freed; `tombstones` counts those that wait for it. */
+export interface PurgingStatus {
+  /** Memory that they take. */
+  readonly remainderBytes: number;
+  /** Freed since the node started. */
+  readonly purgedRecords: number;
+  /** Members that purging waits for (`away`, `older-release`, `no-report`), or goes on without (`left-out`). */
+  readonly blockers: readonly { readonly id: string; readonly reason: string; readonly durationMs: number }[];
 }
 
 export function clusterDescriptionOf(response: DescribeResponse): ClusterDescription {

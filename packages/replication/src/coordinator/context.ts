@@ -27,6 +27,8 @@ export interface CoordinatorPorts {
    * throw, which is as good as nothing. Default: nobody knows, and each previous record is shown.
    */
   readonly peek?: ((key: Uint8Array) => RecordView | undefined) | undefined;
+  /** Of the newest purge round that this member entered. Default: there was none. */
+  readonly purgeFloor?: (() => Timestamp) | undefined;
   readonly timestamps: TimestampIssuer;
   readonly hlc: HybridLogicalClock;
   readonly clock: Clock;

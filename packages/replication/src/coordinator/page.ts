@@ -77,7 +77,7 @@ class PageScan extends Operation<ScanInput, ScanEffect, MergedPage> {
         this.resolve(effect);
         return;
       case 'repair':
-        readRepair.repair(effect.record, effect.to);
+        readRepair.repair(effect);
         return;
       case 'failed':
         this.reject(this.#error(effect));

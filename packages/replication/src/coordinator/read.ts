@@ -82,7 +82,7 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
         this.#writeBack(effect);
         return;
       case 'repair':
-        readRepair.repair(effect.record, effect.to);
+        readRepair.repair(effect);
         return;
       case 'clash':
         counters.versionClashes += 1;
@@ -110,8 +110,8 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
     }
   }
 
-  #writeBack({ round, record, to }: ReadEffect & { kind: 'write-back' }): void {
-    const request = { record: record.bytes, timeoutMs: this.timeLeftMs(), isBackground: false };
+  #writeBack({ round, record, evidence, to }: ReadEffect & { kind: 'write-back' }): void {
+    const request = { record: record.bytes, evidence, timeoutMs: this.timeLeftMs(), isBackground: false };
     for (const from of to) {
       void answerOf<WriteAnswer>(() => this.context.replica(from)?.repair(request)).then((answer) =>
         this.input({ kind: 'write-back-answer', from, round, record, answer }),

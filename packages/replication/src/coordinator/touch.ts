@@ -4,6 +4,7 @@
  * As a version of its own that would be a lost update, for whatever was put between the two would be beaten. So it is stored as a
  * version just above the one that was read (rule 10 has the store of a version that was not issued for it): a few counters of its
  * timestamp further, by an incarnation that no member has. Every write that came later is newer, and stays.
+ * A value below the purge floor is stored just above the floor instead, since replicas take no write below it (rule 18).
  */
 import { incarnationOf, physicalMs, type Timestamp, type Version } from '@kv/hlc';
 
@@ -19,10 +20,14 @@ export function createTouch(context: Context, { get, put }: Pick<Promises, 'get'
   return async ({ key, ttlMs }, options = {}) => {
     const { clock } = context;
     const endsAtMs = clock.monotonicMs() + (options.timeoutMs ?? Infinity);
+    const floor = context.purgeFloor?.() ?? 0;
     const read = await get({ key, consistency: 'quorum' }, options);
     if (!read.found) return false;
     touches = (touches + 1) % touchesAtOnceMax;
-    const version = revisionOf(read.version, { by: context.options.node(), number: touches });
+    const version = revisionOf(Math.max(read.version.timestamp, floor), {
+      by: context.options.node(),
+      number: touches,
+    });
     const write = {
       ...{ key, value: read.value, wantPrevious: false },
       // A time to live counts from the version.
@@ -38,7 +43,7 @@ export function createTouch(context: Context, { get, put }: Pick<Promises, 'get'
 const touchesAtOnceMax = 64;
 
 function revisionOf(
-  { timestamp }: Version,
+  timestamp: number,
   { by, number }: { readonly by: number; readonly number: number },
 ): Version {
   return { timestamp: (timestamp + 1 + number) as Timestamp, node: by - incarnationOf(by) + noIncarnation };

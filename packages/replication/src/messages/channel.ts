@@ -1,5 +1,6 @@
 import type { Timestamp } from '@kv/hlc';
 
+import type { Evidence } from '../purge/evidence.js';
 import type { AnswersReceiver, ReadAnswers, WriteAnswers } from './answers.js';
 import { mayHaveBeenSent, type Replica } from './replica.js';
 import { notSent, perhapsSent, type Unreachable, type WriteReply } from './replies.js';
@@ -12,7 +13,7 @@ import type { VersionColumn } from './version-column.js';
  * What it owes is what a `Replica` owes. In addition: each request is answered exactly once, whatever goes wrong, and
  * never before it returned.
  */
-export interface ReplicaChannel extends Pick<Replica, 'scanPartition' | 'readRange' | 'digest'> {
+export interface ReplicaChannel extends Pick<Replica, 'scanPartition' | 'readRange' | 'digest' | 'compare'> {
   write(request: WriteRequest, receiver: AnswersReceiver<WriteAnswers>): void;
   read(request: ReadRequest, receiver: AnswersReceiver<ReadAnswers>): void;
   /** Rejects with `ReplicaUnreachable` if there is no reply. */
@@ -49,6 +50,7 @@ export interface ReadRequest extends Bounds {
 export interface RepairRequest {
   /** Exactly one encoded record, checksum verified where it was read. */
   readonly record: Uint8Array;
+  readonly evidence: Evidence;
   /** Time left for it, in milliseconds. */
   readonly timeoutMs: number;
   /** Nobody waits for it: what clients wait for goes first. */

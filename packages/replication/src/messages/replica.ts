@@ -1,8 +1,10 @@
 import type { Timestamp } from '@kv/hlc';
+import type { HashRange } from '@kv/storage';
 
+import type { Evidence } from '../purge/evidence.js';
 import type { ReadAnswers, WriteAnswers } from './answers.js';
 import type { Bits } from './bits.js';
-import type { DigestReply, ScanReply } from './replies.js';
+import type { CompareReply, DigestReply, ScanReply } from './replies.js';
 import type { VersionColumn } from './version-column.js';
 
 /**
@@ -35,6 +37,8 @@ export interface Replica {
   readRange(operation: RangeOperation): Promise<ScanReply>;
   /** Of durable state (rule 7), to compare copies without reading them. Records that come in meanwhile may or may not be in it. */
   digest(operation: DigestOperation): Promise<DigestReply>;
+  /** Narrows down where two copies differ. Only a hint: records are then read and repaired like any others. */
+  compare(operation: CompareOperation): Promise<CompareReply>;
 }
 
 export interface WriteBatch extends Bounds {
@@ -48,6 +52,7 @@ export interface WriteBatch extends Bounds {
 export interface RepairBatch extends Bounds {
   /** Laid end to end. */
   readonly records: Uint8Array;
+  readonly evidence: Evidence;
 }
 
 export interface ReadBatch extends Bounds {
@@ -101,6 +106,11 @@ export interface KeyBounds {
 
 export interface DigestOperation extends Bounds {
   readonly partitions: readonly number[];
+}
+
+export interface CompareOperation extends Bounds, HashRange {
+  /** Of the asking copy, one for each leaf (`leaves.ts`). */
+  readonly sums: Uint32Array;
 }
 
 /**

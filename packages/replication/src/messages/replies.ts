@@ -7,7 +7,7 @@ import type { RecordHead, RecordView } from '@kv/storage';
 export interface ReplyFacts {
   /** The replica's clock when it replied, not below the `at` of the request (rule 16). */
   readonly hlcTime: Timestamp;
-  /** Of the key's partition: versions below it are purged there (rule 9); 0 = nothing purged. */
+  /** Of the newest purge round that the replica had durably entered before it looked (rule 9); 0 = none. */
   readonly purgeFloor: Timestamp;
   /** Of the cluster's view, durable at the replica before it replied (rule 21). */
   readonly epoch: number;
@@ -30,7 +30,7 @@ export interface Refusal {
  * - `stored`: durable, and nothing newer is here. `previous`: what it replaced, where that was wanted and there was any.
  * - `already`: this very version is here, durable.
  * - `newer`: a newer version is here, durable. `previous`: its record, where that was wanted.
- * - `below-floor`: not stored, and no acknowledgement; answers repairs only (rule 18).
+ * - `below-floor`: not stored, and no acknowledgement: too old a write, or a repair on old evidence (rules 9, 18).
  * - `abstained`: taken in, by a replica that may have lost records: it counts for nothing (rule 14).
  *
  * An append whose durability failed is none of these: whether it is stored is not known, as if there had been no reply.
@@ -68,6 +68,8 @@ export type ScanReply = ReplyFacts &
         readonly suspects?: readonly number[] | undefined;
         /** The replica may have lost records of this partition; told only where `rebuild` was asked. */
         readonly suspect?: boolean | undefined;
+        /** Of one partition: how far it is purged there. */
+        readonly purgedBelow?: Timestamp | undefined;
       }
     | Refusal
   );
@@ -79,6 +81,7 @@ export type PartitionDigest =
       readonly words: Uint32Array;
       /** The replica may have lost records of the partition (rule 14). */
       readonly suspect: boolean;
+      readonly purgedBelow: Timestamp;
     }
   | Refusal;
 
@@ -91,6 +94,14 @@ export type DigestReply = ReplyFacts &
       }
     | Refusal
   );
+
+export type CompareReply = ReplyFacts & ((Differences & { readonly kind: 'differences' }) | Refusal);
+
+/** The leaves whose sums differ, and what the replica holds in them. */
+export interface Differences {
+  readonly leaves: readonly number[];
+  readonly held: readonly { readonly key: Uint8Array; readonly head: RecordHead }[];
+}
 
 /** There was no reply. `sent: false`: the request was handed to no transport, and never will be (rule 12). */
 export interface Unreachable {
@@ -120,24 +131,9 @@ export function tellsVersion(answer: WriteAnswer): boolean {
   return isClean(answer) || answer.kind === 'newer';
 }
 
-/**
- * Rule 10: the reserved version is too old, below the replica's floor, or too far ahead of its clock. `newer` because of a floor
- * tells of no newer record, so it does not acknowledge this one as others do (rule 18).
- */
-export function refusesReserved(answer: WriteAnswer, version: Version): boolean {
-  switch (answer.kind) {
-    case 'below-floor':
-      return true;
-    case 'newer':
-      return answer.purgeFloor > version.timestamp;
-    case 'refused':
-      return answer.code === 'clock-drift';
-    case 'stored':
-    case 'already':
-    case 'abstained':
-    case 'unreachable':
-      return false;
-  }
+/** Rule 10: the reserved version is too old, below the replica's floor, or too far ahead of its clock. */
+export function refusesReserved(answer: WriteAnswer): boolean {
+  return answer.kind === 'below-floor' || (answer.kind === 'refused' && answer.code === 'clock-drift');
 }
 
 /** Refused before appending, or never handed to a transport. `newer` is no such refusal (rule 12). */

@@ -66,6 +66,13 @@ export interface Decisions {
   /** Rule 16: a record that lives by the reader's time and not by a replica's is asked for again, at that time. */
   readonly asksExpiredAgain: () => boolean;
 
+  /** Rule 9: the floor that a write-back names: of the reply that showed the record, not the highest that was heard. */
+  readonly evidenceFloor: (floors: { readonly shown: Timestamp; readonly highest: Timestamp }) => Timestamp;
+  /** Rule 18: another owner reports the same digest. */
+  readonly isReportedToo: (isSame: boolean) => boolean;
+  /** Rule 35: a proof does without this owner. */
+  readonly purgesWithout: (owner: { readonly isLeftOut: boolean; readonly isAway: boolean }) => boolean;
+
   /** Rule 24: by what a client tells the records of two owners apart. */
   readonly recordIdentity: (record: RecordView) => Uint8Array;
   /** Rule 25: the version that is reserved for one write, of one that was issued for it. */
@@ -120,6 +127,10 @@ export const soundDecisions: Decisions = {
     mergedUnsuspected > replicationFactor - writeQuorum || merged >= others,
   countsIncarnation: (replied, newestKnown) => replied >= newestKnown,
   asksExpiredAgain: () => true,
+
+  evidenceFloor: ({ shown }) => shown,
+  isReportedToo: (isSame) => isSame,
+  purgesWithout: ({ isLeftOut }) => isLeftOut,
 
   recordIdentity: (record) => headOf(record).bytes,
   versionReserved: (issued) => issued,

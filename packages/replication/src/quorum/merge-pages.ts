@@ -2,6 +2,8 @@
 import { type RecordView, viewRecords } from '@kv/storage';
 
 import type { ScanReply } from '../messages/replies.js';
+import { evidenceOf } from '../purge/evidence.js';
+import type { Repair } from '../repair/read-repair.js';
 import { compareHeld, newestRecord } from './newest-record.js';
 import type { Ownership } from './ownership.js';
 
@@ -11,7 +13,7 @@ export interface MergedPages {
   /** The newest of each key, tombstones and expired ones included. */
   readonly records: readonly RecordView[];
   /** Replicas that do not hold the newest. */
-  readonly repairs: readonly { readonly record: RecordView; readonly to: readonly number[] }[];
+  readonly repairs: readonly Repair[];
   /**
    * The horizon: the first of the last keys of pages that have more behind them. Up to it every replica asked has told what it
    * holds; what comes behind it belongs to the next page. Undefined = to the end.
@@ -64,35 +66,36 @@ function mergeByKey(
   const lastKeys = cursors.map(({ page, records }) => (page.more ? records.at(-1)?.key : undefined));
   const next = firstOf(lastKeys, sign);
   const merged: RecordView[] = [];
-  const repairs: MergedPages['repairs'][number][] = [];
+  const repairs: Repair[] = [];
   for (;;) {
     const nextKeys = cursors.map((cursor) => cursor.key);
     const key = firstOf(nextKeys, sign);
     if (key === undefined || (next !== undefined && sign * Buffer.compare(key, next) > 0)) break;
-    const shown = cursors.map((cursor) => ({
-      ...shownAt(cursor, key),
-      member: cursor.member,
-      cursor,
-    }));
+    const shown = cursors.map((cursor) => ({ record: shownAt(cursor, key), cursor }));
     const keyHash = shown.find(({ record }) => record !== undefined)!.record!.keyHash;
     const counting = shown.filter(({ cursor }) => tellsOf(cursor, keyHash, ownership));
-    const newest = newestRecord(counting);
+    const newest = newestRecord(counting.map(({ record }) => record));
     if (newest === undefined) continue;
     merged.push(newest);
     const stale = counting.filter(({ record }) => record === undefined || compareHeld(record, newest) < 0);
-    if (stale.length > 0) repairs.push({ record: newest, to: stale.map(({ member }) => member) });
+    if (stale.length === 0) continue;
+    const { member, page } = counting.find(({ record }) => record === newest)!.cursor;
+    repairs.push({
+      record: newest,
+      evidence: evidenceOf(member, page),
+      to: stale.map(({ cursor }) => cursor.member),
+    });
   }
   return { records: merged, repairs, next };
 }
 
 /** What the page shows of the key; its cursor goes behind it. */
-function shownAt(cursor: Cursor, key: Uint8Array) {
-  const { purgeFloor } = cursor.page;
-  if (cursor.key === undefined || !isEqual(cursor.key, key)) return { record: undefined, purgeFloor };
+function shownAt(cursor: Cursor, key: Uint8Array): RecordView | undefined {
+  if (cursor.key === undefined || !isEqual(cursor.key, key)) return undefined;
   const record = cursor.records[cursor.index]!;
   cursor.index += 1;
   cursor.key = cursor.records[cursor.index]?.key;
-  return { record, purgeFloor };
+  return record;
 }
 
 function tellsOf({ member, page }: Cursor, keyHash: number, ownership: Ownership | undefined): boolean {

@@ -1,48 +1,15 @@
-import { compareVersions, type Timestamp, zeroTimestamp } from '@kv/hlc';
+import { compareVersions } from '@kv/hlc';
 import { compareRecords, type RecordHead } from '@kv/storage';
 
-/** What one replica showed for a key: the record, or what identifies it. */
-export interface Shown<Record extends RecordHead> {
-  /** Undefined = absent. */
-  readonly record: Record | undefined;
-  /** Of the key's partition at that replica. */
-  readonly purgeFloor: Timestamp;
-}
-
-/**
- * The newest version among what replicas showed; tombstones and expired records take part like any other.
- *
- * Rule 9: where a replica shows "absent, with purge floor F", a version older than F is dead: its tombstone was purged
- * there, and another replica has not yet. (Else: the delete is forgotten, the value comes back.)
- */
-export function newestRecord<Record extends RecordHead>(shown: Iterable<Shown<Record>>): Record | undefined {
-  const search = new NewestSearch<Record>();
-  for (const { record, purgeFloor } of shown) {
-    if (record === undefined) search.absent(purgeFloor);
-    else search.found(record);
+/** The newest among what replicas showed; tombstones and expired records take part like any other. Undefined = absent. */
+export function newestRecord<Record extends RecordHead>(
+  shown: readonly (Record | undefined)[],
+): Record | undefined {
+  let newest: Record | undefined;
+  for (const record of shown) {
+    if (record !== undefined && (newest === undefined || compareHeld(record, newest) > 0)) newest = record;
   }
-  return search.newest();
-}
-
-/** The same, one at a time: a read looks after every reply. */
-export class NewestSearch<Record extends RecordHead> {
-  #newest: Record | undefined;
-  #floor: Timestamp = zeroTimestamp;
-
-  found(record: Record): void {
-    if (this.#newest === undefined || compareHeld(record, this.#newest) > 0) this.#newest = record;
-  }
-
-  absent(purgeFloor: Timestamp): void {
-    if (purgeFloor > this.#floor) this.#floor = purgeFloor;
-  }
-
-  newest(): Record | undefined {
-    const newest = this.#newest;
-    if (newest === undefined || this.#floor === zeroTimestamp) return newest;
-    // Dead versions are older than live ones, so only the newest needs to be looked at.
-    return newest.version.timestamp < this.#floor ? undefined : newest;
-  }
+  return newest;
 }
 
 /**

@@ -50,7 +50,7 @@ describe('rule 8: the newest version, and only once a write quorum holds it', ()
   it('rule 8: otherwise it is written back to the stale replica, and the answer waits', () => {
     const core = started();
     answer(core, 1, found(v5));
-    expect(answer(core, 2, found(v9))).toEqual([{ kind: 'write-back', round: 1, record: v9, to: [1] }]);
+    expect(answer(core, 2, found(v9))).toMatchObject([{ kind: 'write-back', round: 1, record: v9, to: [1] }]);
     expect(writtenBack(core, 1, v9, stored)).toEqual([
       { kind: 'answered', result: { kind: 'found', record: v9 } },
     ]);
@@ -77,7 +77,7 @@ describe('rule 8: the newest version, and only once a write quorum holds it', ()
     ]);
     expect(answer(core, 3, found(v9), 1)).toEqual([]);
     answer(core, 1, absent(20), 2);
-    expect(answer(core, 2, found(v9), 2)).toEqual([
+    expect(answer(core, 2, absent(10), 2)).toEqual([
       { kind: 'answered', result: { kind: 'not-found', version: undefined } },
     ]);
   });
@@ -93,7 +93,9 @@ describe('rule 8: the newest version, and only once a write quorum holds it', ()
     const core = started();
     answer(core, 1, absent());
     answer(core, 2, found(v5));
-    expect(answer(core, 3, found(v9))).toEqual([{ kind: 'write-back', round: 1, record: v9, to: [1, 2] }]);
+    expect(answer(core, 3, found(v9))).toMatchObject([
+      { kind: 'write-back', round: 1, record: v9, to: [1, 2] },
+    ]);
     expect(writtenBack(core, 1, v5, stored)).toEqual([]);
     expect(writtenBack(core, 2, v9, stored)).toMatchObject([
       { kind: 'answered', result: { record: { version: v9.version } } },
@@ -131,16 +133,18 @@ describe('rule 8: the newest version, and only once a write quorum holds it', ()
   });
 });
 
-describe('rule 9: absent with a purge floor', () => {
-  it('rule 9: a value older than the floor is dead, one at it or above is alive', () => {
-    const dead = started();
-    answer(dead, 1, absent(6));
-    expect(answer(dead, 2, found(v5))).toEqual([
-      { kind: 'answered', result: { kind: 'not-found', version: undefined } },
+describe('rule 9: evidence', () => {
+  it('rule 9: a write-back names the round of the owner that showed the record, not a later one', () => {
+    const core = started();
+    answer(core, 1, absent(8));
+    const shown = facts({ purgeFloor: at(6), incarnations: [{ member: 2, incarnation: 3 }] });
+    expect(answer(core, 2, { kind: 'found', record: v5, ...shown })).toMatchObject([
+      {
+        kind: 'write-back',
+        to: [1],
+        evidence: { purgeFloor: at(6), sources: [{ member: 2, incarnation: 3 }] },
+      },
     ]);
-    const alive = started();
-    answer(alive, 1, absent(5));
-    expect(answer(alive, 2, found(v5))).toMatchObject([{ kind: 'write-back', to: [1] }]);
   });
 });
 
@@ -281,7 +285,7 @@ describe('one record, and heads of the others', () => {
   it('rule 8: a head that is older is written back to, with the record', () => {
     const core = asked();
     answer(core, 2, head(v5));
-    expect(answer(core, 1, found(v9))).toEqual([{ kind: 'write-back', round: 1, record: v9, to: [2] }]);
+    expect(answer(core, 1, found(v9))).toMatchObject([{ kind: 'write-back', round: 1, record: v9, to: [2] }]);
     expect(writtenBack(core, 2, v9, stored)).toMatchObject([{ kind: 'answered' }]);
   });
 

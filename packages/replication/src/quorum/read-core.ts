@@ -18,10 +18,11 @@ import { isExpired, type RecordHead, type RecordView } from '@kv/storage';
 
 import { readRoundsMax } from '../limits.js';
 import { heldBy, type ReadAnswer, type WriteAnswer } from '../messages/replies.js';
+import { type Evidence, evidenceOf } from '../purge/evidence.js';
 import type { Core, OperationEvent } from './core.js';
 import { type Decisions, soundDecisions } from './decisions.js';
 import { incarnationOf, Incarnations, type Telling } from './incarnations.js';
-import { compareHeld, NewestSearch, versionsClash } from './newest-record.js';
+import { compareHeld, newestRecord, versionsClash } from './newest-record.js';
 import { type Failure, judgeFailure } from './failure.js';
 import { holds, isSilent, type ReadOwner, replied, silentOwner } from './read-owner.js';
 
@@ -78,11 +79,17 @@ export type ReadEffect =
       readonly kind: 'write-back';
       readonly round: number;
       readonly record: RecordView;
+      readonly evidence: Evidence;
       readonly to: readonly number[];
     }
   | { readonly kind: 'answered'; readonly result: ReadResult }
   /** Repair these replicas when there is room; nobody waits. */
-  | { readonly kind: 'repair'; readonly record: RecordView; readonly to: readonly number[] }
+  | {
+      readonly kind: 'repair';
+      readonly record: RecordView;
+      readonly evidence: Evidence;
+      readonly to: readonly number[];
+    }
   /** Alarm: replicas hold different bytes under one version (rule 17). */
   | { readonly kind: 'clash'; readonly version: Version }
   | { readonly kind: 'failed'; readonly failure: Failure };
@@ -177,7 +184,7 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
         }
         return this.#judge();
       case 'below-floor':
-        // It was purged while this read looked elsewhere (rule 8): what was read is no longer true.
+        // It may have been deleted and purged since it was shown (rule 9).
         return this.#ask();
       case 'abstained':
       case 'refused':
@@ -247,18 +254,28 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
       to.push(owner.member);
     }
     if (to.length === 0) return nothing;
-    if (kind === 'repair') return [{ kind, record: newest, to }];
-    return [{ kind, round: this.#round, record: newest, to }];
+    const evidence = this.#evidenceOf(newest);
+    if (kind === 'repair') return [{ kind, record: newest, evidence, to }];
+    return [{ kind, round: this.#round, record: newest, evidence, to }];
+  }
+
+  /** Rule 9: of the owner that showed it in the newest purge round. */
+  #evidenceOf(record: RecordView): Evidence {
+    let best: Evidence | undefined;
+    let highest = zeroTimestamp;
+    for (const { member, answer } of this.#owners) {
+      if (answer === undefined || answer.kind === 'unreachable') continue;
+      if (answer.purgeFloor > highest) highest = answer.purgeFloor;
+      const held = heldBy(answer);
+      if (held === undefined || compareHeld(held, record) !== 0) continue;
+      if (best === undefined || answer.purgeFloor > best.purgeFloor) best = evidenceOf(member, answer);
+    }
+    const { purgeFloor: shown, sources } = best!;
+    return { purgeFloor: this.#decisions.evidenceFloor({ shown, highest }), sources };
   }
 
   #newest(): RecordHead | undefined {
-    const search = new NewestSearch<RecordHead>();
-    for (const { answer } of this.#owners) {
-      if (answer?.kind === 'found') search.found(answer.record);
-      else if (answer?.kind === 'head') search.found(answer.head);
-      else if (answer?.kind === 'absent') search.absent(answer.purgeFloor);
-    }
-    return search.newest();
+    return newestRecord(this.#owners.map(({ answer }) => heldBy(answer)));
   }
 
   /** Of tombstones and expired records like any other, and of what was purged (rule 18). */

@@ -14,6 +14,7 @@ import { isExpired, type RecordView } from '@kv/storage';
 
 import { readRoundsMax } from '../limits.js';
 import type { ScanReply } from '../messages/replies.js';
+import type { Repair } from '../repair/read-repair.js';
 import type { Core, OperationEvent } from './core.js';
 import { type Decisions, soundDecisions } from './decisions.js';
 import { Incarnations } from './incarnations.js';
@@ -58,7 +59,7 @@ export type ScanEffect =
       readonly next: Uint8Array | undefined;
     }
   /** Repair these replicas when there is room; nobody waits. */
-  | { readonly kind: 'repair'; readonly record: RecordView; readonly to: readonly number[] }
+  | ({ readonly kind: 'repair' } & Repair)
   | { readonly kind: 'failed'; readonly failure: Failure };
 
 export function createScanCore(options: ScanCoreOptions): Core<ScanInput, ScanEffect> {
@@ -175,7 +176,8 @@ class PageScan implements Core<ScanInput, ScanEffect> {
       return this.#proceed();
     }
     const { records, repairs, next } = merged;
-    if (this.#isTorn(pages, records)) return this.#begin();
+    if (this.#isTorn(pages, records) || repairs.some((repair) => mayBePurged(repair, pages)))
+      return this.#begin();
     this.#concluded = true;
     const atMs = physicalMs(this.#at);
     const live = records.filter((record) => !record.tombstone && !isExpired(record, atMs));
@@ -210,6 +212,12 @@ class PageScan implements Core<ScanInput, ScanEffect> {
     const failure = judgeFailure({ why, owners, required: this.#required, received, answers });
     return [{ kind: 'failed', failure }];
   }
+}
+
+/** Rule 9: those who lack the record entered a later round than who showed it, in which its tombstone may have gone. */
+function mayBePurged({ record, evidence, to }: Repair, pages: ReadonlyMap<number, PageReply>): boolean {
+  const seenAt = Math.max(evidence.purgeFloor, record.version.timestamp);
+  return to.some((member) => pages.get(member)!.purgeFloor > seenAt);
 }
 
 /** An empty page with more behind it would make the scan ask for it for ever: no reply at all. */

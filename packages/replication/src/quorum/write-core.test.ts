@@ -230,11 +230,6 @@ describe('rule 10: a write with a reserved version', () => {
   it.each([
     ['drift', refused('clock-drift'), 'clock-drift'],
     ['the floor', belowFloor, 'timeout'],
-    [
-      'the promise of a floor',
-      { ...newer(recordAt(90)), ...facts({ purgeFloor: version(90).timestamp }) },
-      'timeout',
-    ],
   ] as const)(
     'rule 10: refused by %s it has expired: unknown, never another timestamp',
     (_name, no, code) => {

@@ -186,7 +186,7 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
     let accepted = 0;
     let refused = 0;
     for (const answer of this.#answers.values()) {
-      if (refusesReserved(answer, this.#version)) refused += 1;
+      if (refusesReserved(answer)) refused += 1;
       else if (tellsVersion(answer)) accepted += 1;
     }
     if (accepted >= required) return this.#acknowledge(tellsVersion);

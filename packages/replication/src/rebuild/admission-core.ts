@@ -17,6 +17,8 @@
  * state (as in rule 14). It is no matter of taste: if two of three new members could begin without the third, then so
  * could a wiped member and a new one beside a third that holds acknowledged data and is away for a moment.
  */
+import { nextIncarnation } from '@kv/storage';
+
 import type { DirectoryVerdict } from './directory.js';
 
 export interface AdmissionOptions {
@@ -96,7 +98,7 @@ class Admission implements AdmissionCore {
       // About an incarnation that is no longer this one's, by a peer that knows this one: asked again, it will know better.
       if (shown < this.#incarnation && remembered <= this.#incarnation) return nothing;
       this.#phase = 'beginning';
-      const incarnation = Math.max(remembered, this.#incarnation) + 1;
+      const incarnation = nextIncarnation(Math.max(remembered, this.#incarnation));
       return [{ kind: 'begin-incarnation', incarnation }];
     }
     if (shown !== this.#incarnation) return nothing;

@@ -1,7 +1,7 @@
 /** One data directory of a member, as it shows itself and as its peers remember it (rule 15). */
 export interface Directory {
   readonly member: number;
-  /** 1 for the first; one more after each loss. */
+  /** 1 for the first; the next odd one after each loss. Even: its peers purged without it (rule 35). */
   readonly incarnation: number;
   /** Drawn at random when the directory was made; empty where only the incarnation is known. */
   readonly id: string;

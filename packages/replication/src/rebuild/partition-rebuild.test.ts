@@ -3,7 +3,7 @@ import { createHybridLogicalClock, plusMs, type Timestamp, timestampOf } from '@
 import { openEngine, type RecordView } from '@kv/storage';
 import { createManualClock, createManualTimers } from '@kv/testing';
 
-import { epochMs, facts, recordAt } from '../../test/model/core-harness.js';
+import { at, epochMs, facts, recordAt } from '../../test/model/core-harness.js';
 import type { Background } from '../repair/background.js';
 import { soundDecisions } from '../quorum/decisions.js';
 import { PartitionRebuild } from './partition-rebuild.js';
@@ -15,6 +15,7 @@ interface Source {
   isSuspect?: boolean;
   incarnation?: number;
   time?: Timestamp;
+  purgedBelow?: Timestamp;
   /** Called before each page. */
   onPage?(after: string): void;
 }
@@ -42,16 +43,24 @@ async function setUp(...sources: readonly Source[]) {
       if (source.isAway === true) return Promise.reject(new Error('away'));
       const left = (source.records ?? []).filter(({ key }) => Buffer.compare(key, after) > 0);
       const page = { kind: 'page', records: left.slice(0, 1), more: left.length > 1 };
-      return Promise.resolve({ ...page, suspect: source.isSuspect, ...factsOf(member) });
+      return Promise.resolve({
+        ...page,
+        suspect: source.isSuspect,
+        purgedBelow: source.purgedBelow ?? 0,
+        ...factsOf(member),
+      });
     },
   });
   const gatherer = {
     digest: (member: number) => {
       asked.push(member);
-      const { records = [], isAway, isSuspect = false } = sources[member - 2]!;
-      const isEqual = records.every((record) => engine.get(record.key) !== undefined);
+      const { records = [], isAway, isSuspect = false, purgedBelow = 0 } = sources[member - 2]!;
+      const isEqual = purgedBelow === 0 && records.every((record) => engine.get(record.key) !== undefined);
       const words = isEqual ? engine.digest(0) : new Uint32Array(2);
-      const answer = { digest: { kind: 'digest', words, suspect: isSuspect }, facts: factsOf(member) };
+      const answer = {
+        digest: { kind: 'digest', words, suspect: isSuspect, purgedBelow },
+        facts: factsOf(member),
+      };
       return Promise.resolve(isAway === true ? undefined : answer);
     },
   };
@@ -59,6 +68,7 @@ async function setUp(...sources: readonly Source[]) {
   const background = {
     ...{ engine, hlc, clock, replica, decisions: soundDecisions, timeoutMs: 100 },
     placement: { self: 1, owners: () => owners },
+    membership: { incarnations: () => [] },
     replicationFactor: owners.length,
     pacer: { run: async (work: () => Promise<{ result: unknown }>) => (await work()).result },
   } as unknown as Background;
@@ -115,6 +125,23 @@ describe('a copy that may have lost records', () => {
     expect(await rebuild.run()).toBe(true);
     expect(pages).toEqual(['', 'a', '', 'a']);
   });
+
+  it.each(['before', 'after'])(
+    'rule 18: goes by the owner that purged furthest, %s one that still has the value',
+    async (order) => {
+      const [deleted, own, late] = [
+        recordAt(3, { key: 'c' }),
+        recordAt(4, { key: 'd' }),
+        recordAt(9, { key: 'e' }),
+      ];
+      const sources = [{ records: [first], purgedBelow: at(8) }, { records: [deleted] }];
+      const { rebuild, engine, holds } = await setUp(...(order === 'before' ? sources : sources.reverse()));
+      engine.apply([own, late]);
+      expect(await rebuild.run()).toBe(true);
+      expect([first, deleted, own, late].filter(holds)).toEqual([first, late]);
+      expect(engine.purging.purgedBelow(0)).toBe(at(8));
+    },
+  );
 
   it('boundary conditions: of two copies the other one is enough, and of one there is nobody to ask', async () => {
     const two = await setUp({ records: [first] });

@@ -1,6 +1,6 @@
 /**
  * Makes copies alike that no read compares: on an interval every partition's digest is compared with those of its other
- * owners, and what differs twice is exchanged, both ways. Plain: a differing partition is walked as a whole.
+ * owners, and what differs twice is exchanged, both ways. Who hears that another copy was purged further purges as far.
  *
  * A partition that is being written differs at almost any moment, because the record is on its way: so it has to differ
  * again a little later, in a bucket that differed before. Suspect copies are left to the rebuild.
@@ -9,9 +9,10 @@
  * members do, and what is written while so many answers are on their way would seem to differ.
  */
 import { partitionsComparedAtOnce } from '../limits.js';
+import { incarnationOf } from '../quorum/incarnations.js';
 import type { Background } from './background.js';
-import type { DigestGatherer } from './digest-gatherer.js';
-import { exchangePartition } from './exchange.js';
+import type { DigestGatherer, GatheredDigest } from './digest-gatherer.js';
+import { Exchange } from './exchange.js';
 
 /** Running totals since the start. */
 export interface AntiEntropyCounters {
@@ -55,6 +56,7 @@ export class AntiEntropy {
   readonly #counters = { passes: 0, compared: 0, differed: 0, kept: 0, sent: 0, abandoned: 0 };
   #cancelTimer: () => void = () => undefined;
   #stopped = false;
+  #isResting = false;
 
   constructor(options: AntiEntropyOptions, background: Background, gatherer: DigestGatherer) {
     this.#options = options;
@@ -73,7 +75,16 @@ export class AntiEntropy {
   start(): void {
     if (this.#stopped || this.#shared.size === 0) return;
     const delayMs = (this.#options.intervalMs / 2) * (0.8 + 0.4 * this.#background.random.float());
-    this.#cancelTimer = this.#background.timers.after(delayMs, () => void this.#pass());
+    this.#isResting = true;
+    this.#cancelTimer = this.#background.timers.after(delayMs, () => this.wake());
+  }
+
+  /** Ends the rest between two passes: a member that was away has missed something. */
+  wake(): void {
+    if (this.#stopped || !this.#isResting) return;
+    this.#isResting = false;
+    this.#cancelTimer();
+    void this.#pass();
   }
 
   stop(): void {
@@ -97,18 +108,21 @@ export class AntiEntropy {
 
   async #compareWith(member: number, partitions: readonly number[]): Promise<void> {
     const before = await this.#differences(member, partitions);
-    if (before.size === 0 || this.#stopped) return;
+    const replica = this.#background.replica(member);
+    if (before.size === 0 || replica === undefined || this.#stopped) return;
     await this.#wait(this.#options.secondLookMs);
     const counters = this.#counters;
     const { differed, kept, sent } = counters;
-    for (const [partition, buckets] of await this.#differences(member, [...before.keys()])) {
-      const isWanted = (): boolean => this.#isWanted(partition);
-      if (!isWanted() || !buckets.some((bucket) => before.get(partition)!.includes(bucket))) continue;
-      const exchanged = await exchangePartition(this.#background, { partition, member }, isWanted);
-      counters.differed += 1;
-      counters.kept += exchanged.kept;
-      counters.sent += exchanged.sent;
-      if (!exchanged.complete) counters.abandoned += 1;
+    for (const some of this.#fromAnywhere(groupsOf([...before.keys()]))) {
+      const again = await this.#look(member, some);
+      if (again === undefined) break;
+      for (const [partition, buckets] of again) {
+        const isWanted = (): boolean => this.#isWanted(partition);
+        if (!isWanted() || !buckets.some((bucket) => before.get(partition)!.includes(bucket))) continue;
+        counters.differed += 1;
+        const exchange = new Exchange(this.#background, { partition, member, replica, isWanted, counters });
+        if (!(await exchange.run())) counters.abandoned += 1;
+      }
     }
     const moved = { kept: counters.kept - kept, sent: counters.sent - sent };
     if (moved.kept + moved.sent === 0) return;
@@ -119,26 +133,55 @@ export class AntiEntropy {
   /** A member that does not answer is not asked for the rest. */
   async #differences(member: number, partitions: readonly number[]): Promise<Differences> {
     const differences = new Map<number, readonly number[]>();
-    for (let first = 0; first < partitions.length; first += partitionsComparedAtOnce) {
-      if (first > 0) await this.#wait(this.#pauseMs);
-      const some = partitions.slice(first, first + partitionsComparedAtOnce);
-      const sound = some.filter((partition) => this.#isWanted(partition));
-      const answers = await Promise.all(sound.map((partition) => this.#gatherer.digest(member, partition)));
-      if (this.#stopped || (sound.length > 0 && answers.every((answer) => answer === undefined))) break;
-      for (const [index, answer] of answers.entries()) {
-        if (answer?.digest.kind !== 'digest' || answer.digest.suspect) continue;
-        this.#counters.compared += 1;
-        const partition = sound[index]!;
-        const buckets = differingBuckets(this.#background.engine.digest(partition), answer.digest.words);
-        if (buckets.length > 0) differences.set(partition, buckets);
-      }
+    for (const [index, some] of groupsOf(partitions).entries()) {
+      if (index > 0) await this.#wait(this.#pauseMs);
+      const found = await this.#look(member, some);
+      if (found === undefined) break;
+      for (const [partition, buckets] of found) differences.set(partition, buckets);
     }
     return differences;
   }
 
-  /** Suspect copies are left to the rebuild. */
+  /** @returns undefined if the member did not answer */
+  async #look(member: number, partitions: readonly number[]): Promise<Differences | undefined> {
+    const sound = partitions.filter((partition) => this.#isWanted(partition));
+    const answers = await Promise.all(sound.map((partition) => this.#gatherer.digest(member, partition)));
+    if (this.#stopped || (sound.length > 0 && answers.every((answer) => answer === undefined)))
+      return undefined;
+    const found = sound.map(
+      (partition, index) => [partition, this.#compare(partition, answers[index])] as const,
+    );
+    await this.#background.engine.purging.flush();
+    return new Map(found.filter(([, buckets]) => buckets.length > 0));
+  }
+
+  /** @returns the buckets that differ */
+  #compare(partition: number, answer: GatheredDigest): readonly number[] {
+    const { engine, placement } = this.#background;
+    const { purging } = engine;
+    if (answer?.digest.kind !== 'digest' || answer.digest.suspect || !this.#isWanted(partition)) return [];
+    // The others purged without this copy (rule 35): it is about to be rebuilt.
+    if (incarnationOf(placement.self, answer.facts) > engine.incarnation) return [];
+    const { words, purgedBelow } = answer.digest;
+    if (purgedBelow !== purging.purgedBelow(partition)) {
+      // Copies that are not purged alike would give each other their tombstones back.
+      if (purgedBelow <= purging.durableFloor) purging.purge(partition, purgedBelow);
+      return [];
+    }
+    this.#counters.compared += 1;
+    return differingBuckets(engine.digest(partition), words);
+  }
+
+  /** Members that notice the same at the same time begin at different places, and so move it once. */
+  #fromAnywhere<Item>(items: readonly Item[]): Item[] {
+    const first = Math.floor(this.#background.random.float() * items.length);
+    return [...items.slice(first), ...items.slice(0, first)];
+  }
+
+  /** Suspect copies are left to the rebuild, and one that was not admitted may turn out to be one. */
   #isWanted(partition: number): boolean {
-    return !this.#stopped && !this.#background.engine.suspectPartitions.has(partition);
+    const { engine, membership } = this.#background;
+    return !this.#stopped && membership.isAdmitted() && !engine.suspectPartitions.has(partition);
   }
 
   #wait(delayMs: number): Promise<void> {
@@ -146,6 +189,12 @@ export class AntiEntropy {
       this.#cancelTimer = this.#background.timers.after(delayMs, resolve);
     });
   }
+}
+
+function groupsOf(partitions: readonly number[]): number[][] {
+  const size = partitionsComparedAtOnce;
+  const length = Math.ceil(partitions.length / size);
+  return Array.from({ length }, (_, index) => partitions.slice(index * size, (index + 1) * size));
 }
 
 function differingBuckets(own: Uint32Array, other: Uint32Array): number[] {

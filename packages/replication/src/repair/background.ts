@@ -5,6 +5,8 @@ import type { Decisions } from '../quorum/decisions.js';
 import type { Clock, Placement, Random, Timers } from '../ports.js';
 import type { ReplicaObserver } from '../replica/local-ports.js';
 import type { ReplicaChannel } from '../messages/channel.js';
+import type { Incarnation } from '../messages/replies.js';
+import type { Knowledge } from '../purge/evidence.js';
 import type { Pacer } from './pacer.js';
 
 /** What rebuilding and anti-entropy share: this copy, the ways to the others, and a bound on what they take. */
@@ -12,10 +14,17 @@ export interface Background {
   readonly engine: StorageEngine;
   readonly hlc: HybridLogicalClock;
   readonly placement: Placement;
+  readonly membership: {
+    /** Whether this member counts (rule 15). */
+    isAdmitted(): boolean;
+    /** Whether all members know what this release added (rule 36). */
+    areRulesShared(): boolean;
+    incarnations(): readonly Incarnation[];
+  };
   /** N. */
   readonly replicationFactor: number;
   /** The way to another member; undefined = there is none now. */
-  replica(member: number): Pick<ReplicaChannel, 'repair' | 'scanPartition' | 'digest'> | undefined;
+  replica(member: number): ReplicaChannel | undefined;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
@@ -36,6 +45,10 @@ export interface Background {
  * could neither be rebuilt nor made equal to them.
  */
 export const anyTime = zeroTimestamp;
+
+export function knowledgeOf({ engine, membership }: Background): Knowledge {
+  return { purgeFloor: engine.purging.floor, incarnations: membership.incarnations() };
+}
 
 /** Owners of a partition, but this member. */
 export function otherOwners({ placement }: Background, partition: number): readonly number[] {

@@ -3,7 +3,8 @@ import type { RecordView } from '@kv/storage';
 
 import { scanPageBytesMax, scanPageRecordsMax } from '../limits.js';
 import type { ScanReply } from '../messages/replies.js';
-import { anyTime, type Background } from './background.js';
+import { type Evidence, isCurrent } from '../purge/evidence.js';
+import { anyTime, type Background, knowledgeOf } from './background.js';
 
 export type Page = ScanReply & { readonly kind: 'page' };
 
@@ -16,8 +17,20 @@ export interface PagePlace {
   readonly rebuild?: boolean;
 }
 
-/** @returns undefined if the other member gave none */
+/** At the background's pace. @returns undefined if the other member gave none, or it is wanted no longer */
 export async function fetchPage(
+  background: Background,
+  place: PagePlace,
+  isWanted: () => boolean,
+): Promise<Page | undefined> {
+  const page = await background.pacer.run(async () => {
+    const result = isWanted() ? await askForPage(background, place) : undefined;
+    return { bytes: bytesOf(result?.records ?? []), result };
+  });
+  return isWanted() ? page : undefined;
+}
+
+async function askForPage(
   background: Background,
   { partition, member, after, rebuild }: PagePlace,
 ): Promise<Page | undefined> {
@@ -35,8 +48,11 @@ export function nextAfter({ more, records }: Pick<Page, 'more' | 'records'>): Ui
   return more ? records.at(-1)?.key : undefined;
 }
 
-/** Keeps what is newer than here. @returns false if some record was refused for want of room */
-export function takeIn({ engine, observer }: Background, records: readonly RecordView[]): boolean {
+/** Keeps what is newer than here. @returns false if some record was refused for want of room, or all were for their evidence (rule 9) */
+export function takeIn(background: Background, records: readonly RecordView[], evidence: Evidence): boolean {
+  const { engine, observer } = background;
+  if (records.length === 0) return true;
+  if (!isCurrent(evidence, knowledgeOf(background))) return false;
   const results = engine.apply(records, { tellsPrevious: false });
   let isAllTaken = true;
   for (const [index, record] of records.entries()) {

@@ -1,8 +1,16 @@
 import type { RecordView } from '@kv/storage';
 
 import type { Context } from '../coordinator/context.js';
+import type { Evidence } from '../purge/evidence.js';
 
 type Surroundings = Pick<Context, 'counters' | 'options' | 'replica'>;
+
+/** A record that these members lack. */
+export interface Repair {
+  readonly record: RecordView;
+  readonly evidence: Evidence;
+  readonly to: readonly number[];
+}
 
 /** Sends the records that reads found missing, and waits for nothing. */
 export class ReadRepair {
@@ -15,16 +23,16 @@ export class ReadRepair {
   }
 
   /** Sends the record to these members if there is room, else forgets it: a later read finds the same disagreement. */
-  repair({ bytes }: RecordView, members: readonly number[]): void {
+  repair({ record: { bytes }, evidence, to }: Repair): void {
     const { counters, options } = this.#context;
-    for (const member of members) {
+    for (const member of to) {
       if (this.#bytesInFlight + bytes.length > options.repairBytesMax) {
         counters.repairsDropped += 1;
         continue;
       }
       this.#bytesInFlight += bytes.length;
       counters.repairsSent += 1;
-      void this.#send(bytes, member).then((done) => {
+      void this.#send(bytes, evidence, member).then((done) => {
         this.#bytesInFlight -= bytes.length;
         if (done) counters.repairsDone += 1;
         else counters.repairsFailed += 1;
@@ -33,9 +41,14 @@ export class ReadRepair {
   }
 
   /** Never rejects: a repair that failed is one that a later read makes good. */
-  async #send(record: Uint8Array, member: number): Promise<boolean> {
+  async #send(record: Uint8Array, evidence: Evidence, member: number): Promise<boolean> {
     try {
-      const request = { record, timeoutMs: this.#context.options.requestTimeoutMs, isBackground: false };
+      const request = {
+        record,
+        evidence,
+        timeoutMs: this.#context.options.requestTimeoutMs,
+        isBackground: false,
+      };
       const reply = await this.#context.replica(member)?.repair(request);
       return reply !== undefined && reply.kind !== 'refused' && reply.kind !== 'below-floor';
     } catch {

@@ -89,11 +89,16 @@ export class LocalGuard {
     return { kind: 'refused', code, ...this.facts() };
   }
 
-  facts(): ReplyFacts {
+  /** To be asked before records are looked at: what is shown must not pass for evidence of a later round (rule 9). */
+  get purgeFloor(): Timestamp {
+    return this.#ports.engine.purging.durableFloor;
+  }
+
+  facts(purgeFloor = this.purgeFloor): ReplyFacts {
     const { view } = this.#ports;
     return {
       hlcTime: this.#time(),
-      purgeFloor: zeroTimestamp,
+      purgeFloor,
       epoch: view.epoch(),
       incarnations: view.incarnations(),
     };

@@ -1,4 +1,4 @@
-import type { HybridLogicalClock } from '@kv/hlc';
+import type { HybridLogicalClock, Timestamp } from '@kv/hlc';
 import type { RecordView, StorageEngine } from '@kv/storage';
 
 import type { Incarnation } from '../messages/replies.js';
@@ -14,6 +14,15 @@ export interface LocalReplicaPorts {
 export interface ReplicaObserver {
   /** The record was taken in, be it durable or not. `repair`: by a write-back, a repair or a rebuild. */
   applied?(event: { readonly record: RecordView; readonly repair: boolean }): void;
+  /** It enters a purge round now. */
+  entering?(floor: Timestamp): void;
+  /** By the reports of these owners. */
+  proved?(event: {
+    readonly partition: number;
+    readonly floor: Timestamp;
+    readonly witnesses: readonly number[];
+  }): void;
+  leavingOut?(member: number): void;
 }
 
 /** What this member durably knows of the cluster (rule 21). */

@@ -2,11 +2,18 @@ import { type ErrorCode, isKvError, KvError } from '@kv/errors';
 import { physicalMs, plusMs, type Timestamp, timestampOf, zeroTimestamp } from '@kv/hlc';
 import { hashKey, type RecordView, type StoredRecord, viewRecords } from '@kv/storage';
 
-import { expiryAheadMs } from '../limits.js';
+import { comparedRecordsMax, expiryAheadMs } from '../limits.js';
 import { type ReadAnswers, sameAnswer } from '../messages/answers.js';
 import { PageOfBytes } from '../messages/page-of-bytes.js';
-import type { DigestOperation, RangeOperation, ReadBatch, ScanOperation } from '../messages/replica.js';
-import type { DigestReply, PartitionDigest, ScanReply } from '../messages/replies.js';
+import type {
+  CompareOperation,
+  DigestOperation,
+  RangeOperation,
+  ReadBatch,
+  ScanOperation,
+} from '../messages/replica.js';
+import type { CompareReply, DigestReply, PartitionDigest, ScanReply } from '../messages/replies.js';
+import { differencesFrom } from '../repair/leaves.js';
 import { type LocalGuard, startable } from './local-guard.js';
 import type { LocalReplicaPorts } from './local-ports.js';
 import { LocalReadAnswers, ReadResults } from './local-read-answers.js';
@@ -29,13 +36,14 @@ export class LocalReads {
     const { keys, at } = batch;
     const refusal = this.#guard.merge(at);
     if (refusal !== undefined) return sameAnswer(this.#guard.refuse(refusal));
+    const { purgeFloor } = this.#guard;
     const results = this.#look(keys);
     // Only what was read before the wait is shown: a record that came in since may not be durable itself.
     const failure = await this.#shown(at, results);
     if (failure !== undefined) results.hideRecords(failure);
     // They may have become suspect while they waited.
     if (!this.#guard.isCertain) this.#refuseSuspects(results);
-    return new LocalReadAnswers(results, batch.wantValue, this.#guard.facts());
+    return new LocalReadAnswers(results, batch.wantValue, this.#guard.facts(purgeFloor));
   }
 
   async scanPartition(operation: ScanOperation): Promise<ScanReply> {
@@ -46,13 +54,15 @@ export class LocalReads {
     if (refusal !== undefined) return guard.refuse(refusal);
     if (rebuild !== true && guard.abstains(partition)) return guard.refuse('unavailable');
     try {
+      const { purgeFloor } = guard;
+      const purgedBelow = this.#ports.engine.purging.purgedBelow(partition);
       const { page, more } = this.#collect(operation);
       for (const { position } of page) await guard.shown(position);
       const records = page.map(({ record }) => record);
       await this.#keepMerged(operation.at, () => records);
       const suspect = guard.abstains(partition);
       if (rebuild !== true && suspect) return guard.refuse('unavailable');
-      return { kind: 'page', records, more, suspect, ...guard.facts() };
+      return { kind: 'page', records, more, suspect, purgedBelow, ...guard.facts(purgeFloor) };
     } catch (error) {
       return guard.refuse(codeOf(error));
     }
@@ -66,6 +76,7 @@ export class LocalReads {
     const refusal = guard.merge(at) ?? (view.isAdmitted?.() === false ? 'unavailable' : undefined);
     if (refusal !== undefined) return guard.refuse(refusal);
     try {
+      const { purgeFloor } = guard;
       const suspects = new Set(engine.suspectPartitions);
       const range = { from: boundOf(from), before: boundOf(before), reverse };
       const found = await engine.readRange(range, { recordsMax: limit, bytesMax, isFew });
@@ -75,7 +86,9 @@ export class LocalReads {
       await this.#keepMerged(at, () => viewRecords(bytes));
       // A partition counts if it was certain all the time.
       for (const partition of engine.suspectPartitions) suspects.add(partition);
-      if (view.isAdmitted?.() === false) return guard.refuse('unavailable');
+      // The page took several turns: what it lacks may have been purged in a round that it does not name.
+      if (view.isAdmitted?.() === false || guard.purgeFloor !== purgeFloor)
+        return guard.refuse('unavailable');
       return new PageOfBytes(bytes, { more, suspects: [...suspects] }, guard.facts());
     } catch (error) {
       return guard.refuse(codeOf(error));
@@ -94,12 +107,29 @@ export class LocalReads {
     }
   }
 
+  compare(operation: CompareOperation): CompareReply {
+    const guard = this.#guard;
+    try {
+      const { records, rest } = this.#ports.engine.readHashes(operation, 2 * comparedRecordsMax);
+      if (rest.first <= rest.last) return guard.refuse('overloaded');
+      return { kind: 'differences', ...differencesFrom(operation.sums, records), ...guard.facts() };
+    } catch (error) {
+      return guard.refuse(codeOf(error));
+    }
+  }
+
   #digest(partition: number): PartitionDigest {
     const guard = this.#guard;
     const code = guard.outOfRange(partition) ?? guard.refusalOf(partition);
     if (code !== undefined) return { kind: 'refused', code };
-    const words = this.#ports.engine.digest(partition);
-    return { kind: 'digest', words, suspect: guard.abstains(partition) };
+    const { engine } = this.#ports;
+    const purgedBelow = engine.purging.purgedBelow(partition);
+    return {
+      kind: 'digest',
+      words: engine.digest(partition),
+      purgedBelow,
+      suspect: guard.abstains(partition),
+    };
   }
 
   #look(keys: readonly Uint8Array[]): ReadResults {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { createHybridLogicalClock, timestampOf } from '@kv/hlc';
+import { createHybridLogicalClock, timestampOf, zeroTimestamp } from '@kv/hlc';
 import { type LogPosition, openEngine, partitionOfHash, type RecordView } from '@kv/storage';
 import { createManualClock, createManualTimers } from '@kv/testing';
 
@@ -83,7 +83,13 @@ function batchesOfOne(replica: Replica) {
       return (await replica.writeBatch({ records: record, wantPrevious: wanted, ...bounds })).answerAt(0);
     },
     repair: async ({ record }: { record: Uint8Array }) =>
-      (await replica.repairBatch({ records: record, ...bounds })).answerAt(0),
+      (
+        await replica.repairBatch({
+          records: record,
+          evidence: { purgeFloor: zeroTimestamp, sources: [] },
+          ...bounds,
+        })
+      ).answerAt(0),
     read: async (batch: Pick<ReadBatch, 'at' | 'signal'>) =>
       (await replica.readBatch({ keys: [key], wantValue: Uint8Array.of(1), ...bounds, ...batch })).answerAt(
         0,

@@ -20,5 +20,6 @@ export function createLocalReplica(ports: LocalReplicaPorts): Replica {
     scanPartition: (operation) => reads.scanPartition(operation),
     readRange: (operation) => reads.readRange(operation),
     digest: (operation) => reads.digest(operation),
+    compare: (operation) => Promise.resolve(reads.compare(operation)),
   };
 }

@@ -1,3 +1,4 @@
+import type { ErrorCode } from '@kv/errors';
 import type { ApplyResult, ApplyResults } from '@kv/storage';
 
 import type { WriteAnswers } from '../messages/answers.js';
@@ -9,6 +10,9 @@ import {
   type WriteAnswer,
   type WriteReply,
 } from '../messages/replies.js';
+
+/** How the gate refuses a record below the purge floor. The engine itself never refuses so. */
+export const belowFloor: ErrorCode = 'timeout';
 
 export interface LocalWriteResults {
   readonly results: ApplyResults;
@@ -74,6 +78,7 @@ function replyTo(result: ApplyResult, facts: ReplyFacts, wantPrevious: boolean):
       return { kind: 'newer', version, previous, hlcTime, purgeFloor, epoch, incarnations };
     }
     case 'refused':
+      if (result.code === belowFloor) return { kind: 'below-floor', ...facts };
       return { kind: 'refused', code: result.code, hlcTime, purgeFloor, epoch, incarnations };
   }
 }

@@ -6,9 +6,10 @@ import type { WriteAnswers } from '../messages/answers.js';
 import { type Bits, hasBits, noBits } from '../messages/bits.js';
 import type { RepairBatch, WriteBatch } from '../messages/replica.js';
 import type { VersionColumn } from '../messages/version-column.js';
+import { isCurrent } from '../purge/evidence.js';
 import { type LocalGuard, startable } from './local-guard.js';
 import type { LocalReplicaPorts } from './local-ports.js';
-import { LocalWriteAnswers } from './local-write-answers.js';
+import { belowFloor, LocalWriteAnswers } from './local-write-answers.js';
 
 interface Arrival {
   /** Laid end to end. */
@@ -40,9 +41,11 @@ export class LocalWrites {
 
   async repair(batch: RepairBatch): Promise<WriteAnswers> {
     startable(batch);
-    const { records } = batch;
+    const { records, evidence } = batch;
+    const { engine, view } = this.#ports;
+    const known = { purgeFloor: engine.purging.floor, incarnations: view.incarnations() };
     // Some replica has admitted this version already. Checking its drift again could keep the replicas apart for ever.
-    const gate = this.#place;
+    const gate = isCurrent(evidence, known) ? this.#place : this.#placeAboveFloor;
     return this.#take({ records, gate, isRepair: true, wantPrevious: noBits, expected: undefined });
   }
 
@@ -58,7 +61,11 @@ export class LocalWrites {
   }
 
   readonly #admit = (facts: RecordFacts): ErrorCode | undefined =>
-    this.#place(facts) ?? this.#guard.admit(facts.timestamp);
+    this.#placeAboveFloor(facts) ?? this.#guard.admit(facts.timestamp);
+
+  /** The promise of rule 18, whatever is here of the key. */
+  readonly #placeAboveFloor = (facts: RecordFacts): ErrorCode | undefined =>
+    this.#place(facts) ?? (facts.timestamp < this.#ports.engine.purging.floor ? belowFloor : undefined);
 
   readonly #place = (facts: RecordFacts): ErrorCode | undefined =>
     outOfLimits(facts) ?? this.#guard.refusalOf(this.#guard.partitionOf(facts.keyHash));

@@ -71,6 +71,7 @@ export function setUp(held?: ReadonlyMap<string, RecordView>) {
       },
       scanPartition: () => new Promise(() => undefined),
       readRange: () => new Promise(() => undefined),
+      compare: () => new Promise(() => undefined),
       digest: () => new Promise(() => undefined),
     };
   };

@@ -112,6 +112,7 @@ function linkTo(member: Member): Replica {
     readRange: (operation) => pass('readRange', () => replica.readRange(operation)),
     scanPartition: (operation) => pass('scanPartition', () => replica.scanPartition(operation)),
     digest: (operation) => replica.digest(operation),
+    compare: (operation) => replica.compare(operation),
   };
 }
 

@@ -23,13 +23,14 @@ export function channelTo(
       const batch = { keys, at, wantValue: ofAll(wantValues, keys.length) };
       tell(member, replica.readBatch({ ...batch, deadlineMs: leftMs(deadlineAtMs) }), receiver);
     },
-    repair: async ({ record, timeoutMs }) => {
-      const answers = await replica.repairBatch({ records: record, deadlineMs: timeoutMs });
+    repair: async ({ record, evidence, timeoutMs }) => {
+      const answers = await replica.repairBatch({ records: record, evidence, deadlineMs: timeoutMs });
       return answers.answerAt(0) as WriteReply;
     },
     scanPartition: (operation) => replica.scanPartition(operation),
     readRange: (operation) => replica.readRange(operation),
     digest: (operation) => replica.digest(operation),
+    compare: (operation) => replica.compare(operation),
   };
 }
 

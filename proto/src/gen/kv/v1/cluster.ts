@@ -74,6 +74,25 @@ export interface StatusResponse {
   serverTime: number;
   /** By how much server_time is ahead of the wall clock: clocks of most members were ahead, and were put right. */
   leadMs: number;
+  purging: Purging | undefined;
+}
+
+/** How deleted and expired records are freed; `tombstones` counts those that wait for it. */
+export interface Purging {
+  /** Memory that they take. */
+  remainderBytes: number;
+  /** Freed since the node started. */
+  purgedRecords: number;
+  blockers: PurgeBlocker[];
+}
+
+/** A member that purging waits for, or goes on without. */
+export interface PurgeBlocker {
+  id: string;
+  /** "away", "older-release", "no-report", or "left-out": it is rebuilt when it comes back. */
+  reason: string;
+  /** For how long, as far as the answering node has seen it. */
+  durationMs: number;
 }
 
 class MemberFields implements Member {
@@ -500,6 +519,7 @@ class StatusResponseFields implements StatusResponse {
   damagedPartitions: StatusResponse["damagedPartitions"] = [];
   serverTime: StatusResponse["serverTime"] = 0;
   leadMs: StatusResponse["leadMs"] = 0;
+  purging: StatusResponse["purging"] = undefined;
 }
 
 function createBaseStatusResponse(): StatusResponse {
@@ -548,6 +568,9 @@ export const StatusResponse = {
     }
     if (message.leadMs !== 0) {
       writer.uint32(104).uint64(message.leadMs);
+    }
+    if (message.purging !== undefined) {
+      Purging.encode(message.purging, writer.uint32(322).fork()).ldelim();
     }
     return writer;
   },
@@ -660,6 +683,13 @@ export const StatusResponse = {
 
           message.leadMs = longToNumber(reader.uint64() as Long);
           continue;
+        case 40:
+          if (tag !== 322) {
+            break;
+          }
+
+          message.purging = Purging.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -687,6 +717,155 @@ export const StatusResponse = {
     message.damagedPartitions = object.damagedPartitions?.map((e) => e) || [];
     message.serverTime = object.serverTime ?? 0;
     message.leadMs = object.leadMs ?? 0;
+    message.purging = (object.purging !== undefined && object.purging !== null)
+      ? Purging.fromPartial(object.purging)
+      : undefined;
+    return message;
+  },
+};
+
+class PurgingFields implements Purging {
+  remainderBytes: Purging["remainderBytes"] = 0;
+  purgedRecords: Purging["purgedRecords"] = 0;
+  blockers: Purging["blockers"] = [];
+}
+
+function createBasePurging(): Purging {
+  return new PurgingFields();
+}
+
+export const Purging = {
+  encode(message: Purging, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.remainderBytes !== 0) {
+      writer.uint32(8).uint64(message.remainderBytes);
+    }
+    if (message.purgedRecords !== 0) {
+      writer.uint32(16).uint64(message.purgedRecords);
+    }
+    for (const v of message.blockers) {
+      PurgeBlocker.encode(v!, writer.uint32(26).fork()).ldelim();
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): Purging {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBasePurging();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 8) {
+            break;
+          }
+
+          message.remainderBytes = longToNumber(reader.uint64() as Long);
+          continue;
+        case 2:
+          if (tag !== 16) {
+            break;
+          }
+
+          message.purgedRecords = longToNumber(reader.uint64() as Long);
+          continue;
+        case 3:
+          if (tag !== 26) {
+            break;
+          }
+
+          message.blockers.push(PurgeBlocker.decode(reader, reader.uint32()));
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<Purging>): Purging {
+    return Purging.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Purging>): Purging {
+    const message = createBasePurging();
+    message.remainderBytes = object.remainderBytes ?? 0;
+    message.purgedRecords = object.purgedRecords ?? 0;
+    message.blockers = object.blockers?.map((e) => PurgeBlocker.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+class PurgeBlockerFields implements PurgeBlocker {
+  id: PurgeBlocker["id"] = "";
+  reason: PurgeBlocker["reason"] = "";
+  durationMs: PurgeBlocker["durationMs"] = 0;
+}
+
+function createBasePurgeBlocker(): PurgeBlocker {
+  return new PurgeBlockerFields();
+}
+
+export const PurgeBlocker = {
+  encode(message: PurgeBlocker, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.id !== "") {
+      writer.uint32(10).string(message.id);
+    }
+    if (message.reason !== "") {
+      writer.uint32(18).string(message.reason);
+    }
+    if (message.durationMs !== 0) {
+      writer.uint32(24).uint64(message.durationMs);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): PurgeBlocker {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBasePurgeBlocker();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.id = reader.string();
+          continue;
+        case 2:
+          if (tag !== 18) {
+            break;
+          }
+
+          message.reason = reader.string();
+          continue;
+        case 3:
+          if (tag !== 24) {
+            break;
+          }
+
+          message.durationMs = longToNumber(reader.uint64() as Long);
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<PurgeBlocker>): PurgeBlocker {
+    return PurgeBlocker.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<PurgeBlocker>): PurgeBlocker {
+    const message = createBasePurgeBlocker();
+    message.id = object.id ?? "";
+    message.reason = object.reason ?? "";
+    message.durationMs = object.durationMs ?? 0;
     return message;
   },
 };

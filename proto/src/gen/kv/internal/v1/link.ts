@@ -9,6 +9,8 @@ import type { CallContext, CallOptions } from "nice-grpc-common";
 import _m0 from "protobufjs/minimal.js";
 import { Error } from "../../v1/error.js";
 import {
+  CompareRequest,
+  CompareResponse,
   DigestRequest,
   DigestResponse,
   PingRequest,
@@ -19,6 +21,8 @@ import {
   ReadResponse,
   RepairRequest,
   RepairResponse,
+  ReportRequest,
+  ReportResponse,
   ScanPartitionRequest,
   ScanPartitionResponse,
   WriteRequest,
@@ -56,6 +60,14 @@ export interface LinkRequest {
   readRange?:
     | ReadRangeRequest
     | undefined;
+  /** Which records of a range of hashes differ from the sender's. */
+  compare?:
+    | CompareRequest
+    | undefined;
+  /** The receiver's part of the proof of a purge round. */
+  report?:
+    | ReportRequest
+    | undefined;
   /**
    * How long the caller still waits, in milliseconds: what cannot be done by then is not begun. 0 = no bound.
    * Fixed in size, and the last field: a message that waited in line is told anew without being encoded anew.
@@ -74,6 +86,8 @@ export interface LinkResponse {
   digest?: DigestResponse | undefined;
   error?: Error | undefined;
   readRange?: ReadRangeResponse | undefined;
+  compare?: CompareResponse | undefined;
+  report?: ReportResponse | undefined;
 }
 
 class LinkRequestFields implements LinkRequest {
@@ -85,6 +99,8 @@ class LinkRequestFields implements LinkRequest {
   ping: LinkRequest["ping"] = undefined;
   digest: LinkRequest["digest"] = undefined;
   readRange: LinkRequest["readRange"] = undefined;
+  compare: LinkRequest["compare"] = undefined;
+  report: LinkRequest["report"] = undefined;
   deadlineMs: LinkRequest["deadlineMs"] = 0;
 }
 
@@ -117,6 +133,12 @@ export const LinkRequest = {
     }
     if (message.readRange !== undefined) {
       ReadRangeRequest.encode(message.readRange, writer.uint32(66).fork()).ldelim();
+    }
+    if (message.compare !== undefined) {
+      CompareRequest.encode(message.compare, writer.uint32(74).fork()).ldelim();
+    }
+    if (message.report !== undefined) {
+      ReportRequest.encode(message.report, writer.uint32(82).fork()).ldelim();
     }
     if (message.deadlineMs !== 0) {
       writer.uint32(125).fixed32(message.deadlineMs);
@@ -187,6 +209,20 @@ export const LinkRequest = {
 
           message.readRange = ReadRangeRequest.decode(reader, reader.uint32());
           continue;
+        case 9:
+          if (tag !== 74) {
+            break;
+          }
+
+          message.compare = CompareRequest.decode(reader, reader.uint32());
+          continue;
+        case 10:
+          if (tag !== 82) {
+            break;
+          }
+
+          message.report = ReportRequest.decode(reader, reader.uint32());
+          continue;
         case 15:
           if (tag !== 125) {
             break;
@@ -230,6 +266,12 @@ export const LinkRequest = {
     message.readRange = (object.readRange !== undefined && object.readRange !== null)
       ? ReadRangeRequest.fromPartial(object.readRange)
       : undefined;
+    message.compare = (object.compare !== undefined && object.compare !== null)
+      ? CompareRequest.fromPartial(object.compare)
+      : undefined;
+    message.report = (object.report !== undefined && object.report !== null)
+      ? ReportRequest.fromPartial(object.report)
+      : undefined;
     message.deadlineMs = object.deadlineMs ?? 0;
     return message;
   },
@@ -245,6 +287,8 @@ class LinkResponseFields implements LinkResponse {
   digest: LinkResponse["digest"] = undefined;
   error: LinkResponse["error"] = undefined;
   readRange: LinkResponse["readRange"] = undefined;
+  compare: LinkResponse["compare"] = undefined;
+  report: LinkResponse["report"] = undefined;
 }
 
 function createBaseLinkResponse(): LinkResponse {
@@ -279,6 +323,12 @@ export const LinkResponse = {
     }
     if (message.readRange !== undefined) {
       ReadRangeResponse.encode(message.readRange, writer.uint32(74).fork()).ldelim();
+    }
+    if (message.compare !== undefined) {
+      CompareResponse.encode(message.compare, writer.uint32(82).fork()).ldelim();
+    }
+    if (message.report !== undefined) {
+      ReportResponse.encode(message.report, writer.uint32(90).fork()).ldelim();
     }
     return writer;
   },
@@ -353,6 +403,20 @@ export const LinkResponse = {
 
           message.readRange = ReadRangeResponse.decode(reader, reader.uint32());
           continue;
+        case 10:
+          if (tag !== 82) {
+            break;
+          }
+
+          message.compare = CompareResponse.decode(reader, reader.uint32());
+          continue;
+        case 11:
+          if (tag !== 90) {
+            break;
+          }
+
+          message.report = ReportResponse.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -389,6 +453,12 @@ export const LinkResponse = {
     message.error = (object.error !== undefined && object.error !== null) ? Error.fromPartial(object.error) : undefined;
     message.readRange = (object.readRange !== undefined && object.readRange !== null)
       ? ReadRangeResponse.fromPartial(object.readRange)
+      : undefined;
+    message.compare = (object.compare !== undefined && object.compare !== null)
+      ? CompareResponse.fromPartial(object.compare)
+      : undefined;
+    message.report = (object.report !== undefined && object.report !== null)
+      ? ReportResponse.fromPartial(object.report)
       : undefined;
     return message;
   },

@@ -20,7 +20,7 @@ export enum WriteStatus {
   NEWER = 3,
   /** REFUSED - Refused before anything was appended, see `refusal`. */
   REFUSED = 4,
-  /** BELOW_FLOOR - Not stored, and no ack: the record is below the purge floor. Repairs only. */
+  /** BELOW_FLOOR - Not stored, and no ack: the record is below the purge floor. */
   BELOW_FLOOR = 5,
   /** ABSTAINED - Taken in by a replica that may have lost records: counts for nothing. */
   ABSTAINED = 6,
@@ -70,6 +70,8 @@ export interface ReplyHeader {
   wallTimeMs: number;
   /** Of the owners, as the sender knows them. */
   incarnations: Incarnation[];
+  /** Of the newest purge round that the sender had durably entered before it looked at its records. */
+  purgeFloor: number;
 }
 
 /** What became of the records of a request, column by column: a message holds up to a thousand of them. */
@@ -85,7 +87,7 @@ export interface WriteResults {
   newerVersions: Buffer;
   /** For each REFUSED, in order: an error code of kv.v1.Error. */
   refusals: string[];
-  /** Of each record's partition, 0 = nothing purged. Empty = 0 for all. */
+  /** Always empty: see ReplyHeader. */
   purgeFloors: number[];
 }
 
@@ -109,6 +111,9 @@ export interface WriteResponse {
 export interface RepairRequest {
   header: RequestHeader | undefined;
   records: Buffer;
+  /** Of the replies that showed the records: the lowest purge floor, and who gave them. */
+  purgeFloor: number;
+  sources: Incarnation[];
 }
 
 export interface RepairResponse {
@@ -138,7 +143,7 @@ export interface ReadResponse {
   heads: Buffer;
   /** Error codes of kv.v1.Error. */
   refusals: string[];
-  /** Of each key's partition, 0 = nothing purged. Empty = 0 for all. */
+  /** Always empty: see ReplyHeader. */
   purgeFloors: number[];
 }
 
@@ -159,6 +164,7 @@ export interface ScanPartitionResponse {
   records: Buffer;
   /** More records of this partition follow behind the last one. */
   more: boolean;
+  /** The partition is purged below it. */
   purgeFloor: number;
   refusal: string;
   /** The sender may have lost records of this partition; told where `rebuild` was asked. */
@@ -224,7 +230,7 @@ export interface PingResponse {
   /** The receiver's memory is complete: its own directory has been confirmed by its peers. */
   confirmed: boolean;
   /**
-   * What the receiver knows beyond the first release. 1: remainders of expired records, and leads. Nothing of it is stored or sent before all
+   * What the receiver knows beyond the first release. 1: remainders of expired records, purging, comparisons and leads. Nothing of it is stored or sent before all
    * members have said that they know it.
    */
   rules: number;
@@ -242,6 +248,7 @@ export interface PartitionDigest {
   words: Buffer;
   /** The sender may have lost records of the partition. */
   suspect: boolean;
+  /** The partition is purged below it. */
   purgeFloor: number;
   /** Refused: an error code of kv.v1.Error; empty otherwise. */
   refusal: string;
@@ -253,6 +260,51 @@ export interface DigestResponse {
     | undefined;
   /** One for each partition asked, in the same order. */
   digests: PartitionDigest[];
+}
+
+export interface CompareRequest {
+  header:
+    | RequestHeader
+    | undefined;
+  /** Hashes of keys within one partition, both ends included. */
+  first: number;
+  last: number;
+  /** The sender's, as little-endian words: the sum of the checksums of each leaf. The leaf of a key is its hash modulo their number. */
+  sums: Buffer;
+}
+
+export interface CompareResponse {
+  header:
+    | ReplyHeader
+    | undefined;
+  /** Those whose sums differ. */
+  leaves: number[];
+  /** Of all records in them, as in ReadRequest and ReadResponse. */
+  keys: Buffer;
+  heads: Buffer;
+}
+
+/** Asks a member to enter a purge round, unless it has, and for its report. */
+export interface ReportRequest {
+  header: RequestHeader | undefined;
+  floor: number;
+  /** As the sender knows them. */
+  incarnations: Incarnation[];
+}
+
+/** What the member knew and held when it entered the round. */
+export interface ReportResponse {
+  header: ReplyHeader | undefined;
+  floor: number;
+  incarnations: Incarnation[];
+  /** Little-endian words. Two for each partition: the sum of its records below the floor. */
+  below: Buffer;
+  /** One for each partition: the sum of the keys that have a newer record. */
+  newerKeys: Buffer;
+  /** Of these the sums prove nothing. */
+  suspectPartitions: number[];
+  /** Members that had not answered it for long. */
+  absent: number[];
 }
 
 class RequestHeaderFields implements RequestHeader {
@@ -431,6 +483,7 @@ class ReplyHeaderFields implements ReplyHeader {
   hlcTime: ReplyHeader["hlcTime"] = 0;
   wallTimeMs: ReplyHeader["wallTimeMs"] = 0;
   incarnations: ReplyHeader["incarnations"] = [];
+  purgeFloor: ReplyHeader["purgeFloor"] = 0;
 }
 
 function createBaseReplyHeader(): ReplyHeader {
@@ -453,6 +506,9 @@ export const ReplyHeader = {
     }
     for (const v of message.incarnations) {
       Incarnation.encode(v!, writer.uint32(42).fork()).ldelim();
+    }
+    if (message.purgeFloor !== 0) {
+      writer.uint32(49).fixed64(message.purgeFloor);
     }
     return writer;
   },
@@ -499,6 +555,13 @@ export const ReplyHeader = {
 
           message.incarnations.push(Incarnation.decode(reader, reader.uint32()));
           continue;
+        case 6:
+          if (tag !== 49) {
+            break;
+          }
+
+          message.purgeFloor = longToNumber(reader.fixed64() as Long);
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -518,6 +581,7 @@ export const ReplyHeader = {
     message.hlcTime = object.hlcTime ?? 0;
     message.wallTimeMs = object.wallTimeMs ?? 0;
     message.incarnations = object.incarnations?.map((e) => Incarnation.fromPartial(e)) || [];
+    message.purgeFloor = object.purgeFloor ?? 0;
     return message;
   },
 };
@@ -786,6 +850,8 @@ export const WriteResponse = {
 class RepairRequestFields implements RepairRequest {
   header: RepairRequest["header"] = undefined;
   records: RepairRequest["records"] = noBytes;
+  purgeFloor: RepairRequest["purgeFloor"] = 0;
+  sources: RepairRequest["sources"] = [];
 }
 
 function createBaseRepairRequest(): RepairRequest {
@@ -799,6 +865,12 @@ export const RepairRequest = {
     }
     if (message.records.length !== 0) {
       writer.uint32(18).bytes(message.records);
+    }
+    if (message.purgeFloor !== 0) {
+      writer.uint32(25).fixed64(message.purgeFloor);
+    }
+    for (const v of message.sources) {
+      Incarnation.encode(v!, writer.uint32(34).fork()).ldelim();
     }
     return writer;
   },
@@ -824,6 +896,20 @@ export const RepairRequest = {
 
           message.records = reader.bytes() as Buffer;
           continue;
+        case 3:
+          if (tag !== 25) {
+            break;
+          }
+
+          message.purgeFloor = longToNumber(reader.fixed64() as Long);
+          continue;
+        case 4:
+          if (tag !== 34) {
+            break;
+          }
+
+          message.sources.push(Incarnation.decode(reader, reader.uint32()));
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -842,6 +928,8 @@ export const RepairRequest = {
       ? RequestHeader.fromPartial(object.header)
       : undefined;
     message.records = object.records ?? noBytes;
+    message.purgeFloor = object.purgeFloor ?? 0;
+    message.sources = object.sources?.map((e) => Incarnation.fromPartial(e)) || [];
     return message;
   },
 };
@@ -2081,6 +2169,414 @@ export const DigestResponse = {
       ? ReplyHeader.fromPartial(object.header)
       : undefined;
     message.digests = object.digests?.map((e) => PartitionDigest.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+class CompareRequestFields implements CompareRequest {
+  header: CompareRequest["header"] = undefined;
+  first: CompareRequest["first"] = 0;
+  last: CompareRequest["last"] = 0;
+  sums: CompareRequest["sums"] = noBytes;
+}
+
+function createBaseCompareRequest(): CompareRequest {
+  return new CompareRequestFields();
+}
+
+export const CompareRequest = {
+  encode(message: CompareRequest, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.header !== undefined) {
+      RequestHeader.encode(message.header, writer.uint32(10).fork()).ldelim();
+    }
+    if (message.first !== 0) {
+      writer.uint32(21).fixed32(message.first);
+    }
+    if (message.last !== 0) {
+      writer.uint32(29).fixed32(message.last);
+    }
+    if (message.sums.length !== 0) {
+      writer.uint32(34).bytes(message.sums);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): CompareRequest {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseCompareRequest();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.header = RequestHeader.decode(reader, reader.uint32());
+          continue;
+        case 2:
+          if (tag !== 21) {
+            break;
+          }
+
+          message.first = reader.fixed32();
+          continue;
+        case 3:
+          if (tag !== 29) {
+            break;
+          }
+
+          message.last = reader.fixed32();
+          continue;
+        case 4:
+          if (tag !== 34) {
+            break;
+          }
+
+          message.sums = reader.bytes() as Buffer;
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<CompareRequest>): CompareRequest {
+    return CompareRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<CompareRequest>): CompareRequest {
+    const message = createBaseCompareRequest();
+    message.header = (object.header !== undefined && object.header !== null)
+      ? RequestHeader.fromPartial(object.header)
+      : undefined;
+    message.first = object.first ?? 0;
+    message.last = object.last ?? 0;
+    message.sums = object.sums ?? noBytes;
+    return message;
+  },
+};
+
+class CompareResponseFields implements CompareResponse {
+  header: CompareResponse["header"] = undefined;
+  leaves: CompareResponse["leaves"] = [];
+  keys: CompareResponse["keys"] = noBytes;
+  heads: CompareResponse["heads"] = noBytes;
+}
+
+function createBaseCompareResponse(): CompareResponse {
+  return new CompareResponseFields();
+}
+
+export const CompareResponse = {
+  encode(message: CompareResponse, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.header !== undefined) {
+      ReplyHeader.encode(message.header, writer.uint32(10).fork()).ldelim();
+    }
+    writer.uint32(18).fork();
+    for (const v of message.leaves) {
+      writer.uint32(v);
+    }
+    writer.ldelim();
+    if (message.keys.length !== 0) {
+      writer.uint32(26).bytes(message.keys);
+    }
+    if (message.heads.length !== 0) {
+      writer.uint32(34).bytes(message.heads);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): CompareResponse {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseCompareResponse();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.header = ReplyHeader.decode(reader, reader.uint32());
+          continue;
+        case 2:
+          if (tag === 16) {
+            message.leaves.push(reader.uint32());
+
+            continue;
+          }
+
+          if (tag === 18) {
+            const end2 = reader.uint32() + reader.pos;
+            while (reader.pos < end2) {
+              message.leaves.push(reader.uint32());
+            }
+
+            continue;
+          }
+
+          break;
+        case 3:
+          if (tag !== 26) {
+            break;
+          }
+
+          message.keys = reader.bytes() as Buffer;
+          continue;
+        case 4:
+          if (tag !== 34) {
+            break;
+          }
+
+          message.heads = reader.bytes() as Buffer;
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<CompareResponse>): CompareResponse {
+    return CompareResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<CompareResponse>): CompareResponse {
+    const message = createBaseCompareResponse();
+    message.header = (object.header !== undefined && object.header !== null)
+      ? ReplyHeader.fromPartial(object.header)
+      : undefined;
+    message.leaves = object.leaves?.map((e) => e) || [];
+    message.keys = object.keys ?? noBytes;
+    message.heads = object.heads ?? noBytes;
+    return message;
+  },
+};
+
+class ReportRequestFields implements ReportRequest {
+  header: ReportRequest["header"] = undefined;
+  floor: ReportRequest["floor"] = 0;
+  incarnations: ReportRequest["incarnations"] = [];
+}
+
+function createBaseReportRequest(): ReportRequest {
+  return new ReportRequestFields();
+}
+
+export const ReportRequest = {
+  encode(message: ReportRequest, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.header !== undefined) {
+      RequestHeader.encode(message.header, writer.uint32(10).fork()).ldelim();
+    }
+    if (message.floor !== 0) {
+      writer.uint32(17).fixed64(message.floor);
+    }
+    for (const v of message.incarnations) {
+      Incarnation.encode(v!, writer.uint32(26).fork()).ldelim();
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): ReportRequest {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseReportRequest();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.header = RequestHeader.decode(reader, reader.uint32());
+          continue;
+        case 2:
+          if (tag !== 17) {
+            break;
+          }
+
+          message.floor = longToNumber(reader.fixed64() as Long);
+          continue;
+        case 3:
+          if (tag !== 26) {
+            break;
+          }
+
+          message.incarnations.push(Incarnation.decode(reader, reader.uint32()));
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<ReportRequest>): ReportRequest {
+    return ReportRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ReportRequest>): ReportRequest {
+    const message = createBaseReportRequest();
+    message.header = (object.header !== undefined && object.header !== null)
+      ? RequestHeader.fromPartial(object.header)
+      : undefined;
+    message.floor = object.floor ?? 0;
+    message.incarnations = object.incarnations?.map((e) => Incarnation.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+class ReportResponseFields implements ReportResponse {
+  header: ReportResponse["header"] = undefined;
+  floor: ReportResponse["floor"] = 0;
+  incarnations: ReportResponse["incarnations"] = [];
+  below: ReportResponse["below"] = noBytes;
+  newerKeys: ReportResponse["newerKeys"] = noBytes;
+  suspectPartitions: ReportResponse["suspectPartitions"] = [];
+  absent: ReportResponse["absent"] = [];
+}
+
+function createBaseReportResponse(): ReportResponse {
+  return new ReportResponseFields();
+}
+
+export const ReportResponse = {
+  encode(message: ReportResponse, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.header !== undefined) {
+      ReplyHeader.encode(message.header, writer.uint32(10).fork()).ldelim();
+    }
+    if (message.floor !== 0) {
+      writer.uint32(17).fixed64(message.floor);
+    }
+    for (const v of message.incarnations) {
+      Incarnation.encode(v!, writer.uint32(26).fork()).ldelim();
+    }
+    if (message.below.length !== 0) {
+      writer.uint32(34).bytes(message.below);
+    }
+    if (message.newerKeys.length !== 0) {
+      writer.uint32(42).bytes(message.newerKeys);
+    }
+    writer.uint32(50).fork();
+    for (const v of message.suspectPartitions) {
+      writer.uint32(v);
+    }
+    writer.ldelim();
+    writer.uint32(58).fork();
+    for (const v of message.absent) {
+      writer.uint32(v);
+    }
+    writer.ldelim();
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): ReportResponse {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseReportResponse();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.header = ReplyHeader.decode(reader, reader.uint32());
+          continue;
+        case 2:
+          if (tag !== 17) {
+            break;
+          }
+
+          message.floor = longToNumber(reader.fixed64() as Long);
+          continue;
+        case 3:
+          if (tag !== 26) {
+            break;
+          }
+
+          message.incarnations.push(Incarnation.decode(reader, reader.uint32()));
+          continue;
+        case 4:
+          if (tag !== 34) {
+            break;
+          }
+
+          message.below = reader.bytes() as Buffer;
+          continue;
+        case 5:
+          if (tag !== 42) {
+            break;
+          }
+
+          message.newerKeys = reader.bytes() as Buffer;
+          continue;
+        case 6:
+          if (tag === 48) {
+            message.suspectPartitions.push(reader.uint32());
+
+            continue;
+          }
+
+          if (tag === 50) {
+            const end2 = reader.uint32() + reader.pos;
+            while (reader.pos < end2) {
+              message.suspectPartitions.push(reader.uint32());
+            }
+
+            continue;
+          }
+
+          break;
+        case 7:
+          if (tag === 56) {
+            message.absent.push(reader.uint32());
+
+            continue;
+          }
+
+          if (tag === 58) {
+            const end2 = reader.uint32() + reader.pos;
+            while (reader.pos < end2) {
+              message.absent.push(reader.uint32());
+            }
+
+            continue;
+          }
+
+          break;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<ReportResponse>): ReportResponse {
+    return ReportResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ReportResponse>): ReportResponse {
+    const message = createBaseReportResponse();
+    message.header = (object.header !== undefined && object.header !== null)
+      ? ReplyHeader.fromPartial(object.header)
+      : undefined;
+    message.floor = object.floor ?? 0;
+    message.incarnations = object.incarnations?.map((e) => Incarnation.fromPartial(e)) || [];
+    message.below = object.below ?? noBytes;
+    message.newerKeys = object.newerKeys ?? noBytes;
+    message.suspectPartitions = object.suspectPartitions?.map((e) => e) || [];
+    message.absent = object.absent?.map((e) => e) || [];
     return message;
   },
 };

@@ -1,0 +1,62 @@
+import type { Clock } from '../ports.js';
+
+/** A member that purging waits for, or goes on without. */
+export interface PurgeBlocker {
+  readonly member: number;
+  /** `no-report`: it answers, but is being rebuilt, has a full disk or a wrong clock. */
+  readonly reason: 'away' | 'left-out' | 'older-release' | 'no-report';
+  readonly durationMs: number;
+}
+
+export interface AttendancePorts {
+  readonly clock: Clock;
+  readonly membership: { isLeftOut(member: number): boolean; knowsRules(member: number): boolean };
+}
+
+/** Which peers take part in purging, and since when the others do not. All times are of the monotonic clock. */
+export class Attendance {
+  readonly #awayAfterMs: number;
+  readonly #ports: AttendancePorts;
+  readonly #startedAtMs: number;
+  readonly #answeredAtMs: Map<number, number>;
+  readonly #withoutReportSinceMs = new Map<number, number>();
+
+  constructor(
+    options: { readonly peers: readonly number[]; readonly awayAfterMs: number },
+    ports: AttendancePorts,
+  ) {
+    this.#awayAfterMs = options.awayAfterMs;
+    this.#ports = ports;
+    this.#startedAtMs = ports.clock.monotonicMs();
+    this.#answeredAtMs = new Map(options.peers.map((member) => [member, this.#startedAtMs]));
+  }
+
+  answered(member: number): void {
+    this.#answeredAtMs.set(member, this.#ports.clock.monotonicMs());
+  }
+
+  reported(member: number, isComplete: boolean): void {
+    const since = this.#withoutReportSinceMs;
+    if (isComplete) since.delete(member);
+    else if (!since.has(member)) since.set(member, this.#ports.clock.monotonicMs());
+  }
+
+  isAway(member: number): boolean {
+    return this.#ports.clock.monotonicMs() - (this.#answeredAtMs.get(member) ?? Infinity) > this.#awayAfterMs;
+  }
+
+  blockers(): PurgeBlocker[] {
+    const { clock, membership } = this.#ports;
+    return [...this.#answeredAtMs].flatMap(([member, answeredAtMs]) => {
+      const since = (atMs: number, reason: PurgeBlocker['reason']): PurgeBlocker => ({
+        member,
+        reason,
+        durationMs: Math.floor(clock.monotonicMs() - atMs),
+      });
+      if (this.isAway(member)) return since(answeredAtMs, membership.isLeftOut(member) ? 'left-out' : 'away');
+      if (!membership.knowsRules(member)) return since(this.#startedAtMs, 'older-release');
+      const missedAtMs = this.#withoutReportSinceMs.get(member);
+      return missedAtMs === undefined ? [] : since(missedAtMs, 'no-report');
+    });
+  }
+}

@@ -1,0 +1,257 @@
+/**
+ * Frees tombstones and the remainders of expired records, in rounds (rules 18, 35).
+ *
+ * The promise: a delete never comes back, and nothing that was acknowledged is lost, however long anybody was away.
+ *
+ * The simple version drops a tombstone after a grace period. It breaks when a replica, or a message, that missed the delete is away
+ * for longer. So a tombstone goes only on proof that nothing is left for it to hide:
+ *
+ * 1. begin: a member that has remainders names a floor, a time some seconds ago
+ * 2. enter: whoever hears of it promises to refuse writes below it, and takes its digests at that same moment
+ * 3. report: each asks the others for theirs
+ * 4. purge: a partition whose owners all held the same below the floor drops what was dead by then (`proof.ts`)
+ *
+ * Old records that are still on their way are refused by their evidence (`evidence.ts`). A round that fails is not mended: the next
+ * one is not far.
+ */
+import { KvError } from '@kv/errors';
+import { physicalMs, type Timestamp, timestampOf } from '@kv/hlc';
+
+import { purgeFloorAgeMsMin, purgeLooksPerInterval, purgeRestMsPerRecord } from '../limits.js';
+import type { Incarnation } from '../messages/replies.js';
+import { type Background, knowledgeOf } from '../repair/background.js';
+import { Attendance, type PurgeBlocker } from './attendance.js';
+import { isProven, isValid, memberToLeaveOut, type Report, witnessesAmong } from './proof.js';
+
+export interface PurgerOptions {
+  /** All other members. */
+  readonly peers: readonly number[];
+  /** Between two rounds, at least. */
+  readonly intervalMs: number;
+  /** How old a floor is: no ordinary write is on its way for so long. */
+  readonly delayMs: number;
+  /** A member that has not answered for so long is away. */
+  readonly awayAfterMs: number;
+  /** Above it the others purge without one that is away. */
+  readonly remainderBytesMax: number;
+}
+
+export interface PurgerPorts extends Background {
+  readonly fence: { verdict(): 'ok' | 'jumped' | 'disagrees' };
+  readonly membership: Background['membership'] & {
+    knowsRules(member: number): boolean;
+    /** Remembers at least this incarnation of another member, durably. */
+    note(incarnation: Incarnation): Promise<void>;
+    /** Raises its incarnation, durably: it counts for nothing until it was rebuilt. */
+    leaveOut(member: number): Promise<void>;
+    isLeftOut(member: number): boolean;
+  };
+  /** Calls `report` of another member. */
+  askForReport(member: number, request: ReportRequest, timeoutMs: number): Promise<Report>;
+}
+
+export type ReportRequest = Pick<Report, 'floor' | 'incarnations'>;
+
+export class Purger {
+  readonly #options: PurgerOptions;
+  readonly #ports: PurgerPorts;
+  readonly #attendance: Attendance;
+  readonly #owned: readonly number[];
+  /** The newest one that this process entered. Its report is undefined where this member did not count. */
+  #round: { readonly floor: Timestamp; readonly report: Promise<Report | undefined> } | undefined;
+  #roundsRunning = 0;
+  #cancelTimer: () => void = () => undefined;
+  #isStopped = false;
+
+  constructor(options: PurgerOptions, ports: PurgerPorts) {
+    const { engine, placement } = ports;
+    this.#options = options;
+    this.#ports = ports;
+    this.#attendance = new Attendance(options, ports);
+    this.#owned = Array.from({ length: engine.partitions }, (_, partition) => partition).filter((partition) =>
+      placement.owners(partition).includes(placement.self),
+    );
+  }
+
+  start(): void {
+    const { timers, random } = this.#ports;
+    // At random, so that members seldom begin at once.
+    const delayMs = (this.#options.intervalMs / purgeLooksPerInterval) * (0.5 + random.float());
+    this.#cancelTimer = timers.after(delayMs, () => {
+      this.start();
+      this.#beginIfDue();
+    });
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancelTimer();
+  }
+
+  /** Nobody holds anything up while there is nothing to purge. */
+  blockers(): PurgeBlocker[] {
+    const hasRemainders = this.#ports.engine.purging.remainderBytes > 0;
+    return this.#attendance.blockers().filter(({ reason }) => hasRemainders || reason === 'left-out');
+  }
+
+  /** A peer answered a probe, and named its floor. */
+  answered(member: number, floor: Timestamp): void {
+    this.#attendance.answered(member);
+    this.#enter(floor);
+  }
+
+  /** For a peer. @throws KvError `unavailable` if this member has none of that round */
+  async report({ floor, incarnations }: ReportRequest): Promise<Report> {
+    const { membership, placement } = this.#ports;
+    for (const told of incarnations) if (told.member !== placement.self) await membership.note(told);
+    this.#enter(floor);
+    const report = this.#round?.floor === floor ? await this.#round.report : undefined;
+    if (report === undefined)
+      throw new KvError('unavailable', 'this member has no report of that purge round');
+    return report;
+  }
+
+  // Begin
+
+  #beginIfDue(): void {
+    const { engine, fence, membership } = this.#ports;
+    const { intervalMs, delayMs } = this.#options;
+    if (engine.purging.remainderBytes === 0 || this.#roundsRunning > 0) return;
+    if (!membership.isAdmitted() || !membership.areRulesShared() || fence.verdict() !== 'ok') return;
+    const floorMs = this.#nowMs() - delayMs;
+    const restMs = this.#isUrgent() ? intervalMs : this.#periodMs();
+    if (floorMs - physicalMs(engine.purging.floor) < restMs) return;
+    if (this.#mayLeaveOut() || this.#canProveAny()) this.#enter(timestampOf(floorMs));
+  }
+
+  /** From round to round. It grows with the store, as the work of a round does. */
+  #periodMs(): number {
+    const { keys } = this.#ports.engine.stats();
+    return Math.max(this.#options.intervalMs, keys * purgeRestMsPerRecord);
+  }
+
+  #isUrgent(): boolean {
+    return this.#ports.engine.purging.remainderBytes > this.#options.remainderBytesMax;
+  }
+
+  #mayLeaveOut(): boolean {
+    return this.#ports.replicationFactor === 3 && this.#isUrgent();
+  }
+
+  #canProveAny(): boolean {
+    return this.#owned.some(
+      (partition) => !this.#witnessesOf(partition).some((member) => this.#attendance.isAway(member)),
+    );
+  }
+
+  // Enter
+
+  #enter(floor: Timestamp): void {
+    const { engine, hlc, logger } = this.#ports;
+    const { purging } = engine;
+    if (
+      this.#isStopped ||
+      floor <= purging.durableFloor ||
+      floor < purging.floor ||
+      floor === this.#round?.floor
+    )
+      return;
+    // Else one fast clock would stop all writes.
+    if (this.#nowMs() - physicalMs(floor) < purgeFloorAgeMsMin) return;
+    hlc.receive(floor);
+    const round = { floor, report: this.#takeReport(floor) };
+    this.#round = round;
+    this.#roundsRunning += 1;
+    this.#conclude(floor, round.report)
+      .catch((error: unknown) => {
+        // A floor that did not reach the disk was told to nobody, and is entered anew.
+        if (this.#round === round) this.#round = undefined;
+        if (!this.#isStopped) logger.warn({ err: error }, 'a purge round failed');
+      })
+      .finally(() => (this.#roundsRunning -= 1));
+  }
+
+  /** Everything in it is of the moment of the call. */
+  async #takeReport(floor: Timestamp): Promise<Report | undefined> {
+    const { engine, membership, observer } = this.#ports;
+    const counts = membership.isAdmitted();
+    const incarnations = membership.incarnations();
+    const suspects = new Set(engine.suspectPartitions);
+    const absent = this.#options.peers.filter((member) => this.#attendance.isAway(member));
+    observer?.entering?.(floor);
+    const digests = await engine.purging.enter(floor);
+    return counts ? { floor, incarnations, suspects, absent, ...digests } : undefined;
+  }
+
+  // Report
+
+  async #conclude(floor: Timestamp, ownReport: Promise<Report | undefined>): Promise<void> {
+    const { membership, placement } = this.#ports;
+    const asked = this.#options.peers.filter((member) => !this.#attendance.isAway(member));
+    const request = { floor, incarnations: membership.incarnations() };
+    const timeoutMs = this.#periodMs() + this.#ports.engine.stats().tombstones * purgeRestMsPerRecord;
+    // At once, not after the own report: a key that is written between two entries spoils the proof of its partition.
+    const reports = await Promise.all([
+      ownReport,
+      ...asked.map((member) => this.#ports.askForReport(member, request, timeoutMs).catch(() => undefined)),
+    ]);
+    const known = knowledgeOf(this.#ports);
+    if (this.#isStopped || !membership.isAdmitted() || known.purgeFloor !== floor) return;
+    const valid = new Map<number, Report>();
+    for (const [index, member] of [placement.self, ...asked].entries()) {
+      const report = reports[index];
+      this.#attendance.reported(member, report?.suspects.size === 0);
+      if (report !== undefined && isValid(report, known)) valid.set(member, report);
+    }
+    await this.#purge(floor, valid);
+    if (this.#mayLeaveOut()) await this.#leaveOutAbsent([...valid.values()]);
+  }
+
+  // Purge
+
+  #purge(floor: Timestamp, reports: ReadonlyMap<number, Report>): Promise<void> {
+    const { engine, placement, decisions, observer } = this.#ports;
+    for (const partition of this.#owned) {
+      const witnesses = this.#witnessesOf(partition);
+      const given = witnesses.map((member) => reports.get(member));
+      const owners = placement.owners(partition).length;
+      if (engine.suspectPartitions.has(partition) || !isProven(partition, given, { owners, decisions }))
+        continue;
+      observer?.proved?.({ partition, floor, witnesses });
+      engine.purging.purge(partition, floor);
+    }
+    return engine.purging.flush();
+  }
+
+  async #leaveOutAbsent(reports: readonly Report[]): Promise<void> {
+    const { engine, membership, logger, observer } = this.#ports;
+    const member = memberToLeaveOut(reports, this.#options.peers.length + 1);
+    if (member === undefined || membership.isLeftOut(member) || !this.#attendance.isAway(member)) return;
+    observer?.leavingOut?.(member);
+    await membership.leaveOut(member);
+    const { remainderBytes } = engine.purging;
+    logger.warn(
+      { member, remainderBytes },
+      'purging goes on without a member that is away; it is rebuilt when it comes back',
+    );
+  }
+
+  #witnessesOf(partition: number): readonly number[] {
+    const { placement, membership, decisions } = this.#ports;
+    return witnessesAmong(placement.owners(partition), (member) =>
+      decisions.purgesWithout({
+        isLeftOut: membership.isLeftOut(member),
+        isAway: this.#attendance.isAway(member),
+      }),
+    );
+  }
+
+  /** A clock that is out of its range altogether places nothing in the past. */
+  #nowMs(): number {
+    try {
+      return physicalMs(this.#ports.hlc.wallTime());
+    } catch {
+      return 0;
+    }
+  }
+}

@@ -1,0 +1,54 @@
+/**
+ * Finds the few records in which two copies differ, without sending the others. Records are dealt into leaves by the hash of their
+ * key. One copy tells a sum for each leaf; the other answers with the keys and heads of the leaves whose sums differ.
+ */
+import { copyHead, headOf, recordHeadBytes, type RecordView } from '@kv/storage';
+
+import type { Differences } from '../messages/replies.js';
+import { compareHeld } from '../quorum/newest-record.js';
+
+export function leafSums(records: readonly RecordView[], leaves: number): Uint32Array {
+  const sums = new Uint32Array(leaves);
+  const head = Buffer.alloc(recordHeadBytes);
+  for (const record of records) {
+    // A head begins with the checksum of the whole record, also that of a remainder.
+    copyHead(record, head, 0);
+    sums[record.keyHash % leaves]! += head.readUInt32LE(0);
+  }
+  return sums;
+}
+
+/** The answer to another copy's sums. */
+export function differencesFrom(sums: Uint32Array, records: readonly RecordView[]): Differences {
+  const own = leafSums(records, sums.length);
+  const differs = (leaf: number): boolean => own[leaf] !== sums[leaf];
+  const held = records.filter(({ keyHash }) => differs(keyHash % sums.length));
+  return {
+    leaves: [...sums.keys()].filter(differs),
+    held: held.map((record) => ({ key: record.key, head: headOf(record) })),
+  };
+}
+
+/** Keys to fetch from the copy that answered so, and records to send to it. */
+export function reconcile(
+  theirs: Differences,
+  ours: readonly RecordView[],
+  leaves: number,
+): { readonly fetch: Uint8Array[]; readonly send: RecordView[] } {
+  const differing = new Set(theirs.leaves);
+  const unmatched = ours.filter(({ keyHash }) => differing.has(keyHash % leaves));
+  const send = new Map(unmatched.map((record) => [nameOf(record.key), record]));
+  const fetch: Uint8Array[] = [];
+  for (const { key, head } of theirs.held) {
+    const name = nameOf(key);
+    const own = send.get(name);
+    const order = own === undefined ? 1 : compareHeld(head, own);
+    if (order > 0) fetch.push(key);
+    if (order >= 0) send.delete(name);
+  }
+  return { fetch, send: [...send.values()] };
+}
+
+function nameOf(key: Uint8Array): string {
+  return Buffer.from(key).toString('latin1');
+}
