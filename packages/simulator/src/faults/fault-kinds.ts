@@ -45,6 +45,10 @@ export const faultKinds = {
   'staged-rebuild': { weight: 1, durationMsMax: 1_000 },
   'staged-late-answer': { weight: 1, durationMsMax: 500 },
   'staged-expiry': { weight: 1, durationMsMax: 0 },
+  // Longer than it takes to purge.
+  'staged-long-absence': { weight: 0, durationMsMax: 0 },
+  'staged-late-requests': { weight: 0, durationMsMax: 0 },
+  'staged-late-write-back': { weight: 0, durationMsMax: 0 },
   // One node at a time, and only where nothing else goes wrong: no operation may fail then.
   'staged-rolling-restart': { weight: 0, durationMsMax: 0 },
   'staged-slow-link': { weight: 0, durationMsMax: 0 },

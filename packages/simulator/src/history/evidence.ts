@@ -95,7 +95,7 @@ export class EvidenceCollector {
     traced?.write.stamped(version);
     traced?.stamps.push(version);
     if (typeof round === 'string' || round <= roundsMax) return;
-    this.#object('rounds', latin1(key), `a write is stamped for round ${round}`);
+    this.object('rounds', latin1(key), `a write is stamped for round ${round}`);
   }
 
   /** Some replica wrote a record to its disk. */
@@ -106,7 +106,7 @@ export class EvidenceCollector {
     this.#recorder.appended({ key, version });
     const aheadMs = physicalMs(version.timestamp) - (epochMs + this.#world.nowMs);
     if (aheadMs > this.#aheadMsMax) {
-      this.#object('drift', key, `a replica stores a version ${Math.round(aheadMs)} ms ahead of true time`);
+      this.object('drift', key, `a replica stores a version ${Math.round(aheadMs)} ms ahead of true time`);
     }
     if (operationId !== undefined) this.#writes.get(operationId)?.write.stamped(version);
   };
@@ -171,7 +171,7 @@ export class EvidenceCollector {
     return aheadMs + behindMs + stampAheadMsMax;
   }
 
-  #object(checker: EvidenceCheckerName, key: string, message: string): void {
+  object(checker: EvidenceCheckerName, key: string | undefined, message: string): void {
     const { nowMs } = this.#world;
     if (this.#problems.length >= problemsMax) return;
     this.#problems.push({ checker, key, message: `${message} (at ${nowMs.toFixed(1)} ms)`, operations: [] });

@@ -58,6 +58,8 @@ export class Machine {
   readonly disk: SimulatedDisk;
   /** Why starts failed, for the reader of a trace. */
   readonly startFailures: unknown[] = [];
+  /** The others purged without it, at some time. */
+  wasLeftOut = false;
   readonly #options: MachineOptions;
   readonly #ports: MachinePorts;
   #process: SimulatedProcess | undefined;

@@ -4,6 +4,7 @@ import { createHistoryRecorder, type HistoryRecorder } from '@kv/testing/checker
 
 import type { DeliberateBug } from '../bugs/deliberate-bug.js';
 import { EvidenceCollector } from '../history/evidence.js';
+import { PurgeWatch } from '../history/purge-watch.js';
 import { SimulatedClient } from '../history/simulated-client.js';
 import { Network } from '../network/network.js';
 import type { ClientPlan, Plan } from '../plan/plan.js';
@@ -16,12 +17,17 @@ const memoryBytesMax = 64 * 1024 * 1024;
 /** Shorter than in production, so that a run of a minute sees many passes. */
 const antiEntropyIntervalMs = 1_500;
 
+/** Shorter than requests may take, so that these meet floors. */
+const quickPurging = { purgeIntervalMs: 800, purgeDelayMs: 1_100 };
+const noPurging = { purgeIntervalMs: 1e9 };
+
 export interface SimulatedCluster {
   readonly network: Network;
   readonly machines: readonly Machine[];
   readonly clients: readonly SimulatedClient[];
   readonly recorder: HistoryRecorder;
   readonly evidence: EvidenceCollector;
+  readonly purges: PurgeWatch;
   /** For faults. */
   readonly random: SeededRandom;
 }
@@ -34,11 +40,15 @@ export function createSimulatedCluster(
   const { cluster, seed } = plan;
   const randomOf = (stream: number): SeededRandom => createSeededRandom(seed * 1_000 + stream);
   const network = new Network(cluster, { world, random: randomOf(1) });
-  const recorder = createHistoryRecorder({}, { clock: { nowMs: () => world.nowMs } });
+  const recorder = createHistoryRecorder(
+    { purges: cluster.purging !== 'never' },
+    { clock: { nowMs: () => world.nowMs } },
+  );
   const evidence = new EvidenceCollector(
     { ...cluster, judgesDurability: cluster.durability === 'always' },
     { recorder, world },
   );
+  const purges = new PurgeWatch(evidence);
   const peers = Array.from({ length: cluster.nodes }, (_, index) => {
     const id = String.fromCharCode(97 + index);
     return { id, address: `${id}:1` };
@@ -58,7 +68,8 @@ export function createSimulatedCluster(
           onAnswered: evidence.answered,
           composition: (): NodeComposition => ({
             ...bug?.composition(),
-            observer: { sending: (event) => evidence.sending(event) },
+            remainderBytesMax: cluster.purging === 'without-absent' ? 0 : undefined,
+            observer: { ...purges.observerOf(index + 1), sending: (event) => evidence.sending(event) },
           }),
           disksLie: bug?.disksLie === true,
         },
@@ -73,7 +84,7 @@ export function createSimulatedCluster(
         { world, network, recorder, evidence, random: randomOf(200 + number) },
       ),
   );
-  return { network, machines, clients, recorder, evidence, random: randomOf(2) };
+  return { network, machines, clients, recorder, evidence, purges, random: randomOf(2) };
 }
 
 function endpointsOf({ endpoint }: ClientPlan, all: readonly string[]): readonly string[] {
@@ -98,6 +109,7 @@ function nodeOptions(
     requestTimeoutMs: cluster.requestTimeoutMs,
     memoryBytesMax,
     antiEntropyIntervalMs,
+    ...(cluster.purging === 'never' ? noPurging : quickPurging),
     probeIntervalMs: cluster.nodes > 5 ? 2_000 : 1_000,
   };
 }

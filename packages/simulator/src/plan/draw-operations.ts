@@ -73,7 +73,7 @@ function drawMix(random: SeededRandom, profile: Profile, thinkMs: number): Mix {
     coldShare,
     scanShare,
     ttlMsMax,
-    timeoutsMs: profile.isAvailable === true ? [timeoutMsDefault] : [500, 1_500, 3_000, timeoutMsDefault],
+    timeoutsMs: profile.waitsLong === true ? [timeoutMsDefault] : [500, 1_500, 3_000, timeoutMsDefault],
     ...drawn,
     ...sharesOf(profile),
   };

@@ -19,11 +19,13 @@ export function profileOf(seed: number): ProfileName {
   return drawProfile(createSeededRandom(seed * 1_000), seed);
 }
 
-/** Two of so many seeds have a profile of their own, by what is left of them; the others lean to what they draw. */
+/** Some of so many seeds have a profile of their own, by what is left of them; the others lean to what they draw. */
 const fixedEvery = 16;
 const fixedProfiles: Readonly<Partial<Record<number, ProfileName>>> = {
   0: 'majority-clocks',
+  4: 'purging',
   8: 'available',
+  13: 'late-for-purge',
 };
 const drawnProfiles = profileNames.filter((name) => !Object.values(fixedProfiles).includes(name));
 
@@ -39,11 +41,15 @@ export function drawPlan(seed: number, options: DrawOptions = {}): Plan {
   const drawn = drawProfile(random, seed);
   const profileName = options.profile ?? drawn;
   const profile: Profile = profiles[profileName];
-  const cluster = drawCluster(random, profile, options);
+  const cluster = { ...drawCluster(random, profile, options), purging: profile.purging ?? purgingOf(seed) };
   const clients = drawClients(random, profile, cluster);
   const operations = drawOperations(random, { clients, safetyMs, count: operationsPerRun, profile });
   const faults = drawFaults(random, { safetyMs, profile });
   return { seed, profile: profileName, cluster, clients, operations, faults, safetyMs };
+}
+
+function purgingOf(seed: number): ClusterPlan['purging'] {
+  return (['with-all', 'without-absent', 'never'] as const)[seed % 3]!;
 }
 
 /** Three nodes most of the time: there every partition has the same owners, and most can go wrong. */
@@ -55,7 +61,11 @@ function drawNodes(random: SeededRandom): number {
   return 6 + random.below(4);
 }
 
-function drawCluster(random: SeededRandom, profile: Profile, options: DrawOptions): ClusterPlan {
+function drawCluster(
+  random: SeededRandom,
+  profile: Profile,
+  options: DrawOptions,
+): Omit<ClusterPlan, 'purging'> {
   const drawn = profile.nodes === undefined ? drawNodes(random) : random.pick(profile.nodes);
   const nodes = options.nodes ?? drawn;
   const each = <Item>(draw: () => Item): Item[] => Array.from({ length: nodes }, draw);
@@ -67,7 +77,7 @@ function drawCluster(random: SeededRandom, profile: Profile, options: DrawOption
     partitions: 16,
     durability: random.pick(profile.durabilities ?? ['always']),
     snapshotIntervalMs: random.float() < 0.7 ? 2_000 + random.below(15_000) : 0,
-    requestTimeoutMs: random.pick(profile.isAvailable === true ? [5_000] : [1_000, 2_000, 5_000]),
+    requestTimeoutMs: random.pick(profile.waitsLong === true ? [5_000] : [1_000, 2_000, 5_000]),
     delayMs: isWide ? 2 + random.float() * 20 : 0.1 + random.float(),
     delayVariesMs: isWide ? random.float() * 10 : random.float() * 0.5,
     skewsMs: each(() => (random.float() - 0.5) * random.pick(skewsMs)),

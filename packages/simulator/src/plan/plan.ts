@@ -24,6 +24,8 @@ export interface ClusterPlan {
   /** 0 = off. */
   readonly snapshotIntervalMs: number;
   readonly requestTimeoutMs: number;
+  /** `never`: checkers then know that a key without any record was never written. */
+  readonly purging: 'never' | 'with-all' | 'without-absent';
   /** Of one packet: at least, and mean of what is added. */
   readonly delayMs: number;
   readonly delayVariesMs: number;

@@ -1,6 +1,7 @@
 import type { Durability } from '@kv/storage';
 
 import type { FaultKind } from '../faults/fault-kinds.js';
+import type { ClusterPlan } from './plan.js';
 
 type StagedKind = Extract<FaultKind, `staged-${string}`>;
 
@@ -39,6 +40,10 @@ export interface Profile {
   /** Of most times to live; some are longer. */
   readonly ttlMsMax?: number;
   readonly scanShare?: number;
+  /** Instead of each kind for a third of the seeds. */
+  readonly purging?: ClusterPlan['purging'];
+  /** No time-out is shorter than the default. */
+  readonly waitsLong?: boolean;
 }
 
 export const profiles = {
@@ -147,9 +152,33 @@ export const profiles = {
     ttlMsMax: 4_000,
     keysMax: 6,
   },
+  /** A replica is away while the others purge without it. */
+  purging: {
+    faults: { disk: 2 },
+    purging: 'without-absent',
+    deleteShare: 0.3,
+    coldShare: 0.2,
+    scanShare: 0.02,
+    stagesLong: true,
+    staged: ['staged-long-absence'],
+  },
+  /** Operations begin before a purge and end after it. */
+  'late-for-purge': {
+    faults: {},
+    purging: 'with-all',
+    nodes: [4],
+    isBound: true,
+    waitsLong: true,
+    sequencesLeast: 3,
+    scanShare: 0.03,
+    stagesLong: true,
+    staged: ['staged-late-requests', 'staged-late-write-back'],
+  },
   available: {
     faults: {},
     isAvailable: true,
+    waitsLong: true,
+    purging: 'with-all',
     stagesLong: true,
     staged: [
       'staged-rolling-restart',

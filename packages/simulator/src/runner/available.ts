@@ -23,7 +23,10 @@ export function judgeFailure(
 /** A node whose disk never lost anything and that begins another incarnation was taken for one that did. */
 export function judgeLosses(machines: readonly Machine[]): RunViolation[] {
   const marked = machines
-    .filter(({ engine, everLostData }) => !everLostData && (engine?.incarnation ?? 1) > 1)
+    .filter(
+      ({ engine, everLostData, wasLeftOut }) =>
+        !everLostData && !wasLeftOut && (engine?.incarnation ?? 1) > 1,
+    )
     .map(({ id }) => id);
   const message = `a healthy node was taken for one that lost its disk: ${marked.join(', ')}`;
   return marked.length === 0 ? [] : [{ checker: 'available', message, key: undefined, operations: [] }];

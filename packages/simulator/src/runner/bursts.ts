@@ -3,7 +3,7 @@ import type { PlannedOperation } from '../plan/plan.js';
 /** Whom a burst calls, and for what. */
 export interface BurstCall {
   /** Operations of this kind only. */
-  readonly only?: 'get' | 'put' | undefined;
+  readonly only?: 'get' | 'put' | 'delete' | undefined;
   /** Applications give up every tenth operation while it is under way. */
   readonly givesUp?: boolean | undefined;
   /** Only clients that ask this node, by index, and those that may ask any. */

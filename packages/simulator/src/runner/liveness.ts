@@ -43,11 +43,18 @@ export async function runLiveness(plan: Plan, run: LivenessRun): Promise<RunViol
   const areEqual = (): boolean =>
     machines.every(({ isServing, isDoubtful }) => isServing && !isDoubtful) &&
     finalStates(plan, machines)?.isEqual === true;
+  const isPurged = (): boolean =>
+    plan.cluster.purging === 'never' || machines.every(({ engine }) => engine?.purging.remainderBytes === 0);
   const withinMs = healedMs + convergenceMs - world.nowMs;
-  const isConverged = await waitUntil(areEqual, { withinMs, world });
+  await waitUntil(() => isPurged() && areEqual(), { withinMs, world });
   const states = finalStates(plan, machines);
   for (const state of states?.states ?? []) recorder.final(state);
-  if (!isConverged) problems.push(notConverged(run, states?.differing ?? []));
+  if (!areEqual()) problems.push(notConverged(run, states?.differing ?? []));
+  else if (!isPurged()) {
+    const message = `tombstones are left ${convergenceMs} ms after the last fault`;
+    problems.push({ checker: 'liveness', message, key: undefined, operations: [] });
+  }
+  run.purges.judgeEnd();
   return problems;
 }
 

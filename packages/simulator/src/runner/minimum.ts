@@ -7,6 +7,8 @@ export const minimum = {
   simulatedHours: 20,
   /** Checked ones. */
   operations: 1_000_000,
+  /** Of runs that purge. */
+  deletes: 100_000,
   faults: 14_000,
   faultKinds: 20,
 } as const;

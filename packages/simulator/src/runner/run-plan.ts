@@ -27,6 +27,8 @@ export interface RunResult {
   readonly verdict: Verdict;
   readonly history: History;
   readonly figures: HistoryFigures;
+  /** Deletes and expired puts. */
+  readonly purged: number;
   readonly faultsByKind: Readonly<Partial<Record<FaultKind, number>>>;
   readonly traceHash: string;
   readonly events: number;
@@ -47,6 +49,7 @@ export async function runPlan(plan: Plan, options: RunOptions = {}): Promise<Run
     verdict,
     history,
     figures: measureHistory(history),
+    purged: cluster.purges.purged,
     faultsByKind,
     traceHash: world.trace.hash,
     events: world.events,

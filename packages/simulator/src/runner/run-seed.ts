@@ -20,6 +20,10 @@ export interface SeedReport {
   readonly checkedReads: number;
   readonly concurrentPairs: number;
   readonly scannedEntries: number;
+  /** Of runs that purge. */
+  readonly deletes: number;
+  /** Deletes and expired puts that were purged before something replaced them. */
+  readonly purged: number;
   readonly faultsByKind: Readonly<Partial<Record<FaultKind, number>>>;
   readonly violationsByChecker: Readonly<Partial<Record<RunCheckerName, number>>>;
   /** The first few. */
@@ -50,6 +54,11 @@ export async function runSeed(seed: number, options: SeedOptions): Promise<SeedR
     profile: plan.profile,
     nodes: plan.cluster.nodes,
     ...{ operations, checkedReads, concurrentPairs, scannedEntries },
+    deletes:
+      result.history.purges === true
+        ? result.history.operations.filter(({ kind }) => kind === 'delete').length
+        : 0,
+    purged: result.purged,
     faultsByKind: result.faultsByKind,
     violationsByChecker: countByChecker(violations),
     violations: firstOfEach(violations),

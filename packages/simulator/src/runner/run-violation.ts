@@ -9,8 +9,15 @@ import type { Defect } from '../world/world.js';
 export type RunCheckerName =
   CheckerName | EvidenceCheckerName | 'defect' | 'available' | 'liveness' | 'deterministic';
 
-/** What is judged while a run goes on: `rounds`: a conflict costs one more round, never more. `drift`: no stamp from far ahead. */
-export type EvidenceCheckerName = 'rounds' | 'drift';
+/**
+ * What is judged while a run goes on:
+ *
+ * - `rounds`: a conflict costs one more round, never more
+ * - `drift`: no timestamp from far ahead
+ * - `purge-proof`: owners were equal when they promised a floor, and keep the promise
+ * - `resurrection`: no replica that counts holds a value whose delete was purged
+ */
+export type EvidenceCheckerName = 'rounds' | 'drift' | 'purge-proof' | 'resurrection';
 
 export interface RunViolation {
   readonly checker: RunCheckerName;

@@ -14,6 +14,10 @@ export interface Summary {
   readonly concurrentPairs: number;
   /** Entries that scans told. */
   readonly scannedEntries: number;
+  /** Of runs that purge. */
+  readonly deletes: number;
+  /** Deletes and expired puts that were purged before something replaced them. */
+  readonly purged: number;
   readonly faults: number;
   readonly faultKinds: number;
   readonly faultsByKind: Readonly<Partial<Record<FaultKind, number>>>;
@@ -61,6 +65,8 @@ export function summarise(
     checkedReads: sum(({ checkedReads }) => checkedReads),
     concurrentPairs: sum(({ concurrentPairs }) => concurrentPairs),
     scannedEntries: sum(({ scannedEntries }) => scannedEntries),
+    deletes: sum(({ deletes }) => deletes),
+    purged: sum(({ purged }) => purged),
     faults: total(faultsByKind),
     faultKinds: Object.keys(faultsByKind).length,
     faultsByKind,

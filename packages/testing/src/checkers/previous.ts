@@ -17,10 +17,10 @@ import { compareVersions, isSameVersion, textOfVersion } from './version-order.j
  * Judged: each acknowledged write that reports a value or none.
  */
 export function checkPrevious(history: IndexedHistory, findings: Findings): void {
-  for (const key of history.keys.values()) checkKey(key, findings);
+  for (const key of history.keys.values()) checkKey(key, history.history.purges === true, findings);
 }
 
-function checkKey(key: KeyHistory, findings: Findings): void {
+function checkKey(key: KeyHistory, purges: boolean, findings: Findings): void {
   const certain = new Floor();
   let hiding: HidingStamp[] | undefined;
   sweep(key, {
@@ -42,7 +42,7 @@ function checkKey(key: KeyHistory, findings: Findings): void {
       const because =
         previous.kind === 'value'
           ? wrongValue(key, { write, value: previous.value, version: previous.version, floor })
-          : wrongNone(write, floor, (hiding ??= hidingStamps(key)));
+          : wrongNone(write, floor, { hiding: (hiding ??= hidingStamps(key)), purges });
       if (because === undefined) return;
       findings.report(key.key, [write], () => `${because}: ${describeOperation(write)}`);
     },
@@ -82,7 +82,7 @@ interface HidingStamp {
 function wrongNone(
   write: WriteOperation,
   floor: Version | undefined,
-  hiding: readonly HidingStamp[],
+  { hiding, purges }: { readonly hiding: readonly HidingStamp[]; readonly purges: boolean },
 ): string | undefined {
   if (floor === undefined) return undefined;
   let low = 0;
@@ -92,8 +92,8 @@ function wrongNone(
     if (compareVersions(hiding[middle]!.version, floor) < 0) low = middle + 1;
     else high = middle;
   }
-  // Only stamps of this very write are passed over, and it has few.
-  while (hiding[low]?.write === write) low += 1;
+  // Only stamps of this very write are passed over, and it has few. An earlier attempt that was purged cannot be recognised.
+  while (!purges && hiding[low]?.write === write) low += 1;
   const found = hiding[low];
   if (found !== undefined && compareVersions(found.version, write.version!) < 0) return undefined;
   return `reports that nothing was replaced, though ${textOfVersion(floor)} was known`;

@@ -1,4 +1,5 @@
 import { type Inflict, nothingToUndo, type Undo } from '../fault.js';
+import type { FaultKind } from '../fault-kinds.js';
 import { delayLink, restartInTurn, stopAndGoOn } from './minority-faults.js';
 import {
   putRightInTurn,
@@ -6,24 +7,10 @@ import {
   putRightWhileDown,
   startWithWrongClock,
 } from './majority-clocks.js';
+import { delayRequests, delayWriteBack, stayAway } from './purge-faults.js';
 import { Stage } from './stage.js';
 
-type StagedFault =
-  | 'staged-full-majority'
-  | 'staged-missed-writes'
-  | 'staged-unsynced-reads'
-  | 'staged-suspect'
-  | 'staged-rebuild'
-  | 'staged-late-answer'
-  | 'staged-expiry'
-  | 'staged-rolling-restart'
-  | 'staged-slow-link'
-  | 'staged-stopped-process'
-  | 'staged-given-up-writes'
-  | 'staged-clocks-together'
-  | 'staged-clocks-in-turn'
-  | 'staged-clocks-while-down'
-  | 'staged-clock-at-start';
+type StagedFault = Extract<FaultKind, `staged-${string}`>;
 
 /** Undefined = the cast or the moment does not allow it. */
 type Play = (stage: Stage) => Undo | undefined | Promise<Undo | undefined>;
@@ -53,6 +40,9 @@ export const stagedFaults: Record<StagedFault, Inflict> = {
     stage.burst(stage.between(150, 350), { only: 'get', paceMs: 20 });
     return stage.end;
   }),
+  'staged-long-absence': staged(stayAway),
+  'staged-late-requests': staged(delayRequests),
+  'staged-late-write-back': staged(delayWriteBack),
   'staged-clocks-together': staged(putRightTogether),
   'staged-clocks-in-turn': staged(putRightInTurn),
   'staged-clocks-while-down': staged(putRightWhileDown),

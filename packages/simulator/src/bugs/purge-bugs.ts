@@ -1,0 +1,125 @@
+import { zeroTimestamp } from '@kv/hlc';
+import type { NodeComposition } from '@kv/node';
+import { type WriteAnswer, type WriteAnswers } from '@kv/replication';
+import type { Purging } from '@kv/storage';
+
+import type { DeliberateBug } from './deliberate-bug.js';
+import { answering, changed, deciding, replicaOver, storing } from './seams.js';
+
+/** The engine purges differently. */
+function purgingSo(change: (sound: Purging) => Partial<Purging>): () => NodeComposition {
+  return storing(({ purging }) => ({ purging: changed(purging, change(purging)) }));
+}
+
+function withFloorAsNewer(answers: WriteAnswers): WriteAnswers {
+  const answerAt = (index: number): WriteAnswer => {
+    const answer = answers.answerAt(index);
+    if (answer.kind !== 'below-floor') return answer;
+    return { ...answer, kind: 'newer', version: { timestamp: answer.purgeFloor, node: 0 } };
+  };
+  return changed(answers, { answerAt });
+}
+
+/** Mistakes in how deleted and expired records are freed. */
+export const purgeBugs: readonly DeliberateBug[] = [
+  {
+    name: 'purged-without-proof',
+    breaks: 'tombstones go although an owner still has the value',
+    rule: '18',
+    checker: 'resurrection',
+    profile: 'deletes',
+    composition: deciding({ isReportedToo: () => true }),
+  },
+  {
+    name: 'digest-after-promise',
+    breaks: 'an owner takes its digests when its promise is durable, not when it gives it',
+    rule: '18',
+    checker: 'purge-proof',
+    profile: 'purging',
+    composition: purgingSo((sound) => ({
+      enter: (floor) => sound.enter(floor).then(() => sound.enter(floor)),
+    })),
+  },
+  {
+    name: 'promise-not-kept',
+    breaks: 'an owner stores writes below its floor',
+    rule: '18',
+    checker: 'purge-proof',
+    profile: 'late-for-purge',
+    composition: answering((ports) => {
+      const replica = replicaOver(ports, ({ purging }) => ({
+        purging: changed(purging, { floor: zeroTimestamp }),
+      }));
+      return { writeBatch: (batch) => replica.writeBatch(batch) };
+    }),
+  },
+  {
+    name: 'promise-forgotten',
+    breaks: 'after a restart an owner has no floor until the next round',
+    rule: '18',
+    checker: 'purge-proof',
+    profile: 'crashes',
+    composition: purgingSo((sound) => {
+      const forgotten = sound.floor;
+      return {
+        get floor() {
+          return sound.floor === forgotten ? zeroTimestamp : sound.floor;
+        },
+      };
+    }),
+  },
+  {
+    name: 'floor-acknowledges',
+    breaks:
+      'a refusal by the floor is told as `newer`, which acknowledges second rounds and reserved versions',
+    rule: '18',
+    checker: 'durable',
+    profile: 'late-for-purge',
+    composition: answering((_ports, sound) => ({
+      writeBatch: (batch) => sound.writeBatch(batch).then(withFloorAsNewer),
+    })),
+  },
+  {
+    name: 'old-evidence-accepted',
+    breaks: 'a write-back is stored whenever its record was seen',
+    rule: '9',
+    checker: 'resurrection',
+    profile: 'late-for-purge',
+    composition: answering(({ engine }, sound) => ({
+      repairBatch: (batch) =>
+        sound.repairBatch({ ...batch, evidence: { purgeFloor: engine.purging.floor, sources: [] } }),
+    })),
+  },
+  {
+    name: 'rounds-mixed',
+    breaks: 'a reply from before a purge counts as one of the round that other replies name',
+    rule: '9',
+    checker: 'resurrection',
+    profile: 'late-for-purge',
+    composition: deciding({ evidenceFloor: ({ highest }) => highest }),
+  },
+  {
+    name: 'absent-owner-counts',
+    breaks: 'an owner is left out of proofs and keeps its incarnation, so it counts as soon as it is back',
+    rule: '35',
+    checker: 'visible',
+    profile: 'deletes',
+    composition: deciding({ purgesWithout: ({ isAway }) => isAway }),
+  },
+  {
+    name: 'rebuild-keeps-purged',
+    breaks: 'an owner that was left out keeps the values whose deletes the others purged',
+    rule: '18',
+    checker: 'resurrection',
+    profile: 'purging',
+    composition: purgingSo(() => ({ discard: () => undefined })),
+  },
+  {
+    name: 'nothing-freed',
+    breaks: 'what a round has proved stays in memory',
+    rule: '18',
+    checker: 'liveness',
+    profile: 'purging',
+    composition: purgingSo(() => ({ flush: () => Promise.resolve() })),
+  },
+];

@@ -1,0 +1,50 @@
+import type { Undo } from '../fault.js';
+import type { Stage } from './stage.js';
+
+/** Rule 35: a replica misses deletes, and comes back when they are purged. In some plays another loses its disk just then. */
+export async function stayAway(stage: Stage): Promise<Undo> {
+  const [away, ...others] = stage.cast;
+  const comeBack = stage.cut([away!], others);
+  await deleteAndRest(stage, stage.between(5_000, 7_000));
+  if (stage.between(0, 1) > 0.7 && stage.mayLoseData(others[0]!)) await stage.lose(others[0]!);
+  await comeBack();
+  stage.burst(2_000, { only: 'get', paceMs: 1_000 });
+  return stage.end;
+}
+
+/** Rules 9, 18: a coordinator's reads and writes reach one owner before a purge, and the others after it. */
+export async function delayRequests(stage: Stage): Promise<Undo> {
+  const [coordinator, , ...late] = stage.cast;
+  const lateMs = stage.between(2_500, 4_000);
+  for (const machine of late) stage.slow(coordinator!, machine, lateMs);
+  stage.burst(50, { at: coordinator! });
+  await stage.sleep(50);
+  await stage.end();
+  await deleteAndRest(stage, lateMs);
+  return stage.end;
+}
+
+/** Rule 9: a replica misses puts, and what is to repair it arrives when they were deleted and purged. */
+export async function delayWriteBack(stage: Stage): Promise<Undo> {
+  const [coordinator, behind] = stage.cast;
+  const lateMs = stage.between(2_500, 4_000);
+  const empty = stage.fill(behind!);
+  stage.burst(30, { only: 'put' });
+  await stage.sleep(50);
+  stage.slow(behind!, coordinator!, 60);
+  stage.burst(30, { only: 'get', at: coordinator! });
+  await stage.sleep(50);
+  stage.slow(coordinator!, behind!, lateMs);
+  await empty();
+  await stage.sleep(200);
+  await deleteAndRest(stage, lateMs);
+  return stage.end;
+}
+
+/** Nothing is written after the deletes, so that they grow old enough to be purged. */
+async function deleteAndRest(stage: Stage, restMs: number): Promise<void> {
+  stage.burst(20, { only: 'delete' });
+  await stage.sleep(20);
+  stage.burst(restMs, { only: 'get', paceMs: restMs });
+  await stage.sleep(restMs);
+}
