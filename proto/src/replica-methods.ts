@@ -11,8 +11,8 @@ import {
   ReadResponse,
   RepairRequest,
   RepairResponse,
-  ReportRequest,
-  ReportResponse,
+  RoundRequest,
+  RoundResponse,
   ScanPartitionRequest,
   ScanPartitionResponse,
   WriteRequest,
@@ -32,7 +32,7 @@ export const replicaMethods = {
   readRange: method('ReadRange', ReadRangeRequest, ReadRangeResponse),
   digest: method('Digest', DigestRequest, DigestResponse),
   compare: method('Compare', CompareRequest, CompareResponse),
-  report: method('Report', ReportRequest, ReportResponse),
+  round: method('Round', RoundRequest, RoundResponse),
 } as const;
 
 function method<RequestType, ResponseType>(

@@ -68,7 +68,7 @@ export function createInMemoryNetwork(): InMemoryNetwork {
       ping: call(methods.ping, ({ replica }) => replica.ping),
       digest: call(methods.digest, ({ replica }) => replica.digest),
       compare: call(methods.compare, ({ replica }) => replica.compare),
-      report: call(methods.report, ({ replica }) => replica.report),
+      round: call(methods.round, ({ replica }) => replica.round),
       describe: call(ClusterDefinition.methods.describe, ({ cluster }) => cluster.describe),
       close: () => {
         isClosed = true;

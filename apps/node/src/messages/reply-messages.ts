@@ -6,7 +6,7 @@ import type {
   DigestResponse,
   ReadRangeResponse,
   ReplyHeader,
-  ReportResponse,
+  RoundResponse,
   ScanPartitionResponse,
 } from '@kv/proto/internal';
 import {
@@ -115,7 +115,7 @@ export function toCompareReply({ leaves, keys, heads }: CompareResponse, facts: 
   return { ...facts, kind: 'differences', leaves, held };
 }
 
-export function fromReport(report: Report, header: ReplyHeader): ReportResponse {
+export function fromReport(report: Report, header: ReplyHeader): RoundResponse {
   return {
     header,
     floor: report.floor,
@@ -127,7 +127,7 @@ export function fromReport(report: Report, header: ReplyHeader): ReportResponse 
   };
 }
 
-export function toReport(response: ReportResponse): Report {
+export function toReport(response: RoundResponse): Report {
   return {
     floor: checkedTimestamp(response.floor),
     incarnations: response.incarnations,

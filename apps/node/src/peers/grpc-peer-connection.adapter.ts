@@ -69,7 +69,7 @@ export function connectGrpc(
     ping: callOn(cluster, 'ping'),
     digest: callOn(cluster, 'digest'),
     compare: callOn(cluster, 'compare'),
-    report: callOn(cluster, 'report'),
+    round: callOn(cluster, 'round'),
     describe: (request, options) => describe(connection, request, { ...options, address }),
     close: () => connection.close(),
   };

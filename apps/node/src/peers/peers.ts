@@ -57,7 +57,7 @@ export function connectPeers(identity: NodeIdentity, options: HeaderOptions, por
     askForReport: async (member, { floor, incarnations }, timeoutMs) => {
       const header = requestHeader(options, ports, { deadlineMs: timeoutMs });
       const request = { header, floor, incarnations: [...incarnations] };
-      const response = await connections.get(member)!.report(request, { timeoutMs });
+      const response = await connections.get(member)!.round(request, { timeoutMs });
       openReplyHeader(response.header, member);
       return toReport(response);
     },

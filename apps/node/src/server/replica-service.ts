@@ -117,7 +117,7 @@ export function createReplicaService(options: HeaderOptions, ports: ReplicaServi
         reply(),
       );
     },
-    report: async ({ header, floor, incarnations }) => {
+    round: async ({ header, floor, incarnations }) => {
       checkedHeader(header, options);
       return fromReport(await purger.report({ floor: checkedTimestamp(floor), incarnations }), reply());
     },

@@ -21,8 +21,8 @@ import {
   ReadResponse,
   RepairRequest,
   RepairResponse,
-  ReportRequest,
-  ReportResponse,
+  RoundRequest,
+  RoundResponse,
   ScanPartitionRequest,
   ScanPartitionResponse,
   WriteRequest,
@@ -65,8 +65,8 @@ export interface LinkRequest {
     | CompareRequest
     | undefined;
   /** The receiver's part of the proof of a purge round. */
-  report?:
-    | ReportRequest
+  round?:
+    | RoundRequest
     | undefined;
   /**
    * How long the caller still waits, in milliseconds: what cannot be done by then is not begun. 0 = no bound.
@@ -87,7 +87,7 @@ export interface LinkResponse {
   error?: Error | undefined;
   readRange?: ReadRangeResponse | undefined;
   compare?: CompareResponse | undefined;
-  report?: ReportResponse | undefined;
+  round?: RoundResponse | undefined;
 }
 
 class LinkRequestFields implements LinkRequest {
@@ -100,7 +100,7 @@ class LinkRequestFields implements LinkRequest {
   digest: LinkRequest["digest"] = undefined;
   readRange: LinkRequest["readRange"] = undefined;
   compare: LinkRequest["compare"] = undefined;
-  report: LinkRequest["report"] = undefined;
+  round: LinkRequest["round"] = undefined;
   deadlineMs: LinkRequest["deadlineMs"] = 0;
 }
 
@@ -137,8 +137,8 @@ export const LinkRequest = {
     if (message.compare !== undefined) {
       CompareRequest.encode(message.compare, writer.uint32(74).fork()).ldelim();
     }
-    if (message.report !== undefined) {
-      ReportRequest.encode(message.report, writer.uint32(82).fork()).ldelim();
+    if (message.round !== undefined) {
+      RoundRequest.encode(message.round, writer.uint32(82).fork()).ldelim();
     }
     if (message.deadlineMs !== 0) {
       writer.uint32(125).fixed32(message.deadlineMs);
@@ -221,7 +221,7 @@ export const LinkRequest = {
             break;
           }
 
-          message.report = ReportRequest.decode(reader, reader.uint32());
+          message.round = RoundRequest.decode(reader, reader.uint32());
           continue;
         case 15:
           if (tag !== 125) {
@@ -269,8 +269,8 @@ export const LinkRequest = {
     message.compare = (object.compare !== undefined && object.compare !== null)
       ? CompareRequest.fromPartial(object.compare)
       : undefined;
-    message.report = (object.report !== undefined && object.report !== null)
-      ? ReportRequest.fromPartial(object.report)
+    message.round = (object.round !== undefined && object.round !== null)
+      ? RoundRequest.fromPartial(object.round)
       : undefined;
     message.deadlineMs = object.deadlineMs ?? 0;
     return message;
@@ -288,7 +288,7 @@ class LinkResponseFields implements LinkResponse {
   error: LinkResponse["error"] = undefined;
   readRange: LinkResponse["readRange"] = undefined;
   compare: LinkResponse["compare"] = undefined;
-  report: LinkResponse["report"] = undefined;
+  round: LinkResponse["round"] = undefined;
 }
 
 function createBaseLinkResponse(): LinkResponse {
@@ -327,8 +327,8 @@ export const LinkResponse = {
     if (message.compare !== undefined) {
       CompareResponse.encode(message.compare, writer.uint32(82).fork()).ldelim();
     }
-    if (message.report !== undefined) {
-      ReportResponse.encode(message.report, writer.uint32(90).fork()).ldelim();
+    if (message.round !== undefined) {
+      RoundResponse.encode(message.round, writer.uint32(90).fork()).ldelim();
     }
     return writer;
   },
@@ -415,7 +415,7 @@ export const LinkResponse = {
             break;
           }
 
-          message.report = ReportResponse.decode(reader, reader.uint32());
+          message.round = RoundResponse.decode(reader, reader.uint32());
           continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
@@ -457,8 +457,8 @@ export const LinkResponse = {
     message.compare = (object.compare !== undefined && object.compare !== null)
       ? CompareResponse.fromPartial(object.compare)
       : undefined;
-    message.report = (object.report !== undefined && object.report !== null)
-      ? ReportResponse.fromPartial(object.report)
+    message.round = (object.round !== undefined && object.round !== null)
+      ? RoundResponse.fromPartial(object.round)
       : undefined;
     return message;
   },

@@ -285,7 +285,7 @@ export interface CompareResponse {
 }
 
 /** Asks a member to enter a purge round, unless it has, and for its report. */
-export interface ReportRequest {
+export interface RoundRequest {
   header: RequestHeader | undefined;
   floor: number;
   /** As the sender knows them. */
@@ -293,7 +293,7 @@ export interface ReportRequest {
 }
 
 /** What the member knew and held when it entered the round. */
-export interface ReportResponse {
+export interface RoundResponse {
   header: ReplyHeader | undefined;
   floor: number;
   incarnations: Incarnation[];
@@ -2359,18 +2359,18 @@ export const CompareResponse = {
   },
 };
 
-class ReportRequestFields implements ReportRequest {
-  header: ReportRequest["header"] = undefined;
-  floor: ReportRequest["floor"] = 0;
-  incarnations: ReportRequest["incarnations"] = [];
+class RoundRequestFields implements RoundRequest {
+  header: RoundRequest["header"] = undefined;
+  floor: RoundRequest["floor"] = 0;
+  incarnations: RoundRequest["incarnations"] = [];
 }
 
-function createBaseReportRequest(): ReportRequest {
-  return new ReportRequestFields();
+function createBaseRoundRequest(): RoundRequest {
+  return new RoundRequestFields();
 }
 
-export const ReportRequest = {
-  encode(message: ReportRequest, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+export const RoundRequest = {
+  encode(message: RoundRequest, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
     if (message.header !== undefined) {
       RequestHeader.encode(message.header, writer.uint32(10).fork()).ldelim();
     }
@@ -2383,10 +2383,10 @@ export const ReportRequest = {
     return writer;
   },
 
-  decode(input: _m0.Reader | Uint8Array, length?: number): ReportRequest {
+  decode(input: _m0.Reader | Uint8Array, length?: number): RoundRequest {
     const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
     let end = length === undefined ? reader.len : reader.pos + length;
-    const message = createBaseReportRequest();
+    const message = createBaseRoundRequest();
     while (reader.pos < end) {
       const tag = reader.uint32();
       switch (tag >>> 3) {
@@ -2420,11 +2420,11 @@ export const ReportRequest = {
     return message;
   },
 
-  create(base?: DeepPartial<ReportRequest>): ReportRequest {
-    return ReportRequest.fromPartial(base ?? {});
+  create(base?: DeepPartial<RoundRequest>): RoundRequest {
+    return RoundRequest.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<ReportRequest>): ReportRequest {
-    const message = createBaseReportRequest();
+  fromPartial(object: DeepPartial<RoundRequest>): RoundRequest {
+    const message = createBaseRoundRequest();
     message.header = (object.header !== undefined && object.header !== null)
       ? RequestHeader.fromPartial(object.header)
       : undefined;
@@ -2434,22 +2434,22 @@ export const ReportRequest = {
   },
 };
 
-class ReportResponseFields implements ReportResponse {
-  header: ReportResponse["header"] = undefined;
-  floor: ReportResponse["floor"] = 0;
-  incarnations: ReportResponse["incarnations"] = [];
-  below: ReportResponse["below"] = noBytes;
-  newerKeys: ReportResponse["newerKeys"] = noBytes;
-  suspectPartitions: ReportResponse["suspectPartitions"] = [];
-  absent: ReportResponse["absent"] = [];
+class RoundResponseFields implements RoundResponse {
+  header: RoundResponse["header"] = undefined;
+  floor: RoundResponse["floor"] = 0;
+  incarnations: RoundResponse["incarnations"] = [];
+  below: RoundResponse["below"] = noBytes;
+  newerKeys: RoundResponse["newerKeys"] = noBytes;
+  suspectPartitions: RoundResponse["suspectPartitions"] = [];
+  absent: RoundResponse["absent"] = [];
 }
 
-function createBaseReportResponse(): ReportResponse {
-  return new ReportResponseFields();
+function createBaseRoundResponse(): RoundResponse {
+  return new RoundResponseFields();
 }
 
-export const ReportResponse = {
-  encode(message: ReportResponse, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+export const RoundResponse = {
+  encode(message: RoundResponse, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
     if (message.header !== undefined) {
       ReplyHeader.encode(message.header, writer.uint32(10).fork()).ldelim();
     }
@@ -2478,10 +2478,10 @@ export const ReportResponse = {
     return writer;
   },
 
-  decode(input: _m0.Reader | Uint8Array, length?: number): ReportResponse {
+  decode(input: _m0.Reader | Uint8Array, length?: number): RoundResponse {
     const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
     let end = length === undefined ? reader.len : reader.pos + length;
-    const message = createBaseReportResponse();
+    const message = createBaseRoundResponse();
     while (reader.pos < end) {
       const tag = reader.uint32();
       switch (tag >>> 3) {
@@ -2563,11 +2563,11 @@ export const ReportResponse = {
     return message;
   },
 
-  create(base?: DeepPartial<ReportResponse>): ReportResponse {
-    return ReportResponse.fromPartial(base ?? {});
+  create(base?: DeepPartial<RoundResponse>): RoundResponse {
+    return RoundResponse.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<ReportResponse>): ReportResponse {
-    const message = createBaseReportResponse();
+  fromPartial(object: DeepPartial<RoundResponse>): RoundResponse {
+    const message = createBaseRoundResponse();
     message.header = (object.header !== undefined && object.header !== null)
       ? ReplyHeader.fromPartial(object.header)
       : undefined;
