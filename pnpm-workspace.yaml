@@ -17,6 +17,7 @@ allowBuilds:
   '@parcel/watcher': false
   '@swc/core': false
   classic-level: false
+  esbuild: false
   lmdb: false
   msgpackr-extract: false
   pnpm: false
@@ -39,3 +40,4 @@ catalog:
   protobufjs: 7.6.6
   typescript: 6.0.3
   xxhash-wasm: 1.1.0
+  yaml: 2.9.1

@@ -63,6 +63,7 @@ export const portsOnly = {
 const mayImport = {
   'packages/errors': [],
   'packages/arguments': ['errors'],
+  'packages/access': ['errors'],
   'packages/hlc': [],
   'packages/ring': [],
   'packages/testing': [],
@@ -75,9 +76,21 @@ const mayImport = {
   proto: ['errors'],
   'packages/streams': ['errors', 'proto'],
   'packages/client': ['arguments', 'errors', 'hlc', 'proto', 'ring', 'streams'],
-  'apps/node': ['errors', 'hlc', 'ring', 'storage', 'replication', 'proto', 'streams'],
+  'apps/console': [],
+  'apps/node': [
+    'access',
+    'arguments',
+    'console',
+    'errors',
+    'hlc',
+    'ring',
+    'storage',
+    'replication',
+    'proto',
+    'streams',
+  ],
   'packages/simulator': ['errors', 'hlc', 'storage', 'replication', 'proto', 'client', 'node', 'testing'],
-  'apps/cli': ['errors', 'client', 'storage'],
+  'apps/cli': ['access', 'arguments', 'errors', 'client', 'storage'],
   'apps/local-cluster': ['errors', 'client', 'node'],
 };
 

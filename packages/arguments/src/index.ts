@@ -11,3 +11,4 @@ export {
 export { refuseSeconds } from './expiry.js';
 export { checkNames, namesOf } from './option-names.js';
 export { type AnyStore, type Lifetime, lifetimeOf, lifetimeUntil, PrefixedStore } from './prefixed-store.js';
+export { savedText } from './saved-text.js';

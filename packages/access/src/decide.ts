@@ -1,0 +1,66 @@
+/** The one place that decides whether somebody may do something, by gRPC or by HTTP. */
+import type { Grants, Right } from './grants.js';
+
+export type Identity =
+  /** Nothing is asked of callers, or the node is in transition. */
+  | { readonly kind: 'trusted' }
+  | { readonly kind: 'member' }
+  | { readonly kind: 'user'; readonly name: string; readonly grants: Grants }
+  | { readonly kind: 'stranger'; readonly reason: string };
+
+/** The organizational unit (OU) in the subject of a member's certificate. */
+export const memberUnit = 'kv-member';
+
+/** What each action needs: nothing, any proven identity, that of a member, or a right on the key. */
+export const actions = {
+  health: 'nothing',
+  describe: 'identity',
+  status: 'identity',
+  vitals: 'identity',
+  reflection: 'identity',
+  metrics: 'identity',
+  console: 'identity',
+  session: 'identity',
+  link: 'membership',
+  get: 'read',
+  replicaRead: 'read',
+  scan: 'read',
+  range: 'read',
+  put: 'write',
+  delete: 'write',
+  touch: 'write',
+  ticket: 'write',
+  replicaWrite: 'write',
+  explain: 'admin',
+} as const satisfies Record<string, Right | 'nothing' | 'identity' | 'membership'>;
+
+export type Action = keyof typeof actions;
+
+export interface Refusal {
+  readonly code: 'unauthenticated' | 'permission-denied';
+  /** It names no key: keys may be secrets, and messages reach logs. */
+  readonly message: string;
+}
+
+/**
+ * Undefined: it is allowed.
+ *
+ * @param key undefined as long as the request is not read: then the right on any key is enough
+ */
+export function refusalOf(who: Identity, action: Action, key?: Uint8Array): Refusal | undefined {
+  // A member holds the data anyway.
+  if (who.kind === 'trusted' || who.kind === 'member') return undefined;
+  const need = actions[action];
+  if (need === 'nothing') return undefined;
+  if (who.kind === 'stranger') return { code: 'unauthenticated', message: who.reason };
+  if (need === 'identity') return undefined;
+  if (need === 'membership') {
+    const message = `only members make this call: it needs the cluster secret, or a certificate with OU=${memberUnit}`;
+    return { code: 'permission-denied', message };
+  }
+  if (key === undefined ? who.grants.prefixes(need).length > 0 : who.grants.covers(need, key))
+    return undefined;
+  const keys =
+    key === undefined ? 'any key' : action === 'scan' || action === 'range' ? 'these keys' : 'this key';
+  return { code: 'permission-denied', message: `user ${who.name} has no ${need} right on ${keys}` };
+}

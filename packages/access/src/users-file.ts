@@ -1,0 +1,102 @@
+/**
+ * The users file, YAML or JSON:
+ *
+ *     users:
+ *       shop:
+ *         hash: "hmac-sha256:SALT:HASH"
+ *         read: ["cart:", "price:"]
+ *         write: ["cart:"]
+ */
+import { KvError } from '@kv/errors';
+import { type Document, parseDocument, type YAMLMap } from 'yaml';
+
+import { Grants, type Right, rights } from './grants.js';
+
+export interface UserEntry extends Readonly<Record<Right, readonly string[]>> {
+  readonly name: string;
+  readonly hash: string;
+}
+
+export interface User extends UserEntry {
+  readonly kind: 'user';
+  readonly grants: Grants;
+}
+
+/** By name. */
+export type Users = ReadonlyMap<string, User>;
+
+interface UsersFile {
+  /** For messages. */
+  readonly name: string;
+  readonly text: string;
+}
+
+/** @throws KvError `invalid-argument`; also for an empty file, which is more likely half written than meant to lock everybody out */
+export function parseUsers(file: UsersFile): Users {
+  try {
+    const content: unknown = documentOf(file).toJS({ mapAsMap: true });
+    const users: unknown = content instanceof Map && content.size === 1 ? content.get('users') : undefined;
+    if (!(users instanceof Map))
+      throw new Error('expected "users:" and the users under it, as `kv users add` writes it');
+    return new Map(
+      [...(users as Map<string, unknown>)].map(([name, fields]) => [name, userOf(name, fields)]),
+    );
+  } catch (cause) {
+    throw new KvError('invalid-argument', `${file.name}: ${(cause as Error).message}`, { cause });
+  }
+}
+
+/** The text with this user added or replaced. Comments stay. @throws KvError `invalid-argument` */
+export function withUser(file: UsersFile, user: UserEntry): string {
+  const document = documentOf(file);
+  const granted = rights.filter((right) => user[right].length > 0);
+  const lists = granted.map((right) => [right, document.createNode(user[right], { flow: true })] as const);
+  document.setIn(
+    ['users', user.name],
+    document.createNode({ hash: user.hash, ...Object.fromEntries(lists) }),
+  );
+  (document.get('users') as YAMLMap).flow = false;
+  return checkedText(document, file);
+}
+
+export function withoutUser(file: UsersFile, name: string): string {
+  const document = documentOf(file);
+  document.deleteIn(['users', name]);
+  return checkedText(document, file);
+}
+
+function documentOf({ text }: UsersFile): Document {
+  const document = parseDocument(text, { stringKeys: true });
+  // A warning, too: `!admin` is an unknown tag on the empty prefix, which would grant every key.
+  const [problem] = [...document.errors, ...document.warnings];
+  if (problem !== undefined) throw new Error(problem.message.replace(/:?\n.*/s, ''));
+  return document;
+}
+
+function checkedText(document: Document, { name, text: before }: UsersFile): string {
+  // In quotes, a prefix in a file that was cut short is an error, and not a shorter prefix.
+  const text = before.trimStart().startsWith('{')
+    ? `${JSON.stringify(document, undefined, 2)}\n`
+    : document.toString({ defaultStringType: 'QUOTE_DOUBLE', defaultKeyType: 'PLAIN', lineWidth: 0 });
+  parseUsers({ name, text });
+  return text;
+}
+
+function userOf(name: string, given: unknown): User {
+  const wrong = (problem: string): Error => new Error(`user ${JSON.stringify(name)}: expected ${problem}`);
+  if (!/^[A-Za-z0-9][\w.@-]{0,63}$/.test(name)) throw wrong('a name of 1 to 64 letters, digits and . _ @ -');
+  const fields = given instanceof Map ? (given as Map<string, unknown>) : new Map<string, unknown>();
+  const other = [...fields.keys()].find((field) => !['hash', ...rights].includes(field));
+  if (other !== undefined) throw wrong(`hash, read, write or admin, got ${JSON.stringify(other)}`);
+  const hash = fields.get('hash');
+  if (typeof hash !== 'string' || !/^hmac-sha256:[\w-]{22}:[\w-]{43}$/.test(hash)) {
+    throw wrong('a hash as `kv users add` writes it');
+  }
+  const prefixes = (right: Right): readonly string[] => {
+    const list = fields.get(right) ?? [];
+    if (Array.isArray(list) && list.every((prefix) => typeof prefix === 'string')) return list;
+    throw wrong(`a list of prefixes in quotes, such as ${right}: ["cart:"]`);
+  };
+  const granted = { read: prefixes('read'), write: prefixes('write'), admin: prefixes('admin') };
+  return { kind: 'user', name, hash, ...granted, grants: new Grants(granted) };
+}
