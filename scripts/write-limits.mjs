@@ -33,6 +33,13 @@ const shown = {
   'apps/node': {
     publicRequestBytesMax: '',
     admittedBytesMax: '',
+    clientRequestsMaxDefault: '`--max-client-requests`',
+    connectionsMaxDefault: '`--max-connections`',
+    handshakeTimeoutMsDefault: '`--handshake-timeout-ms`',
+    idleTimeoutMsDefault: '`--idle-timeout-ms`',
+    connectionBytesMax: '',
+    answerBytesMax: '',
+    httpConnectionsMax: '',
     concurrentStreamsMax: '',
     resetsPerConnectionMax: '',
     drainMs: '',

@@ -151,6 +151,12 @@ class DirectWriter {
     return this;
   }
 
+  double(value: number): this {
+    this.#reserve(8);
+    this.#at = this.#slab.writeDoubleLE(value, this.#at);
+    return this;
+  }
+
   fixed64(value: number): this {
     this.#reserve(8);
     const slab = this.#slab;

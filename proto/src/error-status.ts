@@ -24,6 +24,8 @@ const statusOf: Readonly<Record<ErrorCode, number>> = {
   corrupt: 15, // DATA_LOSS
   unimplemented: 12, // UNIMPLEMENTED
   closed: 14, // UNAVAILABLE
+  unauthenticated: 16, // UNAUTHENTICATED
+  'permission-denied': 7, // PERMISSION_DENIED
   internal: 13, // INTERNAL
 };
 
@@ -31,11 +33,13 @@ const statusOf: Readonly<Record<ErrorCode, number>> = {
 const codeOfBareStatus: Readonly<Record<number, ErrorCode>> = {
   3: 'invalid-argument',
   4: 'timeout',
+  7: 'permission-denied',
   8: 'overloaded',
   10: 'wrong-epoch',
   12: 'unimplemented',
   14: 'unavailable',
   15: 'corrupt',
+  16: 'unauthenticated',
 };
 
 export function grpcStatusOf(code: ErrorCode): number {

@@ -11,6 +11,15 @@ export {
   StatusRequest,
   StatusResponse,
 } from './gen/kv/v1/cluster.js';
+export {
+  ExplainedReplica,
+  ExplainRequest,
+  ExplainResponse,
+  OperationTotals,
+  VitalsRequest,
+  VitalsResponse,
+  SecurityVitals,
+} from './gen/kv/v1/diagnosis.js';
 export { Error as ErrorMessage, Outcome as OutcomeMessage } from './gen/kv/v1/error.js';
 export {
   ConsistencyLevel,

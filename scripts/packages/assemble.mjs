@@ -37,6 +37,13 @@ function build(folders) {
   const commonJs = projects('tsconfig.cjs.json');
   const words = ['-b', '--noCheck', ...projects('tsconfig.build.json'), ...commonJs];
   execFileSync(process.execPath, [compiler, ...words], { cwd: root, stdio: ['ignore', 2, 2] });
+  const vite = join(root, 'node_modules/vite/bin/vite.js');
+  for (const config of projects('vite.config.mjs')) {
+    execFileSync(process.execPath, [vite, 'build', '--logLevel=warn'], {
+      cwd: dirname(config),
+      stdio: ['ignore', 2, 2],
+    });
+  }
   for (const project of commonJs) {
     copyFileSync(
       join(root, 'scripts/packages/commonjs.json'),

@@ -166,6 +166,8 @@ function mayRetry(error: unknown): boolean {
     case 'unimplemented':
     case 'memory-full': // Nothing here makes room, and the other records would wait behind it.
     case 'closed':
+    case 'unauthenticated':
+    case 'permission-denied':
       return false;
     case 'unavailable':
     case 'timeout':

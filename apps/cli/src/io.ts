@@ -1,3 +1,4 @@
+import type { webcrypto } from 'node:crypto';
 import type { Readable, Writable } from 'node:stream';
 
 import type { Encoding, KvClient, KvClientOptions } from '@kv/client';
@@ -6,7 +7,17 @@ import type { DirectoryInspection } from '@kv/storage';
 /** What the commands use of the client; a test may bring its own. Keys and values are bytes. */
 export type CliClient = Pick<
   KvClient<'binary', 'binary'>,
-  'put' | 'getEntry' | 'delete' | 'scan' | 'keys' | 'clear' | 'status' | 'describe' | 'close'
+  | 'put'
+  | 'getEntry'
+  | 'delete'
+  | 'scan'
+  | 'keys'
+  | 'clear'
+  | 'status'
+  | 'describe'
+  | 'vitals'
+  | 'explain'
+  | 'close'
 >;
 
 export type CliClientOptions = KvClientOptions<Extract<Encoding, 'binary'>, 'binary'>;
@@ -25,7 +36,7 @@ export interface CliIo {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Called only by what reads it: an open standard input keeps a process alive. */
   readonly stdin: () => Readable;
-  readonly stdout: Writable;
+  readonly stdout: Writable & { readonly isTTY?: boolean };
   readonly stderr: Writable & { readonly isTTY?: boolean };
   /** Aborts when the user interrupts. */
   readonly signal: AbortSignal;
@@ -35,5 +46,9 @@ export interface CliIo {
   /** Reads a data directory offline. */
   readonly inspect: (directory: string) => Promise<DirectoryInspection>;
   readonly openFile: (path: string) => Promise<{ readonly stream: Readable; readonly bytes: number }>;
-  readonly createFile: (path: string) => Promise<NewFile>;
+  /** `isSecret`: if it is new, only its owner may read it. */
+  readonly createFile: (path: string, options?: { readonly isSecret: boolean }) => Promise<NewFile>;
+  readonly makeDirectory: (path: string) => Promise<unknown>;
+  /** Makes keys and secrets. */
+  readonly crypto: webcrypto.Crypto;
 }

@@ -2,8 +2,10 @@ import { Command, CommanderError } from 'commander';
 
 import { type Act, type ActOffline, addGlobalOptions, globalOptionsOf } from './command.js';
 import { addDeleteCommand } from './delete-command.js';
+import { addDoctorCommand } from './doctor/doctor-command.js';
 import { errorObjectOf, exitCodeOf, sentenceOf } from './errors.js';
 import { type ExitCode, exitCodes } from './exit-code.js';
+import { addExplainCommand } from './explain-command.js';
 import { addExportCommand } from './export-command.js';
 import { addGetCommand } from './get-command.js';
 import { addImportCommand } from './import-command.js';
@@ -12,6 +14,9 @@ import { createOutput } from './output.js';
 import { addPutCommand } from './put-command.js';
 import { addRingCommand } from './ring-command.js';
 import { addScanCommand } from './scan-command.js';
+import { addCertsCommand } from './security/certs-command.js';
+import { addSecurityOptions, securityOptionsOf } from './security/security-options.js';
+import { addUsersCommand } from './security/users-command.js';
 import { addStatusCommand } from './status-command.js';
 import { addStorageCommand } from './storage/storage-command.js';
 import { softwareVersion } from './version.js';
@@ -23,6 +28,8 @@ const commands = [
   addScanCommand,
   addStatusCommand,
   addRingCommand,
+  addExplainCommand,
+  addDoctorCommand,
   addImportCommand,
   addExportCommand,
 ];
@@ -56,6 +63,7 @@ export async function run(argv: readonly string[], io: CliIo): Promise<ExitCode>
         valueEncoding: 'binary',
         consistency: global.consistency,
         timeoutMs: global.timeoutMs,
+        ...(await securityOptionsOf(this, io)),
       });
       try {
         const context = { io, client, global, options: this.opts<never>(), out, err, signal };
@@ -102,7 +110,8 @@ function programOf(
     .showHelpAfterError('(kv --help tells more)')
     .addHelpText('after', '\nExit codes: 0 done, 1 not found, 2 wrong usage, 3 failed.');
   addGlobalOptions(program);
+  addSecurityOptions(program);
   for (const add of commands) add(program, act);
-  addStorageCommand(program, actOffline);
+  for (const add of [addCertsCommand, addUsersCommand, addStorageCommand]) add(program, actOffline);
   return program;
 }

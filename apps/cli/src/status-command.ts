@@ -1,10 +1,10 @@
 import type { NodeStatus } from '@kv/client';
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 
-import { printable } from './bytes.js';
-import type { Act } from './command.js';
+import { type Act, type CommandContext, wholeNumber } from './command.js';
 import { errorObjectOf, sentenceOf } from './errors.js';
-import { exitCodes } from './exit-code.js';
+import { type ExitCode, exitCodes } from './exit-code.js';
+import { formatBytes, formatDuration, formatTime, shown } from './format.js';
 import { formatTable } from './table.js';
 
 type Answer =
@@ -15,27 +15,52 @@ export function addStatusCommand(program: Command, act: Act): void {
   program
     .command('status')
     .description('figures of each endpoint; exit code 3 if one does not answer or does not serve')
+    .addOption(
+      new Option('--watch [seconds]', 'again every so many seconds, until Ctrl-C')
+        .preset('2')
+        .argParser(wholeNumber({ min: 1, max: 3_600 })),
+    )
     .action(
-      act<object>(async ({ client, out, err, global, signal }) => {
-        const answers = await Promise.all(
-          global.endpoints.map(async (endpoint): Promise<Answer> => {
-            try {
-              return { endpoint, status: await client.status(endpoint, { signal }) };
-            } catch (error) {
-              return { endpoint, error };
-            }
-          }),
-        );
-        if (global.json) await out.line(JSON.stringify(answers.map(objectOf)));
-        else {
-          await out.line(formatTable(header, answers.map(rowOf)));
-          for (const line of answers.flatMap(purgingLinesOf)) await out.line(line);
-          for (const answer of answers) if ('error' in answer) await err.line(sentenceOf(answer.error));
-        }
+      act<{ watch?: number }>(async (context) => {
+        if (context.options.watch !== undefined) return watch(context.options.watch * 1_000, context);
+        const answers = await askAll(context);
+        await print(answers, context);
         const allServe = answers.every((answer) => 'status' in answer && answer.status.serving);
         return allServe ? exitCodes.ok : exitCodes.failed;
       }),
     );
+}
+
+/** A terminal shows the latest table; a pipe gets one after the other. */
+async function watch(intervalMs: number, context: CommandContext): Promise<ExitCode> {
+  const { io, out, global, signal } = context;
+  const clearScreen = io.stdout.isTTY === true ? '\x1b[H\x1b[J' : '';
+  for (;;) {
+    const answers = await askAll(context);
+    if (signal.aborted) return exitCodes.ok;
+    if (!global.json) await out.line(clearScreen + formatTime(io.nowMs()));
+    await print(answers, context);
+    await io.sleep(intervalMs, signal).catch(() => undefined);
+  }
+}
+
+function askAll({ client, global, signal }: CommandContext): Promise<Answer[]> {
+  return Promise.all(
+    global.endpoints.map(async (endpoint): Promise<Answer> => {
+      try {
+        return { endpoint, status: await client.status(endpoint, { signal }) };
+      } catch (error) {
+        return { endpoint, error };
+      }
+    }),
+  );
+}
+
+async function print(answers: readonly Answer[], { out, err, global }: CommandContext): Promise<void> {
+  if (global.json) return out.line(JSON.stringify(answers.map(objectOf)));
+  await out.line(formatTable(header, answers.map(rowOf)));
+  for (const line of answers.flatMap(purgingLinesOf)) await out.line(line);
+  for (const answer of answers) if ('error' in answer) await err.line(sentenceOf(answer.error));
 }
 
 const header = [
@@ -94,36 +119,4 @@ function objectOf(answer: Answer): object {
   return 'status' in answer
     ? { endpoint: answer.endpoint, ...answer.status }
     : { endpoint: answer.endpoint, ...errorObjectOf(answer.error) };
-}
-
-/** What a node says of itself goes to a terminal. */
-function shown(text: string): string {
-  return printable(Buffer.from(text));
-}
-
-function formatBytes(bytes: number): string {
-  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
-  let amount = bytes;
-  let unit = 0;
-  while (amount >= 1024 && unit < units.length - 1) {
-    amount /= 1024;
-    unit += 1;
-  }
-  return `${unit === 0 ? amount : amount.toFixed(1)} ${units[unit] ?? ''}`;
-}
-
-function formatDuration(durationMs: number): string {
-  const seconds = Math.floor(durationMs / 1000);
-  const parts = [
-    [Math.floor(seconds / 86_400), 'd'],
-    [Math.floor(seconds / 3600) % 24, 'h'],
-    [Math.floor(seconds / 60) % 60, 'm'],
-    [seconds % 60, 's'],
-  ] as const;
-  const first = parts.findIndex(([amount]) => amount > 0);
-  if (first === -1) return '0s';
-  return parts
-    .slice(first, first + 2)
-    .map(([amount, unit]) => `${amount}${unit}`)
-    .join(' ');
 }

@@ -1,5 +1,6 @@
+import { webcrypto } from 'node:crypto';
 import { createReadStream, createWriteStream } from 'node:fs';
-import { open, readlink, rename, rm, stat } from 'node:fs/promises';
+import { mkdir, open, readlink, rename, rm, stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 
@@ -27,10 +28,12 @@ export function systemIo(signal: AbortSignal): CliIo {
       return { stream: createReadStream(path, { fd: handle }), bytes: size };
     },
     createFile,
+    makeDirectory: (path) => mkdir(path, { recursive: true }),
+    crypto: webcrypto,
   };
 }
 
-async function createFile(path: string): Promise<NewFile> {
+async function createFile(path: string, { isSecret } = { isSecret: false }): Promise<NewFile> {
   const known = await stat(path).catch((error: unknown) => {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
     return undefined;
@@ -42,7 +45,11 @@ async function createFile(path: string): Promise<NewFile> {
   }
   const target = await linkedFrom(path);
   const partial = `${target}.partial`;
-  const handle = await open(partial, 'w');
+  // Made anew: one that was left behind has its own mode, or is a link.
+  await rm(partial, { force: true });
+  const handle = await open(partial, 'wx', isSecret ? 0o600 : 0o666);
+  // A node has to read its users after root has changed them, too.
+  if (known !== undefined && process.getuid?.() === 0) await handle.chown(known.uid, known.gid);
   // What only its owner could read stays so.
   if (known !== undefined) await handle.chmod(known.mode);
   return {

@@ -1,6 +1,13 @@
 import { PassThrough, Readable, Writable } from 'node:stream';
 
-import { type KeyValueEntry, type NodeStatus, type Version, type WriteResult, unknown } from '@kv/client';
+import {
+  type KeyValueEntry,
+  type NodeVitals,
+  type NodeStatus,
+  type Version,
+  type WriteResult,
+  unknown,
+} from '@kv/client';
 import { KvError } from '@kv/errors';
 
 import {
@@ -29,6 +36,7 @@ export class FakeStore {
   closed = 0;
   nowMs = 1_800_000_000_000;
   statuses: Record<string, NodeStatus | KvError> = {};
+  allVitals: Record<string, NodeVitals> = {};
   scanFailure: KvError | undefined;
   /** As nodes of an earlier release. */
   knowsNoOrder = false;
@@ -41,6 +49,13 @@ export class FakeStore {
       put: (key, value, options) => this.#put(nameOf(key), asBytes(value), options),
       delete: (key) => Promise.resolve(this.#write(nameOf(key), undefined)),
       getEntry: (key) => Promise.resolve(this.entries.get(nameOf(key))),
+      vitals: (endpoint) => {
+        const vitals = this.allVitals[endpoint];
+        return vitals === undefined
+          ? Promise.reject(new KvError('unimplemented', 'an earlier release'))
+          : Promise.resolve(vitals);
+      },
+      explain: () => Promise.reject(new KvError('unimplemented', 'an earlier release')),
       scan: (options) => this.#scan(options),
       keys: ({ prefix, gt, limit } = {}) => this.#keys({ prefix, after: gt, limit }),
       clear: async ({ prefix } = {}) => {
@@ -160,6 +175,7 @@ export async function runCli(
   const stdout = collector();
   const stderr = collector();
   const code = await run(argv, {
+    ...systemIo(new AbortController().signal),
     env,
     stdin: () => Readable.from([Buffer.from(stdin)]),
     stdout: stdout.stream,
@@ -171,7 +187,6 @@ export async function runCli(
       return Promise.resolve();
     },
     connect: (endpoints, clientOptions) => store.connect(endpoints, clientOptions),
-    inspect: systemIo(new AbortController().signal).inspect,
     openFile: (path) => {
       const bytes = files.get(path);
       if (bytes === undefined) return Promise.reject(new Error(`ENOENT: no such file ${path}`));

@@ -1,6 +1,6 @@
 // A cluster member.
 export { createNode, type Node } from './node.js';
-export { defaults, memoryDirectory, type NodeOptions } from './options.js';
+export { defaults, memoryDirectory, type NodeOptions, type SecurityOptions } from './options.js';
 export { isStartFailure, StartFailure, type StartFailureReason } from './errors.js';
 export type { Member, MemberLiveness } from './cluster/members.js';
 export { formatPeerList, parsePeerList, type Peer } from './configuration/peer-list.js';

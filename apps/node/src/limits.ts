@@ -60,6 +60,55 @@ export const memberBytesMax = 32 * mebibyte;
 /** What an operation counts against `memberBytesMax` beside its record or key. */
 export const operationOverheadBytes = 128;
 
+/** Connections to the gRPC port. At the limit the oldest that was never let in makes way; else the newcomer is closed. */
+export const connectionsMaxDefault = 10_000;
+
+/** A connection that has not finished its handshake by then is closed. */
+export const handshakeTimeoutMsDefault = 10_000;
+
+/** A connection without a call is closed after this. A session is a call. */
+export const idleTimeoutMsDefault = 300_000;
+
+/** Requests under way on one connection, half of what a node takes; above it they are refused as `overloaded`. */
+export const clientRequestsMaxDefault = 32_768;
+
+/** Streams, unfinished requests and unread answers of all clients; above it strangers are dropped, then whoever holds most. */
+export const connectionBytesMax = 256 * mebibyte;
+
+/** Answers that wait to leave for a session; above it reads of large values are refused as `overloaded`. */
+export const answerBytesMax = 128 * mebibyte;
+
+/** A request for health, which strangers may send: the name of a service. */
+export const healthRequestBytesMax = 4 * kibibyte;
+
+/** Connections to the HTTP port: scrapers, probes and a few browsers. */
+export const httpConnectionsMax = 512;
+
+/** Unanswered requests on one of them; with more it is closed. Browsers and scrapers send one at a time. */
+export const httpPipelinedMax = 4;
+
+/** An HTTP request must have arrived, and its answer have left, by then. */
+export const httpRequestMs = 30_000;
+
+/** The console shows no more of a value. */
+export const consoleValueBytesMax = 64 * kibibyte;
+
+/** A member that has not told its status by then counts as down, for the console and for `/safe-to-restart`. */
+export const surveyTimeoutMs = 1_500;
+
+/** Between two looks at the files of certificates, users and the cluster secret. */
+export const reloadIntervalMs = 1_000;
+
+/** Of each of these files: it is read within the event loop's time. */
+export const watchedFileBytesMax = mebibyte;
+
+/** Characters of a cluster secret: nothing slows down whoever guesses. */
+export const clusterSecretLengthMin = 32;
+
+/** Lines a second about slow operations, and about refused callers: one stall makes thousands slow. The rest is counted. */
+export const slowLinesPerSecondMax = 100;
+export const refusalLinesPerSecondMax = 2;
+
 /** Streams that one connection may have open; a client beyond it waits in its own process. Fewer than may be reset at once. */
 export const concurrentStreamsMax = 512;
 

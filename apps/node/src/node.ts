@@ -9,20 +9,20 @@
 import type { AntiEntropyCounters, Coordinator, RebuildCounters } from '@kv/replication';
 import { formatEndpoint, parseEndpoint } from '@kv/streams';
 
-import { createAdmission } from './server/admission.js';
 import type { Member } from './cluster/members.js';
 import type { NodeComposition } from './composition.js';
-import { admissionRetryMs, admittedBytesMax, drainMs, loopDelayMsMax } from './limits.js';
+import { StartFailure } from './errors.js';
+import { openHttpPort } from './http/open-http-port.js';
+import { drainMs } from './limits.js';
 import { type NodeParts, openNodeParts } from './node-parts.js';
-import { defaults, type NodeOptions, timingOf } from './options.js';
+import { connectionLimitsOf, defaults, type NodeOptions, timingOf } from './options.js';
 import type { NodePorts } from './ports.js';
+import { warnIfOpen } from './security/check-options.js';
+import { openSecurity, requireProofOfMembership, type Security } from './security/security.js';
+import { createServices } from './services.js';
 import { Serving } from './serving.js';
-import { createClusterService } from './server/cluster-service.js';
-import { createKvService } from './server/kv-service.js';
-import { createReplicaService } from './server/replica-service.js';
 import { Teardown } from './teardown.js';
-import type { NodeServices } from './transport.js';
-import { softwareVersion } from './version.js';
+import type { NodeTransport } from './transport.js';
 
 export interface Node {
   readonly id: string;
@@ -31,7 +31,9 @@ export interface Node {
   readonly address: string;
   /** On which it listens. */
   readonly port: number;
-  /** Requests from within the process, without a transport. */
+  /** Of metrics, health and the console, if there is one. */
+  readonly httpPort: number | undefined;
+  /** Requests from within the process, without a transport, and so with every right. */
   readonly coordinator: Coordinator;
   /** As this node sees them now. */
   members(): readonly Member[];
@@ -57,8 +59,12 @@ export async function createNode(
 ): Promise<Node> {
   const teardown = new Teardown();
   try {
-    const parts = await openNodeParts(options, ports, { composition, teardown });
-    return await bringOnline(options, ports, { parts, teardown });
+    const security = await openSecurity(options, ports, teardown);
+    const guarded = { ...ports, transport: guardedTransport(options, ports, security) };
+    if (options.join !== undefined) requireProofOfMembership(security);
+    const parts = await openNodeParts(options, guarded, { composition, teardown });
+    if (parts.identity.peers.length > 1) requireProofOfMembership(security);
+    return await bringOnline(options, guarded, { parts, security, teardown });
   } catch (error) {
     await teardown.run().catch((cause: unknown) => {
       ports.logger.error({ err: cause }, 'a start that failed could not be undone');
@@ -67,10 +73,24 @@ export async function createNode(
   }
 }
 
+function guardedTransport(
+  options: NodeOptions,
+  { transport, logger }: NodePorts,
+  security: Security,
+): NodeTransport {
+  if (transport.guarded === undefined) {
+    if (security.isOn)
+      throw new StartFailure('usage', 'the transport of this node can check neither TLS nor users');
+    return transport;
+  }
+  warnIfOpen(options, logger);
+  return transport.guarded({ security, limits: connectionLimitsOf(options) });
+}
+
 async function bringOnline(
   options: NodeOptions,
   ports: NodePorts,
-  { parts, teardown }: { readonly parts: NodeParts; readonly teardown: Teardown },
+  { parts, security, teardown }: { parts: NodeParts; security: Security; teardown: Teardown },
 ): Promise<Node> {
   const { identity, placement, peers, hlc, fence, coordinator } = parts;
   const listed = identity.peers.find(({ id }) => id === identity.id)?.address ?? '';
@@ -83,10 +103,14 @@ async function bringOnline(
   let address = options.advertise ?? (listed === '' ? formatEndpoint({ host, port }) : listed);
   const members = (): readonly Member[] => membersOf(options, { parts, serving, address });
 
-  const listener = await ports.transport.listen(
-    { host, port },
-    createServices(options, ports, { parts, serving, members }),
-  );
+  const sources = {
+    parts,
+    security,
+    members,
+    isServing: () => serving.isServing() && fence.verdict() === 'ok',
+  };
+  const served = createServices(options, ports, sources);
+  const listener = await ports.transport.listen({ host, port }, served.services);
   let stopDrainMs = 0;
   teardown.defer(() => listener.close({ drainMs: stopDrainMs }));
   if (listed === '' && options.advertise === undefined)
@@ -95,6 +119,7 @@ async function bringOnline(
     { id: identity.id, address, port: listener.port, clusterId: identity.clusterId, member: placement.self },
     'listening',
   );
+  const httpPort = await openHttpPort(options, ports, { ...sources, ...served, listener, address, teardown });
   parts.membership.start({
     onAdmitted: () => {
       parts.background.rebuilder.wake();
@@ -112,6 +137,7 @@ async function bringOnline(
     clusterId: identity.clusterId,
     address,
     port: listener.port,
+    httpPort,
     coordinator,
     members,
     isServing: () => serving.isServing(),
@@ -133,41 +159,6 @@ function listenEndpoint(options: NodeOptions, listed: string) {
   return {
     host: options.host ?? defaults.host,
     port: options.port ?? parseEndpoint(listed)?.port ?? defaults.port,
-  };
-}
-
-function createServices(
-  options: NodeOptions,
-  { clock, timers, logger, loopDelay }: NodePorts,
-  { parts, serving, members }: { parts: NodeParts; serving: Serving; members: () => readonly Member[] },
-): NodeServices {
-  const { identity, placement, engine, hlc, fence, header, membership, replica, coordinator } = parts;
-  const { purger } = parts.background;
-  const requestTimeoutMs = options.requestTimeoutMs ?? defaults.requestTimeoutMs;
-  const admission = createAdmission(
-    { bytesMax: admittedBytesMax, delayMsMax: loopDelayMsMax, retryAfterMs: admissionRetryMs },
-    { loopDelay },
-  );
-  return {
-    kv: createKvService({ requestTimeoutMs }, { coordinator, admission, timers, logger }),
-    cluster: createClusterService(
-      {
-        identity,
-        durability: options.durability ?? defaults.durability,
-        version: softwareVersion(),
-        owners: placement.lists,
-      },
-      {
-        engine,
-        hlc,
-        fence,
-        clock,
-        purger,
-        members,
-        isServing: () => serving.isServing() && fence.verdict() === 'ok',
-      },
-    ),
-    replica: createReplicaService(header, { replica, membership, purger, hlc, fence, clock }),
   };
 }
 

@@ -1,14 +1,38 @@
 import type { Durability } from '@kv/storage';
-import { portDefault } from '@kv/streams';
+import { type ConnectionTableLimits, portDefault } from '@kv/streams';
 
 import type { Peer } from './configuration/peer-list.js';
 import { StartFailure } from './errors.js';
+import {
+  clientRequestsMaxDefault,
+  connectionBytesMax,
+  connectionsMaxDefault,
+  handshakeTimeoutMsDefault,
+  idleTimeoutMsDefault,
+} from './limits.js';
+
+/** All of it is off by default. The files are read again when they change. */
+export interface SecurityOptions {
+  /** PEM, with its chain; turns TLS on for clients, members and HTTP. */
+  readonly tlsCertFile?: string | undefined;
+  readonly tlsKeyFile?: string | undefined;
+  /** Authorities that sign for members and clients. Default: those that Node trusts, for servers only. */
+  readonly tlsCaFile?: string | undefined;
+  /** Mutual TLS: clients need a certificate. */
+  readonly tlsClientAuth?: boolean | undefined;
+  /** Clients need the token of one of these users. */
+  readonly usersFile?: string | undefined;
+  /** One secret a line: the first is sent to other members, and all are accepted. */
+  readonly clusterSecretFile?: string | undefined;
+  /** Also accepts plain text and callers without proof, and calls in plain text the members that speak no TLS. */
+  readonly transition?: boolean | undefined;
+}
 
 /**
  * What a node is told at its start. What is absent comes from the data directory, or else from the default: a member of
  * an existing cluster needs only its data directory.
  */
-export interface NodeOptions {
+export interface NodeOptions extends SecurityOptions {
   /** Default: the one in the data directory, else `node1`; a first start with `join` has no default. */
   readonly id?: string | undefined;
   /** Where to listen; default 127.0.0.1. */
@@ -42,6 +66,20 @@ export interface NodeOptions {
   readonly memoryBytesMax?: number | undefined;
   /** Longest that a request of a client may take; default 5,000. */
   readonly requestTimeoutMs?: number | undefined;
+  /** To the gRPC port; default 10,000. */
+  readonly connectionsMax?: number | undefined;
+  /** Under way on one connection; default 32,768. */
+  readonly clientRequestsMax?: number | undefined;
+  /** For TLS and the first words of HTTP; default 10,000. */
+  readonly handshakeTimeoutMs?: number | undefined;
+  /** A connection without calls is closed after it; default 300,000. */
+  readonly idleTimeoutMs?: number | undefined;
+  /** For metrics, health and the console; 0 = any free one. Default: none. */
+  readonly httpPort?: number | undefined;
+  /** Default 127.0.0.1, whatever `host` is. */
+  readonly httpHost?: string | undefined;
+  /** Operations that take longer are logged; 0 = none; default 1,000. */
+  readonly slowOperationMs?: number | undefined;
   /** Between two comparisons with the other copies, spread by a fifth; default 10,000. */
   readonly antiEntropyIntervalMs?: number | undefined;
   /** Between two purge rounds, at least; default 10,000. */
@@ -71,6 +109,12 @@ export const defaults = {
   durabilityIntervalMs: 100,
   snapshotIntervalMs: 300_000,
   requestTimeoutMs: 5_000,
+  connectionsMax: connectionsMaxDefault,
+  clientRequestsMax: clientRequestsMaxDefault,
+  handshakeTimeoutMs: handshakeTimeoutMsDefault,
+  idleTimeoutMs: idleTimeoutMsDefault,
+  httpHost: '127.0.0.1',
+  slowOperationMs: 1_000,
   antiEntropyIntervalMs: 10_000,
   purgeIntervalMs: 10_000,
   purgeDelayMs: 10_000,
@@ -103,6 +147,15 @@ export function timingOf(options: NodeOptions): Timing {
     throw new StartFailure('usage', `${name}: expected milliseconds from 1, got ${value}`);
   });
   return Object.fromEntries(timing) as Timing;
+}
+
+export function connectionLimitsOf(options: Partial<NodeOptions>): ConnectionTableLimits {
+  return {
+    connectionsMax: options.connectionsMax ?? defaults.connectionsMax,
+    handshakeMs: options.handshakeTimeoutMs ?? defaults.handshakeTimeoutMs,
+    idleMs: options.idleTimeoutMs ?? defaults.idleTimeoutMs,
+    heldBytesMax: connectionBytesMax,
+  };
 }
 
 export const memoryDirectory = ':memory:';

@@ -1,5 +1,6 @@
 import type { FileSystem } from '@kv/storage';
 
+import type { HttpPorts } from './http/http.js';
 import type { NodeTransport } from './transport.js';
 
 /**
@@ -13,6 +14,8 @@ export interface NodePorts {
   readonly random: Random;
   readonly logger: Logger;
   readonly transport: NodeTransport;
+  /** Needed for `httpPort` only. */
+  readonly http?: HttpPorts | undefined;
   /** Default: requests are not refused for it. */
   readonly loopDelay?: LoopDelay | undefined;
   /** As `EnginePorts.bootId` of @kv/storage. */

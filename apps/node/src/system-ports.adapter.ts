@@ -2,6 +2,7 @@ import { nodeFileSystem, systemBootId, systemClock, systemTimers } from '@kv/sto
 
 import { systemLoopDelay } from './server/loop-delay.adapter.js';
 import { grpcTransport } from './grpc-transport.adapter.js';
+import { systemHttp } from './http/http-server.adapter.js';
 import type { Logger, NodePorts } from './ports.js';
 import { systemRandom } from './random.adapter.js';
 
@@ -17,6 +18,7 @@ export function systemPorts({ logger }: { readonly logger: Logger }): NodePorts 
     loopDelay: systemLoopDelay(),
     logger,
     bootId: systemBootId(),
+    http: systemHttp({ timers, logger }),
     transport: grpcTransport({ clock, timers, logger }),
   };
 }

@@ -5,8 +5,12 @@
 import type {
   DescribeRequest,
   DescribeResponse,
+  ExplainRequest,
+  ExplainResponse,
   RangeRequest,
   RangeResponse,
+  VitalsRequest,
+  VitalsResponse,
   ScanRequest,
   ScanResponse,
   StatusRequest,
@@ -15,6 +19,10 @@ import type {
   TouchResponse,
 } from '@kv/proto';
 import type { LinkRequest, LinkResponse, replicaMethods } from '@kv/proto/internal';
+import type { ConnectionTable, ConnectionTableLimits } from '@kv/streams';
+
+import type { Principal } from './security/principal.js';
+import type { Security } from './security/security.js';
 
 export interface NodeTransport {
   /**
@@ -24,6 +32,13 @@ export interface NodeTransport {
   listen(endpoint: { host: string; port: number }, services: NodeServices): Promise<Listener>;
   /** No I/O yet: the connection is made when it is first used, and again whenever it was lost. */
   connect(address: string): PeerConnection;
+  /** The same transport, which names the principal of every call. A transport without this carries only a node that asks for no proof. */
+  guarded?(guards: Guards): NodeTransport;
+}
+
+export interface Guards {
+  readonly security: Pick<Security, 'gate' | 'tls' | 'credentials'>;
+  readonly limits: ConnectionTableLimits;
 }
 
 export interface Listener {
@@ -31,6 +46,7 @@ export interface Listener {
   readonly port: number;
   /** Where others reach it, if it listens everywhere. Default: the host that was asked for. */
   readonly host?: string;
+  readonly connections?: Pick<ConnectionTable, 'size' | 'heldBytes' | 'dropped'>;
   /** What the health service answers. */
   setServing(serving: boolean): void;
   /** Takes no new calls, lets running ones finish for at most so long, then ends them. */
@@ -45,6 +61,8 @@ export interface NodeServices {
 }
 
 export interface CallContext {
+  /** Undefined within the process. */
+  readonly principal?: Principal | undefined;
   /** Aborted when the caller is gone. */
   readonly signal: AbortSignal;
   readonly metadata: { get(key: string): string | Uint8Array | undefined };
@@ -60,7 +78,9 @@ export interface KvService {
   readonly session: (ports: SessionPorts) => Session;
 }
 
-export interface SessionPorts {
+export interface SessionPorts extends Pick<CallContext, 'principal'> {
+  /** Of what was emitted, and the client has not taken yet. Default: none. */
+  readonly unsentBytes?: () => number;
   /** Takes a SessionResponse, below the limit: results of one turn of the event loop. Never called from within `receive`. */
   readonly emit: (message: Buffer) => void;
 }
@@ -83,6 +103,8 @@ export interface Session {
 export interface ClusterService {
   readonly describe: Unary<DescribeRequest, DescribeResponse>;
   readonly status: Unary<StatusRequest, StatusResponse>;
+  readonly vitals: Unary<VitalsRequest, VitalsResponse>;
+  readonly explain: Unary<ExplainRequest, ExplainResponse>;
 }
 
 /** What members ask of each other, by the names that LinkRequest and LinkResponse have for it. */
@@ -104,6 +126,9 @@ export type PeerConnection = {
   readonly [Name in ReplicaCall]: Call<ReplicaRequest<Name>, ReplicaResponse<Name>>;
 } & {
   readonly describe: Call<DescribeRequest, DescribeResponse>;
+  /** This and `vitals`: only the HTTP port asks for them. */
+  readonly status?: Call<StatusRequest, StatusResponse>;
+  readonly vitals?: Call<VitalsRequest, VitalsResponse>;
   /** Running calls are rejected. */
   close(): void;
 };

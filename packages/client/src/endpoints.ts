@@ -185,7 +185,7 @@ export class Endpoints {
     const nodes = [...listed, ...named];
     const known = nodes.find(({ contact }) => contact !== undefined)?.contact;
     if (known !== undefined) return Promise.resolve(known);
-    const failures: string[] = [];
+    const failures: KvError[] = [];
     let notServing: Contact | undefined;
     return new Promise((resolve, reject) => {
       let asked = 0;
@@ -198,7 +198,7 @@ export class Endpoints {
         else if (open > 0) next();
         // It can describe itself, and tells why it does not serve.
         else if (notServing !== undefined) resolve(notServing);
-        else reject(unavailable(failures));
+        else reject(noneFound(failures));
       };
       const next = (): void => {
         const node = nodes[asked];
@@ -211,7 +211,7 @@ export class Endpoints {
             over(node.contact);
           },
           (error: unknown) => {
-            failures.push(failedAt(node.base, error).message);
+            failures.push(failedAt(node.base, error));
             over(undefined);
           },
         );
@@ -265,8 +265,11 @@ export class Endpoints {
   }
 }
 
-function unavailable(failures: readonly string[]): KvError {
-  const message = `no endpoint answers: ${failures.join('; ')}`;
+function noneFound(failures: readonly KvError[]): KvError {
+  // Waiting does not mend a wrong token.
+  const refusal = failures.find(({ code }) => code === 'unauthenticated');
+  if (refusal !== undefined) return new KvError(refusal.code, refusal.message, { outcome: 'not-applied' });
+  const message = `no endpoint answers: ${failures.map((failure) => failure.message).join('; ')}`;
   return new KvError('unavailable', message, { outcome: 'not-applied' });
 }
 

@@ -24,6 +24,8 @@ const attemptsMaxOf: Readonly<Record<ErrorCode, number>> = {
   corrupt: fewAttempts,
   unimplemented: fewAttempts, // Nodes of another release may know it.
   closed: Infinity, // The node was.
+  unauthenticated: fewAttempts, // Another node may have read the new users already.
+  'permission-denied': 1,
   internal: fewAttempts,
 };
 

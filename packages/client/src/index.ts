@@ -18,6 +18,8 @@ export {
   type RangeOptions,
   type ReadOptions,
   type ScanOptions,
+  type SecurityOptions,
+  type TlsOptions,
   type TouchOptions,
   type WriteOptions,
 } from './options.js';
@@ -44,6 +46,7 @@ export {
   type NodeStatus,
   type PurgingStatus,
 } from './operations/cluster-description.js';
+export { type KeyExplanation, type NodeVitals, type ReplicaExplanation } from './operations/diagnosis.js';
 export { checkedLifetimeMs, type Lifetime } from './lifetime.js';
 export { keyBytesMax, timeoutMsDefault, valueBytesMax } from './limits.js';
 

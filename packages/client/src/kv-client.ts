@@ -1,6 +1,12 @@
 import { checkNames } from '@kv/arguments';
 import { isKvError, KvError } from '@kv/errors';
-import type { DescribeResponse, ScanRequest, StatusResponse, TouchResponse } from '@kv/proto';
+import type {
+  DescribeResponse,
+  ExplainResponse,
+  ScanRequest,
+  StatusResponse,
+  TouchResponse,
+} from '@kv/proto';
 
 import { Attempts } from './attempts.js';
 import { BusyPoll } from './batching/busy-poll.js';
@@ -18,6 +24,7 @@ import {
   type NodeStatus,
   nodeStatusOf,
 } from './operations/cluster-description.js';
+import { type KeyExplanation, keyExplanationOf, type NodeVitals } from './operations/diagnosis.js';
 import {
   type KeyValueEntry,
   type PutEntry,
@@ -59,7 +66,7 @@ import { systemClock, systemRandom, systemTimers } from './transport/system.adap
 import { TwoOwners } from './two-owners.js';
 
 /**
- * A client of one cluster, for as long as the application runs. The constructor does no I/O; connections are made when they
+ * A client of one cluster, for as long as the application runs. The constructor only reads the files of `tls`; connections are made when they
  * are needed. Every method rejects with a KvError, with a TypeError for a wrong JavaScript type, or with the reason of the
  * caller's signal.
  */
@@ -81,9 +88,16 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
   ) {
     checkNames(ports, portNames);
     const { clock = systemClock(), timers = systemTimers(), random = systemRandom() } = ports;
-    const { transport = grpcTransport() } = ports;
     const parsed = parseEndpoints(addresses);
     this.#options = resolveOptions(options);
+    if (ports.transport !== undefined && (Boolean(options.tls) || options.token !== undefined)) {
+      // Passing over them would send in plain text what was meant to be encrypted.
+      throw new KvError(
+        'invalid-argument',
+        'tls, token: with a transport of your own, give them to the transport',
+      );
+    }
+    const { transport = grpcTransport(options) } = ports;
     const { routing, hedging, coordinating, busyPollMs } = this.#options;
     const shared = { clock, timers, random };
     const timestamps = new TimestampBounds();
@@ -275,6 +289,24 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     const first = this.#endpoints.contactAt(checkedEndpoint(endpoint));
     const send: Send<StatusResponse> = ({ connection }, call) => connection.status({}, call);
     return nodeStatusOf(await this.#call('status', options, { send, first, isRetried: false }));
+  }
+
+  /** What the node behind this very endpoint has measured, and how it is secured. Asked like `status`. */
+  async vitals(endpoint: string, options: CallerOptions = {}): Promise<NodeVitals> {
+    checkNames(options, callerOptionNames);
+    const first = this.#endpoints.contactAt(checkedEndpoint(endpoint));
+    const send: Send<NodeVitals> = ({ connection }, call) =>
+      offered(connection.vitals?.({}, call), 'vitals needs a newer release of the node');
+    return this.#call('vitals', options, { send, first, isRetried: false });
+  }
+
+  /** What each owner holds of a key, and which version wins. Unlike a read it repairs nothing. */
+  async explain(key: Encodable<K>, options: CallerOptions = {}): Promise<KeyExplanation> {
+    checkNames(options, callerOptionNames);
+    const request = { key: keyBytes(this.#options.keys, key) };
+    const send: Send<ExplainResponse> = ({ connection }, call) =>
+      offered(connection.explain?.(request, call), 'explain needs a newer release of the nodes');
+    return keyExplanationOf(await this.#call('explain', options, { send }));
   }
 
   /** From now on only operations under way keep the process alive, and no open connection. */

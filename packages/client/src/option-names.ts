@@ -9,6 +9,7 @@ import type {
   RangeOptions,
   ReadOptions,
   ScanOptions,
+  TlsOptions,
   TouchOptions,
   WriteOptions,
 } from './options.js';
@@ -26,6 +27,18 @@ export const clientOptionNames = namesOf<KvClientOptions>({
   hedging: true,
   coordinating: true,
   busyPollMs: true,
+  tls: true,
+  token: true,
+});
+
+export const tlsOptionNames = namesOf<TlsOptions>({
+  ca: true,
+  caFile: true,
+  cert: true,
+  certFile: true,
+  key: true,
+  keyFile: true,
+  serverName: true,
 });
 
 export const portNames = namesOf<KvClientPorts>({ transport: true, clock: true, timers: true, random: true });

@@ -22,7 +22,31 @@ import type { ClientTransport } from './transport/transport.js';
  */
 export type ConsistencyLevel = 'one' | 'quorum' | 'all' | 'linearizable';
 
-export interface KvClientOptions<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'> {
+export interface SecurityOptions {
+  /** Encrypts, and checks the nodes' certificates; `true`: against the authorities that Node trusts. Default: plain text. */
+  readonly tls?: boolean | TlsOptions | undefined;
+  /** Of a user, as `kv users add` printed it. Without `tls` it travels in plain text. */
+  readonly token?: string | undefined;
+}
+
+/** Each part as PEM, or as a file that is read again for each new connection. */
+export interface TlsOptions {
+  /** The authorities that sign the nodes' certificates. Default: those that Node trusts. */
+  readonly ca?: string | Uint8Array | undefined;
+  readonly caFile?: string | undefined;
+  /** The client's own certificate and key, for mutual TLS. */
+  readonly cert?: string | Uint8Array | undefined;
+  readonly certFile?: string | undefined;
+  readonly key?: string | Uint8Array | undefined;
+  readonly keyFile?: string | undefined;
+  /** The host name that the certificates of all nodes must have. Default: the host of each endpoint. */
+  readonly serverName?: string | undefined;
+}
+
+export interface KvClientOptions<
+  K extends AnyEncoding = 'utf8',
+  V extends AnyEncoding = 'utf8',
+> extends SecurityOptions {
   // The union types the functions of an encoding that is written in place: alone, the parameter would take its default there.
   /** Of keys: `utf8` (default), `json`, `binary`, or `{ name, encode, decode }`. */
   readonly keyEncoding?: K | CustomEncoding;

@@ -27,6 +27,10 @@ export const errorCodes = [
   'unimplemented',
   /** The object, or the node, was closed; open it again or ask another node. */
   'closed',
+  /** The node does not know who calls: the token or certificate is missing or wrong. */
+  'unauthenticated',
+  /** The user has no right to do this with this key; a retry fails alike. */
+  'permission-denied',
   /** A defect or an unforeseen failure of the system below; see `cause`. */
   'internal',
 ] as const;

@@ -69,7 +69,7 @@ describe('toKvError', () => {
 
 describe('errorCodes', () => {
   it('is the documented closed set', () => {
-    expect(errorCodes).toHaveLength(12);
+    expect(errorCodes).toHaveLength(14);
     expect(errorCodes.every(isErrorCode)).toBe(true);
     expect(isErrorCode('ENOSPC')).toBe(false);
   });

@@ -101,3 +101,4 @@ export { createPacer } from './repair/pacer.js';
 export { type Decisions, soundDecisions } from './quorum/decisions.js';
 export { createWriteCore } from './quorum/write-core.js';
 export { createReadCore } from './quorum/read-core.js';
+export { newestRecord } from './quorum/newest-record.js';

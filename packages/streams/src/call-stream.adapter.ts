@@ -165,7 +165,8 @@ export class CallStream<Call extends StreamCall> {
     this.#stream?.finish();
     let isAnswered = false;
     try {
-      const stream = new MessageStream(session, this.#options, {
+      const options = { ...this.#options, headers: this.#connection.headersFor(session) };
+      const stream = new MessageStream(session, options, {
         onMessage: (message) => {
           isAnswered = true;
           this.#onMessage(message);
@@ -188,8 +189,9 @@ export class CallStream<Call extends StreamCall> {
       this.#failures += 1;
     }
     const { code, message } = kvErrorFromFailure(end);
-    // Of the stream, not of any call: whatever its reason, calls may have been carried out.
-    const outcome = code === 'unimplemented' ? 'not-applied' : 'unknown';
+    // Unless the stream was refused as it was opened, calls may have been carried out.
+    const isRefused = code === 'unimplemented' || code === 'unauthenticated' || code === 'permission-denied';
+    const outcome = isRefused && !isAnswered ? 'not-applied' : 'unknown';
     const error = new KvError(code, message, { outcome, cause: end.cause });
     this.#failAll(
       this.#calls.all().filter((call) => call.stream === stream),

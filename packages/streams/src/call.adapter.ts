@@ -23,18 +23,23 @@ export async function* call(
   const messages: Buffer[] = [];
   let end: CallFailure | undefined;
   let wake = (): void => undefined;
-  const stream = new MessageStream(session, options, {
-    onMessage(message) {
-      messages.push(message);
-      stream.pause();
-      wake();
+  const headers = { ...options.headers, ...connection.headersFor(session) };
+  const stream = new MessageStream(
+    session,
+    { ...options, headers },
+    {
+      onMessage(message) {
+        messages.push(message);
+        stream.pause();
+        wake();
+      },
+      onDrain: () => undefined,
+      onEnd(how) {
+        end = how;
+        wake();
+      },
     },
-    onDrain: () => undefined,
-    onEnd(how) {
-      end = how;
-      wake();
-    },
-  });
+  );
   const giveUp = (): void => {
     if (end !== undefined) return;
     stream.close({ status: cancelledStatus, details: 'the call was given up' });

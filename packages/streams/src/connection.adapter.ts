@@ -3,11 +3,10 @@
  * the endpoint cannot be reached is told so, and that nothing was sent.
  */
 import { type ClientHttp2Session, connect, type Http2Session } from 'node:http2';
-import { connect as connectSocket } from 'node:net';
-import { types } from 'node:util';
 
 import { KvError } from '@kv/errors';
 
+import { type Credentials, dial, dialFailure, speaksNoTls } from './dial.adapter.js';
 import type { Endpoint } from './endpoint.js';
 import type { Timers } from './ports.js';
 
@@ -45,6 +44,7 @@ export class Connection {
   readonly #endpoint: Endpoint;
   readonly #limits: ConnectionLimits;
   readonly #timers: Timers;
+  readonly #credentials: Credentials;
   #state: State = 'idle';
   #session: ClientHttp2Session | undefined;
   /** With those that are left, but whose last streams are not over yet. */
@@ -52,12 +52,18 @@ export class Connection {
   readonly #waiters = new Set<Waiter>();
   readonly #cancels = new Map<TimerKind, () => void>();
   #failures = 0;
-  #lastError: unknown;
+  /** Of the last attempt that failed. */
+  #failure: { readonly reason: string; readonly cause?: unknown } | undefined;
   /** Streams of the current session that were given up. */
   #resets = 0;
   #keepsProcessAlive = true;
 
-  constructor(endpoint: Endpoint, limits: ConnectionLimits, { timers }: { readonly timers: Timers }) {
+  constructor(
+    endpoint: Endpoint,
+    limits: ConnectionLimits,
+    { timers, credentials = {} }: { readonly timers: Timers; readonly credentials?: Credentials | undefined },
+  ) {
+    this.#credentials = credentials;
     this.#endpoint = endpoint;
     this.#limits = limits;
     this.#timers = timers;
@@ -107,6 +113,12 @@ export class Connection {
     });
   }
 
+  /** What proves the caller. A secret that was meant for TLS never leaves without it. */
+  headersFor(session: ClientHttp2Session): Readonly<Record<string, string>> | undefined {
+    const { tls, headers } = this.#credentials;
+    return tls === undefined || session.encrypted === true ? headers?.() : undefined;
+  }
+
   /** A stream was given up before its end. Peers count that, and end a connection with many such streams. */
   noteReset(session: ClientHttp2Session): void {
     if (session !== this.#session) return;
@@ -131,31 +143,37 @@ export class Connection {
     this.#leave('idle');
   }
 
-  #connect(): void {
+  #connect(credentials = this.#credentials): void {
+    const scheme = credentials.tls === undefined ? 'http' : 'https';
     const { softTimeoutMs, attemptMs, windowBytes } = this.#limits;
-    const session = connect(`http://${textOf(withoutZone(this.#endpoint))}`, {
+    const session = connect(`${scheme}://${textOf(withoutZone(this.#endpoint))}`, {
       settings: { enablePush: false, initialWindowSize: windowBytes },
       // In megabytes. What is under way is bounded where it is handed over.
       maxSessionMemory: Number.MAX_SAFE_INTEGER,
-      createConnection: () => connectSocket({ ...this.#endpoint, noDelay: true }),
+      createConnection: () => dial(this.#endpoint, credentials),
     });
     if (this.#state === 'idle') this.#state = 'connecting';
     this.#session = session;
     this.#resets = 0;
     if (!this.#keepsProcessAlive) session.unref();
     this.#sessions.add(session);
-    session.on('error', (error) => {
-      this.#lastError = error; // `close` follows.
+    let cause: Error | undefined;
+    session.on('error', (error: Error) => {
+      cause = error; // `close` follows.
     });
     session.on('close', () => {
       this.#sessions.delete(session);
-      this.#lost(session);
+      if (this.#session !== session) return;
+      const hasFailed = this.#state !== 'open';
+      this.#failure = hasFailed ? { reason: dialFailure(cause, credentials), cause } : undefined;
+      if (hasFailed && credentials.mayFallBack === true && speaksNoTls(cause)) this.#connect({});
+      else this.#lost(session);
     });
     session.on('goaway', () => this.#lost(session));
     // Only now somebody has answered: a system accepts connections for a process that hangs, too.
     session.once('remoteSettings', () => this.#opened(session));
     this.#after('soft', softTimeoutMs, () => this.#leaveWaiting('unreachable'));
-    this.#after('attempt', attemptMs, () => session.destroy());
+    this.#after('attempt', attemptMs, () => session.destroy(new Error('it did not answer in time')));
   }
 
   #opened(session: ClientHttp2Session): void {
@@ -217,12 +235,11 @@ export class Connection {
   }
 
   #unreachable(): KvError {
-    const cause = this.#lastError;
-    const facts = { outcome: 'not-applied', cause } as const;
+    const facts = { outcome: 'not-applied', cause: this.#failure?.cause } as const;
     const address = textOf(this.#endpoint);
     if (this.#state === 'closed')
       return new KvError('closed', `the connection to ${address} is closed`, facts);
-    const reason = types.isNativeError(cause) ? `: ${cause.message}` : '';
+    const reason = this.#failure === undefined ? '' : `: ${this.#failure.reason}`;
     return new KvError('unavailable', `${address} cannot be reached${reason}`, facts);
   }
 }

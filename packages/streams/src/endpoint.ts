@@ -9,7 +9,7 @@ export const portDefault = 50_051;
 export const portMax = 65_535;
 
 /** What `parseEndpoint` wants, for the message that refuses something else. */
-export const endpointForm = 'host:port (an IPv6 host in brackets; without TLS)';
+export const endpointForm = 'host:port (an IPv6 host in brackets; TLS is an option, not a scheme)';
 
 /** A dot at the end says that the name is complete, as Kubernetes writes it; the resolver wants to see it. */
 const hostName = /^[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?\.?$/;

@@ -39,6 +39,11 @@ export class FrameReader {
     return this.#prefixFilled > 0 || this.#message !== undefined;
   }
 
+  /** Set aside for a message that has not come whole. */
+  get reservedBytes(): number {
+    return this.#message?.length ?? 0;
+  }
+
   /** @throws UnreadableFrame if a message cannot be read or is larger than `bytesMax`; the stream is of no use then */
   push(chunk: Buffer): void {
     let at = 0;

@@ -1,6 +1,9 @@
+export { type Accepted, Acceptor, type ServerTls } from './acceptor.adapter.js';
 export { call, type CallOptions } from './call.adapter.js';
 export { CallStream, type CallStreamPorts, type StreamCall } from './call-stream.adapter.js';
 export { Connection, type ConnectionLimits } from './connection.adapter.js';
+export type { ConnectionTable, ConnectionTableLimits } from './connection-table.js';
+export type { Credentials } from './dial.adapter.js';
 export {
   type Endpoint,
   endpointForm,
@@ -14,6 +17,7 @@ export {
 export { FrameReader, UnreadableFrame } from './frame-reader.js';
 export type { MessageStream } from './message-stream.adapter.js';
 export type { Timers } from './ports.js';
-export type { CallHandler, ServedCall, ServedMethod } from './served-method.js';
+export type { CallHandler, RemoteEnd, ServedCall, ServedMethod } from './served-method.js';
 export { ServerConnections } from './server-connections.adapter.js';
+export { type Pem, type TlsMaterial, tlsMaterialOf } from './tls-material.adapter.js';
 export { UnderWay } from './under-way.js';

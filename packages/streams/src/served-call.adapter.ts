@@ -4,6 +4,7 @@ import { gunzipSync, inflateSync } from 'node:zlib';
 import { KvError } from '@kv/errors';
 import { type CallFailure, errorTrailerKey, framed } from '@kv/proto';
 
+import type { Accepted } from './acceptor.adapter.js';
 import { FrameReader, UnreadableFrame } from './frame-reader.js';
 import type { CallHandler, ServedCall, ServedMethod } from './served-method.js';
 import { internalStatus } from './status.js';
@@ -14,7 +15,15 @@ const answerHeaders = {
   'grpc-accept-encoding': 'identity,deflate,gzip',
 };
 
+/** About what an open stream takes beside its headers and messages. */
+const streamBytes = 16 * 1024;
+
+const refusedHandler: CallHandler = { onMessage: () => undefined, onEnd: () => undefined };
+
 export interface StreamedCallOptions {
+  readonly connection: Accepted;
+  /** What may still arrive while the call is paused. */
+  readonly windowBytes: number;
   readonly method: ServedMethod;
   readonly headers: IncomingHttpHeaders;
   /** What the caller is told of an error. */
@@ -24,15 +33,23 @@ export interface StreamedCallOptions {
 /** One call as HTTP/2 carries it: messages behind their lengths both ways, and a status in the trailers. */
 export class StreamedCall implements ServedCall {
   readonly metadata: ServedCall['metadata'];
-  readonly handler: CallHandler;
+  readonly remote: ServedCall['remote'];
+  readonly handler: CallHandler = refusedHandler;
   readonly #stream: ServerHttp2Stream;
   readonly #options: StreamedCallOptions;
   readonly #reader: FrameReader;
+  readonly #headerBytes: number;
   #trailers: OutgoingHttpHeaders = { 'grpc-status': 0 };
   #isOver = false;
+  /** A call that is no stream keeps its request to the end. */
+  #requestBytes = 0;
+  /** As the connection was last told. */
+  #heldBytes = 0;
 
   constructor(stream: ServerHttp2Stream, options: StreamedCallOptions) {
-    const { headers, method } = options;
+    const { headers, method, connection } = options;
+    this.remote = connection.remote;
+    this.#headerBytes = Object.entries(headers).join().length;
     this.#stream = stream;
     this.#options = options;
     this.metadata = { get: (key) => headers[key]?.toString() };
@@ -40,17 +57,28 @@ export class StreamedCall implements ServedCall {
       bytesMax: method.requestBytesMax,
       decompress: decompressor(headers['grpc-encoding'], method),
       onMessage: (message) => {
+        if (method.isStream !== true) this.#requestBytes = message.length;
         if (!this.#isOver) this.handler.onMessage(message);
       },
     });
     // At once: the caller learns that the call stands, though nothing is answered yet.
     stream.respond(answerHeaders, { waitForTrailers: true });
-    this.handler = method.open(this);
     stream.on('wantTrailers', () => stream.sendTrailers(this.#trailers));
     stream.on('data', (chunk: Buffer) => this.#guard(() => this.#reader.push(chunk)));
     stream.on('end', () => this.#guard(() => this.#halfClosed()));
     stream.on('error', () => undefined); // `close` follows.
-    stream.on('close', () => this.#over());
+    stream.on('close', () => {
+      this.#over();
+      this.#account();
+    });
+    connection.entry.callBegan();
+    try {
+      this.handler = method.open(this);
+      if (method.isPublic !== true) connection.entry.proven();
+    } catch (error) {
+      this.fail(error);
+    }
+    this.#account();
   }
 
   get unsentBytes(): number {
@@ -58,11 +86,14 @@ export class StreamedCall implements ServedCall {
   }
 
   send(message: Buffer): void {
-    if (!this.#isOver) this.#stream.write(framed(message), this.#onSent);
+    if (this.#isOver || !this.#options.connection.entry.isOpen) return;
+    this.#stream.write(framed(message), this.#onSent);
+    this.#account();
   }
 
   pause(): void {
     this.#stream.pause();
+    this.#account();
   }
 
   resume(): void {
@@ -86,7 +117,19 @@ export class StreamedCall implements ServedCall {
 
   readonly #onSent = (): void => {
     if (!this.#isOver) this.handler.onSent?.();
+    this.#account();
   };
+
+  /** Tells the connection what memory this call holds. */
+  #account(): void {
+    const { method, connection, windowBytes } = this.#options;
+    const unread =
+      this.#requestBytes + this.#reader.reservedBytes + (this.#stream.isPaused() ? windowBytes : 0);
+    const messages = method.isSelfLimiting === true ? 0 : unread + this.unsentBytes;
+    const bytes = this.#stream.destroyed ? 0 : streamBytes + this.#headerBytes + messages;
+    if (bytes !== this.#heldBytes) connection.entry.hold(bytes - this.#heldBytes);
+    this.#heldBytes = bytes;
+  }
 
   #halfClosed(): void {
     if (this.#reader.isWithinMessage) throw this.#unreadable('the call ended within a message');
@@ -100,6 +143,7 @@ export class StreamedCall implements ServedCall {
     } catch (error) {
       this.fail(error instanceof UnreadableFrame ? this.#unreadable(error.message) : error);
     }
+    this.#account();
   }
 
   #unreadable(reason: string): KvError {
@@ -110,6 +154,7 @@ export class StreamedCall implements ServedCall {
   #over(): void {
     if (this.#isOver) return;
     this.#isOver = true;
+    this.#options.connection.entry.callEnded();
     this.handler.onClosed?.();
   }
 }

@@ -3,10 +3,26 @@ export interface ServedMethod {
   readonly requestBytesMax: number;
   /** Its calls go on for as long as the caller likes: what came before a message that cannot be read was carried out. */
   readonly isStream?: boolean;
+  /** Anybody may call it, so a call proves nothing about its connection. */
+  readonly isPublic?: boolean;
+  /** Its callers bound what they have under way themselves: it does not count against the memory of connections. */
+  readonly isSelfLimiting?: boolean;
+  /** Whatever it throws refuses the call before a message is read. */
   open(call: ServedCall): CallHandler;
 }
 
+/** The other end of a connection: the same object for all of its calls. */
+export interface RemoteEnd {
+  readonly address: string;
+  readonly isEncrypted: boolean;
+  /** Only one that a trusted authority signed. `units`: the OU fields of its subject. */
+  readonly certificate?: { readonly units: readonly string[] };
+  /** Why the one that it showed is not trusted. */
+  readonly certificateProblem?: string;
+}
+
 export interface ServedCall {
+  readonly remote: RemoteEnd;
   readonly metadata: { get(key: string): string | undefined };
   send(message: Buffer): void;
   /** Of messages that the network has not taken yet. */

@@ -6,7 +6,10 @@ import {
   type ServerHttp2Session,
   type ServerHttp2Stream,
 } from 'node:http2';
+import type { Server } from 'node:net';
 
+import { type Accepted, Acceptor, type ServerTls } from './acceptor.adapter.js';
+import type { ConnectionTable, ConnectionTableLimits } from './connection-table.js';
 import { type ConnectionLimits, keepAlive } from './connection.adapter.js';
 import type { Timers } from './ports.js';
 import { StreamedCall, type StreamedCallOptions, trailersOf } from './served-call.adapter.js';
@@ -16,18 +19,23 @@ import { unimplementedStatus } from './status.js';
 export interface ServerOptions extends Pick<StreamedCallOptions, 'failureOf'> {
   /** By path, such as `/package.Service/Method`. */
   readonly methods: ReadonlyMap<string, ServedMethod>;
-  readonly limits: Pick<ConnectionLimits, 'windowBytes' | 'keepAliveMs' | 'keepAliveTimeoutMs'> & {
-    /** Under way on one connection. */
-    readonly callsMax: number;
-    /** Calls of one connection that were cancelled, or may be, before its client is told to take another. */
-    readonly resetsMax: number;
-  };
+  readonly tls?: ServerTls | undefined;
+  readonly limits: ConnectionTableLimits &
+    Pick<ConnectionLimits, 'windowBytes' | 'keepAliveMs' | 'keepAliveTimeoutMs'> & {
+      /** Under way on one connection. */
+      readonly callsMax: number;
+      /** Calls of one connection that were cancelled, or may be, before its client is told to take another. */
+      readonly resetsMax: number;
+    };
 }
 
 /** The connections to a server of gRPC, which may listen on several addresses. */
 export class ServerConnections {
   readonly #options: ServerOptions;
   readonly #timers: Timers;
+  readonly #acceptor: Acceptor;
+  /** It does not listen: it is handed the connections that were accepted. */
+  readonly #http2: Http2Server;
   readonly #sessions = new Set<ServerHttp2Session>();
   readonly #calls = new Set<CallHandler>();
   /** Of each connection, calls that were reset or may be. */
@@ -37,17 +45,21 @@ export class ServerConnections {
   constructor(options: ServerOptions, { timers }: { readonly timers: Timers }) {
     this.#options = options;
     this.#timers = timers;
+    const { limits, tls } = options;
+    this.#http2 = createServer({
+      maxSessionMemory: Number.MAX_SAFE_INTEGER, // The table of connections bounds it, for all together.
+      settings: { maxConcurrentStreams: limits.callsMax, initialWindowSize: limits.windowBytes },
+    });
+    const onAccepted = (connection: Accepted): void => this.#accepted(connection);
+    this.#acceptor = new Acceptor({ protocol: 'h2', limits, tls }, { timers, onAccepted });
   }
 
-  createServer(): Http2Server {
-    const { callsMax, windowBytes } = this.#options.limits;
-    const server = createServer({
-      maxSessionMemory: Number.MAX_SAFE_INTEGER, // Those who serve bound what they keep.
-      settings: { maxConcurrentStreams: callsMax, initialWindowSize: windowBytes },
-    });
-    server.on('session', (session) => this.#connected(session));
-    server.on('stream', (stream, headers) => this.#called(stream, headers));
-    return server;
+  get table(): ConnectionTable {
+    return this.#acceptor.table;
+  }
+
+  createServer(): Server {
+    return this.#acceptor.createServer();
   }
 
   /** A graceful end alone would wait for ever on open streams, such as a health watch. */
@@ -67,9 +79,19 @@ export class ServerConnections {
       cancel();
     }
     for (const session of this.#sessions) session.destroy();
+    this.#acceptor.close();
   }
 
-  #connected(session: ServerHttp2Session): void {
+  #accepted(connection: Accepted): void {
+    const onSession = (session: ServerHttp2Session): void => this.#connected(session, connection);
+    // The session is made within `emit`, or never if TLS has not agreed on HTTP/2.
+    this.#http2.on('session', onSession).emit('connection', connection.socket);
+    this.#http2.off('session', onSession);
+  }
+
+  #connected(session: ServerHttp2Session, connection: Accepted): void {
+    session.once('remoteSettings', () => connection.entry.established());
+    session.on('stream', (stream, headers) => this.#called(stream, headers, connection));
     this.#sessions.add(session);
     session.once('close', () => this.#sessions.delete(session));
     const { limits } = this.#options;
@@ -77,10 +99,10 @@ export class ServerConnections {
     keepAlive(session, limits, this.#timers);
   }
 
-  #called(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
+  #called(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, connection: Accepted): void {
     this.#countResets(stream);
     const path = headers[':path'] ?? '';
-    const { methods, failureOf } = this.#options;
+    const { methods, failureOf, limits } = this.#options;
     const method = methods.get(path);
     const isGrpc = headers['content-type']?.startsWith('application/grpc') === true;
     if (!isGrpc || method === undefined) {
@@ -93,7 +115,8 @@ export class ServerConnections {
       stream.respond(isGrpc ? { ...type, ...unimplemented } : { ':status': 415 }, { endStream: true });
       return;
     }
-    const { handler } = new StreamedCall(stream, { method, headers, failureOf });
+    const { windowBytes } = limits;
+    const { handler } = new StreamedCall(stream, { method, headers, failureOf, connection, windowBytes });
     this.#calls.add(handler);
     stream.once('close', () => this.#calls.delete(handler));
     if (this.#isDraining) void handler.drain?.();

@@ -6,7 +6,7 @@ import { readCommandLine } from './command-line.js';
 import { environmentName, settings } from './settings.js';
 
 const read = (argv: readonly string[], environment: Record<string, string> = {}) =>
-  readCommandLine({ argv, environment, version: '1.2.3' });
+  readCommandLine({ argv, environment, readFile: readFileSync, version: '1.2.3' });
 
 function configuration(argv: readonly string[], environment: Record<string, string> = {}) {
   const line = read(argv, environment);
@@ -28,6 +28,20 @@ const everything: readonly (readonly [flag: string, text: string, field: string,
   ['snapshot-interval', '60', 'snapshotIntervalMs', 60_000],
   ['memory-limit', '1073741824', 'memoryBytesMax', 1_073_741_824],
   ['request-timeout-ms', '900', 'requestTimeoutMs', 900],
+  ['tls-cert', 'a.crt', 'tlsCertFile', 'a.crt'],
+  ['tls-key', 'a.key', 'tlsKeyFile', 'a.key'],
+  ['tls-ca', 'ca.crt', 'tlsCaFile', 'ca.crt'],
+  ['tls-client-auth', 'True', 'tlsClientAuth', true],
+  ['users', 'u.yaml', 'usersFile', 'u.yaml'],
+  ['cluster-secret', 's', 'clusterSecretFile', 's'],
+  ['transition', '0', 'transition', false],
+  ['max-connections', '9', 'connectionsMax', 9],
+  ['max-client-requests', '8', 'clientRequestsMax', 8],
+  ['handshake-timeout-ms', '7', 'handshakeTimeoutMs', 7],
+  ['idle-timeout-ms', '6', 'idleTimeoutMs', 6],
+  ['http-port', '8051', 'httpPort', 8051],
+  ['http-host', '::', 'httpHost', '::'],
+  ['slow-operation-ms', '0', 'slowOperationMs', 0],
   ['join', 'there:50051', 'join', 'there:50051'],
 ];
 

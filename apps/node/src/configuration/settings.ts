@@ -1,23 +1,36 @@
+/** The one schema of flags, environment variables and the configuration file. */
 import type { Durability } from '@kv/storage';
-import { type Endpoint, endpointForm, formatEndpoint, parseEndpoint, parseHost, portMax } from '@kv/streams';
+import { portMax } from '@kv/streams';
 
-import { memoryDirectory } from '../options.js';
-import { idExpectation, isNodeId, type Peer, parsePeerList } from './peer-list.js';
+import { defaults } from '../options.js';
+import {
+  expectAddress,
+  expectBoolean,
+  expectDirectory,
+  expectFile,
+  expectHost,
+  expectId,
+  expectPartitions,
+  expectPeers,
+  expectZone,
+  oneOf,
+  type Parsed,
+  whole,
+} from './parsers.js';
 
 export const logLevels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const;
 export type LogLevel = (typeof logLevels)[number];
 
 const durabilities = ['always', 'interval', 'os'] as const satisfies readonly Durability[];
 
-/** A value, or what would have been one ("expected ..., got ..."). */
-type Parsed<T> = { readonly value: T } | { readonly problem: string };
-
-/** One setting: a flag, and an environment variable for where flags are awkward. */
 export interface Setting<T> {
-  /** Without its dashes. */
+  /** Without its dashes; also its name in the configuration file. */
   readonly flag: string;
+  /** `BOOLEAN`: the flag alone says true. `FILE`, `DIR`: in a configuration file it is relative to that file. */
   readonly placeholder: string;
   readonly description: string;
+  /** For people. */
+  readonly byDefault: string | undefined;
   parse(text: string): Parsed<T>;
 }
 
@@ -27,126 +40,104 @@ export function environmentName({ flag }: Pick<Setting<unknown>, 'flag'>): strin
 
 /** In the order of `--help`. */
 export const settings = {
-  id: setting('id', 'ID', 'id of this node (default: node1; none with --join)', expectId),
-  port: setting(
-    'port',
-    'PORT',
-    'port to listen on, 0 = any (default: as in --peers, else 50051)',
-    whole(0, portMax),
-  ),
-  host: setting('host', 'HOST', 'address to listen on (default: 127.0.0.1)', expectHost),
+  id: setting('id ID', 'id of this node', expectId, 'node1; none with --join'),
+  port: setting('port PORT', 'port to listen on, 0 = any', whole(0, portMax), 'as in --peers, else 50051'),
+  host: setting('host HOST', 'address to listen on', expectHost, defaults.host),
   advertise: setting(
-    'advertise',
-    'HOST:PORT',
-    'where others reach this node (default: as in --peers)',
-    // With its port: the default would hide that this node listens on another one.
-    (text) => expectAddress(text, 0),
+    'advertise HOST:PORT',
+    'where others reach this node',
+    expectAddressWithPort,
+    'as in --peers',
   ),
-  dataDirectory: setting(
-    'data-dir',
-    'DIR',
-    'directory of this node alone (default: .data/ID)',
-    expectDirectory,
+  dataDirectory: setting('data-dir DIR', 'directory of this node alone', expectDirectory, '.data/ID'),
+  peers: setting('peers LIST', 'all members as id@host:port,...', expectPeers, 'a cluster of one'),
+  join: setting('join HOST:PORT', 'fetch the list of members from this one', expectAddress),
+  replicationFactor: setting(
+    'replication-factor N',
+    'copies of each key',
+    whole(1, 9),
+    defaults.replicationFactor,
   ),
-  peers: setting('peers', 'LIST', 'all members as id@host:port,... (default: a cluster of one)', expectPeers),
-  join: setting('join', 'HOST:PORT', 'fetch the list of members from this one', expectAddress),
-  replicationFactor: setting('replication-factor', 'N', 'copies of each key (default: 3)', whole(1, 9)),
-  partitions: setting('partitions', 'N', 'shares of the key space (default: 1024)', expectPartitions),
-  zone: setting('zone', 'ZONE', 'where this node is, for people and tools', expectZone),
-  durability: setting('durability', 'LEVEL', 'always, interval or os (default: always)', oneOf(durabilities)),
+  partitions: setting('partitions N', 'shares of the key space', expectPartitions, defaults.partitions),
+  zone: setting('zone ZONE', 'where this node is, for people and tools', expectZone),
+  durability: setting('durability LEVEL', 'always, interval or os', oneOf(durabilities), defaults.durability),
   durabilityIntervalMs: setting(
-    'durability-interval-ms',
-    'MS',
-    'time between syncs at level interval (default: 100)',
+    'durability-interval-ms MS',
+    'time between syncs at level interval',
     whole(1, 60_000),
+    defaults.durabilityIntervalMs,
   ),
   snapshotIntervalS: setting(
-    'snapshot-interval',
-    'SECONDS',
-    'time between snapshots, 0 = off (default: 300)',
+    'snapshot-interval SECONDS',
+    'time between snapshots, 0 = off',
     whole(0, 86_400),
+    defaults.snapshotIntervalMs / 1_000,
   ),
   memoryBytesMax: setting(
-    'memory-limit',
-    'BYTES',
-    'refuse puts above it (default: 60 % of the memory)',
+    'memory-limit BYTES',
+    'refuse puts above it',
     whole(1_048_576, Number.MAX_SAFE_INTEGER),
+    '60 % of the memory',
   ),
   requestTimeoutMs: setting(
-    'request-timeout-ms',
-    'MS',
-    'longest that a request may take (default: 5000)',
+    'request-timeout-ms MS',
+    'longest that a request may take',
     whole(1, 600_000),
+    defaults.requestTimeoutMs,
   ),
-  logLevel: setting('log-level', 'LEVEL', 'trace to fatal, or silent (default: info)', oneOf(logLevels)),
+  tlsCertFile: setting('tls-cert FILE', 'certificate of this node; turns TLS on', expectFile),
+  tlsKeyFile: setting('tls-key FILE', 'its private key', expectFile),
+  tlsCaFile: setting('tls-ca FILE', 'authorities that sign for members and clients', expectFile),
+  tlsClientAuth: setting('tls-client-auth BOOLEAN', 'clients need a certificate', expectBoolean, false),
+  usersFile: setting('users FILE', 'users and their rights; clients need a token', expectFile),
+  clusterSecretFile: setting('cluster-secret FILE', 'what members prove themselves by', expectFile),
+  transition: setting('transition BOOLEAN', 'also accept plain text and strangers', expectBoolean, false),
+  connectionsMax: setting(
+    'max-connections N',
+    'connections to the port',
+    whole(1, 1_000_000),
+    defaults.connectionsMax,
+  ),
+  clientRequestsMax: setting(
+    'max-client-requests N',
+    'requests under way on one connection',
+    whole(1, 1_000_000),
+    defaults.clientRequestsMax,
+  ),
+  handshakeTimeoutMs: setting(
+    'handshake-timeout-ms MS',
+    'time for the handshake of a connection',
+    whole(1, 600_000),
+    defaults.handshakeTimeoutMs,
+  ),
+  idleTimeoutMs: setting(
+    'idle-timeout-ms MS',
+    'close a connection without calls after it',
+    whole(1, 86_400_000),
+    defaults.idleTimeoutMs,
+  ),
+  httpPort: setting('http-port PORT', 'metrics, health and console, 0 = any', whole(0, portMax)),
+  httpHost: setting('http-host HOST', 'address of the HTTP port', expectHost, defaults.httpHost),
+  slowOperationMs: setting(
+    'slow-operation-ms MS',
+    'log operations that take longer, 0 = off',
+    whole(0, 600_000),
+    defaults.slowOperationMs,
+  ),
+  logLevel: setting('log-level LEVEL', 'trace to fatal, or silent', oneOf(logLevels), 'info'),
 } as const;
 
 function setting<T>(
-  flag: string,
-  placeholder: string,
+  usage: `${string} ${string}`,
   description: string,
   parse: (text: string) => Parsed<T>,
+  byDefault?: string | number | boolean,
 ): Setting<T> {
-  return { flag, placeholder, description, parse };
+  const [flag = '', placeholder = ''] = usage.split(' ');
+  return { flag, placeholder, description, parse, byDefault: byDefault?.toString() };
 }
 
-function expected<T>(value: T | undefined, expectation: string, text: string): Parsed<T> {
-  return value === undefined
-    ? { problem: `expected ${expectation}, got ${JSON.stringify(text)}` }
-    : { value };
-}
-
-function whole(min: number, max: number): (text: string) => Parsed<number> {
-  return (text) => {
-    const number = /^\d{1,16}$/.test(text) ? Number(text) : -1;
-    const inRange = number >= min && number <= max;
-    const range = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`;
-    return expected(inRange ? number : undefined, `a whole number ${range}`, text);
-  };
-}
-
-function oneOf<const T extends string>(choices: readonly T[]): (text: string) => Parsed<T> {
-  return (text) =>
-    expected(
-      choices.find((choice) => choice === text),
-      `one of ${choices.join(', ')}`,
-      text,
-    );
-}
-
-function expectId(text: string): Parsed<string> {
-  return expected(isNodeId(text) ? text : undefined, idExpectation, text);
-}
-
-function expectHost(text: string): Parsed<string> {
-  return expected(parseHost(text), 'a host name or an IP address, without a port', text);
-}
-
-function expectAddress(text: string, portIfNone?: number): Parsed<string> {
-  const endpoint: Endpoint | undefined = parseEndpoint(text, portIfNone);
-  return expected(endpoint === undefined ? undefined : formatEndpoint(endpoint), endpointForm, text);
-}
-
-function expectDirectory(text: string): Parsed<string> {
-  const usable = text !== '' && !text.includes('\0') && text !== memoryDirectory;
-  return expected(usable ? text : undefined, 'the path of a directory', text);
-}
-
-function expectPeers(text: string): Parsed<readonly Peer[]> {
-  const peers = parsePeerList(text);
-  return typeof peers === 'string' ? { problem: peers } : { value: peers };
-}
-
-function expectPartitions(text: string): Parsed<number> {
-  const number = /^\d{1,5}$/.test(text) ? Number(text) : 0;
-  const powerOfTwo = number >= 1 && number <= 65_536 && Number.isInteger(Math.log2(number));
-  return expected(powerOfTwo ? number : undefined, 'a power of two from 1 to 65536', text);
-}
-
-function expectZone(text: string): Parsed<string> {
-  return expected(
-    /^[\w.-]{1,64}$/.test(text) ? text : undefined,
-    '1 to 64 letters, digits, dots, dashes or underscores',
-    text,
-  );
+/** The default port would hide that this node listens on another one. */
+function expectAddressWithPort(text: string): Parsed<string> {
+  return expectAddress(text, 0);
 }

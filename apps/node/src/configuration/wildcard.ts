@@ -4,8 +4,17 @@ import { StartFailure } from '../errors.js';
 
 /** All addresses of a machine, for who listens: `0.0.0.0`, `::`, and whatever else is written for them. */
 export function isWildcard(host: string): boolean {
+  return wildcards.has(canonical(host));
+}
+
+/** Only this machine reaches it. */
+export function isLoopback(host: string): boolean {
+  return /^(localhost\.?|127(\.\d+){3}|\[::1\]|\[::ffff:7f[\da-f]{2}:[\da-f]+\])$/.test(canonical(host));
+}
+
+function canonical(host: string): string {
   const url = `http://${host.includes(':') ? `[${host}]` : host}`;
-  return URL.canParse(url) && wildcards.has(new URL(url).hostname);
+  return URL.canParse(url) ? new URL(url).hostname : '';
 }
 
 const wildcards = new Set(['0.0.0.0', '[::]', '[::ffff:0:0]']);

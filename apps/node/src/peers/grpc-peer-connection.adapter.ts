@@ -1,14 +1,8 @@
 /** Calls to one peer, over a stream for each class of work, so that none holds up another. */
-import {
-  ClusterDefinition,
-  decodeDirectly,
-  DescribeRequest,
-  DescribeResponse,
-  encodeFramed,
-} from '@kv/proto';
+import { ClusterDefinition, decodeDirectly, encodeFramed } from '@kv/proto';
 import { LinkRequest } from '@kv/proto/internal';
 import { ReplicaUnreachable } from '@kv/replication';
-import { call, Connection, type ConnectionLimits, parseEndpoint } from '@kv/streams';
+import { call, Connection, type ConnectionLimits, type Credentials, parseEndpoint } from '@kv/streams';
 
 import {
   connectAttemptMs,
@@ -37,7 +31,7 @@ const connectionLimits: ConnectionLimits = {
 
 export function connectGrpc(
   address: string,
-  ports: { readonly clock: Clock; readonly timers: Timers },
+  ports: { readonly clock: Clock; readonly timers: Timers; readonly credentials?: Credentials | undefined },
 ): PeerConnection {
   const endpoint = parseEndpoint(address) ?? { host: address, port: 0 };
   const connection = new Connection(endpoint, connectionLimits, ports);
@@ -70,29 +64,37 @@ export function connectGrpc(
     digest: callOn(cluster, 'digest'),
     compare: callOn(cluster, 'compare'),
     round: callOn(cluster, 'round'),
-    describe: (request, options) => describe(connection, request, { ...options, address }),
+    describe: publicCall(ClusterDefinition.methods.describe, { connection, address }),
+    status: publicCall(ClusterDefinition.methods.status, { connection, address }),
+    vitals: publicCall(ClusterDefinition.methods.vitals, { connection, address }),
     close: () => connection.close(),
   };
 }
 
-const describePath = pathOf(ClusterDefinition, ClusterDefinition.methods.describe);
+interface PublicMethod<Request, Response> {
+  readonly name: string;
+  readonly requestType: Parameters<typeof encodeFramed<Request>>[0];
+  readonly responseType: Parameters<typeof decodeDirectly<Response>>[0];
+}
 
-/** The one call of the public service that members make: who belongs to the cluster. */
-async function describe(
-  connection: Connection,
-  request: DescribeRequest,
-  { timeoutMs, address }: { readonly timeoutMs: number; readonly address: string },
-): Promise<DescribeResponse> {
-  try {
-    const session = await connection.connected({ timeoutMs });
-    const answers = call(connection, session, {
-      ...{ path: describePath, messageBytesMax: replyBytesMax, signal: AbortSignal.timeout(timeoutMs) },
-      request: encodeFramed(DescribeRequest, request),
-    });
-    for await (const answer of answers) return decodeDirectly(DescribeResponse, answer);
-    throw new Error('nothing was answered');
-  } catch (cause) {
-    const reason = (cause as Error).message;
-    throw new ReplicaUnreachable(`${address} did not answer: ${reason}`, { sent: true, cause });
-  }
+/** A call of the Cluster service, which members make as clients do. */
+function publicCall<Request, Response>(
+  method: PublicMethod<Request, Response>,
+  { connection, address }: { readonly connection: Connection; readonly address: string },
+): Call<Request, Response> {
+  const path = pathOf(ClusterDefinition, method);
+  return async (request, { timeoutMs }) => {
+    try {
+      const session = await connection.connected({ timeoutMs });
+      const answers = call(connection, session, {
+        ...{ path, messageBytesMax: replyBytesMax, signal: AbortSignal.timeout(timeoutMs) },
+        request: encodeFramed(method.requestType, request),
+      });
+      for await (const answer of answers) return decodeDirectly(method.responseType, answer);
+      throw new Error('nothing was answered');
+    } catch (cause) {
+      const reason = (cause as Error).message;
+      throw new ReplicaUnreachable(`${address} did not answer: ${reason}`, { sent: true, cause });
+    }
+  };
 }

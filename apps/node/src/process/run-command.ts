@@ -2,6 +2,8 @@
  * The `kv-node` command: a node in a process of its own. What belongs to a process is here and only here: arguments,
  * environment, signals, exit codes, standard output.
  */
+import { readFileSync } from 'node:fs';
+
 import { type Logger, pino, stdTimeFunctions } from 'pino';
 
 import { type NodeConfiguration, readCommandLine } from '../configuration/command-line.js';
@@ -24,7 +26,12 @@ const exitCodeOf: Readonly<Record<StartFailureReason, ExitCode>> = {
 
 export function runCommand(process: NodeJS.Process): void {
   const version = softwareVersion();
-  const line = readCommandLine({ argv: process.argv.slice(2), environment: process.env, version });
+  const line = readCommandLine({
+    argv: process.argv.slice(2),
+    environment: process.env,
+    readFile: readFileSync,
+    version,
+  });
   switch (line.kind) {
     case 'answer':
       process.stdout.on('error', () => undefined); // Who reads it may be satisfied with the first line.

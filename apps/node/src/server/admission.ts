@@ -1,6 +1,7 @@
 import { KvError } from '@kv/errors';
 
 import type { LoopDelay } from '../ports.js';
+import type { Principal } from '../security/principal.js';
 
 /**
  * Whether this node takes on another request of a client. What it takes on it keeps until it is answered, so what it cannot
@@ -12,13 +13,17 @@ export interface Admission {
    * Takes on a request of so many bytes; they are to be given back once it is answered.
    * @throws KvError `overloaded`, not applied, with `retryAfterMs`
    */
-  take(bytes: number): void;
-  give(bytes: number): void;
+  take(bytes: number, client?: Principal['client']): void;
+  give(bytes: number, client?: Principal['client']): void;
+  /** What is taken on now. */
+  load(): { readonly requests: number; readonly bytes: number };
 }
 
 export interface AdmissionOptions {
   /** Of requests that are not answered yet. */
   readonly bytesMax: number;
+  /** Of one client, so that it leaves room for others however many streams it opens. Default: no limit. */
+  readonly clientRequestsMax?: number;
   /** A turn of the event loop that takes longer than this makes the node refuse. */
   readonly delayMsMax: number;
   /** What those who are refused are told to wait. */
@@ -26,10 +31,11 @@ export interface AdmissionOptions {
 }
 
 export function createAdmission(
-  { bytesMax, delayMsMax, retryAfterMs }: AdmissionOptions,
+  { bytesMax, clientRequestsMax = Infinity, delayMsMax, retryAfterMs }: AdmissionOptions,
   { loopDelay }: { readonly loopDelay?: LoopDelay | undefined },
 ): Admission {
   let taken = 0;
+  let requests = 0;
   let untilAsked = 0;
   let isBehind = false;
   /** Asking costs more than all the rest: while all is well, only every so many requests do. */
@@ -45,17 +51,26 @@ export function createAdmission(
     throw new KvError('overloaded', why, { outcome: 'not-applied', retryAfterMs });
   };
   return {
-    take: (bytes) => {
+    take: (bytes, client) => {
       // An idle node takes anything: what waits elsewhere in the process is none of its clients' doing.
       if (taken > 0) {
         if (taken + bytes > bytesMax) refuse('too many bytes of requests are under way on this node');
         if (loopDelay !== undefined && looksBehind(loopDelay)) refuse('this node is behind with its work');
       }
+      if (client !== undefined) {
+        if (client.requestsUnderWay >= clientRequestsMax)
+          refuse('too many requests of this client are under way');
+        client.requestsUnderWay += 1;
+      }
       taken += bytes;
+      requests += 1;
     },
-    give: (bytes) => {
+    give: (bytes, client) => {
+      if (client !== undefined) client.requestsUnderWay -= 1;
       taken -= bytes;
+      requests -= 1;
     },
+    load: () => ({ requests, bytes: taken }),
   };
 }
 

@@ -1,4 +1,10 @@
-import { type DescribeResponse, MemberState, type PartitionOwners } from '@kv/proto';
+import {
+  type DescribeResponse,
+  type ExplainResponse,
+  MemberState,
+  type PartitionOwners,
+  type VitalsResponse,
+} from '@kv/proto';
 import type { ClockFence, HybridLogicalClock } from '@kv/hlc';
 import type { Purger } from '@kv/replication';
 import type { Durability, StorageEngine } from '@kv/storage';
@@ -7,6 +13,7 @@ import type { Member } from '../cluster/members.js';
 import type { NodeIdentity } from '../cluster/node-file.js';
 import type { Clock } from '../ports.js';
 import { fixedEpoch } from '../messages/message-header.js';
+import { authorize, localPrincipal } from '../security/principal.js';
 import type { ClusterService } from '../transport.js';
 
 export interface ClusterServiceOptions {
@@ -28,18 +35,25 @@ export interface ClusterServicePorts {
   readonly members: () => readonly Member[];
   /** Takes reads and writes: not while its clock is wrong, since clients take their time from those who serve. */
   readonly isServing: () => boolean;
+  readonly vitals: () => VitalsResponse;
+  readonly explain: (key: Uint8Array) => Promise<ExplainResponse>;
 }
 
 const stateOf = { up: MemberState.UP, down: MemberState.DOWN } as const;
 
 export function createClusterService(
   { identity, durability, version, owners }: ClusterServiceOptions,
-  { engine, hlc, fence, clock, purger, members, isServing }: ClusterServicePorts,
+  { engine, hlc, fence, clock, purger, members, isServing, vitals, explain }: ClusterServicePorts,
 ): ClusterService {
   const startedMs = clock.monotonicMs();
   const partitions = owners.map((list): PartitionOwners => ({ members: [...list] }));
   const shift = 32 - Math.log2(identity.partitions);
   return {
+    vitals: () => Promise.resolve(vitals()),
+    explain: async ({ key }, { principal = localPrincipal }) => {
+      authorize(principal.identity(), 'explain', key);
+      return explain(key);
+    },
     describe: () =>
       Promise.resolve<DescribeResponse>({
         epoch: fixedEpoch,

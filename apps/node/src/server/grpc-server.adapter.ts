@@ -9,13 +9,13 @@ import {
   resetsPerConnectionMax,
 } from '../limits.js';
 import type { Logger, Timers } from '../ports.js';
-import type { Listener, NodeServices } from '../transport.js';
+import type { Guards, Listener, NodeServices } from '../transport.js';
 import { listenOnEveryAddress, reachableHost } from './listen.adapter.js';
 import { serviceNames } from './reflection.js';
 import { servedMethods } from './served-methods.js';
 import { failureOf } from './told-error.js';
 
-const limits = {
+const callLimits = {
   callsMax: concurrentStreamsMax,
   resetsMax: resetsPerConnectionMax,
   windowBytes: linkWindowBytes,
@@ -25,6 +25,10 @@ const limits = {
 
 export async function listenGrpc(
   endpoint: Endpoint,
+  {
+    security,
+    limits,
+  }: { readonly security: Guards['security'] | undefined; readonly limits: Guards['limits'] },
   ports: { readonly services: NodeServices; readonly logger: Logger; readonly timers: Timers },
 ): Promise<Listener> {
   const { services, logger } = ports;
@@ -33,9 +37,14 @@ export async function listenGrpc(
     for (const name of ['', ...serviceNames]) healthState.setStatus(serving ? 'healthy' : 'unhealthy', name);
   };
   setServing(false);
-  const methods = servedMethods(services, { healthState, logger });
+  const methods = servedMethods(services, { healthState, logger, gate: security?.gate });
   const connections = new ServerConnections(
-    { methods, limits, failureOf: (error, path) => failureOf(error, { path, logger }) },
+    {
+      methods,
+      tls: security?.tls,
+      limits: { ...callLimits, ...limits },
+      failureOf: (error, path) => failureOf(error, { path, logger }),
+    },
     ports,
   );
   const { servers, port } = await listenOnEveryAddress(() => connections.createServer(), endpoint, ports);
@@ -43,5 +52,5 @@ export async function listenGrpc(
     for (const server of servers) server.close();
     await connections.close(drainMs);
   };
-  return { port, host: reachableHost(endpoint.host), setServing, close };
+  return { port, host: reachableHost(endpoint.host), connections: connections.table, setServing, close };
 }

@@ -4,6 +4,8 @@ import type { Coordinator, ScanEntry } from '@kv/replication';
 
 import { requestOverheadBytes } from '../limits.js';
 import { asBuffer, noBytes } from '../messages/wire-bytes.js';
+import { authorize, localPrincipal } from '../security/principal.js';
+import { rangeReadable, scanReadable } from '../security/readable-keys.js';
 import type { KvService } from '../transport.js';
 import { scanOptions, toConsistency } from './call-options.js';
 import { createSessionService, type SessionServicePorts } from './session-service.js';
@@ -16,33 +18,42 @@ export function createKvService(
   return {
     session: createSessionService(options, ports),
     touch: async ({ key, ttlMs }, context) => {
+      const { principal = localPrincipal } = context;
+      authorize(principal.identity(), 'touch', key);
       const bytes = requestOverheadBytes + key.length;
-      admission.take(bytes);
+      admission.take(bytes, principal.client);
       try {
         return { found: await coordinator.touch({ key, ttlMs }, scanOptions(context)) };
       } finally {
-        admission.give(bytes);
+        admission.give(bytes, principal.client);
       }
     },
     range: async ({ from, before, reverse, limit, omitValues, consistency }, context) => {
+      const { principal = localPrincipal } = context;
       const request = { from, before, reverse, limit, consistency: toConsistency(consistency) };
-      admission.take(requestOverheadBytes);
+      admission.take(requestOverheadBytes, principal.client);
       try {
-        const { entries, rest } = await coordinator.range(request, scanOptions(context));
+        const { entries, rest } = await rangeReadable(principal.identity(), request, (part) =>
+          coordinator.range(part, scanOptions(context)),
+        );
         const next = rest === undefined ? noBytes : asBuffer(reverse ? rest.before : rest.from);
         return { entries: entries.map(omitValues ? fromKey : fromRangeEntry), next };
       } finally {
-        admission.give(requestOverheadBytes);
+        admission.give(requestOverheadBytes, principal.client);
       }
     },
     scan: async function* ({ prefix, after, limit, consistency }, context) {
+      const { principal = localPrincipal } = context;
       const request = { prefix, after, limit, consistency: toConsistency(consistency) };
       // Its pages are bounded by themselves; only what keeps the scan itself is counted.
-      admission.take(requestOverheadBytes);
+      admission.take(requestOverheadBytes, principal.client);
       try {
-        for await (const page of coordinator.scan(request, scanOptions(context))) yield fromScanPage(page);
+        const pages = scanReadable(principal, request, (part) =>
+          coordinator.scan(part, scanOptions(context)),
+        );
+        for await (const page of pages) yield fromScanPage(page);
       } finally {
-        admission.give(requestOverheadBytes);
+        admission.give(requestOverheadBytes, principal.client);
       }
     },
   };

@@ -20,6 +20,7 @@ function open(replica: Partial<ReplicaService>) {
     metadata: { get: () => undefined },
     send: (bytes: Buffer) => void sent.push(LinkResponse.decode(bytes)),
     unsentBytes: 0,
+    remote: { address: '127.0.0.1', isEncrypted: false },
     pause: () => void (seen.isPaused = true),
     resume: () => void (seen.isPaused = false),
     end: () => void (seen.isEnded = true),

@@ -19,7 +19,11 @@ import type { Logger } from '../ports.js';
 export async function listenOnEveryAddress<S extends Server>(
   create: () => S,
   { host, port: wanted }: Endpoint,
-  { logger, resolve = lookupAll }: { readonly logger: Logger; readonly resolve?: typeof lookupAll },
+  {
+    logger,
+    flagPrefix = '--',
+    resolve = lookupAll,
+  }: { readonly logger: Logger; readonly flagPrefix?: string; readonly resolve?: typeof lookupAll },
 ): Promise<{ readonly servers: readonly S[]; readonly port: number }> {
   const servers: S[] = [];
   let port = wanted;
@@ -29,6 +33,8 @@ export async function listenOnEveryAddress<S extends Server>(
       const server = create();
       try {
         await once(server.listen({ host: address, port }), 'listening');
+        // As when the process has no file descriptor left for a connection: those that it has go on.
+        server.on('error', (error) => logger.warn({ err: error }, 'a connection could not be accepted'));
         servers.push(server);
         port = (server.address() as AddressInfo).port;
       } catch (error) {
@@ -45,16 +51,19 @@ export async function listenOnEveryAddress<S extends Server>(
     failure = error;
   }
   for (const server of servers) server.close();
-  const reason = reasonOf(failure as NodeJS.ErrnoException);
+  const reason = reasonOf(failure as NodeJS.ErrnoException, {
+    host: `${flagPrefix}host`,
+    port: `${flagPrefix}port`,
+  });
   const message = `cannot listen on ${formatEndpoint({ host, port: wanted })}: ${reason}`;
   throw new StartFailure('address', message, { cause: failure });
 }
 
-function reasonOf({ code, message }: NodeJS.ErrnoException): string {
-  if (code === 'EADDRINUSE') return 'the port is in use by another process, choose another --port';
-  if (code === 'EACCES') return 'this user may not use the port, choose a --port above 1023';
-  if (code === 'EADDRNOTAVAIL') return 'the --host is no address of this machine';
-  return `${message}; check --host and --port`;
+function reasonOf({ code, message }: NodeJS.ErrnoException, flags: Record<'host' | 'port', string>): string {
+  if (code === 'EADDRINUSE') return `the port is in use by another process, choose another ${flags.port}`;
+  if (code === 'EACCES') return `this user may not use the port, choose a ${flags.port} above 1023`;
+  if (code === 'EADDRNOTAVAIL') return `the ${flags.host} is no address of this machine`;
+  return `${message}; check ${flags.host} and ${flags.port}`;
 }
 
 async function lookupAll(host: string): Promise<readonly string[]> {

@@ -39,7 +39,8 @@ export function reflectionMethods(): readonly (readonly [string, ServedMethod])[
           answered = answered.then(() => answer(message));
           answered.catch((error: unknown) => call.fail(error));
         },
-        onEnd: () => void answered.then(() => call.end()),
+        // A failure has ended the call already; unhandled here, it would end the process.
+        onEnd: () => void answered.catch(() => undefined).then(() => call.end()),
       };
     },
   };

@@ -1,12 +1,21 @@
+import type { Action } from '@kv/access';
 import { KvError } from '@kv/errors';
 import { ClusterDefinition, KVDefinition } from '@kv/proto';
 import { ReplicaDefinition } from '@kv/proto/internal';
 import { HealthDefinition, HealthServiceImpl, type HealthState } from 'nice-grpc-server-health';
 
-import { linkCallsMax, publicRequestBytesMax, requestBytesMax, sessionOperationsMax } from '../limits.js';
+import {
+  healthRequestBytesMax,
+  linkCallsMax,
+  publicRequestBytesMax,
+  requestBytesMax,
+  sessionOperationsMax,
+} from '../limits.js';
 import { pathOf } from '../messages/method-path.js';
 import type { Logger } from '../ports.js';
+import type { Gate } from '../security/gate.js';
 import type { NodeServices } from '../transport.js';
+import { guarded, type NodeMethod } from './guarded-method.js';
 import { LinkSession } from './link-session.js';
 import { reflectionMethods } from './reflection.js';
 import type { ServedMethod } from '@kv/streams';
@@ -16,10 +25,10 @@ import { streamedSession } from './streamed-session.js';
 /** Every method of the node, by path, such as `/kv.v1.KV/Session`. */
 export function servedMethods(
   { kv, cluster, replica }: NodeServices,
-  { healthState, logger }: { readonly healthState: HealthState; readonly logger: Logger },
+  { healthState, logger, gate }: { healthState: HealthState; logger: Logger; gate?: Gate | undefined },
 ): ReadonlyMap<string, ServedMethod> {
   const { get, put, delete: remove, ticket, touch, range, scan, session } = KVDefinition.methods;
-  const { describe, status } = ClusterDefinition.methods;
+  const { describe, status, vitals, explain } = ClusterDefinition.methods;
   const { check, watch } = HealthDefinition.methods;
   const health = HealthServiceImpl(healthState);
   const client = streamedSession(kv.session, {
@@ -31,20 +40,24 @@ export function servedMethods(
     requestBytesMax,
     underWayMax: linkCallsMax,
   });
-  return new Map([
-    [pathOf(KVDefinition, get), singleOperation(kv, 'get')],
-    [pathOf(KVDefinition, put), singleOperation(kv, 'put')],
-    [pathOf(KVDefinition, remove), singleOperation(kv, 'delete')],
-    [pathOf(KVDefinition, ticket), singleOperation(kv, 'ticket')],
-    [pathOf(KVDefinition, touch), method(touch, kv.touch)],
-    [pathOf(KVDefinition, range), method(range, kv.range)],
-    [pathOf(KVDefinition, scan), method(scan, kv.scan)],
-    [pathOf(KVDefinition, session), client],
-    [pathOf(ClusterDefinition, describe), method(describe, cluster.describe)],
-    [pathOf(ClusterDefinition, status), method(status, cluster.status)],
-    [pathOf(ReplicaDefinition, ReplicaDefinition.methods.link), link],
-    [pathOf(HealthDefinition, check), method(check, health.check as never)],
-    [pathOf(HealthDefinition, watch), method(watch, health.watch as never)],
-    ...reflectionMethods(),
-  ]);
+  const small = { requestBytesMax: healthRequestBytesMax };
+  const methods: readonly (readonly [path: string, Action, NodeMethod])[] = [
+    [pathOf(KVDefinition, get), 'get', singleOperation(kv, 'get')],
+    [pathOf(KVDefinition, put), 'put', singleOperation(kv, 'put')],
+    [pathOf(KVDefinition, remove), 'delete', singleOperation(kv, 'delete')],
+    [pathOf(KVDefinition, ticket), 'ticket', singleOperation(kv, 'ticket')],
+    [pathOf(KVDefinition, touch), 'touch', method(touch, kv.touch)],
+    [pathOf(KVDefinition, range), 'range', method(range, kv.range)],
+    [pathOf(KVDefinition, scan), 'scan', method(scan, kv.scan)],
+    [pathOf(KVDefinition, session), 'session', client],
+    [pathOf(ClusterDefinition, describe), 'describe', method(describe, cluster.describe)],
+    [pathOf(ClusterDefinition, status), 'status', method(status, cluster.status)],
+    [pathOf(ClusterDefinition, vitals), 'vitals', method(vitals, cluster.vitals)],
+    [pathOf(ClusterDefinition, explain), 'explain', method(explain, cluster.explain)],
+    [pathOf(ReplicaDefinition, ReplicaDefinition.methods.link), 'link', { ...link, isSelfLimiting: true }],
+    [pathOf(HealthDefinition, check), 'health', { ...method(check, health.check as never), ...small }],
+    [pathOf(HealthDefinition, watch), 'health', { ...method(watch, health.watch as never), ...small }],
+    ...reflectionMethods().map(([path, reflection]) => [path, 'reflection', reflection] as const),
+  ];
+  return new Map(methods.map(([path, action, each]) => [path, guarded(each, action, gate)]));
 }

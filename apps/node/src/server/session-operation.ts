@@ -1,3 +1,4 @@
+import { refusalOf } from '@kv/access';
 import { KvError } from '@kv/errors';
 import { type Version, zeroTimestamp } from '@kv/hlc';
 import type { OperationFields, OperationResult } from '@kv/proto';
@@ -16,6 +17,8 @@ import type {
 } from '@kv/replication';
 
 import { requestOverheadBytes } from '../limits.js';
+import type { MeteredCall } from '../monitoring/call-meter.js';
+import { authorize, type Principal } from '../security/principal.js';
 import type { Admission } from './admission.js';
 import { answerWithinMs, toConsistency, toVersion } from './call-options.js';
 import {
@@ -26,8 +29,12 @@ import {
 } from './kv-messages.js';
 import type { ResultMessages } from './result-messages.js';
 
-export interface SessionOperation extends RunningOperation {
+export type OperationName = Exclude<OperationFields['request'], undefined>;
+
+export interface SessionOperation extends RunningOperation, MeteredCall {
   readonly id: number;
+  /** Undefined: it asks for nothing that this node knows. */
+  readonly name: OperationName | undefined;
   /** Its failure says nothing of an outcome. */
   readonly isRead: boolean;
   /** @throws KvError if it is refused: nothing was begun then */
@@ -39,8 +46,13 @@ export interface OperationHost {
   readonly requestTimeoutMs: number;
   readonly submit: Submissions;
   readonly admission: Admission;
+  readonly principal: Principal;
+  /** When the message came that is being read. */
+  readonly receivedAtMs: number;
+  /** Undefined: a value of so many bytes may be answered. */
+  refusalOfValue(bytes: number): KvError | undefined;
   /** The operation is over. Its result goes to what is returned; undefined if nobody waits for it any more. */
-  end(id: number): ResultMessages | undefined;
+  end(operation: SessionOperation): ResultMessages | undefined;
   fail(operation: SessionOperation, error: unknown): void;
 }
 
@@ -57,20 +69,30 @@ export function createOperation(fields: OperationFields, host: OperationHost): S
     const begin = (): never => {
       throw error;
     };
-    return { id, isRead: kind?.isRead === true, begin, abandon: () => undefined };
+    return {
+      id,
+      name: request,
+      beganAtMs: host.receivedAtMs,
+      isRead: kind?.isRead === true,
+      begin,
+      abandon: () => undefined,
+    };
   }
 }
 
 /** What the coordinator is asked for, and what the client is told. */
 interface Kind {
   readonly isRead?: true;
+  /** Of the value that a read has found. */
+  valueBytes?(result: never): number;
   submit(operation: Submitted, submit: Submissions): RunningOperation;
   result(result: never, operation: Submitted): OperationResult;
 }
 
-const kinds: Readonly<Record<Exclude<OperationFields['request'], undefined>, Kind>> = {
+const kinds: Readonly<Record<OperationName, Kind>> = {
   get: {
     isRead: true,
+    valueBytes: (result: GetResult) => (result.found ? result.value.length : 0),
     submit: (operation, submit) => submit.get(operation, operation, operation),
     result: (result: GetResult, { id, omitsValue }) => ({ id, get: fromGetResult(result, omitsValue) }),
   },
@@ -97,6 +119,7 @@ const kinds: Readonly<Record<Exclude<OperationFields['request'], undefined>, Kin
   },
   replicaRead: {
     isRead: true,
+    valueBytes: ({ record }: ReplicaReadResult) => record?.bytes.length ?? 0,
     submit: (operation, submit) => submit.replicaRead(operation, operation, operation),
     result: (result: ReplicaReadResult, { id, omitsValue }) => ({
       id,
@@ -115,6 +138,8 @@ const kinds: Readonly<Record<Exclude<OperationFields['request'], undefined>, Kin
   },
 };
 
+export const operationNames = Object.keys(kinds) as readonly OperationName[];
+
 /** Which is refused. */
 const noVersion: Version = { timestamp: zeroTimestamp, node: 0 };
 
@@ -124,6 +149,8 @@ const noVersion: Version = { timestamp: zeroTimestamp, node: 0 };
  */
 class Submitted implements SessionOperation, PutRequest, CallOptions, Caller<unknown> {
   readonly id: number;
+  readonly name: OperationName;
+  readonly beganAtMs: number;
   readonly isRead: boolean;
   readonly timeoutMs: number;
   readonly key: Uint8Array;
@@ -150,7 +177,11 @@ class Submitted implements SessionOperation, PutRequest, CallOptions, Caller<unk
   constructor(fields: OperationFields, kind: Kind, host: OperationHost) {
     const { timeoutMs } = fields;
     const { requestTimeoutMs } = host;
+    const who = host.principal.identity();
+    this.name = fields.request!;
+    authorize(who, this.name, fields.key);
     this.id = fields.id;
+    this.beganAtMs = host.receivedAtMs;
     this.isRead = kind.isRead === true;
     this.timeoutMs =
       timeoutMs === 0 ? requestTimeoutMs : Math.min(requestTimeoutMs, answerWithinMs(timeoutMs));
@@ -159,7 +190,9 @@ class Submitted implements SessionOperation, PutRequest, CallOptions, Caller<unk
     this.isTombstone = fields.tombstone;
     this.ttlMs = fields.ttlMs;
     this.consistency = toConsistency(fields.consistency);
-    this.wantPrevious = !fields.omitPrevious;
+    // What a write replaced is told only to those who may read it.
+    this.wantPrevious =
+      !fields.omitPrevious && !this.isRead && refusalOf(who, 'get', fields.key) === undefined;
     this.omitsValue = fields.omitValue;
     this.operationId = fields.operationId;
     this.lowerBound = fields.stampAbove;
@@ -172,10 +205,14 @@ class Submitted implements SessionOperation, PutRequest, CallOptions, Caller<unk
     this.#host = host;
   }
 
+  get principal(): Principal {
+    return this.#host.principal;
+  }
+
   begin(): void {
     const { admission, submit } = this.#host;
     const bytes = requestOverheadBytes + this.key.length + this.value.length;
-    admission.take(bytes);
+    admission.take(bytes, this.principal.client);
     this.#admittedBytes = bytes;
     this.#running = this.#kind.submit(this, submit);
   }
@@ -187,8 +224,11 @@ class Submitted implements SessionOperation, PutRequest, CallOptions, Caller<unk
 
   resolve(result: unknown): void {
     this.#giveBack();
-    const results = this.#host.end(this.id);
-    results?.add(this.#kind.result(result as never, this));
+    const valueBytes = this.omitsValue ? 0 : (this.#kind.valueBytes?.(result as never) ?? 0);
+    // Admission has counted a small value already.
+    const refusal = valueBytes > requestOverheadBytes ? this.#host.refusalOfValue(valueBytes) : undefined;
+    if (refusal === undefined) this.#host.end(this)?.add(this.#kind.result(result as never, this));
+    else this.#host.fail(this, refusal);
   }
 
   reject(error: unknown): void {
@@ -203,7 +243,7 @@ class Submitted implements SessionOperation, PutRequest, CallOptions, Caller<unk
 
   #giveBack(): void {
     if (this.#admittedBytes === 0) return;
-    this.#host.admission.give(this.#admittedBytes);
+    this.#host.admission.give(this.#admittedBytes, this.principal.client);
     this.#admittedBytes = 0;
   }
 }

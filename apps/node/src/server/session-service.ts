@@ -3,17 +3,26 @@
  * come, those of one turn of the event loop together, so that a slow operation holds up no other and a fast one needs no
  * message of its own.
  */
-import { KvError } from '@kv/errors';
+import { type ErrorCode, KvError } from '@kv/errors';
 import { KVDefinition, kvErrorToMessage, readSessionRequest } from '@kv/proto';
 import type { Coordinator, Submissions } from '@kv/replication';
 import { UnderWay } from '@kv/streams';
 
 import type { Admission } from './admission.js';
+import { AnswerBudget } from './answer-budget.js';
+import type { CallMeter, CallTotals } from '../monitoring/call-meter.js';
 import type { Logger, Timers } from '../ports.js';
+import { localPrincipal, type Principal } from '../security/principal.js';
 import type { Session, SessionPorts } from '../transport.js';
 import { Drain } from './drain.js';
 import { ResultMessages } from './result-messages.js';
-import { createOperation, type OperationHost, type SessionOperation } from './session-operation.js';
+import {
+  createOperation,
+  type OperationHost,
+  type OperationName,
+  operationNames,
+  type SessionOperation,
+} from './session-operation.js';
 import { readPath, toldError } from './told-error.js';
 import { pathOf } from '../messages/method-path.js';
 
@@ -21,6 +30,7 @@ export interface SessionServicePorts {
   /** Takes what it is given: each operation asks `admission` itself. */
   readonly coordinator: Pick<Coordinator, 'submit'>;
   readonly admission: Admission;
+  readonly meter?: CallMeter | undefined;
   readonly timers: Timers;
   readonly logger: Logger;
 }
@@ -29,7 +39,14 @@ export function createSessionService(
   { requestTimeoutMs }: { readonly requestTimeoutMs: number },
   ports: SessionServicePorts,
 ): (session: SessionPorts) => Session {
-  return ({ emit }) => new CoordinatedSession({ requestTimeoutMs }, { ...ports, emit });
+  const answers = new AnswerBudget(ports);
+  const totals = new Map(operationNames.map((name) => [name, ports.meter?.totalsOf('kv', name)]));
+  return (session) => new CoordinatedSession({ requestTimeoutMs }, { ...ports, ...session, answers, totals });
+}
+
+interface CoordinatedSessionPorts extends SessionServicePorts, SessionPorts {
+  readonly answers: AnswerBudget;
+  readonly totals: ReadonlyMap<OperationName | undefined, CallTotals | undefined>;
 }
 
 export const sessionPath = pathOf(KVDefinition, KVDefinition.methods.session);
@@ -38,20 +55,20 @@ class CoordinatedSession implements Session, OperationHost {
   readonly requestTimeoutMs: number;
   readonly submit: Submissions;
   readonly admission: Admission;
-  readonly #ports: SessionServicePorts & SessionPorts;
+  readonly principal: Principal;
+  receivedAtMs = 0;
+  readonly #ports: CoordinatedSessionPorts;
   readonly #underWay = new UnderWay<SessionOperation>();
   readonly #results = new ResultMessages();
   #flushIsDue = false;
   readonly #drain = new Drain();
   #isClosed = false;
 
-  constructor(
-    { requestTimeoutMs }: { readonly requestTimeoutMs: number },
-    ports: SessionServicePorts & SessionPorts,
-  ) {
+  constructor({ requestTimeoutMs }: { readonly requestTimeoutMs: number }, ports: CoordinatedSessionPorts) {
     this.requestTimeoutMs = requestTimeoutMs;
     this.submit = ports.coordinator.submit;
     this.admission = ports.admission;
+    this.principal = ports.principal ?? localPrincipal;
     this.#ports = ports;
   }
 
@@ -60,6 +77,7 @@ class CoordinatedSession implements Session, OperationHost {
   }
 
   receive(message: Uint8Array): void {
+    this.receivedAtMs = this.#ports.meter?.nowMs() ?? 0;
     // Read as a whole first: of a message that is damaged nothing is begun.
     const operations: SessionOperation[] = [];
     for (const id of this.#read(message, operations)) this.#underWay.get(id)?.abandon();
@@ -77,9 +95,15 @@ class CoordinatedSession implements Session, OperationHost {
     this.#drain.finish();
   }
 
-  end(id: number): ResultMessages | undefined {
+  refusalOfValue(valueBytes: number): KvError | undefined {
+    return this.#ports.answers.take({ valueBytes, unsentBytes: this.#ports.unsentBytes?.() ?? 0 });
+  }
+
+  end(operation: SessionOperation, code?: ErrorCode): ResultMessages | undefined {
     // Not of this session's any more if it was closed meanwhile.
-    if (!this.#underWay.delete(id)) return undefined;
+    if (!this.#underWay.delete(operation.id)) return undefined;
+    const totals = this.#ports.totals.get(operation.name);
+    if (totals !== undefined) this.#ports.meter?.record(totals, operation, code);
     // None under way: no other result can come to share the message.
     const isLast = this.#underWay.size === 0;
     if (isLast) void Promise.resolve().then(this.#flush);
@@ -88,9 +112,10 @@ class CoordinatedSession implements Session, OperationHost {
     return this.#results;
   }
 
-  fail({ id, isRead }: SessionOperation, error: unknown): void {
+  fail(operation: SessionOperation, error: unknown): void {
+    const { id, isRead } = operation;
     const told = toldError(error, { path: isRead ? readPath : sessionPath, logger: this.#ports.logger });
-    this.end(id)?.add({ id, error: kvErrorToMessage(told) });
+    this.end(operation, told.code)?.add({ id, error: kvErrorToMessage(told) });
   }
 
   /** @returns the ids of those that nobody waits for any more */

@@ -5,6 +5,7 @@ import {
   KVDefinition,
   kvErrorFromMessage,
   type Operation,
+  type OperationResult,
   SessionRequest,
   SessionResponse,
 } from '@kv/proto';
@@ -12,7 +13,7 @@ import {
 import { publicRequestBytesMax } from '../limits.js';
 import type { CallContext, KvService } from '../transport.js';
 import { callerTimeoutMs } from './call-options.js';
-import type { ServedMethod } from '@kv/streams';
+import type { NodeMethod } from './guarded-method.js';
 
 type Encoder = Parameters<typeof encodeDirectly>[0];
 
@@ -22,41 +23,51 @@ interface Method {
   readonly responseType: object;
 }
 
+type OperationName = 'get' | 'put' | 'delete' | 'ticket';
+
+export function singleOperation(kv: Pick<KvService, 'session'>, name: OperationName): NodeMethod {
+  return method(KVDefinition.methods[name], (request, context) => runOperation(kv, name, request, context));
+}
+
 /** An operation of the public service: a session in which it is the only one. */
-export function singleOperation(
+export function runOperation<Name extends OperationName>(
   kv: Pick<KvService, 'session'>,
-  name: 'get' | 'put' | 'delete' | 'ticket',
-): ServedMethod {
-  const answer = (request: never, context: CallContext): Promise<unknown> =>
-    new Promise((resolve, reject) => {
-      const session = kv.session({
-        emit: (message) => {
-          const result = SessionResponse.decode(message).results[0]!;
-          if (result.error === undefined) resolve(result[name]);
-          else reject(kvErrorFromMessage(result.error));
-        },
-      });
-      context.signal.addEventListener('abort', () => session.close());
-      const operation: Operation = { id: 1, timeoutMs: callerTimeoutMs(context) ?? 0, [name]: request };
-      session.receive(encodeDirectly(SessionRequest, { operations: [operation], cancelled: [] }));
+  name: Name,
+  request: Operation[Name],
+  context: CallContext,
+): Promise<NonNullable<OperationResult[Name]>> {
+  return new Promise((resolve, reject) => {
+    const session = kv.session({
+      principal: context.principal,
+      emit: (message) => {
+        const result = SessionResponse.decode(message).results[0]!;
+        if (result.error === undefined) resolve(result[name]!);
+        else reject(kvErrorFromMessage(result.error));
+      },
     });
-  return method(KVDefinition.methods[name], answer);
+    context.signal.addEventListener('abort', () => {
+      session.close();
+      reject(context.signal.reason as Error);
+    });
+    const operation: Operation = { id: 1, timeoutMs: callerTimeoutMs(context) ?? 0, [name]: request };
+    session.receive(encodeDirectly(SessionRequest, { operations: [operation], cancelled: [] }));
+  });
 }
 
 /** A method whose handler takes a message, and gives one or several. */
 export function method(
   { requestType, responseType }: Method,
   handler: (request: never, context: CallContext) => Promise<unknown> | AsyncIterable<unknown>,
-): ServedMethod {
+): NodeMethod {
   return {
     requestBytesMax: publicRequestBytesMax,
-    open: (call) => {
+    open: (call, principal) => {
       const gone = new AbortController();
       let request: Buffer | undefined;
       let wake = (): void => undefined;
       const send = (message: unknown): void => call.send(encodeDirectly(responseType as Encoder, message));
       const answer = async (bytes: Buffer): Promise<void> => {
-        const context = { signal: gone.signal, metadata: call.metadata };
+        const context = { principal, signal: gone.signal, metadata: call.metadata };
         const answers = handler(decoded(requestType, bytes) as never, context);
         if (answers instanceof Promise) send(await answers);
         else

@@ -2,7 +2,8 @@ import type { KvError } from '@kv/errors';
 
 import { sessionUnsentBytesMax } from '../limits.js';
 import type { Session, SessionPorts } from '../transport.js';
-import type { CallHandler, ServedCall, ServedMethod } from '@kv/streams';
+import type { CallHandler, ServedCall } from '@kv/streams';
+import type { NodeMethod } from './guarded-method.js';
 
 export interface SessionOptions {
   readonly requestBytesMax: number;
@@ -13,12 +14,13 @@ export interface SessionOptions {
 }
 
 /** A stream that carries a session: of a client, or of another member. */
-export function streamedSession(
-  open: (ports: SessionPorts) => Session,
-  options: SessionOptions,
-): ServedMethod {
+export function streamedSession(open: (ports: SessionPorts) => Session, options: SessionOptions): NodeMethod {
   const { requestBytesMax } = options;
-  return { requestBytesMax, isStream: true, open: (call) => new StreamedSession(call, open, options) };
+  return {
+    requestBytesMax,
+    isStream: true,
+    open: (call, principal) => new StreamedSession(call, (ports) => open({ ...ports, principal }), options),
+  };
 }
 
 class StreamedSession implements CallHandler {
@@ -30,6 +32,7 @@ class StreamedSession implements CallHandler {
     this.#call = call;
     this.#options = options;
     this.#session = open({
+      unsentBytes: () => call.unsentBytes,
       emit: (message) => {
         call.send(message);
         this.#adjust();

@@ -34,8 +34,8 @@ export function failureOf(error: unknown, call: Parameters<typeof toldError>[1])
   return { status: grpcStatusOf(told.code), details: told.message, trailer: kvErrorToTrailer(told) };
 }
 
-const { get, scan } = KVDefinition.methods;
-const { describe, status } = ClusterDefinition.methods;
+const { get, scan, range } = KVDefinition.methods;
+const { describe, status, vitals, explain } = ClusterDefinition.methods;
 
 /** As if it were a call of its own, for the reads of a session. */
 export const readPath = pathOf(KVDefinition, get);
@@ -43,6 +43,9 @@ export const readPath = pathOf(KVDefinition, get);
 const readPaths: ReadonlySet<string> = new Set([
   readPath,
   pathOf(KVDefinition, scan),
+  pathOf(KVDefinition, range),
+  pathOf(ClusterDefinition, vitals),
+  pathOf(ClusterDefinition, explain),
   pathOf(ClusterDefinition, describe),
   pathOf(ClusterDefinition, status),
 ]);

@@ -29,6 +29,11 @@ import { grpcTransport } from './grpc-transport.adapter.js';
 import { KvClient } from '../index.js';
 import type { ClientConnection, Exchange } from './transport.js';
 
+const askedOfEveryNode = {
+  ...ClusterDefinition,
+  methods: { status: ClusterDefinition.methods.status, describe: ClusterDefinition.methods.describe },
+};
+
 const cleanups: (() => Promise<void> | void)[] = [];
 
 afterEach(async () => {
@@ -73,7 +78,7 @@ async function serve({ answer, range, scan }: Methods, port = 0): Promise<Served
     scan: scan ?? unimplemented,
     session: (requests, context) => serveSession(requests, context, answer ?? unimplemented),
   });
-  server.add(ClusterDefinition, {
+  server.add(askedOfEveryNode, {
     status: () => Promise.resolve(status),
     describe: () => Promise.resolve(DescribeResponse.fromPartial({ clusterId: 'c' })),
   });
@@ -296,7 +301,7 @@ describe('the gRPC transport', () => {
 
   it('says that nothing was done where the node knows no sessions', async () => {
     const server = createServer();
-    server.add(ClusterDefinition, {
+    server.add(askedOfEveryNode, {
       status: () => Promise.resolve(status),
       describe: () => Promise.resolve({}),
     });

@@ -10,9 +10,13 @@ import {
   DescribeRequest,
   DescribeResponse,
   encodeFramed,
+  ExplainRequest,
+  ExplainResponse,
   KVDefinition,
   RangeRequest,
   RangeResponse,
+  VitalsRequest,
+  VitalsResponse,
   ScanRequest,
   ScanResponse,
   StatusRequest,
@@ -20,7 +24,7 @@ import {
   TouchRequest,
   TouchResponse,
 } from '@kv/proto';
-import { call, Connection, type ConnectionLimits } from '@kv/streams';
+import { call, Connection, type ConnectionLimits, type Credentials } from '@kv/streams';
 
 import { hostAndPort } from '../endpoint.js';
 import {
@@ -31,6 +35,8 @@ import {
   messageBytesReceivedMax,
   sessionWindowBytes,
 } from '../limits.js';
+import type { SecurityOptions } from '../options.js';
+import { credentialsOf } from './credentials.adapter.js';
 import { GrpcSession } from './grpc-session.adapter.js';
 import { systemTimers } from './system.adapter.js';
 import type { CallOptions, ClientConnection, ClientTransport } from './transport.js';
@@ -47,8 +53,9 @@ const connectionLimits: ConnectionLimits = {
  * A call is made only on an established connection, so the failure to establish one is certain to have sent nothing, and
  * says `not-applied`.
  */
-export function grpcTransport(): ClientTransport {
-  return { connect: (endpoint) => new GrpcConnection(endpoint) };
+export function grpcTransport(security: SecurityOptions = {}): ClientTransport {
+  const credentials = credentialsOf(security);
+  return { connect: (endpoint) => new GrpcConnection(endpoint, credentials) };
 }
 
 /** Path, and how requests and responses are encoded. */
@@ -58,6 +65,8 @@ const methods = {
   scan: [`/${KVDefinition.fullName}/Scan`, ScanRequest, ScanResponse],
   describe: [`/${ClusterDefinition.fullName}/Describe`, DescribeRequest, DescribeResponse],
   status: [`/${ClusterDefinition.fullName}/Status`, StatusRequest, StatusResponse],
+  vitals: [`/${ClusterDefinition.fullName}/Vitals`, VitalsRequest, VitalsResponse],
+  explain: [`/${ClusterDefinition.fullName}/Explain`, ExplainRequest, ExplainResponse],
 } as const;
 
 type Method<Request, Response> = readonly [
@@ -70,9 +79,9 @@ class GrpcConnection implements ClientConnection {
   readonly #connection: Connection;
   readonly #session: GrpcSession;
 
-  constructor(endpoint: string) {
+  constructor(endpoint: string, credentials: Credentials) {
     const timers = systemTimers({ keepAlive: false });
-    this.#connection = new Connection(hostAndPort(endpoint), connectionLimits, { timers });
+    this.#connection = new Connection(hostAndPort(endpoint), connectionLimits, { timers, credentials });
     this.#session = new GrpcSession(this.#connection);
   }
 
@@ -98,6 +107,14 @@ class GrpcConnection implements ClientConnection {
 
   status(request: StatusRequest, options: CallOptions): Promise<StatusResponse> {
     return this.#unary(methods.status, request, options);
+  }
+
+  vitals(request: VitalsRequest, options: CallOptions): Promise<VitalsResponse> {
+    return this.#unary(methods.vitals, request, options);
+  }
+
+  explain(request: ExplainRequest, options: CallOptions): Promise<ExplainResponse> {
+    return this.#unary(methods.explain, request, options);
   }
 
   unref(): void {

@@ -2,10 +2,14 @@ import type { KvError } from '@kv/errors';
 import type {
   DescribeRequest,
   DescribeResponse,
+  ExplainRequest,
+  ExplainResponse,
   Operation,
   OperationResult,
   RangeRequest,
   RangeResponse,
+  VitalsRequest,
+  VitalsResponse,
   ScanRequest,
   ScanResponse,
   StatusRequest,
@@ -54,9 +58,11 @@ export interface ClientConnection {
    * share what it has: the transport neither orders them nor waits for one before it sends the next.
    */
   exchange(operations: readonly Operation[], sink: ExchangeSink): Exchange;
-  /** This, and `range`: left out, it is not offered, and refused as `unimplemented`. */
+  /** This and the next three: left out, it is not offered, and refused as `unimplemented`. */
   touch?(request: TouchRequest, options: CallOptions): Promise<TouchResponse>;
   range?(request: RangeRequest, options: CallOptions): Promise<RangeResponse>;
+  vitals?(request: VitalsRequest, options: CallOptions): Promise<VitalsResponse>;
+  explain?(request: ExplainRequest, options: CallOptions): Promise<ExplainResponse>;
   scan(request: ScanRequest, options: CallOptions): AsyncIterable<ScanResponse>;
   describe(request: DescribeRequest, options: CallOptions): Promise<DescribeResponse>;
   status(request: StatusRequest, options: CallOptions): Promise<StatusResponse>;

@@ -8,6 +8,7 @@
 import Long from "long";
 import type { CallContext, CallOptions } from "nice-grpc-common";
 import _m0 from "protobufjs/minimal.js";
+import { ExplainRequest, ExplainResponse, VitalsRequest, VitalsResponse } from "./diagnosis.js";
 
 export enum MemberState {
   UNSPECIFIED = 0,
@@ -894,6 +895,24 @@ export const ClusterDefinition = {
       responseStream: false,
       options: {},
     },
+    /** What the node that answers has measured, and how it is secured. */
+    vitals: {
+      name: "Vitals",
+      requestType: VitalsRequest,
+      requestStream: false,
+      responseType: VitalsResponse,
+      responseStream: false,
+      options: {},
+    },
+    /** What each owner holds of a key, and which version wins. Repairs nothing. */
+    explain: {
+      name: "Explain",
+      requestType: ExplainRequest,
+      requestStream: false,
+      responseType: ExplainResponse,
+      responseStream: false,
+      options: {},
+    },
   },
 } as const;
 
@@ -902,6 +921,10 @@ export interface ClusterServiceImplementation<CallContextExt = {}> {
   describe(request: DescribeRequest, context: CallContext & CallContextExt): Promise<DeepPartial<DescribeResponse>>;
   /** Figures of the node that answers. */
   status(request: StatusRequest, context: CallContext & CallContextExt): Promise<DeepPartial<StatusResponse>>;
+  /** What the node that answers has measured, and how it is secured. */
+  vitals(request: VitalsRequest, context: CallContext & CallContextExt): Promise<DeepPartial<VitalsResponse>>;
+  /** What each owner holds of a key, and which version wins. Repairs nothing. */
+  explain(request: ExplainRequest, context: CallContext & CallContextExt): Promise<DeepPartial<ExplainResponse>>;
 }
 
 export interface ClusterClient<CallOptionsExt = {}> {
@@ -909,6 +932,10 @@ export interface ClusterClient<CallOptionsExt = {}> {
   describe(request: DeepPartial<DescribeRequest>, options?: CallOptions & CallOptionsExt): Promise<DescribeResponse>;
   /** Figures of the node that answers. */
   status(request: DeepPartial<StatusRequest>, options?: CallOptions & CallOptionsExt): Promise<StatusResponse>;
+  /** What the node that answers has measured, and how it is secured. */
+  vitals(request: DeepPartial<VitalsRequest>, options?: CallOptions & CallOptionsExt): Promise<VitalsResponse>;
+  /** What each owner holds of a key, and which version wins. Repairs nothing. */
+  explain(request: DeepPartial<ExplainRequest>, options?: CallOptions & CallOptionsExt): Promise<ExplainResponse>;
 }
 
 type Builtin = Date | Function | Uint8Array | string | number | boolean | undefined;

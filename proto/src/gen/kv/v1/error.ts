@@ -21,7 +21,7 @@ export enum Outcome {
 export interface Error {
   /**
    * invalid-argument, unavailable, timeout, overloaded, memory-full, disk-full, clock-drift, wrong-epoch,
-   * corrupt, unimplemented, closed or internal.
+   * corrupt, unimplemented, closed, unauthenticated, permission-denied or internal.
    */
   code: string;
   outcome: Outcome;

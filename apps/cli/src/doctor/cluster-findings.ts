@@ -1,0 +1,106 @@
+import type { ClusterDescription } from '@kv/client';
+
+import { formatDuration } from '../format.js';
+import { type Examined, type Finding, problem, type Silent, warning } from './finding.js';
+
+/** Half of what nodes tolerate. */
+const clockSpreadMsMax = 250;
+
+/** What shows only when members are compared. */
+export function* clusterFindings(
+  cluster: ClusterDescription,
+  nodes: readonly Examined[],
+  silent: readonly Silent[],
+): Generator<Finding> {
+  const lost = partitionsWithoutQuorum(cluster, nodes);
+  if (lost > 0) {
+    yield problem(
+      `${lost} of ${cluster.partitions.length} partitions have no quorum, as seen from here`,
+      'Requests for their keys fail. Bring the missing nodes back with their disks.',
+    );
+  }
+  for (const { id, reason } of silent) {
+    const isSeen = nodes.some(({ vitals }) => vitals?.membersDown.includes(id) === false);
+    yield problem(
+      `${id} does not answer: ${reason}`,
+      isSeen
+        ? 'Other members reached it a moment ago. Check the way from here to it, and the TLS options.'
+        : 'Start it again; if its disk is lost, with an empty directory. Restart no other node meanwhile.',
+    );
+  }
+  for (const { status, vitals } of nodes) {
+    const cutOff = vitals?.membersDown.filter((id) => nodes.some((node) => node.status.id === id)) ?? [];
+    if (cutOff.length === 0) continue;
+    yield problem(
+      `${status.id} does not reach running members: ${cutOff.join(', ')}`,
+      'Check the network between them, their certificates and the cluster secret. Their logs tell why.',
+    );
+  }
+  yield* purgingFindings(nodes);
+  const spreadMs = clockSpreadMs(nodes);
+  if (spreadMs > clockSpreadMsMax) {
+    yield warning(
+      `clocks are at least ${spreadMs} ms apart`,
+      'Synchronise them, as by NTP: beyond 500 ms writes are refused.',
+    );
+  }
+  const versions = differences(nodes, ({ status }) => status.version);
+  if (versions !== undefined)
+    yield warning(`versions differ: ${versions}`, 'Finish the upgrade, one node at a time.');
+  const users = differences(nodes, ({ vitals }) => vitals?.security?.usersDigest || 'none');
+  if (users !== undefined)
+    yield problem(`users differ: ${users}`, 'Give every node the same file as --users.');
+}
+
+const purgingAdvice: Readonly<Record<string, string>> = {
+  away: 'Bring it back. Until then deleted and expired records take memory.',
+  'left-out': 'It is rebuilt when it comes back, which needs the other owners.',
+  'older-release': 'Upgrade it. Until then deleted and expired records take memory.',
+  'no-report': 'Unless it is being rebuilt, check its disk and its clock.',
+};
+
+/** One for each member that holds it up, however many wait for that one. */
+function* purgingFindings(nodes: readonly Examined[]): Generator<Finding> {
+  const blockers = nodes
+    .flatMap(({ status }) => status.purging?.blockers ?? [])
+    .sort((a, b) => a.durationMs - b.durationMs);
+  for (const [id, { reason, durationMs }] of new Map(blockers.map((blocker) => [blocker.id, blocker]))) {
+    const how = reason === 'left-out' ? 'goes on without' : 'waits for';
+    yield warning(
+      `purging ${how} ${id} (${reason}, ${formatDuration(durationMs)})`,
+      purgingAdvice[reason] ?? 'See its log.',
+    );
+  }
+}
+
+function partitionsWithoutQuorum(
+  { members, partitions }: ClusterDescription,
+  nodes: readonly Examined[],
+): number {
+  const damagedOf = new Map<number | undefined, ReadonlySet<number>>();
+  for (const { status } of nodes) {
+    if (status.serving)
+      damagedOf.set(members.find(({ id }) => id === status.id)?.number, new Set(status.damagedPartitions));
+  }
+  return partitions.filter((owners, partition) => {
+    const sound = owners.filter((owner) => damagedOf.get(owner)?.has(partition) === false);
+    return 2 * sound.length <= owners.length;
+  }).length;
+}
+
+/** Each read its clock between question and answer, so a slow answer is not taken for a wrong clock. */
+function clockSpreadMs(nodes: readonly Examined[]): number {
+  const aheadAtLeast = nodes.map(({ status, answeredAtMs }) => status.serverTimeMs - answeredAtMs);
+  const aheadAtMost = nodes.map(({ status, askedAtMs }) => status.serverTimeMs - askedAtMs);
+  return Math.max(...aheadAtLeast) - Math.min(...aheadAtMost);
+}
+
+/** Who has which value; undefined if all agree. */
+function differences(nodes: readonly Examined[], valueOf: (node: Examined) => string): string | undefined {
+  const values = [...new Set(nodes.map(valueOf))];
+  const idsWith = (value: string) =>
+    nodes.filter((node) => valueOf(node) === value).map(({ status }) => status.id);
+  return values.length < 2
+    ? undefined
+    : values.map((value) => `${value} on ${idsWith(value).join(', ')}`).join('; ');
+}

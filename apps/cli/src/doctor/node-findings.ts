@@ -1,0 +1,101 @@
+import type { NodeVitals, NodeStatus } from '@kv/client';
+
+import { formatBytes, formatDuration, formatTime } from '../format.js';
+import { type Examined, type Finding, problem, warning } from './finding.js';
+
+const memoryShareHigh = 0.85;
+const memoryShareFull = 0.99;
+const loopDelayMsHigh = 100;
+const certificateNoticeMs = 14 * 86_400_000;
+
+/** What one member shows by itself. */
+export function* nodeFindings({ status, vitals }: Examined): Generator<Finding> {
+  const { id, serving, memoryBytes, memoryBytesMax, damagedPartitions, leadMs = 0 } = status;
+  if (vitals !== undefined && vitals.clock !== 'ok') {
+    const how = vitals.clock === 'jumped' ? 'has jumped' : 'disagrees with the others';
+    yield problem(
+      `the clock of ${id} ${how}`,
+      'Put it right, as by NTP. Until then this node coordinates no writes.',
+    );
+  } else if (!serving) {
+    yield problem(
+      `${id} does not serve`,
+      'It waits for a majority of the members, in a new cluster for all, or for its clock. See its log.',
+    );
+  }
+  if (memoryBytes >= memoryShareHigh * memoryBytesMax) {
+    const finding = memoryBytes >= memoryShareFull * memoryBytesMax ? problem : warning;
+    yield finding(
+      `${id} uses ${formatBytes(memoryBytes)} of ${formatBytes(memoryBytesMax)} memory`,
+      'At the limit puts are refused. Delete keys, or raise --memory-limit.',
+    );
+  }
+  if (damagedPartitions.length > 0) {
+    yield warning(
+      `${id} is rebuilding ${damagedPartitions.length} partitions`,
+      'That ends by itself. Restart no other node until then.',
+    );
+  }
+  if (leadMs > 0) {
+    yield warning(
+      `the time of ${id} leads its clock by ${formatDuration(leadMs)}`,
+      'Leave it. Times of expiry are shown later by as much.',
+    );
+  }
+  if (vitals === undefined) return;
+  if (vitals.versionClashes > 0) {
+    yield problem(
+      `${id} has met records of one version with different bytes`,
+      'Make sure that no copy of a data directory runs beside its original, and check the disks.',
+    );
+  }
+  if (vitals.eventLoopDelayMs > loopDelayMsHigh) {
+    yield warning(
+      `${id} is ${Math.round(vitals.eventLoopDelayMs)} ms behind with its work`,
+      'Give it a processor of its own, or less load.',
+    );
+  }
+  yield* securityFindings(status, vitals);
+}
+
+function* securityFindings(
+  { id, serverTimeMs, leadMs = 0 }: NodeStatus,
+  { security }: NodeVitals,
+): Generator<Finding> {
+  if (security === undefined) return;
+  const { exposed, certificateExpiresAtMs, usersDigest, transition, unprovenCalls, staleFiles } = security;
+  const leftMs = certificateExpiresAtMs - (serverTimeMs - leadMs);
+  if (certificateExpiresAtMs === 0) {
+    if (exposed)
+      yield warning(
+        `${id} listens beyond loopback without TLS`,
+        'Give it --tls-cert, --tls-key and --tls-ca.',
+      );
+  } else if (leftMs < certificateNoticeMs) {
+    const finding = leftMs <= 0 ? problem : warning;
+    yield finding(
+      `the certificate of ${id} is valid only until ${formatTime(certificateExpiresAtMs)}`,
+      'Replace its files. No restart is needed.',
+    );
+  }
+  if (exposed && usersDigest === '') {
+    yield warning(
+      `every client of ${id} may read and delete everything`,
+      'Make users with `kv users add`, and give it --users.',
+    );
+  }
+  if (staleFiles.length > 0) {
+    yield problem(
+      `${id} cannot use the changed files of ${staleFiles.join(', ')}`,
+      'The old ones still apply, and it would not start again. Its log tells what to mend.',
+    );
+  }
+  if (transition) {
+    yield warning(
+      `${id} is in transition and lets everybody in; open calls that depend on it: ${unprovenCalls}`,
+      unprovenCalls === 0
+        ? 'Once all nodes say 0, restart each without --transition.'
+        : 'Its log names their addresses. Give those callers TLS and tokens.',
+    );
+  }
+}

@@ -1,0 +1,76 @@
+/** A certificate authority for trials. */
+import 'reflect-metadata'; // @peculiar/x509 needs it first.
+
+import { createPrivateKey, KeyObject, type webcrypto } from 'node:crypto';
+import { isIP } from 'node:net';
+
+import { memberUnit } from '@kv/access';
+import * as x509 from '@peculiar/x509';
+
+import type { CliIo } from '../io.js';
+
+/** In PEM form. */
+export interface CertifiedKey {
+  readonly cert: string;
+  readonly key: string;
+}
+
+type Ports = Pick<CliIo, 'crypto' | 'nowMs'>;
+
+const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
+const dayMs = 86_400_000;
+const authorityDays = 3_650;
+
+export async function createAuthority({ crypto, nowMs }: Ports): Promise<CertifiedKey> {
+  const keys = await crypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
+  const extensions = [
+    new x509.BasicConstraintsExtension(true, 0, true),
+    new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign, true),
+    await x509.SubjectKeyIdentifierExtension.create(keys.publicKey, false, crypto),
+  ];
+  const fields = { name: 'CN=kv trial authority', ...validity(nowMs(), authorityDays), keys, extensions };
+  return pemOf(
+    await x509.X509CertificateGenerator.createSelfSigned({ ...fields, signingAlgorithm: algorithm }, crypto),
+    keys,
+  );
+}
+
+/** @param hosts of a member; without any it is a client's, which can pass neither for a member nor for a server */
+export async function issue(
+  authority: CertifiedKey,
+  { hosts, days }: { readonly hosts: readonly string[]; readonly days: number },
+  { crypto, nowMs }: Ports,
+): Promise<CertifiedKey> {
+  const issuer = new x509.X509Certificate(authority.cert);
+  const issuerKey = createPrivateKey(authority.key).export({ type: 'pkcs8', format: 'der' });
+  const keys = await crypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
+  const { clientAuth, serverAuth } = x509.ExtendedKeyUsage;
+  const isMember = hosts.length > 0;
+  const names = hosts.map((value) => ({ type: isIP(value) === 0 ? 'dns' : 'ip', value }) as const);
+  const fields = {
+    subject: isMember ? `OU=${memberUnit}, CN=kv node` : 'CN=kv client',
+    issuer: issuer.subjectName,
+    ...validity(nowMs(), days),
+    publicKey: keys.publicKey,
+    signingKey: await crypto.subtle.importKey('pkcs8', issuerKey, algorithm, false, ['sign']),
+    signingAlgorithm: algorithm,
+    extensions: [
+      new x509.BasicConstraintsExtension(false, undefined, true),
+      new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
+      new x509.ExtendedKeyUsageExtension(isMember ? [serverAuth, clientAuth] : [clientAuth]),
+      await x509.AuthorityKeyIdentifierExtension.create(issuer.publicKey, false, crypto),
+      ...(isMember ? [new x509.SubjectAlternativeNameExtension(names)] : []),
+    ],
+  };
+  return pemOf(await x509.X509CertificateGenerator.create(fields, crypto), keys);
+}
+
+/** From yesterday on, for machines whose clocks are behind. */
+function validity(nowMs: number, days: number) {
+  return { notBefore: new Date(nowMs - dayMs), notAfter: new Date(nowMs + days * dayMs) };
+}
+
+function pemOf(certificate: x509.X509Certificate, { privateKey }: webcrypto.CryptoKeyPair): CertifiedKey {
+  const key = KeyObject.from(privateKey).export({ type: 'pkcs8', format: 'pem' }).toString();
+  return { cert: `${certificate.toString('pem').trimEnd()}\n`, key };
+}

@@ -1,0 +1,96 @@
+import { X509Certificate } from 'node:crypto';
+import { isIP } from 'node:net';
+import { join } from 'node:path';
+
+import { type Command, InvalidArgumentError } from 'commander';
+
+import { type ActOffline, type OfflineContext, wholeNumber } from '../command.js';
+import { UsageError } from '../errors.js';
+import { type ExitCode, exitCodes } from '../exit-code.js';
+import { formatTable } from '../table.js';
+import { readText, writeText } from '../text-files.js';
+
+export function addCertsCommand(program: Command, act: ActOffline): void {
+  program
+    .command('certs')
+    .description('certificates for a trial')
+    .command('create <DIR>')
+    .description('make an authority, certificates for nodes and clients, and a cluster secret')
+    .option('--hosts <list>', 'names and addresses of the nodes, beside those of loopback', hostList)
+    .option('--days <n>', 'how long the certificates are valid', wholeNumber({ min: 1, max: 3_650 }), 365)
+    .option('--renew', 'replace the certificates in DIR, and keep its authority and secret')
+    .action(act(create));
+}
+
+const purposes = {
+  'ca.crt': '--tls-ca of nodes and clients',
+  'ca.key': 'only --renew needs it: keep it off the nodes',
+  'cluster.secret': '--cluster-secret of nodes that have no node.crt',
+  'node.crt': '--tls-cert of nodes; proves a member',
+  'node.key': '--tls-key of nodes',
+  'client.crt': '--tls-cert of clients',
+  'client.key': '--tls-key of clients',
+};
+type FileName = keyof typeof purposes;
+
+interface CreateOptions {
+  readonly hosts?: readonly string[];
+  readonly days: number;
+  readonly renew?: boolean;
+}
+
+async function create(
+  { io, options, global, out }: OfflineContext<CreateOptions>,
+  directory: string,
+): Promise<ExitCode> {
+  const { days, renew = false } = options;
+  const old = async (name: FileName): Promise<string> => {
+    const text = await readText(io, join(directory, name));
+    if (text === undefined) throw new UsageError(`--renew: ${directory} has no ${name}`);
+    return text;
+  };
+  for (const name of renew ? [] : Object.keys(purposes)) {
+    if ((await readText(io, join(directory, name))) === undefined) continue;
+    throw new UsageError(`${directory} has a ${name} already; choose another directory, or add --renew`);
+  }
+  // Only here: every other command would wait for the library to load.
+  const { createAuthority, issue } = await import('./certificates.js');
+  const authority = renew
+    ? { cert: await old('ca.crt'), key: await old('ca.key') }
+    : await createAuthority(io);
+  const hosts =
+    renew && options.hosts === undefined
+      ? hostsOf(await old('node.crt'))
+      : [...new Set(['localhost', '127.0.0.1', '::1', ...(options.hosts ?? [])])];
+  const node = await issue(authority, { hosts, days }, io);
+  const client = await issue(authority, { hosts: [], days }, io);
+  const secret = `${io.crypto.getRandomValues(Buffer.alloc(32)).toString('base64url')}\n`;
+  const files = Object.entries({
+    ...(renew ? {} : { 'ca.crt': authority.cert, 'ca.key': authority.key, 'cluster.secret': secret }),
+    ...{ 'node.crt': node.cert, 'node.key': node.key, 'client.crt': client.cert, 'client.key': client.key },
+  }).map(([name, text]) => ({ path: join(directory, name), text, purpose: purposes[name as FileName] }));
+  await io.makeDirectory(directory);
+  for (const { path, text } of files) await writeText(io, { path, text, isSecret: !path.endsWith('.crt') });
+  const rows = files.map(({ path, purpose }) => [path, purpose]);
+  await out.line(
+    global.json ? JSON.stringify(files, ['path', 'purpose']) : formatTable(['FILE', 'FOR'], rows),
+  );
+  return exitCodes.ok;
+}
+
+function hostsOf(cert: string): readonly string[] {
+  const names = new X509Certificate(cert).subjectAltName?.split(', ') ?? [];
+  return names.map((name) => name.slice(name.indexOf(':') + 1));
+}
+
+function hostList(text: string, earlier: readonly string[] = []): readonly string[] {
+  const hosts = text
+    .split(/[\s,;]+/)
+    .filter((host) => host !== '')
+    .map((host) => host.replace(/^\[(.*)\]$|\.$/, '$1'));
+  const wrong = hosts.find((host) => isIP(host) === 0 && !/^(\*\.)?[\w-]+(\.[\w-]+)*$/.test(host));
+  if (wrong === undefined) return [...earlier, ...hosts];
+  throw new InvalidArgumentError(
+    `A host name or an IP address without a port is needed, not ${JSON.stringify(wrong)}.`,
+  );
+}

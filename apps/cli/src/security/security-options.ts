@@ -1,0 +1,38 @@
+import type { SecurityOptions } from '@kv/client';
+import type { Command } from 'commander';
+
+import { UsageError } from '../errors.js';
+import type { CliIo } from '../io.js';
+import { readText } from '../text-files.js';
+
+/** No flag takes the token itself: every user of a machine can list command lines. */
+export function addSecurityOptions(program: Command): void {
+  program
+    .option('--tls', 'use TLS; each --tls-* option implies it')
+    .option('--tls-ca <file>', 'authorities that sign for the nodes (env KV_TLS_CA)')
+    .option('--tls-cert <file>', 'certificate of this client (env KV_TLS_CERT)')
+    .option('--tls-key <file>', 'its private key (env KV_TLS_KEY)')
+    .option('--tls-server-name <name>', "what the nodes' certificates name (env KV_TLS_SERVER_NAME)")
+    .option('--token-file <file>', 'token of a user (env KV_TOKEN_FILE, or the token as KV_TOKEN)');
+}
+
+type Flags = Partial<Record<'tlsCa' | 'tlsCert' | 'tlsKey' | 'tlsServerName' | 'tokenFile', string>> & {
+  tls?: true;
+};
+
+export async function securityOptionsOf(command: Command, io: CliIo): Promise<SecurityOptions> {
+  const flags = command.optsWithGlobals<Flags>();
+  const variable = (name: string): string | undefined => io.env[name] || undefined;
+  const tls = {
+    caFile: flags.tlsCa ?? variable('KV_TLS_CA'),
+    certFile: flags.tlsCert ?? variable('KV_TLS_CERT'),
+    keyFile: flags.tlsKey ?? variable('KV_TLS_KEY'),
+    serverName: flags.tlsServerName ?? variable('KV_TLS_SERVER_NAME'),
+  };
+  const usesTls = flags.tls ?? Object.values(tls).some((value) => value !== undefined);
+  const tokenFile = flags.tokenFile ?? variable('KV_TOKEN_FILE');
+  const token = tokenFile === undefined ? variable('KV_TOKEN') : await readText(io, tokenFile);
+  if (tokenFile !== undefined && token === undefined)
+    throw new UsageError('--token-file: there is no such file');
+  return { tls: usesTls ? tls : undefined, token };
+}

@@ -1,0 +1,76 @@
+import { createToken, parseUsers, type Right, rights, type Users, withoutUser, withUser } from '@kv/access';
+import type { Command } from 'commander';
+
+import type { ActOffline, OfflineContext } from '../command.js';
+import { UsageError } from '../errors.js';
+import { type ExitCode, exitCodes } from '../exit-code.js';
+import { formatTable } from '../table.js';
+import { readText, writeText } from '../text-files.js';
+
+export function addUsersCommand(program: Command, act: ActOffline): void {
+  const users = program.command('users').description('edit the file that nodes take as --users');
+  const more = (prefix: string, prefixes: readonly string[] = []): string[] => [...prefixes, prefix];
+  users
+    .command('add <FILE> <NAME>')
+    .description("add a user and print its token; each right may be repeated, and the prefix '' is every key")
+    .option('--read <prefix>', 'get and scan keys that begin so', more)
+    .option('--write <prefix>', 'put, touch and delete them', more)
+    .option('--admin <prefix>', 'both, and explain them', more)
+    .option('--replace', 'give a user who exists a new token, and these rights only')
+    .action(act(add));
+  users.command('remove <FILE> <NAME>').description('remove a user').action(act(remove));
+  users.command('list <FILE>').description('users and their rights').action(act(list));
+}
+
+type AddOptions = Partial<Record<Right, readonly string[]>> & { readonly replace?: boolean };
+
+async function add(
+  { io, options, global, out, err }: OfflineContext<AddOptions>,
+  path: string,
+  name: string,
+): Promise<ExitCode> {
+  const { read = [], write = [], admin = [], replace = false } = options;
+  const file = { name: path, text: (await readText(io, path)) ?? '' };
+  const isBlank = file.text.replaceAll(/^\s*#.*/gm, '').trim() === '';
+  if (!isBlank && parseUsers(file).has(name) && !replace) {
+    throw new UsageError(`${path} has a user ${name} already; --replace gives it a new token`);
+  }
+  const { token, hash } = createToken(name, (count) => io.crypto.getRandomValues(Buffer.alloc(count)));
+  await writeText(io, { path, text: withUser(file, { name, hash, read, write, admin }), isSecret: true });
+  await out.line(global.json ? JSON.stringify({ name, token }) : token);
+  if ([...read, ...write, ...admin].some((prefix) => prefix.endsWith('*'))) {
+    await err.line("A * is part of its prefix, and no wildcard. The prefix '' is every key.");
+  }
+  await err.line(`The token is shown only this once. Copy ${path} to every node.`);
+  return exitCodes.ok;
+}
+
+async function remove(context: OfflineContext, path: string, name: string): Promise<ExitCode> {
+  const { text, users } = await existing(context, path);
+  if (!users.has(name)) {
+    await context.err.line(`${path} has no user ${JSON.stringify(name)}`);
+    return exitCodes.notFound;
+  }
+  await writeText(context.io, { path, text: withoutUser({ name: path, text }, name), isSecret: true });
+  return exitCodes.ok;
+}
+
+async function list(context: OfflineContext, path: string): Promise<ExitCode> {
+  const users = [...(await existing(context, path)).users.values()];
+  const rows = users.map((user) => [
+    user.name,
+    ...rights.map((right) => user[right].map((prefix) => JSON.stringify(prefix)).join(' ') || '-'),
+  ]);
+  await context.out.line(
+    context.global.json
+      ? JSON.stringify(users, ['name', ...rights])
+      : formatTable(['NAME', 'READ', 'WRITE', 'ADMIN'], rows),
+  );
+  return exitCodes.ok;
+}
+
+async function existing({ io }: OfflineContext, path: string): Promise<{ text: string; users: Users }> {
+  const text = await readText(io, path);
+  if (text === undefined) throw new UsageError(`there is no file ${path}`);
+  return { text, users: parseUsers({ name: path, text }) };
+}

@@ -1,0 +1,114 @@
+import { describe, expect, it } from '@jest/globals';
+import type { NodeVitals, NodeStatus } from '@kv/client';
+import { KvError } from '@kv/errors';
+
+import { FakeStore, runCli } from './fake-io.js';
+
+const { nowMs } = new FakeStore();
+const status = {
+  version: '1',
+  uptimeMs: 1,
+  serving: true,
+  durability: 'always',
+  keys: 0,
+  tombstones: 0,
+  memoryBytes: 0,
+  memoryBytesMax: 100,
+  logBytes: 0,
+  damagedPartitions: [],
+  serverTimeMs: nowMs,
+};
+const security = {
+  exposed: false,
+  certificateExpiresAtMs: 0,
+  usersDigest: '',
+  transition: false,
+  unprovenCalls: 0,
+  staleFiles: [],
+};
+const vitals = {
+  clock: 'ok',
+  eventLoopDelayMs: 0,
+  membersDown: [],
+  operations: [],
+  latencyBoundsMs: [],
+  repairPasses: 0,
+  repairedRecords: 0,
+  versionClashes: 0,
+};
+
+type Symptom = Partial<NodeStatus & NodeVitals & NonNullable<NodeVitals['security']>>;
+
+/** node1 is well, and of a release without vitals. */
+function clusterWith(symptom: Symptom): FakeStore {
+  const store = new FakeStore();
+  store.statuses = { 'a:1': { ...status, id: 'node1' }, 'b:1': { ...status, id: 'node2', ...symptom } };
+  store.allVitals = { 'b:1': { ...vitals, ...symptom, security: { ...security, ...symptom } } };
+  return store;
+}
+
+describe('kv doctor', () => {
+  it.each<[Symptom, number, string]>([
+    [{}, 0, 'nothing is wrong'],
+    [{ serving: false }, 3, 'node2 does not serve'],
+    [{ clock: 'jumped' }, 3, 'clock of node2 has jumped'],
+    [{ serverTimeMs: nowMs - 300 }, 0, 'at least 300 ms apart'],
+    [{ memoryBytes: 90 }, 0, 'warning: node2 uses 90 B'],
+    [{ memoryBytes: 100 }, 3, 'raise --memory-limit'],
+    [{ damagedPartitions: [2] }, 3, '1 of 3 partitions have no quorum'],
+    [{ membersDown: ['node1'] }, 3, 'node2 does not reach running members: node1'],
+    [{ version: '2\x1b' }, 0, '1 on node1; 2\\x1b on node2'],
+    [{ usersDigest: 'ab' }, 3, 'users differ'],
+    [
+      {
+        purging: {
+          remainderBytes: 1,
+          purgedRecords: 0,
+          blockers: [{ id: 'node1', reason: 'older-release', durationMs: 5_000 }],
+        },
+      },
+      0,
+      'waits for node1 (older-release, 5s)\n  Upgrade it',
+    ],
+    [{ exposed: true }, 0, 'without TLS'],
+    [{ certificateExpiresAtMs: nowMs + 1 }, 0, 'valid only until'],
+    [{ certificateExpiresAtMs: nowMs }, 3, 'valid only until'],
+    [{ staleFiles: ['--users'] }, 3, 'changed files of --users'],
+    [{ transition: true, unprovenCalls: 2 }, 0, 'depend on it: 2'],
+  ])('asks members that are no endpoint, too: %j', async (symptom, code, sentence) => {
+    expect(await runCli(clusterWith(symptom), ['doctor', '--endpoints', 'a:1'])).toMatchObject({
+      code,
+      stdout: expect.stringContaining(sentence),
+    });
+  });
+
+  it('says why a member does not answer', async () => {
+    const store = clusterWith({});
+    store.statuses['b:1'] = new KvError('unavailable', 'refused');
+    const { stdout } = await runCli(store, ['doctor', '--json', '--endpoints', 'a:1']);
+    expect(JSON.parse(stdout)).toContainEqual({
+      severity: 'problem',
+      what: 'node2 does not answer: refused',
+      advice: expect.stringContaining('Start it'),
+    });
+  });
+});
+
+it('kv status --watch goes on while a node is down, and ends well with Ctrl-C', async () => {
+  const store = clusterWith({});
+  const interrupt = new AbortController();
+  const pauses: number[] = [];
+  const sleep = (delayMs: number) => {
+    store.statuses['a:1'] = new KvError('unavailable', 'refused');
+    if (pauses.push(delayMs) === 3) interrupt.abort();
+    return Promise.resolve();
+  };
+  const { code, stdout } = await runCli(store, ['status', '--watch', '--endpoints', 'a:1'], {
+    io: { sleep, signal: interrupt.signal },
+  });
+  expect([code, pauses[0], stdout.match(/serving|no answer/g)]).toEqual([
+    0,
+    2_000,
+    ['serving', 'no answer', 'no answer'],
+  ]);
+});

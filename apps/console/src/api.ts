@@ -1,0 +1,95 @@
+/** The JSON between the console and the node that serves it. Both are of one release, so it may change with any. */
+
+/** `GET api/ring` */
+export interface Ring {
+  /** Index = partition; member numbers in order of preference. */
+  readonly owners: readonly (readonly number[])[];
+}
+
+/** `GET api/overview` */
+export interface Overview {
+  readonly clusterId: string;
+  /** Id of the node that answers. */
+  readonly self: string;
+  readonly nowMs: number;
+  readonly latencyBoundsMs: readonly number[];
+  readonly nodes: readonly NodeView[];
+}
+
+export interface NodeView {
+  readonly id: string;
+  readonly number: number;
+  readonly address: string;
+  /** Undefined: it does not answer. */
+  readonly status?: StatusView | undefined;
+  /** Undefined also for a node of an earlier release. */
+  readonly activity?: Activity | undefined;
+}
+
+export interface StatusView {
+  readonly serving: boolean;
+  readonly version: string;
+  readonly uptimeMs: number;
+  readonly keys: number;
+  readonly tombstones: number;
+  readonly memoryBytes: number;
+  readonly memoryBytesMax: number;
+  readonly damagedPartitions: readonly number[];
+  /** How far its wall clock is at least ahead of the answering node's; negative: behind. */
+  readonly clockOffsetMs: number;
+  readonly leadMs: number;
+  /** Undefined for a node of an earlier release. */
+  readonly purging?: Purging | undefined;
+}
+
+export interface Purging {
+  readonly remainderBytes: number;
+  readonly purgedRecords: number;
+  readonly blockers: readonly { readonly id: string; readonly reason: string; readonly durationMs: number }[];
+}
+
+/** Totals since the node started. */
+export interface Activity {
+  readonly clock: string;
+  readonly reads: number;
+  readonly writes: number;
+  readonly errors: number;
+  /** A count for each of `latencyBoundsMs`, and one for what took longer. */
+  readonly latencies: readonly number[];
+  readonly repairPasses: number;
+  readonly repairedRecords: number;
+}
+
+/** `POST api/get`, with `{ key }`; `api/put` takes `{ key, value }`, and `api/delete` `{ key }`. */
+export interface ValueView {
+  readonly found: boolean;
+  /** Base64 of what is no UTF-8. */
+  readonly text: string;
+  readonly isBase64: boolean;
+  /** Only its beginning is shown. */
+  readonly isCut: boolean;
+  readonly bytes: number;
+  /** 0 = never. */
+  readonly expiresAtMs: number;
+}
+
+/** `POST api/explain`, with `{ key }` */
+export interface Explanation {
+  readonly partition: number;
+  readonly verdict: string;
+  readonly replicas: readonly {
+    readonly member: string;
+    readonly state: string;
+    readonly wins: boolean;
+    readonly issuedBy: string;
+    readonly version?: string | undefined;
+    readonly writtenAtMs?: number | undefined;
+  }[];
+}
+
+/** With every status but 200. */
+export interface Failure {
+  readonly code: string;
+  readonly message: string;
+  readonly outcome?: string | undefined;
+}

@@ -1,0 +1,6 @@
+import { fileURLToPath } from 'node:url';
+
+export type * from './api.js';
+
+/** The built page and its files, without subdirectories. */
+export const consoleDirectory = fileURLToPath(new URL('../dist/web', import.meta.url));

@@ -1,0 +1,82 @@
+import { useLayoutEffect, useState } from 'preact/hooks';
+
+import { Chart, type Line } from './chart.js';
+import { formatTime } from './format.js';
+import { KeyPanel } from './key-panel.js';
+import { NodeTable } from './node-table.js';
+import { RingPanel } from './ring-panel.js';
+import { Summary } from './summary.js';
+import { useCluster } from './use-cluster.js';
+
+export function App() {
+  const { cluster, failure } = useCluster();
+  const [partition, setPartition] = useState(0);
+  return (
+    <>
+      <header>
+        <h1>kv console</h1>
+        <p class="muted">
+          {cluster && `cluster ${cluster.overview.clusterId.slice(0, 8)}, seen from ${cluster.overview.self}`}
+        </p>
+        <ThemeChoice />
+      </header>
+      {failure !== undefined && (
+        <p role="alert" class="alert">
+          {failure} {cluster && `The figures are of ${formatTime(cluster.overview.nowMs)}.`} Trying again.
+        </p>
+      )}
+      {cluster === undefined ? (
+        <p class="muted">Asking the nodes…</p>
+      ) : (
+        <main>
+          <Summary {...cluster} />
+          <div class="charts">
+            {Object.entries(charts).map(([title, lines]) => (
+              <Chart key={title} title={title} lines={lines} samples={cluster.samples} />
+            ))}
+          </div>
+          <div class="halves">
+            <KeyPanel onPartition={setPartition} />
+            <RingPanel {...cluster} partition={partition} onPartition={setPartition} />
+          </div>
+          <NodeTable {...cluster} />
+        </main>
+      )}
+    </>
+  );
+}
+
+const [blue, green, amber, red] = ['#3b82f6', '#0d9f7e', '#d08700', '#e5484d'] as const;
+
+const charts: Readonly<Record<string, readonly Line[]>> = {
+  'Requests a second': [
+    ['reads', blue],
+    ['writes', green],
+    ['errors', red],
+  ],
+  'Latency in the nodes, ms': [
+    ['p50', blue],
+    ['p95', green],
+    ['p99', amber],
+  ],
+  'Upkeep, records a second': [
+    ['repaired', blue],
+    ['purged', green],
+  ],
+};
+
+function ThemeChoice() {
+  const [theme, setTheme] = useState(() => new URLSearchParams(location.search).get('theme') ?? 'system');
+  useLayoutEffect(() => document.documentElement.setAttribute('data-theme', theme), [theme]);
+  const choose = (chosen: string): void => {
+    setTheme(chosen);
+    history.replaceState(null, '', `?theme=${chosen}`);
+  };
+  return (
+    <select aria-label="Theme" value={theme} onChange={(event) => choose(event.currentTarget.value)}>
+      <option value="system">System theme</option>
+      <option value="light">Light</option>
+      <option value="dark">Dark</option>
+    </select>
+  );
+}

@@ -1,0 +1,109 @@
+import { useMemo } from 'preact/hooks';
+
+import type { NodeView, StatusView } from '../src/api.js';
+import { colorOf, formatBytes, formatCount, formatDuration } from './format.js';
+import type { Cluster } from './use-cluster.js';
+
+export function NodeTable({ overview, ring }: Cluster) {
+  const owned = useMemo(() => {
+    const counts = new Map<number, number>();
+    for (const owner of ring.owners.flat()) counts.set(owner, (counts.get(owner) ?? 0) + 1);
+    return counts;
+  }, [ring]);
+  // Those in trouble first: among fifty, nobody should have to look for them.
+  const isWell = (node: NodeView): number => Number(stateOf(node).tone === 'good');
+  const nodes = overview.nodes.toSorted(
+    (a, b) => isWell(a) - isWell(b) || a.id.localeCompare(b.id, 'en', { numeric: true }),
+  );
+  return (
+    <section class="card">
+      <h2>Nodes</h2>
+      <div class="scroll" role="region" aria-label="Nodes" tabIndex={0}>
+        <table>
+          <thead>
+            <tr>
+              <th>Node</th>
+              <th>State</th>
+              <th class="number">Partitions</th>
+              <th class="number">Keys</th>
+              <th class="number">Tombstones</th>
+              <th>Memory</th>
+              <th>Clock</th>
+              <th>Up for</th>
+              <th>Version</th>
+            </tr>
+          </thead>
+          <tbody>
+            {nodes.map((node) => (
+              <tr key={node.id}>
+                <th scope="row">
+                  <NodeName node={node} />
+                  <small class="muted">{node.address}</small>
+                </th>
+                <td class={stateOf(node).tone}>{stateOf(node).text}</td>
+                <td class="number">{formatCount(owned.get(node.number) ?? 0)}</td>
+                {node.status === undefined ? (
+                  <td colSpan={6} />
+                ) : (
+                  <Figures status={node.status} clock={node.activity?.clock ?? 'ok'} />
+                )}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+    </section>
+  );
+}
+
+export function NodeName({ node }: { readonly node: NodeView }) {
+  return (
+    <span class="name">
+      <i class="swatch" style={{ background: fillOf(node) }} />
+      {node.id}
+    </span>
+  );
+}
+
+export function fillOf({ status, number }: NodeView): string {
+  return status === undefined ? 'var(--bad)' : colorOf(number);
+}
+
+function Figures({ status, clock }: { readonly status: StatusView; readonly clock: string }) {
+  const { memoryBytes, memoryBytesMax, clockOffsetMs, leadMs } = status;
+  const offset =
+    Math.abs(clockOffsetMs) < 5
+      ? 'in step'
+      : `${formatDuration(Math.abs(clockOffsetMs))} ${clockOffsetMs > 0 ? 'ahead' : 'behind'}`;
+  return (
+    <>
+      <td class="number">{formatCount(status.keys)}</td>
+      <td class="number">{formatCount(status.tombstones)}</td>
+      <td>
+        {formatBytes(memoryBytes)} <span class="muted">of {formatBytes(memoryBytesMax)}</span>
+        <meter
+          aria-label="Memory in use"
+          value={memoryBytes / memoryBytesMax}
+          low={0.85}
+          high={0.99}
+          optimum={0}
+        />
+      </td>
+      <td class={clock === 'ok' ? '' : 'bad'}>
+        {clock === 'ok' ? offset : clock}
+        {leadMs > 0 && <small class="muted">time leads by {formatDuration(leadMs)}</small>}
+      </td>
+      <td>{formatDuration(status.uptimeMs)}</td>
+      <td>{status.version}</td>
+    </>
+  );
+}
+
+function stateOf({ status }: NodeView): { readonly tone: string; readonly text: string } {
+  if (status === undefined) return { tone: 'bad', text: 'down' };
+  if (!status.serving) return { tone: 'bad', text: 'not serving' };
+  const { length } = status.damagedPartitions;
+  return length > 0
+    ? { tone: 'warn', text: `rebuilding ${formatCount(length)}` }
+    : { tone: 'good', text: 'serving' };
+}

@@ -1,0 +1,26 @@
+import { expect, it } from '@jest/globals';
+
+import type { NodeView, Overview } from '../src/api.js';
+import { sampleBetween, sum } from './rates.js';
+
+const node = (id: string, uptimeMs: number, latencies: readonly number[]) =>
+  ({ id, status: { uptimeMs }, activity: { reads: sum(latencies), writes: 0, latencies } }) as NodeView;
+const overview = (...nodes: NodeView[]): Overview => ({
+  clusterId: '',
+  self: 'a',
+  nowMs: 0,
+  latencyBoundsMs: [1, 11],
+  nodes,
+});
+
+it('takes rates and percentiles from what all nodes did since the last look', () => {
+  const before = overview(node('a', 1_000, [0, 0, 900]), node('b', 5_000, [0, 0, 0]));
+  const now = overview(node('a', 3_000, [100, 0, 900]), node('b', 7_000, [0, 100, 0]));
+  expect(sampleBetween(before, now)).toMatchObject({ reads: 100, p50: 1, p95: 10 });
+});
+
+it('shows no negative rate after a restart, and no latency without requests', () => {
+  const before = overview(node('a', 9_000, [500, 0, 0]), node('b', 1_000, [7, 0, 0]));
+  const now = overview(node('a', 100, [1, 0, 0]), node('b', 2_000, [7, 0, 0]));
+  expect(sampleBetween(before, now)).toMatchObject({ reads: 0, p50: null });
+});

@@ -1,0 +1,74 @@
+import type { Overview } from '../src/api.js';
+import { formatBytes, formatCount, formatDuration } from './format.js';
+import { sum } from './rates.js';
+import type { Cluster } from './use-cluster.js';
+
+export function Summary({ overview: { nodes }, ring }: Cluster) {
+  const serving = new Map(
+    nodes.flatMap(({ number, status }) =>
+      status?.serving === true ? [[number, new Set(status.damagedPartitions)] as const] : [],
+    ),
+  );
+  const shares = ring.owners.map(
+    (owners, partition) =>
+      owners.filter((owner) => serving.get(owner)?.has(partition) === false).length / owners.length,
+  );
+  const lost = shares.filter((share) => share <= 0.5).length;
+  const short = shares.filter((share) => share < 1).length;
+  const missing = nodes.filter(({ number }) => !serving.has(number)).map(({ id }) => id);
+  const rebuilding = sum(nodes.map(({ status }) => status?.damagedPartitions.length ?? 0));
+  const repaired = sum(nodes.map(({ activity }) => activity?.repairedRecords ?? 0));
+  const passes = sum(nodes.map(({ activity }) => activity?.repairPasses ?? 0));
+  return (
+    <dl class="summary">
+      <Tile
+        name="Nodes"
+        tone={missing.length > 0 ? 'bad' : 'good'}
+        figure={`${serving.size} of ${nodes.length} serve`}
+        note={missing.length > 0 ? `missing: ${someOf(missing)}` : 'none is missing'}
+      />
+      <Tile
+        name="Partitions"
+        tone={lost > 0 ? 'bad' : short > 0 ? 'warn' : 'good'}
+        figure={lost > 0 ? `${formatCount(lost)} without quorum` : 'All have a quorum'}
+        note={`${formatCount(short)} of ${formatCount(shares.length)} lack a copy`}
+      />
+      <Tile
+        name="Repair"
+        tone={rebuilding > 0 ? 'warn' : ''}
+        figure={
+          rebuilding > 0
+            ? `${formatCount(rebuilding)} partitions to rebuild`
+            : `${formatCount(repaired)} repaired`
+        }
+        note={`rounds of comparing: ${formatCount(passes)}`}
+      />
+      <PurgingTile nodes={nodes} />
+    </dl>
+  );
+}
+
+function PurgingTile({ nodes }: Pick<Overview, 'nodes'>) {
+  const all = nodes.flatMap(({ status }) => status?.purging ?? []);
+  const [longest] = all.flatMap(({ blockers }) => blockers).sort((a, b) => b.durationMs - a.durationMs);
+  const note =
+    longest === undefined
+      ? `records purged: ${formatCount(sum(all.map(({ purgedRecords }) => purgedRecords)))}`
+      : `${longest.reason === 'left-out' ? 'goes on without' : 'waits for'} ${longest.id} (${longest.reason}, ${formatDuration(longest.durationMs)})`;
+  const figure = `${formatBytes(sum(all.map(({ remainderBytes }) => remainderBytes)))} to free`;
+  return <Tile name="Purging" tone={longest === undefined ? '' : 'warn'} figure={figure} note={note} />;
+}
+
+function Tile({ name, tone, figure, note }: Readonly<Record<'name' | 'tone' | 'figure' | 'note', string>>) {
+  return (
+    <div class="card">
+      <dt class="muted">{name}</dt>
+      <dd class={`figure ${tone}`}>{figure}</dd>
+      <dd class="muted">{note}</dd>
+    </div>
+  );
+}
+
+function someOf(ids: readonly string[]): string {
+  return ids.length > 2 ? `${ids[0]!} and ${ids.length - 1} more` : ids.join(', ');
+}

@@ -1,0 +1,47 @@
+import { useEffect, useState } from 'preact/hooks';
+
+import type { Overview, Ring } from '../src/api.js';
+import { type Sample, sampleBetween } from './rates.js';
+import { request } from './request.js';
+
+export interface Cluster {
+  readonly overview: Overview;
+  readonly ring: Ring;
+  readonly samples: readonly Sample[];
+}
+
+const intervalMs = 1_000;
+const historyMs = 300_000;
+
+/** The cluster as of the last answer, and why there is no newer one. */
+export function useCluster(): { readonly cluster?: Cluster | undefined; readonly failure?: string } {
+  const [state, setState] = useState<ReturnType<typeof useCluster>>({});
+  useEffect(() => {
+    let cluster: Cluster | undefined;
+    let isAsking = false;
+    const look = async (): Promise<void> => {
+      // Each look costs every member two calls, which a hidden tab is not worth.
+      if (isAsking || (document.hidden && cluster !== undefined)) return;
+      isAsking = true;
+      try {
+        cluster = await next(cluster);
+        setState({ cluster });
+      } catch (error) {
+        setState({ cluster, failure: (error as Error).message });
+      }
+      isAsking = false;
+    };
+    void look();
+    const timer = setInterval(() => void look(), intervalMs);
+    return () => clearInterval(timer);
+  }, []);
+  return state;
+}
+
+async function next(last: Cluster | undefined): Promise<Cluster> {
+  const overview = await request<Overview>('overview');
+  if (last?.overview.clusterId !== overview.clusterId)
+    return { overview, ring: await request<Ring>('ring'), samples: [] };
+  const kept = last.samples.filter(({ atMs }) => atMs > overview.nowMs - historyMs && atMs < overview.nowMs);
+  return { overview, ring: last.ring, samples: [...kept, sampleBetween(last.overview, overview)] };
+}

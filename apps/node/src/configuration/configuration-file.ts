@@ -1,0 +1,48 @@
+import { dirname, resolve } from 'node:path';
+
+import { savedText } from '@kv/arguments';
+import { parseDocument } from 'yaml';
+
+import { StartFailure } from '../errors.js';
+import { settings } from './settings.js';
+
+/**
+ * The texts in a configuration file, by flag. It is YAML or JSON, and every value is read as text, like that of a flag: the id `007`
+ * stays `007`.
+ *
+ * @throws StartFailure `usage`
+ */
+export function readConfigurationFile(
+  path: string,
+  readFile: (path: string) => Uint8Array,
+): ReadonlyMap<string, string> {
+  try {
+    const text = savedText(readFile(path), 'its content');
+    // As a failed copy leaves it; the node would start without its TLS and users.
+    if (text.trim() === '') throw new Error('the file is empty');
+    const document = parseDocument(text, { schema: 'failsafe' });
+    const [problem] = [...document.errors, ...document.warnings];
+    if (problem !== undefined) throw new Error(problem.message.replace(/:?\n.*/s, ''));
+    const content: unknown = document.toJS({ mapAsMap: true }) || new Map();
+    if (!(content instanceof Map)) throw new Error('expected YAML or JSON with lines such as "port: 50051"');
+    const entries = [...(content as Map<string, unknown>)];
+    return new Map(entries.map(([name, value]) => [name, textOf(name, value, dirname(path))]));
+  } catch (cause) {
+    throw new StartFailure('usage', `--config ${path}: ${(cause as Error).message}`, { cause });
+  }
+}
+
+function textOf(name: string, value: unknown, directory: string): string {
+  const setting = Object.values(settings).find(({ flag }) => flag === name);
+  if (setting === undefined) {
+    throw new Error(
+      `there is no setting ${JSON.stringify(name)}; they are named like the flags, such as data-dir`,
+    );
+  }
+  const { placeholder } = setting;
+  if (placeholder === 'LIST' && Array.isArray(value)) return value.join(',');
+  // Taken for absent, `users:` from a template that lacks a variable would leave the node open.
+  if (typeof value !== 'string' || value === '') throw new Error(`${name}: expected one value`);
+  const isPath = (placeholder === 'FILE' || placeholder === 'DIR') && 'value' in setting.parse(value);
+  return isPath ? resolve(directory, value) : value;
+}

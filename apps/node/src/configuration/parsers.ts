@@ -1,0 +1,80 @@
+/** From the text of a setting to its value, wherever the text came from. */
+import { type Endpoint, endpointForm, formatEndpoint, parseEndpoint, parseHost } from '@kv/streams';
+
+import { memoryDirectory } from '../options.js';
+import { idExpectation, isNodeId, type Peer, parsePeerList } from './peer-list.js';
+
+/** A value, or what would have been one ("expected ..., got ..."). */
+export type Parsed<T> = { readonly value: T } | { readonly problem: string };
+
+function expected<T>(value: T | undefined, expectation: string, text: string): Parsed<T> {
+  return value === undefined
+    ? { problem: `expected ${expectation}, got ${JSON.stringify(text)}` }
+    : { value };
+}
+
+export function whole(min: number, max: number): (text: string) => Parsed<number> {
+  return (text) => {
+    const number = /^\d{1,16}$/.test(text) ? Number(text) : -1;
+    const inRange = number >= min && number <= max;
+    const range = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`;
+    return expected(inRange ? number : undefined, `a whole number ${range}`, text);
+  };
+}
+
+export function oneOf<const T extends string>(choices: readonly T[]): (text: string) => Parsed<T> {
+  return (text) =>
+    expected(
+      choices.find((choice) => choice === text),
+      `one of ${choices.join(', ')}`,
+      text,
+    );
+}
+
+export function expectId(text: string): Parsed<string> {
+  return expected(isNodeId(text) ? text : undefined, idExpectation, text);
+}
+
+export function expectHost(text: string): Parsed<string> {
+  return expected(parseHost(text), 'a host name or an IP address, without a port', text);
+}
+
+export function expectAddress(text: string, portIfNone?: number): Parsed<string> {
+  const endpoint: Endpoint | undefined = parseEndpoint(text, portIfNone);
+  return expected(endpoint === undefined ? undefined : formatEndpoint(endpoint), endpointForm, text);
+}
+
+export function expectDirectory(text: string): Parsed<string> {
+  const usable = text !== '' && !text.includes('\0') && text !== memoryDirectory;
+  return expected(usable ? text : undefined, 'the path of a directory', text);
+}
+
+export function expectPeers(text: string): Parsed<readonly Peer[]> {
+  const peers = parsePeerList(text);
+  return typeof peers === 'string' ? { problem: peers } : { value: peers };
+}
+
+export function expectPartitions(text: string): Parsed<number> {
+  const number = /^\d{1,5}$/.test(text) ? Number(text) : 0;
+  const powerOfTwo = number >= 1 && number <= 65_536 && Number.isInteger(Math.log2(number));
+  return expected(powerOfTwo ? number : undefined, 'a power of two from 1 to 65536', text);
+}
+
+export function expectZone(text: string): Parsed<string> {
+  return expected(
+    /^[\w.-]{1,64}$/.test(text) ? text : undefined,
+    '1 to 64 letters, digits, dots, dashes or underscores',
+    text,
+  );
+}
+
+export function expectFile(text: string): Parsed<string> {
+  // A key that was given in the place of its path must not reach a log.
+  if (/\n|-----BEGIN/.test(text)) return { problem: 'expected the path of a file, got its content' };
+  return expected(text === '' || text.includes('\0') ? undefined : text, 'the path of a file', text);
+}
+
+export function expectBoolean(text: string): Parsed<boolean> {
+  if (/^(true|yes|on|1)$/i.test(text)) return { value: true };
+  return expected(/^(false|no|off|0)$/i.test(text) ? false : undefined, 'true or false', text);
+}

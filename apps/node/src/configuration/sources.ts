@@ -1,0 +1,55 @@
+/** Where settings come from: a flag wins over a variable, and a variable over the configuration file. */
+import { readConfigurationFile } from './configuration-file.js';
+import { environmentName, type Setting, settings } from './settings.js';
+
+export interface Sources {
+  /** By flag, without dashes. */
+  readonly flags: Readonly<Record<string, string | undefined>>;
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  readonly readFile: (path: string) => Uint8Array;
+}
+
+/** Undefined: nobody gave it. */
+export type LookUp = (
+  setting: Setting<unknown>,
+) => { readonly text: string; readonly source: string } | undefined;
+
+/** @throws StartFailure `usage` */
+export function openSources({ flags, environment, readFile }: Sources): LookUp {
+  const path = flags['config'] ?? variableText(environment, 'KV_CONFIG');
+  const file = path === undefined ? undefined : readConfigurationFile(path, readFile);
+  const from = (source: string, text: string | undefined) =>
+    text === undefined ? undefined : { text, source };
+  return ({ flag }) => {
+    const variable = environmentName({ flag });
+    return (
+      from(`--${flag}`, flags[flag]) ??
+      from(`${variable} (--${flag})`, variableText(environment, variable)) ??
+      from(`${String(path)} (${flag})`, file?.get(flag))
+    );
+  };
+}
+
+/** What `--print-config` shows; it is a configuration file itself. Settings name the files of secrets, and never hold one. */
+export function formatSources(lookUp: LookUp): string {
+  const lines = Object.values(settings).map((setting) => {
+    const given = lookUp(setting);
+    return given === undefined
+      ? `${`# ${setting.flag}: ${setting.byDefault ?? 'none'}`.padEnd(48)} # default\n`
+      : `${`${setting.flag}: ${JSON.stringify(given.text)}`.padEnd(48)} # from ${given.source}\n`;
+  });
+  return `# For id, peers, replication-factor and partitions, an existing data directory wins over the default.\n${lines.join('')}`;
+}
+
+/**
+ * Kubernetes and docker links describe a service called `kv` to every container beside it, by `KV_PORT=tcp://10.0.0.7:50051`
+ * among others. That is no setting of this node.
+ */
+const serviceLink = /^(tcp|udp|sctp):\/\//;
+
+/** An empty variable counts as absent. */
+function variableText(environment: Sources['environment'], variable: string): string | undefined {
+  const text = environment[variable];
+  const isLink = variable.endsWith('_PORT') && text !== undefined && serviceLink.test(text);
+  return text === '' || isLink ? undefined : text;
+}

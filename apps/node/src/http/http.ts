@@ -1,0 +1,62 @@
+/** The port between a node and HTTP. */
+import type { Action } from '@kv/access';
+import type { ConnectionTableLimits, Endpoint, RemoteEnd, ServerTls } from '@kv/streams';
+
+import type { ProcessWatch } from '../monitoring/process-watch.adapter.js';
+import type { CallContext } from '../transport.js';
+
+export interface HttpPorts {
+  /** @throws StartFailure `address` */
+  listen(endpoint: Endpoint, options: HttpServerOptions): Promise<{ readonly port: number; close(): void }>;
+  /** The console's, by path. */
+  files(): Promise<ReadonlyMap<string, StaticFile>>;
+  watchProcess(): ProcessWatch;
+}
+
+export interface HttpServerOptions {
+  readonly tls: ServerTls | undefined;
+  readonly limits: ConnectionTableLimits;
+  /** Never rejects. */
+  readonly answer: (request: HttpRequest) => Promise<HttpResponse>;
+}
+
+export interface StaticFile {
+  readonly type: string;
+  readonly plain: Uint8Array;
+  readonly gzipped: Uint8Array;
+}
+
+export interface HttpRequest {
+  readonly method: string;
+  /** Without the query. */
+  readonly path: string;
+  readonly remote: RemoteEnd;
+  readonly signal: AbortSignal;
+  readonly header: (name: string) => string | undefined;
+  /** Reads it only now. @throws KvError `invalid-argument` if it is too large */
+  body(): Promise<Buffer>;
+}
+
+export interface HttpResponse {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string | Uint8Array;
+}
+
+export interface Route {
+  readonly method: 'GET' | 'POST';
+  /** What the caller must be allowed to do. */
+  readonly action: Action;
+  readonly answer: (request: HttpRequest, context: CallContext) => HttpResponse | Promise<HttpResponse>;
+}
+
+/** By path. */
+export type Routes = Readonly<Record<string, Route>>;
+
+export function json(body: object, status = 200): HttpResponse {
+  return { status, headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
+}
+
+export function text(line: string, status = 200): HttpResponse {
+  return { status, headers: { 'content-type': 'text/plain; charset=utf-8' }, body: `${line}\n` };
+}

@@ -1,0 +1,77 @@
+import { formatEndpoint, parseEndpoint } from '@kv/streams';
+
+import { StartFailure } from '../errors.js';
+import { httpConnectionsMax } from '../limits.js';
+import type { Figures } from '../monitoring/metric-table.js';
+import { formatMetrics } from '../monitoring/metrics.js';
+import { Survey } from '../monitoring/survey.js';
+import { connectionLimitsOf, defaults, type NodeOptions } from '../options.js';
+import type { NodePorts } from '../ports.js';
+import type { Served, ServiceSources } from '../services.js';
+import type { Teardown } from '../teardown.js';
+import type { CallContext, Listener } from '../transport.js';
+import { createRouter } from './router.js';
+import { createRoutes } from './routes.js';
+
+interface HttpSources extends ServiceSources, Served {
+  readonly listener: Listener;
+  /** Under which others reach the node. */
+  readonly address: string;
+  readonly teardown: Teardown;
+}
+
+/** @returns the port, if one is wanted @throws StartFailure */
+export async function openHttpPort(
+  options: NodeOptions,
+  ports: NodePorts,
+  sources: HttpSources,
+): Promise<number | undefined> {
+  const { httpPort, httpHost: host = defaults.httpHost } = options;
+  if (httpPort === undefined) return undefined;
+  const { http, clock, timers, logger } = ports;
+  if (http === undefined) throw new StartFailure('usage', 'httpPort: the ports of this node have no HTTP');
+  const { parts, security, members, cluster, meter, teardown } = sources;
+  const survey = new Survey({ ...ports, self: parts.placement.self, members, cluster });
+  teardown.defer(() => survey.close());
+  const watch = http.watchProcess();
+  teardown.defer(() => watch.stop());
+  const metrics = (context: CallContext): Promise<string> =>
+    formatMetrics(
+      async () => ({ ...(await figuresOf(sources, context)), process: watch.figures() }),
+      meter?.all() ?? [],
+      timers,
+    );
+  const routes = createRoutes({ ...sources, survey, clock, metrics, files: await http.files() });
+  const ownNames = [host, parseEndpoint(sources.address)?.host ?? host].map((name) => name.toLowerCase());
+  const server = await http.listen(
+    { host, port: httpPort },
+    {
+      // Members do not call here, and a browser that is asked for a certificate shows a dialog.
+      tls: security.tls && { ...security.tls, asksForCertificate: options.tlsClientAuth === true },
+      limits: { ...connectionLimitsOf(options), connectionsMax: httpConnectionsMax },
+      answer: createRouter(routes, { gate: security.gate, ownNames, logger }),
+    },
+  );
+  teardown.defer(() => server.close());
+  const url = `${security.tls === undefined ? 'http' : 'https'}://${formatEndpoint({ host, port: server.port })}/`;
+  logger.info({ url }, 'console and metrics');
+  return server.port;
+}
+
+async function figuresOf(
+  { parts, cluster, members, admission, listener, security }: HttpSources,
+  context: CallContext,
+): Promise<Omit<Figures, 'process'>> {
+  return {
+    status: await cluster.status({}, context),
+    vitals: await cluster.vitals({}, context),
+    engine: parts.engine.stats(),
+    coordinator: parts.coordinator.counters(),
+    antiEntropy: parts.background.antiEntropy.counters(),
+    rebuild: parts.background.rebuilder.counters(),
+    members: members(),
+    admitted: admission.load(),
+    connections: listener.connections,
+    refusedCalls: security.gate.refusedCalls,
+  };
+}

@@ -1,0 +1,98 @@
+/**
+ * Counts calls, their failures and their latencies, and logs the slow ones. It counts in plain arrays that a scrape reads: an operation
+ * takes a few microseconds in all, too few for a metrics library to look up its labels.
+ */
+import { type ErrorCode, toKvError } from '@kv/errors';
+import { hashKey } from '@kv/storage';
+
+import { slowLinesPerSecondMax } from '../limits.js';
+import type { NodePorts } from '../ports.js';
+import type { Principal } from '../security/principal.js';
+import { throttledWarnings } from '../throttled-log.js';
+
+export const latencyBoundsMs: readonly number[] = [
+  0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000,
+];
+
+/** Of one kind of call, since the start. */
+export interface CallTotals {
+  readonly service: 'kv' | 'cluster' | 'replica';
+  readonly name: string;
+  /** One for each bound, and one for what took longer. */
+  readonly latencies: Float64Array;
+  sumMs: number;
+  readonly errors: Map<ErrorCode, number>;
+}
+
+export interface MeteredCall {
+  readonly beganAtMs: number;
+  readonly key?: Uint8Array | undefined;
+  readonly principal?: Principal | undefined;
+}
+
+export class CallMeter {
+  readonly #totals = new Map<string, CallTotals>();
+  readonly #slowMs: number;
+  readonly #clock;
+  readonly #warn;
+
+  /** @param options `slowMs` 0: nothing is logged */
+  constructor({ slowMs }: { readonly slowMs: number }, ports: Pick<NodePorts, 'clock' | 'logger'>) {
+    this.#slowMs = slowMs === 0 ? Infinity : slowMs;
+    this.#clock = ports.clock;
+    this.#warn = throttledWarnings(slowLinesPerSecondMax, ports);
+  }
+
+  all(): readonly CallTotals[] {
+    return [...this.#totals.values()];
+  }
+
+  nowMs(): number {
+    return this.#clock.monotonicMs();
+  }
+
+  totalsOf(service: CallTotals['service'], name: string): CallTotals {
+    const id = `${service}.${name}`;
+    const totals = this.#totals.get(id) ?? {
+      service,
+      name,
+      latencies: new Float64Array(latencyBoundsMs.length + 1),
+      sumMs: 0,
+      errors: new Map(),
+    };
+    this.#totals.set(id, totals);
+    return totals;
+  }
+
+  /** The call has just ended, with this error or with none. */
+  record(totals: CallTotals, call: MeteredCall, code?: ErrorCode): void {
+    const durationMs = this.nowMs() - call.beganAtMs;
+    let bucket = 0;
+    while (bucket < latencyBoundsMs.length && durationMs > latencyBoundsMs[bucket]!) bucket += 1;
+    totals.latencies[bucket]! += 1;
+    totals.sumMs += durationMs;
+    if (code !== undefined) totals.errors.set(code, (totals.errors.get(code) ?? 0) + 1);
+    if (durationMs >= this.#slowMs) this.#logSlow(totals, call, { durationMs: Math.round(durationMs), code });
+  }
+
+  /** Returns the very promise of the work, so that its caller waits no longer for being measured. */
+  time<T>(totals: CallTotals, facts: Omit<MeteredCall, 'beganAtMs'>, work: () => Promise<T>): Promise<T> {
+    const call = { beganAtMs: this.nowMs(), key: facts.key, principal: facts.principal };
+    const result = work();
+    result.then(
+      () => this.record(totals, call),
+      (error: unknown) => this.record(totals, call, toKvError(error).code),
+    );
+    return result;
+  }
+
+  #logSlow({ service, name }: CallTotals, { key, principal }: MeteredCall, facts: object): void {
+    const who = principal?.identity();
+    // Not the key itself, which may be a secret such as the id of a session.
+    const keyHash = key && hashKey(key).toString(16).padStart(8, '0');
+    this.#warn(
+      { service, call: name, ...facts, keyHash, user: who?.kind === 'user' ? who.name : undefined },
+      'slow operation',
+    );
+  }
+}

@@ -1,0 +1,87 @@
+/** The text of `/metrics`. The parts of a node count by themselves, and prom-client is given their totals when somebody scrapes. */
+import { type Metric, Registry } from 'prom-client';
+
+import type { Timers } from '../ports.js';
+import { type CallTotals, latencyBoundsMs } from './call-meter.js';
+import { type Figures, metricTable } from './metric-table.js';
+
+export const metricsContentType = Registry.PROMETHEUS_CONTENT_TYPE;
+
+/** As prom-client's registry takes it from a collector. Its own Histogram can only observe one value at a time. */
+interface Family {
+  readonly name: string;
+  readonly help: string;
+  readonly type: 'counter' | 'gauge' | 'histogram';
+  readonly values: readonly {
+    readonly metricName?: string;
+    readonly labels: object;
+    readonly value: number;
+  }[];
+}
+
+/** Each step has a turn of the event loop, so that requests wait for a part of a scrape at most. */
+export async function formatMetrics(
+  readFigures: () => Promise<Figures>,
+  calls: readonly CallTotals[],
+  timers: Timers,
+): Promise<string> {
+  const step = <T>(work: () => T | Promise<T>): Promise<T> =>
+    new Promise<void>((resolve) => timers.nextTurn(resolve)).then(work);
+  const figures = await step(readFigures);
+  const durations = await step(() => durationsOf(calls));
+  const texts = [
+    await step(() => textOf([durations])),
+    await step(() => textOf([errorsOf(calls), ...familiesOf(figures)])),
+  ];
+  return step(() => texts.join('\n'));
+}
+
+function textOf(families: readonly Family[]): Promise<string> {
+  const registry = new Registry();
+  for (const family of families)
+    registry.registerMetric({ name: family.name, get: () => family } as unknown as Metric);
+  return registry.metrics();
+}
+
+function durationsOf(calls: readonly CallTotals[]): Family {
+  const name = 'kv_call_duration_seconds';
+  const values = calls.flatMap(({ service, name: call, latencies, sumMs }) => {
+    let count = 0;
+    const buckets = Array.from(latencies, (inBucket, index) => {
+      count += inBucket;
+      return { metricName: `${name}_bucket`, labels: { service, call, le: bounds[index] }, value: count };
+    });
+    const labels = { service, call };
+    return [
+      ...buckets,
+      { metricName: `${name}_sum`, labels, value: sumMs / 1_000 },
+      { metricName: `${name}_count`, labels, value: count },
+    ];
+  });
+  return {
+    name,
+    help: 'Of each call, operation of a session, and page of a scan.',
+    type: 'histogram',
+    values,
+  };
+}
+
+const bounds = [...latencyBoundsMs.map((boundMs) => boundMs / 1_000), '+Inf'];
+
+function errorsOf(calls: readonly CallTotals[]): Family {
+  const values = calls.flatMap(({ service, name: call, errors }) =>
+    [...errors].map(([code, value]) => ({ labels: { service, call, code }, value })),
+  );
+  return { name: 'kv_call_errors_total', help: 'Calls that failed.', type: 'counter', values };
+}
+
+function familiesOf(figures: Figures): readonly Family[] {
+  return Object.entries(metricTable).map(([name, [help, read, label = '']]) => {
+    const figure = read(figures) ?? {};
+    const values =
+      typeof figure === 'object'
+        ? Object.entries(figure).map(([text, value]) => ({ labels: { [label]: text }, value }))
+        : [{ labels: {}, value: Number(figure) }];
+    return { name, help, type: name.endsWith('_total') ? 'counter' : 'gauge', values };
+  });
+}

@@ -1,0 +1,69 @@
+/** How all members are right now, asked when somebody wants to know. */
+import type { VitalsResponse, StatusResponse } from '@kv/proto';
+
+import type { Member } from '../cluster/members.js';
+import { surveyTimeoutMs } from '../limits.js';
+import type { NodePorts } from '../ports.js';
+import type { ClusterService, PeerConnection } from '../transport.js';
+
+export interface SurveyedMember {
+  readonly member: Member;
+  /** Undefined: it does not answer. */
+  readonly status?: StatusResponse | undefined;
+  /** Undefined also for a node of a release that has none. */
+  readonly vitals?: VitalsResponse | undefined;
+  /** By this node's wall clock. */
+  readonly askedAtMs: number;
+  readonly answeredAtMs: number;
+}
+
+export interface SurveyPorts extends Pick<NodePorts, 'transport' | 'clock'> {
+  readonly self: number;
+  readonly members: () => readonly Member[];
+  readonly cluster: ClusterService;
+}
+
+export class Survey {
+  readonly #ports: SurveyPorts;
+  readonly #connections = new Map<string, PeerConnection>();
+  #running: Promise<readonly SurveyedMember[]> | undefined;
+
+  constructor(ports: SurveyPorts) {
+    this.#ports = ports;
+  }
+
+  /** Those who ask meanwhile share one round. Nothing is kept longer: a restart must not be called safe on old news. */
+  take(): Promise<readonly SurveyedMember[]> {
+    this.#running ??= Promise.all(this.#ports.members().map((member) => this.#ask(member))).finally(() => {
+      this.#running = undefined;
+    });
+    return this.#running;
+  }
+
+  close(): void {
+    for (const connection of this.#connections.values()) connection.close();
+  }
+
+  async #ask(member: Member): Promise<SurveyedMember> {
+    const { clock, self, cluster } = this.#ports;
+    const askedAtMs = clock.nowMs();
+    if (member.state === 'down') return { member, askedAtMs, answeredAtMs: askedAtMs };
+    const asked = member.number === self ? cluster : this.#connectionTo(member);
+    const call = {
+      timeoutMs: surveyTimeoutMs,
+      signal: new AbortController().signal,
+      metadata: new Map<string, string>(),
+    };
+    const [status, vitals] = await Promise.all([
+      asked.status?.({}, call).catch(() => undefined),
+      asked.vitals?.({}, call).catch(() => undefined),
+    ]);
+    return { member, status, vitals, askedAtMs, answeredAtMs: clock.nowMs() };
+  }
+
+  #connectionTo({ address }: Member): PeerConnection {
+    const connection = this.#connections.get(address) ?? this.#ports.transport.connect(address);
+    this.#connections.set(address, connection);
+    return connection;
+  }
+}

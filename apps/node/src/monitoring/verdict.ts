@@ -1,0 +1,78 @@
+/** Which copy of a key wins, by the rule that reads use, and why, in words. */
+import { physicalMs } from '@kv/hlc';
+import { ExplainedReplica, type ExplainResponse } from '@kv/proto';
+import { newestRecord, quorumOf, type ReadAnswer } from '@kv/replication';
+import { compareRecords, isExpired, type RecordView } from '@kv/storage';
+
+export interface Copy {
+  readonly member: number;
+  readonly answer: ReadAnswer;
+}
+
+interface Circumstances {
+  readonly idOf: (member: number) => string;
+  readonly nowMs: number;
+}
+
+export function judgeCopies(
+  copies: readonly Copy[],
+  { idOf, nowMs }: Circumstances,
+): Omit<ExplainResponse, 'partition'> {
+  const shown = copies.flatMap(({ answer }) => {
+    if (answer.kind !== 'found' && answer.kind !== 'absent') return [];
+    return [answer.kind === 'found' ? answer.record : undefined];
+  });
+  const winner = newestRecord(shown);
+  const wins = (record: RecordView): boolean => winner !== undefined && compareRecords(record, winner) === 0;
+  const replicas = copies.map(({ member, answer }): ExplainedReplica => {
+    if (answer.kind !== 'found') {
+      const state = answer.kind === 'refused' ? `refused: ${answer.code}` : answer.kind;
+      return ExplainedReplica.create({ member: idOf(member), state });
+    }
+    const { record } = answer;
+    const { version, expiresAtMs, value } = record;
+    return {
+      member: idOf(member),
+      state: stateOf(record, nowMs),
+      version,
+      issuedBy: idOf(version.node >>> 16),
+      valueBytes: value.length,
+      expiresAtMs,
+      wins: wins(record),
+    };
+  });
+  const [runnerUp] = shown
+    .flatMap((record) => (record === undefined || wins(record) ? [] : [record]))
+    .sort((a, b) => compareRecords(b, a));
+  const holders = replicas.filter((replica) => replica.wins).length;
+  const sentences: string[] = [];
+  if (winner === undefined) {
+    sentences.push('No owner that answered holds the key: it was never written, or its delete was purged.');
+  } else {
+    sentences.push(
+      `The ${nouns[stateOf(winner, nowMs)]} on ${holders} of ${copies.length} owners wins: ${reasonOf(winner, runnerUp)}.`,
+    );
+    if (holders < shown.length) sentences.push('The copies will become equal by themselves.');
+  }
+  if (shown.length < quorumOf(copies.length))
+    sentences.push('No majority answered, so a newer version may exist.');
+  return { replicas, verdict: sentences.join(' ') };
+}
+
+const nouns = { value: 'value', tombstone: 'delete', expired: 'expired value' } as const;
+
+function stateOf(record: RecordView, nowMs: number): keyof typeof nouns {
+  if (record.tombstone) return 'tombstone';
+  return isExpired(record, nowMs) ? 'expired' : 'value';
+}
+
+function reasonOf({ version }: RecordView, runnerUp: RecordView | undefined): string {
+  if (runnerUp === undefined) return 'no owner shows another version';
+  const { timestamp, node } = runnerUp.version;
+  const laterMs = physicalMs(version.timestamp) - physicalMs(timestamp);
+  if (laterMs > 0) return `its timestamp is ${laterMs} ms later than the next`;
+  if (version.timestamp > timestamp) return 'its timestamp is later within the same millisecond';
+  return version.node === node
+    ? 'the versions are equal, and its bytes are larger'
+    : 'the timestamps are equal, and its issuer has the higher number';
+}

@@ -1,0 +1,36 @@
+import type { VitalsResponse } from '@kv/proto';
+
+import type { Member } from '../cluster/members.js';
+import type { NodeParts } from '../node-parts.js';
+import type { LoopDelay } from '../ports.js';
+import type { Security } from '../security/security.js';
+import { type CallMeter, latencyBoundsMs } from './call-meter.js';
+
+export interface VitalsSources {
+  readonly parts: NodeParts;
+  readonly members: () => readonly Member[];
+  readonly security: Security;
+  readonly meter: CallMeter | undefined;
+  readonly loopDelay?: LoopDelay | undefined;
+}
+
+export function vitalsOf({ parts, members, security, meter, loopDelay }: VitalsSources): VitalsResponse {
+  const { repairsDone, writeBacks, versionClashes } = parts.coordinator.counters();
+  const { passes, kept, sent } = parts.background.antiEntropy.counters();
+  const ofClients = meter?.all().filter(({ service }) => service === 'kv') ?? [];
+  return {
+    clock: parts.fence.verdict(),
+    eventLoopDelayMs: loopDelay?.currentMs() ?? 0,
+    membersDown: members().flatMap(({ id, state }) => (state === 'down' ? [id] : [])),
+    operations: ofClients.map(({ name, latencies, errors }) => ({
+      name,
+      errors: [...errors.values()].reduce((sum, count) => sum + count, 0),
+      latencies: [...latencies],
+    })),
+    latencyBoundsMs: [...latencyBoundsMs],
+    repairPasses: passes,
+    repairedRecords: repairsDone + writeBacks + kept + sent,
+    versionClashes,
+    security: security.vitals(),
+  };
+}

@@ -1,0 +1,83 @@
+/**
+ * Scans and ranges of a user who may read some prefixes only. The request is narrowed to one of them at a time. Filtering the answers
+ * would not do: the place at which to go on would name other people's keys, and limits would count them.
+ */
+import { type Identity, startsWith } from '@kv/access';
+import { KvError } from '@kv/errors';
+import type { Coordinator, RangeRequest, RangeResult, ScanPage, ScanRequest } from '@kv/replication';
+
+import { noBytes } from '../messages/wire-bytes.js';
+import { authorize, type Principal } from './principal.js';
+
+export async function* scanReadable(
+  principal: Principal,
+  request: ScanRequest,
+  scan: Coordinator['scan'],
+): AsyncGenerator<ScanPage, void, undefined> {
+  const { prefix: wanted = noBytes, after = noBytes, limit = 0 } = request;
+  const who = principal.identity();
+  const within = readablePrefixes(who).filter((prefix) => startsWith(prefix, wanted));
+  if (within.length === 0) authorize(who, 'scan', wanted);
+  const prefixes = within.length === 0 ? [wanted] : within;
+  const first =
+    prefixes.length === 1 || after.length === 0
+      ? 0
+      : prefixes.findIndex((prefix) => startsWith(after, prefix));
+  if (first < 0) throw new KvError('invalid-argument', 'after: expected a key that this scan has given');
+  let count = 0;
+  for (const [index, prefix] of prefixes.slice(first).entries()) {
+    const part = {
+      ...request,
+      prefix,
+      after: index === 0 ? after : noBytes,
+      limit: limit === 0 ? 0 : limit - count,
+    };
+    for await (const { entries, next = entries.at(-1)?.key } of scan(part)) {
+      // A scan may take hours, and the right may be taken away meanwhile.
+      for (const { key } of entries) authorize(principal.identity(), 'scan', key);
+      count += entries.length;
+      if (next !== undefined) yield { entries, next };
+    }
+    if (limit !== 0 && count >= limit) return;
+  }
+  yield { entries: [], next: undefined };
+}
+
+export async function rangeReadable(
+  who: Identity,
+  request: RangeRequest,
+  range: Coordinator['range'],
+): Promise<RangeResult> {
+  const { from, before, reverse } = request;
+  const parts = readablePrefixes(who).flatMap((prefix) => partOf(request, prefix) ?? []);
+  const [part, following] = reverse ? parts.reverse() : parts;
+  // Without a part the range is foreign, or it is empty.
+  if (part === undefined) authorize(who, 'range', from);
+  const { entries, rest } = await range({ ...request, ...part });
+  for (const { key } of entries) authorize(who, 'range', key);
+  // What is left of a part may be empty: a caller who went on with it could be refused.
+  const next = (rest && partOf(rest, noBytes)) ?? following;
+  return {
+    entries,
+    rest: next && (reverse ? { from, before: next.before, reverse } : { from: next.from, before, reverse }),
+  };
+}
+
+function readablePrefixes(who: Identity): readonly Uint8Array[] {
+  if (who.kind === 'stranger') return [];
+  return who.kind === 'user' ? who.grants.prefixes('read') : [noBytes];
+}
+
+/** An empty bound is none. */
+type Bounds = Pick<RangeRequest, 'from' | 'before'>;
+
+/** The keys of the range that begin so; undefined if there can be none. */
+function partOf(range: Bounds, prefix: Uint8Array): Bounds | undefined {
+  // A prefix is UTF-8, which has no byte 0xff, so its last byte can always grow.
+  const behind = Uint8Array.from(prefix, (byte, index) => (index === prefix.length - 1 ? byte + 1 : byte));
+  const isBelow = (key: Uint8Array, bound: Uint8Array): boolean =>
+    bound.length === 0 || Buffer.compare(key, bound) < 0;
+  const from = Buffer.compare(range.from, prefix) > 0 ? range.from : prefix;
+  const before = behind.length > 0 && isBelow(behind, range.before) ? behind : range.before;
+  return isBelow(from, before) ? { from, before } : undefined;
+}

@@ -1,0 +1,34 @@
+import { KvError } from '@kv/errors';
+
+import { admissionRetryMs, answerBytesMax } from '../limits.js';
+import type { Timers } from '../ports.js';
+
+/**
+ * Bounds the values that are copied into answers. Admission counts requests, but one small message can ask for the largest value
+ * 30,000 times, and all of the answers would be made before the first one leaves.
+ */
+export class AnswerBudget {
+  readonly #timers: Timers;
+  /** Of all sessions in this turn of the event loop. Afterwards they are the unsent bytes of their streams. */
+  #bytes = 0;
+
+  constructor({ timers }: { readonly timers: Timers }) {
+    this.#timers = timers;
+  }
+
+  /** @returns what the client is told in the place of the value, if there is no room */
+  take({
+    valueBytes,
+    unsentBytes,
+  }: Readonly<Record<'valueBytes' | 'unsentBytes', number>>): KvError | undefined {
+    if (this.#bytes + unsentBytes >= answerBytesMax) return noRoom;
+    if (this.#bytes === 0) this.#timers.nextTurn(() => (this.#bytes = 0));
+    this.#bytes += valueBytes;
+    return undefined;
+  }
+}
+
+/** One for all: thousands are refused together, and a stack trace for each would hold up the other clients. */
+const noRoom = new KvError('overloaded', 'too many bytes of answers wait to be read', {
+  retryAfterMs: admissionRetryMs,
+});

@@ -1,0 +1,33 @@
+import type { Action } from '@kv/access';
+import type { CallHandler, ServedCall, ServedMethod } from '@kv/streams';
+
+import type { Gate } from '../security/gate.js';
+import { clusterSecretHeader } from '../security/identify.js';
+import { localPrincipal, type Principal } from '../security/principal.js';
+
+/** A method that has to be told who calls, so it cannot be served without `guarded`. */
+export interface NodeMethod extends Omit<ServedMethod, 'open'> {
+  readonly open: (call: ServedCall, principal: Principal) => CallHandler;
+}
+
+/** @param gate undefined: everybody may do everything */
+export function guarded(method: NodeMethod, action: Action, gate: Gate | undefined): ServedMethod {
+  const open = (call: ServedCall): CallHandler => {
+    if (gate === undefined) return method.open(call, localPrincipal);
+    const { remote, metadata } = call;
+    const proof = {
+      remote,
+      authorization: metadata.get('authorization'),
+      clusterSecret: metadata.get(clusterSecretHeader),
+    };
+    const { principal, leave } = gate.enter(proof, action);
+    const handler = method.open(call, principal);
+    const onClosed = handler.onClosed?.bind(handler);
+    handler.onClosed = () => {
+      leave();
+      onClosed?.();
+    };
+    return handler;
+  };
+  return { ...method, isPublic: action === 'health', open };
+}

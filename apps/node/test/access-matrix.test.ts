@@ -1,0 +1,200 @@
+/** Every way into a node × every kind of caller × keys at the edges of a prefix, against a running node. */
+import { afterAll, describe, expect, it } from '@jest/globals';
+import { type KvError, toKvError } from '@kv/errors';
+import {
+  GetRequest,
+  Operation,
+  PreviousState,
+  RangeRequest,
+  SessionRequest,
+  SessionResponse,
+} from '@kv/proto';
+import { createRecordingLogger } from '@kv/testing';
+import { HealthState } from 'nice-grpc-server-health';
+
+import { createRoutes, type RouteSources } from '../src/http/routes.js';
+import type { NodeServices } from '../src/index.js';
+import { servedMethods } from '../src/server/served-methods.js';
+import { as, clusterSecret, type Headers, rawClient, startSecuredNode } from './secured-node.js';
+
+/** Written down here once more, and not taken from the code under test. */
+type Need = 'nothing' | 'identity' | 'membership' | 'read' | 'write' | 'admin';
+
+const methods: Record<string, Need> = {
+  '/kv.v1.KV/Get': 'read',
+  '/kv.v1.KV/Scan': 'read',
+  '/kv.v1.KV/Range': 'read',
+  '/kv.v1.KV/Put': 'write',
+  '/kv.v1.KV/Delete': 'write',
+  '/kv.v1.KV/Ticket': 'write',
+  '/kv.v1.KV/Touch': 'write',
+  '/kv.v1.KV/Session': 'identity',
+  '/kv.v1.Cluster/Describe': 'identity',
+  '/kv.v1.Cluster/Status': 'identity',
+  '/kv.v1.Cluster/Vitals': 'identity',
+  '/kv.v1.Cluster/Explain': 'admin',
+  '/kv.internal.v1.Replica/Link': 'membership',
+  '/grpc.health.v1.Health/Check': 'nothing',
+  '/grpc.health.v1.Health/Watch': 'nothing',
+  '/grpc.reflection.v1.ServerReflection/ServerReflectionInfo': 'identity',
+  '/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo': 'identity',
+};
+const operations: Record<string, Need> = {
+  get: 'read',
+  replicaRead: 'read',
+  put: 'write',
+  delete: 'write',
+  ticket: 'write',
+  replicaWrite: 'write',
+};
+const routes: Record<string, Need> = {
+  '/healthz': 'nothing',
+  '/readyz': 'nothing',
+  '/safe-to-restart': 'nothing',
+  '/': 'identity',
+  '/metrics': 'identity',
+  '/api/ring': 'identity',
+  '/api/overview': 'identity',
+  '/api/get': 'read',
+  '/api/put': 'write',
+  '/api/delete': 'write',
+  '/api/explain': 'admin',
+};
+
+const inside = ['app:', 'app:\0', 'app:x', 'app:\u{10ffff}'];
+const keys = [...inside, 'app', 'app9\u{10ffff}', 'app;', 'App:', '\0app:', 'xapp:'];
+
+const callers: readonly { name: string; headers: Headers; has: readonly Need[] }[] = [
+  { name: 'a stranger', headers: {}, has: [] },
+  { name: 'an unknown user', headers: as('nobody'), has: [] },
+  { name: 'a wrong token', headers: { authorization: 'Bearer admin.guess' }, has: [] },
+  { name: 'a wrong secret', headers: { 'kv-cluster-secret': '# rotated' }, has: [] },
+  { name: 'a user without rights', headers: as('monitor'), has: ['identity'] },
+  { name: 'a reader', headers: as('reader'), has: ['identity', 'read'] },
+  { name: 'a writer', headers: as('writer'), has: ['identity', 'write'] },
+  { name: 'an admin', headers: as('admin'), has: ['identity', 'read', 'write', 'admin'] },
+  { name: 'a member', headers: { 'kv-cluster-secret': clusterSecret }, has: ['membership'] },
+];
+
+const node = await startSecuredNode({
+  monitor: {},
+  reader: { read: ['app:'] },
+  writer: { write: ['app:'] },
+  admin: { admin: ['app:'] },
+});
+const client = rawClient(node);
+afterAll(() => {
+  client.close();
+  return node.stop({ drainMs: 0 });
+});
+
+const isOnKeys = (need: Need): boolean => ['read', 'write', 'admin'].includes(need);
+
+function expected(has: readonly Need[], need: Need, key: string): string {
+  if (need === 'nothing' || has.includes('membership')) return 'ok';
+  if (has.length === 0) return 'unauthenticated';
+  return has.includes(need) && (!isOnKeys(need) || inside.includes(key)) ? 'ok' : 'permission-denied';
+}
+
+function requestOf(path: string, need: Need, text: string): Uint8Array {
+  const key = Buffer.from(text);
+  if (path.endsWith('Session'))
+    return SessionRequest.encode(SessionRequest.create({ operations: [{ id: 1 }] })).finish();
+  if (path.endsWith('Range'))
+    return RangeRequest.encode(RangeRequest.create({ from: key, before: Buffer.from(`${text}\0`) })).finish();
+  // The key, or the prefix, is field 1 of each.
+  return GetRequest.encode(GetRequest.create(isOnKeys(need) ? { key } : {})).finish();
+}
+
+/** One batch, with an operation for each key. */
+async function batch(name: string, batchKeys: readonly string[], headers: Headers) {
+  const { version: stored } = await node.coordinator.put({
+    key: Buffer.from('app:x'),
+    value: Buffer.from('secret'),
+    consistency: 'quorum',
+    wantPrevious: false,
+  });
+  const fields = {
+    version: { ...stored, timestamp: stored.timestamp + 1 },
+    operationId: Buffer.alloc(16, String(stored.timestamp)),
+  };
+  const request = SessionRequest.create({
+    operations: batchKeys.map((key, id) => ({ id, [name]: { key: Buffer.from(key), ...fields } })),
+  });
+  const results = [];
+  for await (const answer of client.answers(
+    '/kv.v1.KV/Session',
+    SessionRequest.encode(request).finish(),
+    headers,
+  )) {
+    results.push(...SessionResponse.decode(answer).results);
+  }
+  return results.sort((a, b) => a.id - b.id);
+}
+
+it('has an entry for every method, every operation of a session, and every route', () => {
+  const services = { kv: {}, cluster: {} } as NodeServices;
+  const served = servedMethods(services, { healthState: HealthState(), logger: createRecordingLogger() });
+  expect(new Set(served.keys())).toEqual(new Set(Object.keys(methods)));
+  expect(new Set(Object.keys(Operation.create()))).toEqual(
+    new Set(['id', 'timeoutMs', ...Object.keys(operations)]),
+  );
+  const routed = createRoutes({ services, files: new Map([['/', {}]]) } as unknown as RouteSources);
+  expect(new Set(Object.keys(routed))).toEqual(new Set(Object.keys(routes)));
+});
+
+describe.each(callers)('$name', ({ headers, has }) => {
+  it('gets from each method what its rights say', async () => {
+    for (const [path, need] of Object.entries(methods)) {
+      for (const key of isOnKeys(need) ? keys : ['']) {
+        const got = await client.first(path, requestOf(path, need, key), headers).then(
+          () => 'ok',
+          (error: unknown) => toKvError(error).code,
+        );
+        // A scan of a shorter prefix is narrowed to the user's.
+        const judged = path.endsWith('Scan') && key === 'app' ? 'app:' : key;
+        expect([path, key, got]).toEqual([path, key, expected(has, need, judged)]);
+      }
+    }
+  });
+
+  it('has each item of a batch decided by itself', async () => {
+    for (const [name, need] of Object.entries(operations)) {
+      const got = await batch(name, keys, headers).then(
+        (results) => results.map(({ error }) => error?.code ?? 'ok'),
+        (error: unknown) => keys.map(() => toKvError(error).code),
+      );
+      expect([name, got]).toEqual([name, keys.map((key) => expected(has, need, key))]);
+    }
+  });
+
+  it('gets the same by HTTP, where the cluster secret counts for nothing', async () => {
+    for (const [path, need] of Object.entries(routes)) {
+      for (const key of isOnKeys(need) ? keys : ['']) {
+        const response = await fetch(`http://127.0.0.1:${node.httpPort!}${path}`, {
+          headers: { ...headers, 'content-type': 'application/json' },
+          ...(isOnKeys(need) ? { method: 'POST', body: JSON.stringify({ key, value: '' }) } : {}),
+        });
+        const body = await response.text();
+        const got = response.ok || body.startsWith('not safe') ? 'ok' : (JSON.parse(body) as KvError).code;
+        expect([path, key, got]).toEqual([
+          path,
+          key,
+          expected(has.includes('membership') ? [] : has, need, key),
+        ]);
+      }
+    }
+  });
+});
+
+it.each(['put', 'delete', 'replicaWrite'] as const)(
+  '%s tells what it replaced only to those who may read it',
+  async (name) => {
+    const resultFor = async (user: string) => (await batch(name, ['app:x'], as(user)))[0]![name]!;
+    expect(String((await resultFor('admin')).previousValue)).toBe('secret');
+    expect(await resultFor('writer')).toMatchObject({
+      previous: PreviousState.UNSPECIFIED,
+      previousValue: Buffer.alloc(0),
+    });
+  },
+);

@@ -1,0 +1,115 @@
+import { once } from 'node:events';
+import { connect as connectHttp2 } from 'node:http2';
+import { connect, type Socket } from 'node:net';
+
+import { afterEach, expect, it } from '@jest/globals';
+import { encodeFramed, SessionRequest, SessionResponse, StatusResponse } from '@kv/proto';
+
+import type { NodeOptions } from '../src/index.js';
+import { answerBytesMax, connectionBytesMax } from '../src/limits.js';
+import { as, rawClient, startSecuredNode } from './secured-node.js';
+
+const ends: (() => unknown)[] = [];
+afterEach(async () => {
+  for (const end of ends.splice(0).reverse()) await end();
+});
+
+const sessionPath = '/kv.v1.KV/Session';
+const key = Buffer.from('k');
+const gets = (length: number) =>
+  SessionRequest.create({ operations: Array.from({ length }, (_, id) => ({ id, get: { key } })) });
+const closed = (socket: NodeJS.EventEmitter) =>
+  new Promise((resolve) => socket.on('error', () => undefined).once('close', resolve));
+
+async function setUp(options: Partial<NodeOptions> = {}) {
+  const node = await startSecuredNode({ u: { admin: [''] } }, { requestTimeoutMs: 60_000, ...options });
+  const client = rawClient(node);
+  ends.push(() => node.stop({ drainMs: 0 }), client.close);
+  return {
+    node,
+    client,
+    putLarge: () =>
+      node.coordinator.put({ key, value: Buffer.alloc(2 ** 20), consistency: 'one', wantPrevious: false }),
+    isServed: async () =>
+      StatusResponse.decode(await client.first('/kv.v1.Cluster/Status', Buffer.alloc(0), as('u'))).serving,
+    metrics: async () =>
+      (await fetch(`http://127.0.0.1:${node.httpPort!}/metrics`, { headers: as('u') })).text(),
+    /** How many of so many gets in one message end how. */
+    tally: async (count: number) => {
+      const tally: Record<string, number> = {};
+      for await (const answer of client.answers(
+        sessionPath,
+        SessionRequest.encode(gets(count)).finish(),
+        as('u'),
+      )) {
+        for (const { error: { code } = { code: 'ok' } } of SessionResponse.decode(answer).results)
+          tally[code] = (tally[code] ?? 0) + 1;
+      }
+      return tally;
+    },
+  };
+}
+
+it('closes connections that never finish their handshake, on both ports', async () => {
+  const { node } = await setUp({ handshakeTimeoutMs: 50 });
+  const sockets = [node.port, node.httpPort!].map((port) => connect(port, '127.0.0.1').resume());
+  await Promise.all(sockets.map(closed));
+  expect(sockets.map(({ readableEnded }) => readableEnded)).toEqual([true, true]);
+});
+
+it('closes a connection that makes no call', async () => {
+  const { node, metrics } = await setUp({ idleTimeoutMs: 50 });
+  await closed(connectHttp2(`http://${node.address}`));
+  expect(await metrics()).toContain('kv_connections_dropped_total{limit="idle"} 1\n');
+});
+
+it('lets a user in when strangers hold every connection', async () => {
+  const { node, isServed, metrics } = await setUp({ connectionsMax: 20, handshakeTimeoutMs: 120_000 });
+  const sockets: Socket[] = Array.from({ length: 20 }, () =>
+    connect(node.port, '127.0.0.1').on('error', () => undefined),
+  );
+  await Promise.all(sockets.map((socket) => once(socket, 'data')));
+  expect(await isServed()).toBe(true);
+  expect(await metrics()).toContain('kv_connections 20\n');
+});
+
+it('refuses the requests of a client beyond its share, and takes more once they are answered', async () => {
+  const { tally } = await setUp({ clientRequestsMax: 10 });
+  expect(await tally(25)).toEqual({ ok: 10, overloaded: 15 });
+  expect(await tally(10)).toEqual({ ok: 10 });
+});
+
+it('does not make a gigabyte of answers to one small message', async () => {
+  const { tally, putLarge } = await setUp();
+  await putLarge();
+  const { ok, overloaded } = await tally(1_024);
+  expect(ok! * 2 ** 20).toBeLessThanOrEqual(2 * answerBytesMax);
+  expect(ok! + overloaded!).toBe(1_024);
+});
+
+it.each([
+  ['never finishes its messages', Buffer.from([0, 0, 0x20, 0, 0, 1])],
+  ['never reads its answers', encodeFramed(SessionRequest, gets(2))],
+])('drops a client that %s when memory runs short, and no other', async (_, bytes) => {
+  const { node, putLarge, isServed, metrics } = await setUp();
+  await Promise.all([putLarge(), isServed()]);
+  const hoarder = connectHttp2(`http://${node.address}`);
+  const dropped = closed(hoarder);
+  for (
+    let streams = 0;
+    streams < connectionBytesMax / 2 ** 20 && !hoarder.closed && !hoarder.destroyed;
+    streams += 1
+  ) {
+    const stream = hoarder.request({
+      ':method': 'POST',
+      ':path': sessionPath,
+      'content-type': 'application/grpc',
+      ...as('u'),
+    });
+    stream.on('error', () => undefined).write(bytes);
+    await Promise.race([new Promise((resolve) => stream.once('response', resolve)), dropped]);
+  }
+  await dropped;
+  expect(await isServed()).toBe(true);
+  expect(await metrics()).toContain('kv_connections_dropped_total{limit="memory"} 1\n');
+});

@@ -1,0 +1,83 @@
+import { once } from 'node:events';
+import { type IncomingMessage, request } from 'node:http';
+import { text } from 'node:stream/consumers';
+
+import { afterAll, describe, expect, it } from '@jest/globals';
+
+import { startGrpcNode } from './grpc-node.js';
+
+const { node, logger } = await startGrpcNode({ httpPort: 0 });
+afterAll(() => node.stop());
+
+async function ask(path: string, body?: string, more: Record<string, string> = {}) {
+  const headers = { 'content-type': 'application/json', ...more };
+  const sent = request({
+    host: '127.0.0.1',
+    port: node.httpPort,
+    path,
+    method: body === undefined ? 'GET' : 'POST',
+    headers,
+    agent: false,
+  });
+  const [response] = (await once(sent.end(body), 'response')) as [IncomingMessage];
+  return { status: response.statusCode, body: await text(response) };
+}
+
+describe('the HTTP port', () => {
+  it('counts each call, its errors and its latency for Prometheus', async () => {
+    await ask('/api/put', '{"key":"a","value":"1"}');
+    await ask('/api/put', '{"key":"","value":"1"}');
+    const lines = (await ask('/metrics?x=1')).body.split('\n');
+    expect(lines).toEqual(
+      expect.arrayContaining([
+        '# TYPE kv_call_duration_seconds histogram',
+        'kv_call_duration_seconds_bucket{service="kv",call="put",le="+Inf"} 2',
+        'kv_call_duration_seconds_count{service="kv",call="put"} 2',
+        'kv_call_errors_total{service="kv",call="put",code="invalid-argument"} 1',
+        'kv_keys 1',
+        'kv_purged_records_total 0',
+        'kv_queued_requests 0',
+        'kv_member_up{member="node1"} 1',
+      ]),
+    );
+    expect(lines.filter((line) => !/^(|# .*|\w+(\{.*\})? \d[\d.e+-]*)$/.test(line))).toEqual([]);
+  });
+
+  it.each<Record<string, string>>([
+    { host: 'rebound.example' },
+    { host: '127.0.0.1.example' },
+    { origin: 'http://127.0.0.1:1' },
+    { origin: 'null' },
+    { 'sec-fetch-site': 'cross-site' },
+    { 'content-type': 'text/plain; application/json' },
+  ])('does nothing for another web page: %j', async (headers) => {
+    expect(await ask('/api/put', '{"key":"b","value":"1"}', headers)).toMatchObject({ status: 403 });
+    expect((await ask('/api/get', '{"key":"b"}')).body).toContain('"found":false');
+  });
+
+  it('answers probes under any name, and the console through a tunnel', async () => {
+    expect(await ask('/readyz', undefined, { host: 'kv.example' })).toEqual({ status: 200, body: 'ready\n' });
+    expect(await ask('/metrics', undefined, { host: 'kv.example' })).toMatchObject({ status: 403 });
+    expect(await ask('/', undefined, { host: 'localhost:9000' })).toMatchObject({ status: 200 });
+  });
+
+  it.each([
+    ['/api/get', '{', 400, 'expected JSON'],
+    ['/api/get', 'null', 400, 'key: expected text'],
+    ['/api/put', '{"key":"a","value":"\\ud800"}', 400, 'value: expected text'],
+    ['/api/explain', '{"key":""}', 400, 'has 0 bytes'],
+    ['/api/delete', undefined, 405, 'expected POST'],
+    ['/../package.json', undefined, 404, 'not found'],
+  ])('says what is wrong with %s %s', async (path, body, status, problem) => {
+    expect(await ask(path, body)).toEqual({ status, body: expect.stringContaining(problem) });
+    expect(logger.entries.filter(({ level }) => level === 'error')).toEqual([]);
+  });
+
+  it('refuses a large request before it is read', async () => {
+    expect(await ask('/api/put', '', { 'content-length': '9999999' })).toMatchObject({ status: 400 });
+  });
+
+  it('names its own flag when it is taken', async () => {
+    await expect(startGrpcNode({ httpPort: node.httpPort })).rejects.toThrow('choose another --http-port');
+  });
+});

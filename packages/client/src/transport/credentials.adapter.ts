@@ -1,0 +1,74 @@
+import { readFileSync } from 'node:fs';
+
+import { checkNames, nameOfType, savedText } from '@kv/arguments';
+import { KvError } from '@kv/errors';
+import { type Credentials, type Pem, type TlsMaterial, tlsMaterialOf } from '@kv/streams';
+
+import { tlsOptionNames } from '../option-names.js';
+import type { SecurityOptions, TlsOptions } from '../options.js';
+
+/** @throws KvError `invalid-argument`, TypeError */
+export function credentialsOf({ tls = false, token }: SecurityOptions): Credentials {
+  const sent = token === undefined ? {} : { authorization: `Bearer ${checkedToken(token)}` };
+  const headers = () => sent;
+  if (tls === false) return { headers };
+  const options = tls === true ? {} : checkNames(tls, tlsOptionNames);
+  const serverName =
+    options.serverName === undefined ? undefined : checkedText(options.serverName, 'tls.serverName');
+  let material = materialOf(options);
+  const current = (): TlsMaterial => {
+    try {
+      material = materialOf(options);
+    } catch {
+      // A certificate and its key are replaced one after the other; the last pair that fitted serves meanwhile.
+    }
+    return material;
+  };
+  return { headers, serverName, tls: current };
+}
+
+/** One that was read from a file ends with a line break. The message never shows it. */
+function checkedToken(token: string): string {
+  const trimmed = checkedText(token, 'token').trim();
+  if (/^[!-~]{1,1024}$/.test(trimmed)) return trimmed;
+  throw new KvError('invalid-argument', 'token: one word as `kv users add` printed it is needed');
+}
+
+function materialOf(options: TlsOptions): TlsMaterial {
+  return tlsMaterialOf({
+    ca: pemOf(options, 'ca'),
+    cert: pemOf(options, 'cert'),
+    key: pemOf(options, 'key'),
+  });
+}
+
+function pemOf(options: TlsOptions, part: 'ca' | 'cert' | 'key'): Pem | undefined {
+  const name = `tls.${part}`;
+  const content = options[part];
+  const path = options[`${part}File`];
+  if (content !== undefined && path !== undefined) {
+    throw new KvError('invalid-argument', `${name}: either this or ${name}File is needed, not both`);
+  }
+  if (content !== undefined) return { name, text: savedText(Buffer.from(content), name) };
+  return path === undefined ? undefined : readPem(checkedText(path, `${name}File`));
+}
+
+function readPem(path: string): Pem {
+  let bytes: Buffer;
+  try {
+    bytes = readFileSync(path);
+  } catch (cause) {
+    const { code } = cause as NodeJS.ErrnoException;
+    // A key that was given in the place of its path must not reach a log.
+    const problem = path.includes('-----BEGIN')
+      ? 'a path is needed, not PEM'
+      : `${path} cannot be read (${String(code)})`;
+    throw new KvError('invalid-argument', `tls: ${problem}`);
+  }
+  return { name: path, text: savedText(bytes, path) };
+}
+
+function checkedText(value: unknown, name: string): string {
+  if (typeof value === 'string') return value;
+  throw new TypeError(`${name}: a string is needed, not ${nameOfType(value)}`);
+}

@@ -1,0 +1,131 @@
+/** Takes connections in plain text, with TLS, or both on one port, and hands them to whoever speaks the protocol. */
+import { createServer, type Server, type Socket } from 'node:net';
+import { createServer as createTlsServer, type PeerCertificate, type TLSSocket } from 'node:tls';
+
+import { type ConnectionEntry, ConnectionTable, type ConnectionTableLimits } from './connection-table.js';
+import type { Timers } from './ports.js';
+import type { RemoteEnd } from './served-method.js';
+import type { TlsMaterial } from './tls-material.adapter.js';
+
+/** As it is now: fake timers that a test installs later must not stop connections. */
+const { setImmediate } = globalThis;
+
+export interface ServerTls {
+  /** Asked for each new connection; those that stand are not disturbed when it changes. */
+  readonly material: () => TlsMaterial;
+  /** Callers are asked for a certificate. Whoever serves decides what those without one may do. */
+  readonly asksForCertificate: boolean;
+  readonly acceptsPlainText: boolean;
+}
+
+export interface AcceptorOptions {
+  readonly protocol: 'h2' | 'http/1.1';
+  readonly tls?: ServerTls | undefined;
+  readonly limits: ConnectionTableLimits;
+}
+
+export interface Accepted {
+  readonly socket: Socket;
+  readonly remote: RemoteEnd;
+  readonly entry: ConnectionEntry;
+}
+
+/** The first byte of TLS, with which no HTTP begins. */
+const handshakeRecord = 0x16;
+
+export class Acceptor {
+  readonly table: ConnectionTable;
+  readonly #options: AcceptorOptions;
+  readonly #onAccepted: (accepted: Accepted) => void;
+  /** By their addresses: nothing else that is public ties a TLS socket to the socket under it. */
+  readonly #open = new Map<string, { socket: Socket; readonly entry: ConnectionEntry }>();
+  readonly #tlsServers = new WeakMap<TlsMaterial, Server>();
+
+  constructor(
+    options: AcceptorOptions,
+    ports: { readonly timers: Timers; readonly onAccepted: (accepted: Accepted) => void },
+  ) {
+    this.table = new ConnectionTable(options.limits, ports);
+    this.#options = options;
+    this.#onAccepted = ports.onAccepted;
+  }
+
+  createServer(): Server {
+    return createServer({ noDelay: true }, (socket) => this.#connected(socket));
+  }
+
+  /** Ends every connection. */
+  close(): void {
+    for (const { socket, entry } of this.#open.values()) {
+      entry.closed();
+      setImmediate(() => socket.destroy());
+    }
+  }
+
+  #connected(socket: Socket): void {
+    const addresses = addressesOf(socket);
+    // In the next turn: the connection that is dropped may be the one that is being read.
+    const entry = this.table.add(() => setImmediate(() => connection.socket.destroy()));
+    const connection = { socket, entry };
+    this.#open.set(addresses, connection);
+    socket.on('error', () => undefined); // `close` follows.
+    socket.once('close', () => {
+      entry.closed();
+      if (this.#open.get(addresses) === connection) this.#open.delete(addresses);
+    });
+    const { tls } = this.#options;
+    if (tls === undefined) this.#accept(socket, { isEncrypted: false });
+    else if (tls.acceptsPlainText) this.#tellApart(socket, tls);
+    else this.#tlsServer(tls).emit('connection', socket);
+  }
+
+  #tellApart(socket: Socket, tls: ServerTls): void {
+    socket.once('readable', () => {
+      const first = socket.read() as Buffer | null;
+      if (first === null) return; // It has ended.
+      socket.unshift(first);
+      if (first[0] === handshakeRecord) this.#tlsServer(tls).emit('connection', socket);
+      else this.#accept(socket, { isEncrypted: false });
+    });
+  }
+
+  #tlsServer(tls: ServerTls): Server {
+    const material = tls.material();
+    const known = this.#tlsServers.get(material);
+    if (known !== undefined) return known;
+    const server = createTlsServer({
+      ...material.options,
+      ALPNProtocols: [this.#options.protocol],
+      requestCert: tls.asksForCertificate,
+      rejectUnauthorized: false,
+    });
+    server.on('secureConnection', (socket) =>
+      this.#accept(socket, { isEncrypted: true, ...certificateOf(socket) }),
+    );
+    this.#tlsServers.set(material, server);
+    return server;
+  }
+
+  #accept(socket: Socket, facts: Omit<RemoteEnd, 'address'>): void {
+    const connection = this.#open.get(addressesOf(socket));
+    const address = socket.remoteAddress;
+    if (connection?.entry.isOpen !== true || address === undefined) {
+      socket.destroy();
+      return;
+    }
+    connection.socket = socket;
+    this.#onAccepted({ socket, entry: connection.entry, remote: { ...facts, address } });
+  }
+}
+
+function certificateOf(socket: TLSSocket): Pick<RemoteEnd, 'certificate' | 'certificateProblem'> {
+  // `authorized` alone is not enough: a resumed session without any certificate has it, too.
+  const certificate = socket.getPeerCertificate() as Partial<PeerCertificate> | null;
+  if (certificate?.raw === undefined) return {};
+  if (!socket.authorized) return { certificateProblem: String(socket.authorizationError) };
+  return { certificate: { units: [certificate.subject?.OU ?? []].flat() } };
+}
+
+function addressesOf({ localAddress, remoteAddress, remotePort }: Socket): string {
+  return [localAddress, remoteAddress, remotePort].join(' ');
+}

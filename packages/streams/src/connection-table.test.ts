@@ -1,0 +1,53 @@
+import { describe, expect, it } from '@jest/globals';
+import { createManualClock, createManualTimers } from '@kv/testing';
+
+import { ConnectionTable } from './connection-table.js';
+
+function setUp() {
+  const timers = createManualTimers(createManualClock());
+  const table = new ConnectionTable(
+    { connectionsMax: 3, handshakeMs: 10, idleMs: 100, heldBytesMax: 1_000 },
+    { timers },
+  );
+  const dropped: string[] = [];
+  const add = (name: string) => table.add((reason) => dropped.push(`${name}: ${reason}`));
+  return { timers, table, dropped, add };
+}
+
+describe('connections to a server', () => {
+  it('are dropped without a handshake or without a call, and never during a call', () => {
+    const { timers, dropped, add } = setUp();
+    add('mute');
+    add('idle').established();
+    const busy = add('busy');
+    busy.callBegan();
+    timers.advance(1_000);
+    expect(dropped).toEqual(['mute: handshake', 'idle: idle']);
+    busy.callEnded();
+    timers.advance(100);
+    expect(dropped.at(-1)).toBe('busy: idle');
+  });
+
+  it('make way for a newcomer only while they have not proven themselves', () => {
+    const { dropped, add } = setUp();
+    add('user').proven();
+    add('stranger');
+    add('member').proven();
+    add('newcomer').proven();
+    expect(add('one too many').isOpen).toBe(false);
+    expect(dropped).toEqual(['stranger: connections', 'one too many: connections']);
+  });
+
+  it('lose strangers and then the one that holds most when memory runs short, whoever asked for the last byte', () => {
+    const { table, dropped, add } = setUp();
+    const [modest, hoarder] = [add('modest'), add('hoarder')];
+    for (const user of [modest, hoarder]) user.proven();
+    add('stranger').hold(1);
+    hoarder.hold(990);
+    modest.hold(20);
+    hoarder.hold(-990);
+    hoarder.closed();
+    expect(dropped).toEqual(['stranger: memory', 'hoarder: memory']);
+    expect([table.size, table.heldBytes]).toEqual([1, 20]);
+  });
+});

@@ -1,0 +1,49 @@
+import { connect as connectPlain, isIP, type Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+
+import type { Endpoint } from './endpoint.js';
+import type { TlsMaterial } from './tls-material.adapter.js';
+
+/** How the calling end proves itself, and checks whom it calls. */
+export interface Credentials {
+  /** Asked for each new connection, so that renewed certificates are used. Default: plain text. */
+  readonly tls?: (() => TlsMaterial) | undefined;
+  /** What the peer's certificate must name. Default: the host that is called. */
+  readonly serverName?: string | undefined;
+  /** A peer that speaks no TLS is called in plain text, and without `headers`. */
+  readonly mayFallBack?: boolean | undefined;
+  /** Asked for each call. */
+  readonly headers?: (() => Readonly<Record<string, string>>) | undefined;
+}
+
+export function dial({ host, port }: Endpoint, { tls, serverName }: Credentials): Socket {
+  if (tls === undefined) return connectPlain({ host, port, noDelay: true });
+  // RFC 6066 allows neither an address nor a final dot here.
+  const servername = serverName ?? (isIP(host) === 0 ? host.replace(/\.$/, '') : '');
+  const secureContext = tls().context;
+  return connectTls({
+    host,
+    port,
+    servername,
+    secureContext,
+    ALPNProtocols: ['h2'],
+    rejectUnauthorized: true,
+  }).setNoDelay();
+}
+
+/** Whether a handshake failed because the answer was no TLS. A certificate that is refused is another matter. */
+export function speaksNoTls(error: unknown): boolean {
+  return /WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG/.test(codeOf(error));
+}
+
+/** Why an attempt to connect failed, for people. */
+export function dialFailure(error: Error | undefined, { tls }: Credentials): string {
+  if (speaksNoTls(error)) return 'it does not speak TLS';
+  const wasHungUpOn = error === undefined || /ECONNRESET|EPIPE|ERR_HTTP2_ERROR/.test(codeOf(error));
+  const reason = error?.message ?? 'it closed the connection';
+  return wasHungUpOn && tls === undefined ? `${reason} (does it need TLS?)` : reason;
+}
+
+function codeOf(error: unknown): string {
+  return String((error as NodeJS.ErrnoException | undefined)?.code);
+}
