@@ -7,6 +7,8 @@ interface Flags {
   readonly nodes: number;
   readonly basePort: number;
   readonly dataDir: string;
+  readonly httpPort: number;
+  readonly http: boolean;
 }
 
 /**
@@ -20,14 +22,21 @@ export function parseArguments(words: readonly string[], invocation: Invocation)
     .option('--nodes <count>', 'how many nodes', wholeNumber, 3)
     .option('--base-port <port>', 'port of the first node; the others follow', wholeNumber, 50_051)
     .option('--data-dir <directory>', 'where the nodes keep their data', invocation.dataDirectory)
+    .option(
+      '--http-port <port>',
+      'of the first node, for the console and metrics; 0 = free ones',
+      wholeNumber,
+      0,
+    )
+    .option('--no-http', 'without the console and metrics')
     .argument('[words...]')
     .usage('[options]')
     .configureOutput({ outputError: (text, write) => write(text.replace(/^error: /, '')) })
     .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2));
   command.parse(words, { from: 'user' });
   if (command.args.length > 0) command.error(bareWord(command.args, invocation));
-  const { nodes, basePort, dataDir } = command.opts<Flags>();
-  return { nodes, basePort, dataDirectory: dataDir };
+  const { nodes, basePort, dataDir, httpPort, http } = command.opts<Flags>();
+  return { nodes, basePort, dataDirectory: dataDir, httpPort: http ? httpPort : undefined };
 }
 
 /** npm keeps options for itself and passes on only what follows them, unless `--` stands before. */

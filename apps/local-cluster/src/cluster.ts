@@ -3,13 +3,15 @@ import { join } from 'node:path';
 import { prepareDirectory, readShape, requireSameShape } from './data-directory.js';
 import { createLocalNode, type LocalNode } from './node-process.js';
 import { type LocalClusterOptions, resolveOptions } from './options.js';
-import { findFreePorts, portsFrom, requireFreePorts } from './ports.js';
+import { chooseHttpPort, findFreePorts, portsFrom, requireFreePorts } from './ports.js';
 
 export interface LocalCluster {
   /** In the order of their ids: node1, node2, ... */
   readonly nodes: readonly LocalNode[];
   /** host:port of each, for a client. */
   readonly endpoints: readonly string[];
+  /** Of the console of each, if `httpPort` was given. */
+  readonly consoleUrls: readonly string[];
   /** Ends every node in order (SIGTERM, later SIGKILL); the data stays. */
   stop(): Promise<void>;
 }
@@ -30,6 +32,9 @@ export async function startLocalCluster(options: LocalClusterOptions): Promise<L
   const shape = { nodes: count, basePort };
   requireSameShape(dataDirectory, old, shape);
   await requireFreePorts(basePort, count);
+  const httpPorts =
+    options.httpPort === undefined ? [] : portsFrom(await chooseHttpPort(options.httpPort, shape), count);
+  const httpFlags = httpPorts.map((port) => ['--http-port', String(port)]);
 
   const members = portsFrom(basePort, count).map((port, index) => ({ id: `node${index + 1}`, port }));
   await prepareDirectory(
@@ -38,18 +43,19 @@ export async function startLocalCluster(options: LocalClusterOptions): Promise<L
     shape,
   );
   const peers = members.map(({ id, port }) => `${id}@127.0.0.1:${port}`).join(',');
-  const nodes = members.map(({ id, port }) =>
+  const nodes = members.map(({ id, port }, index) =>
     createLocalNode({
       id,
       port,
       dataDirectory: join(dataDirectory, id),
-      arguments: ['--peers', peers, ...resolved.nodeArguments],
+      arguments: ['--peers', peers, ...(httpFlags[index] ?? []), ...resolved.nodeArguments],
       execArguments: resolved.execArguments,
     }),
   );
   const cluster: LocalCluster = {
     nodes,
     endpoints: nodes.map(({ address }) => address),
+    consoleUrls: httpPorts.map((port) => `http://127.0.0.1:${port}/`),
     async stop() {
       await Promise.all(nodes.map((node) => node.stop()));
     },

@@ -73,6 +73,9 @@ const perNodeVariables = new Set([
   'KV_DATA_DIR',
   'KV_PEERS',
   'KV_JOIN',
+  'KV_HTTP_HOST',
+  'KV_HTTP_PORT',
+  'KV_CONFIG',
 ]);
 
 interface Running {
@@ -152,6 +155,9 @@ function openLog(id: string, path: string): number {
 }
 
 function nodeEnvironment(): NodeJS.ProcessEnv {
-  const kept = Object.entries(process.env).filter(([name]) => !perNodeVariables.has(name));
+  // KV_TLS_CA and its like are there for the kv command and another cluster: this one speaks plain text.
+  const kept = Object.entries(process.env).filter(
+    ([name]) => !perNodeVariables.has(name) && !name.startsWith('KV_TLS_'),
+  );
   return { ...Object.fromEntries(kept), KV_EXIT_WITH_PARENT: '1' };
 }

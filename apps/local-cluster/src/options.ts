@@ -11,6 +11,8 @@ export interface LocalClusterOptions {
   readonly nodes?: number;
   /** Port of node1; the others follow. Default 50051; 0 = whatever ports are free. */
   readonly basePort?: number;
+  /** Port of node1 for the console and metrics; the others follow. 0 = whatever ports are free. Default: none. */
+  readonly httpPort?: number | undefined;
   /** Default 3, or the number of nodes if that is smaller. */
   readonly replicationFactor?: number;
   /** Default: the node's own, which is `always`. */
@@ -39,6 +41,7 @@ export function resolveOptions(options: LocalClusterOptions): ResolvedOptions {
   const { nodes = 3, basePort = 50_051, replicationFactor = Math.min(3, nodes), durability } = options;
   checkRange('nodes', nodes, 1, nodesMax);
   if (basePort !== 0) checkRange('base-port', basePort, 1, portMax - nodes + 1);
+  checkRange('http-port', options.httpPort ?? 0, 0, portMax - nodes + 1);
   if (options.dataDirectory === '') {
     throw new KvError('invalid-argument', '--data-dir must name a directory, it is empty');
   }

@@ -40,6 +40,8 @@ async function run(invocation: Invocation): Promise<void> {
   process.stdout.write(
     `cluster ready: ${endpoints.join(',')}\n${commandsToTry(endpoints, invocation.kvCommand)}`,
   );
+  const [url] = cluster.consoleUrls;
+  if (url !== undefined) process.stderr.write(`The console is at ${url} and metrics at ${url}metrics\n`);
   process.stderr.write(`The data is in ${resolve(options.dataDirectory)}. Ctrl-C stops the cluster.\n`);
   const allEnded = Promise.all(
     nodes.map(async ({ id, exit }) => {

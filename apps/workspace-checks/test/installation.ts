@@ -54,6 +54,7 @@ async function copyAsRepository(clone: string): Promise<void> {
 
 export interface RunningCluster {
   readonly endpoints: string;
+  readonly consoleUrl: string;
   /** What it says can be typed next. */
   readonly commands: readonly string[];
   /** Ctrl-C; resolves with the exit code. */
@@ -64,11 +65,15 @@ export async function startInstalledCluster(
   { folder }: Installation,
   basePort: number,
 ): Promise<RunningCluster> {
-  const child = spawn('node_modules/.bin/kv-cluster', ['--base-port', String(basePort)], {
-    cwd: folder,
-    env: environmentOfAUser(),
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
+  const child = spawn(
+    'node_modules/.bin/kv-cluster',
+    ['--base-port', String(basePort), '--http-port', String(basePort + 3)],
+    {
+      cwd: folder,
+      env: environmentOfAUser(),
+      stdio: ['ignore', 'pipe', 'inherit'],
+    },
+  );
   const exited = once(child, 'exit') as Promise<[number | null]>;
   const first = once(child.stdout.setEncoding('utf8'), 'data') as Promise<[string]>;
   const ended = exited.then(() => Promise.reject(new Error('kv-cluster ended instead of serving')));
@@ -76,6 +81,7 @@ export async function startInstalledCluster(
   const [ready = '', ...commands] = output.trimEnd().split('\n');
   return {
     endpoints: ready.replace('cluster ready: ', ''),
+    consoleUrl: `http://127.0.0.1:${basePort + 3}/`,
     commands: commands.map((line) => line.trim()),
     stop: async () => {
       child.kill('SIGINT');

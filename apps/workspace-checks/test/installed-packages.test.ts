@@ -16,7 +16,7 @@ import {
 
 const workspace = join(import.meta.dirname, '../../..');
 const manifests = publicPackages();
-const parts = ['@kv/replication', '@kv/streams'];
+const parts = ['@kv/access', '@kv/console', '@kv/replication', '@kv/streams'];
 /** Applications have a use for them; the others are parts of nodes and clients, and show no example. */
 const packages = manifests
   .map(({ folder, manifest }) => ({ name: manifest.name, folder }))
@@ -37,7 +37,7 @@ beforeAll(async () => {
   installation = await installFromClone();
   broughtAlong = libraries.filter((name) => existsSync(join(installation.folder, 'node_modules', name)));
   await installation.add(libraries.map((name) => `${name}@${dependencies[name]}`));
-  cluster = await startInstalledCluster(installation, await findFreePorts(3));
+  cluster = await startInstalledCluster(installation, await findFreePorts(6));
 }, 600_000);
 
 afterAll(() => installation.remove());
@@ -52,6 +52,13 @@ describe('npm install git+file:///path/to/clone in an empty folder', () => {
     const outputs: string[] = [];
     for (const command of cluster.commands) outputs.push(await installation.run('sh', ['-c', command]));
     expect(outputs).toEqual([expect.anything(), 'hello\n', expect.stringContaining('node3')]);
+  });
+
+  it('gives nodes that serve the console, and a command that makes certificates', async () => {
+    const textAt = async (path: string) => (await fetch(new URL(path, cluster.consoleUrl))).text();
+    const [, script = 'none'] = /<script[^>]* src="(.*?)"/.exec(await textAt('/')) ?? [];
+    expect(await textAt(script)).toContain('kv console');
+    expect(await installation.run('node_modules/.bin/kv', ['certs', 'create', 'certs'])).toContain('ca.crt');
   });
 
   it('leaves the libraries that adapters are for to the application', () => {
