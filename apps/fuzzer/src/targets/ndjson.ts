@@ -1,0 +1,77 @@
+import { deepEqual } from 'node:assert/strict';
+import { Readable } from 'node:stream';
+
+import { hasCode } from '@kv/errors';
+
+import { parseRecordLine, readImport, recordFields, UnreadableInputError } from '../internals.js';
+import { cut, mutate, some } from '../mutate.js';
+import { type Target, unlessRefused } from '../target.js';
+import { nowMs } from './records.js';
+
+const lines = [
+  { key: 'é}"', value: '{\\\n😀' },
+  { keyBase64: '/w==', valueBase64: '/v8=', ttlMs: 60_000 },
+  { key: 'k', value: '', expiresAtMs: nowMs + 1, batch: { a: [1] } },
+  { key: 'k', tombstone: true },
+];
+const words = [
+  '\ufeff',
+  '\r\n',
+  '\n',
+  '\\ud800',
+  '"',
+  '\\',
+  '{',
+  '}',
+  '[',
+  'e99',
+  '-',
+  '.5',
+  '"ttlMs":"1",',
+  '"__proto__":{},',
+  '"value":null,',
+];
+
+/** What it takes is exported as a line that means the same. */
+export const ndjsonLine: Target = {
+  cases: 70_000,
+  run(random) {
+    const bytes = mutate(Buffer.from(JSON.stringify(random.pick(lines))), random, words);
+    const read = unlessRefused(
+      () => parseRecordLine(bytes, nowMs),
+      (error) =>
+        hasCode(error, 'invalid-argument') || /^TypeError: \w+Ms: a number is needed/.test(String(error)),
+    );
+    if (read?.value === undefined) return read !== undefined;
+    const exported = recordFields({ ...read, value: read.value });
+    const again = parseRecordLine(Buffer.from(JSON.stringify(exported)), nowMs);
+    deepEqual(recordFields({ ...again, value: again.value! }), exported);
+    return true;
+  },
+};
+
+/** The same records come out wherever the input is cut. */
+export const ndjsonFile: Target = {
+  cases: 20_000,
+  async run(random) {
+    const objects = some(random, () => JSON.stringify(random.pick(lines), undefined, random.pick([0, 0, 1])));
+    const text =
+      random.pick(['', '\ufeff']) +
+      random.pick([objects.join('\n'), objects.join('\r\n'), `[${objects.join()}]`]);
+    const bytes = mutate(Buffer.from(text, random.pick(['utf8', 'utf8', 'utf16le'] as const)), random, words);
+    const whole = await split([bytes]);
+    deepEqual(await split(cut(bytes, random)), whole);
+    return whole.problem === undefined;
+  },
+};
+
+async function split(chunks: readonly Buffer[]): Promise<{ records: unknown[]; problem?: string }> {
+  const records: unknown[] = [];
+  try {
+    for await (const each of readImport(Readable.from(chunks), { bytesMax: 80 })) records.push(each);
+    return { records };
+  } catch (error) {
+    if (error instanceof UnreadableInputError) return { records, problem: error.message };
+    throw error;
+  }
+}

@@ -1,0 +1,47 @@
+import { deepEqual, equal } from 'node:assert/strict';
+
+import { hasCode } from '@kv/errors';
+import { timestampOf } from '@kv/hlc';
+import { countRecords, encodeRecord, hashKey, readRecords } from '@kv/storage';
+import type { SeededRandom } from '@kv/testing';
+
+import { mutate, someBytes } from '../mutate.js';
+import { type Target, unlessRefused } from '../target.js';
+
+export const nowMs = 1_800_000_000_000;
+
+export function someRecord(random: SeededRandom): Uint8Array {
+  const tombstone = random.below(4) === 0;
+  return encodeRecord({
+    key: someBytes(random),
+    value: tombstone ? Buffer.alloc(0) : someBytes(random),
+    version: { timestamp: timestampOf(nowMs - random.below(1_000)), node: random.uint32() },
+    tombstone,
+    expiresAtMs: tombstone ? 0 : random.pick([0, nowMs + 60_000]),
+    operationId: random.below(2) === 0 ? undefined : Buffer.alloc(16, random.uint32()),
+  });
+}
+
+/** Makes the checksum of a record or a header right again; else it would stop nearly every case before the checks behind it. */
+export function reseal(bytes: Buffer): Buffer {
+  if (bytes.length >= 4) bytes.writeUInt32LE(hashKey(bytes.subarray(4)));
+  return bytes;
+}
+
+export const isCorrupt = (error: unknown): boolean => hasCode(error, 'corrupt');
+
+/** What it takes is exactly what the encoder makes of the same fields. */
+export const record: Target = {
+  cases: 120_000,
+  run(random) {
+    const damaged = mutate(someRecord(random), random);
+    const bytes = random.below(8) === 0 ? damaged : reseal(damaged);
+    const count = countRecords(bytes);
+    const records = unlessRefused(() => readRecords(bytes), isCorrupt);
+    if (records === undefined) return false;
+    equal(records.length, count);
+    for (const each of records)
+      if (!each.isRemainder) deepEqual(Buffer.from(encodeRecord(each)), Buffer.from(each.bytes));
+    return true;
+  },
+};

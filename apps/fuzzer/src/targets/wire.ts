@@ -1,0 +1,131 @@
+/** What arrives from clients and nodes: each reader is compared with a plain one. */
+import { deepEqual, equal } from 'node:assert/strict';
+
+import {
+  decodeDirectly,
+  encodeDirectly,
+  framed,
+  type OperationFields,
+  readSessionRequest,
+  SessionRequest,
+  SessionResponse,
+} from '@kv/proto';
+import { FrameReader, UnreadableFrame } from '@kv/streams';
+import type { SeededRandom } from '@kv/testing';
+
+import { cut, edges, mutate, some, someBytes } from '../mutate.js';
+import { type Target, unlessRefused } from '../target.js';
+
+const requests = ['get', 'put', 'delete', 'ticket', 'replicaRead', 'replicaWrite'] as const;
+
+/** An operation or a result: each takes the fields that it has. */
+function item(random: SeededRandom) {
+  const time = random.pick([0, 2 ** 32, 0x1f_7f_ff_ff_7f_ff_ff]);
+  const version = { timestamp: time, node: random.pick(edges) };
+  const fields = {
+    key: someBytes(random),
+    value: someBytes(random),
+    consistency: random.below(5),
+    ttlMs: random.pick(edges),
+    omitPrevious: random.below(2) === 0,
+    stampAbove: time,
+    serverTime: time,
+    version,
+    ticket: version,
+  };
+  return { id: random.pick(edges), timeoutMs: random.pick(edges), [random.pick(requests)]: fields };
+}
+
+/** What it takes, the generated code reads alike. */
+export const sessionRequest: Target = {
+  cases: 120_000,
+  run(random) {
+    const request = SessionRequest.create({
+      operations: some(random, () => item(random)),
+      cancelled: [random.pick(edges)],
+    });
+    const bytes = mutate(encodeDirectly(SessionRequest, request), random);
+    const read: OperationFields[] = [];
+    const cancelled = unlessRefused(
+      () => readSessionRequest(bytes, (fields) => read.push({ ...fields })),
+      (error) => error instanceof RangeError,
+    );
+    if (cancelled === undefined) return false;
+    // The generated code misreads numbers of 32 bits that are written longer than they need to be.
+    if (/[\x80-\xff]{5}|\x80{4}/.test(bytes.toString('latin1'))) return true;
+    const plain = SessionRequest.decode(bytes);
+    deepEqual([cancelled, read.length], [plain.cancelled, plain.operations.length]);
+    for (const [index, operation] of plain.operations.entries()) {
+      const fields = read[index]!;
+      deepEqual([fields.id, fields.timeoutMs], [operation.id, operation.timeoutMs]);
+      equal(
+        fields.request === undefined,
+        requests.every((name) => operation[name] === undefined),
+      );
+      for (const [name, value] of Object.entries(
+        fields.request === undefined ? {} : operation[fields.request]!,
+      )) {
+        const own = fields[(name === 'version' ? 'ticket' : name) as keyof OperationFields];
+        equal(
+          JSON.stringify(own instanceof Uint8Array ? Buffer.from(own) : own),
+          JSON.stringify(value),
+          name,
+        );
+      }
+    }
+    return true;
+  },
+};
+
+export const sessionResponse: Target = {
+  cases: 60_000,
+  run(random) {
+    const bytes = mutate(
+      encodeDirectly(SessionResponse, SessionResponse.create({ results: some(random, () => item(random)) })),
+      random,
+    );
+    const direct = unlessRefused(
+      () => decodeDirectly(SessionResponse, bytes),
+      (error) => !(error instanceof TypeError),
+    );
+    deepEqual(
+      direct,
+      unlessRefused(
+        () => SessionResponse.decode(bytes),
+        () => true,
+      ),
+    );
+    return direct !== undefined;
+  },
+};
+
+const bytesMax = 64;
+
+export const frames: Target = {
+  cases: 100_000,
+  run(random) {
+    const bytes = mutate(Buffer.concat(some(random, () => framed(someBytes(random).subarray(1)))), random);
+    const messages: Buffer[] = [];
+    const reader = new FrameReader({ bytesMax, onMessage: (message) => messages.push(message) });
+    const readAll = (): boolean => {
+      for (const chunk of cut(bytes, random)) reader.push(chunk);
+      return reader.isWithinMessage;
+    };
+    const isCutShort = unlessRefused(readAll, (error) => error instanceof UnreadableFrame);
+    deepEqual({ messages, isCutShort }, plainFrames(bytes));
+    return isCutShort === false;
+  },
+};
+
+function plainFrames(bytes: Buffer): { messages: Buffer[]; isCutShort: boolean | undefined } {
+  const messages: Buffer[] = [];
+  let rest = bytes;
+  while (rest.length >= 5) {
+    const length = rest.readUInt32BE(1);
+    if (rest[0] !== 0 || length > bytesMax) return { messages, isCutShort: undefined };
+    if (rest.length < 5 + length) break;
+    messages.push(rest.subarray(5, 5 + length));
+    rest = rest.subarray(5 + length);
+  }
+  return { messages, isCutShort: rest.length > 0 };
+}
