@@ -113,3 +113,12 @@ it.each([
   expect(await isServed()).toBe(true);
   expect(await metrics()).toContain('kv_connections_dropped_total{limit="memory"} 1\n');
 });
+
+it('tells a client that its request for reflection is garbage, and goes on', async () => {
+  const { client, isServed } = await setUp();
+  const path = '/grpc.reflection.v1.ServerReflection/ServerReflectionInfo';
+  await expect(client.first(path, Buffer.from([0xff, 0xff]), as('u'))).rejects.toMatchObject({
+    code: 'invalid-argument',
+  });
+  expect(await isServed()).toBe(true);
+});

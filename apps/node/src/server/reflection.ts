@@ -9,6 +9,7 @@ import { ServerReflection, ServerReflectionService } from 'nice-grpc-server-refl
 
 import { publicRequestBytesMax } from '../limits.js';
 import type { ServedMethod } from '@kv/streams';
+import { decoded } from './single-call.js';
 
 export const serviceNames: readonly string[] = [
   KVDefinition.fullName,
@@ -30,7 +31,7 @@ export function reflectionMethods(): readonly (readonly [string, ServedMethod])[
     open: (call) => {
       let answered = Promise.resolve();
       const answer = async (message: Buffer): Promise<void> => {
-        const requests = one(requestDeserialize(message));
+        const requests = one(decoded({ decode: requestDeserialize }, message));
         for await (const response of service.serverReflectionInfo(requests, undefined as never))
           call.send(responseSerialize(response));
       };

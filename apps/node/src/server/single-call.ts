@@ -99,7 +99,7 @@ export function method(
 }
 
 /** @throws KvError `invalid-argument`, not applied */
-function decoded(type: Method['requestType'], bytes: Buffer): unknown {
+export function decoded<Request>(type: { decode(bytes: Buffer): Request }, bytes: Buffer): Request {
   try {
     return type.decode(bytes);
   } catch (error) {
