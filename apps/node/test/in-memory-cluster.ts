@@ -81,7 +81,8 @@ export function createInMemoryCluster(count: number): InMemoryCluster {
       nodes.splice(old < 0 ? nodes.length : old, old < 0 ? 0 : 1, node);
       return node;
     },
-    status: (id) => services.get(id)!.cluster.status({}, undefined as never),
+    status: (id) =>
+      services.get(id)!.cluster.status({}, { signal: new AbortController().signal, metadata: new Map() }),
     copyDisk: (id) => fileSystems.get(id)!.crash(),
     putDisk: (id, disk = createMemoryFileSystem()) => void fileSystems.set(id, disk),
     setClock: (id, ms) => void aheadMs.set(id, ms),
