@@ -2,7 +2,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { describe, expect, it } from '@jest/globals';
 
-import { eventually } from './eventually.js';
 import { inFlight, range } from './in-flight.js';
 import { runKv, startKv } from './run-command.js';
 import { createStage } from './stage.js';
@@ -25,30 +24,26 @@ describe('import', () => {
     const { child } = started;
     const input = child.stdin!;
 
-    // The lines come in batches, so that every kill falls into the import: the last batch waits for the last kill.
+    // The lines come in batches, so that every kill falls into the import: each kill has its share, however long a start takes.
     let fed = 0;
     const feed = async (): Promise<void> => {
       const lines = range(batchSize).map((i) => `${JSON.stringify(record(fed + i))}\n`);
       fed += batchSize;
       if (!input.write(lines.join(''))) await new Promise((resolve) => input.once('drain', resolve));
     };
-    const lastKill = new AbortController();
-    const feeding = (async () => {
-      while (!lastKill.signal.aborted && fed < recordCount - batchSize) {
+    const feedSlowly = async (batches: number): Promise<void> => {
+      for (let left = batches; left > 0; left -= 1) {
         await feed();
         await sleep(30);
       }
-    })();
+    };
     for (const node of cluster.nodes) {
-      await sleep(300);
-      await node.kill();
-      const before = fed;
-      await eventually('records go in without it', () => fed > before + 4 * batchSize);
+      await feedSlowly(10);
+      await Promise.all([feed(), node.kill()]);
+      await feedSlowly(5);
       expect(child.exitCode).toBeNull();
-      await startAgain([node]);
+      await Promise.all([feedSlowly(45), startAgain([node])]);
     }
-    lastKill.abort();
-    await feeding;
     while (fed < recordCount) await feed();
     input.end();
     expect(await started.outcome).toMatchObject({ exitCode: 0 });
