@@ -386,9 +386,6 @@ importers:
       prom-client:
         specifier: 15.1.3
         version: 15.1.3
-      yaml:
-        specifier: 'catalog:'
-        version: 2.9.1
     devDependencies:
       '@grpc/grpc-js':
         specifier: 'catalog:'

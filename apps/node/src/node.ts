@@ -12,7 +12,6 @@ import { formatEndpoint, parseEndpoint } from '@kv/streams';
 import type { Member } from './cluster/members.js';
 import type { NodeComposition } from './composition.js';
 import { StartFailure } from './errors.js';
-import { openHttpPort } from './http/open-http-port.js';
 import { drainMs } from './limits.js';
 import { type NodeParts, openNodeParts } from './node-parts.js';
 import { connectionLimitsOf, defaults, type NodeOptions, timingOf } from './options.js';
@@ -119,17 +118,16 @@ async function bringOnline(
     { id: identity.id, address, port: listener.port, clusterId: identity.clusterId, member: placement.self },
     'listening',
   );
-  const httpPort = await openHttpPort(options, ports, { ...sources, ...served, listener, address, teardown });
-  parts.membership.start({
-    onAdmitted: () => {
-      parts.background.rebuilder.wake();
-      parts.background.antiEntropy.wake();
-      serving.admitted();
-    },
-    onLoss: () => parts.background.rebuilder.restart(),
-    onShown: (member) => serving.reachedBy(member),
+  // Loaded only if it is wanted: prom-client would delay the start of every node.
+  const http = options.httpPort === undefined ? undefined : await import('./http/open-http-port.js');
+  const httpPort = await http?.openHttpPort(options, ports, {
+    ...sources,
+    ...served,
+    listener,
+    address,
+    teardown,
   });
-  parts.background.start();
+  startOwnWork(parts, serving);
   serving.start((isServing) => listener.setServing(isServing));
   teardown.defer(() => serving.stop());
   return {
@@ -152,6 +150,19 @@ async function bringOnline(
       return teardown.run();
     },
   };
+}
+
+function startOwnWork(parts: NodeParts, serving: Serving): void {
+  parts.membership.start({
+    onAdmitted: () => {
+      parts.background.rebuilder.wake();
+      parts.background.antiEntropy.wake();
+      serving.admitted();
+    },
+    onLoss: () => parts.background.rebuilder.restart(),
+    onShown: (member) => serving.reachedBy(member),
+  });
+  parts.background.start();
 }
 
 /** A node listens where its peers look for it, unless it was told otherwise. */

@@ -8,9 +8,10 @@
  *         write: ["cart:"]
  */
 import { KvError } from '@kv/errors';
-import { type Document, parseDocument, type YAMLMap } from 'yaml';
+import type { Document, YAMLMap } from 'yaml';
 
 import { Grants, type Right, rights } from './grants.js';
+import { parseYaml } from './yaml.adapter.js';
 
 export interface UserEntry extends Readonly<Record<Right, readonly string[]>> {
   readonly name: string;
@@ -66,11 +67,7 @@ export function withoutUser(file: UsersFile, name: string): string {
 }
 
 function documentOf({ text }: UsersFile): Document {
-  const document = parseDocument(text, { stringKeys: true });
-  // A warning, too: `!admin` is an unknown tag on the empty prefix, which would grant every key.
-  const [problem] = [...document.errors, ...document.warnings];
-  if (problem !== undefined) throw new Error(problem.message.replace(/:?\n.*/s, ''));
-  return document;
+  return parseYaml(text, { stringKeys: true });
 }
 
 function checkedText(document: Document, { name, text: before }: UsersFile): string {

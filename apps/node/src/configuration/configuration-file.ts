@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path';
 
+import { parseYaml } from '@kv/access';
 import { savedText } from '@kv/arguments';
-import { parseDocument } from 'yaml';
 
 import { StartFailure } from '../errors.js';
 import { settings } from './settings.js';
@@ -20,9 +20,7 @@ export function readConfigurationFile(
     const text = savedText(readFile(path), 'its content');
     // As a failed copy leaves it; the node would start without its TLS and users.
     if (text.trim() === '') throw new Error('the file is empty');
-    const document = parseDocument(text, { schema: 'failsafe' });
-    const [problem] = [...document.errors, ...document.warnings];
-    if (problem !== undefined) throw new Error(problem.message.replace(/:?\n.*/s, ''));
+    const document = parseYaml(text, { schema: 'failsafe' });
     const content: unknown = document.toJS({ mapAsMap: true }) || new Map();
     if (!(content instanceof Map)) throw new Error('expected YAML or JSON with lines such as "port: 50051"');
     const entries = [...(content as Map<string, unknown>)];

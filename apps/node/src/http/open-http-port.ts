@@ -20,14 +20,13 @@ interface HttpSources extends ServiceSources, Served {
   readonly teardown: Teardown;
 }
 
-/** @returns the port, if one is wanted @throws StartFailure */
+/** @returns the port @throws StartFailure */
 export async function openHttpPort(
   options: NodeOptions,
   ports: NodePorts,
   sources: HttpSources,
-): Promise<number | undefined> {
-  const { httpPort, httpHost: host = defaults.httpHost } = options;
-  if (httpPort === undefined) return undefined;
+): Promise<number> {
+  const { httpPort = 0, httpHost: host = defaults.httpHost } = options;
   const { http, clock, timers, logger } = ports;
   if (http === undefined) throw new StartFailure('usage', 'httpPort: the ports of this node have no HTTP');
   const { parts, security, members, cluster, meter, teardown } = sources;
