@@ -58,6 +58,9 @@ export const queueRequestsMax = 16_384;
 /** Bytes of operations under way to one node, unless one alone is larger. */
 export const queueBytesMax = 4 * 1024 * 1024;
 
+/** Bytes that may be under way to one node however late it answers. Fewer would spare it nothing, and a backlog would never drain. */
+export const queueBytesLeast = 32 * 1024;
+
 /** An answer after this is late: half of `timestampWindowMs`, so that fewer are under way before writes fail for it. */
 export const lateAnswerMs = 200;
 
@@ -197,3 +200,9 @@ export const scanLimitMax = 0xffff_ffff;
 
 /** A scan's answer holds many values, a cluster description many partitions. */
 export const messageBytesReceivedMax = 16 * 1024 * 1024;
+
+/** A client in use asks for the ring again after so many milliseconds: nothing fails when members were added. */
+export const ringAgeMsMax = 10_000;
+
+/** It looks at the ring's age once in so many operations. */
+export const ringLookOperations = 256;

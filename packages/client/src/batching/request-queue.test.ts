@@ -160,7 +160,7 @@ describe('a request queue', () => {
     submit(424);
     await turn();
     expect(queue.requestsMax).toBe(1_024);
-    timers.advance(1);
+    timers.advance(300);
     messages[0]!.sink.onResult(0, tooLate);
     messages[0]!.sink.onResultsEnd();
     messages[1]!.sink.onResult(0, tooLate);
@@ -172,8 +172,36 @@ describe('a request queue', () => {
     messages[0]!.answer(...Array.from({ length: 599 }, (_, index) => index + 1));
     messages[1]!.answer(...Array.from({ length: 423 }, (_, index) => index + 1));
     await turn();
-    expect(queue.requestsMax).toBe(513);
-    expect(sizes(messages)).toEqual([600, 424, 513]);
+    expect(queue.requestsMax).toBe(767);
+    expect(sizes(messages)).toEqual([600, 424, 600]);
+  });
+
+  it.each([
+    ['is slow, but in time', 300, { id: 0 }],
+    ['tells at once that the time was over', 1, tooLate],
+  ])('sends no fewer to a node that %s', async (_, afterMs, result) => {
+    const { queue, submit, messages, turn, timers } = openQueue();
+    submit(1);
+    await turn();
+    timers.advance(afterMs);
+    messages[0]!.sink.onResult(0, result);
+    messages[0]!.sink.onResultsEnd();
+    expect(queue.requestsMax).toBe(1_024);
+  });
+
+  it('keeps sending small requests together, however often answers came late', async () => {
+    const { queue, submit, messages, turn, timers } = openQueue();
+    while (queue.requestsMax > 1) {
+      submit(1);
+      await turn();
+      timers.advance(300);
+      const { sink } = messages.pop()!;
+      sink.onResult(0, tooLate);
+      sink.onResultsEnd();
+    }
+    submit(1_000, 128);
+    await turn();
+    expect(sizes(messages)).toEqual([256]);
   });
 
   it('does not send what nobody waits for, and tells the node of what has left', async () => {

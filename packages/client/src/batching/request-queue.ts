@@ -5,13 +5,15 @@
  *
  * How many requests are right to have under way depends on the machines, and on other clients of theirs. So that bound
  * follows what comes back, as TCP's congestion window does: half of it when answers come late, one more for every round
- * that came in time. Else ten thousand puts at once would spend their timestamp windows in the queues of sockets.
+ * that came in time, and a quarter more until it is back where it began. Else ten thousand puts at once would spend their timestamp
+ * windows in the queues of sockets.
  */
 import type { KvError } from '@kv/errors';
 import { type OperationResult, OutcomeMessage } from '@kv/proto';
 
 import {
   batchBytesMax,
+  queueBytesLeast,
   queueBytesMax,
   queueBatchesMax,
   queueRequestsFirst,
@@ -118,7 +120,7 @@ export class RequestQueue {
       const isFirst = requests.length === 0;
       if (requests.length === operationsPerBatchMax) break;
       if (!isFirst && bytes + request.bytes > batchBytesMax) break;
-      if (this.#underWay >= this.requestsMax) break;
+      if (this.#underWay >= this.requestsMax && this.#bytes + request.bytes > queueBytesLeast) break;
       // One alone may be larger than all that is allowed.
       if (this.#underWay > 0 && this.#bytes + request.bytes > queueBytesMax) break;
       if (!request.leaves(nowMs)) continue;
@@ -170,7 +172,8 @@ export class RequestQueue {
     if (count > 0) this.heardAtMs = this.#ports.clock.monotonicMs();
     if (isLate) this.#narrow(batch);
     else {
-      this.#requestsMax = Math.min(queueRequestsMax, this.#requestsMax + count / this.#requestsMax);
+      const gain = this.#requestsMax < queueRequestsFirst ? count / 4 : count / this.#requestsMax;
+      this.#requestsMax = Math.min(queueRequestsMax, this.#requestsMax + gain);
     }
     if (this.#first === this.#waiting.length) {
       this.#cancelLook?.();
@@ -200,7 +203,7 @@ class QueuedBatch implements ExchangeSink, Batch {
   /** Of those that come together. */
   #answers = 0;
   #answersAtMs = 0;
-  #isLate = false;
+  #hasTimedOut = false;
   #holdsBack = true;
 
   constructor(requests: readonly QueuedRequest[], sentAtMs: number, queue: RequestQueue) {
@@ -220,15 +223,17 @@ class QueuedBatch implements ExchangeSink, Batch {
     if (request === undefined) return;
     if (this.#answers === 0) this.#answersAtMs = this.#queue.nowMs();
     this.#answers += 1;
-    if (cameTooLate(result)) this.#isLate = true;
+    if (cameTooLate(result)) this.#hasTimedOut = true;
     request.answered(result, this.#answersAtMs);
   }
 
   onResultsEnd(): void {
-    const isLate = this.#isLate || this.#queue.nowMs() - this.sentAtMs > lateAnswerMs;
+    const isSlow = this.#queue.nowMs() - this.sentAtMs > lateAnswerMs;
+    // A node may be slow for reasons of its own, and a request may time out because it left late: neither alone is a reason to send few.
+    const isLate = isSlow && (this.#hasTimedOut || this.#queue.requestsMax > queueRequestsFirst);
     const count = this.#answers;
     this.#answers = 0;
-    this.#isLate = false;
+    this.#hasTimedOut = false;
     this.#queue.settled(this, { count, isLate });
   }
 
