@@ -57,7 +57,9 @@ describe('bounds of timestamps (rule 11)', () => {
   });
 
   it('cannot be told before a node told its time', () => {
-    expect(() => new TimestampBounds().upper(5_000, 0)).toThrow('is it a kv node');
+    expect(() => new TimestampBounds().upper(5_000, 0)).toThrow(
+      expect.objectContaining({ code: 'unavailable', outcome: 'not-applied' }),
+    );
   });
 });
 

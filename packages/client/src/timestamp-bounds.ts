@@ -42,7 +42,7 @@ export class TimestampBounds {
     if (this.#serverTime !== undefined) {
       return plusMs(this.#serverTime, Math.max(0, Math.floor(nowMs - this.#toldAtMs)));
     }
-    throw new KvError('internal', 'the node told no time of its own; is it a kv node?', {
+    throw new KvError('unavailable', 'no node serves yet; `kv status` shows what they wait for', {
       outcome: 'not-applied',
     });
   }
