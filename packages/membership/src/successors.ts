@@ -1,0 +1,151 @@
+/** The views that may follow a view. Each throws KvError `invalid-argument` with the reason and what to do. */
+import { KvError } from '@kv/errors';
+import { memberNumberMax } from '@kv/ring';
+
+import { firstLayout, type Layout, nextLayout, ownerLists, votersAmong } from './layout.js';
+import { isStandby, memberNamed, roleOf, type View, type ViewMember } from './view.js';
+
+export type Newcomer = Pick<ViewMember, 'id' | 'address'> &
+  Partial<Pick<ViewMember, 'zone' | 'weight' | 'replaces'>>;
+
+/** @param founders by id */
+export function firstView(founders: readonly Newcomer[], options: Parameters<typeof firstLayout>[1]): View {
+  const members = founders.map((founder, index) => memberOf(founder, index + 1));
+  const layout = firstLayout(
+    founders.map(({ id }) => id),
+    options,
+  );
+  return { epoch: 1, members, nextNumber: members.length + 1, layout, isRecovery: false };
+}
+
+/** It waits until it is ready; then it is given partitions. */
+export function withNewcomer(view: View, newcomer: Newcomer, number = view.nextNumber): View {
+  const { id, address } = newcomer;
+  if (memberNamed(view, id) !== undefined) throw refusal(`${id} is a member already: choose another id`);
+  const other = view.members.find((member) => member.address === address);
+  if (other !== undefined) {
+    throw refusal(
+      `${address} is the address of ${other.id}: choose another, or start the node as ${other.id} to take its place`,
+    );
+  }
+  if (number > memberNumberMax) throw refusal(`a cluster can have ${memberNumberMax} members in its life`);
+  return following(view, { members: [...view.members, memberOf(newcomer, number)], nextNumber: number + 1 });
+}
+
+/** Of the waiting members that are ready, those that can be given partitions now. */
+export function entering(view: View, isReady: (member: number) => boolean): readonly ViewMember[] {
+  const ready = view.members.filter(({ number }) => roleOf(view, number) === 'waiting' && isReady(number));
+  const staysStandby =
+    ready.some(({ number }) => isStandby(view, number)) && ownersWith(view, ready).length === 2;
+  return staysStandby ? ready.filter(({ replaces }) => replaces !== 0).slice(0, 1) : ready;
+}
+
+/** The joint view in which these get their share. Without any it places the present members anew. */
+export function withOwners(
+  view: View,
+  newcomers: readonly ViewMember[],
+  replicationFactor = view.layout.replicationFactor,
+): View {
+  return following(view, { next: nextLayout(view.layout, ownersWith(view, newcomers), replicationFactor) });
+}
+
+export function withFactor(
+  view: View,
+  replicationFactor: number,
+  isReady: (member: number) => boolean,
+): View {
+  const ready = view.members.filter(({ number }) => roleOf(view, number) === 'waiting' && isReady(number));
+  const { length } = ownersWith(view, ready);
+  if (length < replicationFactor)
+    throw refusal(`${replicationFactor} copies need as many members, there are ${length}: add members first`);
+  return withOwners(view, ready, replicationFactor);
+}
+
+export function without(view: View, ids: readonly string[]): View {
+  const { layout } = view;
+  const leaving = ids.map((id) => knownMember(view, id));
+  const staying = ownersWith(view, []).filter((member) => !leaving.includes(member));
+  if (staying.length < layout.copies) {
+    throw refusal(
+      `too few members would be left for the copies of a key, ${staying.length} for ${layout.copies}: replace it, or lower the replication factor first`,
+    );
+  }
+  // Those that own nothing go at once.
+  const members = view.members.filter(
+    (member) => !leaving.includes(member) || layout.members.includes(member.number),
+  );
+  const isSame = staying.length === layout.members.length;
+  return following(view, {
+    members,
+    next: isSame ? undefined : nextLayout(layout, staying, layout.replicationFactor),
+  });
+}
+
+/** Ends a change. @param behind new owners that have not merged */
+export function finalView(view: View, behind: readonly number[]): View {
+  const members = view.members
+    .filter(({ number }) => roleOf(view, number) !== 'leaving')
+    .map((member) => (behind.includes(member.number) ? { ...member, behindSince: view.epoch + 1 } : member));
+  return following(view, { members, layout: view.next!, next: undefined, isRecovery: false });
+}
+
+/** Gives a change up. Newcomers wait again. */
+export function viewBack(view: View): View {
+  return following(view, { next: undefined });
+}
+
+/** Far above what the lost members may have decided without the survivors. */
+const recoveryEpochs = 1_000;
+
+/**
+ * Decided by nobody: the survivors share whatever copies they have.
+ *
+ * @param hasData false for a survivor that lost its disk
+ */
+export function recoveryView(
+  view: View,
+  survivors: readonly ViewMember[],
+  hasData: (member: number) => boolean,
+): View {
+  const { copies, replicationFactor } = view.layout;
+  const holders = survivors.map(({ number }) => number).filter(hasData);
+  const standby = holders.find((member) => isStandby(view, member));
+  const owners = ownerLists(view.layout).flatMap((list) => {
+    const left = list.filter((member) => holders.includes(member));
+    return Array.from({ length: copies }, (_, place) => left[place] ?? standby ?? 0);
+  });
+  const next = nextLayout(
+    view.layout,
+    standby !== undefined && survivors.length === 2 ? survivors.slice(0, 1) : survivors,
+    replicationFactor,
+  );
+  const layout: Layout = { ...view.layout, owners, members: next.members, voters: votersAmong(survivors) };
+  return { ...view, epoch: view.epoch + recoveryEpochs, members: survivors, layout, next, isRecovery: true };
+}
+
+export function knownMember(view: View, id: string): ViewMember {
+  const member = memberNamed(view, id);
+  if (member !== undefined) return member;
+  throw refusal(`${id} is no member; they are ${view.members.map((each) => each.id).join(', ')}`);
+}
+
+export function refusal(message: string): KvError {
+  return new KvError('invalid-argument', message, { outcome: 'not-applied' });
+}
+
+function ownersWith({ members, layout }: View, newcomers: readonly ViewMember[]): readonly ViewMember[] {
+  const stays = ({ number }: ViewMember): boolean =>
+    layout.members.includes(number) && !newcomers.some(({ replaces }) => replaces === number);
+  return [...members.filter(stays), ...newcomers];
+}
+
+function memberOf(
+  { id, address, zone = '', weight = 1, replaces = 0 }: Newcomer,
+  number: number,
+): ViewMember {
+  return { id, number, address, zone, weight, replaces, behindSince: 0 };
+}
+
+function following(view: View, change: Partial<View>): View {
+  return { ...view, ...change, epoch: view.epoch + 1 };
+}

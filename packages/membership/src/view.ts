@@ -1,0 +1,56 @@
+import type { Layout } from './layout.js';
+
+/**
+ * The members of a cluster and what they own. A change goes from a stable view to a _joint_ one, which has the next layout beside
+ * the present one, and from there to a stable one again: forward, or back. Plain data, as it is stored and sent.
+ */
+export interface View {
+  /** 1 for the view that a cluster is created with. */
+  readonly epoch: number;
+  /** Those of no layout wait for their turn. */
+  readonly members: readonly ViewMember[];
+  /** For whoever joins next: numbers are part of versions, and are never given twice. */
+  readonly nextNumber: number;
+  readonly layout: Layout;
+  /** Of a joint view. */
+  readonly next?: Layout | undefined;
+  /** An operator gave up a majority: `layout` has holes, and there is no way back to it. */
+  readonly isRecovery: boolean;
+}
+
+export interface ViewMember {
+  readonly id: string;
+  readonly number: number;
+  /** host:port; empty for a first member that nobody has had to reach. */
+  readonly address: string;
+  /** Empty = a zone of its own. */
+  readonly zone: string;
+  readonly weight: number;
+  /** Number of the member that leaves when this one gets its partitions; 0 = none. */
+  readonly replaces: number;
+  /** The last epoch that began without waiting for its merge; 0 = none. It abstains until it has made up for that (rule 20). */
+  readonly behindSince: number;
+}
+
+/** `waiting`: it owns nothing, and no change under way gives it anything. */
+export type MemberRole = 'active' | 'joining' | 'leaving' | 'waiting';
+
+export function roleOf({ layout, next = layout }: View, member: number): MemberRole {
+  const stays = next.members.includes(member);
+  if (layout.members.includes(member)) return stays ? 'active' : 'leaving';
+  return stays ? 'joining' : 'waiting';
+}
+
+export function memberNumbered({ members }: View, number: number): ViewMember | undefined {
+  return members.find((member) => member.number === number);
+}
+
+export function memberNamed({ members }: View, id: string): ViewMember | undefined {
+  return members.find((member) => member.id === id);
+}
+
+/** Beside a single owner a second member copies everything, and counts for nothing: else either of the two could stop both. */
+export function isStandby(view: View, member: number): boolean {
+  const { members, replicationFactor } = view.layout;
+  return members.length === 1 && replicationFactor > 2 && roleOf(view, member) === 'waiting';
+}
