@@ -76,6 +76,9 @@ importers:
       '@kv/local-cluster':
         specifier: ./dist/node_modules/@kv/local-cluster
         version: link:dist/node_modules/@kv/local-cluster
+      '@kv/membership':
+        specifier: ./dist/node_modules/@kv/membership
+        version: link:dist/node_modules/@kv/membership
       '@kv/node':
         specifier: ./dist/node_modules/@kv/node
         version: link:dist/node_modules/@kv/node
@@ -353,6 +356,9 @@ importers:
       '@kv/hlc':
         specifier: workspace:*
         version: link:../../packages/hlc
+      '@kv/membership':
+        specifier: workspace:*
+        version: link:../../packages/membership
       '@kv/proto':
         specifier: workspace:*
         version: link:../../proto
@@ -692,6 +698,22 @@ importers:
         specifier: 5.10.2
         version: 5.10.2
 
+  packages/membership:
+    dependencies:
+      '@kv/errors':
+        specifier: workspace:*
+        version: link:../errors
+      '@kv/ring':
+        specifier: workspace:*
+        version: link:../ring
+    devDependencies:
+      '@jest/globals':
+        specifier: 'catalog:'
+        version: 30.5.2(supports-color@8.1.1)
+      '@kv/testing':
+        specifier: workspace:*
+        version: link:../testing
+
   packages/replication:
     dependencies:
       '@kv/errors':
@@ -772,6 +794,9 @@ importers:
       '@kv/hlc':
         specifier: workspace:*
         version: link:../hlc
+      '@kv/membership':
+        specifier: workspace:*
+        version: link:../membership
       '@kv/node':
         specifier: workspace:*
         version: link:../../apps/node

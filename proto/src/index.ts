@@ -68,3 +68,4 @@ export {
   kvErrorToMessage,
   kvErrorToTrailer,
 } from './error-status.js';
+export { ChangeRequest, ChangeResponse } from './gen/kv/v1/change.js';

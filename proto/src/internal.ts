@@ -14,6 +14,8 @@ export {
   DirectoryVerdict,
   Incarnation,
   PartitionDigest,
+  JoinRequest,
+  JoinResponse,
   PingRequest,
   PingResponse,
   ReadRangeRequest,
@@ -36,3 +38,4 @@ export {
 } from './gen/kv/internal/v1/replica.js';
 
 export { replicaMethods } from './replica-methods.js';
+export type { Heartbeat, View, Votes } from './gen/kv/internal/v1/view.js';

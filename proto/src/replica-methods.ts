@@ -3,6 +3,8 @@ import {
   CompareResponse,
   DigestRequest,
   DigestResponse,
+  JoinRequest,
+  JoinResponse,
   PingRequest,
   PingResponse,
   ReadRangeRequest,
@@ -15,6 +17,8 @@ import {
   RoundResponse,
   ScanPartitionRequest,
   ScanPartitionResponse,
+  VoteRequest,
+  VoteResponse,
   WriteRequest,
   WriteResponse,
 } from './gen/kv/internal/v1/replica.js';
@@ -33,6 +37,8 @@ export const replicaMethods = {
   digest: method('Digest', DigestRequest, DigestResponse),
   compare: method('Compare', CompareRequest, CompareResponse),
   round: method('Round', RoundRequest, RoundResponse),
+  vote: method('Vote', VoteRequest, VoteResponse),
+  join: method('Join', JoinRequest, JoinResponse),
 } as const;
 
 function method<RequestType, ResponseType>(

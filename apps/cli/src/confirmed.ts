@@ -7,11 +7,15 @@ export async function confirmed(
   question: () => Promise<string>,
 ): Promise<boolean> {
   const { io, err } = context;
-  if (io.stderr.isTTY !== true || (io.stdin() as { isTTY?: boolean }).isTTY !== true) return true;
+  if (!isInteractive(io)) return true;
   await err.write(`${await question()} [y/N] `);
   return withInput(context, undefined, async ({ stream }) => {
     // A terminal gives a line at a time.
     for await (const line of stream) return /^y(es)?$/i.test(String(line).trim());
     return false;
   });
+}
+
+export function isInteractive(io: OfflineContext['io']): boolean {
+  return io.stderr.isTTY === true && (io.stdin() as { isTTY?: boolean }).isTTY === true;
 }

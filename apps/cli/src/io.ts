@@ -17,6 +17,7 @@ export type CliClient = Pick<
   | 'describe'
   | 'vitals'
   | 'explain'
+  | 'changeMembers'
   | 'close'
 >;
 

@@ -30,12 +30,12 @@ export function addRingCommand(program: Command, act: Act): void {
 const header = ['ID', 'NUMBER', 'ADDRESS', 'ZONE', 'STATE', 'PARTITIONS', 'PRIMARIES'];
 
 function rowsOf({ members, partitions }: ClusterDescription): (string | number)[][] {
-  return members.map(({ id, number, address, zone, state }) => [
+  return members.map(({ id, number, address, zone, state, role }) => [
     shown(id),
     number,
     shown(address),
     shown(zone) || '-',
-    state,
+    role === undefined ? state : `${state}, ${shown(role)}`,
     partitions.filter((owners) => owners.includes(number)).length,
     partitions.filter(([primary]) => primary === number).length,
   ]);

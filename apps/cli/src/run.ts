@@ -11,6 +11,8 @@ import { addGetCommand } from './get-command.js';
 import { addImportCommand } from './import-command.js';
 import type { CliIo } from './io.js';
 import { createOutput } from './output.js';
+import { addNodeCommands } from './members/node-commands.js';
+import { addRecoverCommand } from './members/recover-command.js';
 import { addPutCommand } from './put-command.js';
 import { addRingCommand } from './ring-command.js';
 import { addScanCommand } from './scan-command.js';
@@ -28,6 +30,8 @@ const commands = [
   addScanCommand,
   addStatusCommand,
   addRingCommand,
+  addNodeCommands,
+  addRecoverCommand,
   addExplainCommand,
   addDoctorCommand,
   addImportCommand,

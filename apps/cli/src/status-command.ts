@@ -5,6 +5,7 @@ import { type Act, type CommandContext, wholeNumber } from './command.js';
 import { errorObjectOf, sentenceOf } from './errors.js';
 import { type ExitCode, exitCodes } from './exit-code.js';
 import { formatBytes, formatDuration, formatTime, shown } from './format.js';
+import { changeLineOf } from './members/follow-change.js';
 import { formatTable } from './table.js';
 
 type Answer =
@@ -56,11 +57,19 @@ function askAll({ client, global, signal }: CommandContext): Promise<Answer[]> {
   );
 }
 
-async function print(answers: readonly Answer[], { out, err, global }: CommandContext): Promise<void> {
+async function print(answers: readonly Answer[], context: CommandContext): Promise<void> {
+  const { out, err, global } = context;
   if (global.json) return out.line(JSON.stringify(answers.map(objectOf)));
   await out.line(formatTable(header, answers.map(rowOf)));
   for (const line of answers.flatMap(purgingLinesOf)) await out.line(line);
+  if (answers.some((answer) => 'status' in answer)) await printChange(context);
   for (const answer of answers) if ('error' in answer) await err.line(sentenceOf(answer.error));
+}
+
+async function printChange({ client, out, signal }: CommandContext): Promise<void> {
+  // The table has said who does not answer.
+  const line = await client.describe({ signal }).then(changeLineOf, () => undefined);
+  if (line !== undefined) await out.line(line);
 }
 
 const header = [

@@ -55,6 +55,7 @@ export class FakeStore {
           ? Promise.reject(new KvError('unimplemented', 'an earlier release'))
           : Promise.resolve(vitals);
       },
+      changeMembers: () => Promise.reject(new KvError('unimplemented', 'an earlier release')),
       explain: () => Promise.reject(new KvError('unimplemented', 'an earlier release')),
       scan: (options) => this.#scan(options),
       keys: ({ prefix, gt, limit } = {}) => this.#keys({ prefix, after: gt, limit }),

@@ -9,6 +9,8 @@ export interface Ring {
 /** `GET api/overview` */
 export interface Overview {
   readonly clusterId: string;
+  /** With another one the ring may be another. */
+  readonly epoch: number;
   /** Id of the node that answers. */
   readonly self: string;
   readonly nowMs: number;
@@ -20,6 +22,10 @@ export interface NodeView {
   readonly id: string;
   readonly number: number;
   readonly address: string;
+  /** `joining`, `leaving`, `waiting` or `standby`; undefined for an ordinary member. */
+  readonly role?: string | undefined;
+  /** That it has yet to merge in the change under way. */
+  readonly partitionsLeft?: number | undefined;
   /** Undefined: it does not answer. */
   readonly status?: StatusView | undefined;
   /** Undefined also for a node of an earlier release. */

@@ -99,9 +99,12 @@ function Figures({ status, clock }: { readonly status: StatusView; readonly cloc
   );
 }
 
-function stateOf({ status }: NodeView): { readonly tone: string; readonly text: string } {
+function stateOf({ status, role, partitionsLeft = 0 }: NodeView): { readonly tone: string; readonly text: string } {
   if (status === undefined) return { tone: 'bad', text: 'down' };
   if (!status.serving) return { tone: 'bad', text: 'not serving' };
+  if (partitionsLeft > 0)
+    return { tone: 'warn', text: `${role ?? 'merging'}, ${formatCount(partitionsLeft)} partitions to go` };
+  if (role !== undefined) return { tone: 'warn', text: role };
   const { length } = status.damagedPartitions;
   return length > 0
     ? { tone: 'warn', text: `rebuilding ${formatCount(length)}` }

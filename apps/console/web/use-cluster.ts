@@ -43,5 +43,6 @@ async function next(last: Cluster | undefined): Promise<Cluster> {
   if (last?.overview.clusterId !== overview.clusterId)
     return { overview, ring: await request<Ring>('ring'), samples: [] };
   const kept = last.samples.filter(({ atMs }) => atMs > overview.nowMs - historyMs && atMs < overview.nowMs);
-  return { overview, ring: last.ring, samples: [...kept, sampleBetween(last.overview, overview)] };
+  const ring = overview.epoch === last.overview.epoch ? last.ring : await request<Ring>('ring');
+  return { overview, ring, samples: [...kept, sampleBetween(last.overview, overview)] };
 }

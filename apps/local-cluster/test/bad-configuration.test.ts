@@ -43,11 +43,6 @@ describe('bad input at the start of a node', () => {
     expectRefusal(await runNode(await flags({ peers })), '--peers');
   });
 
-  it('peers without the node itself', async () => {
-    const outcome = await runNode(await flags({ peers: 'node2@127.0.0.1:50052,node3@127.0.0.1:50053' }));
-    expectRefusal(outcome, '--peers', 'node1');
-  });
-
   it.each([
     ['port', '65536'],
     ['replication-factor', '0'],
@@ -94,7 +89,7 @@ describe('bad input: data made for something else', () => {
 
     const asNode2 = { ...same, id: 'node2', port: String(cluster.nodes[1]!.port) };
     expectRefusal(await runNode(await flags(asNode2)), 'node1', 'node2');
-    const otherPeers = peers.replace('node3@', 'node4@');
+    const otherPeers = peers.replace('node3@', 'node4@').replace('node2@', 'node5@');
     expectRefusal(await runNode(await flags({ ...same, peers: otherPeers })), 'node3@', 'node4@');
     const otherFactor = await runNode(await flags({ ...same, 'replication-factor': '2' }));
     expectRefusal(otherFactor, 'factor', '3', '2');

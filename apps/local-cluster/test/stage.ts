@@ -5,7 +5,14 @@ import { join } from 'node:path';
 import { afterAll } from '@jest/globals';
 import { KvClient, type KvClientOptions } from '@kv/client';
 
-import { type LocalCluster, type LocalClusterOptions, startLocalCluster } from '../src/index.js';
+import {
+  createLocalNode,
+  findFreePorts,
+  type LocalCluster,
+  type LocalClusterOptions,
+  type LocalNode,
+  startLocalCluster,
+} from '../src/index.js';
 
 const { env } = process;
 
@@ -15,6 +22,8 @@ export interface Stage {
   directory(): Promise<string>;
   /** Three nodes on free ports and a new directory, unless the options say otherwise. */
   cluster(options?: Partial<LocalClusterOptions>): Promise<LocalCluster>;
+  /** One node on a free port and a new directory, not started yet. */
+  node(id: string, ...words: string[]): Promise<LocalNode>;
   /** A client that knows these nodes only. */
   client(endpoints: readonly string[], options?: KvClientOptions): KvClient;
   /** One client for each node of the cluster. */
@@ -39,6 +48,16 @@ export function createStage(): Stage {
       const cluster = await startLocalCluster({ basePort: 0, ...options, dataDirectory });
       acts.push(() => Promise.all(cluster.nodes.map((node) => node.kill())));
       return cluster;
+    },
+    async node(id, ...words) {
+      const node = createLocalNode({
+        id,
+        port: await findFreePorts(1),
+        dataDirectory: await stage.directory(),
+        arguments: words,
+      });
+      acts.push(() => node.kill());
+      return node;
     },
     client(endpoints, options) {
       // Who names one node means that one, and not whoever owns the key.

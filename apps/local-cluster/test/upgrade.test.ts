@@ -5,6 +5,7 @@ import type { KvClient } from '@kv/client';
 import { open } from '@kv/storage';
 
 import { createLocalNode } from '../src/index.js';
+import { eventually } from './eventually.js';
 import { inFlight, range } from './in-flight.js';
 import { loadReleased, type Released } from './released.js';
 import { createStage } from './stage.js';
@@ -36,7 +37,7 @@ function releasedClient(endpoints: readonly string[]): KvClient {
 }
 
 /** Every operation, one at a time and many at once: clients send them in different ways. */
-async function useEverything(client: KvClient, prefix: string): Promise<void> {
+async function useEverything(client: KvClient, prefix: string, members = 3): Promise<void> {
   for (const width of [1, 100]) {
     const keys = range(300).map((index) => `${prefix}/${width}/${index}`);
     await inFlight(width, keys, (key) => client.put(key, 'first', { ttlMs: 3_600_000 }));
@@ -56,7 +57,7 @@ async function useEverything(client: KvClient, prefix: string): Promise<void> {
     await client.put(`${prefix}/${consistency}`, consistency, { consistency });
     expect(await client.get(`${prefix}/${consistency}`, { consistency })).toBe(consistency);
   }
-  expect((await client.describe()).members).toHaveLength(3);
+  expect((await client.describe()).members).toHaveLength(members);
 }
 
 async function keysOf(client: KvClient, prefix: string): Promise<string[]> {
@@ -81,7 +82,7 @@ describe('beside the released version', () => {
     await expect(client.touch('key')).rejects.toMatchObject(needed);
   });
 
-  it('a cluster is upgraded node by node under load: nothing is refused, nothing lost', async () => {
+  it('a cluster is upgraded node by node under load, and grows: nothing is refused, nothing lost', async () => {
     const old = await releasedCluster();
     const clients = [releasedClient(old.endpoints), stage.client(old.endpoints)];
     const acknowledged = new Map<string, string>();
@@ -119,6 +120,11 @@ describe('beside the released version', () => {
         // Two nodes that know the order of keys are enough.
         if (index > 0) expect(await keysOf(stage.client([before.address]), 'ordered/')).toEqual(ordered);
       }
+      (await stage.node('node4', '--join', old.endpoints[0]!)).start();
+      await eventually('node4 owns partitions', async () =>
+        (await clients[0]!.describe()).partitions.some((owners) => owners.includes(4)),
+      );
+      await useEverything(clients[0]!, 'grown', 4);
     };
     await upgrade().finally(() => (load.isOver = true));
     await Promise.all(writers);

@@ -1,19 +1,18 @@
-/** What a node does by itself, beside its clients' work: rebuilding what it may have lost, comparing its copies, purging. */
-import type { ClockFence, HybridLogicalClock } from '@kv/hlc';
+/** What a node does by itself in one view, beside its clients' work: rebuilding, transfers, comparing its copies, purging. */
+import type { ClockFence } from '@kv/hlc';
 import {
+  AntiEntropy,
+  type AntiEntropyCounters,
   type Background,
-  createAntiEntropy,
   createDigestGatherer,
   createExpiredValues,
   createPacer,
-  createRebuilder,
-  type Decisions,
   Purger,
-  type ReplicaObserver,
+  type RebuildCounters,
+  Rebuilder,
+  Transfer,
 } from '@kv/replication';
-import type { StorageEngine } from '@kv/storage';
 
-import type { FixedPlacement } from './cluster/placement.js';
 import type { MembershipStatus } from './cluster/membership-status.js';
 import {
   backgroundBytesPerSecondMax,
@@ -23,70 +22,78 @@ import {
   secondLookMsMax,
 } from './limits.js';
 import type { Timing } from './options.js';
-import type { NodePorts } from './ports.js';
 import type { Peers } from './peers/peers.js';
+import type { ViewKeeper } from './views/view-keeper.js';
 
-export interface BackgroundParts {
-  readonly engine: StorageEngine;
-  readonly hlc: HybridLogicalClock;
+export interface BackgroundParts extends Omit<Background, 'pacer' | 'timeoutMs'> {
   readonly fence: ClockFence;
   readonly membership: MembershipStatus;
-  readonly placement: FixedPlacement;
-  readonly replicationFactor: number;
+  readonly views: ViewKeeper;
   readonly peers: Peers;
-  readonly decisions: Decisions;
-  readonly observer: ReplicaObserver | undefined;
-  readonly remainderBytesMax: number | undefined;
+  readonly remainderBytesMax?: number | undefined;
 }
 
-export function createBackgroundWork(
-  timing: Timing,
-  parts: BackgroundParts,
-  { clock, timers, random, logger }: NodePorts,
-) {
+/** Running totals over all views. */
+export interface BackgroundCounters {
+  readonly rebuild: RebuildCounters;
+  readonly antiEntropy: AntiEntropyCounters;
+}
+
+export function createBackgroundWork(timing: Timing, counters: BackgroundCounters, parts: BackgroundParts) {
+  const { engine, membership, views, peers } = parts;
   const pace = { bytesPerSecondMax: backgroundBytesPerSecondMax, atOnceMax: backgroundPagesMax };
-  const background: Background = {
-    ...parts,
-    ...{ clock, timers, random, logger },
-    replica: (member) => parts.peers.replica(member),
-    pacer: createPacer(pace, { clock, timers }),
-    timeoutMs: backgroundTimeoutMs,
-  };
+  const background = { ...parts, pacer: createPacer(pace, parts), timeoutMs: backgroundTimeoutMs };
   const gatherer = createDigestGatherer(background);
-  const rebuilder = createRebuilder({ pauseMs: timing.rebuildPauseMs }, background, gatherer);
+  const merging = { pauseMs: timing.rebuildPauseMs, counters: counters.rebuild };
+  const rebuilder = new Rebuilder(
+    { ...merging, hasLostDisk: () => views.state.hasLostDisk },
+    background,
+    gatherer,
+  );
+  const transfer = new Transfer({ ...merging, gatherer }, background);
   const intervalMs = timing.antiEntropyIntervalMs;
   const secondLookMs = Math.min(secondLookMsMax, intervalMs / 4);
-  const antiEntropy = createAntiEntropy({ intervalMs, secondLookMs }, background, gatherer);
-  const { engine, fence, membership, peers } = parts;
-  const expiredValues = createExpiredValues({
-    ...{ ...parts, timers, logger },
-    // Whoever was admitted has heard peers, and what time it is there.
-    mayDrop: () => membership.isAdmitted() && membership.areRulesShared(),
-  });
+  const antiEntropy = new AntiEntropy(
+    { intervalMs, secondLookMs, counters: counters.antiEntropy },
+    background,
+    gatherer,
+  );
+  // Whoever was admitted has heard peers, and what time it is there.
+  const mayDrop = (): boolean => membership.isAdmitted() && membership.areRulesShared();
+  const expiredValues = createExpiredValues({ ...parts, mayDrop });
   const purger = new Purger(
     {
-      peers: peers.probed.map(({ number }) => number),
+      peers: views.view.layout.members.filter((member) => member !== views.self),
       intervalMs: timing.purgeIntervalMs,
       delayMs: timing.purgeDelayMs,
       awayAfterMs: timing.purgeDelayMs + timing.probeIntervalMs,
       remainderBytesMax: parts.remainderBytesMax ?? engine.stats().memoryBytesMax * remainderShareMax,
     },
-    { ...background, fence, membership, askForReport: (...call) => peers.askForReport(...call) },
+    { ...background, askForReport: (...call) => peers.askForReport(...call) },
   );
+  let isRunning = false;
+  const onAdmitted = (): void => {
+    if (!isRunning) return;
+    rebuilder.wake();
+    transfer.start();
+    antiEntropy.wake();
+  };
   return {
-    rebuilder,
-    antiEntropy,
     purger,
+    transfer,
+    onAdmitted,
+    onLoss: () => {
+      transfer.stop();
+      if (isRunning) rebuilder.restart();
+    },
     start: () => {
-      antiEntropy.start();
-      expiredValues.start();
-      purger.start();
+      isRunning = true;
+      for (const work of [antiEntropy, expiredValues, purger]) work.start();
+      if (membership.isAdmitted()) onAdmitted();
     },
     stop: () => {
-      purger.stop();
-      expiredValues.stop();
-      antiEntropy.stop();
-      rebuilder.stop();
+      isRunning = false;
+      for (const work of [purger, expiredValues, antiEntropy, transfer, rebuilder]) work.stop();
     },
   };
 }

@@ -1,5 +1,7 @@
 import type { HybridLogicalClock, LeadDecisions } from '@kv/hlc';
+import type { View, ViewDecisions } from '@kv/membership';
 import type {
+  CoordinatedView,
   CoordinatorObserver,
   Decisions,
   LocalReplicaPorts,
@@ -19,6 +21,10 @@ export interface NodeComposition {
   readonly decisions?: Partial<Decisions> | undefined;
   /** Of the clock, in the place of the sound ones. */
   readonly leadDecisions?: Partial<LeadDecisions> | undefined;
+  /** Of views, in the place of the sound ones. */
+  readonly viewDecisions?: Partial<ViewDecisions> | undefined;
+  /** What the coordinator is told of each view. */
+  readonly coordinated?: ((view: CoordinatedView) => CoordinatedView) | undefined;
   /** In the place of `createLocalReplica`. */
   readonly localReplica?: ((ports: LocalReplicaPorts) => Replica) | undefined;
   /** Called once, with the engine that was opened; its result is used instead. */
@@ -36,6 +42,8 @@ export interface NodeComposition {
 export interface NodeObserver extends CoordinatorObserver, ReplicaObserver {
   /** Once for each `createNode`, as soon as the data is there. */
   opened?(event: OpenedEvent): void;
+  /** The view that it starts with, and each one after it. */
+  adopted?(view: View): void;
 }
 
 export interface OpenedEvent {

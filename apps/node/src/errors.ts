@@ -5,7 +5,7 @@ import { type ErrorCode, KvError } from '@kv/errors';
  * - `usage`: what it was told is wrong or contradicts itself
  * - `address`: it cannot listen where it should: the port is taken, or the address is not one of this machine
  * - `data-directory`: it belongs to another node or cluster, is in use, damaged or not writable
- * - `cluster`: no member answered with a list of peers
+ * - `cluster`: no member of the cluster to join answered
  */
 export type StartFailureReason = 'usage' | 'address' | 'data-directory' | 'cluster';
 

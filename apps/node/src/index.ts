@@ -3,6 +3,7 @@ export { createNode, type Node } from './node.js';
 export { defaults, memoryDirectory, type NodeOptions, type SecurityOptions } from './options.js';
 export { isStartFailure, StartFailure, type StartFailureReason } from './errors.js';
 export type { Member, MemberLiveness } from './cluster/members.js';
+export type { Dismissal } from './views/view-file.js';
 export { formatPeerList, parsePeerList, type Peer } from './configuration/peer-list.js';
 export { softwareVersion } from './version.js';
 

@@ -185,6 +185,9 @@ export const secondLookMsMax = 1_000;
 /** Messages of background repairs in flight to one peer: what clients wait for has eight. */
 export const backgroundBatchesMax = 1;
 
+/** Copies of each key: every write is sent to all of them. */
+export const replicationFactorMax = 9;
+
 /** Share of the memory limit that remainders may take before purging goes on without an owner that is away. */
 export const remainderShareMax = 0.1;
 

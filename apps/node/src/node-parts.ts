@@ -1,84 +1,71 @@
 import { createClockFence, createHybridLogicalClock, physicalMs } from '@kv/hlc';
-import {
-  createCoordinator,
-  createLocalReplica,
-  createTimestampIssuer,
-  soundDecisions,
-} from '@kv/replication';
+import { type Heartbeat, soundViewDecisions } from '@kv/membership';
+import { createCoordinator, createTimestampIssuer, soundDecisions } from '@kv/replication';
 import { openEngine, type StorageEngine } from '@kv/storage';
 
-import { createBackgroundWork } from './background.js';
-import { fetchShape } from './cluster/fetch-shape.js';
+import { findCluster } from './cluster/find-cluster.js';
 import { openMemberMemory } from './cluster/member-memory.js';
+import { memberNumberOf } from './cluster/members.js';
+import { MembershipStatus } from './cluster/membership-status.js';
 import { dataDirectoryFailure, openDataDirectory } from './cluster/open-data-directory.js';
-import { fixedPlacement } from './cluster/placement.js';
-import { MembershipStatus, rulesKnown } from './cluster/membership-status.js';
 import type { NodeComposition } from './composition.js';
 import { instantClock } from './instant-clock.js';
-import { createMemberChannel } from './peers/member-channel.js';
+import type { HeaderOptions } from './messages/message-header.js';
 import { defaults, memoryDirectory, type NodeOptions, timingOf } from './options.js';
+import { Peers } from './peers/peers.js';
 import type { NodePorts } from './ports.js';
-import { fixedEpoch, type HeaderOptions } from './messages/message-header.js';
-import { connectPeers } from './peers/peers.js';
 import type { Teardown } from './teardown.js';
+import { Epochs } from './views/epochs.js';
+import { ViewChanger } from './views/view-changer.js';
+import { writeViewFile } from './views/view-file.js';
+import { ViewKeeper } from './views/view-keeper.js';
 
 export type NodeParts = Awaited<ReturnType<typeof openNodeParts>>;
 
-/** Everything of a node but what answers to others. */
+type Stores = Awaited<ReturnType<typeof openStores>>;
+
+/** Everything of a node but what answers to others. Parts hear of a new view in the order in which they are made. */
 export async function openNodeParts(
   options: NodeOptions,
   ports: NodePorts,
   { composition, teardown }: { readonly composition: NodeComposition; readonly teardown: Teardown },
 ) {
   const { clock, timers } = ports;
-  const { observer, remainderBytesMax } = composition;
+  const { observer } = composition;
+  const timing = timingOf(options);
   const decisions = { ...soundDecisions, ...composition.decisions };
-  const { identity, engine, memory } = await openStores(options, ports, { composition, teardown });
-
-  const placement = fixedPlacement(identity);
-  const { maxDriftMs, leadDecisions } = composition;
-  const lead = {
-    members: identity.peers.length,
-    reachedMs: physicalMs(engine.ceiling),
-    isKnownToAll: () => memory.rules >= rulesKnown,
-    decisions: leadDecisions,
-  };
-  const fence = createClockFence({ maxDriftMs, lead }, { clock: instantClock(clock) });
-  const hlc = createHybridLogicalClock({ maxDriftMs, ceiling: engine.ceiling }, { clock: fence });
-  observer?.opened?.({ engine, hlc, placement });
-  const { directoryId, replicationFactor, partitions } = identity;
-  const openingId = Math.max(1, ports.random.uint32());
-  const membership = new MembershipStatus(
-    { self: placement.self, members: identity.peers.length, directoryId, openingId },
-    { engine, memory, logger: ports.logger },
-  );
+  const viewDecisions = { ...soundViewDecisions, ...composition.viewDecisions };
+  const stores = await openStores(options, ports, { composition, teardown });
+  const { identity, engine, views, membership } = stores;
+  const { fence, fenceClock, hlc } = createClocks(stores, ports, composition);
   const header: HeaderOptions = {
     clusterId: Buffer.from(identity.clusterId, 'hex'),
+    epoch: () => views.view.epoch,
     self: () => membership.node(),
     incarnations: () => membership.incarnations(),
     purgeFloor: () => engine.purging.durableFloor,
   };
-  const peers = connectPeers(identity, header, {
-    ...{ ...ports, hlc, fence, membership },
-    onAnswer: (member, floor): void => background.purger.answered(member, floor),
-  });
-  teardown.defer(() => peers.close());
-
-  const view = {
-    epoch: () => fixedEpoch,
-    owns: (partition: number) => placement.owns(partition),
-    incarnations: () => membership.incarnations(),
-    isAdmitted: () => membership.isAdmitted(),
-  };
-  const replicaPorts = { engine, hlc, view, observer };
-  const replica = (composition.localReplica ?? createLocalReplica)(replicaPorts);
-  const own = createMemberChannel({ member: placement.self, isLocal: true }, replica, { ...ports, hlc });
-  const requestTimeoutMs = options.requestTimeoutMs ?? defaults.requestTimeoutMs;
-  const coordinator = createCoordinator(
-    { node: () => membership.node(), replicationFactor, partitions, requestTimeoutMs },
+  const shared = { ...ports, ...stores, hlc, fence };
+  const peers: Peers = new Peers(
+    { ...header, timeoutMs: timing.probeTimeoutMs },
     {
-      ...{ clock, timers, hlc, placement, decisions, observer },
-      replica: (member) => (member === placement.self ? own : peers.replica(member)),
+      ...shared,
+      fenceClock,
+      onAnswer: (member, floor) => epochs.current.background.purger.answered(member, floor),
+    },
+  );
+  teardown.defer(() => peers.close());
+  const epochs = new Epochs(timing, { ...shared, peers, decisions, observer }, composition);
+  observer?.opened?.({ engine, hlc, placement: epochs.current.placement });
+  observer?.adopted?.(views.view);
+  views.listen({ onView: (view) => observer?.adopted?.(view) });
+
+  const { replicationFactor, ...coordinated } = epochs.current.coordinated;
+  const { requestTimeoutMs = defaults.requestTimeoutMs } = options;
+  const coordinator = createCoordinator(
+    { node: () => membership.node(), replicationFactor, partitions: identity.partitions, requestTimeoutMs },
+    {
+      ...{ ...coordinated, clock, timers, hlc, decisions, observer },
       peek: (key) => engine.peek(key),
       purgeFloor: () => engine.purging.floor,
       timestamps: createTimestampIssuer({
@@ -88,25 +75,59 @@ export async function openNodeParts(
     },
   );
   teardown.defer(() => coordinator.close());
-  const background = createBackgroundWork(
-    timingOf(options),
-    {
-      engine,
-      hlc,
-      fence,
-      membership,
-      placement,
-      replicationFactor,
-      peers,
-      decisions,
-      observer,
-      remainderBytesMax,
+  views.listen({ onView: () => coordinator.enter(epochs.current.coordinated) });
+  views.listen({ onView: () => membership.reconsider() });
+
+  const heartbeat = (): Heartbeat => heartbeatOf(options, stores, epochs);
+  const changer = new ViewChanger(timing, { ...shared, peers, heartbeat, decisions: viewDecisions });
+  teardown.defer(() => {
+    changer.stop();
+    epochs.current.background.stop();
+    return views.close();
+  });
+  return { ...stores, hlc, fence, header, peers, epochs, coordinator, changer, heartbeat, viewDecisions };
+}
+
+function createClocks(
+  { engine, views, membership }: Stores,
+  { clock }: NodePorts,
+  { maxDriftMs, leadDecisions }: NodeComposition,
+) {
+  const lead = {
+    get members() {
+      return new Set([...views.view.layout.members, views.self]).size;
     },
-    ports,
-  );
-  teardown.defer(() => background.stop());
-  const parts = { identity, placement, engine, hlc, fence, header, membership, peers, replica };
-  return { ...parts, coordinator, background };
+    reachedMs: physicalMs(engine.ceiling),
+    isKnownToAll: () => membership.areRulesShared(),
+    decisions: leadDecisions,
+  };
+  const fenceClock = instantClock(clock);
+  const fence = createClockFence({ maxDriftMs, lead }, { clock: fenceClock });
+  return {
+    fence,
+    fenceClock,
+    hlc: createHybridLogicalClock({ maxDriftMs, ceiling: engine.ceiling }, { clock: fence }),
+  };
+}
+
+function heartbeatOf(
+  { zone = '', weight = 0 }: NodeOptions,
+  { engine, views, membership }: Stores,
+  { current, counters }: Epochs,
+): Heartbeat {
+  const { partitionsLeft } = current.background.transfer;
+  return {
+    ...{ zone, weight, partitionsLeft },
+    isAdmitted: membership.isAdmitted(),
+    isRebuilding: [...engine.suspectPartitions].some(
+      (partition) => current.placement.owns(partition) || !views.view.layout.members.includes(views.self),
+    ),
+    hasLostDisk: views.state.hasLostDisk,
+    progress: counters.rebuild.bytesMerged + engine.partitions - partitionsLeft,
+    bytes: engine.liveBytes,
+    votes: views.state.votes,
+    areVotesWhole: views.areVotesWhole,
+  };
 }
 
 async function openStores(
@@ -114,10 +135,11 @@ async function openStores(
   ports: NodePorts,
   { composition, teardown }: { readonly composition: NodeComposition; readonly teardown: Teardown },
 ) {
+  const { fileSystem, random, logger } = ports;
   const directory = await openDataDirectory(options, {
-    fileSystem: ports.fileSystem,
-    fetchShape: (address) => fetchShape(address, ports),
-    random: ports.random,
+    fileSystem,
+    random,
+    findCluster: (told) => findCluster(told, ports),
   });
   teardown.defer(() => directory.release());
   const { identity } = directory;
@@ -131,7 +153,25 @@ async function openStores(
   const place = options.dataDirectory === memoryDirectory ? undefined : options.dataDirectory;
   const memory = await openMemberMemory(place, ports);
   teardown.defer(() => memory.close());
-  return { identity, engine, memory };
+  const self = memberNumberOf(identity);
+  const isStored = composition.viewDecisions?.isStored ?? soundViewDecisions.isStored;
+  const views = new ViewKeeper(self, directory.state, {
+    engine,
+    store: async (state) => {
+      if (isStored(state.view)) await writeViewFile(options.dataDirectory, state, fileSystem);
+    },
+  });
+  const membership = new MembershipStatus(
+    {
+      self,
+      view: () => views.view,
+      directoryId: identity.directoryId,
+      openingId: Math.max(1, random.uint32()),
+    },
+    { engine, memory, logger },
+  );
+  await views.markDoubtful({ wasAdmitted: membership.wasAdmitted() });
+  return { identity, engine, views, membership };
 }
 
 async function openStorage(

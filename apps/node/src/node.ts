@@ -6,10 +6,12 @@
  *                         └────────▶ remote replicas ──▶ transport
  *     Replica service (for coordinators elsewhere) ──▶ local replica
  */
+import { memberNumbered } from '@kv/membership';
+import type { ChangeRequest, ChangeResponse } from '@kv/proto';
 import type { AntiEntropyCounters, Coordinator, RebuildCounters } from '@kv/replication';
 import { formatEndpoint, parseEndpoint } from '@kv/streams';
 
-import type { Member } from './cluster/members.js';
+import { type Member, membersOf } from './cluster/members.js';
 import type { NodeComposition } from './composition.js';
 import { StartFailure } from './errors.js';
 import { drainMs } from './limits.js';
@@ -22,6 +24,7 @@ import { createServices } from './services.js';
 import { Serving } from './serving.js';
 import { Teardown } from './teardown.js';
 import type { NodeTransport } from './transport.js';
+import type { Dismissal } from './views/view-file.js';
 
 export interface Node {
   readonly id: string;
@@ -41,6 +44,10 @@ export interface Node {
   suspectPartitions(): ReadonlySet<number>;
   /** Running totals of what it does beside its clients' work. */
   background(): { readonly rebuild: RebuildCounters; readonly antiEntropy: AntiEntropyCounters };
+  /** As `Change` of the Cluster service. */
+  change(request: ChangeRequest): Promise<ChangeResponse>;
+  /** Resolves if it has stopped by itself, and its directory never serves again: above all when it was removed. */
+  dismissed(): Promise<Dismissal>;
   /** Resolves once it serves; rejects with KvError `closed` if it is stopped first. */
   serving(): Promise<void>;
   /**
@@ -60,9 +67,13 @@ export async function createNode(
   try {
     const security = await openSecurity(options, ports, teardown);
     const guarded = { ...ports, transport: guardedTransport(options, ports, security) };
-    if (options.join !== undefined) requireProofOfMembership(security);
+    if (
+      options.join !== undefined ||
+      options.peers?.some(({ id }) => id !== (options.id ?? defaults.id)) === true
+    )
+      requireProofOfMembership(security);
     const parts = await openNodeParts(options, guarded, { composition, teardown });
-    if (parts.identity.peers.length > 1) requireProofOfMembership(security);
+    if (parts.views.view.members.length > 1) requireProofOfMembership(security);
     return await bringOnline(options, guarded, { parts, security, teardown });
   } catch (error) {
     await teardown.run().catch((cause: unknown) => {
@@ -91,21 +102,24 @@ async function bringOnline(
   ports: NodePorts,
   { parts, security, teardown }: { parts: NodeParts; security: Security; teardown: Teardown },
 ): Promise<Node> {
-  const { identity, placement, peers, hlc, fence, coordinator } = parts;
-  const listed = identity.peers.find(({ id }) => id === identity.id)?.address ?? '';
+  const { identity, views, epochs, changer, fence, coordinator } = parts;
+  const listed = memberNumbered(views.view, views.self)?.address ?? '';
   const { host, port } = listenEndpoint(options, listed);
-  const timing = timingOf(options);
-  const serving = new Serving(
-    { placement, ...identity, ...timing },
-    { ...ports, hlc, fence, membership: parts.membership, peers: peers.probed },
-  );
+  const serving = new Serving(timingOf(options), { ...ports, ...parts });
   let address = options.advertise ?? (listed === '' ? formatEndpoint({ host, port }) : listed);
-  const members = (): readonly Member[] => membersOf(options, { parts, serving, address });
+  const members = (): readonly Member[] =>
+    membersOf(views.view, {
+      self: views.self,
+      address,
+      heartbeats: changer.heartbeats(),
+      stateOf: (member) => serving.stateOf(member),
+    });
 
   const sources = {
     parts,
     security,
     members,
+    address: () => address,
     isServing: () => serving.isServing() && fence.verdict() === 'ok',
   };
   const served = createServices(options, ports, sources);
@@ -115,21 +129,24 @@ async function bringOnline(
   if (listed === '' && options.advertise === undefined)
     address = formatEndpoint({ host: listener.host ?? host, port: listener.port });
   ports.logger.info(
-    { id: identity.id, address, port: listener.port, clusterId: identity.clusterId, member: placement.self },
+    { id: identity.id, address, port: listener.port, clusterId: identity.clusterId, member: views.self },
     'listening',
   );
   // Loaded only if it is wanted: prom-client would delay the start of every node.
   const http = options.httpPort === undefined ? undefined : await import('./http/open-http-port.js');
-  const httpPort = await http?.openHttpPort(options, ports, {
-    ...sources,
-    ...served,
-    listener,
-    address,
-    teardown,
-  });
-  startOwnWork(parts, serving);
+  const httpPort = await http?.openHttpPort(options, ports, { ...sources, ...served, listener, teardown });
+  startWork(parts, serving);
   serving.start((isServing) => listener.setServing(isServing));
   teardown.defer(() => serving.stop());
+  const stop: Node['stop'] = (told = {}) => {
+    stopDrainMs = told.drainMs ?? drainMs;
+    return teardown.run();
+  };
+  const dismissed = changer.dismissed.then(async (dismissal) => {
+    ports.logger.warn({ reason: dismissal.reason }, dismissal.message);
+    await stop().catch((error: unknown) => ports.logger.error({ err: error }, 'stopping failed'));
+    return dismissal;
+  });
   return {
     id: identity.id,
     clusterId: identity.clusterId,
@@ -141,47 +158,40 @@ async function bringOnline(
     isServing: () => serving.isServing(),
     suspectPartitions: () => parts.engine.suspectPartitions,
     background: () => ({
-      rebuild: parts.background.rebuilder.counters(),
-      antiEntropy: parts.background.antiEntropy.counters(),
+      rebuild: { ...epochs.counters.rebuild },
+      antiEntropy: { ...epochs.counters.antiEntropy },
     }),
+    change: (request) => served.changes.change(request),
+    dismissed: () => dismissed,
     serving: () => serving.reached(),
-    stop: (stop = {}) => {
-      stopDrainMs = stop.drainMs ?? drainMs;
-      return teardown.run();
-    },
+    stop,
   };
 }
 
-function startOwnWork(parts: NodeParts, serving: Serving): void {
-  parts.membership.start({
+function startWork({ membership, epochs, peers, changer }: NodeParts, serving: Serving): void {
+  epochs.start();
+  membership.start({
     onAdmitted: () => {
-      parts.background.rebuilder.wake();
-      parts.background.antiEntropy.wake();
+      epochs.current.background.onAdmitted();
       serving.admitted();
     },
-    onLoss: () => parts.background.rebuilder.restart(),
+    onLoss: () => {
+      peers.heartbeats.clear();
+      epochs.current.background.onLoss();
+    },
     onShown: (member) => serving.reachedBy(member),
   });
-  parts.background.start();
+  changer.start();
 }
 
 /** A node listens where its peers look for it, unless it was told otherwise. */
 function listenEndpoint(options: NodeOptions, listed: string) {
   return {
     host: options.host ?? defaults.host,
-    port: options.port ?? parseEndpoint(listed)?.port ?? defaults.port,
+    port:
+      (options.port === 0 ? undefined : options.port) ??
+      parseEndpoint(listed)?.port ??
+      options.port ??
+      defaults.port,
   };
-}
-
-function membersOf(
-  options: NodeOptions,
-  { parts, serving, address }: { parts: NodeParts; serving: Serving; address: string },
-): readonly Member[] {
-  const { identity, placement } = parts;
-  return identity.peers.map((peer, index): Member => {
-    const number = index + 1;
-    return number === placement.self
-      ? { id: peer.id, number, address, zone: options.zone ?? defaults.zone, state: 'up' }
-      : { id: peer.id, number, address: peer.address, zone: '', state: serving.stateOf(number) };
-  });
 }

@@ -46,16 +46,18 @@ export interface NodeOptions extends SecurityOptions {
   readonly advertise?: string | undefined;
   /** A directory, or `:memory:` for a node that forgets everything when it stops. */
   readonly dataDirectory: string;
-  /** All members, this one included; fixed when the cluster is created. Default: a cluster of one. */
+  /** Members whose cluster an empty directory joins. If they have none, a list that names this node too creates one. Default: a cluster of one. */
   readonly peers?: readonly Peer[] | undefined;
-  /** `host:port` of a member whose list of peers already names this node; used only while the data directory is empty. */
+  /** `host:port` of a member whose cluster this node joins; used only while the data directory is empty. */
   readonly join?: string | undefined;
   /** Copies of each key, 1 to 9; default 3, or as many as there are peers if these are fewer. */
   readonly replicationFactor?: number | undefined;
   /** A power of two, 1 to 65,536; fixed when the cluster is created; default 1,024. */
   readonly partitions?: number | undefined;
-  /** Shown by Cluster.Describe; with fixed peers it does not influence who holds what. Default: none. */
+  /** What fails together: the copies of a key are spread over zones. Default: as before, else a zone of its own. */
   readonly zone?: string | undefined;
+  /** Its share of the partitions beside the others', 0.001 to 1,000,000. Default: as before, else 1. */
+  readonly weight?: number | undefined;
   /** When a write counts as durable on this node; default `always`: after fsync. */
   readonly durability?: Durability | undefined;
   /** Durability `interval`: time between two fsyncs, 1 ms to a minute; default 100. */
@@ -86,6 +88,10 @@ export interface NodeOptions extends SecurityOptions {
   readonly purgeIntervalMs?: number | undefined;
   /** How long a delete or an expiry lies back before it is purged; older writes are refused. Above 1,000; default 10,000. */
   readonly purgeDelayMs?: number | undefined;
+  /** A change whose new owners have no quorum for so long is given up; default 5,000. */
+  readonly changeNoQuorumMs?: number | undefined;
+  /** A change does not wait for new owners that make no progress for so long; default 60,000. */
+  readonly changeNoProgressMs?: number | undefined;
   /** Before partitions are tried again of which too few owners could be merged from; default 1,000. */
   readonly rebuildPauseMs?: number | undefined;
   /** Between two questions to each peer whether it is there; default 1,000. */
@@ -118,6 +124,8 @@ export const defaults = {
   antiEntropyIntervalMs: 10_000,
   purgeIntervalMs: 10_000,
   purgeDelayMs: 10_000,
+  changeNoQuorumMs: 5_000,
+  changeNoProgressMs: 60_000,
   rebuildPauseMs: 1_000,
   probeIntervalMs: 1_000,
   probeIntervalAtStartMs: 100,
@@ -129,6 +137,8 @@ const timings = [
   'antiEntropyIntervalMs',
   'purgeIntervalMs',
   'purgeDelayMs',
+  'changeNoQuorumMs',
+  'changeNoProgressMs',
   'rebuildPauseMs',
   'probeIntervalMs',
   'probeIntervalAtStartMs',

@@ -12,14 +12,18 @@ import type { Security } from './security/security.js';
 import { type Admission, createAdmission } from './server/admission.js';
 import { createClusterService } from './server/cluster-service.js';
 import { createKvService } from './server/kv-service.js';
+import { createMemberService } from './server/member-service.js';
 import { createReplicaService } from './server/replica-service.js';
 import type { ClusterService, NodeServices } from './transport.js';
 import { softwareVersion } from './version.js';
+import { ChangeRequests } from './views/change-requests.js';
 
 export interface ServiceSources {
   readonly parts: NodeParts;
   readonly security: Security;
   readonly members: () => readonly Member[];
+  /** Under which others reach this node. */
+  readonly address: () => string;
   /** Takes reads and writes. */
   readonly isServing: () => boolean;
 }
@@ -29,6 +33,7 @@ export interface Served {
   /** For the node's own questions, which are not counted as calls. */
   readonly cluster: ClusterService;
   readonly admission: Admission;
+  readonly changes: ChangeRequests;
   /** Undefined: nobody would look at it. */
   readonly meter: CallMeter | undefined;
 }
@@ -36,8 +41,13 @@ export interface Served {
 export function createServices(options: NodeOptions, ports: NodePorts, sources: ServiceSources): Served {
   const { clock, timers, logger, loopDelay } = ports;
   const { parts, members, isServing } = sources;
-  const { identity, placement, engine, hlc, fence, header, membership, replica, coordinator } = parts;
-  const { purger } = parts.background;
+  const { identity, header, coordinator } = parts;
+  const changes = new ChangeRequests({
+    ...parts,
+    decisions: parts.viewDecisions,
+    transport: ports.transport,
+    address: sources.address,
+  });
   const { requestTimeoutMs = defaults.requestTimeoutMs, clientRequestsMax = defaults.clientRequestsMax } =
     options;
   const { slowOperationMs: slowMs = defaults.slowOperationMs, durability = defaults.durability } = options;
@@ -54,18 +64,22 @@ export function createServices(options: NodeOptions, ports: NodePorts, sources: 
   const vitals = () => vitalsOf({ ...sources, meter, loopDelay });
   const explain = createExplainer(parts, ports);
   const cluster = createClusterService(
-    { identity, durability, version: softwareVersion(), owners: placement.lists },
-    { engine, hlc, fence, clock, purger, members, isServing, vitals, explain },
+    { identity, durability, version: softwareVersion() },
+    { ...parts, changes, clock, members, isServing, vitals, explain },
   );
   const services = {
     kv: createKvService({ requestTimeoutMs }, { coordinator, admission, meter, timers, logger }),
     cluster,
-    replica: createReplicaService(header, { replica, membership, purger, hlc, fence, clock }),
+    replica: {
+      ...createReplicaService(header, { ...parts, clock }),
+      ...createMemberService(parts, { changes, clock }),
+    },
   };
   return {
     services: meter === undefined ? services : meteredServices(services, meter),
     cluster,
     admission,
+    changes,
     meter,
   };
 }

@@ -11,19 +11,26 @@ function start({ readyInMs = 0, members = [1], answering = [2, 3] }) {
   const readyAtMs = clock.monotonicMs() + readyInMs;
   const told: boolean[] = [];
   const options = {
-    placement: { self: 1, lists: [members] },
-    replicationFactor: members.length,
     probeIntervalMs: 1_000,
     probeIntervalAtStartMs: 100,
     probeTimeoutMs: 1_000,
     clockSampleIntervalMs: 1_000_000_000,
   } as unknown as ServingOptions;
   const serving = new Serving(options, {
-    peers: members.slice(1).map((number) => ({
-      id: `n${number}`,
-      number,
-      ping: () => (answering.includes(number) ? Promise.resolve() : Promise.reject(new Error('refused'))),
-    })),
+    views: {
+      self: 1,
+      isMember: true,
+      listen: () => undefined,
+      view: { layout: { owners: members, copies: members.length } },
+    },
+    peers: {
+      probed: () =>
+        members.slice(1).map((number) => ({
+          id: `n${number}`,
+          number,
+          ping: () => (answering.includes(number) ? Promise.resolve() : Promise.reject(new Error('refused'))),
+        })),
+    },
     hlc: { readyInMs: () => Math.max(0, readyAtMs - clock.monotonicMs()) },
     fence: { sample: () => undefined },
     membership: { isAdmitted: () => true },

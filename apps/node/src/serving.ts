@@ -1,15 +1,16 @@
 import { KvError } from '@kv/errors';
 import type { ClockFence, HybridLogicalClock } from '@kv/hlc';
+import { majorityOf, ownerLists } from '@kv/membership';
 
 import type { MemberLiveness } from './cluster/members.js';
-import type { FixedPlacement } from './cluster/placement.js';
 import { Probe, type ProbedPeer, type ProbeTiming } from './cluster/probe.js';
-import { QuorumWatch } from './cluster/quorum-watch.js';
 import { lookAgainMsMax, reachedByPeersMs } from './limits.js';
 import type { Logger, Timers } from './ports.js';
+import type { ViewKeeper } from './views/view-keeper.js';
 
 export interface ServingPorts {
-  readonly peers: readonly ProbedPeer[];
+  readonly peers: { probed(): readonly ProbedPeer[] };
+  readonly views: Pick<ViewKeeper, 'self' | 'view' | 'isMember' | 'listen'>;
   readonly hlc: HybridLogicalClock;
   readonly fence: ClockFence;
   /** Whether this member counts at all. */
@@ -19,8 +20,6 @@ export interface ServingPorts {
 }
 
 export interface ServingOptions extends ProbeTiming {
-  readonly placement: FixedPlacement;
-  readonly replicationFactor: number;
   readonly clockSampleIntervalMs: number;
 }
 
@@ -35,9 +34,7 @@ export interface ServingOptions extends ProbeTiming {
 export class Serving {
   #state: 'starting' | 'serving' | 'stopped' = 'starting';
   readonly #ports: ServingPorts;
-  readonly #self: number;
   readonly #clockSampleIntervalMs: number;
-  readonly #watch;
   readonly #probe;
   #tell: (serving: boolean) => void = () => undefined;
   #cancelTimer: () => void = () => undefined;
@@ -54,11 +51,9 @@ export class Serving {
 
   constructor(options: ServingOptions, ports: ServingPorts) {
     this.#ports = ports;
-    this.#self = options.placement.self;
     this.#clockSampleIntervalMs = options.clockSampleIntervalMs;
-    this.#watch = new QuorumWatch(options.placement.lists, options);
-    this.#awaited = new Set(ports.peers.map(({ number }) => number));
-    this.#probe = new Probe(ports.peers, options, {
+    this.#awaited = new Set(ports.peers.probed().map(({ number }) => number));
+    this.#probe = new Probe(options, {
       ...ports,
       onAnswer: ({ number }) => {
         this.#answering.add(number);
@@ -68,7 +63,7 @@ export class Serving {
         this.#awaited.delete(number);
         this.#look();
       },
-      isSettled: () => this.#state === 'serving',
+      isSettled: () => this.#state === 'serving' && ports.views.view.next === undefined,
     });
     this.#reached = new Promise((resolve, reject) => {
       this.#settle = { resolve, reject };
@@ -93,9 +88,8 @@ export class Serving {
   start(tell: (serving: boolean) => void): void {
     this.#tell = tell;
     this.#sampleClock();
-    this.#probe.start();
-    this.#watch.connected(this.#self);
-    this.#look();
+    this.#ports.views.listen({ onView: () => this.#follow() });
+    this.#follow();
   }
 
   /** This member counts from now on. */
@@ -121,15 +115,28 @@ export class Serving {
     this.#settle?.reject(new KvError('closed', 'the node was stopped'));
   }
 
+  #follow(): void {
+    if (this.#state === 'stopped') return;
+    this.#probe.watch(this.#ports.peers.probed());
+    this.#look();
+  }
+
+  #hasQuorums(): boolean {
+    const { self, view, isMember } = this.#ports.views;
+    const isConnected = (member: number): boolean =>
+      member === self || (this.#answering.has(member) && this.#asking.has(member));
+    const lists = [...new Set(ownerLists(view.layout))];
+    return isMember && lists.every((owners) => owners.filter(isConnected).length >= majorityOf(owners));
+  }
+
   #heard(member: number): void {
     if (this.#state !== 'starting' || !this.#answering.has(member) || !this.#asking.has(member)) return;
-    this.#watch.connected(member);
     this.#awaited.delete(member);
     this.#look();
   }
 
   #look(): void {
-    if (this.#state !== 'starting' || !this.#watch.isQuorum() || !this.#ports.membership.isAdmitted()) return;
+    if (this.#state !== 'starting' || !this.#hasQuorums() || !this.#ports.membership.isAdmitted()) return;
     const readyInMs = this.#ports.hlc.readyInMs();
     if (readyInMs > 0) {
       // The clock has not passed what may have been issued before the restart: writes would be refused.

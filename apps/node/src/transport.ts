@@ -3,6 +3,8 @@
  * tests and the simulator bring transports of their own.
  */
 import type {
+  ChangeRequest,
+  ChangeResponse,
   DescribeRequest,
   DescribeResponse,
   ExplainRequest,
@@ -104,6 +106,7 @@ export interface ClusterService {
   readonly describe: Unary<DescribeRequest, DescribeResponse>;
   readonly status: Unary<StatusRequest, StatusResponse>;
   readonly vitals: Unary<VitalsRequest, VitalsResponse>;
+  readonly change: Unary<ChangeRequest, ChangeResponse>;
   readonly explain: Unary<ExplainRequest, ExplainResponse>;
 }
 

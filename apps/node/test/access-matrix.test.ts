@@ -2,6 +2,7 @@
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { type KvError, toKvError } from '@kv/errors';
 import {
+  ChangeRequest,
   GetRequest,
   Operation,
   PreviousState,
@@ -18,7 +19,7 @@ import { servedMethods } from '../src/server/served-methods.js';
 import { as, clusterSecret, type Headers, rawClient, startSecuredNode } from './secured-node.js';
 
 /** Written down here once more, and not taken from the code under test. */
-type Need = 'nothing' | 'identity' | 'membership' | 'read' | 'write' | 'admin';
+type Need = 'nothing' | 'identity' | 'membership' | 'read' | 'write' | 'admin' | 'admin of all';
 
 const methods: Record<string, Need> = {
   '/kv.v1.KV/Get': 'read',
@@ -33,6 +34,7 @@ const methods: Record<string, Need> = {
   '/kv.v1.Cluster/Status': 'identity',
   '/kv.v1.Cluster/Vitals': 'identity',
   '/kv.v1.Cluster/Explain': 'admin',
+  '/kv.v1.Cluster/Change': 'admin of all',
   '/kv.internal.v1.Replica/Link': 'membership',
   '/grpc.health.v1.Health/Check': 'nothing',
   '/grpc.health.v1.Health/Watch': 'nothing',
@@ -102,6 +104,8 @@ function requestOf(path: string, need: Need, text: string): Uint8Array {
     return SessionRequest.encode(SessionRequest.create({ operations: [{ id: 1 }] })).finish();
   if (path.endsWith('Range'))
     return RangeRequest.encode(RangeRequest.create({ from: key, before: Buffer.from(`${text}\0`) })).finish();
+  if (path.endsWith('Change'))
+    return ChangeRequest.encode(ChangeRequest.create({ replicationFactor: 1, dryRun: true })).finish();
   // The key, or the prefix, is field 1 of each.
   return GetRequest.encode(GetRequest.create(isOnKeys(need) ? { key } : {})).finish();
 }

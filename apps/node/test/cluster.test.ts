@@ -176,7 +176,5 @@ describe('a cluster of five with factor three', () => {
     const joined = await cluster.start('b', { peers: undefined, partitions: undefined, join: 'a:1' });
     expect(joined.clusterId).toBe(cluster.node('a').clusterId);
     expect(joined.members()).toHaveLength(5);
-    const stranger = cluster.start('c', { id: 'z', peers: undefined, partitions: undefined, join: 'a:1' });
-    await expect(stranger).rejects.toMatchObject({ reason: 'usage', message: expect.stringContaining('z') });
   });
 });

@@ -1,6 +1,7 @@
 import { connect as connectTcp } from 'node:net';
 
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { PingRequest } from '@kv/proto/internal';
 import { ConsistencyLevel, KVDefinition, PreviousState } from '@kv/proto';
 import { type Channel, createChannel, createClient, Metadata, Status } from 'nice-grpc';
 import { HealthDefinition } from 'nice-grpc-server-health';
@@ -195,11 +196,11 @@ describe('a node answers gRPC', () => {
         { timeoutMs: 1_000 },
       ),
       peer.read({ header, keys: bytes('garbage'), wantValue: none }, { timeoutMs: 1_000 }),
-      peer.ping({ header, directory: undefined }, { timeoutMs: 1_000 }),
+      peer.ping(PingRequest.create({ header }), { timeoutMs: 1_000 }),
     ]) {
       await expect(call).rejects.toMatchObject({ code: 'wrong-epoch', outcome: 'not-applied' });
     }
-    const headless = { header: undefined, directory: undefined };
+    const headless = PingRequest.create();
     await expect(peer.ping(headless, { timeoutMs: 1_000 })).rejects.toMatchObject({
       code: 'invalid-argument',
     });

@@ -69,6 +69,8 @@ export function createInMemoryNetwork(): InMemoryNetwork {
       digest: call(methods.digest, ({ replica }) => replica.digest),
       compare: call(methods.compare, ({ replica }) => replica.compare),
       round: call(methods.round, ({ replica }) => replica.round),
+      vote: call(methods.vote, ({ replica }) => replica.vote),
+      join: call(methods.join, ({ replica }) => replica.join),
       describe: call(ClusterDefinition.methods.describe, ({ cluster }) => cluster.describe),
       close: () => {
         isClosed = true;

@@ -32,6 +32,7 @@ export const actions = {
   ticket: 'write',
   replicaWrite: 'write',
   explain: 'admin',
+  change: 'admin',
 } as const satisfies Record<string, Right | 'nothing' | 'identity' | 'membership'>;
 
 export type Action = keyof typeof actions;

@@ -61,3 +61,4 @@ export {
   type ExchangeSink,
 } from './transport/transport.js';
 export { grpcTransport } from './transport/grpc-transport.adapter.js';
+export type { ChangePlan, MemberChange } from './operations/member-change.js';

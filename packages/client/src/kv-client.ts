@@ -33,12 +33,19 @@ import {
   type WriteResult,
 } from './operations/entry.js';
 import { type Many, runMany } from './operations/many.js';
+import { type ChangePlan, changeRequestOf, type MemberChange } from './operations/member-change.js';
 import { offered } from './operations/offered.js';
 import { defaultOptions, Operations } from './operations/operations.js';
 import { Pace } from './operations/pace.js';
 import { Ranges } from './operations/ranges.js';
 import { type RunCall, runScan } from './operations/scan.js';
-import { callerOptionNames, clearOptionNames, portNames, scanOptionNames } from './option-names.js';
+import {
+  callerOptionNames,
+  changeNames,
+  clearOptionNames,
+  portNames,
+  scanOptionNames,
+} from './option-names.js';
 import {
   type CallerOptions,
   checkedBoolean,
@@ -307,6 +314,16 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     const send: Send<ExplainResponse> = ({ connection }, call) =>
       offered(connection.explain?.(request, call), 'explain needs a newer release of the nodes');
     return keyExplanationOf(await this.#call('explain', options, { send }));
+  }
+
+  /** Begins a change of the members; `describe` shows how it goes on. It is not retried. */
+  async changeMembers(change: MemberChange, options: CallerOptions = {}): Promise<ChangePlan> {
+    checkNames(change, changeNames);
+    checkNames(options, callerOptionNames);
+    const request = changeRequestOf(change);
+    const send: Send<ChangePlan> = ({ connection }, call) =>
+      offered(connection.change?.(request, call), 'members can change with a newer release of the nodes');
+    return this.#call('changeMembers', options, { send, isRetried: false });
   }
 
   /** From now on only operations under way keep the process alive, and no open connection. */

@@ -1,5 +1,6 @@
 import { namesOf } from '@kv/arguments';
 
+import type { MemberChange } from './operations/member-change.js';
 import type {
   ClearOptions,
   CallerOptions,
@@ -60,4 +61,11 @@ export const rangeOptionNames = namesOf<RangeOptions>({ ...read, ...range, rever
 export const scanOptionNames = namesOf<ScanOptions>({
   ...read,
   ...{ prefix: true, after: true, ordered: true, reverse: true, limit: true },
+});
+export const changeNames = namesOf<MemberChange>({
+  add: true,
+  remove: true,
+  replicationFactor: true,
+  recover: true,
+  dryRun: true,
 });

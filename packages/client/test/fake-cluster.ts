@@ -358,9 +358,12 @@ function copyOf<M extends object>(message: M): M {
 /** With a key hash that nobody knows: clients do not route by it, unless a test says otherwise. */
 const unroutable: DescribeResponse = {
   epoch: 1,
+  isChanging: false,
   clusterId: 'c',
   replicationFactor: 3,
-  members: [{ id: 'node1', number: 1, address: 'a:1', zone: '', state: MemberState.UP }],
+  members: [
+    { id: 'node1', number: 1, address: 'a:1', zone: '', role: '', partitionsLeft: 0, state: MemberState.UP },
+  ],
   partitions: [{ members: [1] }],
   keyHash: { algorithm: 'none', seed: 0, shift: 32 },
 };

@@ -10,10 +10,19 @@ const members = ['a:1', 'b:1', 'c:1'];
 /** Everything belongs to all three. */
 const ring: DescribeResponse = {
   epoch: 1,
+  isChanging: false,
   clusterId: 'c',
   replicationFactor: 3,
   members: members.map((address, index) => ({
-    ...{ id: address, number: index + 1, address, zone: '', state: MemberState.UP },
+    ...{
+      id: address,
+      number: index + 1,
+      address,
+      zone: '',
+      role: '',
+      partitionsLeft: 0,
+      state: MemberState.UP,
+    },
   })),
   partitions: [{ members: [1, 2, 3] }],
   keyHash: { algorithm: 'xxh32', seed: 0, shift: 32 },

@@ -11,11 +11,12 @@ function ringOf(replicationFactor: number): DescribeResponse {
   const numbers = members.slice(0, replicationFactor).map((_, index) => index + 1);
   return {
     epoch: 1,
+    isChanging: false,
     clusterId: 'c',
     replicationFactor,
     members: numbers.map((number) => {
       const address = members[number - 1]!;
-      return { id: address, number, address, zone: '', state: MemberState.UP };
+      return { id: address, number, address, zone: '', role: '', partitionsLeft: 0, state: MemberState.UP };
     }),
     partitions: [{ members: numbers }],
     keyHash: { algorithm: 'xxh32', seed: 0, shift: 32 },

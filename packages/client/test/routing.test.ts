@@ -16,6 +16,7 @@ const owners = [
 
 const ring: DescribeResponse = {
   epoch: 1,
+  isChanging: false,
   clusterId: 'c',
   replicationFactor: 3,
   members: members.map((address, index) => ({
@@ -23,6 +24,8 @@ const ring: DescribeResponse = {
     number: index + 1,
     address,
     zone: '',
+    role: '',
+    partitionsLeft: 0,
     state: MemberState.UP,
   })),
   partitions: owners.map((list) => ({ members: list })),

@@ -70,3 +70,8 @@ export function thrownError(thrown: unknown, outcome: Outcome, what?: (message: 
   const facts = { outcome, required, received, retryAfterMs, cause: cause ?? thrown };
   return new KvError(code, what?.(message) ?? message, facts);
 }
+
+/** The failure of a write of which an earlier try may have left a trace. */
+export function uncertainError(thrown: unknown): KvError {
+  return thrownError(thrown, 'unknown', (message) => message.replace(fates['not-applied'], fates.unknown));
+}

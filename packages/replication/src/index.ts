@@ -1,10 +1,10 @@
 // For whoever coordinates: the node's KV handlers.
-export { createCoordinator, type Coordinator } from './coordinator/coordinator.js';
+export { createCoordinator, type CoordinatedView, type Coordinator } from './coordinator/coordinator.js';
 export type { Caller, RunningOperation } from './coordinator/caller.js';
 export type { Submissions } from './coordinator/submissions.js';
 export type { CoordinatorObserver, SendingEvent } from './coordinator/observer.js';
 export type { CoordinatorOptions } from './options.js';
-export type { Placement } from './ports.js';
+export type { JointOwners, Placement } from './ports.js';
 export type {
   CallOptions,
   DeleteRequest,
@@ -69,6 +69,7 @@ export {
 } from './messages/channel.js';
 export { type VersionColumn, versionBytes } from './messages/version-column.js';
 export { createLocalReplica } from './replica/local-replica.js';
+export { replicaOfEpoch } from './replica/of-epoch.js';
 export type { LocalReplicaPorts, ReplicaObserver } from './replica/local-ports.js';
 export { createTimestampIssuer } from './coordinator/timestamp-issuer.js';
 
@@ -86,12 +87,14 @@ export {
   newerDirectory,
   withoutLength,
 } from './rebuild/directory.js';
-export { createRebuilder, type RebuildCounters, type Rebuilder } from './rebuild/rebuilder.js';
-export { type AntiEntropy, type AntiEntropyCounters, createAntiEntropy } from './repair/anti-entropy.js';
-export type { Background } from './repair/background.js';
+export { type RebuildCounters, Rebuilder } from './rebuild/rebuilder.js';
+export { Transfer } from './rebuild/transfer.js';
+export { incarnationOf, Incarnations } from './quorum/incarnations.js';
+export { AntiEntropy, type AntiEntropyCounters } from './repair/anti-entropy.js';
+export { type Background, partitionsWhere } from './repair/background.js';
 export { createExpiredValues, type ExpiredValues } from './purge/expired-values.js';
 export type { PurgeBlocker } from './purge/attendance.js';
-export { type Evidence, weakestEvidence } from './purge/evidence.js';
+export { type Evidence, weakestEvidence } from './quorum/evidence.js';
 export type { Report } from './purge/proof.js';
 export { Purger, type ReportRequest } from './purge/purger.js';
 export { createDigestGatherer } from './repair/digest-gatherer.js';

@@ -114,8 +114,14 @@ export const purgeRestMsPerRecord = 0.02;
 /** Records of one comparison of two copies: a millisecond of work. A copy with more than twice as many there is read whole. */
 export const comparedRecordsMax = 2_048;
 
+/** What a compared record counts for in the background's pace, though hardly anything is sent of it. */
+export const comparedBytesEach = 64;
+
 /** Records that share a sum in it. Sums and heads together are least where about a hundredth of the records differ. */
 export const recordsPerLeaf = 3;
 
 /** Records that differ, fetched in one message: as many as a reply may hold. */
 export const fetchedRecordsMax = 64;
+
+/** By so much the time of a read may be behind its coordinator's wall clock: half of the drift bound. */
+export const staleTimeMsMax = 250;

@@ -1,11 +1,21 @@
 /** What a coordinator needs from its surroundings. Structural: fakes fit without knowing this package. */
 
-/** Who owns what: from the cluster's view. */
+/** Who owns what: in one view of the cluster. */
 export interface Placement {
   /** This member's number. */
   readonly self: number;
-  /** Member numbers in order of preference; fewer than N while the cluster has fewer members. */
+  /** Default 1. */
+  readonly epoch?: number;
+  /** Member numbers in order of preference. While they change: the old ones, then those who are added. */
   owners(partition: number): readonly number[];
+  /** Undefined: its owners do not change. */
+  joint?(partition: number): JointOwners | undefined;
+}
+
+/** Of a partition whose owners change (rule 19). */
+export interface JointOwners {
+  readonly old: readonly number[];
+  readonly next: readonly number[];
 }
 
 export interface Clock {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 
 import type { Peer } from '../configuration/peer-list.js';
 
-/** What all members of a fixed cluster agree on (protocol rule 22). */
+/** What the founders of a cluster agree on (protocol rule 22). */
 export interface ClusterShape {
   /** By id. */
   readonly peers: readonly Peer[];
@@ -14,7 +14,7 @@ export interface ClusterShape {
 const clusterIdBytes = 16;
 
 /**
- * The id of a fixed cluster: a digest of what its members have to agree on. Members that were told different things
+ * The id of a cluster that a list founded: a digest of what its members have to agree on. Members that were told different things
  * have different ids, and refuse each other's messages instead of disagreeing about who holds a key.
  *
  * @returns 32 hexadecimal digits

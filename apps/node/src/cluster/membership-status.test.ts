@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { firstView } from '@kv/membership';
 import type { StorageEngine } from '@kv/storage';
 import {
   createManualClock,
@@ -12,6 +13,10 @@ import { type JudgedAnswer, MembershipStatus, rulesKnown } from './membership-st
 
 /** What members of older versions tell of a log: no openings. */
 const logOf = (logSequence: number) => ({ openingId: 0, logSequence, openedSequence: logSequence });
+const view = firstView(
+  ['a', 'b', 'c'].map((id) => ({ id, address: id })),
+  { partitions: 1, replicationFactor: 3 },
+);
 const accepted: JudgedAnswer = { verdict: 'accepted', remembered: [], confirmed: true };
 
 /** Member 1 of three, with a directory on a disk in memory. */
@@ -29,7 +34,7 @@ async function setUp(fileSystem = createMemoryFileSystem()) {
   const logger = createRecordingLogger();
   const events: string[] = [];
   const membership = new MembershipStatus(
-    { self: 1, members: 3, directoryId: 'aa', openingId: 7 },
+    { self: 1, view: () => view, directoryId: 'aa', openingId: 7 },
     { engine: engine as unknown as StorageEngine, memory, logger },
   );
   membership.start({

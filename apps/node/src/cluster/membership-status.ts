@@ -1,4 +1,5 @@
 import { versionNode } from '@kv/hlc';
+import type { View } from '@kv/membership';
 import {
   createAdmissionCore,
   type AdmissionCore,
@@ -35,12 +36,12 @@ export interface JudgedAnswer extends Omit<Judgement, 'verdict'> {
   readonly rules?: number;
 }
 
-/** 1: remainders of expired records, purging, comparisons by leaves, leads. */
+/** 1: remainders of expired records, purging, comparisons by leaves, views, leads. */
 export const rulesKnown = 1;
 
 export interface MembershipOptions {
   readonly self: number;
-  readonly members: number;
+  readonly view: () => View;
   readonly directoryId: string;
   /** Drawn at random for this process. */
   readonly openingId: number;
@@ -85,7 +86,13 @@ export class MembershipStatus {
     this.#openedSequence = engine.logSequence;
     this.#judged = engine.incarnation;
     this.#core = createAdmissionCore({
-      members: options.members,
+      voters: () => {
+        const { voters } = options.view().layout;
+        return {
+          peers: voters.filter((member) => member !== options.self),
+          hasSelf: voters.includes(options.self),
+        };
+      },
       incarnation: engine.incarnation,
       admittedBefore: memory.admitted,
     });
@@ -93,6 +100,11 @@ export class MembershipStatus {
 
   start(events: MembershipEvents): void {
     this.#events = events;
+    this.reconsider();
+  }
+
+  /** The voters may be others. */
+  reconsider(): void {
     void this.#execute(this.#core.step({ kind: 'start' }));
     void this.#agreeOnRules();
   }
@@ -117,7 +129,7 @@ export class MembershipStatus {
 
   /** Every member knows the rules of this release, durably: what they add may be stored and sent (rule 36). */
   areRulesShared(): boolean {
-    return this.#ports.memory.rules >= rulesKnown;
+    return this.#options.view().epoch > 1 || this.#ports.memory.rules >= rulesKnown;
   }
 
   /** Of members that ever lost data, this one included, newest known. */
@@ -178,6 +190,15 @@ export class MembershipStatus {
     return this.#ports.memory.note(incarnation);
   }
 
+  wasAdmitted(): boolean {
+    return this.#ports.memory.admitted > 0;
+  }
+
+  /** Whether a directory of that member was ever heard of. */
+  remembers(member: number): boolean {
+    return this.#ports.memory.get(member) !== undefined;
+  }
+
   knowsRules(member: number): boolean {
     return this.areRulesShared() || this.#sharingRules.has(member);
   }
@@ -195,7 +216,7 @@ export class MembershipStatus {
   }
 
   async #agreeOnRules(): Promise<void> {
-    if (this.areRulesShared() || this.#sharingRules.size < this.#options.members - 1) return;
+    if (this.areRulesShared() || this.#sharingRules.size < this.#options.view().members.length - 1) return;
     // Else the next answer tries again.
     await this.#ports.memory.agreeOn(rulesKnown).catch(() => undefined);
   }
@@ -243,7 +264,11 @@ export class MembershipStatus {
 
   async #admit(incarnation: number): Promise<void> {
     const { engine, memory, logger } = this.#ports;
-    if (incarnation !== memory.admitted && incarnation !== this.#begun && this.#options.members > 2) {
+    if (
+      incarnation !== memory.admitted &&
+      incarnation !== this.#begun &&
+      this.#options.view().nextNumber > 3
+    ) {
       // Damage to a few partitions began it, perhaps above the number by which peers left all of them out (rule 35).
       await engine.markSuspect(Array.from({ length: engine.partitions }, (_, partition) => partition));
     }

@@ -13,15 +13,21 @@ import { clusterIdOf, type ClusterShape } from './cluster-identity.js';
 import { openSealedJson, sealJson } from './sealed-json.js';
 import { readWholeFile, writeWholeFile } from './whole-file.js';
 
+/** `peers` are the founders of the cluster; none for a member that came later, whose view is in `view.json` alone. */
 export interface NodeIdentity extends ClusterShape {
   readonly clusterId: string;
   readonly id: string;
   /** 32 hexadecimal digits, drawn when the directory was made: tells a new one from one that was wiped (rule 15). */
   readonly directoryId: string;
+  /** Absent where a list founded the cluster: number and cluster id follow from that. */
+  readonly number?: number | undefined;
 }
 
 const name = 'node.json';
-const format = 2;
+/** Without `number`, as the first release writes it, … */
+const listFormat = 2;
+/** … and with it. */
+const numberFormat = 3;
 
 /** @returns undefined for a directory that no node has used yet */
 export async function readNodeFile(
@@ -43,8 +49,9 @@ export async function writeNodeFile(
   identity: NodeIdentity,
   fileSystem: FileSystem,
 ): Promise<void> {
-  const { clusterId, id, directoryId, replicationFactor, partitions, peers } = identity;
-  const fields = { format, clusterId, id, directoryId, replicationFactor, partitions, peers };
+  const { clusterId, id, directoryId, replicationFactor, partitions, peers, number } = identity;
+  const format = number === undefined ? listFormat : numberFormat;
+  const fields = { format, clusterId, id, directoryId, replicationFactor, partitions, peers, number };
   await writeWholeFile({ directory, name }, sealJson(fields), fileSystem);
 }
 
@@ -52,11 +59,15 @@ function decode(bytes: Uint8Array): NodeIdentity | undefined {
   const fields = openSealedJson(bytes);
   if (fields === undefined) return undefined;
   const { format: found, ...rest } = fields;
-  if (found !== format) {
-    throw new KvError('unimplemented', `${name} has format ${String(found)}, expected ${format}`);
+  if (found !== listFormat && found !== numberFormat) {
+    throw new KvError(
+      'unimplemented',
+      `${name} has format ${String(found)}, expected ${listFormat} or ${numberFormat}`,
+    );
   }
   // The digest says that these are the fields which were written; the checks below pair with it.
   const identity = rest as unknown as NodeIdentity;
-  const intact = isNodeId(identity.id) && identity.clusterId === clusterIdOf(identity);
+  const intact =
+    isNodeId(identity.id) && (found === numberFormat || identity.clusterId === clusterIdOf(identity));
   return intact ? identity : undefined;
 }

@@ -21,8 +21,9 @@ let fileSystem: MemoryFileSystem;
 let joined: ClusterShape;
 
 async function open(told: NodeOptions) {
-  const fetchShape = () => Promise.resolve(joined);
-  const directory = await openDataDirectory(told, { fileSystem, fetchShape, random });
+  const findCluster = () =>
+    Promise.resolve(told.join === undefined ? undefined : ({ kind: 'founded', shape: joined } as const));
+  const directory = await openDataDirectory(told, { fileSystem, findCluster, random });
   await directory.release();
   return directory.identity;
 }
@@ -76,17 +77,6 @@ describe('a new data directory', () => {
     const identity = await open({ ...options, peers: [...peers].reverse() });
     expect(await open(options)).toEqual(identity);
     expect(identity.peers).toEqual(peers);
-  });
-
-  it('is refused to an id that the list does not name', async () => {
-    expect(await refusal({ ...options, id: 'd' })).toMatchObject({
-      reason: 'usage',
-      message: expect.stringMatching(/got d.*a@h:1/),
-    });
-    expect(await refusal({ id: 'd', dataDirectory: 'data', join: 'h:9' })).toMatchObject({
-      reason: 'usage',
-      message: expect.stringMatching(/got d.*h:9/),
-    });
   });
 
   it('is refused to flags that contradict the cluster to join', async () => {
@@ -163,7 +153,7 @@ describe('a data directory that was used', () => {
 
   it.each([
     ['id', { id: 'a' }, '--id is a here and b there'],
-    ['list', { peers: peers.slice(1) }, '--peers is b@h:2,c@h:3 here and a@h:1,b@h:2,c@h:3 there'],
+    ['list', { peers: peers.slice(1, 2) }, '--peers is b@h:2 here and a@h:1,b@h:2,c@h:3 there'],
     ['factor', { replicationFactor: 2 }, '--replication-factor is 2 here and 3 there'],
     ['partition count', { partitions: 256 }, '--partitions is 256 here and 1024 there'],
   ])('refuses another %s, showing both', async (_, told, sentence) => {
@@ -182,7 +172,7 @@ describe('a data directory that was used', () => {
   it('is refused to a second process', async () => {
     const first = await openDataDirectory(options, {
       ...{ fileSystem, random },
-      fetchShape: () => Promise.resolve(joined),
+      findCluster: () => Promise.resolve(undefined),
     });
     expect(await refusal(options)).toMatchObject({
       reason: 'data-directory',
@@ -219,7 +209,7 @@ describe('a data directory whose node.json is missing', () => {
     const clock = createManualClock({ nowMs: 1_780_000_000_000 });
     const directory = await openDataDirectory(told, {
       ...{ fileSystem, random },
-      fetchShape: () => Promise.resolve(joined),
+      findCluster: () => Promise.resolve(undefined),
     });
     const engine = await openEngine(
       { directory: directory.engineDirectory, partitions: 16 },

@@ -3,16 +3,16 @@ import type { DirectoryLock, FileSystem } from '@kv/storage';
 
 import { isStartFailure, StartFailure } from '../errors.js';
 import { memoryDirectory, type NodeOptions } from '../options.js';
-import { type NodeIdentity, readNodeFile, writeNodeFile } from './node-file.js';
-import { type IdentityPorts, resolveIdentity } from './resolve-identity.js';
+import { readViewFile, writeViewFile } from '../views/view-file.js';
+import { readNodeFile, writeNodeFile } from './node-file.js';
+import { confirmIdentity, createIdentity, type IdentityPorts, type Resolved } from './resolve-identity.js';
 
 const storeName = 'store';
 /** Of the storage engine: its first file, there before any record. */
 const storeManifestName = 'MANIFEST';
 
 /** The data directory, locked for this process, and whose it is. */
-export interface DataDirectory {
-  readonly identity: NodeIdentity;
+export interface DataDirectory extends Resolved {
   /** Where the storage engine keeps its files. */
   readonly engineDirectory: string;
   release(): Promise<void>;
@@ -22,7 +22,7 @@ export interface DataDirectory {
  * Locks the directory, then reads whose it is, or writes that down before anything else is put there.
  *
  * @throws StartFailure `data-directory` if it is in use, damaged or not writable, or belongs to another node or cluster
- * (both are shown); whatever `fetchShape` throws
+ * (both are shown); whatever `findCluster` throws
  */
 export async function openDataDirectory(
   options: NodeOptions,
@@ -30,16 +30,16 @@ export async function openDataDirectory(
 ): Promise<DataDirectory> {
   const { dataDirectory: directory } = options;
   if (directory === memoryDirectory) {
-    const identity = await resolveIdentity(options, undefined, ports);
-    return { identity, engineDirectory: memoryDirectory, release: () => Promise.resolve() };
+    const resolved = await createIdentity(options, ports);
+    return { ...resolved, engineDirectory: memoryDirectory, release: () => Promise.resolve() };
   }
   let lock: DirectoryLock | undefined;
   try {
     await ports.fileSystem.makeDirectory(directory);
     lock = await ports.fileSystem.lock(directory);
-    const identity = await identify(options, ports);
+    const resolved = await identify(options, ports);
     const held = lock;
-    return { identity, engineDirectory: `${directory}/${storeName}`, release: () => held.release() };
+    return { ...resolved, engineDirectory: `${directory}/${storeName}`, release: () => held.release() };
   } catch (error) {
     await lock?.release();
     throw dataDirectoryFailure(directory, error);
@@ -49,13 +49,18 @@ export async function openDataDirectory(
 async function identify(
   options: NodeOptions,
   ports: IdentityPorts & { readonly fileSystem: FileSystem },
-): Promise<NodeIdentity> {
+): Promise<Resolved> {
   const { fileSystem } = ports;
-  const stored = await readNodeFile(options.dataDirectory, fileSystem);
-  if (stored === undefined) await refuseUsed(options.dataDirectory, fileSystem);
-  const identity = await resolveIdentity(options, stored, ports);
-  if (stored === undefined) await writeNodeFile(options.dataDirectory, identity, fileSystem);
-  return identity;
+  const { dataDirectory: directory } = options;
+  const stored = await readNodeFile(directory, fileSystem);
+  if (stored !== undefined)
+    return confirmIdentity(options, stored, await readViewFile(directory, fileSystem));
+  await refuseUsed(directory, fileSystem);
+  const resolved = await createIdentity(options, ports);
+  // node.json last: it makes the directory a used one.
+  await writeViewFile(directory, resolved.state, fileSystem);
+  await writeNodeFile(directory, resolved.identity, fileSystem);
+  return resolved;
 }
 
 /**

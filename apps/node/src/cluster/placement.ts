@@ -1,43 +1,42 @@
-import type { Placement } from '@kv/replication';
-import { claimInOrder, preferenceList } from '@kv/ring';
-import { sharedLists } from '@kv/ring/shared-lists';
+import { ownerLists, type View } from '@kv/membership';
+import type { JointOwners, Placement } from '@kv/replication';
 
-import { memberNumberOf } from './members.js';
-import type { NodeIdentity } from './node-file.js';
-
-/** Who owns what in a cluster of fixed peers. */
+/** Who owns what in one view. */
 export interface FixedPlacement extends Placement {
-  /** Preference lists; index = partition. */
+  /** Preference lists, during a change the old ones; index = partition. */
   readonly lists: readonly (readonly number[])[];
-  /** Whether this member is an owner of the partition. */
+  /** Whether this member is an owner of the partition, old or new. */
   owns(partition: number): boolean;
 }
 
-/** Every member computes the same from the same list of peers: joins replayed in the order of the ids. */
-export function fixedPlacement(identity: NodeIdentity): FixedPlacement {
-  const lists = preferenceListsOf(identity);
-  const self = memberNumberOf(identity, identity.id);
-  // Bytes: asked for every record that comes, they stay in the processor's cache.
-  const owned = Uint8Array.from(lists, (list) => (list.includes(self) ? 1 : 0));
+interface Row {
+  readonly owners: readonly number[];
+  readonly joint: JointOwners | undefined;
+}
+
+export function placementOf({ epoch, layout, next = layout }: View, self: number): FixedPlacement {
+  const [lists, nextLists] = [ownerLists(layout), ownerLists(next)];
+  // Few objects for all partitions: they are looked up for every operation, and stay in the processor's cache.
+  const shared = new Map<string, Row>();
+  const rows = lists.map((old, partition) => {
+    const name = `${old.join()}>${nextLists[partition]!.join()}`;
+    const row = shared.get(name) ?? rowOf(old, nextLists[partition]!);
+    shared.set(name, row);
+    return row;
+  });
+  const owned = Uint8Array.from(rows, ({ owners }) => (owners.includes(self) ? 1 : 0));
   return {
     self,
+    epoch,
     lists,
-    owners: (partition) => lists[partition] ?? [],
+    owners: (partition) => rows[partition]?.owners ?? [],
+    joint: (partition) => rows[partition]?.joint,
     owns: (partition) => owned[partition] === 1,
   };
 }
 
-/** What was computed last, and from what: the nodes of a test cluster or a simulation, all in one process, share it. */
-let latest: { readonly from: string; readonly lists: FixedPlacement['lists'] } | undefined;
-
-function preferenceListsOf({ peers, partitions, replicationFactor }: NodeIdentity): FixedPlacement['lists'] {
-  const from = JSON.stringify([peers.map(({ id }) => id), partitions, replicationFactor]);
-  if (latest?.from === from) return latest.lists;
-  const members = peers.map((peer, index) => ({ id: peer.id, number: index + 1 }));
-  const assignment = claimInOrder(members, { partitions, replicationFactor });
-  const lists = sharedLists(
-    Array.from({ length: partitions }, (_, partition) => preferenceList(assignment, partition)),
-  );
-  latest = { from, lists };
-  return lists;
+function rowOf(old: readonly number[], next: readonly number[]): Row {
+  const added = next.filter((member) => !old.includes(member));
+  const isSame = added.length === 0 && next.length === old.length;
+  return isSame ? { owners: old, joint: undefined } : { owners: [...old, ...added], joint: { old, next } };
 }

@@ -21,22 +21,22 @@ function setUp() {
       return reachable.has(number) ? Promise.resolve() : Promise.reject(new Error('refused'));
     },
   }));
-  const probe = new Probe(peers, defaults, {
+  const probe = new Probe(defaults, {
     timers,
     logger,
     onAnswer: ({ number }) => void answered.push(number),
     onSilence: () => undefined,
     isSettled: () => settled,
   });
-  return { probe, timers, logger, reachable, asked, answered, settle: () => (settled = true) };
+  return { probe, peers, timers, logger, reachable, asked, answered, settle: () => (settled = true) };
 }
 
 describe('the probe', () => {
   it('calls a peer up at its first answer and down at its second silence in a row', async () => {
-    const { probe, timers, logger, reachable, settle } = setUp();
+    const { probe, peers, timers, logger, reachable, settle } = setUp();
     settle();
     expect(probe.stateOf(2)).toBe('down');
-    probe.start();
+    probe.watch(peers);
     await timers.advanceAsync(0);
     expect(probe.stateOf(2)).toBe('up');
     reachable.delete(2);
@@ -52,8 +52,8 @@ describe('the probe', () => {
   });
 
   it('asks more often until a quorum was seen', async () => {
-    const { probe, timers, asked, settle } = setUp();
-    probe.start();
+    const { probe, peers, timers, asked, settle } = setUp();
+    probe.watch(peers);
     await timers.advanceAsync(3 * probeIntervalAtStartMs);
     expect(asked).toHaveLength(8);
     settle();
@@ -64,8 +64,8 @@ describe('the probe', () => {
   });
 
   it('asks nobody once it was stopped', async () => {
-    const { probe, timers, asked, answered } = setUp();
-    probe.start();
+    const { probe, peers, timers, asked, answered } = setUp();
+    probe.watch(peers);
     probe.stop();
     await timers.advanceAsync(5 * probeIntervalMs);
     expect(asked).toHaveLength(2);

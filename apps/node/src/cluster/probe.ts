@@ -1,7 +1,7 @@
 /**
  * Asks every peer again and again whether it is there. The answers tell people who is up, the clock fence what time it
- * is elsewhere, and the health service when a quorum was seen. They decide nothing about who owns what, nor does a
- * coordinator skip a peer because of them.
+ * is elsewhere, and the health service when a quorum was seen. No
+ * coordinator skips a peer because of them.
  */
 import { hasCode } from '@kv/errors';
 
@@ -14,7 +14,7 @@ export interface ProbedPeer {
   readonly id: string;
   readonly number: number;
   /** Resolves once this very member of this cluster has answered. */
-  ping(options: { readonly timeoutMs: number }): Promise<void>;
+  ping(): Promise<void>;
 }
 
 export interface ProbePorts {
@@ -30,47 +30,55 @@ interface Watched {
   readonly peer: ProbedPeer;
   state: MemberLiveness;
   failures: number;
+  isStopped: boolean;
   cancelTimer: () => void;
 }
 
-export type ProbeTiming = Pick<Timing, 'probeIntervalMs' | 'probeIntervalAtStartMs' | 'probeTimeoutMs'>;
+export type ProbeTiming = Pick<Timing, 'probeIntervalMs' | 'probeIntervalAtStartMs'>;
 
 export class Probe {
   readonly #timing: ProbeTiming;
   readonly #ports: ProbePorts;
-  readonly #watched: ReadonlyMap<number, Watched>;
-  #isStopped = false;
+  #watched = new Map<number, Watched>();
 
-  constructor(peers: readonly ProbedPeer[], timing: ProbeTiming, ports: ProbePorts) {
+  constructor(timing: ProbeTiming, ports: ProbePorts) {
     this.#timing = timing;
     this.#ports = ports;
-    this.#watched = new Map(
-      peers.map((peer) => [peer.number, { peer, state: 'down', failures: 0, cancelTimer: () => undefined }]),
-    );
   }
 
-  start(): void {
-    for (const entry of this.#watched.values()) void this.#ask(entry);
+  /** From now on these, beginning at once. What is known of them stays. */
+  watch(peers: readonly ProbedPeer[]): void {
+    this.stop();
+    const before = this.#watched;
+    this.#watched = new Map();
+    for (const peer of peers) {
+      const { state = 'down', failures = 0 } = before.get(peer.number) ?? {};
+      const entry: Watched = { peer, state, failures, isStopped: false, cancelTimer: () => undefined };
+      this.#watched.set(peer.number, entry);
+      void this.#ask(entry);
+    }
   }
 
   stateOf(member: number): MemberLiveness {
-    return this.#watched.get(member)?.state ?? 'up';
+    return this.#watched.get(member)?.state ?? 'down';
   }
 
   stop(): void {
-    this.#isStopped = true;
-    for (const { cancelTimer } of this.#watched.values()) cancelTimer();
+    for (const entry of this.#watched.values()) {
+      entry.isStopped = true;
+      entry.cancelTimer();
+    }
   }
 
   async #ask(entry: Watched): Promise<void> {
-    const { probeIntervalMs, probeIntervalAtStartMs, probeTimeoutMs } = this.#timing;
+    const { probeIntervalMs, probeIntervalAtStartMs } = this.#timing;
     try {
-      await entry.peer.ping({ timeoutMs: probeTimeoutMs });
-      if (!this.#isStopped) this.#answered(entry);
+      await entry.peer.ping();
+      if (!entry.isStopped) this.#answered(entry);
     } catch (error) {
-      if (!this.#isStopped) this.#silent(entry, error);
+      if (!entry.isStopped) this.#silent(entry, error);
     }
-    if (this.#isStopped) return;
+    if (entry.isStopped) return;
     const delayMs = this.#ports.isSettled() ? probeIntervalMs : probeIntervalAtStartMs;
     entry.cancelTimer = this.#ports.timers.after(delayMs, () => void this.#ask(entry));
   }

@@ -1,54 +1,113 @@
 /**
  * Who this node is: from its data directory, or, at its first start, from what it was told.
  *
- * A directory that has been used decides. What was told as well must agree with it (protocol rule 22): under another id
- * the versions in it would be somebody else's, under another list, factor or partition count the keys in it would belong
- * to other nodes, and acknowledged data would be out of reach.
+ * A directory that has been used decides (protocol rule 22). What was told as well must not contradict it: under another id the
+ * versions in it would be somebody else's.
  */
-import { parseEndpoint } from '@kv/streams';
+import { KvError } from '@kv/errors';
+import { firstView, memberNamed, memberNumbered, partitionsOf } from '@kv/membership';
 
 import { formatPeerList, type Peer, sortPeers } from '../configuration/peer-list.js';
 import { refuseWildcard } from '../configuration/wildcard.js';
 import { StartFailure, type StartFailureReason } from '../errors.js';
 import { defaults, type NodeOptions } from '../options.js';
 import type { Random } from '../ports.js';
+import { firstState, type ViewState } from '../views/view-file.js';
 import { clusterIdOf, type ClusterShape } from './cluster-identity.js';
+import type { FoundCluster } from './find-cluster.js';
+import { memberNumberOf } from './members.js';
 import type { NodeIdentity } from './node-file.js';
-
-/** Fetches the shape of the cluster that `--join` names. */
-export type FetchShape = (address: string) => Promise<ClusterShape>;
+import { checkOwnAddress } from './own-address.js';
 
 export interface IdentityPorts {
-  readonly fetchShape: FetchShape;
+  readonly findCluster: (told: NodeOptions & { readonly id: string }) => Promise<FoundCluster | undefined>;
   readonly random: Pick<Random, 'uint32'>;
 }
 
-export async function resolveIdentity(
-  told: NodeOptions,
-  stored: NodeIdentity | undefined,
-  { fetchShape, random }: IdentityPorts,
-): Promise<NodeIdentity> {
-  const options = { ...told, peers: sorted(told.peers) };
-  if (stored !== undefined) {
-    refuseOther(options, stored, {
-      reason: 'data-directory',
-      what: `the data directory ${options.dataDirectory} belongs to ${stored.id} of cluster ${stored.clusterId}`,
-    });
-    checkOwnAddress(options, stored);
-    return stored;
-  }
-  const id = options.id ?? idByDefault(options);
-  const shape = options.join === undefined ? toldShape(options, id) : await fetchShape(options.join);
-  const identity = { ...shape, id, directoryId: drawDirectoryId(random), clusterId: clusterIdOf(shape) };
-  if (options.join !== undefined) {
-    refuseOther(options, identity, { reason: 'usage', what: `the cluster of ${options.join} is another` });
-  }
-  checkMembership(options, identity);
-  checkOwnAddress(options, identity);
-  return identity;
+export interface Resolved {
+  readonly identity: NodeIdentity;
+  readonly state: ViewState;
 }
 
-function drawDirectoryId(random: Pick<Random, 'uint32'>): string {
+/** For a directory that has been used. */
+export function confirmIdentity(
+  told: NodeOptions,
+  identity: NodeIdentity,
+  stored: ViewState | undefined,
+): Resolved {
+  const state = stored ?? foundersState(told, identity);
+  if (state.dismissal !== undefined)
+    throw new StartFailure('data-directory', `--data-dir ${told.dataDirectory}: ${state.dismissal.message}`);
+  const what = `the data directory ${told.dataDirectory} belongs to ${identity.id} of cluster ${identity.clusterId}`;
+  return checked(
+    { ...told, peers: sorted(told.peers) },
+    { identity, state },
+    { reason: 'data-directory', what },
+  );
+}
+
+/** For an empty one. */
+export async function createIdentity(
+  told: NodeOptions,
+  { findCluster, random }: IdentityPorts,
+): Promise<Resolved> {
+  const id = told.id ?? idByDefault(told);
+  const options = { ...told, id, peers: sorted(told.peers) };
+  for (const { address } of options.peers ?? []) refuseWildcard('--peers', address);
+  const found = await findCluster(options);
+  const directoryId = drawId(random);
+  if (found?.kind === 'joined') {
+    const { clusterId, view, hasLostDisk } = found;
+    const shape = { peers: [], replicationFactor: view.layout.copies, partitions: partitionsOf(view.layout) };
+    return {
+      identity: { ...shape, clusterId, id, directoryId, number: memberNamed(view, id)!.number },
+      state: firstState(view, hasLostDisk),
+    };
+  }
+  const shape = found?.shape ?? toldShape(options, id);
+  const isAlone = found === undefined && options.peers === undefined;
+  const origin = isAlone ? { clusterId: drawId(random), number: 1 } : { clusterId: clusterIdOf(shape) };
+  const identity = { ...shape, ...origin, id, directoryId };
+  const what = `the cluster of ${options.join ?? 'the other peers'} is another`;
+  return checked(options, { identity, state: foundersState(options, identity) }, { reason: 'usage', what });
+}
+
+function foundersState(
+  options: NodeOptions,
+  { peers, partitions, replicationFactor: copies }: NodeIdentity,
+): ViewState {
+  if (peers.length === 0)
+    throw new KvError('corrupt', 'view.json is missing: start the node with an empty directory');
+  // A small cluster has a copy on each member, and gets more as it grows.
+  const wanted =
+    copies < peers.length
+      ? copies
+      : Math.max(copies, options.replicationFactor ?? defaults.replicationFactor);
+  return firstState(firstView(peers, { partitions, replicationFactor: wanted }));
+}
+
+/** Once the members have changed, list and factor on an old command line say nothing any more. */
+function checked(options: NodeOptions, resolved: Resolved, source: KnownFrom): Resolved {
+  const { identity, state } = resolved;
+  const isFirstView = state.view.epoch === 1;
+  const isListed = ({ id }: Peer): boolean => options.peers?.some((peer) => peer.id === id) === true;
+  const others =
+    identity.peers.length === 1 ? identity.peers : identity.peers.filter(({ id }) => id !== identity.id);
+  // A list says where to look. One that names none of the members was meant for another cluster.
+  const peers = isFirstView && !others.some(isListed) ? options.peers : undefined;
+  refuseOther(
+    { ...options, peers, replicationFactor: isFirstView ? options.replicationFactor : undefined },
+    identity,
+    source,
+  );
+  const own = memberNumbered(state.view, memberNumberOf(identity));
+  // A port that was left to chance is the view's from the first change on.
+  const port = options.port === 0 && !isFirstView ? undefined : options.port;
+  if (own !== undefined) checkOwnAddress({ ...options, port }, own);
+  return resolved;
+}
+
+function drawId(random: Pick<Random, 'uint32'>): string {
   const words = Array.from({ length: 4 }, () => random.uint32());
   return words.map((word) => word.toString(16).padStart(8, '0')).join('');
 }
@@ -62,7 +121,6 @@ function sorted(peers: readonly Peer[] | undefined): readonly Peer[] | undefined
 
 function toldShape(options: NodeOptions, id: string): ClusterShape {
   const peers: readonly Peer[] = options.peers ?? [{ id, address: '' }];
-  for (const { address } of peers) refuseWildcard('--peers', address);
   return {
     peers,
     replicationFactor: effectiveFactor(options.replicationFactor ?? defaults.replicationFactor, peers.length),
@@ -73,19 +131,10 @@ function toldShape(options: NodeOptions, id: string): ClusterShape {
 /** A small cluster keeps as many copies as it has members, unless more were asked for than the usual three. */
 function effectiveFactor(factor: number, peerCount: number): number {
   if (factor <= peerCount) return factor;
-  if (factor === defaults.replicationFactor) return peerCount;
+  if (factor <= defaults.replicationFactor) return peerCount;
   throw new StartFailure(
     'usage',
     `--replication-factor: expected at most the number of peers, ${peerCount}, got ${factor}`,
-  );
-}
-
-function checkMembership({ peers, join }: NodeOptions, identity: NodeIdentity): void {
-  if (identity.peers.some(({ id }) => id === identity.id)) return;
-  const source = peers === undefined ? `the list of peers of ${join ?? ''}` : '--peers';
-  throw new StartFailure(
-    'usage',
-    `--id: expected one of the members, got ${identity.id}, which ${source} does not name: ${formatPeerList(identity.peers)}`,
   );
 }
 
@@ -97,27 +146,7 @@ function idByDefault({ join }: NodeOptions): string {
   if (join === undefined) return defaults.id;
   throw new StartFailure(
     'usage',
-    `--id: expected beside --join at the first start, or KV_ID: which of the members of the cluster of ${join} this node is`,
-  );
-}
-
-/**
- * The list says where others look for this node. Who is elsewhere is another one under the same id, or out of reach. The
- * host to listen on tells nothing of that: it may be a wildcard, or an address behind a translation.
- */
-function checkOwnAddress({ advertise, port }: NodeOptions, { id, peers }: NodeIdentity): void {
-  const listed = peers.find((peer) => peer.id === id)?.address ?? '';
-  if (listed === advertise) return;
-  if (advertise !== undefined) refuseWildcard('--advertise', advertise);
-  if (listed === '') return;
-  const expected = `the address that the list of peers has for ${id}, ${listed}`;
-  if (advertise !== undefined) {
-    throw new StartFailure('usage', `--advertise: expected ${expected}, got ${advertise}`);
-  }
-  if (port === undefined || port === parseEndpoint(listed)?.port) return;
-  throw new StartFailure(
-    'usage',
-    `--port: expected the port of ${expected}, got ${port} (with --advertise ${listed} this node may listen elsewhere)`,
+    `--id: expected beside --join at the first start, or KV_ID: the name of this node in the cluster of ${join}`,
   );
 }
 
@@ -141,7 +170,7 @@ function refuseOther(options: NodeOptions, known: NodeIdentity, source: KnownFro
 }
 
 function toldFactor({ replicationFactor }: NodeOptions, peerCount: number): number | undefined {
-  return replicationFactor === defaults.replicationFactor
+  return replicationFactor !== undefined && replicationFactor <= defaults.replicationFactor
     ? Math.min(replicationFactor, peerCount)
     : replicationFactor;
 }

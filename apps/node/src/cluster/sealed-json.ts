@@ -3,8 +3,10 @@ import { createHash } from 'node:crypto';
 type Fields = Readonly<Record<string, unknown>>;
 
 /** JSON for people to read, with a digest that tells when it was edited or has rotted. */
-export function sealJson(fields: Fields): Uint8Array {
-  return new TextEncoder().encode(`${JSON.stringify({ ...fields, digest: digestOf(fields) }, null, 2)}\n`);
+export function sealJson(fields: Fields, { indent = 2 } = {}): Uint8Array {
+  return new TextEncoder().encode(
+    `${JSON.stringify({ ...fields, digest: digestOf(fields) }, null, indent)}\n`,
+  );
 }
 
 /** @returns undefined if these are not the fields that were sealed */

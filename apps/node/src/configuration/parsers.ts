@@ -60,6 +60,13 @@ export function expectPartitions(text: string): Parsed<number> {
   return expected(powerOfTwo ? number : undefined, 'a power of two from 1 to 65536', text);
 }
 
+export function expectWeight(text: string): Parsed<number> {
+  const value = /^\d*\.?\d+$/.test(text) ? Number(text) : NaN;
+  return value >= 0.001 && value <= 1_000_000
+    ? { value }
+    : { problem: `expected a number from 0.001 to 1000000, got ${JSON.stringify(text)}` };
+}
+
 export function expectZone(text: string): Parsed<string> {
   return expected(
     /^[\w.-]{1,64}$/.test(text) ? text : undefined,

@@ -1,6 +1,6 @@
 import { endpointForm, formatEndpoint, listItems, parseEndpoint } from '@kv/streams';
 
-/** One member of a fixed cluster, as `--peers` names it. */
+/** One member, as `--peers` names it. */
 export interface Peer {
   readonly id: string;
   /** host:port, an IPv6 host in brackets. Empty for the only member of a cluster of one, which nobody has to reach. */

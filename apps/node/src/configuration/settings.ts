@@ -2,6 +2,7 @@
 import type { Durability } from '@kv/storage';
 import { portMax } from '@kv/streams';
 
+import { replicationFactorMax } from '../limits.js';
 import { defaults } from '../options.js';
 import {
   expectAddress,
@@ -12,6 +13,7 @@ import {
   expectId,
   expectPartitions,
   expectPeers,
+  expectWeight,
   expectZone,
   oneOf,
   type Parsed,
@@ -50,16 +52,17 @@ export const settings = {
     'as in --peers',
   ),
   dataDirectory: setting('data-dir DIR', 'directory of this node alone', expectDirectory, '.data/ID'),
-  peers: setting('peers LIST', 'all members as id@host:port,...', expectPeers, 'a cluster of one'),
-  join: setting('join HOST:PORT', 'fetch the list of members from this one', expectAddress),
+  peers: setting('peers LIST', 'members as id@host:port,...', expectPeers, 'a cluster of one'),
+  join: setting('join HOST:PORT', 'join the cluster of this member', expectAddress),
   replicationFactor: setting(
     'replication-factor N',
     'copies of each key',
-    whole(1, 9),
+    whole(1, replicationFactorMax),
     defaults.replicationFactor,
   ),
   partitions: setting('partitions N', 'shares of the key space', expectPartitions, defaults.partitions),
-  zone: setting('zone ZONE', 'where this node is, for people and tools', expectZone),
+  zone: setting('zone ZONE', 'what fails together: copies are spread over zones', expectZone),
+  weight: setting('weight N', 'its share of the partitions beside the others', expectWeight, '1'),
   durability: setting('durability LEVEL', 'always, interval or os', oneOf(durabilities), defaults.durability),
   durabilityIntervalMs: setting(
     'durability-interval-ms MS',

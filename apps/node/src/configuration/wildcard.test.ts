@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { resolveIdentity } from '../cluster/resolve-identity.js';
+import { confirmIdentity, createIdentity } from '../cluster/resolve-identity.js';
 import { parsePeerList } from './peer-list.js';
 
-const ports = { random: { uint32: () => 1 }, fetchShape: () => Promise.reject(new Error('not asked for')) };
+const ports = { random: { uint32: () => 1 }, findCluster: () => Promise.resolve(undefined) };
 const peersOf = (text: string) => parsePeerList(text) as Exclude<ReturnType<typeof parsePeerList>, string>;
 
 describe('an address that means all addresses of a machine', () => {
@@ -12,22 +12,22 @@ describe('an address that means all addresses of a machine', () => {
     async (address) => {
       const peers = peersOf(`a@${address},b@10.0.0.2:50051`);
       const told = { id: 'a', dataDirectory: 'data' };
-      await expect(resolveIdentity({ ...told, peers }, undefined, ports)).rejects.toMatchObject({
+      await expect(createIdentity({ ...told, peers }, ports)).rejects.toMatchObject({
         reason: 'usage',
         message: expect.stringMatching(/^--peers: .*all addresses/),
       });
-      await expect(resolveIdentity({ ...told, advertise: address }, undefined, ports)).rejects.toMatchObject({
+      await expect(createIdentity({ ...told, advertise: address }, ports)).rejects.toMatchObject({
         reason: 'usage',
         message: expect.stringMatching(/^--advertise: .*all addresses/),
       });
     },
   );
 
-  it('stays where a cluster on one machine was created with it', async () => {
+  it('stays where a cluster on one machine was created with it', () => {
     const peers = peersOf('a@0.0.0.0:1,b@0.0.0.0:2');
     const shape = { peers, replicationFactor: 2, partitions: 16 };
     const stored = { ...shape, id: 'a', directoryId: '0'.repeat(32), clusterId: '0'.repeat(32) };
     const options = { id: 'a', dataDirectory: 'data', peers };
-    expect(await resolveIdentity(options, stored, ports)).toBe(stored);
+    expect(confirmIdentity(options, stored, undefined).identity).toBe(stored);
   });
 });

@@ -9,11 +9,13 @@ import type { SurveyedMember } from '../monitoring/survey.js';
 /** A member as the console shows it. */
 export function nodeView(surveyed: SurveyedMember): NodeView {
   const { member, status, vitals } = surveyed;
-  const { id, number, address } = member;
+  const { id, number, address, role, partitionsLeft } = member;
   return {
     id,
     number,
     address,
+    role,
+    partitionsLeft,
     status: status && statusView(status, surveyed),
     activity: vitals && activityOf(vitals),
   };

@@ -16,7 +16,6 @@ import { createRoutes } from './routes.js';
 interface HttpSources extends ServiceSources, Served {
   readonly listener: Listener;
   /** Under which others reach the node. */
-  readonly address: string;
   readonly teardown: Teardown;
 }
 
@@ -30,7 +29,7 @@ export async function openHttpPort(
   const { http, clock, timers, logger } = ports;
   if (http === undefined) throw new StartFailure('usage', 'httpPort: the ports of this node have no HTTP');
   const { parts, security, members, cluster, meter, teardown } = sources;
-  const survey = new Survey({ ...ports, self: parts.placement.self, members, cluster });
+  const survey = new Survey({ ...ports, self: parts.epochs.current.placement.self, members, cluster });
   teardown.defer(() => survey.close());
   const watch = http.watchProcess();
   teardown.defer(() => watch.stop());
@@ -41,7 +40,7 @@ export async function openHttpPort(
       timers,
     );
   const routes = createRoutes({ ...sources, survey, clock, metrics, files: await http.files() });
-  const ownNames = [host, parseEndpoint(sources.address)?.host ?? host].map((name) => name.toLowerCase());
+  const ownNames = [host, parseEndpoint(sources.address())?.host ?? host].map((name) => name.toLowerCase());
   const server = await http.listen(
     { host, port: httpPort },
     {
@@ -66,8 +65,8 @@ async function figuresOf(
     vitals: await cluster.vitals({}, context),
     engine: parts.engine.stats(),
     coordinator: parts.coordinator.counters(),
-    antiEntropy: parts.background.antiEntropy.counters(),
-    rebuild: parts.background.rebuilder.counters(),
+    antiEntropy: parts.epochs.counters.antiEntropy,
+    rebuild: parts.epochs.counters.rebuild,
     members: members(),
     admitted: admission.load(),
     connections: listener.connections,

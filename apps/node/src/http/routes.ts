@@ -12,7 +12,7 @@ import { keyRoutes } from './key-routes.js';
 import { nodeView } from './node-view.js';
 
 export interface RouteSources {
-  readonly parts: Pick<NodeParts, 'identity' | 'placement'>;
+  readonly parts: Pick<NodeParts, 'identity' | 'epochs' | 'views'>;
   readonly services: NodeServices;
   readonly survey: Survey;
   readonly clock: Clock;
@@ -35,7 +35,7 @@ export function createRoutes({
     '/healthz': get('health', () => text('ok')),
     '/readyz': get('health', () => (isServing() ? text('ready') : text('not serving', 503))),
     '/safe-to-restart': get('health', async () =>
-      isSafeToRestart(parts.placement, await survey.take())
+      isSafeToRestart(parts.epochs.current.placement, await survey.take())
         ? text('safe')
         : text('not safe: without this node some keys have no quorum', 503),
     ),
@@ -44,11 +44,19 @@ export function createRoutes({
       headers: { 'content-type': metricsContentType },
       body: await metrics(context),
     })),
-    '/api/ring': get('describe', () => json({ owners: parts.placement.lists } satisfies Ring)),
+    '/api/ring': get('describe', () => json({ owners: parts.epochs.current.placement.lists } satisfies Ring)),
     '/api/overview': get('vitals', async () => {
       const { clusterId, id: self } = parts.identity;
       const nodes = (await survey.take()).map(nodeView);
-      return json({ clusterId, self, nowMs: clock.nowMs(), latencyBoundsMs, nodes } satisfies Overview);
+      const { epoch } = parts.views.view;
+      return json({
+        epoch,
+        clusterId,
+        self,
+        nowMs: clock.nowMs(),
+        latencyBoundsMs,
+        nodes,
+      } satisfies Overview);
     }),
     ...keyRoutes(services),
     ...Object.fromEntries([...files].map(([path, file]) => [path, fileRoute(file)])),

@@ -21,7 +21,9 @@ const verdictOf = {
 } as const;
 
 /** @param judgement undefined: nothing was shown, or it could not be remembered */
-export function fromJudgement(judgement: Judgement | undefined): Omit<PingResponse, 'header' | 'leadMs'> {
+export function fromJudgement(
+  judgement: Judgement | undefined,
+): Omit<PingResponse, 'header' | 'leadMs' | 'view' | 'heartbeat'> {
   return {
     verdict: judgement === undefined ? DirectoryVerdict.UNSPECIFIED : verdictOf[judgement.verdict],
     remembered: judgement?.remembered.map(fromDirectory) ?? [],

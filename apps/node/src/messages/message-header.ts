@@ -5,11 +5,9 @@ import { type Incarnation, type ReplyFacts, ReplicaUnreachable } from '@kv/repli
 
 import type { Clock } from '../ports.js';
 
-/** Fixed peers never change their view, so every message is of this epoch. */
-export const fixedEpoch = 1;
-
 export interface HeaderOptions {
   readonly clusterId: Buffer;
+  epoch(): number;
   /** Version node of this process: a loss raises it. */
   self(): number;
   /** Of members that ever lost data, as every reply names them. */
@@ -25,13 +23,13 @@ export interface HeaderPorts {
 
 /** @param facts `deadlineMs`: 0 = no bound; `at`: the operations' time, which the peer merges (rule 16); else this clock's */
 export function requestHeader(
-  options: Pick<HeaderOptions, 'clusterId' | 'self'>,
+  options: Pick<HeaderOptions, 'clusterId' | 'epoch' | 'self'>,
   { hlc, clock }: HeaderPorts,
   { deadlineMs, at }: { readonly deadlineMs: number; readonly at?: number },
 ): RequestHeader {
   return {
     clusterId: options.clusterId,
-    epoch: fixedEpoch,
+    epoch: options.epoch(),
     from: options.self(),
     hlcTime: at ?? hlc.current(),
     wallTimeMs: Math.floor(clock.nowMs()),
@@ -39,7 +37,7 @@ export function requestHeader(
   };
 }
 
-export interface CheckedHeader extends Pick<RequestHeader, 'from' | 'deadlineMs'> {
+export interface CheckedHeader extends Pick<RequestHeader, 'epoch' | 'from' | 'deadlineMs'> {
   /** The operations' time (rule 16). */
   readonly at: Timestamp;
 }
@@ -58,12 +56,12 @@ export function checkedHeader(
   if (!clusterId.equals(header.clusterId)) {
     throw new KvError(
       'wrong-epoch',
-      `this node belongs to cluster ${clusterId.toString('hex')}, the message to ${header.clusterId.toString('hex')}: the list of peers, the replication factor or the partition count differ`,
+      `this node belongs to cluster ${clusterId.toString('hex')}, the message to ${header.clusterId.toString('hex')}: they were created apart, or with another list of peers, replication factor or partition count`,
       { outcome: 'not-applied' },
     );
   }
-  const { from, deadlineMs, hlcTime: at } = header;
-  return { from, deadlineMs, at };
+  const { epoch, from, deadlineMs, hlcTime: at } = header;
+  return { epoch, from, deadlineMs, at };
 }
 
 export function replyHeader(
@@ -72,7 +70,7 @@ export function replyHeader(
   purgeFloor: Timestamp,
 ): ReplyHeader {
   return {
-    epoch: fixedEpoch,
+    epoch: options.epoch(),
     from: options.self(),
     hlcTime: hlc.current(),
     wallTimeMs: Math.floor(clock.nowMs()),

@@ -1,13 +1,13 @@
 /** Asks every owner of a key what it holds. Nothing is written back, so asking does not change the answer. */
 import { KvError } from '@kv/errors';
 import { physicalMs } from '@kv/hlc';
+import { memberNumbered } from '@kv/membership';
 import type { ExplainResponse } from '@kv/proto';
 import type { ReadAnswer } from '@kv/replication';
 import { hashKey, partitionOfHash } from '@kv/storage';
 
 import { surveyTimeoutMs } from '../limits.js';
 import type { NodeParts } from '../node-parts.js';
-import { createMemberChannel } from '../peers/member-channel.js';
 import type { NodePorts } from '../ports.js';
 import { judgeCopies } from './verdict.js';
 
@@ -17,16 +17,15 @@ export function createExplainer(
   parts: NodeParts,
   ports: NodePorts,
 ): (key: Uint8Array) => Promise<ExplainResponse> {
-  const { identity, placement, peers, replica, hlc } = parts;
-  const own = createMemberChannel({ member: placement.self, isLocal: true }, replica, { ...ports, hlc });
-  const idOf = (member: number): string => identity.peers[member - 1]?.id ?? `member ${member}`;
+  const { identity, views, epochs, hlc } = parts;
+  const idOf = (member: number): string => memberNumbered(views.view, member)?.id ?? `member ${member}`;
 
   const ask = (member: number, key: Uint8Array): Promise<ReadAnswer> =>
     new Promise((resolve) => {
       const deadlineAtMs = ports.clock.monotonicMs() + surveyTimeoutMs;
       const request = { keys: [key], at: hlc.current(), wantValues: true, deadlineAtMs, isAlone: true };
       const cancel = ports.timers.after(surveyTimeoutMs, () => resolve({ kind: 'unreachable' }));
-      (member === placement.self ? own : peers.replica(member))?.read(request, {
+      epochs.current.coordinated.replica(member)?.read(request, {
         onAnswers: (_, answers, first) => {
           cancel();
           resolve(answers.answerAt(first));
@@ -43,7 +42,9 @@ export function createExplainer(
     }
     const partition = partitionOfHash(hashKey(key), identity.partitions);
     const copies = await Promise.all(
-      placement.owners(partition).map(async (member) => ({ member, answer: await ask(member, key) })),
+      epochs.current.placement
+        .owners(partition)
+        .map(async (member) => ({ member, answer: await ask(member, key) })),
     );
     return { partition, ...judgeCopies(copies, { idOf, nowMs: physicalMs(hlc.current()) }) };
   };

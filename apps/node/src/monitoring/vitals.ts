@@ -16,7 +16,7 @@ export interface VitalsSources {
 
 export function vitalsOf({ parts, members, security, meter, loopDelay }: VitalsSources): VitalsResponse {
   const { repairsDone, writeBacks, versionClashes } = parts.coordinator.counters();
-  const { passes, kept, sent } = parts.background.antiEntropy.counters();
+  const { passes, kept, sent } = parts.epochs.counters.antiEntropy;
   const ofClients = meter?.all().filter(({ service }) => service === 'kv') ?? [];
   return {
     clock: parts.fence.verdict(),

@@ -1,6 +1,7 @@
 import { runInThisContext } from 'node:vm';
 
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { PingRequest } from '@kv/proto/internal';
 import { KvError } from '@kv/errors';
 import { systemClock, systemTimers } from '@kv/storage';
 import { createRecordingLogger } from '@kv/testing';
@@ -16,7 +17,7 @@ const transport = grpcTransport({
 const unused = () => Promise.reject(new Error('not called in this test'));
 const patient = { timeoutMs: 5_000 };
 const asIs = (error: { sent?: boolean }) => error;
-const ping = { header: undefined, directory: undefined };
+const ping = PingRequest.create();
 
 let write: ReplicaService['write'];
 let listener: Listener;

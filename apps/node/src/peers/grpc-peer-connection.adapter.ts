@@ -64,6 +64,8 @@ export function connectGrpc(
     digest: callOn(cluster, 'digest'),
     compare: callOn(cluster, 'compare'),
     round: callOn(cluster, 'round'),
+    vote: callOn(cluster, 'vote'),
+    join: callOn(cluster, 'join'),
     describe: publicCall(ClusterDefinition.methods.describe, { connection, address }),
     status: publicCall(ClusterDefinition.methods.status, { connection, address }),
     vitals: publicCall(ClusterDefinition.methods.vitals, { connection, address }),

@@ -25,7 +25,6 @@ import {
 } from '@kv/replication';
 
 import { backgroundBatchesMax, memberBytesMax } from '../limits.js';
-import { fixedEpoch } from '../messages/message-header.js';
 import type { Clock, Timers } from '../ports.js';
 import { joined } from './joined.js';
 import { ByteBudget, QueueFull, RequestQueue } from './request-queue.js';
@@ -191,7 +190,7 @@ function latest(batch: readonly ReadRequest[]): ReadRequest['at'] {
 function answerFor(error: unknown, hlc: HybridLogicalClock): (Refusal & ReplyFacts) | Unreachable {
   const code = error instanceof QueueFull ? 'overloaded' : refusalCode(error);
   if (code === undefined) return isKvError(error) ? perhapsSent : unreachableBy(error);
-  const facts = { hlcTime: hlc.current(), purgeFloor: zeroTimestamp, epoch: fixedEpoch, incarnations: [] };
+  const facts = { hlcTime: hlc.current(), purgeFloor: zeroTimestamp, epoch: 0, incarnations: [] };
   return { kind: 'refused', code, ...facts };
 }
 

@@ -3,7 +3,7 @@ import { type AddressInfo, createServer as createTcpServer, type Socket } from '
 
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { encodeFramed } from '@kv/proto';
-import { Directory, LinkRequest, LinkResponse } from '@kv/proto/internal';
+import { Directory, LinkRequest, LinkResponse, PingRequest } from '@kv/proto/internal';
 import { systemClock, systemTimers } from '@kv/storage';
 import { FrameReader } from '@kv/streams';
 
@@ -61,7 +61,7 @@ function connect(address: string): PeerConnection {
 }
 
 const patient = { timeoutMs: 5_000 };
-const ping = { header: undefined, directory: undefined };
+const ping = PingRequest.create();
 const write = (bytes = 10) => ({
   header: undefined,
   records: Buffer.alloc(bytes),
@@ -101,7 +101,7 @@ describe('the links to a peer', () => {
     const members = [1, 2, 3];
     const answers = await Promise.all(
       members.map((member) =>
-        peer.ping({ header: undefined, directory: Directory.fromPartial({ member }) }, patient),
+        peer.ping(PingRequest.create({ directory: Directory.fromPartial({ member }) }), patient),
       ),
     );
     expect(answers.map(({ remembered }) => remembered[0]?.member)).toEqual(members);

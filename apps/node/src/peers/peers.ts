@@ -1,88 +1,215 @@
 import type { ClockFence, Timestamp } from '@kv/hlc';
-import type { ReplicaChannel, Report, ReportRequest } from '@kv/replication';
+import { type Ballot, type Heartbeat, memberNumbered, type View, type Vote } from '@kv/membership';
+import {
+  type Incarnation,
+  type ReplicaChannel,
+  ReplicaUnreachable,
+  type Report,
+  type ReportRequest,
+} from '@kv/replication';
 
-import type { NodeIdentity } from '../cluster/node-file.js';
 import type { MembershipStatus } from '../cluster/membership-status.js';
 import type { ProbedPeer } from '../cluster/probe.js';
-import type { Timers } from '../ports.js';
-import type { NodeTransport, PeerConnection } from '../transport.js';
+import { fromDirectory, toJudgedAnswer } from '../messages/directory-messages.js';
 import {
   type HeaderOptions,
   type HeaderPorts,
   openReplyHeader,
   requestHeader,
 } from '../messages/message-header.js';
-import { fromDirectory, toJudgedAnswer } from '../messages/directory-messages.js';
 import { toReport } from '../messages/reply-messages.js';
+import { fromView, toHeartbeat, toView, toVotes } from '../messages/view-messages.js';
+import type { Clock, Timers } from '../ports.js';
+import type { NodeTransport, PeerConnection } from '../transport.js';
+import type { ViewKeeper } from '../views/view-keeper.js';
 import { createMemberChannel } from './member-channel.js';
 import { createRemoteReplica } from './remote-replica.js';
 
-/** The other members of the cluster. */
-export interface Peers {
-  readonly probed: readonly ProbedPeer[];
-  /** Undefined for a number that is no peer's. */
-  replica(member: number): ReplicaChannel | undefined;
-  /** Has a peer enter a purge round. */
-  askForReport(member: number, request: ReportRequest, timeoutMs: number): Promise<Report>;
-  close(): void;
+export interface PeersOptions extends HeaderOptions {
+  /** For probes and votes. */
+  readonly timeoutMs: number;
 }
 
 export interface PeersPorts extends HeaderPorts {
   readonly transport: NodeTransport;
   readonly timers: Timers;
   readonly fence: ClockFence;
+  /** The one that the fence reads: by any other an answer may seem to come from its future. */
+  readonly fenceClock: Clock;
   readonly membership: MembershipStatus;
+  readonly views: ViewKeeper;
   /** A peer answered a probe, and what it knows of losses was taken over. */
   onAnswer(member: number, purgeFloor: Timestamp): void;
 }
 
-export function connectPeers(identity: NodeIdentity, options: HeaderOptions, ports: PeersPorts): Peers {
-  const connections = new Map<number, PeerConnection>();
-  const channels = new Map<number, ReplicaChannel>();
-  const probed: ProbedPeer[] = [];
-  for (const [index, { id, address }] of identity.peers.entries()) {
-    if (id === identity.id) continue;
-    const number = index + 1;
-    const connection = ports.transport.connect(address);
-    connections.set(number, connection);
-    const replica = createRemoteReplica({ ...options, member: number }, { ...ports, connection });
-    channels.set(number, createMemberChannel({ member: number }, replica, ports));
-    const ping: ProbedPeer['ping'] = ({ timeoutMs }) =>
-      pingPeer({ ...options, number, timeoutMs }, { ...ports, connection });
-    probed.push({ id, number, ping });
-  }
-  return {
-    probed,
-    replica: (member) => channels.get(member),
-    askForReport: async (member, { floor, incarnations }, timeoutMs) => {
-      const header = requestHeader(options, ports, { deadlineMs: timeoutMs });
-      const request = { header, floor, incarnations: [...incarnations] };
-      const response = await connections.get(member)!.round(request, { timeoutMs });
-      openReplyHeader(response.header, member);
-      return toReport(response);
-    },
-    close: () => {
-      for (const connection of connections.values()) connection.close();
-    },
-  };
+export interface VoteReply extends Vote {
+  readonly incarnations: readonly Incarnation[];
 }
 
-/** Asks whether it is there, compares the clocks, and shows it this member's data directory. */
-async function pingPeer(
-  options: HeaderOptions & { readonly number: number; readonly timeoutMs: number },
-  ports: PeersPorts & { readonly connection: PeerConnection },
-): Promise<void> {
-  const { number, timeoutMs } = options;
-  const { clock, connection, fence, membership } = ports;
-  const sentAtMonotonicMs = clock.monotonicMs();
-  const header = requestHeader(options, ports, { deadlineMs: timeoutMs });
-  const shown = membership.directory();
-  const response = await connection.ping({ header, directory: fromDirectory(shown) }, { timeoutMs });
-  const { purgeFloor } = openReplyHeader(response.header, number);
-  const receivedAtMonotonicMs = clock.monotonicMs();
-  const peerWallMs = response.header?.wallTimeMs ?? 0;
-  const peer = { member: number, peerWallMs, peerLeadMs: response.leadMs };
-  fence.observePeer({ ...peer, sentAtMonotonicMs, receivedAtMonotonicMs });
-  await membership.judged(number, shown, toJudgedAnswer(response));
-  ports.onAnswer(number, purgeFloor);
+/**
+ * The other members of the view. Views spread by probes alone: whoever meets a newer epoch probes the member that has it. So a view
+ * never arrives without what its teller remembers of directories, which new voters need as witnesses (rule 37).
+ */
+export class Peers {
+  /** Of those that answer in this epoch, and have accepted this incarnation. */
+  readonly heartbeats = new Map<number, Heartbeat>();
+  readonly #options: PeersOptions;
+  readonly #ports: PeersPorts;
+  readonly #connections = new Map<number, PeerConnection>();
+  readonly #answering = new Set<number>();
+  readonly #catchingUp = new Map<number, Promise<void>>();
+  /** A removed member tells it too. */
+  #address = '';
+
+  constructor(options: PeersOptions, ports: PeersPorts) {
+    this.#options = options;
+    this.#ports = ports;
+    this.#follow(ports.views.view);
+    ports.views.listen({ onView: (view) => this.#follow(view) });
+  }
+
+  probed(): ProbedPeer[] {
+    const { view, self } = this.#ports.views;
+    return view.members
+      .filter(({ number }) => number !== self)
+      .map(({ id, number }) => ({ id, number, ping: () => this.#probe(number) }));
+  }
+
+  /** Whether it answered its last probe, in whatever epoch. */
+  answers(member: number): boolean {
+    return this.#answering.has(member);
+  }
+
+  /** Probes all of them now. */
+  async refresh(): Promise<void> {
+    await Promise.allSettled(this.probed().map((peer) => peer.ping()));
+  }
+
+  /** The ways to their replicas, for requests of this epoch. */
+  channels(epoch: number): Map<number, ReplicaChannel> {
+    const ports = this.#ports;
+    const channels = new Map<number, ReplicaChannel>();
+    for (const [member, connection] of this.#connections) {
+      const catchUp = (): Promise<void> => this.catchUp(member, epoch + 1);
+      const replica = createRemoteReplica(
+        { ...this.#options, epoch: () => epoch, member },
+        { ...ports, connection, catchUp },
+      );
+      channels.set(member, createMemberChannel({ member }, replica, ports));
+    }
+    return channels;
+  }
+
+  /** Takes over the view of a member that has this epoch, if it can. Never rejects. @param address of one that is not known here */
+  async catchUp(member: number, epoch: number, address = ''): Promise<void> {
+    const isBehind = (): boolean => this.#ports.views.view.epoch < epoch;
+    // A probe under way may have been answered before that member had the epoch.
+    if (isBehind()) await this.#catchingUp.get(member);
+    if (!isBehind()) return;
+    const running =
+      this.#catchingUp.get(member) ??
+      this.#probeAnywhere(member, address)
+        .catch(() => undefined)
+        .finally(() => this.#catchingUp.delete(member));
+    this.#catchingUp.set(member, running);
+    await running;
+  }
+
+  /** Has a peer enter a purge round. */
+  async askForReport(
+    member: number,
+    { floor, incarnations }: ReportRequest,
+    timeoutMs: number,
+  ): Promise<Report> {
+    const header = requestHeader(this.#options, this.#ports, { deadlineMs: timeoutMs });
+    const request = { header, floor, incarnations: [...incarnations] };
+    const response = await this.#connectionTo(member).round(request, { timeoutMs });
+    openReplyHeader(response.header, member);
+    return toReport(response);
+  }
+
+  async askForVote(member: number, epoch: number, { ballot, value }: Ballot): Promise<VoteReply> {
+    const { timeoutMs } = this.#options;
+    const header = { ...requestHeader(this.#options, this.#ports, { deadlineMs: timeoutMs }), epoch };
+    const response = await this.#connectionTo(member).vote(
+      { header, ballot, value: fromView(value) },
+      { timeoutMs },
+    );
+    const { incarnations } = openReplyHeader(response.header, member);
+    return { isGranted: response.isGranted, votes: toVotes(response.votes), incarnations };
+  }
+
+  close(): void {
+    for (const connection of this.#connections.values()) connection.close();
+  }
+
+  #follow(view: View): void {
+    const { transport, fence, views } = this.#ports;
+    this.heartbeats.clear();
+    for (const [member, connection] of this.#connections) {
+      if (memberNumbered(view, member) !== undefined) continue;
+      connection.close();
+      fence.forgetPeer(member);
+      this.#connections.delete(member);
+    }
+    for (const { number, address } of view.members) {
+      if (number === views.self) this.#address = address;
+      else if (!this.#connections.has(number)) this.#connections.set(number, transport.connect(address));
+    }
+  }
+
+  async #probeAnywhere(member: number, address: string): Promise<void> {
+    if (this.#connections.has(member)) return this.#probe(member);
+    if (address === '') return this.refresh();
+    const connection = this.#ports.transport.connect(address);
+    await this.#ping(member, connection).finally(() => connection.close());
+  }
+
+  async #probe(member: number): Promise<void> {
+    try {
+      await this.#ping(member, this.#connectionTo(member));
+      this.#answering.add(member);
+    } catch (error) {
+      this.#answering.delete(member);
+      this.heartbeats.delete(member);
+      throw error;
+    }
+  }
+
+  /** Asks whether it is there, compares the clocks, shows it this member's data directory, and takes over a newer view. */
+  async #ping(member: number, connection: PeerConnection): Promise<void> {
+    const { timeoutMs } = this.#options;
+    const { fenceClock: clock, fence, membership, views } = this.#ports;
+    const sentAtMonotonicMs = clock.monotonicMs();
+    const shown = membership.directory();
+    const request = {
+      header: requestHeader(this.#options, this.#ports, { deadlineMs: timeoutMs }),
+      directory: fromDirectory(shown),
+      address: this.#address,
+      calledId: memberNumbered(views.view, member)?.id ?? '',
+      wasAdmitted: membership.wasAdmitted(),
+    };
+    const response = await connection.ping(request, { timeoutMs });
+    const { epoch, purgeFloor } = openReplyHeader(response.header, member);
+    // The clock of one that owns nothing must not fence a single owner.
+    if (views.view.layout.members.includes(member)) {
+      const peer = { member, peerWallMs: response.header?.wallTimeMs ?? 0, peerLeadMs: response.leadMs };
+      fence.observePeer({ ...peer, sentAtMonotonicMs, receivedAtMonotonicMs: clock.monotonicMs() });
+    }
+    const answer = toJudgedAnswer(response);
+    await membership.judged(member, shown, answer);
+    if (response.view !== undefined) await views.adopt(toView(response.view));
+    const isAccepted =
+      answer.verdict === 'accepted' && shown.incarnation === membership.directory().incarnation;
+    if (response.heartbeat !== undefined && epoch === views.view.epoch && isAccepted)
+      this.heartbeats.set(member, toHeartbeat(response.heartbeat));
+    this.#ports.onAnswer(member, purgeFloor);
+  }
+
+  #connectionTo(member: number): PeerConnection {
+    const connection = this.#connections.get(member);
+    if (connection === undefined)
+      throw new ReplicaUnreachable(`member ${member} was removed`, { sent: false });
+    return connection;
+  }
 }

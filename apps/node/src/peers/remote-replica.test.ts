@@ -54,14 +54,19 @@ function remote(
   const hlc = createHybridLogicalClock({}, { clock });
   const service = {
     ...createReplicaService(
-      { clusterId, self: () => self, incarnations: () => [], purgeFloor: () => zeroTimestamp },
+      {
+        clusterId,
+        self: () => self,
+        epoch: () => 1,
+        incarnations: () => [],
+        purgeFloor: () => zeroTimestamp,
+      },
       {
         hlc,
         clock,
-        replica: replica as Replica,
+        epochs: { replicaOf: () => replica as Replica },
+        peers: { catchUp: () => Promise.resolve() },
         membership,
-        fence: { leadMs: () => 0 },
-        purger: undefined as never,
       },
     ),
     ...change,
@@ -78,11 +83,16 @@ function remote(
   const options = {
     clusterId,
     self: () => asker,
+    epoch: () => 1,
     incarnations: () => [],
     purgeFloor: () => zeroTimestamp,
     member: 2,
   };
-  return createMemberChannel({ member: 2 }, createRemoteReplica(options, ports), ports);
+  return createMemberChannel(
+    { member: 2 },
+    createRemoteReplica(options, { ...ports, catchUp: () => Promise.resolve() }),
+    ports,
+  );
 }
 
 function write(channel: ReplicaChannel, bytes: Uint8Array, wantPrevious = false): Promise<WriteAnswer> {

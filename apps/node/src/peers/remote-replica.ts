@@ -1,3 +1,4 @@
+import { hasCode } from '@kv/errors';
 import type { ReplyHeader } from '@kv/proto/internal';
 import type { Replica } from '@kv/replication';
 
@@ -28,6 +29,8 @@ export interface RemoteReplicaOptions extends HeaderOptions {
 
 export interface RemoteReplicaPorts extends HeaderPorts {
   readonly connection: PeerConnection;
+  /** The member refused an epoch. Its refusal is told once this has resolved: the operation can then go on in the newer view. */
+  readonly catchUp: () => Promise<void>;
 }
 
 /** A replica on another member. Calls reject as those of its connection do. */
@@ -37,6 +40,10 @@ export function createRemoteReplica(options: RemoteReplicaOptions, ports: Remote
     requestHeader(options, ports, operation);
   const facts = (response: { readonly header: ReplyHeader | undefined }) =>
     openReplyHeader(response.header, options.member);
+  const failed = async (error: unknown): Promise<never> => {
+    if (hasCode(error, 'wrong-epoch')) await ports.catchUp();
+    throw error;
+  };
   return {
     writeBatch: async (operation) => {
       const { records, wantPrevious, expected = noBytes } = operation;
@@ -46,45 +53,45 @@ export function createRemoteReplica(options: RemoteReplicaOptions, ports: Remote
         wantPrevious: asBuffer(wantPrevious),
         expected: asBuffer(expected),
       };
-      const response = await connection.write(request, giveUpAfter(operation));
+      const response = await connection.write(request, giveUpAfter(operation)).catch(failed);
       return toWriteAnswers(response.results, facts(response));
     },
     repairBatch: async (operation) => {
       const { purgeFloor, sources } = operation.evidence;
       const records = asBuffer(operation.records);
       const request = { header: header(operation), records, purgeFloor, sources: [...sources] };
-      const response = await connection.repair(request, giveUpAfter(operation));
+      const response = await connection.repair(request, giveUpAfter(operation)).catch(failed);
       return toWriteAnswers(response.results, facts(response));
     },
     readBatch: async (operation) => {
       const { keys, wantValue } = operation;
       const request = { header: header(operation), keys: fromKeys(keys), wantValue: asBuffer(wantValue) };
-      const response = await connection.read(request, giveUpAfter(operation));
+      const response = await connection.read(request, giveUpAfter(operation)).catch(failed);
       return toReadAnswers(response, facts(response));
     },
     scanPartition: async (operation) => {
       const { partition, prefix, after, limit, bytesMax, rebuild = false } = operation;
       const page = { partition, prefix: asBuffer(prefix), after: asBuffer(after), limit, bytesMax, rebuild };
       const request = { header: header(operation), ...page };
-      const response = await connection.scanPartition(request, giveUpAfter(operation));
+      const response = await connection.scanPartition(request, giveUpAfter(operation)).catch(failed);
       return toScanReply(response, facts(response));
     },
     readRange: async (operation) => {
       const { from, before, reverse, limit, bytesMax, isFew } = operation;
       const page = { from: asBuffer(from), before: asBuffer(before), reverse, limit, bytesMax, isFew };
       const request = { header: header(operation), ...page };
-      const response = await connection.readRange(request, giveUpAfter(operation));
+      const response = await connection.readRange(request, giveUpAfter(operation)).catch(failed);
       return toRangeReply(response, facts(response));
     },
     compare: async (operation) => {
       const { first, last, sums } = operation;
       const request = { header: header(operation), first, last, sums: fromWords(sums) };
-      const response = await connection.compare(request, giveUpAfter(operation));
+      const response = await connection.compare(request, giveUpAfter(operation)).catch(failed);
       return toCompareReply(response, facts(response));
     },
     digest: async (operation) => {
       const request = { header: header(operation), partitions: [...operation.partitions] };
-      const response = await connection.digest(request, giveUpAfter(operation));
+      const response = await connection.digest(request, giveUpAfter(operation)).catch(failed);
       return toDigestReply(response, facts(response));
     },
   };

@@ -57,6 +57,9 @@ async function runNode(process: NodeJS.Process, { options, logLevel }: NodeConfi
     };
     const node = await createNode(options, { ...systemPorts({ logger }), onFatal });
     life.started(node);
+    const { reason, message } = await node.dismissed();
+    process.stderr.write(`kv-node: ${message}\n`);
+    process.exit(reason === 'removed' ? exitCodes.stopped : exitCodes.dataDirectory);
   } catch (error) {
     if (!isStartFailure(error)) logger.fatal({ err: error }, 'the node could not start');
     const sentence = error instanceof Error ? error.message : String(error);

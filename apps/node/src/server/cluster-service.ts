@@ -1,28 +1,22 @@
-import {
-  type DescribeResponse,
-  type ExplainResponse,
-  MemberState,
-  type PartitionOwners,
-  type VitalsResponse,
-} from '@kv/proto';
+import { type DescribeResponse, type ExplainResponse, MemberState, type VitalsResponse } from '@kv/proto';
 import type { ClockFence, HybridLogicalClock } from '@kv/hlc';
-import type { Purger } from '@kv/replication';
+import { memberNumbered } from '@kv/membership';
 import type { Durability, StorageEngine } from '@kv/storage';
 
 import type { Member } from '../cluster/members.js';
 import type { NodeIdentity } from '../cluster/node-file.js';
 import type { Clock } from '../ports.js';
-import { fixedEpoch } from '../messages/message-header.js';
 import { authorize, localPrincipal } from '../security/principal.js';
 import type { ClusterService } from '../transport.js';
+import type { ChangeRequests } from '../views/change-requests.js';
+import type { Epochs } from '../views/epochs.js';
+import type { ViewKeeper } from '../views/view-keeper.js';
 
 export interface ClusterServiceOptions {
   readonly identity: NodeIdentity;
   readonly durability: Durability;
   /** Of the software. */
   readonly version: string;
-  /** Index = partition. */
-  readonly owners: readonly (readonly number[])[];
 }
 
 export interface ClusterServicePorts {
@@ -30,7 +24,9 @@ export interface ClusterServicePorts {
   readonly hlc: HybridLogicalClock;
   readonly fence: ClockFence;
   readonly clock: Clock;
-  readonly purger: Pick<Purger, 'blockers'>;
+  readonly views: ViewKeeper;
+  readonly epochs: Epochs;
+  readonly changes: ChangeRequests;
   /** As this node sees them now. */
   readonly members: () => readonly Member[];
   /** Takes reads and writes: not while its clock is wrong, since clients take their time from those who serve. */
@@ -42,11 +38,22 @@ export interface ClusterServicePorts {
 const stateOf = { up: MemberState.UP, down: MemberState.DOWN } as const;
 
 export function createClusterService(
-  { identity, durability, version, owners }: ClusterServiceOptions,
-  { engine, hlc, fence, clock, purger, members, isServing, vitals, explain }: ClusterServicePorts,
+  { identity, durability, version }: ClusterServiceOptions,
+  {
+    engine,
+    hlc,
+    fence,
+    clock,
+    views,
+    epochs,
+    changes,
+    members,
+    isServing,
+    vitals,
+    explain,
+  }: ClusterServicePorts,
 ): ClusterService {
   const startedMs = clock.monotonicMs();
-  const partitions = owners.map((list): PartitionOwners => ({ members: [...list] }));
   const shift = 32 - Math.log2(identity.partitions);
   return {
     vitals: () => Promise.resolve(vitals()),
@@ -54,13 +61,24 @@ export function createClusterService(
       authorize(principal.identity(), 'explain', key);
       return explain(key);
     },
+    change: async (request, { principal = localPrincipal }) => {
+      // It moves all keys, so it needs the right on the prefix of all.
+      authorize(principal.identity(), 'change', new Uint8Array(0));
+      return changes.change(request);
+    },
     describe: () =>
       Promise.resolve<DescribeResponse>({
-        epoch: fixedEpoch,
+        epoch: views.view.epoch,
         clusterId: identity.clusterId,
-        replicationFactor: identity.replicationFactor,
-        members: members().map((member) => ({ ...member, state: stateOf[member.state] })),
-        partitions,
+        replicationFactor: views.view.layout.copies,
+        isChanging: views.view.next !== undefined,
+        members: members().map(({ state, role = '', partitionsLeft = 0, ...member }) => ({
+          ...member,
+          state: stateOf[state],
+          role,
+          partitionsLeft,
+        })),
+        partitions: epochs.current.placement.lists.map((list) => ({ members: [...list] })),
         keyHash: { algorithm: 'xxh32', seed: 0, shift },
       }),
     status: () =>
@@ -72,15 +90,17 @@ export function createClusterService(
         serving: isServing(),
         durability,
         ...engine.stats(),
-        damagedPartitions: [...engine.suspectPartitions],
+        damagedPartitions: [...engine.suspectPartitions].filter((partition) =>
+          epochs.current.placement.owns(partition),
+        ),
         serverTime: hlc.wallTime(),
         leadMs: Math.round(fence.leadMs()),
         purging: {
           remainderBytes: engine.purging.remainderBytes,
           purgedRecords: engine.purging.purgedRecords,
-          blockers: purger
+          blockers: epochs.current.background.purger
             .blockers()
-            .map(({ member, ...blocker }) => ({ id: identity.peers[member - 1]!.id, ...blocker })),
+            .map(({ member, ...blocker }) => ({ id: memberNumbered(views.view, member)!.id, ...blocker })),
         },
       }),
   };

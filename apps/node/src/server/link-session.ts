@@ -8,7 +8,14 @@ import type { Logger } from '../ports.js';
 import { toldError } from './told-error.js';
 import { pathOf } from '../messages/method-path.js';
 import { asBuffer } from '../messages/wire-bytes.js';
-import type { CallContext, ReplicaCall, ReplicaService, Session, SessionPorts } from '../transport.js';
+import type {
+  CallContext,
+  ReplicaCall,
+  ReplicaRequest,
+  ReplicaService,
+  Session,
+  SessionPorts,
+} from '../transport.js';
 import { Drain } from './drain.js';
 
 export const linkPath = pathOf(ReplicaDefinition, ReplicaDefinition.methods.link);
@@ -95,11 +102,8 @@ async function dispatch(
 const names = Object.keys(replicaMethods) as readonly ReplicaCall[];
 
 /** The header's bound counts from when the message was made, the frame's from when it left. */
-function within<Request extends { header?: { deadlineMs: number } | undefined }>(
-  deadlineMs: number,
-  request: Request,
-): Request {
-  const { header } = request;
+function within(deadlineMs: number, request: ReplicaRequest<ReplicaCall>): ReplicaRequest<ReplicaCall> {
+  const header = 'header' in request ? request.header : undefined;
   if (header !== undefined && deadlineMs !== 0) {
     header.deadlineMs = header.deadlineMs === 0 ? deadlineMs : Math.min(header.deadlineMs, deadlineMs);
   }

@@ -3,8 +3,9 @@
  * carries out side by side, so that one fsync serves them all.
  */
 import { KvError, toKvError } from '@kv/errors';
-import { type ClockFence, incarnationOf, memberOf } from '@kv/hlc';
-import { type Bits, countBits, type Purger, type Replica, type WriteAnswers } from '@kv/replication';
+import { incarnationOf, memberOf } from '@kv/hlc';
+import type { RequestHeader } from '@kv/proto/internal';
+import { type Bits, countBits, type Replica, type WriteAnswers } from '@kv/replication';
 import { countRecords } from '@kv/storage';
 
 import type { MembershipStatus } from '../cluster/membership-status.js';
@@ -14,7 +15,6 @@ import {
   recordsReturnedPerMessageMax,
   scanPageBytesMax,
 } from '../limits.js';
-import { fromJudgement, toDirectory } from '../messages/directory-messages.js';
 import { toKeys } from '../messages/key-column.js';
 import {
   checkedHeader,
@@ -29,22 +29,89 @@ import {
   fromCompareReply,
   fromDigestReply,
   fromRangeReply,
-  fromReport,
   fromScanReply,
   toWords,
 } from '../messages/reply-messages.js';
 import { fromWriteAnswers } from '../messages/write-results.js';
+import type { Peers } from '../peers/peers.js';
 import type { ReplicaService } from '../transport.js';
+import type { MemberService } from './member-service.js';
 
 export interface ReplicaServicePorts extends HeaderPorts {
-  readonly replica: Replica;
-  readonly membership: Pick<MembershipStatus, 'judge' | 'note'>;
-  readonly fence: Pick<ClockFence, 'leadMs'>;
-  readonly purger: Pick<Purger, 'report'>;
+  readonly epochs: { replicaOf(epoch: number): Replica };
+  readonly peers: Pick<Peers, 'catchUp'>;
+  readonly membership: Pick<MembershipStatus, 'note'>;
 }
 
-export function createReplicaService(options: HeaderOptions, ports: ReplicaServicePorts): ReplicaService {
-  const { replica, membership, fence, purger } = ports;
+export function createReplicaService(
+  options: HeaderOptions,
+  ports: ReplicaServicePorts,
+): Omit<ReplicaService, keyof MemberService> {
+  const { open, noteIncarnation, ofOneIncarnation, reply } = stepsOf(options, ports);
+  return {
+    write: async ({ header, records, wantPrevious, expected: column }) => {
+      const { replica, deadlineMs } = await open(header);
+      const count = countRecords(records);
+      const expected = column.length === 0 ? undefined : column;
+      // What is expected is not sent; of the rest so much as fits.
+      checkCounts(count, expected === undefined ? wantPrevious : undefined);
+      const work = replica.writeBatch({ records, wantPrevious, expected, deadlineMs });
+      const answers = await ofOneIncarnation(orNotApplied(work));
+      return { header: reply(), results: fromWriteAnswers(answers, count) };
+    },
+    repair: async ({ header, records, purgeFloor, sources }) => {
+      const { replica, deadlineMs } = await open(header);
+      const count = countRecords(records);
+      checkCounts(count);
+      const evidence = { purgeFloor: checkedTimestamp(purgeFloor), sources };
+      const answers = await ofOneIncarnation(
+        orNotApplied(replica.repairBatch({ records, evidence, deadlineMs })),
+      );
+      return { header: reply(), results: fromWriteAnswers(answers, count) };
+    },
+    read: async ({ header, keys: column, wantValue }, { signal }) => {
+      const { replica, deadlineMs, at } = await open(header);
+      const keys = toKeys(column);
+      checkCounts(keys.length, wantValue);
+      // Rule 9: the floor from before the look.
+      const purgeFloor = options.purgeFloor();
+      const answers = await ofOneIncarnation(replica.readBatch({ keys, wantValue, at, deadlineMs, signal }));
+      return fromReadAnswers(answers, { count: keys.length, wantValue, header: reply(purgeFloor) });
+    },
+    scanPartition: async ({ header, ...page }, { signal }) => {
+      const { replica, ...checked } = await open(header);
+      if (page.rebuild) await noteIncarnation(checked);
+      const operation = { ...page, ...boundsOf(page, checked), signal };
+      const answer = await ofOneIncarnation(replica.scanPartition(operation));
+      return fromScanReply(answer, reply(answer.purgeFloor));
+    },
+    readRange: async ({ header, ...page }, { signal }) => {
+      const { replica, ...checked } = await open(header);
+      const operation = { ...page, ...boundsOf(page, checked), signal };
+      const answer = await ofOneIncarnation(replica.readRange(operation));
+      return fromRangeReply(answer, reply(answer.purgeFloor));
+    },
+    digest: async ({ header, partitions }, { signal }) => {
+      const { replica, ...checked } = await open(header);
+      await noteIncarnation(checked);
+      checkCount(partitions.length, digestsPerMessageMax);
+      const { deadlineMs } = checked;
+      const answer = await ofOneIncarnation(replica.digest({ partitions, deadlineMs, signal }));
+      return fromDigestReply(answer, reply());
+    },
+    compare: async ({ header, first, last, sums }) => {
+      const { replica, deadlineMs } = await open(header);
+      return fromCompareReply(
+        await replica.compare({ first, last, sums: toWords(sums), deadlineMs }),
+        reply(),
+      );
+    },
+  };
+}
+
+/** What all calls do before and after their work. */
+function stepsOf(options: HeaderOptions, ports: ReplicaServicePorts) {
+  const { epochs, peers, membership } = ports;
   const reply = (purgeFloor = options.purgeFloor()) => replyHeader(options, ports, purgeFloor);
 
   /** A reply's header speaks for all of its results, so they must be of the incarnation that it names (rule 15). */
@@ -55,79 +122,21 @@ export function createReplicaService(options: HeaderOptions, ports: ReplicaServi
     throw new KvError('unavailable', 'meanwhile this member turned out to have lost data');
   }
 
+  /** Rule 21: a replica that is behind learns first. */
+  async function open(
+    header: RequestHeader | undefined,
+  ): Promise<CheckedHeader & { readonly replica: Replica }> {
+    const { epoch, from, at, deadlineMs } = checkedHeader(header, options);
+    if (epoch > options.epoch()) await peers.catchUp(memberOf(from), epoch);
+    return { epoch, from, at, deadlineMs, replica: epochs.replicaOf(epoch) };
+  }
+
   /** Rule 15: durably, and before anything is shown, so that every reply from then on names it. */
   function noteIncarnation({ from }: CheckedHeader): Promise<void> {
     return membership.note({ member: memberOf(from), incarnation: incarnationOf(from) });
   }
 
-  return {
-    write: async ({ header, records, wantPrevious, expected: column }) => {
-      const { deadlineMs } = checkedHeader(header, options);
-      const count = countRecords(records);
-      const expected = column.length === 0 ? undefined : column;
-      // What is expected is not sent; of the rest so much as fits.
-      checkCounts(count, expected === undefined ? wantPrevious : undefined);
-      const work = replica.writeBatch({ records, wantPrevious, expected, deadlineMs });
-      const answers = await ofOneIncarnation(orNotApplied(work));
-      return { header: reply(), results: fromWriteAnswers(answers, count) };
-    },
-    repair: async ({ header, records, purgeFloor, sources }) => {
-      const { deadlineMs } = checkedHeader(header, options);
-      const count = countRecords(records);
-      checkCounts(count);
-      const evidence = { purgeFloor: checkedTimestamp(purgeFloor), sources };
-      const answers = await ofOneIncarnation(
-        orNotApplied(replica.repairBatch({ records, evidence, deadlineMs })),
-      );
-      return { header: reply(), results: fromWriteAnswers(answers, count) };
-    },
-    read: async ({ header, keys: column, wantValue }, { signal }) => {
-      const { deadlineMs, at } = checkedHeader(header, options);
-      const keys = toKeys(column);
-      checkCounts(keys.length, wantValue);
-      // Rule 9: the floor from before the look.
-      const purgeFloor = options.purgeFloor();
-      const answers = await ofOneIncarnation(replica.readBatch({ keys, wantValue, at, deadlineMs, signal }));
-      return fromReadAnswers(answers, { count: keys.length, wantValue, header: reply(purgeFloor) });
-    },
-    scanPartition: async ({ header, ...page }, { signal }) => {
-      const checked = checkedHeader(header, options);
-      if (page.rebuild) await noteIncarnation(checked);
-      const operation = { ...page, ...boundsOf(page, checked), signal };
-      const answer = await ofOneIncarnation(replica.scanPartition(operation));
-      return fromScanReply(answer, reply(answer.purgeFloor));
-    },
-    readRange: async ({ header, ...page }, { signal }) => {
-      const operation = { ...page, ...boundsOf(page, checkedHeader(header, options)), signal };
-      const answer = await ofOneIncarnation(replica.readRange(operation));
-      return fromRangeReply(answer, reply(answer.purgeFloor));
-    },
-    digest: async ({ header, partitions }, { signal }) => {
-      const checked = checkedHeader(header, options);
-      await noteIncarnation(checked);
-      checkCount(partitions.length, digestsPerMessageMax);
-      const { deadlineMs } = checked;
-      const answer = await ofOneIncarnation(replica.digest({ partitions, deadlineMs, signal }));
-      return fromDigestReply(answer, reply());
-    },
-    compare: async ({ header, first, last, sums }) => {
-      const { deadlineMs } = checkedHeader(header, options);
-      return fromCompareReply(
-        await replica.compare({ first, last, sums: toWords(sums), deadlineMs }),
-        reply(),
-      );
-    },
-    round: async ({ header, floor, incarnations }) => {
-      checkedHeader(header, options);
-      return fromReport(await purger.report({ floor: checkedTimestamp(floor), incarnations }), reply());
-    },
-    ping: async ({ header, directory }) => {
-      checkedHeader(header, options);
-      // That a disk takes nothing now is no reason to call this member dead: it only says nothing about the directory.
-      const judgement = directory && (await membership.judge(toDirectory(directory)).catch(() => undefined));
-      return { header: reply(), ...fromJudgement(judgement), leadMs: Math.round(fence.leadMs()) };
-    },
-  };
+  return { open, noteIncarnation, ofOneIncarnation, reply };
 }
 
 function boundsOf({ bytesMax }: { readonly bytesMax: number }, { at, deadlineMs }: CheckedHeader) {

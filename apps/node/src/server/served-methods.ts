@@ -28,7 +28,7 @@ export function servedMethods(
   { healthState, logger, gate }: { healthState: HealthState; logger: Logger; gate?: Gate | undefined },
 ): ReadonlyMap<string, ServedMethod> {
   const { get, put, delete: remove, ticket, touch, range, scan, session } = KVDefinition.methods;
-  const { describe, status, vitals, explain } = ClusterDefinition.methods;
+  const { describe, status, vitals, explain, change } = ClusterDefinition.methods;
   const { check, watch } = HealthDefinition.methods;
   const health = HealthServiceImpl(healthState);
   const client = streamedSession(kv.session, {
@@ -54,6 +54,7 @@ export function servedMethods(
     [pathOf(ClusterDefinition, status), 'status', method(status, cluster.status)],
     [pathOf(ClusterDefinition, vitals), 'vitals', method(vitals, cluster.vitals)],
     [pathOf(ClusterDefinition, explain), 'explain', method(explain, cluster.explain)],
+    [pathOf(ClusterDefinition, change), 'change', method(change, cluster.change)],
     [pathOf(ReplicaDefinition, ReplicaDefinition.methods.link), 'link', { ...link, isSelfLimiting: true }],
     [pathOf(HealthDefinition, check), 'health', { ...method(check, health.check as never), ...small }],
     [pathOf(HealthDefinition, watch), 'health', { ...method(watch, health.watch as never), ...small }],

@@ -12,6 +12,8 @@ export interface ClusterDescription {
   readonly partitions: readonly (readonly number[])[];
   /** The partition of a key is `hash(key, seed) >>> shift`, and 0 where the shift is 32. */
   readonly keyHash: { readonly algorithm: string; readonly seed: number; readonly shift: number };
+  /** Partitions are moving; `partitions` names their old owners until that has ended. */
+  readonly isChanging?: true;
 }
 
 export interface ClusterMember {
@@ -23,6 +25,10 @@ export interface ClusterMember {
   readonly zone: string;
   /** As the answering node sees it. */
   readonly state: 'up' | 'down' | 'unknown';
+  /** Absent for an ordinary member. Else `joining`, `leaving`, `waiting`, or `standby`: a second member, until a third is there. */
+  readonly role?: string;
+  /** That it has yet to merge in the change under way, if any. */
+  readonly partitionsLeft?: number;
 }
 
 /** Figures of one node. */
@@ -66,13 +72,16 @@ export function clusterDescriptionOf(response: DescribeResponse): ClusterDescrip
     epoch,
     clusterId,
     replicationFactor,
-    members: members.map(({ id, number, address, zone, state }) => ({
+    members: members.map(({ id, number, address, zone, state, role, partitionsLeft }) => ({
       id,
       number,
       address,
       zone,
       state: state === StateMessage.UP ? 'up' : state === StateMessage.DOWN ? 'down' : 'unknown',
+      ...(role ? { role } : {}),
+      ...(partitionsLeft ? { partitionsLeft } : {}),
     })),
+    ...(response.isChanging ? { isChanging: true } : {}),
     partitions: partitions.map((owners) => owners.members),
     keyHash: { algorithm: keyHash?.algorithm ?? '', seed: keyHash?.seed ?? 0, shift: keyHash?.shift ?? 0 },
   };

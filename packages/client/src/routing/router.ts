@@ -6,7 +6,7 @@
 import { xxh32 } from '@kv/ring/xxh32';
 
 import type { Contact, Endpoints, Member } from '../endpoints.js';
-import { preferredOperations, ringRefreshMs } from '../limits.js';
+import { preferredOperations, ringAgeMsMax, ringLookOperations, ringRefreshMs } from '../limits.js';
 import type { SystemPorts } from '../ports.js';
 import { PreferredNode, shareOf } from './preferred-node.js';
 import { HotKeys, slotOf } from './hot-keys.js';
@@ -38,6 +38,7 @@ export class Router {
   #routes: Routes | undefined;
   readonly #hotKeys = new HotKeys();
   #underWay = 0;
+  #untilLook = ringLookOperations;
   #isOutdated = true;
   #isFetching = false;
   #askAgainAtMs = -Infinity;
@@ -59,7 +60,9 @@ export class Router {
    */
   begin(operation: Routed, failed?: Contact): Contact | undefined {
     const { known } = this.#ports.endpoints;
-    if (this.#isOn && this.#isOutdated && known !== undefined) this.#fetch(known);
+    this.#untilLook -= 1;
+    if (this.#untilLook === 0) this.#lookAtAge();
+    if (this.#isOn && this.#isOutdated) this.#fetch();
     // What has no key goes to any.
     if (this.#routes === undefined || operation.key.length === 0) return known;
     const { ring, preferred } = this.#routes;
@@ -142,10 +145,19 @@ export class Router {
     this.#isOutdated = true;
   }
 
-  #fetch({ connection }: Contact): void {
+  #lookAtAge(): void {
+    this.#untilLook = ringLookOperations;
+    if (this.#ports.clock.monotonicMs() > this.#askAgainAtMs + ringAgeMsMax) this.doubt();
+  }
+
+  #fetch(): void {
     const { endpoints, clock } = this.#ports;
     const nowMs = clock.monotonicMs();
     if (this.#isFetching || nowMs < this.#askAgainAtMs) return;
+    // All listed endpoints may have been replaced since.
+    const { connection } =
+      endpoints.known ?? this.#routes?.members.find(({ contact }) => contact !== undefined)?.contact ?? {};
+    if (connection === undefined) return;
     this.#isFetching = true;
     this.#askAgainAtMs = nowMs + ringRefreshMs;
     endpoints

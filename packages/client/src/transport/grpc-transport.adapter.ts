@@ -5,6 +5,8 @@
  */
 import { KvError } from '@kv/errors';
 import {
+  ChangeRequest,
+  ChangeResponse,
   ClusterDefinition,
   decodeDirectly,
   DescribeRequest,
@@ -66,6 +68,7 @@ const methods = {
   describe: [`/${ClusterDefinition.fullName}/Describe`, DescribeRequest, DescribeResponse],
   status: [`/${ClusterDefinition.fullName}/Status`, StatusRequest, StatusResponse],
   vitals: [`/${ClusterDefinition.fullName}/Vitals`, VitalsRequest, VitalsResponse],
+  change: [`/${ClusterDefinition.fullName}/Change`, ChangeRequest, ChangeResponse],
   explain: [`/${ClusterDefinition.fullName}/Explain`, ExplainRequest, ExplainResponse],
 } as const;
 
@@ -111,6 +114,10 @@ class GrpcConnection implements ClientConnection {
 
   vitals(request: VitalsRequest, options: CallOptions): Promise<VitalsResponse> {
     return this.#unary(methods.vitals, request, options);
+  }
+
+  change(request: ChangeRequest, options: CallOptions): Promise<ChangeResponse> {
+    return this.#unary(methods.change, request, options);
   }
 
   explain(request: ExplainRequest, options: CallOptions): Promise<ExplainResponse> {

@@ -1,5 +1,7 @@
 import type { KvError } from '@kv/errors';
 import type {
+  ChangeRequest,
+  ChangeResponse,
   DescribeRequest,
   DescribeResponse,
   ExplainRequest,
@@ -62,6 +64,7 @@ export interface ClientConnection {
   touch?(request: TouchRequest, options: CallOptions): Promise<TouchResponse>;
   range?(request: RangeRequest, options: CallOptions): Promise<RangeResponse>;
   vitals?(request: VitalsRequest, options: CallOptions): Promise<VitalsResponse>;
+  change?(request: ChangeRequest, options: CallOptions): Promise<ChangeResponse>;
   explain?(request: ExplainRequest, options: CallOptions): Promise<ExplainResponse>;
   scan(request: ScanRequest, options: CallOptions): AsyncIterable<ScanResponse>;
   describe(request: DescribeRequest, options: CallOptions): Promise<DescribeResponse>;

@@ -9,6 +9,7 @@
 import { thrownError } from '../errors.js';
 import type { Answers, AnswersReceiver } from '../messages/answers.js';
 import type { ReplicaChannel } from '../messages/channel.js';
+import { countOwners } from '../quorum/consistency-level.js';
 import { incarnationOf, Incarnations } from '../quorum/incarnations.js';
 import { AskedOwners, type Asking } from './asked-owners.js';
 import type { ReplicaSet } from './batcher.js';
@@ -53,6 +54,7 @@ export abstract class Batch<Operation extends BatchedOperation<Answer>, Answer, 
   readonly #owners: AskedOwners;
   /** Operations that wait for what is heard here. */
   #waiting = 0;
+  /** What the owners that replied count for. */
   #replies = 0;
   #cancelTimer: (() => void) | undefined = undefined;
 
@@ -107,7 +109,7 @@ export abstract class Batch<Operation extends BatchedOperation<Answer>, Answer, 
     if (this.operations.some(isOver)) this.operations = this.operations.filter((each) => !isOver(each));
     const { length } = this.operations;
     if (length === 0) return;
-    const { members } = this.replicaSet;
+    const { members, joint } = this.replicaSet;
     if (members.length < this.required) {
       // Nothing is sent: their failure is then a promise that nothing was applied.
       for (const operation of this.operations) this.goOn(operation);
@@ -132,7 +134,8 @@ export abstract class Batch<Operation extends BatchedOperation<Answer>, Answer, 
     waiting.operations += length;
     if (soonestMs - nowMs > options.softTimeoutMs) softTimeouts.watch(this, nowMs);
     else this.#timeDeadline(soonestMs - nowMs);
-    this.#owners.ask(members, { first: this.askedAtFirst(), operations: length });
+    const first = joint === undefined ? this.askedAtFirst() : members.length;
+    this.#owners.ask(members, { first, operations: length });
   }
 
   ask(member: number): void {
@@ -145,7 +148,7 @@ export abstract class Batch<Operation extends BatchedOperation<Answer>, Answer, 
     const { heard, operations } = this;
     heard.push({ member: from, answers, first });
     this.#owners.heard(from, answers);
-    if (!answers.isNone) this.#replies += 1;
+    if (!answers.isNone) this.#countReply();
     const verdict = this.#verdict(answers);
     let goesOn = false;
     for (let index = 0; index < operations.length; index += 1) {
@@ -200,6 +203,16 @@ export abstract class Batch<Operation extends BatchedOperation<Answer>, Answer, 
       operation.onSoftTimeout();
     }
     this.#noteEnd();
+  }
+
+  #countReply(): void {
+    const { joint } = this.replicaSet;
+    if (joint === undefined) this.#replies += 1;
+    else
+      this.#replies = countOwners(
+        this.heard.flatMap(({ member, answers }) => (answers.isNone ? [] : member)),
+        joint,
+      );
   }
 
   #verdict(last: All): BatchVerdict {

@@ -1,4 +1,5 @@
 import { batchBytesMax, batchOperationsMax } from '../limits.js';
+import type { JointOwners } from '../ports.js';
 import type { Comparisons } from './comparisons.js';
 import { type Context, partitionOfKey, requiredFor } from './context.js';
 import type { Read } from './read.js';
@@ -10,6 +11,7 @@ import { canExpect, WriteBatch } from './write-batch.js';
 export interface ReplicaSet {
   readonly members: readonly number[];
   readonly hasSelf: boolean;
+  readonly joint: JointOwners | undefined;
   /** Batches that take more operations. */
   readonly writes: Open<WriteBatch>;
   /** Writes whose callers want to know what they replace. */
@@ -30,10 +32,12 @@ interface Flushing {
 /** Gathers what is submitted within one turn: a session hands over a whole message in one go. */
 export class Batcher {
   readonly context: Context;
+  /** Of the next view that this member adopted: it takes over what replicas refuse for its epoch. */
+  successor: Batcher | undefined = undefined;
   readonly #comparisons: Comparisons;
   /** By their members. A cluster has few: one for three members, ten for five. */
   readonly #replicaSets = new Map<string, ReplicaSet>();
-  /** By the list of owners, which partitions share: few are looked up for all operations, and stay in the processor's cache. */
+  /** By the list of owners, which partitions share: few are looked up for all operations, and stay in the processor's cache. Equal lists are one object only where the change of owners is equal too. */
   readonly #byOwners = new WeakMap<readonly number[], ReplicaSet>();
   #due: { readonly batch: Flushing; readonly open: Open<Flushing> }[] = [];
 
@@ -83,13 +87,19 @@ export class Batcher {
   }
 
   #replicaSetOf(key: Uint8Array): ReplicaSet {
-    const owners = this.context.placement.owners(partitionOfKey(this.context, key));
+    const partition = partitionOfKey(this.context, key);
+    const owners = this.context.placement.owners(partition);
     let replicaSet = this.#byOwners.get(owners);
     if (replicaSet === undefined) {
       const members = [...owners].sort((a, b) => a - b);
-      const name = members.join();
+      const joint = this.context.placement.joint?.(partition);
+      const name =
+        joint === undefined
+          ? members.join()
+          : `${joint.old.toSorted().join()}>${joint.next.toSorted().join()}`;
       replicaSet = this.#replicaSets.get(name) ?? {
         members,
+        joint,
         hasSelf: members.includes(this.context.placement.self),
         ...{ writes: [], replacements: [], reads: [] },
       };

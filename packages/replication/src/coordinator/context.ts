@@ -65,6 +65,10 @@ export function partitionOfKey({ options }: Pick<Context, 'options'>, key: Uint8
   return partitionOfHash(hashKey(key), options.partitions);
 }
 
+export function ownersOf({ placement }: Context, partition: number) {
+  return { owners: placement.owners(partition), joint: placement.joint?.(partition) };
+}
+
 export function requiredFor({ options }: Pick<Context, 'options'>, level: ConsistencyLevel): number {
   return replicasRequired(level, options.replicationFactor);
 }

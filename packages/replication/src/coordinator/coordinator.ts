@@ -4,6 +4,7 @@ import { type CoordinatorOptions, readyOptions } from '../options.js';
 import { soundDecisions } from '../quorum/decisions.js';
 import { Ownership } from '../quorum/ownership.js';
 import { ReadRepair } from '../repair/read-repair.js';
+import { rangeAcrossEpochs, scanAcrossEpochs } from './across-epochs.js';
 import { Batcher } from './batcher.js';
 import { checkBound, checkKeyPart, checkLimit, checkScanLevel } from './check-request.js';
 import { Comparisons } from './comparisons.js';
@@ -11,7 +12,6 @@ import type { Context, CoordinatorPorts } from './context.js';
 import { type CoordinatorCounters, createCounters } from './counters.js';
 import { DeferredReplication } from './deferred-replication.js';
 import { OwnerOrder } from './owner-order.js';
-import { readRange } from './range.js';
 import { Read } from './read.js';
 import { RecordArena } from './record-arena.js';
 import type {
@@ -22,7 +22,6 @@ import type {
   ScanRequest,
   TouchRequest,
 } from './requests.js';
-import { runScan } from './scan.js';
 import { SoftTimeouts } from './soft-timeouts.js';
 import { createSubmissions, type Promises, promisesOf, type Submissions } from './submissions.js';
 import { createTouch } from './touch.js';
@@ -49,33 +48,36 @@ export interface Coordinator extends Promises {
    * Gives a value another time to live, at `quorum`; tells whether there is one. Rejects as `put`. What is written meanwhile wins.
    */
   touch(request: TouchRequest, options?: CallOptions): Promise<boolean>;
+  /** Goes on in another view. Operations that replicas refuse for their epoch begin again in it. */
+  enter(view: CoordinatedView): void;
   /** Running totals, as of now. */
   counters(): CoordinatorCounters;
   /** Lets go of what outlasts operations: timers. Those still under way end by their deadlines. */
   close(): void;
 }
 
+/** What changes with the epoch. The channels of a view carry requests of its epoch alone. */
+export type CoordinatedView = Pick<CoordinatorPorts, 'placement' | 'replica'> &
+  Pick<CoordinatorOptions, 'replicationFactor'>;
+
 /** @throws KvError `invalid-argument` for options out of range */
 export function createCoordinator(options: CoordinatorOptions, ports: CoordinatorPorts): Coordinator {
-  const context = createContext(options, ports);
-  const comparisons = new Comparisons(context, (key, timeoutMs) => {
-    const nobody = { resolve: () => undefined, reject: () => undefined };
-    new Read(batcher, { key, level: 'all' }, { timeoutMs }, nobody).start();
-  });
-  const batcher = new Batcher(context, comparisons);
-  const submit = createSubmissions(batcher);
+  const counters = createCounters();
+  let current = openEpoch(createContext(options, ports, counters));
+  const submit = createSubmissions(() => current.batcher);
+  const newest = (): Context => current.batcher.context;
   const promises = promisesOf(submit);
   return {
     submit,
     ...promises,
-    touch: createTouch(context, promises),
+    touch: createTouch(newest(), promises),
     async *scan(request, call = {}) {
       const { prefix = noBytes, after = noBytes, limit = 0 } = request;
       checkKeyPart(prefix, 'prefix');
       checkKeyPart(after, 'after');
       checkLimit(limit);
       const level = checkScanLevel(request.consistency);
-      yield* runScan(context, { prefix, after, limit: limit === 0 ? Infinity : limit, level }, call);
+      yield* scanAcrossEpochs(newest, { prefix, after, limit: limit === 0 ? Infinity : limit, level }, call);
     },
     range: async ({ from, before, reverse, limit, consistency }, call = {}) => {
       checkBound(from, 'from');
@@ -83,10 +85,28 @@ export function createCoordinator(options: CoordinatorOptions, ports: Coordinato
       checkLimit(limit);
       const level = checkScanLevel(consistency);
       const range = { from, before, reverse, limit: limit === 0 ? Infinity : limit, level };
-      const { records: entries, rest } = await readRange(context, range, call);
+      const { records: entries, rest } = await rangeAcrossEpochs(newest, range, call);
       return { entries, rest };
     },
-    counters: () => ({ ...context.counters }),
+    enter: ({ replicationFactor, ...view }) => {
+      const { batcher } = current;
+      current = openEpoch(createContext({ ...options, replicationFactor }, { ...ports, ...view }, counters));
+      batcher.successor = current.batcher;
+    },
+    counters: () => ({ ...counters }),
+    close: () => current.close(),
+  };
+}
+
+/** What an older epoch has under way ends by itself, within its timers of some milliseconds and its deadlines. */
+function openEpoch(context: Context) {
+  const comparisons = new Comparisons(context, (key, timeoutMs) => {
+    const nobody = { resolve: () => undefined, reject: () => undefined };
+    new Read(batcher, { key, level: 'all' }, { timeoutMs }, nobody).start();
+  });
+  const batcher = new Batcher(context, comparisons);
+  return {
+    batcher,
     close: () => {
       context.softTimeouts.close();
       context.hedges.close();
@@ -97,9 +117,12 @@ export function createCoordinator(options: CoordinatorOptions, ports: Coordinato
   };
 }
 
-function createContext(coordinatorOptions: CoordinatorOptions, ports: CoordinatorPorts): Context {
+function createContext(
+  coordinatorOptions: CoordinatorOptions,
+  ports: CoordinatorPorts,
+  counters: Context['counters'],
+): Context {
   const options = readyOptions(coordinatorOptions);
-  const counters = createCounters();
   const { placement, clock, timers } = ports;
   const replica = (member: number): ReplicaChannel | undefined => ports.replica(member);
   const ownerOrder = new OwnerOrder(options);

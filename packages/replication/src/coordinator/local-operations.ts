@@ -2,12 +2,14 @@
  * One owner's part of operations that clients send to two owners (protocol rules 24 and 25): a request to the local replica like any
  * other, whose answer goes to the client as it is.
  */
+import { KvError } from '@kv/errors';
 import { physicalMs } from '@kv/hlc';
 import { isExpired } from '@kv/storage';
 
 import { quorumError } from '../errors.js';
 import type { ReplicaChannel } from '../messages/channel.js';
-import { notSent, perhapsSent, type WriteAnswer } from '../messages/replies.js';
+import { type Incarnation, notSent, perhapsSent, type WriteAnswer } from '../messages/replies.js';
+import { quorumOf } from '../quorum/consistency-level.js';
 import { type Failure, judgeFailure } from '../quorum/failure.js';
 import { previousRecord } from '../quorum/previous-record.js';
 import type { Caller, RunningOperation } from './caller.js';
@@ -29,6 +31,7 @@ import type {
   ReplicaWriteResult,
 } from './requests.js';
 import type { Waiting } from './soft-timeouts.js';
+import { isOutlived } from './stale-time.js';
 import { previousValue, recordOf } from './write.js';
 
 /** Waits no longer than it takes to think that the local replica hangs: another owner's need not. */
@@ -86,6 +89,7 @@ export function readLocally(
   caller: Caller<ReplicaReadResult>,
 ): RunningOperation {
   checkKey(key);
+  checkTwoAreQuorum(context, key);
   const keys = [key];
   const at = readTime(context);
   const operation = new LocalOperation(caller, () => undefined);
@@ -99,8 +103,13 @@ export function readLocally(
             operation.fail('no-quorum', answers.answerAt(first) as WriteAnswer);
             return;
           }
+          const expires = record !== undefined && record.expiresAtMs > physicalMs(at);
+          if (expires && isOutlived(context, [record], 0)) {
+            operation.fail('fenced');
+            return;
+          }
           const identity = record && context.decisions.recordIdentity(record);
-          const { incarnations } = answers;
+          const incarnations = withEpoch(context, answers.incarnations);
           operation.resolve({ record, identity, member, incarnations, serverTime: latestTime(context) });
         },
       },
@@ -117,6 +126,7 @@ export function writeLocally(
 ): RunningOperation {
   const operationId = checkReplicaWrite(request);
   const { key, value, version, wantPrevious, leads } = request;
+  checkTwoAreQuorum(context, key, 'not-applied');
   const { decisions, deferred } = context;
   const records = context.records.encodeAll([recordOf({ key, value, ttlMs: 0, operationId }, version)]);
   const operation = new LocalOperation(caller, (answer) =>
@@ -136,7 +146,7 @@ export function writeLocally(
           const stored = decisions.countsForClient(answer);
           if (leads && stored) deferred.later.add(records, 1, othersOf(context, request));
           const { previous, previousVersion } = previousOf({ ...request, operationId }, answer, context);
-          const { incarnations } = answers;
+          const incarnations = withEpoch(context, answers.incarnations);
           operation.resolve({
             stored,
             member,
@@ -150,6 +160,26 @@ export function writeLocally(
       },
     ),
   );
+}
+
+/** Rule 37: the client may go by an older view. @throws KvError `wrong-epoch` */
+function checkTwoAreQuorum(context: Context, key: Uint8Array, outcome?: 'not-applied'): void {
+  const { placement, options } = context;
+  if ((placement.epoch ?? 1) === 1) return;
+  if (
+    quorumOf(options.replicationFactor) === 2 &&
+    placement.joint?.(partitionOfKey(context, key)) === undefined
+  )
+    return;
+  throw new KvError('wrong-epoch', 'two owners are no quorum of this key now', { outcome });
+}
+
+/** Rule 37: clients compare these lists, and so never pair owners of two epochs. */
+function withEpoch(
+  { placement: { epoch = 1 } }: Context,
+  incarnations: readonly Incarnation[],
+): readonly Incarnation[] {
+  return epoch === 1 ? incarnations : [...incarnations, { member: 0, incarnation: epoch }];
 }
 
 /** All other owners but the one to which the client gives it. */

@@ -24,6 +24,8 @@ export abstract class Operation<Input, Effect, Result> implements RunningOperati
   #caller: Caller<Result> | undefined;
   #core: Core<Input, Effect> | undefined = undefined;
   #cancelTimer: (() => void) | undefined = undefined;
+  /** The same operation in a later epoch. */
+  #successor: RunningOperation | undefined = undefined;
 
   constructor(context: Context, options: CallOptions, caller: Caller<Result>) {
     this.context = context;
@@ -51,6 +53,11 @@ export abstract class Operation<Input, Effect, Result> implements RunningOperati
   protected timeLeftMs(): number {
     const nowMs = this.context.clock.monotonicMs();
     return Math.max(1, Math.ceil(this.deadlineAtMs(nowMs) - nowMs));
+  }
+
+  protected elapsedMs(): number {
+    const nowMs = this.context.clock.monotonicMs();
+    return nowMs + this.#timeoutMs - this.deadlineAtMs(nowMs);
   }
 
   /** The deadline has passed, whether or not its timer came: after a pause of the process it may come last. */
@@ -84,6 +91,18 @@ export abstract class Operation<Input, Effect, Result> implements RunningOperati
     }
   }
 
+  /** Rule 21: replies of two epochs do not count together. So it begins again in the next, with its caller and the time that is left. */
+  protected handOver(
+    create: (options: CallOptions, caller: Caller<Result>) => RunningOperation & { start(): void },
+  ): void {
+    const options = { timeoutMs: this.timeLeftMs() };
+    const caller = this.#take();
+    if (caller === undefined) return;
+    const successor = create(options, caller);
+    this.#successor = successor;
+    successor.start();
+  }
+
   /** Whatever went wrong must reach the caller, not the process. */
   protected defect(error: unknown): unknown {
     return toKvError(error);
@@ -99,6 +118,7 @@ export abstract class Operation<Input, Effect, Result> implements RunningOperati
   }
 
   abandon(cause?: unknown): void {
+    this.#successor?.abandon(cause);
     this.cause = cause;
     this.#end('client-gone');
   }

@@ -5,6 +5,7 @@ import type { RecordView } from '@kv/storage';
 import { quorumError } from '../errors.js';
 import { answerOf, type ReplicaChannel } from '../messages/channel.js';
 import type { ScanReply } from '../messages/replies.js';
+import type { JointOwners } from '../ports.js';
 import type { ConsistencyLevel } from '../quorum/consistency-level.js';
 import type { Ownership } from '../quorum/ownership.js';
 import { createScanCore, type ScanAnswer, type ScanEffect, type ScanInput } from '../quorum/scan-core.js';
@@ -12,6 +13,7 @@ import { type Caller, promised } from './caller.js';
 import { type Context, readTime, requiredFor } from './context.js';
 import { Operation } from './operation.js';
 import type { CallOptions, ScanEntry } from './requests.js';
+import { isOutlived, staleTimeError } from './stale-time.js';
 
 /** One page of a scan, in the same words whether it is of a partition or of all. */
 export interface PageRequest {
@@ -19,6 +21,7 @@ export interface PageRequest {
   readonly what: string;
   /** Member numbers in the order in which they are asked. */
   readonly owners: readonly number[];
+  readonly joint?: JointOwners | undefined;
   readonly ownership?: Ownership | undefined;
   readonly isReverse?: boolean | undefined;
   readonly level: ConsistencyLevel;
@@ -55,9 +58,9 @@ class PageScan extends Operation<ScanInput, ScanEffect, MergedPage> {
 
   start(): this {
     const { context } = this;
-    const { owners, ownership, isReverse, level } = this.#request;
+    const { owners, joint, ownership, isReverse, level } = this.#request;
     const core = createScanCore({
-      ...{ owners, ownership, isReverse },
+      ...{ owners, joint, ownership, isReverse },
       required: requiredFor(context, level),
       at: readTime(context),
       decisions: context.decisions,
@@ -74,7 +77,8 @@ class PageScan extends Operation<ScanInput, ScanEffect, MergedPage> {
         this.#fetch(effect);
         return;
       case 'page':
-        this.resolve(effect);
+        if (isOutlived(this.context, effect.records, this.elapsedMs())) this.reject(staleTimeError());
+        else this.resolve(effect);
         return;
       case 'repair':
         readRepair.repair(effect);

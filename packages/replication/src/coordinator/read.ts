@@ -11,14 +11,15 @@ import type { Timestamp } from '@kv/hlc';
 
 import { quorumError } from '../errors.js';
 import { answerOf } from '../messages/channel.js';
-import { notSent, type ReadAnswer, type WriteAnswer } from '../messages/replies.js';
+import { isOfEndedEpoch, notSent, type ReadAnswer, type WriteAnswer } from '../messages/replies.js';
 import type { ConsistencyLevel } from '../quorum/consistency-level.js';
 import { createReadCore, type ReadEffect, type ReadInput } from '../quorum/read-core.js';
 import type { Batcher } from './batcher.js';
 import type { Caller } from './caller.js';
-import { holdersFor, partitionOfKey, requiredFor, serverTime } from './context.js';
+import { holdersFor, ownersOf, partitionOfKey, requiredFor, serverTime } from './context.js';
 import { Operation } from './operation.js';
 import type { CallOptions, GetResult } from './requests.js';
+import { isOutlived, staleTimeError } from './stale-time.js';
 
 export interface CheckedRead {
   readonly key: Uint8Array;
@@ -33,10 +34,12 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
   readonly required: number;
   readonly wantsVersion: boolean;
   readonly #batcher: Batcher;
+  readonly #read: CheckedRead;
 
   constructor(batcher: Batcher, read: CheckedRead, options: CallOptions, caller: Caller<GetResult>) {
     super(batcher.context, options, caller);
     this.#batcher = batcher;
+    this.#read = read;
     this.key = read.key;
     this.wantsVersion = read.wantsVersion ?? false;
     this.required = this.context.decisions.readReplies(requiredFor(this.context, read.level));
@@ -53,8 +56,10 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
   /** @param valueFrom the only owner that showed more than a head */
   goOn(at: Timestamp, valueFrom: number | undefined): void {
     const { context, required } = this;
+    const { owners, joint } = ownersOf(context, partitionOfKey(context, this.key));
     const core = createReadCore({
-      owners: context.placement.owners(partitionOfKey(context, this.key)),
+      owners,
+      joint,
       required,
       writeQuorum: holdersFor(context, required),
       at,
@@ -66,7 +71,13 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
   }
 
   onAnswer(from: number, round: number, answer: ReadAnswer): void {
-    this.input({ kind: 'answer', from, round, answer });
+    this.#hear({ kind: 'answer', from, round, answer });
+  }
+
+  #hear(input: ReadInput & { kind: 'answer' | 'write-back-answer' }): void {
+    const { successor } = this.#batcher;
+    if (successor === undefined || !isOfEndedEpoch(input.answer)) this.input(input);
+    else this.handOver((options, caller) => new Read(successor, this.#read, options, caller));
   }
 
   protected execute(effect: ReadEffect): void {
@@ -114,7 +125,7 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
     const request = { record: record.bytes, evidence, timeoutMs: this.timeLeftMs(), isBackground: false };
     for (const from of to) {
       void answerOf<WriteAnswer>(() => this.context.replica(from)?.repair(request)).then((answer) =>
-        this.input({ kind: 'write-back-answer', from, round, record, answer }),
+        this.#hear({ kind: 'write-back-answer', from, round, record, answer }),
       );
     }
   }
@@ -128,6 +139,7 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
       return;
     }
     const { value, version, expiresAtMs } = result.record;
-    this.resolve({ serverTime: time, found: true, value, version, expiresAtMs });
+    if (isOutlived(this.context, [result.record], this.elapsedMs())) this.reject(staleTimeError());
+    else this.resolve({ serverTime: time, found: true, value, version, expiresAtMs });
   }
 }

@@ -122,6 +122,7 @@ async function* eachPartition(
       {
         what: `scan of partition ${partition}`,
         owners: localFirst(context, context.placement.owners(partition)),
+        joint: context.placement.joint?.(partition),
         level,
         ask: (replica, call) =>
           replica.scanPartition({ partition, prefix, after, limit, bytesMax: scanPageBytesMax, ...call }),

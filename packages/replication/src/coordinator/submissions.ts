@@ -52,24 +52,28 @@ export interface Submissions {
   reserveAhead(): Version | undefined;
 }
 
-export function createSubmissions(batcher: Batcher): Submissions {
-  const { context } = batcher;
+/** @param current of the newest view */
+export function createSubmissions(current: () => Batcher): Submissions {
   const write = (checked: CheckedWrite, options: CallOptions, caller: Caller<WriteResult>) =>
-    started(new Write(batcher, checked, options, caller));
+    started(new Write(current(), checked, options, caller));
   return {
     get: checked((request, options, caller) => {
       checkKey(request.key);
       const read = { key: request.key, level: checkLevel(request.consistency) };
-      return started(new Read(batcher, read, options, caller));
+      return started(new Read(current(), read, options, caller));
     }),
     put: checked((request, options, caller) => write(checkPut(request), options, caller)),
     delete: checked((request, options, caller) => write(checkWrite(request), options, caller)),
     reserve: checked((request, options, caller) =>
-      started(new Reservation(batcher, checkReservation(request), options, caller)),
+      started(new Reservation(current(), checkReservation(request), options, caller)),
     ),
-    replicaRead: checked((request, options, caller) => readLocally(context, request, options, caller)),
-    replicaWrite: checked((request, options, caller) => writeLocally(context, request, options, caller)),
-    reserveAhead: () => reserveAhead(context),
+    replicaRead: checked((request, options, caller) =>
+      readLocally(current().context, request, options, caller),
+    ),
+    replicaWrite: checked((request, options, caller) =>
+      writeLocally(current().context, request, options, caller),
+    ),
+    reserveAhead: () => reserveAhead(current().context),
   };
 }
 

@@ -10,14 +10,14 @@
 import { physicalMs, type Timestamp, type Version } from '@kv/hlc';
 import type { RecordFields, RecordView } from '@kv/storage';
 
-import { quorumError, thrownError, untimedError } from '../errors.js';
-import { notSent, type WriteAnswer } from '../messages/replies.js';
+import { quorumError, thrownError, uncertainError, untimedError } from '../errors.js';
+import { isOfEndedEpoch, notSent, type WriteAnswer } from '../messages/replies.js';
 import type { PreviousRecord } from '../quorum/previous-record.js';
 import { createWriteCore, type WriteEffect, type WriteInput } from '../quorum/write-core.js';
 import type { Batcher } from './batcher.js';
 import type { Caller } from './caller.js';
 import type { CheckedWrite } from './check-request.js';
-import { issueTimestamp, partitionOfKey, requiredFor, serverTime, versionOf } from './context.js';
+import { issueTimestamp, ownersOf, partitionOfKey, requiredFor, serverTime, versionOf } from './context.js';
 import { Operation } from './operation.js';
 import type { CallOptions, PreviousValue, ReservationResult, WriteResult } from './requests.js';
 import { Reservation } from './reservation.js';
@@ -25,7 +25,7 @@ import { countRefusal, type TimestampResult } from './timestamp-issuer.js';
 
 export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
   readonly request: CheckedWrite;
-  /** Of its first round. */
+  /** Of its latest round. */
   version: Version | undefined;
   /** What it is expected to replace, if its caller wants to know. */
   expected: RecordView | undefined = undefined;
@@ -107,8 +107,10 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
 
   goOn(): void {
     const { key, consistency, wantPrevious, operationId, reserved } = this.request;
+    const { owners, joint } = ownersOf(this.context, partitionOfKey(this.context, key));
     const core = createWriteCore({
-      owners: this.context.placement.owners(partitionOfKey(this.context, key)),
+      owners,
+      joint,
       required: requiredFor(this.context, consistency),
       version: this.version!,
       wantPrevious,
@@ -120,7 +122,20 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
   }
 
   onAnswer(from: number, round: number, answer: WriteAnswer): void {
-    this.input({ kind: 'answer', from, round, answer });
+    const { successor } = this.#batcher;
+    if (successor === undefined || !isOfEndedEpoch(answer))
+      this.input({ kind: 'answer', from, round, answer });
+    else this.handOver((options, caller) => this.#again(successor, options, caller));
+  }
+
+  /** As the same version, so that it takes effect once. Owners of the old epoch may hold it, whatever the new ones say. */
+  #again(batcher: Batcher, options: CallOptions, caller: Caller<WriteResult>): Write {
+    const write = new Write(batcher, this.request, options, {
+      resolve: (result) => caller.resolve(result),
+      reject: (error) => caller.reject(uncertainError(error)),
+    });
+    write.version = this.version;
+    return write;
   }
 
   protected execute(effect: WriteEffect): void {
@@ -133,6 +148,7 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
       case 'send':
         if (effect.round === 1) return; // Its batch did.
         counters.secondRounds += 1;
+        this.version = effect.version;
         this.#sendAgain(effect);
         return;
       case 'acknowledged':

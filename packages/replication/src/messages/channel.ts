@@ -1,6 +1,6 @@
 import type { Timestamp } from '@kv/hlc';
 
-import type { Evidence } from '../purge/evidence.js';
+import type { Evidence } from '../quorum/evidence.js';
 import type { AnswersReceiver, ReadAnswers, WriteAnswers } from './answers.js';
 import { mayHaveBeenSent, type Replica } from './replica.js';
 import { notSent, perhapsSent, type Unreachable, type WriteReply } from './replies.js';

@@ -1,7 +1,7 @@
 import type { Timestamp } from '@kv/hlc';
 import type { HashRange } from '@kv/storage';
 
-import type { Evidence } from '../purge/evidence.js';
+import type { Evidence } from '../quorum/evidence.js';
 import type { ReadAnswers, WriteAnswers } from './answers.js';
 import type { Bits } from './bits.js';
 import type { CompareReply, DigestReply, ScanReply } from './replies.js';

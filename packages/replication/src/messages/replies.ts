@@ -140,3 +140,8 @@ export function refusesReserved(answer: WriteAnswer): boolean {
 export function heldNothing(answer: WriteAnswer): boolean {
   return answer.kind === 'refused' || (answer.kind === 'unreachable' && !answer.sent);
 }
+
+/** What a request of an epoch that is over meets: a refusal, or a member that is gone. */
+export function isOfEndedEpoch(answer: ReadAnswer | WriteAnswer): boolean {
+  return answer.kind === 'unreachable' || (answer.kind === 'refused' && answer.code === 'wrong-epoch');
+}

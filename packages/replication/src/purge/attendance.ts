@@ -32,7 +32,7 @@ export class Attendance {
   }
 
   answered(member: number): void {
-    this.#answeredAtMs.set(member, this.#ports.clock.monotonicMs());
+    if (this.#answeredAtMs.has(member)) this.#answeredAtMs.set(member, this.#ports.clock.monotonicMs());
   }
 
   reported(member: number, isComplete: boolean): void {

@@ -5,7 +5,7 @@ import type { RoundDigests } from '@kv/storage';
 import type { Incarnation } from '../messages/replies.js';
 import type { Decisions } from '../quorum/decisions.js';
 import { incarnationOf } from '../quorum/incarnations.js';
-import type { Knowledge } from './evidence.js';
+import type { Knowledge } from '../quorum/evidence.js';
 
 /** What a member knew and held at the moment when it entered a round. */
 export interface Report extends RoundDigests {

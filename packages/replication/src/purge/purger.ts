@@ -19,12 +19,12 @@ import { physicalMs, type Timestamp, timestampOf } from '@kv/hlc';
 
 import { purgeFloorAgeMsMin, purgeLooksPerInterval, purgeRestMsPerRecord } from '../limits.js';
 import type { Incarnation } from '../messages/replies.js';
-import { type Background, knowledgeOf } from '../repair/background.js';
+import { type Background, knowledgeOf, partitionsWhere } from '../repair/background.js';
 import { Attendance, type PurgeBlocker } from './attendance.js';
 import { isProven, isValid, memberToLeaveOut, type Report, witnessesAmong } from './proof.js';
 
 export interface PurgerOptions {
-  /** All other members. */
+  /** The other members that own something. */
   readonly peers: readonly number[];
   /** Between two rounds, at least. */
   readonly intervalMs: number;
@@ -56,6 +56,7 @@ export class Purger {
   readonly #options: PurgerOptions;
   readonly #ports: PurgerPorts;
   readonly #attendance: Attendance;
+  /** But for those whose owners change: they wait for the final view. */
   readonly #owned: readonly number[];
   /** The newest one that this process entered. Its report is undefined where this member did not count. */
   #round: { readonly floor: Timestamp; readonly report: Promise<Report | undefined> } | undefined;
@@ -64,12 +65,14 @@ export class Purger {
   #isStopped = false;
 
   constructor(options: PurgerOptions, ports: PurgerPorts) {
-    const { engine, placement } = ports;
+    const { placement } = ports;
     this.#options = options;
     this.#ports = ports;
     this.#attendance = new Attendance(options, ports);
-    this.#owned = Array.from({ length: engine.partitions }, (_, partition) => partition).filter((partition) =>
-      placement.owners(partition).includes(placement.self),
+    this.#owned = partitionsWhere(
+      ports,
+      (partition) =>
+        placement.owners(partition).includes(placement.self) && placement.joint?.(partition) === undefined,
     );
   }
 
@@ -203,6 +206,7 @@ export class Purger {
       this.#attendance.reported(member, report?.suspects.size === 0);
       if (report !== undefined && isValid(report, known)) valid.set(member, report);
     }
+    if (this.#owned.length === 0) return;
     await this.#purge(floor, valid);
     if (this.#mayLeaveOut()) await this.#leaveOutAbsent([...valid.values()]);
   }

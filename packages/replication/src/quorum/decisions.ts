@@ -70,6 +70,8 @@ export interface Decisions {
   readonly evidenceFloor: (floors: { readonly shown: Timestamp; readonly highest: Timestamp }) => Timestamp;
   /** Rule 18: another owner reports the same digest. */
   readonly isReportedToo: (isSame: boolean) => boolean;
+  /** Rule 20: a new owner of a partition merges it. */
+  readonly merges: (owner: { readonly isOld: boolean }) => boolean;
   /** Rule 35: a proof does without this owner. */
   readonly purgesWithout: (owner: { readonly isLeftOut: boolean; readonly isAway: boolean }) => boolean;
 
@@ -130,6 +132,7 @@ export const soundDecisions: Decisions = {
 
   evidenceFloor: ({ shown }) => shown,
   isReportedToo: (isSame) => isSame,
+  merges: () => true,
   purgesWithout: ({ isLeftOut }) => isLeftOut,
 
   recordIdentity: (record) => headOf(record).bytes,

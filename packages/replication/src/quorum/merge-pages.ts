@@ -2,8 +2,7 @@
 import { type RecordView, viewRecords } from '@kv/storage';
 
 import type { ScanReply } from '../messages/replies.js';
-import { evidenceOf } from '../purge/evidence.js';
-import type { Repair } from '../repair/read-repair.js';
+import { evidenceOf, type Repair } from './evidence.js';
 import { compareHeld, newestRecord } from './newest-record.js';
 import type { Ownership } from './ownership.js';
 

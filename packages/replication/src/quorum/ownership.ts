@@ -1,6 +1,7 @@
 import { partitionOfHash } from '@kv/storage';
 
 import type { Placement } from '../ports.js';
+import { countOwners } from './consistency-level.js';
 
 /** Partitions of a page of which its sender may have lost records: what it shows of them counts for nothing (rule 14). */
 export type Suspects = readonly number[];
@@ -51,11 +52,10 @@ export class Ownership {
 
   #isCovered(members: ReadonlyMap<number, Suspects>, required: number): boolean {
     for (let partition = 0; partition < this.#partitions; partition += 1) {
-      let count = 0;
-      for (const owner of this.#placement.owners(partition)) {
-        if (members.get(owner)?.includes(partition) === false) count += 1;
-      }
-      if (count < required) return false;
+      const told = this.#placement
+        .owners(partition)
+        .filter((owner) => members.get(owner)?.includes(partition) === false);
+      if (countOwners(told, this.#placement.joint?.(partition)) < required) return false;
     }
     return true;
   }

@@ -18,7 +18,9 @@ import { isExpired, type RecordHead, type RecordView } from '@kv/storage';
 
 import { readRoundsMax } from '../limits.js';
 import { heldBy, type ReadAnswer, type WriteAnswer } from '../messages/replies.js';
-import { type Evidence, evidenceOf } from '../purge/evidence.js';
+import type { JointOwners } from '../ports.js';
+import { type Evidence, evidenceOf } from './evidence.js';
+import { countOwners } from './consistency-level.js';
 import type { Core, OperationEvent } from './core.js';
 import { type Decisions, soundDecisions } from './decisions.js';
 import { incarnationOf, Incarnations, type Telling } from './incarnations.js';
@@ -36,6 +38,8 @@ export type ReadResult =
 export interface ReadCoreOptions {
   /** Member numbers, in order of preference. */
   readonly owners: readonly number[];
+  /** While they change. */
+  readonly joint?: JointOwners | undefined;
   /** R of this level, at least a majority. */
   readonly required: number;
   /** Replicas that must hold a version before it is returned: a majority. */
@@ -209,7 +213,7 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
   #judge(): readonly ReadEffect[] {
     const { required, writeQuorum, wantsVersion } = this.#options;
     if (this.#count(replied) < required) {
-      return this.#count(isSilent) === 0 ? this.#fail('no-quorum') : nothing;
+      return this.#owners.some(isSilent) ? nothing : this.#fail('no-quorum');
     }
     if (wantsVersion === true) return this.#answer({ kind: 'version', version: this.#largestVersion() });
     const held = this.#newest();
@@ -218,8 +222,7 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
     const newest = this.#shownWhole(held);
     if (newest === undefined) return this.#mayYetBeShown() ? nothing : this.#askForValues();
     const alarm = this.#alarm(newest);
-    let holders = 0;
-    for (const owner of this.#owners) if (holds(owner, newest)) holders += 1;
+    const holders = this.#count((owner) => holds(owner, newest));
     if (this.#decisions.answersAtOnce({ holders, writeQuorum })) {
       return joined(alarm, this.#answer(this.#resultOf(newest)), this.#spread(newest, 'repair'));
     }
@@ -351,9 +354,9 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
   }
 
   #count(counts: (owner: ReadOwner) => boolean): number {
-    let total = 0;
-    for (const owner of this.#owners) if (counts(owner)) total += 1;
-    return total;
+    const members: number[] = [];
+    for (const owner of this.#owners) if (counts(owner)) members.push(owner.member);
+    return countOwners(members, this.#options.joint);
   }
 }
 

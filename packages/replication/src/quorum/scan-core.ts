@@ -14,7 +14,9 @@ import { isExpired, type RecordView } from '@kv/storage';
 
 import { readRoundsMax } from '../limits.js';
 import type { ScanReply } from '../messages/replies.js';
-import type { Repair } from '../repair/read-repair.js';
+import type { JointOwners } from '../ports.js';
+import type { Repair } from './evidence.js';
+import { countOwners } from './consistency-level.js';
 import type { Core, OperationEvent } from './core.js';
 import { type Decisions, soundDecisions } from './decisions.js';
 import { Incarnations } from './incarnations.js';
@@ -27,6 +29,8 @@ export type ScanAnswer = ScanReply | { readonly kind: 'unreachable' };
 export interface ScanCoreOptions {
   /** Member numbers in the order in which they are asked; the first R, then one more for each that fails. */
   readonly owners: readonly number[];
+  /** While they change. */
+  readonly joint?: JointOwners | undefined;
   /** R of this level. */
   readonly required: number;
   /** Of a page of all partitions: who owns what. Default: all of them own the only one. */
@@ -142,9 +146,9 @@ class PageScan implements Core<ScanInput, ScanEffect> {
   }
 
   #isQuorum(members: ReadonlyMap<number, Suspects>): boolean {
-    const { ownership } = this.#options;
+    const { ownership, joint } = this.#options;
     return ownership === undefined
-      ? members.size >= this.#required
+      ? countOwners([...members.keys()], joint) >= this.#required
       : ownership.isCoveredBy(members, this.#required);
   }
 

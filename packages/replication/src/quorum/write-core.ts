@@ -21,6 +21,8 @@
 import { compareVersions, type Timestamp, type Version } from '@kv/hlc';
 
 import { isClean, refusesReserved, tellsVersion, type WriteAnswer } from '../messages/replies.js';
+import type { JointOwners } from '../ports.js';
+import { countOwners } from './consistency-level.js';
 import type { Core, OperationEvent } from './core.js';
 import { type Decisions, soundDecisions } from './decisions.js';
 import { Incarnations } from './incarnations.js';
@@ -33,6 +35,8 @@ export type WriteRound = number;
 export interface WriteCoreOptions {
   /** Member numbers, in order of preference. */
   readonly owners: readonly number[];
+  /** While they change. */
+  readonly joint?: JointOwners | undefined;
   /** W of this level. */
   readonly required: number;
   /** Of the first round. */
@@ -159,12 +163,12 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
     if (this.#phase !== 'in-round') return nothing;
     const { owners, required, isReserved } = this.#options;
     if (isReserved === true) return this.#judgeReserved();
-    const clean = count(this.#answers, isClean);
+    const clean = this.#count(isClean);
     const verdict = this.#decisions.writeVerdict({
       round: this.#round,
       required,
       clean,
-      told: clean === this.#answers.size ? clean : count(this.#answers, tellsVersion),
+      told: this.#count(tellsVersion),
       outstanding: owners.length - this.#answers.size,
       isOverdue: this.#isOverdue,
     });
@@ -183,15 +187,11 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
 
   #judgeReserved(): readonly WriteEffect[] {
     const { owners, required } = this.#options;
-    let accepted = 0;
-    let refused = 0;
-    for (const answer of this.#answers.values()) {
-      if (refusesReserved(answer)) refused += 1;
-      else if (tellsVersion(answer)) accepted += 1;
-    }
-    if (accepted >= required) return this.#acknowledge(tellsVersion);
+    if (this.#count(tellsVersion) >= required) return this.#acknowledge(tellsVersion);
     if (owners.length !== this.#answers.size) return nothing;
-    return this.#fail(refused > 0 ? 'reservation-expired' : 'no-quorum');
+    return this.#fail(
+      [...this.#answers.values()].some(refusesReserved) ? 'reservation-expired' : 'no-quorum',
+    );
   }
 
   #largestReported(): Timestamp {
@@ -223,7 +223,7 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
     const counts = this.#round > 1 || isReserved === true ? tellsVersion : isClean;
     const failure = judgeFailure({
       ...{ why, owners: owners.length, required },
-      received: count(this.#answers, counts),
+      received: this.#count(counts),
       answers: [...this.#answers.values()],
     });
     // Before the second round exists nothing but the first can have left a trace; after it, both may have.
@@ -238,12 +238,12 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
   #leftNoTrace(): boolean {
     const { leftNoTrace } = this.#decisions;
     const { length } = this.#options.owners;
-    return length === this.#answers.size && count(this.#answers, leftNoTrace) === length;
+    return length === this.#answers.size && [...this.#answers.values()].every(leftNoTrace);
   }
-}
 
-function count(answers: ReadonlyMap<number, WriteAnswer>, counts: (answer: WriteAnswer) => boolean): number {
-  let total = 0;
-  for (const answer of answers.values()) if (counts(answer)) total += 1;
-  return total;
+  #count(counts: (answer: WriteAnswer) => boolean): number {
+    const members: number[] = [];
+    for (const [member, answer] of this.#answers) if (counts(answer)) members.push(member);
+    return countOwners(members, this.#options.joint);
+  }
 }

@@ -22,14 +22,15 @@ import { nextIncarnation } from '@kv/storage';
 import type { DirectoryVerdict } from './directory.js';
 
 export interface AdmissionOptions {
-  /** n, this one included. */
-  readonly members: number;
+  /** The peers that vote in the view as it is now, and whether this member does. Together they are n (rule 37). */
+  voters(): { readonly peers: readonly number[]; readonly hasSelf: boolean };
   readonly incarnation: number;
   /** The incarnation with which this directory was admitted before; 0 = never. */
   readonly admittedBefore: number;
 }
 
 export type AdmissionInput =
+  /** Also when the voters have changed. */
   | { readonly kind: 'start' }
   | {
       /** A peer judged the directory; if it accepted, it remembers it durably. */
@@ -80,7 +81,7 @@ class Admission implements AdmissionCore {
   step(input: AdmissionInput): readonly AdmissionEffect[] {
     switch (input.kind) {
       case 'start':
-        return this.#judge();
+        return this.#phase === 'asking' ? this.#judge() : nothing;
       case 'judged':
         return this.#onJudged(input);
       case 'begun':
@@ -107,14 +108,14 @@ class Admission implements AdmissionCore {
   }
 
   #judge(): readonly AdmissionEffect[] {
-    const { members, admittedBefore } = this.#options;
-    const peers = members - 1;
-    const witnessesNeeded = members >>> 1;
-    const isKnown = admittedBefore === this.#incarnation;
-    const rememberedNeeded = isKnown ? 0 : Math.min(peers, members - witnessesNeeded);
-    const remembered = this.#accepted.size;
-    let witnesses = 0;
-    for (const confirmed of this.#accepted.values()) if (confirmed) witnesses += 1;
+    const voters = this.#options.voters();
+    const peers = voters.peers.length;
+    const members = peers + (voters.hasSelf ? 1 : 0);
+    const witnessesNeeded = (members >>> 1) + (voters.hasSelf ? 0 : 1);
+    const isKnown = this.#options.admittedBefore === this.#incarnation;
+    const rememberedNeeded = isKnown ? 0 : Math.min(peers, members - (members >>> 1));
+    const remembered = voters.peers.filter((peer) => this.#accepted.has(peer)).length;
+    const witnesses = voters.peers.filter((peer) => this.#accepted.get(peer) === true).length;
     if (remembered < rememberedNeeded) return nothing;
     if (witnesses < witnessesNeeded && remembered < peers) return nothing;
     this.#phase = 'admitted';

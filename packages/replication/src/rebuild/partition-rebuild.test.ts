@@ -27,9 +27,10 @@ const [first, second] = [recordAt(5, { key: 'a' }), recordAt(6, { key: 'b' })];
 async function setUp(...sources: readonly Source[]) {
   const clock = createManualClock({ nowMs: epochMs });
   const engine = await openEngine(
-    { directory: ':memory:', partitions: 1, snapshotIntervalMs: 0 },
+    { directory: ':memory:', partitions: 1, snapshotIntervalMs: 0, damage: 'rebuild' },
     { fileSystem: undefined as never, clock, timers: createManualTimers(clock) },
   );
+  await engine.markSuspect([0]);
   const hlc = createHybridLogicalClock({}, { clock });
   const asked: number[] = [];
   const factsOf = (member: number) => {
@@ -68,7 +69,7 @@ async function setUp(...sources: readonly Source[]) {
   const background = {
     ...{ engine, hlc, clock, replica, decisions: soundDecisions, timeoutMs: 100 },
     placement: { self: 1, owners: () => owners },
-    membership: { incarnations: () => [] },
+    membership: { incarnations: () => [], areRulesShared: () => false },
     replicationFactor: owners.length,
     pacer: { run: async (work: () => Promise<{ result: unknown }>) => (await work()).result },
   } as unknown as Background;
@@ -90,7 +91,8 @@ describe('a copy that may have lost records', () => {
     expect(await rebuild.run()).toBe(false);
     away.isAway = false;
     expect(await rebuild.run()).toBe(true);
-    expect(asked).toEqual([2, 3, 3]);
+    // Each merge ends with a second digest.
+    expect(asked).toEqual([2, 3, 2, 3, 3]);
     expect(holds(second)).toBe(true);
   });
 

@@ -1,32 +1,27 @@
 import { rebuildsMax } from '../limits.js';
-import { type Background, otherOwners } from '../repair/background.js';
+import { type Background, holdersOf, otherHolders } from '../repair/background.js';
 import type { DigestGatherer } from '../repair/digest-gatherer.js';
 import { PartitionRebuild } from './partition-rebuild.js';
 
 /** Running totals since the start. */
 export interface RebuildCounters {
-  readonly partitionsRebuilt: number;
+  partitionsRebuilt: number;
   /** Records and bytes that other owners sent for it, news or not. */
-  readonly recordsMerged: number;
-  readonly bytesMerged: number;
+  recordsMerged: number;
+  bytesMerged: number;
   /** Partitions for which too few owners could be merged from, and which were tried again later. */
-  readonly pauses: number;
+  pauses: number;
 }
 
 export interface RebuilderOptions {
   /** After too few owners answered, in milliseconds. */
   readonly pauseMs: number;
+  readonly counters: RebuildCounters;
+  /** What it alone owned is gone: it serves nothing of that before an operator has said so (rule 39). */
+  hasLostDisk(): boolean;
 }
 
-export function createRebuilder(
-  options: RebuilderOptions,
-  background: Background,
-  gatherer: DigestGatherer,
-): Rebuilder {
-  return new Rebuilder(options, background, gatherer);
-}
-
-/** Rebuilds suspect partitions from their other owners until none is left (rule 14). */
+/** Rebuilds suspect partitions from their other owners until none is left (rule 14). Those that are not this member's are emptied. */
 export class Rebuilder {
   readonly #options: RebuilderOptions;
   readonly #background: Background;
@@ -42,16 +37,13 @@ export class Rebuilder {
   /** Counts restarts. */
   #life = 0;
   #cancelPause: (() => void) | undefined;
-  readonly #counters = { partitionsRebuilt: 0, recordsMerged: 0, bytesMerged: 0, pauses: 0 };
+  readonly #counters: RebuildCounters;
 
   constructor(options: RebuilderOptions, background: Background, gatherer: DigestGatherer) {
     this.#options = options;
+    this.#counters = options.counters;
     this.#background = background;
     this.#gatherer = gatherer;
-  }
-
-  counters(): RebuildCounters {
-    return { ...this.#counters };
   }
 
   /** Looks for suspect partitions now: at the start, and when some were marked. */
@@ -81,10 +73,8 @@ export class Rebuilder {
 
   async #run(partition: number): Promise<void> {
     const life = this.#life;
-    const rebuild = this.#rebuilds.get(partition) ?? this.#begin(partition);
-    this.#rebuilds.set(partition, rebuild);
     this.#running.add(partition);
-    const isWhole = await rebuild.run();
+    const isWhole = await this.#rebuild(partition).catch(() => false);
     if (life !== this.#life || this.#stopped) return;
     this.#running.delete(partition);
     if (isWhole) {
@@ -98,9 +88,22 @@ export class Rebuilder {
     }
   }
 
+  async #rebuild(partition: number): Promise<boolean> {
+    const { engine, placement, isStandby } = this.#background;
+    if (!isStandby && !placement.owners(partition).includes(placement.self)) {
+      await engine.purging.drop(partition, () => !this.#stopped);
+      return true;
+    }
+    const isOnlyHolder = holdersOf(this.#background, partition).join() === String(placement.self);
+    if (isOnlyHolder && this.#options.hasLostDisk()) return false;
+    const rebuild = this.#rebuilds.get(partition) ?? this.#begin(partition);
+    this.#rebuilds.set(partition, rebuild);
+    return rebuild.run();
+  }
+
   #begin(partition: number): PartitionRebuild {
     const { logger } = this.#background;
-    if (otherOwners(this.#background, partition).length === 0) {
+    if (otherHolders(this.#background, partition).length === 0) {
       logger.warn({ partition }, 'records of a partition may be lost for good: no other member holds it');
     }
     const life = this.#life;
@@ -120,7 +123,7 @@ export class Rebuilder {
     const { engine, logger } = this.#background;
     const life = this.#life;
     while (this.#rebuilt.length > 0 && !this.#stopped) {
-      const done = this.#rebuilt;
+      const done = [...this.#rebuilt];
       try {
         await engine.clearSuspect(done);
       } catch (error) {

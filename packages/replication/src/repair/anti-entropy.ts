@@ -10,21 +10,21 @@
  */
 import { partitionsComparedAtOnce } from '../limits.js';
 import { incarnationOf } from '../quorum/incarnations.js';
-import type { Background } from './background.js';
+import { type Background, groupsOf, holdersOf } from './background.js';
 import type { DigestGatherer, GatheredDigest } from './digest-gatherer.js';
 import { Exchange } from './exchange.js';
 
 /** Running totals since the start. */
 export interface AntiEntropyCounters {
-  readonly passes: number;
+  passes: number;
   /** Comparisons of one partition with one other copy, and those that differed twice. */
-  readonly compared: number;
-  readonly differed: number;
+  compared: number;
+  differed: number;
   /** Records taken from other copies, and sent to them. */
-  readonly kept: number;
-  readonly sent: number;
+  kept: number;
+  sent: number;
   /** Exchanges that were given up halfway. */
-  readonly abandoned: number;
+  abandoned: number;
 }
 
 export interface AntiEntropyOptions {
@@ -32,14 +32,7 @@ export interface AntiEntropyOptions {
   readonly intervalMs: number;
   /** Before what differed is looked at again. */
   readonly secondLookMs: number;
-}
-
-export function createAntiEntropy(
-  options: AntiEntropyOptions,
-  background: Background,
-  gatherer: DigestGatherer,
-): AntiEntropy {
-  return new AntiEntropy(options, background, gatherer);
+  readonly counters: AntiEntropyCounters;
 }
 
 /** Partitions whose sums differ from another copy's, and in which buckets they do. */
@@ -53,23 +46,20 @@ export class AntiEntropy {
   readonly #shared: ReadonlyMap<number, readonly number[]>;
   /** Between the questions of a pass. */
   readonly #pauseMs: number;
-  readonly #counters = { passes: 0, compared: 0, differed: 0, kept: 0, sent: 0, abandoned: 0 };
+  readonly #counters: AntiEntropyCounters;
   #cancelTimer: () => void = () => undefined;
   #stopped = false;
   #isResting = false;
 
   constructor(options: AntiEntropyOptions, background: Background, gatherer: DigestGatherer) {
     this.#options = options;
+    this.#counters = options.counters;
     this.#background = background;
     this.#gatherer = gatherer;
     this.#shared = sharedPartitions(background);
     let questions = 0;
     for (const { length } of this.#shared.values()) questions += Math.ceil(length / partitionsComparedAtOnce);
     this.#pauseMs = options.intervalMs / 2 / questions;
-  }
-
-  counters(): AntiEntropyCounters {
-    return { ...this.#counters };
   }
 
   start(): void {
@@ -191,12 +181,6 @@ export class AntiEntropy {
   }
 }
 
-function groupsOf(partitions: readonly number[]): number[][] {
-  const size = partitionsComparedAtOnce;
-  const length = Math.ceil(partitions.length / size);
-  return Array.from({ length }, (_, index) => partitions.slice(index * size, (index + 1) * size));
-}
-
 function differingBuckets(own: Uint32Array, other: Uint32Array): number[] {
   const buckets: number[] = [];
   for (let word = 0; word < Math.max(own.length, other.length); word += 2) {
@@ -205,10 +189,11 @@ function differingBuckets(own: Uint32Array, other: Uint32Array): number[] {
   return buckets;
 }
 
-function sharedPartitions({ placement, engine }: Background): ReadonlyMap<number, readonly number[]> {
+function sharedPartitions(background: Background): ReadonlyMap<number, readonly number[]> {
+  const { placement, engine } = background;
   const shared = new Map<number, number[]>();
   for (let partition = 0; partition < engine.partitions; partition += 1) {
-    const owners = placement.owners(partition);
+    const owners = holdersOf(background, partition);
     if (!owners.includes(placement.self)) continue;
     for (const member of owners) {
       if (member === placement.self) continue;

@@ -1,15 +1,16 @@
 import { type HybridLogicalClock, zeroTimestamp } from '@kv/hlc';
 import type { StorageEngine } from '@kv/storage';
 
+import { partitionsComparedAtOnce } from '../limits.js';
 import type { Decisions } from '../quorum/decisions.js';
 import type { Clock, Placement, Random, Timers } from '../ports.js';
 import type { ReplicaObserver } from '../replica/local-ports.js';
 import type { ReplicaChannel } from '../messages/channel.js';
 import type { Incarnation } from '../messages/replies.js';
-import type { Knowledge } from '../purge/evidence.js';
+import type { Evidence, Knowledge } from '../quorum/evidence.js';
 import type { Pacer } from './pacer.js';
 
-/** What rebuilding and anti-entropy share: this copy, the ways to the others, and a bound on what they take. */
+/** What rebuilding and anti-entropy share in one view: this copy, the ways to the others, and a bound on what they take. */
 export interface Background {
   readonly engine: StorageEngine;
   readonly hlc: HybridLogicalClock;
@@ -21,7 +22,9 @@ export interface Background {
     areRulesShared(): boolean;
     incarnations(): readonly Incarnation[];
   };
-  /** N. */
+  /** It copies all partitions, and owns none. */
+  readonly isStandby: boolean;
+  /** N; while it changes, the old one. */
   readonly replicationFactor: number;
   /** The way to another member; undefined = there is none now. */
   replica(member: number): ReplicaChannel | undefined;
@@ -50,9 +53,32 @@ export function knowledgeOf({ engine, membership }: Background): Knowledge {
   return { purgeFloor: engine.purging.floor, incarnations: membership.incarnations() };
 }
 
-/** Owners of a partition, but this member. */
-export function otherOwners({ placement }: Background, partition: number): readonly number[] {
-  return placement.owners(partition).filter((member) => member !== placement.self);
+/** Of records that are looked at in this turn. */
+export function ownEvidence({ engine, placement }: Background): Evidence {
+  const sources = [{ member: placement.self, incarnation: engine.incarnation }];
+  return { purgeFloor: engine.purging.durableFloor, sources };
+}
+
+/** Those who have the partition's records: while its owners change, the old ones. */
+export function holdersOf({ placement }: Background, partition: number): readonly number[] {
+  return placement.joint?.(partition)?.old ?? placement.owners(partition);
+}
+
+export function otherHolders(background: Background, partition: number): readonly number[] {
+  return holdersOf(background, partition).filter((member) => member !== background.placement.self);
+}
+
+export function partitionsWhere(
+  { engine }: Pick<Background, 'engine'>,
+  isSo: (partition: number) => boolean,
+): number[] {
+  return Array.from({ length: engine.partitions }, (_, partition) => partition).filter(isSo);
+}
+
+export function groupsOf(partitions: readonly number[]): number[][] {
+  const size = partitionsComparedAtOnce;
+  const length = Math.ceil(partitions.length / size);
+  return Array.from({ length }, (_, index) => partitions.slice(index * size, (index + 1) * size));
 }
 
 export function sameWords(a: Uint32Array, b: Uint32Array): boolean {

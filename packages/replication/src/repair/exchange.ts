@@ -1,18 +1,11 @@
-import { hashesOfPartition, type RecordView } from '@kv/storage';
+import type { RecordView } from '@kv/storage';
 
-import {
-  comparedRecordsMax,
-  fetchedRecordsMax,
-  recordsPerLeaf,
-  scanPageBytesMax,
-  scanPageRecordsMax,
-} from '../limits.js';
+import { scanPageBytesMax, scanPageRecordsMax } from '../limits.js';
 import type { ReplicaChannel } from '../messages/channel.js';
-import type { ReadAnswer } from '../messages/replies.js';
-import { type Evidence, evidenceOf } from '../purge/evidence.js';
-import { anyTime, type Background } from './background.js';
+import { type Evidence, evidenceOf } from '../quorum/evidence.js';
+import { type Background, ownEvidence } from './background.js';
 import { comparePages, type CopyPage } from './compare-pages.js';
-import { leafSums, reconcile } from './leaves.js';
+import { differencesWith, fetchRecords } from './differences.js';
 import { bytesOf, fetchPage, nextAfter, type PagePlace, takeIn } from './pages.js';
 
 export interface ExchangeOptions {
@@ -36,35 +29,18 @@ export class Exchange {
   }
 
   /** @returns false if it was given up halfway; what was exchanged stays */
-  run(): Promise<boolean> {
-    return this.#background.membership.areRulesShared() ? this.#byLeaves() : this.#byPages();
-  }
-
-  /** Moves what differs, and little else. */
-  async #byLeaves(): Promise<boolean> {
-    const { engine, timeoutMs } = this.#background;
+  async run(): Promise<boolean> {
     const { partition, replica } = this.#options;
-    for (let range = hashesOfPartition(partition, engine.partitions); range.first <= range.last;) {
+    for await (const difference of differencesWith(this.#background, replica, partition)) {
       if (!this.#options.isWanted()) return false;
-      const evidence = this.#ownEvidence();
-      const { records, rest } = engine.readHashes(range, comparedRecordsMax);
-      const sums = leafSums(records, 1 + Math.floor(records.length / recordsPerLeaf));
-      const theirs = await replica.compare({
-        first: range.first,
-        last: rest.first - 1,
-        sums,
-        deadlineMs: timeoutMs,
-      });
-      if (theirs.kind === 'refused') return this.#byPages();
-      const { fetch, send } = reconcile(theirs, records, sums.length);
+      if (difference === undefined) return this.#byPages();
+      const { fetch, send, evidence } = difference;
       const moved = await Promise.all([this.#fetch(fetch), this.#send(send, evidence)]);
       if (moved.includes(false)) return false;
-      range = rest;
     }
     return true;
   }
 
-  /** Reads the other copy whole: where this one lacks most of it, and beside members that know no leaves. */
   async #byPages(): Promise<boolean> {
     const { partition, member } = this.#options;
     let after: Uint8Array | undefined;
@@ -78,39 +54,19 @@ export class Exchange {
         ownPage(this.#background, place),
       );
       const isKept = this.#keep(keep, evidenceOf(member, theirs));
-      if (!(await this.#send(send, this.#ownEvidence())) || !isKept) return false;
+      if (!(await this.#send(send, ownEvidence(this.#background))) || !isKept) return false;
       after = next;
     } while (after !== undefined);
     return true;
   }
 
   async #fetch(keys: readonly Uint8Array[]): Promise<boolean> {
-    for (let first = 0; first < keys.length; first += fetchedRecordsMax) {
-      const isKept = await this.#background.pacer.run(async () => {
-        const answers = await this.#read(keys.slice(first, first + fetchedRecordsMax));
-        const found = answers.filter((answer) => answer.kind === 'found');
-        const records = found.map(({ record }) => record);
-        const result =
-          found[0] !== undefined && this.#keep(records, evidenceOf(this.#options.member, found[0]));
-        return { bytes: bytesOf(records), result };
-      });
-      if (!isKept) return false;
+    const { member, replica } = this.#options;
+    for await (const fetched of fetchRecords(this.#background, replica, keys)) {
+      if (fetched === undefined || !this.#keep(fetched.records, evidenceOf(member, fetched.reply)))
+        return false;
     }
     return true;
-  }
-
-  #read(keys: readonly Uint8Array[]): Promise<ReadAnswer[]> {
-    const { clock, timeoutMs } = this.#background;
-    const deadlineAtMs = clock.monotonicMs() + timeoutMs;
-    return new Promise((resolve) => {
-      this.#options.replica.read(
-        { keys, at: anyTime, wantValues: true, deadlineAtMs, isAlone: true },
-        {
-          onAnswers: (_from, answers, first) =>
-            resolve(keys.map((_, index) => answers.answerAt(first + index))),
-        },
-      );
-    });
   }
 
   #keep(records: readonly RecordView[], evidence: Evidence): boolean {
@@ -139,13 +95,6 @@ export class Exchange {
       first += page.length;
     }
     return true;
-  }
-
-  /** Of records that are looked at in this turn. */
-  #ownEvidence(): Evidence {
-    const { engine, placement } = this.#background;
-    const sources = [{ member: placement.self, incarnation: engine.incarnation }];
-    return { purgeFloor: engine.purging.durableFloor, sources };
   }
 }
 

@@ -3,7 +3,7 @@ import type { RecordView } from '@kv/storage';
 
 import { scanPageBytesMax, scanPageRecordsMax } from '../limits.js';
 import type { ScanReply } from '../messages/replies.js';
-import { type Evidence, isCurrent } from '../purge/evidence.js';
+import { type Evidence, isCurrent } from '../quorum/evidence.js';
 import { anyTime, type Background, knowledgeOf } from './background.js';
 
 export type Page = ScanReply & { readonly kind: 'page' };

@@ -1,16 +1,7 @@
-import type { RecordView } from '@kv/storage';
-
 import type { Context } from '../coordinator/context.js';
-import type { Evidence } from '../purge/evidence.js';
+import type { Evidence, Repair } from '../quorum/evidence.js';
 
 type Surroundings = Pick<Context, 'counters' | 'options' | 'replica'>;
-
-/** A record that these members lack. */
-export interface Repair {
-  readonly record: RecordView;
-  readonly evidence: Evidence;
-  readonly to: readonly number[];
-}
 
 /** Sends the records that reads found missing, and waits for nothing. */
 export class ReadRepair {

@@ -109,6 +109,7 @@ export class LocalReads {
 
   compare(operation: CompareOperation): CompareReply {
     const guard = this.#guard;
+    if (guard.abstains(guard.partitionOf(operation.first))) return guard.refuse('unavailable');
     try {
       const { records, rest } = this.#ports.engine.readHashes(operation, 2 * comparedRecordsMax);
       if (rest.first <= rest.last) return guard.refuse('overloaded');

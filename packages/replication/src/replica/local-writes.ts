@@ -6,7 +6,7 @@ import type { WriteAnswers } from '../messages/answers.js';
 import { type Bits, hasBits, noBits } from '../messages/bits.js';
 import type { RepairBatch, WriteBatch } from '../messages/replica.js';
 import type { VersionColumn } from '../messages/version-column.js';
-import { isCurrent } from '../purge/evidence.js';
+import { isCurrent } from '../quorum/evidence.js';
 import { type LocalGuard, startable } from './local-guard.js';
 import type { LocalReplicaPorts } from './local-ports.js';
 import { belowFloor, LocalWriteAnswers } from './local-write-answers.js';

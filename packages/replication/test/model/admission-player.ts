@@ -14,7 +14,8 @@ export function beginAdmission(event: string): { player: AdmissionPlayer; decide
   if (admission === null) return undefined;
   let incarnation = Number(admission[2]);
   const admittedBefore = admission[3] === undefined ? 0 : incarnation;
-  const core = createAdmissionCore({ members: Number(admission[1]), incarnation, admittedBefore });
+  const peers = Array.from({ length: Number(admission[1]) - 1 }, (_, index) => index + 2);
+  const core = createAdmissionCore({ voters: () => ({ peers, hasSelf: true }), incarnation, admittedBefore });
   const player = (next: string): string[] => {
     const input = admissionInput(next, incarnation);
     if (input.kind === 'begun') incarnation = input.incarnation;

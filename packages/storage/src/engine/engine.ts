@@ -221,6 +221,8 @@ export interface StorageEngine {
    * @throws KvError `invalid-argument` if there is something in the directory, or it may not be written; `disk-full`; `closed`
    */
   backup(directory: string): Promise<void>;
+  /** Of the newest records of all keys: what a copy of everything takes. */
+  readonly liveBytes: number;
   stats(): EngineStats;
   /**
    * Makes everything durable, gives the directory free. A second call joins the first.

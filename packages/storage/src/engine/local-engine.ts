@@ -319,6 +319,10 @@ export class LocalEngine implements StorageEngine {
     });
   }
 
+  get liveBytes(): number {
+    return this.memory.liveBytes;
+  }
+
   stats(): EngineStats {
     const { memory } = this;
     const { snapshots, recovery } = this.#files;

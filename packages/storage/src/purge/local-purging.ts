@@ -38,6 +38,8 @@ export class LocalPurging implements Purging {
   #flushed: readonly Timestamp[];
   #discards = 0;
   #discardsFlushed = 0;
+  /** Records since others had their turn. */
+  #visited = 0;
   #writing: Promise<void> = Promise.resolve();
 
   constructor(parts: PurgingParts) {
@@ -77,11 +79,18 @@ export class LocalPurging implements Purging {
   }
 
   discard(key: Uint8Array): void {
-    const { memory } = this.#parts;
-    const location = memory.find(key);
-    if (location === 0) return;
-    memory.forget(location);
-    this.#discards += 1;
+    const location = this.#parts.memory.find(key);
+    if (location !== 0) this.#discard(location);
+  }
+
+  drop(partition: number, isWanted: () => boolean): Promise<void> {
+    return this.#inTurn(async () => {
+      if (!isWanted()) return;
+      this.#purgedBelow[partition] = zeroTimestamp;
+      await this.#walk(partition, (location) => {
+        if (isWanted()) this.#discard(location);
+      });
+    });
   }
 
   flush(): Promise<void> {
@@ -109,8 +118,8 @@ export class LocalPurging implements Purging {
   async #flush(): Promise<void> {
     const { log, snapshots, floors } = this.#parts;
     const [before, purgedBelow, discards] = [this.#flushed, [...this.#purgedBelow], this.#discards];
-    const isRaised = (partition: number): boolean => purgedBelow[partition] !== before[partition];
-    if (discards === this.#discardsFlushed && !before.some((_, partition) => isRaised(partition))) return;
+    const isChanged = (partition: number): boolean => purgedBelow[partition] !== before[partition];
+    if (discards === this.#discardsFlushed && !before.some((_, partition) => isChanged(partition))) return;
     await log.sync();
     if (discards > this.#discardsFlushed) {
       // Nothing in the log says that a record was discarded, and a checkpoint under way may have copied it.
@@ -120,25 +129,32 @@ export class LocalPurging implements Purging {
     }
     await floors.store({ purgedBelow });
     this.#flushed = purgedBelow;
-    await this.#free(isRaised);
+    await this.#free(isChanged);
     this.#parts.onFreed();
   }
 
   async #free(isChosen: (partition: number) => boolean): Promise<void> {
-    const { memory, betweenSlices } = this.#parts;
-    let looked = 0;
     for (const [partition, below] of this.#flushed.entries()) {
-      if (!isChosen(partition)) continue;
-      for (let range = hashesOfPartition(partition, memory.partitions); range.first <= range.last;) {
-        const { locations, rest } = locationsIn(memory.index, range, purgeSliceRecords - looked);
-        for (const location of locations) this.#freeIfPurged(location, below);
-        range = rest;
-        looked += locations.length;
-        if (looked < purgeSliceRecords) continue;
-        looked = 0;
-        await betweenSlices();
-      }
+      if (isChosen(partition)) await this.#walk(partition, (location) => this.#freeIfPurged(location, below));
     }
+  }
+
+  async #walk(partition: number, visit: (location: number) => void): Promise<void> {
+    const { memory, betweenSlices } = this.#parts;
+    for (let range = hashesOfPartition(partition, memory.partitions); range.first <= range.last;) {
+      const { locations, rest } = locationsIn(memory.index, range, purgeSliceRecords - this.#visited);
+      for (const location of locations) visit(location);
+      range = rest;
+      this.#visited += locations.length;
+      if (this.#visited < purgeSliceRecords) continue;
+      this.#visited = 0;
+      await betweenSlices();
+    }
+  }
+
+  #discard(location: number): void {
+    this.#parts.memory.forget(location);
+    this.#discards += 1;
   }
 
   #freeIfPurged(location: number, below: Timestamp): void {

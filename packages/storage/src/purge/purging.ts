@@ -20,6 +20,8 @@ export interface Purging {
   purge(partition: number, below: Timestamp): void;
   /** Removes a key's record, whatever it is, because a copy that purged further does not have it. Durable after `flush`. */
   discard(key: Uint8Array): void;
+  /** Discards all records of a partition that is owned no longer, and how far it was purged. Durable after `flush`. */
+  drop(partition: number, isWanted: () => boolean): Promise<void>;
   /** Makes what `purge` and `discard` did durable, then frees what was purged. */
   flush(): Promise<void>;
   /** Bytes of tombstones and of the remainders of expired records. */

@@ -8,6 +8,7 @@
 import Long from "long";
 import type { CallContext, CallOptions } from "nice-grpc-common";
 import _m0 from "protobufjs/minimal.js";
+import { ChangeRequest, ChangeResponse } from "./change.js";
 import { ExplainRequest, ExplainResponse, VitalsRequest, VitalsResponse } from "./diagnosis.js";
 
 export enum MemberState {
@@ -26,6 +27,13 @@ export interface Member {
   zone: string;
   /** As the answering node sees it. */
   state: MemberState;
+  /**
+   * Empty for an ordinary member. Else "joining", "leaving", "waiting" (for its turn, or to be started), or "standby" (a second
+   * member, which copies until a third is there).
+   */
+  role: string;
+  /** That it has yet to merge in the change under way. */
+  partitionsLeft: number;
 }
 
 export interface PartitionOwners {
@@ -51,7 +59,11 @@ export interface DescribeResponse {
   members: Member[];
   /** Index = partition. */
   partitions: PartitionOwners[];
-  keyHash: KeyHash | undefined;
+  keyHash:
+    | KeyHash
+    | undefined;
+  /** Partitions are moving; `partitions` names their old owners until that has ended. */
+  isChanging: boolean;
 }
 
 export interface StatusRequest {
@@ -102,6 +114,8 @@ class MemberFields implements Member {
   address: Member["address"] = "";
   zone: Member["zone"] = "";
   state: Member["state"] = 0;
+  role: Member["role"] = "";
+  partitionsLeft: Member["partitionsLeft"] = 0;
 }
 
 function createBaseMember(): Member {
@@ -124,6 +138,12 @@ export const Member = {
     }
     if (message.state !== 0) {
       writer.uint32(40).int32(message.state);
+    }
+    if (message.role !== "") {
+      writer.uint32(50).string(message.role);
+    }
+    if (message.partitionsLeft !== 0) {
+      writer.uint32(56).uint32(message.partitionsLeft);
     }
     return writer;
   },
@@ -170,6 +190,20 @@ export const Member = {
 
           message.state = reader.int32() as any;
           continue;
+        case 6:
+          if (tag !== 50) {
+            break;
+          }
+
+          message.role = reader.string();
+          continue;
+        case 7:
+          if (tag !== 56) {
+            break;
+          }
+
+          message.partitionsLeft = reader.uint32();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -189,6 +223,8 @@ export const Member = {
     message.address = object.address ?? "";
     message.zone = object.zone ?? "";
     message.state = object.state ?? 0;
+    message.role = object.role ?? "";
+    message.partitionsLeft = object.partitionsLeft ?? 0;
     return message;
   },
 };
@@ -368,6 +404,7 @@ class DescribeResponseFields implements DescribeResponse {
   members: DescribeResponse["members"] = [];
   partitions: DescribeResponse["partitions"] = [];
   keyHash: DescribeResponse["keyHash"] = undefined;
+  isChanging: DescribeResponse["isChanging"] = false;
 }
 
 function createBaseDescribeResponse(): DescribeResponse {
@@ -393,6 +430,9 @@ export const DescribeResponse = {
     }
     if (message.keyHash !== undefined) {
       KeyHash.encode(message.keyHash, writer.uint32(50).fork()).ldelim();
+    }
+    if (message.isChanging !== false) {
+      writer.uint32(56).bool(message.isChanging);
     }
     return writer;
   },
@@ -446,6 +486,13 @@ export const DescribeResponse = {
 
           message.keyHash = KeyHash.decode(reader, reader.uint32());
           continue;
+        case 7:
+          if (tag !== 56) {
+            break;
+          }
+
+          message.isChanging = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -468,6 +515,7 @@ export const DescribeResponse = {
     message.keyHash = (object.keyHash !== undefined && object.keyHash !== null)
       ? KeyHash.fromPartial(object.keyHash)
       : undefined;
+    message.isChanging = object.isChanging ?? false;
     return message;
   },
 };
@@ -913,6 +961,15 @@ export const ClusterDefinition = {
       responseStream: false,
       options: {},
     },
+    /** Begins a change of the members, or says what it would move. Describe shows how it goes on. */
+    change: {
+      name: "Change",
+      requestType: ChangeRequest,
+      requestStream: false,
+      responseType: ChangeResponse,
+      responseStream: false,
+      options: {},
+    },
   },
 } as const;
 
@@ -925,6 +982,8 @@ export interface ClusterServiceImplementation<CallContextExt = {}> {
   vitals(request: VitalsRequest, context: CallContext & CallContextExt): Promise<DeepPartial<VitalsResponse>>;
   /** What each owner holds of a key, and which version wins. Repairs nothing. */
   explain(request: ExplainRequest, context: CallContext & CallContextExt): Promise<DeepPartial<ExplainResponse>>;
+  /** Begins a change of the members, or says what it would move. Describe shows how it goes on. */
+  change(request: ChangeRequest, context: CallContext & CallContextExt): Promise<DeepPartial<ChangeResponse>>;
 }
 
 export interface ClusterClient<CallOptionsExt = {}> {
@@ -936,6 +995,8 @@ export interface ClusterClient<CallOptionsExt = {}> {
   vitals(request: DeepPartial<VitalsRequest>, options?: CallOptions & CallOptionsExt): Promise<VitalsResponse>;
   /** What each owner holds of a key, and which version wins. Repairs nothing. */
   explain(request: DeepPartial<ExplainRequest>, options?: CallOptions & CallOptionsExt): Promise<ExplainResponse>;
+  /** Begins a change of the members, or says what it would move. Describe shows how it goes on. */
+  change(request: DeepPartial<ChangeRequest>, options?: CallOptions & CallOptionsExt): Promise<ChangeResponse>;
 }
 
 type Builtin = Date | Function | Uint8Array | string | number | boolean | undefined;

@@ -13,6 +13,8 @@ import {
   CompareResponse,
   DigestRequest,
   DigestResponse,
+  JoinRequest,
+  JoinResponse,
   PingRequest,
   PingResponse,
   ReadRangeRequest,
@@ -25,6 +27,8 @@ import {
   RoundResponse,
   ScanPartitionRequest,
   ScanPartitionResponse,
+  VoteRequest,
+  VoteResponse,
   WriteRequest,
   WriteResponse,
 } from "./replica.js";
@@ -68,6 +72,14 @@ export interface LinkRequest {
   round?:
     | RoundRequest
     | undefined;
+  /** A step of Paxos. */
+  vote?:
+    | VoteRequest
+    | undefined;
+  /** Makes the sender a member, unless it is one. */
+  join?:
+    | JoinRequest
+    | undefined;
   /**
    * How long the caller still waits, in milliseconds: what cannot be done by then is not begun. 0 = no bound.
    * Fixed in size, and the last field: a message that waited in line is told anew without being encoded anew.
@@ -88,6 +100,8 @@ export interface LinkResponse {
   readRange?: ReadRangeResponse | undefined;
   compare?: CompareResponse | undefined;
   round?: RoundResponse | undefined;
+  vote?: VoteResponse | undefined;
+  join?: JoinResponse | undefined;
 }
 
 class LinkRequestFields implements LinkRequest {
@@ -101,6 +115,8 @@ class LinkRequestFields implements LinkRequest {
   readRange: LinkRequest["readRange"] = undefined;
   compare: LinkRequest["compare"] = undefined;
   round: LinkRequest["round"] = undefined;
+  vote: LinkRequest["vote"] = undefined;
+  join: LinkRequest["join"] = undefined;
   deadlineMs: LinkRequest["deadlineMs"] = 0;
 }
 
@@ -139,6 +155,12 @@ export const LinkRequest = {
     }
     if (message.round !== undefined) {
       RoundRequest.encode(message.round, writer.uint32(82).fork()).ldelim();
+    }
+    if (message.vote !== undefined) {
+      VoteRequest.encode(message.vote, writer.uint32(90).fork()).ldelim();
+    }
+    if (message.join !== undefined) {
+      JoinRequest.encode(message.join, writer.uint32(98).fork()).ldelim();
     }
     if (message.deadlineMs !== 0) {
       writer.uint32(125).fixed32(message.deadlineMs);
@@ -223,6 +245,20 @@ export const LinkRequest = {
 
           message.round = RoundRequest.decode(reader, reader.uint32());
           continue;
+        case 11:
+          if (tag !== 90) {
+            break;
+          }
+
+          message.vote = VoteRequest.decode(reader, reader.uint32());
+          continue;
+        case 12:
+          if (tag !== 98) {
+            break;
+          }
+
+          message.join = JoinRequest.decode(reader, reader.uint32());
+          continue;
         case 15:
           if (tag !== 125) {
             break;
@@ -272,6 +308,12 @@ export const LinkRequest = {
     message.round = (object.round !== undefined && object.round !== null)
       ? RoundRequest.fromPartial(object.round)
       : undefined;
+    message.vote = (object.vote !== undefined && object.vote !== null)
+      ? VoteRequest.fromPartial(object.vote)
+      : undefined;
+    message.join = (object.join !== undefined && object.join !== null)
+      ? JoinRequest.fromPartial(object.join)
+      : undefined;
     message.deadlineMs = object.deadlineMs ?? 0;
     return message;
   },
@@ -289,6 +331,8 @@ class LinkResponseFields implements LinkResponse {
   readRange: LinkResponse["readRange"] = undefined;
   compare: LinkResponse["compare"] = undefined;
   round: LinkResponse["round"] = undefined;
+  vote: LinkResponse["vote"] = undefined;
+  join: LinkResponse["join"] = undefined;
 }
 
 function createBaseLinkResponse(): LinkResponse {
@@ -329,6 +373,12 @@ export const LinkResponse = {
     }
     if (message.round !== undefined) {
       RoundResponse.encode(message.round, writer.uint32(90).fork()).ldelim();
+    }
+    if (message.vote !== undefined) {
+      VoteResponse.encode(message.vote, writer.uint32(98).fork()).ldelim();
+    }
+    if (message.join !== undefined) {
+      JoinResponse.encode(message.join, writer.uint32(106).fork()).ldelim();
     }
     return writer;
   },
@@ -417,6 +467,20 @@ export const LinkResponse = {
 
           message.round = RoundResponse.decode(reader, reader.uint32());
           continue;
+        case 12:
+          if (tag !== 98) {
+            break;
+          }
+
+          message.vote = VoteResponse.decode(reader, reader.uint32());
+          continue;
+        case 13:
+          if (tag !== 106) {
+            break;
+          }
+
+          message.join = JoinResponse.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -459,6 +523,12 @@ export const LinkResponse = {
       : undefined;
     message.round = (object.round !== undefined && object.round !== null)
       ? RoundResponse.fromPartial(object.round)
+      : undefined;
+    message.vote = (object.vote !== undefined && object.vote !== null)
+      ? VoteResponse.fromPartial(object.vote)
+      : undefined;
+    message.join = (object.join !== undefined && object.join !== null)
+      ? JoinResponse.fromPartial(object.join)
       : undefined;
     return message;
   },

@@ -9,6 +9,7 @@ import Long from "long";
 import _m0 from "protobufjs/minimal.js";
 
 const noBytes = Buffer.alloc(0);
+import { Heartbeat, View, Votes } from "./view.js";
 
 export enum WriteStatus {
   UNSPECIFIED = 0,
@@ -219,7 +220,15 @@ export interface PingRequest {
     | RequestHeader
     | undefined;
   /** The sender's own. Absent: it only asks whether the other is there. */
-  directory: Directory | undefined;
+  directory:
+    | Directory
+    | undefined;
+  /** Where the sender is reached, for a receiver that does not know it yet. */
+  address: string;
+  /** Whom the sender expects at the receiver's address. */
+  calledId: string;
+  /** The sender has counted in its cluster at some time. */
+  wasAdmitted: boolean;
 }
 
 export interface PingResponse {
@@ -230,12 +239,15 @@ export interface PingResponse {
   /** The receiver's memory is complete: its own directory has been confirmed by its peers. */
   confirmed: boolean;
   /**
-   * What the receiver knows beyond the first release. 1: remainders of expired records, purging, comparisons and leads. Nothing of it is stored or sent before all
+   * What the receiver knows beyond the first release. 1: remainders of expired records, purging, comparisons, views and leads. Nothing of it is stored or sent before all
    * members have said that they know it.
    */
   rules: number;
   /** By how much the receiver's time is ahead of its wall clock, in milliseconds. */
   leadMs: number;
+  /** The receiver's, if the sender's epoch is older. */
+  view: View | undefined;
+  heartbeat: Heartbeat | undefined;
 }
 
 export interface DigestRequest {
@@ -305,6 +317,39 @@ export interface RoundResponse {
   suspectPartitions: number[];
   /** Members that had not answered it for long. */
   absent: number[];
+}
+
+/** About the successor of the view of the header's epoch. */
+export interface VoteRequest {
+  header: RequestHeader | undefined;
+  ballot: number;
+  /** Absent: it asks for a promise. */
+  value: View | undefined;
+}
+
+export interface VoteResponse {
+  header: ReplyHeader | undefined;
+  isGranted: boolean;
+  votes: Votes | undefined;
+}
+
+/** Of a node with an empty directory. Empty and 0 = not told. */
+export interface JoinRequest {
+  id: string;
+  address: string;
+  zone: string;
+  weight: number;
+  replicationFactor: number;
+}
+
+export interface JoinResponse {
+  clusterId: string;
+  /** It names the node. */
+  view:
+    | View
+    | undefined;
+  /** Another directory is remembered of it. */
+  hasLostDisk: boolean;
 }
 
 class RequestHeaderFields implements RequestHeader {
@@ -1777,6 +1822,9 @@ export const Directory = {
 class PingRequestFields implements PingRequest {
   header: PingRequest["header"] = undefined;
   directory: PingRequest["directory"] = undefined;
+  address: PingRequest["address"] = "";
+  calledId: PingRequest["calledId"] = "";
+  wasAdmitted: PingRequest["wasAdmitted"] = false;
 }
 
 function createBasePingRequest(): PingRequest {
@@ -1790,6 +1838,15 @@ export const PingRequest = {
     }
     if (message.directory !== undefined) {
       Directory.encode(message.directory, writer.uint32(18).fork()).ldelim();
+    }
+    if (message.address !== "") {
+      writer.uint32(26).string(message.address);
+    }
+    if (message.calledId !== "") {
+      writer.uint32(34).string(message.calledId);
+    }
+    if (message.wasAdmitted !== false) {
+      writer.uint32(40).bool(message.wasAdmitted);
     }
     return writer;
   },
@@ -1815,6 +1872,27 @@ export const PingRequest = {
 
           message.directory = Directory.decode(reader, reader.uint32());
           continue;
+        case 3:
+          if (tag !== 26) {
+            break;
+          }
+
+          message.address = reader.string();
+          continue;
+        case 4:
+          if (tag !== 34) {
+            break;
+          }
+
+          message.calledId = reader.string();
+          continue;
+        case 5:
+          if (tag !== 40) {
+            break;
+          }
+
+          message.wasAdmitted = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1835,6 +1913,9 @@ export const PingRequest = {
     message.directory = (object.directory !== undefined && object.directory !== null)
       ? Directory.fromPartial(object.directory)
       : undefined;
+    message.address = object.address ?? "";
+    message.calledId = object.calledId ?? "";
+    message.wasAdmitted = object.wasAdmitted ?? false;
     return message;
   },
 };
@@ -1846,6 +1927,8 @@ class PingResponseFields implements PingResponse {
   confirmed: PingResponse["confirmed"] = false;
   rules: PingResponse["rules"] = 0;
   leadMs: PingResponse["leadMs"] = 0;
+  view: PingResponse["view"] = undefined;
+  heartbeat: PingResponse["heartbeat"] = undefined;
 }
 
 function createBasePingResponse(): PingResponse {
@@ -1871,6 +1954,12 @@ export const PingResponse = {
     }
     if (message.leadMs !== 0) {
       writer.uint32(48).uint64(message.leadMs);
+    }
+    if (message.view !== undefined) {
+      View.encode(message.view, writer.uint32(58).fork()).ldelim();
+    }
+    if (message.heartbeat !== undefined) {
+      Heartbeat.encode(message.heartbeat, writer.uint32(66).fork()).ldelim();
     }
     return writer;
   },
@@ -1924,6 +2013,20 @@ export const PingResponse = {
 
           message.leadMs = longToNumber(reader.uint64() as Long);
           continue;
+        case 7:
+          if (tag !== 58) {
+            break;
+          }
+
+          message.view = View.decode(reader, reader.uint32());
+          continue;
+        case 8:
+          if (tag !== 66) {
+            break;
+          }
+
+          message.heartbeat = Heartbeat.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1946,6 +2049,10 @@ export const PingResponse = {
     message.confirmed = object.confirmed ?? false;
     message.rules = object.rules ?? 0;
     message.leadMs = object.leadMs ?? 0;
+    message.view = (object.view !== undefined && object.view !== null) ? View.fromPartial(object.view) : undefined;
+    message.heartbeat = (object.heartbeat !== undefined && object.heartbeat !== null)
+      ? Heartbeat.fromPartial(object.heartbeat)
+      : undefined;
     return message;
   },
 };
@@ -2577,6 +2684,326 @@ export const RoundResponse = {
     message.newerKeys = object.newerKeys ?? noBytes;
     message.suspectPartitions = object.suspectPartitions?.map((e) => e) || [];
     message.absent = object.absent?.map((e) => e) || [];
+    return message;
+  },
+};
+
+class VoteRequestFields implements VoteRequest {
+  header: VoteRequest["header"] = undefined;
+  ballot: VoteRequest["ballot"] = 0;
+  value: VoteRequest["value"] = undefined;
+}
+
+function createBaseVoteRequest(): VoteRequest {
+  return new VoteRequestFields();
+}
+
+export const VoteRequest = {
+  encode(message: VoteRequest, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.header !== undefined) {
+      RequestHeader.encode(message.header, writer.uint32(10).fork()).ldelim();
+    }
+    if (message.ballot !== 0) {
+      writer.uint32(16).uint64(message.ballot);
+    }
+    if (message.value !== undefined) {
+      View.encode(message.value, writer.uint32(26).fork()).ldelim();
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): VoteRequest {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseVoteRequest();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.header = RequestHeader.decode(reader, reader.uint32());
+          continue;
+        case 2:
+          if (tag !== 16) {
+            break;
+          }
+
+          message.ballot = longToNumber(reader.uint64() as Long);
+          continue;
+        case 3:
+          if (tag !== 26) {
+            break;
+          }
+
+          message.value = View.decode(reader, reader.uint32());
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<VoteRequest>): VoteRequest {
+    return VoteRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<VoteRequest>): VoteRequest {
+    const message = createBaseVoteRequest();
+    message.header = (object.header !== undefined && object.header !== null)
+      ? RequestHeader.fromPartial(object.header)
+      : undefined;
+    message.ballot = object.ballot ?? 0;
+    message.value = (object.value !== undefined && object.value !== null) ? View.fromPartial(object.value) : undefined;
+    return message;
+  },
+};
+
+class VoteResponseFields implements VoteResponse {
+  header: VoteResponse["header"] = undefined;
+  isGranted: VoteResponse["isGranted"] = false;
+  votes: VoteResponse["votes"] = undefined;
+}
+
+function createBaseVoteResponse(): VoteResponse {
+  return new VoteResponseFields();
+}
+
+export const VoteResponse = {
+  encode(message: VoteResponse, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.header !== undefined) {
+      ReplyHeader.encode(message.header, writer.uint32(10).fork()).ldelim();
+    }
+    if (message.isGranted !== false) {
+      writer.uint32(16).bool(message.isGranted);
+    }
+    if (message.votes !== undefined) {
+      Votes.encode(message.votes, writer.uint32(26).fork()).ldelim();
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): VoteResponse {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseVoteResponse();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.header = ReplyHeader.decode(reader, reader.uint32());
+          continue;
+        case 2:
+          if (tag !== 16) {
+            break;
+          }
+
+          message.isGranted = reader.bool();
+          continue;
+        case 3:
+          if (tag !== 26) {
+            break;
+          }
+
+          message.votes = Votes.decode(reader, reader.uint32());
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<VoteResponse>): VoteResponse {
+    return VoteResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<VoteResponse>): VoteResponse {
+    const message = createBaseVoteResponse();
+    message.header = (object.header !== undefined && object.header !== null)
+      ? ReplyHeader.fromPartial(object.header)
+      : undefined;
+    message.isGranted = object.isGranted ?? false;
+    message.votes = (object.votes !== undefined && object.votes !== null) ? Votes.fromPartial(object.votes) : undefined;
+    return message;
+  },
+};
+
+class JoinRequestFields implements JoinRequest {
+  id: JoinRequest["id"] = "";
+  address: JoinRequest["address"] = "";
+  zone: JoinRequest["zone"] = "";
+  weight: JoinRequest["weight"] = 0;
+  replicationFactor: JoinRequest["replicationFactor"] = 0;
+}
+
+function createBaseJoinRequest(): JoinRequest {
+  return new JoinRequestFields();
+}
+
+export const JoinRequest = {
+  encode(message: JoinRequest, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.id !== "") {
+      writer.uint32(10).string(message.id);
+    }
+    if (message.address !== "") {
+      writer.uint32(18).string(message.address);
+    }
+    if (message.zone !== "") {
+      writer.uint32(26).string(message.zone);
+    }
+    if (message.weight !== 0) {
+      writer.uint32(33).double(message.weight);
+    }
+    if (message.replicationFactor !== 0) {
+      writer.uint32(40).uint32(message.replicationFactor);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): JoinRequest {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseJoinRequest();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.id = reader.string();
+          continue;
+        case 2:
+          if (tag !== 18) {
+            break;
+          }
+
+          message.address = reader.string();
+          continue;
+        case 3:
+          if (tag !== 26) {
+            break;
+          }
+
+          message.zone = reader.string();
+          continue;
+        case 4:
+          if (tag !== 33) {
+            break;
+          }
+
+          message.weight = reader.double();
+          continue;
+        case 5:
+          if (tag !== 40) {
+            break;
+          }
+
+          message.replicationFactor = reader.uint32();
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<JoinRequest>): JoinRequest {
+    return JoinRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<JoinRequest>): JoinRequest {
+    const message = createBaseJoinRequest();
+    message.id = object.id ?? "";
+    message.address = object.address ?? "";
+    message.zone = object.zone ?? "";
+    message.weight = object.weight ?? 0;
+    message.replicationFactor = object.replicationFactor ?? 0;
+    return message;
+  },
+};
+
+class JoinResponseFields implements JoinResponse {
+  clusterId: JoinResponse["clusterId"] = "";
+  view: JoinResponse["view"] = undefined;
+  hasLostDisk: JoinResponse["hasLostDisk"] = false;
+}
+
+function createBaseJoinResponse(): JoinResponse {
+  return new JoinResponseFields();
+}
+
+export const JoinResponse = {
+  encode(message: JoinResponse, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.clusterId !== "") {
+      writer.uint32(10).string(message.clusterId);
+    }
+    if (message.view !== undefined) {
+      View.encode(message.view, writer.uint32(18).fork()).ldelim();
+    }
+    if (message.hasLostDisk !== false) {
+      writer.uint32(24).bool(message.hasLostDisk);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): JoinResponse {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseJoinResponse();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.clusterId = reader.string();
+          continue;
+        case 2:
+          if (tag !== 18) {
+            break;
+          }
+
+          message.view = View.decode(reader, reader.uint32());
+          continue;
+        case 3:
+          if (tag !== 24) {
+            break;
+          }
+
+          message.hasLostDisk = reader.bool();
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<JoinResponse>): JoinResponse {
+    return JoinResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<JoinResponse>): JoinResponse {
+    const message = createBaseJoinResponse();
+    message.clusterId = object.clusterId ?? "";
+    message.view = (object.view !== undefined && object.view !== null) ? View.fromPartial(object.view) : undefined;
+    message.hasLostDisk = object.hasLostDisk ?? false;
     return message;
   },
 };

@@ -3,7 +3,7 @@ import { createManualClock, createManualTimers, createRecordingLogger } from '@k
 
 import { joinRetryMs, joinTimeoutMs } from '../limits.js';
 import type { NodeTransport } from '../transport.js';
-import { fetchShape } from './fetch-shape.js';
+import { findCluster } from './find-cluster.js';
 
 describe('a member to join that does not answer', () => {
   it('is told of once, at the first try, and given up in the end', async () => {
@@ -19,7 +19,10 @@ describe('a member to join that does not answer', () => {
       close: () => undefined,
     };
     const transport = { connect: () => connection } as unknown as NodeTransport;
-    const fetching = fetchShape('h:9', { transport, clock, timers, logger });
+    const fetching = findCluster(
+      { id: 'a', join: 'h:9', dataDirectory: 'data' },
+      { transport, clock, timers, logger },
+    );
     const failure = fetching.then(
       () => undefined,
       (error: unknown) => error,

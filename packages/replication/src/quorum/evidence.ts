@@ -1,7 +1,8 @@
 import type { Timestamp } from '@kv/hlc';
+import type { RecordView } from '@kv/storage';
 
 import type { Incarnation, ReplyFacts } from '../messages/replies.js';
-import { incarnationOf } from '../quorum/incarnations.js';
+import { incarnationOf } from './incarnations.js';
 
 /**
  * Where records that are passed on were seen (rule 9). A record below a replica's floor may have been deleted and purged since: the
@@ -11,6 +12,13 @@ export interface Evidence {
   /** The lowest of the sources', before they looked. */
   readonly purgeFloor: Timestamp;
   readonly sources: readonly Incarnation[];
+}
+
+/** A record that these members lack. */
+export interface Repair {
+  readonly record: RecordView;
+  readonly evidence: Evidence;
+  readonly to: readonly number[];
 }
 
 /** What a member knows of rounds and losses. */

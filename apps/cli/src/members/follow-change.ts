@@ -1,0 +1,45 @@
+import type { ChangePlan, ClusterDescription } from '@kv/client';
+
+import type { CommandContext } from '../command.js';
+import { type ExitCode, exitCodes } from '../exit-code.js';
+import { shown } from '../format.js';
+
+const lookEveryMs = 250;
+
+/** Tells how a change goes on until it has ended. Interrupting this does not end the change. */
+export async function followChange(
+  { client, io, err, signal }: CommandContext,
+  { epoch, moves }: ChangePlan,
+): Promise<ExitCode> {
+  let told = '';
+  for (;;) {
+    const cluster = await client.describe({ signal });
+    if (cluster.epoch > epoch || (cluster.epoch === epoch && cluster.isChanging !== true)) {
+      const isDone = moves.every(({ id, partitionsAfter }) => shareOf(cluster, id) === partitionsAfter);
+      await err.line(
+        isDone ? 'done' : 'the change was given up, since too few new owners answered; all is as before',
+      );
+      return isDone ? exitCodes.ok : exitCodes.failed;
+    }
+    const line = changeLineOf(cluster) ?? told;
+    if (line !== told) await err.line(line);
+    told = line;
+    await io.sleep(lookEveryMs, signal);
+  }
+}
+
+/** Undefined: all members are ordinary ones, and nothing moves. */
+export function changeLineOf({ epoch, isChanging, members }: ClusterDescription): string | undefined {
+  const facts = members.flatMap(({ id, role, state, partitionsLeft }) => {
+    const words = [role, partitionsLeft && `${partitionsLeft} partitions to merge`].filter(Boolean);
+    if (state === 'down' && (isChanging === true || role !== undefined)) words.push('down');
+    return words.length === 0 ? [] : `${id} ${words.join(', ')}`;
+  });
+  if (isChanging === true) facts.unshift('partitions are moving');
+  return facts.length === 0 ? undefined : shown(`epoch ${epoch}: ${facts.join('; ')}`);
+}
+
+function shareOf({ members, partitions }: ClusterDescription, id: string): number {
+  const number = members.find((member) => member.id === id)?.number ?? 0;
+  return partitions.filter((owners) => owners.includes(number)).length;
+}

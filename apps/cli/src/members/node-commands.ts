@@ -1,0 +1,102 @@
+import type { ChangePlan, MemberChange } from '@kv/client';
+import { Argument, type Command, InvalidArgumentError } from 'commander';
+
+import { type Act, type CommandContext, wholeNumber } from '../command.js';
+import { UsageError } from '../errors.js';
+import { type ExitCode, exitCodes } from '../exit-code.js';
+import { formatBytes, shown } from '../format.js';
+import { counted } from '../storage/verdict.js';
+import { formatTable } from '../table.js';
+import { followChange } from './follow-change.js';
+
+interface ChangeOptions {
+  readonly zone?: string;
+  readonly weight?: number;
+  readonly wait?: boolean;
+}
+
+type Context = CommandContext<ChangeOptions>;
+
+export function addNodeCommands(program: Command, act: Act): void {
+  addChanges(
+    program.command('node').description('add, remove or replace members, or set the replication factor'),
+    act,
+    { dryRun: false },
+  );
+  addChanges(
+    program.command('plan').description('what the same words after node would move; changes nothing'),
+    act,
+    { dryRun: true },
+  );
+}
+
+function addChanges(parent: Command, act: Act, { dryRun }: { readonly dryRun: boolean }): void {
+  const command = (name: string, description: string): Command => {
+    const made = parent.command(name).description(description);
+    return dryRun ? made : made.option('--no-wait', 'do not wait until partitions have moved');
+  };
+  const withNewcomer = (made: Command): Command =>
+    made
+      .argument('<ID@HOST:PORT>')
+      .option('--zone <ZONE>', 'what fails together with it')
+      .option('--weight <N>', 'its share beside the others, default 1', positiveNumber);
+  withNewcomer(command('add', 'make a node a member, before it is started with an empty directory')).action(
+    act<ChangeOptions>((context, added) => run(context, { dryRun, add: newcomerOf(added, context) })),
+  );
+  command('remove', 'move the partitions of members to the others, be they up or gone')
+    .argument('<ID...>')
+    .action(act<ChangeOptions>((context, ...ids) => run(context, { dryRun, remove: ids.flat() })));
+  withNewcomer(command('replace', 'remove OLD and add another, in one move').argument('<OLD>')).action(
+    act<ChangeOptions>((context, old, added) =>
+      run(context, { dryRun, remove: [old], add: newcomerOf(added, context) }),
+    ),
+  );
+  command('factor', 'keep so many copies of each key')
+    .addArgument(new Argument('<N>').argParser(wholeNumber({ min: 1, max: 9 })))
+    .action(
+      act<ChangeOptions>((context, factor) => run(context, { dryRun, replicationFactor: Number(factor) })),
+    );
+}
+
+async function run(context: Context, change: MemberChange): Promise<ExitCode> {
+  const { client, out, err, global, options, signal } = context;
+  const plan = await client.changeMembers(change, { signal });
+  await out.line(global.json ? JSON.stringify(plan) : formatPlan(plan));
+  if (change.dryRun === true) return exitCodes.ok;
+  if (change.add === undefined) return options.wait === false ? exitCodes.ok : followChange(context, plan);
+  const { members } = await client.describe({ signal });
+  const member =
+    members.find(({ state, role }) => state === 'up' && role === undefined)?.address ?? 'HOST:PORT';
+  await err.line(
+    `now start it at ${change.add.address}, with an empty data directory: kv-node --id ${change.add.id} --join ${shown(member)}`,
+  );
+  return exitCodes.ok;
+}
+
+function formatPlan({ moves, failuresTolerated }: ChangePlan): string {
+  const rows = moves.map((move) => [
+    shown(move.id),
+    move.partitionsBefore,
+    move.partitionsAfter,
+    move.partitionsReceived,
+    formatBytes(move.bytesReceived),
+  ]);
+  const bytes = moves.reduce((sum, { bytesReceived }) => sum + bytesReceived, 0);
+  const table = formatTable(['ID', 'PARTITIONS', 'AFTERWARDS', 'RECEIVES', 'BYTES'], rows);
+  return `${table}\nabout ${formatBytes(bytes)} move; ${counted(failuresTolerated, 'member')} may fail meanwhile`;
+}
+
+function newcomerOf(
+  text: string,
+  { options: { zone = '', weight = 1 } }: Context,
+): NonNullable<MemberChange['add']> {
+  const [, id, address] = /^([^@]+)@(.+)$/.exec(text.trim()) ?? [];
+  if (id === undefined || address === undefined)
+    throw new UsageError(`expected ID@HOST:PORT, got ${JSON.stringify(text)}`);
+  return { id, address, zone, weight };
+}
+
+function positiveNumber(text: string): number {
+  if (Number(text) > 0) return Number(text);
+  throw new InvalidArgumentError('A number above 0 is needed.');
+}

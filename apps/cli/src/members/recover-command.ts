@@ -1,0 +1,82 @@
+import type { ChangePlan } from '@kv/client';
+import { isExpired, type RecordView } from '@kv/storage';
+import type { Command } from 'commander';
+
+import type { Act, CommandContext } from '../command.js';
+import { confirmed, isInteractive } from '../confirmed.js';
+import { UsageError } from '../errors.js';
+import { type ExitCode, exitCodes } from '../exit-code.js';
+import { shown } from '../format.js';
+import { inspectStore } from '../storage/inspect-store.js';
+import { counted, forecastOf } from '../storage/verdict.js';
+import { followChange } from './follow-change.js';
+
+type Context = CommandContext<{ readonly yes?: boolean; readonly from?: string }>;
+
+const recordsAtOnce = 64;
+
+export function addRecoverCommand(program: Command, act: Act): void {
+  program
+    .command('recover')
+    .description('go on without a majority that is lost for good: says what may be missing, and asks')
+    .option('--from <DIR>', 'instead: save what a node took while it ran as a cluster of its own')
+    .option('--yes', 'do not ask')
+    .action(
+      act<Context['options']>((context) =>
+        context.options.from === undefined ? giveUpLost(context) : saveFrom(context, context.options.from),
+      ),
+    );
+}
+
+async function giveUpLost(context: Context): Promise<ExitCode> {
+  const { client, out, global, signal } = context;
+  const plan = await client.changeMembers({ recover: true, dryRun: true }, { signal });
+  await out.line(global.json ? JSON.stringify(plan) : lossesOf(plan));
+  if (!(await isAgreed(context, 'give them up for good?'))) return exitCodes.failed;
+  return followChange(context, await client.changeMembers({ recover: true, remove: plan.lost }, { signal }));
+}
+
+function lossesOf({ lost, partitionsLost, partitionsInDoubt }: ChangePlan): string {
+  return [
+    `members that do not answer, and must never run again: ${shown(lost.join(', ')) || 'none'}`,
+    `${counted(partitionsLost, 'partition')} without any copy: their keys are gone`,
+    `${counted(partitionsInDoubt, 'partition')} with a minority of their copies: the latest writes and deletes may be missing`,
+  ].join('\n');
+}
+
+async function saveFrom(context: Context, directory: string): Promise<ExitCode> {
+  const { io, out, global } = context;
+  const found = await inspectStore(io, directory);
+  const { keys, tombstones } = forecastOf(found);
+  const question = `write ${counted(keys, 'key')} and ${counted(tombstones, 'delete')} to the cluster, unless it has a newer value?`;
+  if (!(await isAgreed(context, question))) return exitCodes.failed;
+  const records = [...found.entries()];
+  let saved = 0;
+  for (let first = 0; first < records.length; first += recordsAtOnce) {
+    const results = await Promise.all(
+      records.slice(first, first + recordsAtOnce).map((record) => save(context, record)),
+    );
+    saved += results.filter(Boolean).length;
+  }
+  const skipped = records.length - saved;
+  await out.line(global.json ? JSON.stringify({ saved, skipped }) : `saved ${saved}, skipped ${skipped}`);
+  return exitCodes.ok;
+}
+
+async function save({ client, io, signal }: Context, record: RecordView): Promise<boolean> {
+  const { key, value, version, expiresAtMs } = record;
+  const present = await client.getEntry(key, { signal });
+  if (present !== undefined && present.version.timestamp >= version.timestamp) return false;
+  if (record.tombstone || record.isRemainder || isExpired(record, io.nowMs()))
+    await client.delete(key, { signal });
+  else await client.put(key, value, expiresAtMs === 0 ? { signal } : { signal, expiresAtMs });
+  return true;
+}
+
+/** It may lose data, so a script has to say yes, too. */
+async function isAgreed(context: Context, question: string): Promise<boolean> {
+  if (context.options.yes === true) return true;
+  if (!isInteractive(context.io))
+    throw new UsageError(`recover: ${question} Without a terminal, say so by --yes`);
+  return confirmed(context, () => Promise.resolve(question));
+}

@@ -1,0 +1,132 @@
+import { cp, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+
+import { expect, it, jest } from '@jest/globals';
+import { KvClient } from '@kv/client';
+
+import type { LocalNode } from '../src/index.js';
+import { eventually } from './eventually.js';
+import { inFlight, range } from './in-flight.js';
+import { runKv } from './run-command.js';
+import { createStage } from './stage.js';
+import { startAgain } from './start-again.js';
+
+jest.setTimeout(300_000);
+
+const stage = createStage();
+const kv = ({ address }: LocalNode, ...words: string[]) => runKv(['--endpoints', address, ...words]);
+const listOf = (...nodes: LocalNode[]) => nodes.map(({ id, port }) => `${id}@localhost:${port}`).join();
+
+function hasMembers(client: KvClient, ...nodes: LocalNode[]) {
+  const ids = nodes
+    .map(({ id }) => id)
+    .sort()
+    .join();
+  return eventually(`the members are ${ids}`, async () => {
+    const { members } = await client.describe();
+    return (
+      members
+        .map(({ id, role = '' }) => id + role)
+        .sort()
+        .join() === ids
+    );
+  });
+}
+
+/** A server alone with some keys; then a third that knows both others, before the second that knows the first. */
+async function threeAsTyped() {
+  const first = await stage.node('node1');
+  await startAgain([first]);
+  const client = new KvClient([first.address]);
+  stage.atEnd(() => client.close());
+  const acknowledged = new Map(range(3_000).map((index) => [`early/${index}`, String(index)]));
+  await client.putMany(acknowledged);
+  const second = await stage.node('node2', '--peers', listOf(first));
+  const third = await stage.node('node3', '--peers', listOf(first, second));
+  const grow = async () => {
+    await startAgain([third]);
+    await startAgain([second]);
+    await hasMembers(client, first, second, third);
+  };
+  return { first, second, third, client, acknowledged, grow };
+}
+
+it('a cluster goes from 1 to 3, 5 and 4 nodes under load, one killed and one replaced: nothing fails, nothing is lost', async () => {
+  const { first, second, third, client, acknowledged, grow } = await threeAsTyped();
+  const load = { isOver: false };
+  const writers = range(8).map(async (writer) => {
+    for (let round = 0; !load.isOver; round += 1) {
+      const key = `${writer}/${round % 500}`;
+      await client.put(key, String(round));
+      acknowledged.set(key, String(round));
+      expect(await client.get(key)).toBe(String(round));
+    }
+  });
+  const change = async () => {
+    await grow();
+    const [fourth, fifth] = [
+      await stage.node('node4', '--join', second.address),
+      await stage.node('node5', '--join', third.address),
+    ];
+    await startAgain([fourth, fifth]);
+    await second.kill();
+    await startAgain([second]);
+    await hasMembers(client, first, second, third, fourth, fifth);
+
+    expect((await kv(second, 'plan', 'remove', 'node1')).stdout).toMatch(
+      /^node1 +61\d +0 [^]*1 member may fail/m,
+    );
+    const { exit } = first;
+    expect(await kv(second, 'node', 'remove', 'node1')).toMatchObject({ exitCode: 0 });
+    await exit;
+
+    await third.kill();
+    const sixth = await stage.node('node6', '--join', second.address);
+    expect(await kv(second, 'node', 'replace', 'node3', `node6@${sixth.address}`)).toMatchObject({
+      exitCode: 0,
+    });
+    expect((await kv(second, 'status')).stdout).toContain('node6 waiting, down');
+    sixth.start();
+    await hasMembers(client, second, fourth, fifth, sixth);
+    return [second, fourth, fifth, sixth];
+  };
+  const [nodes] = await Promise.all([change().finally(() => (load.isOver = true)), ...writers]);
+  expect(await inFlight(50, [...acknowledged.keys()], (key) => client.get(key))).toEqual([
+    ...acknowledged.values(),
+  ]);
+  let held: number[] = [];
+  await eventually('each key has three copies', async () => {
+    held = await Promise.all(nodes.map(async ({ address }) => (await client.status(address)).keys));
+    return held.reduce((sum, keys) => sum + keys) === 3 * acknowledged.size;
+  });
+  expect(Math.max(...held) / ((3 * acknowledged.size) / 4)).toBeLessThanOrEqual(1.05);
+  await Promise.all(nodes.map((node) => node.kill()));
+});
+
+it('a first server without its disk rejoins; what it took while out of reach is saved; a lost majority is given up', async () => {
+  const { first, second, third, client, grow } = await threeAsTyped();
+  const wipe = async () => {
+    await first.kill();
+    for (const name of ['node.json', 'view.json', 'members.json', 'store'])
+      await rm(join(first.dataDirectory, name), { recursive: true, force: true });
+  };
+  await grow();
+  await Promise.all([second.stop(), third.stop(), wipe()]);
+  await startAgain([first]);
+  expect(await kv(first, 'put', 'meanwhile', 'taken')).toMatchObject({ exitCode: 0 });
+  await Promise.all([first.exit, startAgain([second, third])]);
+  const saved = await stage.directory();
+  await cp(first.dataDirectory, saved, { recursive: true });
+  await wipe();
+  await startAgain([first]);
+  expect((await kv(first, 'recover', '--from', saved, '--yes')).stdout).toBe('saved 1, skipped 0\n');
+  await eventually('the first has all keys', async () => (await client.status(first.address)).keys === 3_001);
+
+  await Promise.all([second.kill(), third.kill()]);
+  expect(await kv(first, 'recover')).toMatchObject({
+    exitCode: 2,
+    stdout: expect.stringContaining('1024 partitions with a minority'),
+  });
+  expect(await kv(first, 'recover', '--yes')).toMatchObject({ exitCode: 0 });
+  expect(await client.getMany(['early/7', 'meanwhile'])).toEqual(['7', 'taken']);
+});

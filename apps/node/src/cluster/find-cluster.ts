@@ -1,0 +1,166 @@
+/** An empty directory looks for a cluster before it creates one (rule 22): it asks the listed members, or waits to be called. */
+import { hasCode, isKvError } from '@kv/errors';
+import type { View } from '@kv/membership';
+import type { DescribeResponse } from '@kv/proto';
+import { parseEndpoint } from '@kv/streams';
+
+import { StartFailure } from '../errors.js';
+import { joinRetryMs, joinTimeoutMs, connectTimeoutMs } from '../limits.js';
+import { toView } from '../messages/view-messages.js';
+import { defaults, type NodeOptions, timingOf } from '../options.js';
+import type { NodePorts } from '../ports.js';
+import type { NodeTransport } from '../transport.js';
+import { clusterIdOf, type ClusterShape } from './cluster-identity.js';
+import { listenFor } from './lobby.js';
+import { checkOwnAddress } from './own-address.js';
+
+export type FoundCluster =
+  /** A list that names this node founded it, and its members have not changed. They may be of the first release. */
+  | { readonly kind: 'founded'; readonly shape: ClusterShape }
+  | {
+      readonly kind: 'joined';
+      readonly clusterId: string;
+      readonly view: View;
+      readonly hasLostDisk: boolean;
+    };
+
+type Told = NodeOptions & { readonly id: string };
+type Ports = Pick<NodePorts, 'transport' | 'clock' | 'timers' | 'logger'>;
+
+/**
+ * @returns undefined if there is none, and this node may create one
+ * @throws StartFailure
+ */
+export async function findCluster(told: Told, ports: Ports): Promise<FoundCluster | undefined> {
+  const { clock, timers, logger } = ports;
+  const addresses = await whereToLook(told, ports);
+  let mayCreate = addresses.length === 0 || told.peers?.some(({ id }) => id === told.id) === true;
+  let giveUpAtMs = clock.monotonicMs() + joinTimeoutMs;
+  for (let said = ''; ;) {
+    let reason = `waiting for ${addresses.join(', ')} to answer, for at most ${joinTimeoutMs / 1_000} s`;
+    const answer = await askAll(addresses, ports.transport);
+    if (answer === undefined && mayCreate) return undefined;
+    mayCreate = false;
+    try {
+      if (answer !== undefined) return await enter(told, answer, ports);
+    } catch (error) {
+      if (error instanceof StartFailure) throw error;
+      reason = `waiting to join: ${(error as Error).message}`;
+      // A cluster that answers gives it its turn in the end.
+      if (isKvError(error)) giveUpAtMs = clock.monotonicMs() + joinTimeoutMs;
+    }
+    if (clock.monotonicMs() >= giveUpAtMs) {
+      throw new StartFailure(
+        'cluster',
+        `${flagOf(told)}: no cluster answers at ${addresses.join(', ')}: check the address and the credentials, or name this node in --peers too, to create one`,
+      );
+    }
+    if (reason !== said) logger.warn({ join: addresses.join() }, reason);
+    said = reason;
+    await new Promise<void>((resolve) => void timers.after(joinRetryMs, resolve));
+  }
+}
+
+/** Undefined: no member of any cluster answers there. */
+export async function describeAt(
+  address: string,
+  transport: NodeTransport,
+): Promise<DescribeResponse | undefined> {
+  const connection = transport.connect(address);
+  try {
+    return await connection.describe({}, { timeoutMs: connectTimeoutMs });
+  } catch {
+    return undefined;
+  } finally {
+    connection.close();
+  }
+}
+
+async function whereToLook(told: Told, ports: Ports): Promise<readonly string[]> {
+  if (told.join !== undefined) return [told.join];
+  if (told.peers !== undefined)
+    return told.peers.filter(({ id }) => id !== told.id).map(({ address }) => address);
+  // Nobody can know a port that is yet to be chosen.
+  if (told.port === 0) return [];
+  // Else a first server that lost its disk, started as always, would serve an empty store.
+  const { caller } = await listenFor(2 * timingOf(told).probeIntervalMs, told, ports);
+  return caller === undefined ? [] : [caller];
+}
+
+interface Answer {
+  readonly address: string;
+  readonly cluster: DescribeResponse;
+}
+
+/** That of the newest view. */
+async function askAll(addresses: readonly string[], transport: NodeTransport): Promise<Answer | undefined> {
+  const answers = await Promise.all(
+    addresses.map(async (address) => ({ address, cluster: await describeAt(address, transport) })),
+  );
+  return answers
+    .filter((answer): answer is Answer => answer.cluster !== undefined)
+    .sort((a, b) => b.cluster.epoch - a.cluster.epoch)[0];
+}
+
+async function enter(told: Told, { address: asked, cluster }: Answer, ports: Ports): Promise<FoundCluster> {
+  const { id, zone = '', weight = 0, replicationFactor = 0 } = told;
+  const partitions = cluster.partitions.length;
+  if ((told.partitions ?? partitions) !== partitions) {
+    throw new StartFailure(
+      'usage',
+      `--partitions is ${told.partitions} here and ${partitions} in the cluster of ${asked}, where it cannot change: leave it out`,
+    );
+  }
+  const peers = cluster.members.map((member) => ({ id: member.id, address: member.address }));
+  const known = peers.find((peer) => peer.id === id)?.address;
+  if (known !== undefined) await checkPlaceIsFree(told, known, ports);
+  const shape = { peers, partitions, replicationFactor: cluster.replicationFactor };
+  if (known !== undefined && cluster.epoch === 1 && clusterIdOf(shape) === cluster.clusterId)
+    return { kind: 'founded', shape };
+  const address = known ?? (await ownAddress(told, ports));
+  const connection = ports.transport.connect(asked);
+  try {
+    const joined = await connection.join(
+      { id, address, zone, weight, replicationFactor },
+      { timeoutMs: defaults.requestTimeoutMs },
+    );
+    return { kind: 'joined', ...joined, view: toView(joined.view) };
+  } catch (cause) {
+    if (!isKvError(cause) || hasCode(cause, 'unavailable') || hasCode(cause, 'closed')) throw cause;
+    throw new StartFailure(
+      'usage',
+      `${flagOf(told)}: the cluster of ${asked} refuses ${id}: ${(cause as Error).message}`,
+      { cause },
+    );
+  } finally {
+    connection.close();
+  }
+}
+
+/** A second process under one id would issue versions that are equal to the first one's. */
+async function checkPlaceIsFree(told: Told, address: string, { transport }: Ports): Promise<void> {
+  if ((await describeAt(address, transport)) === undefined) {
+    checkOwnAddress(told, { id: told.id, address });
+    return;
+  }
+  const isSamePort = told.port === undefined || told.port === parseEndpoint(address)?.port;
+  throw new StartFailure(
+    isSamePort ? 'address' : 'usage',
+    `--id: ${told.id} is in use by the member that answers at ${address}: choose another id`,
+  );
+}
+
+async function ownAddress(told: Told, ports: Ports): Promise<string> {
+  const listed = told.peers?.find(({ id }) => id === told.id)?.address;
+  checkOwnAddress(told, { id: told.id, address: listed ?? '' });
+  const { address } = await listenFor(
+    0,
+    { ...told, port: told.port ?? parseEndpoint(listed ?? told.advertise ?? '')?.port },
+    ports,
+  );
+  return listed ?? address;
+}
+
+function flagOf({ join }: Told): string {
+  return join === undefined ? '--peers' : '--join';
+}

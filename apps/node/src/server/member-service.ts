@@ -1,0 +1,75 @@
+/** What members ask of each other about the cluster itself: probes, purge rounds, votes, and the way in. */
+import { KvError } from '@kv/errors';
+import { memberOf } from '@kv/hlc';
+import type { PingRequest, ReplyHeader } from '@kv/proto/internal';
+
+import { fromJudgement, toDirectory } from '../messages/directory-messages.js';
+import { checkedHeader, checkedTimestamp, replyHeader } from '../messages/message-header.js';
+import { fromReport } from '../messages/reply-messages.js';
+import { fromHeartbeat, fromView, fromVotes, toView } from '../messages/view-messages.js';
+import type { NodeParts } from '../node-parts.js';
+import type { Clock } from '../ports.js';
+import type { ReplicaService } from '../transport.js';
+import type { ChangeRequests } from '../views/change-requests.js';
+
+export type MemberService = Pick<ReplicaService, 'ping' | 'round' | 'vote' | 'join'>;
+
+export function createMemberService(
+  parts: NodeParts,
+  { changes, clock }: { readonly changes: ChangeRequests; readonly clock: Clock },
+): MemberService {
+  const { header: options, identity, hlc, fence, membership, views, peers, epochs, changer } = parts;
+  const reply = (): ReplyHeader => replyHeader(options, { hlc, clock }, options.purgeFloor());
+  return {
+    ping: async (request) => {
+      if (isStray(parts, request)) await changer.dismiss({ reason: 'stray', message: strayMessage(request) });
+      const { epoch, from } = checkedHeader(request.header, options);
+      const { directory, address } = request;
+      if (epoch > views.view.epoch) void peers.catchUp(memberOf(from), epoch, address);
+      // That a disk takes nothing now is no reason to call this member dead: it only says nothing about the directory.
+      const judgement = directory && (await membership.judge(toDirectory(directory)).catch(() => undefined));
+      return {
+        header: reply(),
+        ...fromJudgement(judgement),
+        leadMs: Math.round(fence.leadMs()),
+        view: epoch < views.view.epoch ? fromView(views.view) : undefined,
+        heartbeat: fromHeartbeat(parts.heartbeat()),
+      };
+    },
+    round: async ({ header, floor, incarnations }) => {
+      if (checkedHeader(header, options).epoch !== views.view.epoch)
+        throw new KvError('wrong-epoch', 'a purge round is of one view');
+      const { purger } = epochs.current.background;
+      return fromReport(await purger.report({ floor: checkedTimestamp(floor), incarnations }), reply());
+    },
+    vote: async ({ header, ballot, value }) => {
+      const { epoch, from } = checkedHeader(header, options);
+      await peers.catchUp(memberOf(from), epoch);
+      const { isGranted, votes } = await changer.vote(epoch, { ballot, value: value && toView(value) });
+      return { header: reply(), isGranted, votes: fromVotes(votes) };
+    },
+    join: async (request) => {
+      const { view, hasLostDisk } = await changes.join(request);
+      return { clusterId: identity.clusterId, view: fromView(view), hasLostDisk };
+    },
+  };
+}
+
+/** Rule 22: it created a cluster, alone or never completed, while the one that it belongs to was out of reach. */
+function isStray(
+  { identity, header: own, views, membership }: NodeParts,
+  { header, calledId, wasAdmitted }: PingRequest,
+): boolean {
+  if (
+    header === undefined ||
+    own.clusterId.equals(header.clusterId) ||
+    calledId !== identity.id ||
+    !wasAdmitted
+  )
+    return false;
+  return views.view.nextNumber === 2 || !membership.wasAdmitted();
+}
+
+function strayMessage({ calledId, address }: PingRequest): string {
+  return `${calledId} is a member of the cluster of ${address}, and has created another in its place: move its data directory away, start it again, and save what it took meanwhile with kv recover --from DIR`;
+}

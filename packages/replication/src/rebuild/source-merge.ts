@@ -1,0 +1,154 @@
+/**
+ * Takes in all that one other owner holds of a partition.
+ *
+ * Where the source has purged further than this copy, what it lacks below its floor was deleted: there its records replace those here.
+ * Where it has purged less, its records below this copy's floor are passed over (rule 18).
+ */
+import type { Timestamp } from '@kv/hlc';
+import type { RecordView } from '@kv/storage';
+
+import type { ReplicaChannel } from '../messages/channel.js';
+import type { PartitionDigest, ReplyFacts } from '../messages/replies.js';
+import { evidenceOf } from '../quorum/evidence.js';
+import { incarnationOf } from '../quorum/incarnations.js';
+import { type Background, sameWords } from '../repair/background.js';
+import { comparePages } from '../repair/compare-pages.js';
+import { differencesWith, fetchRecords } from '../repair/differences.js';
+import type { DigestGatherer } from '../repair/digest-gatherer.js';
+import { bytesOf, fetchPage, nextAfter, type Page, takeIn } from '../repair/pages.js';
+
+export interface Source {
+  readonly partition: number;
+  readonly member: number;
+  /** With which the merge begins. */
+  readonly digest: PartitionDigest & { readonly kind: 'digest' };
+  readonly facts: ReplyFacts;
+}
+
+export interface MergeOptions {
+  readonly gatherer: DigestGatherer;
+  /** False: it is given up. */
+  readonly isWanted: () => boolean;
+  readonly counters: { recordsMerged: number; bytesMerged: number };
+}
+
+/** Steps return false when not everything came. */
+export class SourceMerge {
+  /** The source has purged further. */
+  readonly replaces: boolean;
+  readonly #source: Source;
+  readonly #background: Background;
+  readonly #options: MergeOptions;
+  readonly #countsFrom: number;
+
+  constructor(source: Source, background: Background, options: MergeOptions) {
+    const ownFloor = background.engine.purging.purgedBelow(source.partition);
+    this.replaces = source.digest.purgedBelow > ownFloor;
+    this.#countsFrom = source.digest.purgedBelow < ownFloor ? ownFloor : 0;
+    this.#source = source;
+    this.#background = background;
+    this.#options = options;
+  }
+
+  async run(): Promise<boolean> {
+    const { engine } = this.#background;
+    const { partition, member, digest, facts } = this.#source;
+    const replica = this.#background.replica(member);
+    if (replica === undefined) return false;
+    this.#adoptTime(facts.hlcTime);
+    if (!sameWords(digest.words, engine.digest(partition))) {
+      // A suspect answers no reads.
+      const isRead = await (digest.suspect ? this.#byPages() : this.#byLeaves(replica));
+      if (!isRead || !(await this.#isAsItBegan())) return false;
+    }
+    engine.purging.purge(partition, digest.purgedBelow);
+    return true;
+  }
+
+  async #byLeaves(replica: ReplicaChannel): Promise<boolean> {
+    for await (const difference of differencesWith(this.#background, replica, this.#source.partition)) {
+      if (difference === undefined) return this.#byPages();
+      if (!this.#counts(difference.reply)) return false;
+      // The source may have an older record of a key that is discarded.
+      const keys = [...difference.fetch, ...this.#discard(difference.send)];
+      for await (const fetched of fetchRecords(this.#background, replica, keys)) {
+        if (fetched === undefined || !this.#takeIn(fetched.records, fetched.reply)) return false;
+      }
+    }
+    return true;
+  }
+
+  async #byPages(): Promise<boolean> {
+    const { partition, member } = this.#source;
+    let after: Uint8Array | undefined;
+    do {
+      const page = await fetchPage(
+        this.#background,
+        { partition, member, after, rebuild: true },
+        this.#options.isWanted,
+      );
+      if (
+        page === undefined ||
+        !this.#counts(page) ||
+        (page.suspect === true && !this.#source.digest.suspect)
+      )
+        return false;
+      if (this.replaces) this.#discard(this.#missingFrom(page, after));
+      if (!this.#takeIn(page.records, page)) return false;
+      after = nextAfter(page);
+    } while (after !== undefined);
+    return true;
+  }
+
+  /** If it purged, or lost records, meanwhile, what it has shown says nothing of it any more. */
+  async #isAsItBegan(): Promise<boolean> {
+    const { partition, member, digest: before } = this.#source;
+    const answer = await this.#options.gatherer.digest(member, partition);
+    if (answer?.digest.kind !== 'digest' || !this.#counts(answer.facts)) return false;
+    return answer.digest.purgedBelow === before.purgedBelow && (before.suspect || !answer.digest.suspect);
+  }
+
+  #counts(reply: ReplyFacts): boolean {
+    const { member, facts } = this.#source;
+    return this.#options.isWanted() && incarnationOf(member, reply) === incarnationOf(member, facts);
+  }
+
+  #missingFrom(page: Page, after: Uint8Array | undefined): readonly RecordView[] {
+    const own = this.#background.engine.scanPartition(this.#source.partition, {
+      after,
+      through: nextAfter(page),
+    });
+    return comparePages(page, { records: Array.from(own, ({ record }) => record), more: false }).send;
+  }
+
+  /** Of the records that the source does not have, those below its floor, unless they were overwritten since. @returns their keys */
+  #discard(missing: readonly RecordView[]): Uint8Array[] {
+    if (!this.replaces) return [];
+    const { engine } = this.#background;
+    const { purgedBelow } = this.#source.digest;
+    const keys = missing
+      .map(({ key }) => key)
+      .filter((key) => (engine.peek(key)?.version.timestamp ?? Infinity) < purgedBelow);
+    for (const key of keys) engine.purging.discard(key);
+    return keys;
+  }
+
+  #takeIn(records: readonly RecordView[], reply: ReplyFacts): boolean {
+    const counting = records.filter(({ version }) => version.timestamp >= this.#countsFrom);
+    if (!this.#counts(reply) || !takeIn(this.#background, counting, evidenceOf(this.#source.member, reply)))
+      return false;
+    this.#adoptTime(reply.hlcTime);
+    this.#options.counters.recordsMerged += records.length;
+    this.#options.counters.bytesMerged += bytesOf(records);
+    return true;
+  }
+
+  /**
+   * Rule 16: what a reader called expired stays so, because a quorum merged its time. This copy may have lost that time with
+   * its records, and the sources know it. What the drift bound refuses no reader could have named either.
+   */
+  #adoptTime(time: Timestamp): void {
+    const { hlc } = this.#background;
+    if (hlc.admits(time)) hlc.receive(time);
+  }
+}

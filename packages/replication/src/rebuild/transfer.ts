@@ -1,0 +1,85 @@
+import { type Background, groupsOf, partitionsWhere } from '../repair/background.js';
+import { PartitionRebuild } from './partition-rebuild.js';
+import type { MergeOptions } from './source-merge.js';
+
+export interface TransferOptions extends Omit<MergeOptions, 'isWanted'> {
+  /** Between two passes, in milliseconds. */
+  readonly pauseMs: number;
+}
+
+/**
+ * Merges the partitions of which this member is a new owner, also those that it keeps (rule 20). It counts for one joint view, and
+ * nothing of its progress is stored: after a restart the copies are compared again, and only what differs moves.
+ *
+ * A standby does the same with all partitions, again and again.
+ */
+export class Transfer {
+  readonly #options: TransferOptions;
+  readonly #background: Background;
+  readonly #partitions: readonly number[];
+  /** Undefined while it does not run. Each start has a set of its own, by which its passes know that they are wanted. */
+  #left: Set<number> | undefined;
+  #cancelTimer: () => void = () => undefined;
+
+  constructor(options: TransferOptions, background: Background) {
+    const { placement, decisions, isStandby } = background;
+    const { self } = placement;
+    this.#options = options;
+    this.#background = background;
+    this.#partitions = partitionsWhere(background, (partition) => {
+      const joint = placement.joint?.(partition);
+      return (
+        isStandby ||
+        (joint?.next.includes(self) === true && decisions.merges({ isOld: joint.old.includes(self) }))
+      );
+    });
+  }
+
+  get partitionsLeft(): number {
+    return this.#left?.size ?? this.#partitions.length;
+  }
+
+  /** From the beginning, once this member counts: after a loss nothing is left of what it merged. */
+  start(): void {
+    this.stop();
+    this.#left = new Set(this.#partitions);
+    void this.#pass(this.#left);
+  }
+
+  stop(): void {
+    this.#left = undefined;
+    this.#cancelTimer();
+  }
+
+  /** Never rejects. */
+  async #pass(left: Set<number>): Promise<void> {
+    const { timers, logger, isStandby } = this.#background;
+    const isWanted = (): boolean => this.#left === left;
+    try {
+      for (const group of groupsOf([...left])) {
+        if (isWanted()) for (const partition of await this.#merge(group, isWanted)) left.delete(partition);
+      }
+    } catch (error) {
+      if (isWanted()) logger.warn({ err: error }, 'merged partitions could not be made durable');
+    }
+    if (!isWanted() || (left.size === 0 && !isStandby)) return;
+    this.#cancelTimer = timers.after(this.#options.pauseMs, () =>
+      isStandby ? this.start() : void this.#pass(left),
+    );
+  }
+
+  /** @returns those that are merged, durably */
+  async #merge(partitions: readonly number[], isWanted: () => boolean): Promise<number[]> {
+    const { engine, isStandby } = this.#background;
+    // Suspect ones are left to the rebuild first.
+    const sound = partitions.filter((partition) => !engine.suspectPartitions.has(partition));
+    const options = { ...this.#options, isWanted };
+    const areWhole = await Promise.all(
+      sound.map((partition) => new PartitionRebuild(partition, this.#background, options).run()),
+    );
+    await engine.durable(engine.appended);
+    // Nobody counts on a standby's copy, and what it discarded would cost a checkpoint each time.
+    if (!isStandby) await engine.purging.flush();
+    return sound.filter((_, index) => areWhole[index]);
+  }
+}

@@ -1,0 +1,84 @@
+/** The records in which another member's copy of a partition differs, found by leaves and fetched at the background's pace. */
+import { hashesOfPartition, type RecordView } from '@kv/storage';
+
+import { comparedBytesEach, comparedRecordsMax, fetchedRecordsMax, recordsPerLeaf } from '../limits.js';
+import type { ReplicaChannel } from '../messages/channel.js';
+import type { ReadAnswer, ReplyFacts } from '../messages/replies.js';
+import type { Evidence } from '../quorum/evidence.js';
+import { anyTime, type Background, ownEvidence } from './background.js';
+import { leafSums, reconcile } from './leaves.js';
+import { bytesOf } from './pages.js';
+
+export interface Difference {
+  /** Keys that are newer there, or absent here. */
+  readonly fetch: readonly Uint8Array[];
+  /** Records that are newer here, or absent there, … */
+  readonly send: readonly RecordView[];
+  /** … and when they were looked at. */
+  readonly evidence: Evidence;
+  readonly reply: ReplyFacts;
+}
+
+/** Range by range. Ends with undefined where the other copy has to be read whole: it has far more, or may not know leaves (rule 36). */
+export async function* differencesWith(
+  background: Background,
+  replica: ReplicaChannel,
+  partition: number,
+): AsyncGenerator<Difference | undefined, void> {
+  const { engine, membership, pacer, timeoutMs } = background;
+  let range = hashesOfPartition(partition, engine.partitions);
+  const compareNext = async (): Promise<{ bytes: number; result: Difference | undefined }> => {
+    const evidence = ownEvidence(background);
+    const { records, rest } = engine.readHashes(range, comparedRecordsMax);
+    const sums = leafSums(records, 1 + Math.floor(records.length / recordsPerLeaf));
+    const reply = await replica.compare({
+      first: range.first,
+      last: rest.first - 1,
+      sums,
+      deadlineMs: timeoutMs,
+    });
+    range = rest;
+    const result =
+      reply.kind === 'refused' ? undefined : { ...reconcile(reply, records, sums.length), evidence, reply };
+    return { bytes: records.length * comparedBytesEach, result };
+  };
+  while (range.first <= range.last) {
+    const difference = membership.areRulesShared() ? await pacer.run(compareNext) : undefined;
+    yield difference;
+    if (difference === undefined) return;
+  }
+}
+
+/** Message by message. Undefined: one was not answered. */
+export async function* fetchRecords(
+  background: Background,
+  replica: ReplicaChannel,
+  keys: readonly Uint8Array[],
+): AsyncGenerator<{ readonly records: readonly RecordView[]; readonly reply: ReplyFacts } | undefined, void> {
+  for (let first = 0; first < keys.length; first += fetchedRecordsMax) {
+    yield await background.pacer.run(async () => {
+      const answers = await read(background, replica, keys.slice(first, first + fetchedRecordsMax));
+      const replies = answers.filter((answer) => answer.kind === 'found' || answer.kind === 'absent');
+      const records = replies.flatMap((reply) => (reply.kind === 'found' ? reply.record : []));
+      const result = replies.length === answers.length ? { records, reply: replies[0]! } : undefined;
+      return { bytes: bytesOf(records), result };
+    });
+  }
+}
+
+function read(
+  { clock, timeoutMs }: Background,
+  replica: ReplicaChannel,
+  keys: readonly Uint8Array[],
+): Promise<ReadAnswer[]> {
+  const deadlineAtMs = clock.monotonicMs() + timeoutMs;
+  return new Promise((resolve) => {
+    replica.read(
+      { keys, at: anyTime, wantValues: true, deadlineAtMs, isAlone: true },
+      {
+        onAnswers: (_from, answers, first) =>
+          resolve(keys.map((_, index) => answers.answerAt(first + index))),
+      },
+    );
+  });
+}
