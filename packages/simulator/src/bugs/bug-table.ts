@@ -2,6 +2,7 @@ import { availabilityBugs } from './availability-bugs.js';
 import { clockBugs } from './clock-bugs.js';
 import type { DeliberateBug } from './deliberate-bug.js';
 import { durabilityBugs } from './durability-bugs.js';
+import { memberBugs } from './member-bugs.js';
 import { purgeBugs } from './purge-bugs.js';
 import { readBugs } from './read-bugs.js';
 import { rebuildBugs } from './rebuild-bugs.js';
@@ -18,6 +19,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...availabilityBugs,
   ...clockBugs,
   ...purgeBugs,
+  ...memberBugs,
 ];
 
 export function bugNamed(name: string): DeliberateBug | undefined {

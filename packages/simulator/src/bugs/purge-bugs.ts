@@ -1,6 +1,5 @@
 import { zeroTimestamp } from '@kv/hlc';
 import type { NodeComposition } from '@kv/node';
-import { type WriteAnswer, type WriteAnswers } from '@kv/replication';
 import type { Purging } from '@kv/storage';
 
 import type { DeliberateBug } from './deliberate-bug.js';
@@ -9,15 +8,6 @@ import { answering, changed, deciding, replicaOver, storing } from './seams.js';
 /** The engine purges differently. */
 function purgingSo(change: (sound: Purging) => Partial<Purging>): () => NodeComposition {
   return storing(({ purging }) => ({ purging: changed(purging, change(purging)) }));
-}
-
-function withFloorAsNewer(answers: WriteAnswers): WriteAnswers {
-  const answerAt = (index: number): WriteAnswer => {
-    const answer = answers.answerAt(index);
-    if (answer.kind !== 'below-floor') return answer;
-    return { ...answer, kind: 'newer', version: { timestamp: answer.purgeFloor, node: 0 } };
-  };
-  return changed(answers, { answerAt });
 }
 
 /** Mistakes in how deleted and expired records are freed. */
@@ -67,17 +57,6 @@ export const purgeBugs: readonly DeliberateBug[] = [
         },
       };
     }),
-  },
-  {
-    name: 'floor-acknowledges',
-    breaks:
-      'a refusal by the floor is told as `newer`, which acknowledges second rounds and reserved versions',
-    rule: '18',
-    checker: 'durable',
-    profile: 'late-for-purge',
-    composition: answering((_ports, sound) => ({
-      writeBatch: (batch) => sound.writeBatch(batch).then(withFloorAsNewer),
-    })),
   },
   {
     name: 'old-evidence-accepted',

@@ -49,6 +49,13 @@ export const faultKinds = {
   'staged-long-absence': { weight: 0, durationMsMax: 0 },
   'staged-late-requests': { weight: 0, durationMsMax: 0 },
   'staged-late-write-back': { weight: 0, durationMsMax: 0 },
+  // Changes of the members, where there are spare machines.
+  'staged-join': { weight: 0, durationMsMax: 0 },
+  'staged-leave': { weight: 0, durationMsMax: 0 },
+  'staged-replace': { weight: 0, durationMsMax: 0 },
+  'staged-factor': { weight: 0, durationMsMax: 0 },
+  'staged-two-operators': { weight: 0, durationMsMax: 0 },
+  'staged-lost-newcomers': { weight: 0, durationMsMax: 0 },
   // One node at a time, and only where nothing else goes wrong: no operation may fail then.
   'staged-rolling-restart': { weight: 0, durationMsMax: 0 },
   'staged-slow-link': { weight: 0, durationMsMax: 0 },

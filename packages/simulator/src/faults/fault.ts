@@ -1,3 +1,4 @@
+import type { View } from '@kv/membership';
 import type { SeededRandom } from '@kv/testing';
 
 import type { SimulatedClient } from '../history/simulated-client.js';
@@ -21,7 +22,12 @@ export interface FaultSurroundings {
    */
   mayLoseData(machine: Machine): boolean;
   /** Told when the clocks of a majority are set ahead: what the cluster stores may be as far ahead from then on. */
-  readonly evidence: { clocksSetAhead(byMs: number): void };
+  readonly evidence: {
+    clocksSetAhead(byMs: number): void;
+    readonly views: { readonly newest: View | undefined };
+  };
+  /** The cluster may have fewer than three copies at times, and no disk loses anything. */
+  readonly hasSingleCopies: boolean;
   /** Clients hurry for so long. */
   burst(forMs: number, call?: BurstCall): void;
 }

@@ -12,6 +12,8 @@ import type { Answered } from '../network/serve.js';
 import type { EvidenceCheckerName, RunViolation } from '../runner/run-violation.js';
 import { epochMs } from '../world/simulated-clock.js';
 import type { World } from '../world/world.js';
+import { PurgeWatch } from './purge-watch.js';
+import { ViewWatch } from './view-watch.js';
 
 export interface EvidenceOptions {
   readonly replicationFactor: number;
@@ -63,6 +65,8 @@ export class EvidenceCollector {
   #aheadMsMax = aheadMsMax;
   /** All of them. */
   machines: readonly Machine[] = [];
+  readonly purges: PurgeWatch = new PurgeWatch(this);
+  readonly views: ViewWatch = new ViewWatch(this, this.purges);
 
   constructor(
     options: EvidenceOptions,
@@ -113,6 +117,7 @@ export class EvidenceCollector {
 
   /** A coordinator answered a request. */
   readonly answered = ({ method, request, response, error }: Answered): void => {
+    if (method === 'kv.ReplicaWrite') this.#answeredByOne(request as ReplicaWriteRequest, error);
     if (method !== 'kv.Put' && method !== 'kv.Delete') return;
     if (response === undefined) this.#failed(request as PutRequest | DeleteRequest | undefined, error);
     else this.#acknowledged(request as PutRequest | DeleteRequest, response as PutResponse);
@@ -131,6 +136,13 @@ export class EvidenceCollector {
     for (const { write, key, version } of this.#denied) {
       if (!this.#appended.has(nameOf(key, version))) write.disown([version]);
     }
+  }
+
+  #answeredByOne({ key, operationId, version }: ReplicaWriteRequest, error: unknown): void {
+    const write = this.#writes.get(hex(operationId))?.write;
+    if (write === undefined || version === undefined || !isKvError(error) || error.outcome !== 'not-applied')
+      return;
+    this.#denied.push({ write, key: latin1(key), version });
   }
 
   #failed(request: PutRequest | DeleteRequest | undefined, error: unknown): void {
@@ -155,7 +167,10 @@ export class EvidenceCollector {
     write.stamped(version);
     if (!this.#options.judgesDurability) return;
     const name = latin1(key);
+    if (consistency !== ConsistencyLevel.ONE) this.views.acknowledged(name, version as StoredVersion);
     const partition = partitionOfHash(hashKey(key), this.#options.partitions);
+    // An answer may be later than the purge after which disks have forgotten it.
+    if (this.purges.isGone(name, version as StoredVersion)) return;
     const holders = this.machines.filter((machine) => {
       const isDoubtful = machine.isDoubtfulIn(partition);
       return machine.disk.durable.holds(name, version as StoredVersion, { isDoubtful });
@@ -178,7 +193,7 @@ export class EvidenceCollector {
   }
 
   #required(level: ConsistencyLevel): number {
-    const { replicationFactor } = this.#options;
+    const replicationFactor = Math.min(this.#options.replicationFactor, this.views.copiesLeast);
     if (level === ConsistencyLevel.ONE) return 1;
     return level === ConsistencyLevel.ALL ? replicationFactor : Math.floor(replicationFactor / 2) + 1;
   }

@@ -14,8 +14,7 @@ interface Held {
   readonly isDead: boolean;
 }
 
-interface WatchPorts {
-  /** Index + 1 = member number. */
+export interface WatchPorts {
   readonly machines: readonly Machine[];
   object(checker: EvidenceCheckerName, key: string | undefined, message: string): void;
 }
@@ -28,8 +27,8 @@ export class PurgeWatch {
   /** Deletes and expired puts that were proved to be free to go. */
   purged = 0;
   readonly #ports: WatchPorts;
-  /** By `member@floor`: what it held below the floor when it entered. */
-  readonly #entries = new Map<string, readonly Held[]>();
+  /** By `member@floor`: what it held below the floor when it entered, which it does again if it failed or lost its disk. */
+  readonly #entries = new Map<string, (readonly Held[])[]>();
   /** By member: the highest floor at which a proof relied on it. */
   readonly #promised = new Map<number, Timestamp>();
   /** By key: the newest version that was purged. */
@@ -39,35 +38,49 @@ export class PurgeWatch {
     this.#ports = ports;
   }
 
-  observerOf(member: number): NonNullable<NodeComposition['observer']> {
+  observerOf(machine: Machine): NonNullable<NodeComposition['observer']> {
     return {
-      opened: ({ engine }) => this.#keepsPromise(member, engine.purging.floor, 'starts with a floor'),
+      opened: ({ engine }) => this.#keepsPromise(machine, engine.purging.floor, 'starts with a floor'),
       entering: (floor) => {
-        const { engine } = this.#machine(member);
-        if (engine !== undefined) this.#entries.set(`${member}@${floor}`, heldBelow(floor, engine));
+        const { engine } = machine;
+        const name = `${machine.member}@${floor}`;
+        if (engine !== undefined)
+          this.#entries.set(name, [...(this.#entries.get(name) ?? []), heldBelow(floor, engine)]);
       },
       proved: ({ partition, floor, witnesses }) => this.#proved(partition, floor, witnesses),
-      leavingOut: (absent) => (this.#machine(absent).wasLeftOut = true),
+      leavingOut: (absent) => {
+        for (const other of this.#ports.machines) other.wasLeftOut ||= other.member === absent;
+      },
       applied: ({ record, repair }) => {
-        if (!repair) this.#keepsPromise(member, record.version.timestamp, 'stores a write');
-        // One that was left out takes anything until it hears of it, and is judged in the end.
-        if (!this.#machine(member).wasLeftOut) this.#staysGone(member, record);
+        if (!repair) this.#keepsPromise(machine, record.version.timestamp, 'stores a write');
+        // One that was left out takes anything until it hears of it, as does a standby, and is judged in the end.
+        if (!machine.wasLeftOut && machine.isOwner) this.#staysGone(machine, record);
       },
     };
   }
 
+  /** Whether no replica needs to hold this version any more. */
+  isGone(key: string, version: Version): boolean {
+    const gone = this.#gone.get(key);
+    return gone !== undefined && compareVersions(version, gone) <= 0;
+  }
+
   /** Once all is well again. */
   judgeEnd(): void {
-    for (const [index, { engine }] of this.#ports.machines.entries()) {
-      for (const record of engine === undefined ? [] : recordsOf(engine)) this.#staysGone(index + 1, record);
+    for (const machine of this.#ports.machines) {
+      const { engine } = machine;
+      for (const record of engine === undefined ? [] : recordsOf(engine)) this.#staysGone(machine, record);
     }
   }
 
   #proved(partition: number, floor: Timestamp, witnesses: readonly number[]): void {
-    const copies = witnesses.map((member) =>
-      (this.#entries.get(`${member}@${floor}`) ?? []).filter((held) => held.partition === partition),
+    const [first = [], ...others] = witnesses.map((member) =>
+      (this.#entries.get(`${member}@${floor}`) ?? []).map((entry) =>
+        entry.filter((held) => held.partition === partition),
+      ),
     );
-    if (new Set(copies.map(textOf)).size > 1) {
+    const common = first.find((copy) => others.every((copies) => copies.map(textOf).includes(textOf(copy))));
+    if (common === undefined) {
       this.#ports.object(
         'purge-proof',
         undefined,
@@ -76,7 +89,7 @@ export class PurgeWatch {
     }
     for (const member of witnesses)
       if (floor > (this.#promised.get(member) ?? 0)) this.#promised.set(member, floor);
-    for (const { key, version, isDead } of copies.flat()) {
+    for (const { key, version, isDead } of common ?? [first, ...others].flat(2)) {
       const before = this.#gone.get(key);
       if (!isDead || (before !== undefined && compareVersions(version, before) <= 0)) continue;
       this.#gone.set(key, version);
@@ -84,13 +97,13 @@ export class PurgeWatch {
     }
   }
 
-  #keepsPromise(member: number, timestamp: Timestamp, deed: string): void {
-    const { id, everLostData } = this.#machine(member);
+  #keepsPromise(machine: Machine, timestamp: Timestamp, deed: string): void {
+    const { id, member, everLostData } = machine;
     if (everLostData || timestamp >= (this.#promised.get(member) ?? 0)) return;
     this.#ports.object('purge-proof', undefined, `${id} ${deed} below what it promised`);
   }
 
-  #staysGone(member: number, record: RecordView): void {
+  #staysGone(machine: Machine, record: RecordView): void {
     const key = latin1(record.key);
     const gone = this.#gone.get(key);
     if (
@@ -100,13 +113,8 @@ export class PurgeWatch {
       compareVersions(record.version, gone) >= 0
     )
       return;
-    const machine = this.#machine(member);
     if (machine.isServing && !machine.isDoubtful)
       this.#ports.object('resurrection', key, `${machine.id} holds a value whose delete was purged`);
-  }
-
-  #machine(member: number): Machine {
-    return this.#ports.machines[member - 1]!;
   }
 }
 

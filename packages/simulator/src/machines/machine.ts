@@ -1,5 +1,6 @@
 import { hasCode } from '@kv/errors';
 import type { HybridLogicalClock } from '@kv/hlc';
+import { ownerLists, type View } from '@kv/membership';
 import {
   createNode,
   defaults,
@@ -27,6 +28,8 @@ export interface MachineOptions {
   /** `host:port` */
   readonly host: string;
   readonly node: NodeOptions;
+  /** Where it looks for the cluster if it is no founder, or none any more. */
+  readonly others?: NodeOptions['peers'];
   readonly clock: ClockSetting;
 }
 
@@ -38,7 +41,7 @@ export interface MachinePorts {
   readonly onAppended: (record: FoundRecord) => void;
   readonly onAnswered: (answered: Answered) => void;
   /** For each start anew. */
-  readonly composition: () => NodeComposition;
+  readonly composition: (machine: Machine) => NodeComposition;
   readonly disksLie: boolean;
 }
 
@@ -60,13 +63,18 @@ export class Machine {
   readonly startFailures: unknown[] = [];
   /** The others purged without it, at some time. */
   wasLeftOut = false;
+  /** Its number, and the newest view that it adopted, once a node has told. */
+  member = 0;
+  view: View | undefined;
+  /** It is no member, and is not started before `join`. */
+  isSpare: boolean;
+  #nodeOptions: NodeOptions;
   readonly #options: MachineOptions;
   readonly #ports: MachinePorts;
   #process: SimulatedProcess | undefined;
   #node: Node | undefined;
   #engine: StorageEngine | undefined;
   #hlc: HybridLogicalClock | undefined;
-  #owners: ((partition: number) => readonly number[]) | undefined;
   /** Since its disk lost data: what was its incarnation until then. */
   #doubtfulSince: number | undefined;
   #everLostData = false;
@@ -83,6 +91,8 @@ export class Machine {
     this.#options = options;
     this.#ports = ports;
     this.id = options.id;
+    this.#nodeOptions = options.node;
+    this.isSpare = options.node.peers?.some(({ id }) => id === options.id) === false;
     this.host = options.host;
     this.clock = new SimulatedClock(ports.world, options.clock);
     this.disk = new SimulatedDisk(ports);
@@ -115,9 +125,13 @@ export class Machine {
     return (this.#options.node.probeIntervalMs ?? defaults.probeIntervalMs) + memberMemoryIntervalMs;
   }
 
-  /** Member numbers of a partition's owners, once a node has told. */
-  get owners(): ((partition: number) => readonly number[]) | undefined {
-    return this.#owners;
+  /** Of any partition, as far as it knows. */
+  get isOwner(): boolean {
+    return this.view?.layout.members.includes(this.member) === true;
+  }
+
+  owns(partition: number): boolean {
+    return this.view !== undefined && ownerLists(this.view.layout)[partition]!.includes(this.member);
   }
 
   /** Whether what it told is on its disk: then a loss of power takes nothing back. */
@@ -170,7 +184,7 @@ export class Machine {
 
   start(): void {
     this.#isHeldDown = false;
-    if (this.process !== undefined) return;
+    if (this.process !== undefined || this.isSpare) return;
     const { world, network } = this.#ports;
     this.#runs += 1;
     network.setPower(this.host, true);
@@ -182,13 +196,22 @@ export class Machine {
     this.#note('starts');
     // As event of the process, so that whatever it throws is found.
     world.after(0, { process, label: labels.world }, () => {
-      createNode(this.#options.node, this.#nodePorts(process), this.#composition(process)).then(
+      createNode(this.#nodeOptions, this.#nodePorts(process), this.#composition(process)).then(
         (node) => {
           if (process.isAlive) this.#node = node;
+          void node.dismissed().then(() => this.#retire(process));
         },
         (error: unknown) => this.#startFailed(process, error),
       );
     });
+  }
+
+  /** A spare machine is started with an empty disk, and asks the others to let it in. */
+  join(): void {
+    this.#nodeOptions = { ...this.#options.node, peers: this.#options.others, replicationFactor: undefined };
+    this.isSpare = false;
+    this.disk.wipe();
+    this.start();
   }
 
   /** The process dies at once (kill -9). */
@@ -242,8 +265,19 @@ export class Machine {
     return true;
   }
 
+  #retire(process: SimulatedProcess): void {
+    if (!process.isAlive) return;
+    this.isSpare = true;
+    this.#doubtfulSince = undefined;
+    void this.kill();
+  }
+
   #startFailed(process: SimulatedProcess, error: unknown): void {
     if (!process.isAlive) return;
+    if (String(error).includes('was removed')) {
+      this.#retire(process);
+      return;
+    }
     this.startFailures.push(error);
     this.#note(`cannot start: ${String(error)}`);
     // A directory that does not even say what is in it cannot be repaired: an operator puts in a new disk.
@@ -268,16 +302,21 @@ export class Machine {
   }
 
   #composition(process: SimulatedProcess): NodeComposition {
-    const composition = this.#ports.composition();
+    const composition = this.#ports.composition(this);
     return {
       ...composition,
       observer: {
         ...composition.observer,
+        adopted: (view) => {
+          if (!process.isAlive) return;
+          this.view = view;
+          composition.observer?.adopted?.(view);
+        },
         opened: (event) => {
           if (process.isAlive) {
             this.#engine = event.engine;
             this.#hlc = event.hlc;
-            this.#owners = (partition) => event.placement.owners(partition);
+            this.member = event.placement.self;
           }
           composition.observer?.opened?.(event);
         },
@@ -312,4 +351,8 @@ export class Machine {
     world.trace.text(what);
     world.trace.line(world.nowMs, this.id, () => what);
   }
+}
+
+export function inUse(machines: readonly Machine[]): Machine[] {
+  return machines.filter(({ isSpare }) => !isSpare);
 }

@@ -4,7 +4,6 @@ import { createHistoryRecorder, type HistoryRecorder } from '@kv/testing/checker
 
 import type { DeliberateBug } from '../bugs/deliberate-bug.js';
 import { EvidenceCollector } from '../history/evidence.js';
-import { PurgeWatch } from '../history/purge-watch.js';
 import { SimulatedClient } from '../history/simulated-client.js';
 import { Network } from '../network/network.js';
 import type { ClientPlan, Plan } from '../plan/plan.js';
@@ -27,7 +26,6 @@ export interface SimulatedCluster {
   readonly clients: readonly SimulatedClient[];
   readonly recorder: HistoryRecorder;
   readonly evidence: EvidenceCollector;
-  readonly purges: PurgeWatch;
   /** For faults. */
   readonly random: SeededRandom;
 }
@@ -48,7 +46,6 @@ export function createSimulatedCluster(
     { ...cluster, judgesDurability: cluster.durability === 'always' },
     { recorder, world },
   );
-  const purges = new PurgeWatch(evidence);
   const peers = Array.from({ length: cluster.nodes }, (_, index) => {
     const id = String.fromCharCode(97 + index);
     return { id, address: `${id}:1` };
@@ -58,7 +55,8 @@ export function createSimulatedCluster(
       new Machine(
         {
           ...{ id, host: address },
-          node: nodeOptions(plan, id, peers),
+          node: nodeOptions(plan, id, peers.slice(0, cluster.founders)),
+          others: peers.filter((peer) => peer.id !== id),
           clock: { skewMs: cluster.skewsMs[index]!, rate: cluster.rates[index]! },
         },
         {
@@ -66,10 +64,14 @@ export function createSimulatedCluster(
           random: randomOf(100 + index),
           onAppended: evidence.appended,
           onAnswered: evidence.answered,
-          composition: (): NodeComposition => ({
+          composition: (machine): NodeComposition => ({
             ...bug?.composition(),
             remainderBytesMax: cluster.purging === 'without-absent' ? 0 : undefined,
-            observer: { ...purges.observerOf(index + 1), sending: (event) => evidence.sending(event) },
+            observer: {
+              ...evidence.purges.observerOf(machine),
+              adopted: (view) => evidence.views.adopted(machine, view),
+              sending: (event) => evidence.sending(event),
+            },
           }),
           disksLie: bug?.disksLie === true,
         },
@@ -84,7 +86,7 @@ export function createSimulatedCluster(
         { world, network, recorder, evidence, random: randomOf(200 + number) },
       ),
   );
-  return { network, machines, clients, recorder, evidence, purges, random: randomOf(2) };
+  return { network, machines, clients, recorder, evidence, random: randomOf(2) };
 }
 
 function endpointsOf({ endpoint }: ClientPlan, all: readonly string[]): readonly string[] {
@@ -109,7 +111,9 @@ function nodeOptions(
     requestTimeoutMs: cluster.requestTimeoutMs,
     memoryBytesMax,
     antiEntropyIntervalMs,
+    changeNoQuorumMs: 2_000,
+    changeNoProgressMs: 4_000,
     ...(cluster.purging === 'never' ? noPurging : quickPurging),
-    probeIntervalMs: cluster.nodes > 5 ? 2_000 : 1_000,
+    probeIntervalMs: (cluster.founders ?? cluster.nodes) > 5 ? 2_000 : 1_000,
   };
 }

@@ -20,12 +20,20 @@ export function profileOf(seed: number): ProfileName {
 }
 
 /** Some of so many seeds have a profile of their own, by what is left of them; the others lean to what they draw. */
-const fixedEvery = 16;
+const fixedEvery = 32;
 const fixedProfiles: Readonly<Partial<Record<number, ProfileName>>> = {
   0: 'majority-clocks',
   4: 'purging',
   8: 'available',
+  9: 'members',
   13: 'late-for-purge',
+  15: 'growth',
+  16: 'majority-clocks',
+  19: 'members',
+  20: 'purging',
+  22: 'newcomers',
+  24: 'available',
+  29: 'late-for-purge',
 };
 const drawnProfiles = profileNames.filter((name) => !Object.values(fixedProfiles).includes(name));
 
@@ -73,7 +81,8 @@ function drawCluster(
   const skewsMs = profile.hasWideSkews === true ? [100, 240, 240] : [10, 100, 240];
   return {
     nodes,
-    replicationFactor: nodes >= 5 && random.float() < 0.25 ? 5 : Math.min(3, nodes),
+    founders: profile.founders,
+    replicationFactor: (profile.founders ?? nodes) >= 5 && random.float() < 0.25 ? 5 : Math.min(3, nodes),
     partitions: 16,
     durability: random.pick(profile.durabilities ?? ['always']),
     snapshotIntervalMs: random.float() < 0.7 ? 2_000 + random.below(15_000) : 0,

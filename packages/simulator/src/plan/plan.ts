@@ -18,6 +18,8 @@ export interface Plan {
 
 export interface ClusterPlan {
   readonly nodes: number;
+  /** So many of them create the cluster, the others are spare. Default: all. */
+  readonly founders?: number | undefined;
   readonly replicationFactor: number;
   readonly partitions: number;
   readonly durability: Durability;

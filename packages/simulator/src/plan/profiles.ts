@@ -29,6 +29,8 @@ export interface Profile {
   readonly isAvailable?: boolean;
   /** Instead of three nodes most of the time. */
   readonly nodes?: readonly number[];
+  /** Instead of all of them. */
+  readonly founders?: number;
   /** Each client asks one node only, and each node has its clients. */
   readonly isBound?: boolean;
   /** Operations that a client runs side by side, at least. */
@@ -45,6 +47,14 @@ export interface Profile {
   /** No time-out is shorter than the default. */
   readonly waitsLong?: boolean;
 }
+
+const changes = [
+  'staged-join',
+  'staged-leave',
+  'staged-replace',
+  'staged-factor',
+  'staged-two-operators',
+] as const;
 
 export const profiles = {
   mixed: { faults: {} },
@@ -170,9 +180,30 @@ export const profiles = {
     isBound: true,
     waitsLong: true,
     sequencesLeast: 3,
+    linearizableShare: 0.4,
     scanShare: 0.03,
     stagesLong: true,
     staged: ['staged-late-requests', 'staged-late-write-back'],
+  },
+  members: {
+    faults: { disk: 2 },
+    nodes: [5, 6],
+    founders: 3,
+    coldShare: 0.25,
+    scanShare: 0.02,
+    staged: changes,
+  },
+  /** From one node on, and with fewer than three copies at times. */
+  growth: { faults: {}, nodes: [4, 5], founders: 1, coldShare: 0.25, scanShare: 0.02, staged: changes },
+  newcomers: {
+    faults: {},
+    nodes: [5],
+    founders: 1,
+    isAvailable: true,
+    waitsLong: true,
+    purging: 'with-all',
+    stagesLong: true,
+    staged: ['staged-lost-newcomers'],
   },
   available: {
     faults: {},

@@ -3,7 +3,7 @@ import { compareVersions } from '@kv/hlc';
 import { headOf } from '@kv/storage';
 
 import { hex, latin1 } from '../disk/record-scan.js';
-import type { Machine } from '../machines/machine.js';
+import { inUse, type Machine } from '../machines/machine.js';
 import type { Plan } from '../plan/plan.js';
 
 export interface FinalStates {
@@ -19,13 +19,13 @@ export function finalStates(plan: Plan, machines: readonly Machine[]): FinalStat
   const differing = new Set<number>();
   for (let partition = 0; partition < plan.cluster.partitions; partition += 1) {
     const digests = new Set<string>();
-    for (const [index, machine] of machines.entries()) {
-      if (machine.engine === undefined || machine.owners === undefined) return undefined;
-      if (!machine.owners(partition).includes(index + 1)) continue;
+    for (const machine of inUse(machines)) {
+      if (machine.engine === undefined) return undefined;
+      if (!machine.owns(partition)) continue;
       const records = recordsOf(machine, partition);
       const digest = digestOf(records);
       digests.add(digest);
-      states.push({ partition, replica: index + 1, digest, records: records.map(({ final }) => final) });
+      states.push({ partition, replica: machine.member, digest, records: records.map(({ final }) => final) });
     }
     if (digests.size > 1) differing.add(partition);
   }

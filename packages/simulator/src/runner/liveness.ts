@@ -1,5 +1,7 @@
+import { isStandby } from '@kv/membership';
 import type { Level } from '@kv/testing/checkers';
 
+import { inUse } from '../machines/machine.js';
 import type { SimulatedCluster } from '../machines/simulated-cluster.js';
 import { isCold, type Plan, type PlannedOperation } from '../plan/plan.js';
 import type { World } from '../world/world.js';
@@ -41,21 +43,33 @@ export async function runLiveness(plan: Plan, run: LivenessRun): Promise<RunViol
     }),
   );
   const areEqual = (): boolean =>
-    machines.every(({ isServing, isDoubtful }) => isServing && !isDoubtful) &&
+    inUse(machines).every(({ isServing, isDoubtful }) => isServing && !isDoubtful) &&
     finalStates(plan, machines)?.isEqual === true;
   const isPurged = (): boolean =>
-    plan.cluster.purging === 'never' || machines.every(({ engine }) => engine?.purging.remainderBytes === 0);
+    plan.cluster.purging === 'never' ||
+    inUse(machines).every(({ engine, isOwner }) => !isOwner || engine?.purging.remainderBytes === 0);
   const withinMs = healedMs + convergenceMs - world.nowMs;
-  await waitUntil(() => isPurged() && areEqual(), { withinMs, world });
+  await waitUntil(() => isSettled(run) && isPurged() && areEqual(), { withinMs, world });
   const states = finalStates(plan, machines);
   for (const state of states?.states ?? []) recorder.final(state);
   if (!areEqual()) problems.push(notConverged(run, states?.differing ?? []));
-  else if (!isPurged()) {
-    const message = `tombstones are left ${convergenceMs} ms after the last fault`;
+  else if (!isSettled(run) || !isPurged()) {
+    const message = `${isSettled(run) ? 'tombstones are left' : 'a change is under way'} ${convergenceMs} ms after the last fault`;
     problems.push({ checker: 'liveness', message, key: undefined, operations: [] });
   }
-  run.purges.judgeEnd();
+  run.evidence.purges.judgeEnd();
   return problems;
+}
+
+/** Every change has come to its end, and all know of it. */
+function isSettled({ machines, evidence }: LivenessRun): boolean {
+  const newest = evidence.views.newest!;
+  return (
+    newest.next === undefined &&
+    inUse(machines).every(
+      ({ view, isOwner, member }) => view?.epoch === newest.epoch && (isOwner || isStandby(newest, member)),
+    )
+  );
 }
 
 /** A key that was used at LINEARIZABLE alone stays so: only then is it promised to be a register. */
@@ -84,7 +98,7 @@ function livenessOperations(
 }
 
 function notConverged({ machines }: LivenessRun, differing: readonly number[]): RunViolation {
-  const notServing = machines
+  const notServing = inUse(machines)
     .filter(({ isServing }) => !isServing)
     .map(({ id, readyInMs }) => (readyInMs > 0 ? `${id} (its clock is ready in ${readyInMs} ms)` : id));
   const doubtful = machines.filter(({ isDoubtful }) => isDoubtful).map(({ id }) => id);

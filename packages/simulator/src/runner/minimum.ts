@@ -9,6 +9,8 @@ export const minimum = {
   operations: 1_000_000,
   /** Of runs that purge. */
   deletes: 100_000,
+  /** Of members or factor. */
+  changes: 300,
   faults: 14_000,
   faultKinds: 20,
 } as const;

@@ -16,10 +16,15 @@ export interface FaultsRun extends SimulatedCluster {
 /** Inflicts the faults of a plan in their time, counted from now. `stop` ends all that still last. */
 export function runFaults(plan: Plan, run: FaultsRun): { stop(): Promise<void> } {
   const { world, faultsByKind, machines, bursts } = run;
+  const hasSingleCopies = plan.cluster.founders === 1;
   const surroundings: FaultSurroundings = {
     ...run,
+    hasSingleCopies,
     burst: (forMs, call) => bursts.call(forMs, call),
-    mayLoseData: (machine) => machines.every((other) => other === machine || !other.isDoubtful),
+    mayLoseData: (machine) =>
+      !machine.isSpare &&
+      !hasSingleCopies &&
+      machines.every((other) => other === machine || !other.isDoubtful),
   };
   const lasting = new Set<Undo>();
   /** Some take their time to begin. */

@@ -29,6 +29,8 @@ export interface RunResult {
   readonly figures: HistoryFigures;
   /** Deletes and expired puts. */
   readonly purged: number;
+  /** Of members or factor, that moved partitions. */
+  readonly changes: number;
   readonly faultsByKind: Readonly<Partial<Record<FaultKind, number>>>;
   readonly traceHash: string;
   readonly events: number;
@@ -49,7 +51,8 @@ export async function runPlan(plan: Plan, options: RunOptions = {}): Promise<Run
     verdict,
     history,
     figures: measureHistory(history),
-    purged: cluster.purges.purged,
+    purged: cluster.evidence.purges.purged,
+    changes: cluster.evidence.views.changes,
     faultsByKind,
     traceHash: world.trace.hash,
     events: world.events,

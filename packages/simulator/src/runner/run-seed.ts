@@ -24,6 +24,8 @@ export interface SeedReport {
   readonly deletes: number;
   /** Deletes and expired puts that were purged before something replaced them. */
   readonly purged: number;
+  /** Of members or factor, that moved partitions. */
+  readonly changes: number;
   readonly faultsByKind: Readonly<Partial<Record<FaultKind, number>>>;
   readonly violationsByChecker: Readonly<Partial<Record<RunCheckerName, number>>>;
   /** The first few. */
@@ -59,6 +61,7 @@ export async function runSeed(seed: number, options: SeedOptions): Promise<SeedR
         ? result.history.operations.filter(({ kind }) => kind === 'delete').length
         : 0,
     purged: result.purged,
+    changes: result.changes,
     faultsByKind: result.faultsByKind,
     violationsByChecker: countByChecker(violations),
     violations: firstOfEach(violations),

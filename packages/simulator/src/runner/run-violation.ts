@@ -16,8 +16,10 @@ export type RunCheckerName =
  * - `drift`: no timestamp from far ahead
  * - `purge-proof`: owners were equal when they promised a floor, and keep the promise
  * - `resurrection`: no replica that counts holds a value whose delete was purged
+ * - `views`: one view for each epoch, one change at a time, no number twice, no member back in an older epoch
+ * - `transfer`: after a change no majority of a key's owners lacks an acknowledged write
  */
-export type EvidenceCheckerName = 'rounds' | 'drift' | 'purge-proof' | 'resurrection';
+export type EvidenceCheckerName = 'rounds' | 'drift' | 'purge-proof' | 'resurrection' | 'views' | 'transfer';
 
 export interface RunViolation {
   readonly checker: RunCheckerName;

@@ -31,7 +31,7 @@ function reporting(bySeed: Readonly<Record<number, Judged>>, tasks: SeedTask[] =
 describe('the search for a seed that shows a bug', () => {
   it('begins with the stored one, then tries those of its profile, then all others, each once', async () => {
     const tasks: SeedTask[] = [];
-    const { seed, tried } = await searchBug(bug, reporting({}, tasks), { triesMax: 1_000 });
+    const { seed, tried } = await searchBug(bug, reporting({}, tasks), { triesMax: 200 });
     expect([seed, tried]).toEqual([undefined, 200]);
     const seeds = tasks.map((task) => task.seed);
     expect(seeds[0]).toBe(bugSeeds[bug.name]);

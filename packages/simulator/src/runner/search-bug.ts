@@ -1,6 +1,7 @@
 import { bugSeeds } from '../bugs/bug-seeds.js';
 import type { DeliberateBug } from '../bugs/deliberate-bug.js';
 import { profileOf } from '../plan/draw-plan.js';
+import { seedsOfFullRun } from './minimum.js';
 import type { SeedReport } from './run-seed.js';
 import type { SeedTask } from './worker.adapter.js';
 
@@ -13,7 +14,7 @@ export interface BugVerdict {
   readonly tried: number;
 }
 
-/** A bug that none of the first so many seeds shows is missed. */
+/** A bug that none of so many seeds shows is missed. */
 export const bugSeedsMax = 200;
 
 /**
@@ -45,7 +46,7 @@ export function catches({ violationsByChecker }: SeedReport, { checker }: Delibe
 }
 
 function seedsFor({ name, profile }: DeliberateBug): number[] {
-  const all = Array.from({ length: bugSeedsMax }, (_, index) => index + 1);
+  const all = Array.from({ length: seedsOfFullRun }, (_, index) => index + 1);
   const suits = (seed: number): boolean => profile !== undefined && profileOf(seed) === profile;
   const stored = bugSeeds[name];
   return [

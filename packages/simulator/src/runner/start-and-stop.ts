@@ -1,5 +1,5 @@
 import type { SimulatedClient } from '../history/simulated-client.js';
-import type { Machine } from '../machines/machine.js';
+import { inUse, type Machine } from '../machines/machine.js';
 import type { World } from '../world/world.js';
 import type { RunViolation } from './run-violation.js';
 
@@ -10,7 +10,10 @@ const lookEveryMs = 50;
 /** Returns whether every node serves. */
 export async function startCluster(machines: readonly Machine[], world: World): Promise<boolean> {
   for (const machine of machines) machine.start();
-  return waitUntil(() => machines.every(({ isServing }) => isServing), { withinMs: startMsMax, world });
+  return waitUntil(() => inUse(machines).every(({ isServing }) => isServing), {
+    withinMs: startMsMax,
+    world,
+  });
 }
 
 /** Everything can be stopped, and ends. */

@@ -18,6 +18,8 @@ export interface Summary {
   readonly deletes: number;
   /** Deletes and expired puts that were purged before something replaced them. */
   readonly purged: number;
+  /** Of members or factor, that moved partitions. */
+  readonly changes: number;
   readonly faults: number;
   readonly faultKinds: number;
   readonly faultsByKind: Readonly<Partial<Record<FaultKind, number>>>;
@@ -67,6 +69,7 @@ export function summarise(
     scannedEntries: sum(({ scannedEntries }) => scannedEntries),
     deletes: sum(({ deletes }) => deletes),
     purged: sum(({ purged }) => purged),
+    changes: sum(({ changes }) => changes),
     faults: total(faultsByKind),
     faultKinds: Object.keys(faultsByKind).length,
     faultsByKind,

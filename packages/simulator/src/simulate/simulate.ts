@@ -66,7 +66,17 @@ export interface SimulationResult<Result> {
 export async function simulate<Result>(options: SimulateOptions<Result>): Promise<SimulationResult<Result>> {
   const { nodes = 3, seed, faults = false, profile, readable = false, scenario } = options;
   const drawn = drawPlan(seed, { nodes, profile });
-  const plan: Plan = { ...drawn, operations: [], clients: [], faults: faults ? drawn.faults : [] };
+  // A scenario counts on its nodes: all of them are members, and stay so.
+  const kept = drawn.faults.filter(
+    ({ kind }) => drawn.cluster.founders === undefined || !kind.startsWith('staged-'),
+  );
+  const plan: Plan = {
+    ...drawn,
+    cluster: { ...drawn.cluster, founders: undefined },
+    operations: [],
+    clients: [],
+    faults: faults ? kept : [],
+  };
   const world = new World({ readable });
   const cluster = createSimulatedCluster(plan, { world, bug: undefined });
   const faultsByKind: Partial<Record<FaultKind, number>> = {};

@@ -16,11 +16,13 @@ export async function stayAway(stage: Stage): Promise<Undo> {
 export async function delayRequests(stage: Stage): Promise<Undo> {
   const [coordinator, , ...late] = stage.cast;
   const lateMs = stage.between(2_500, 4_000);
+  stage.burst(60, { at: coordinator! });
+  // Some have their version by then.
+  await stage.sleep(10);
   for (const machine of late) stage.slow(coordinator!, machine, lateMs);
-  stage.burst(50, { at: coordinator! });
   await stage.sleep(50);
   await stage.end();
-  await deleteAndRest(stage, lateMs);
+  await (stage.pick([deleteAndRest, rest]) ?? rest)(stage, lateMs);
   return stage.end;
 }
 
@@ -45,6 +47,10 @@ export async function delayWriteBack(stage: Stage): Promise<Undo> {
 async function deleteAndRest(stage: Stage, restMs: number): Promise<void> {
   stage.burst(20, { only: 'delete' });
   await stage.sleep(20);
+  await rest(stage, restMs);
+}
+
+async function rest(stage: Stage, restMs: number): Promise<void> {
   stage.burst(restMs, { only: 'get', paceMs: restMs });
   await stage.sleep(restMs);
 }

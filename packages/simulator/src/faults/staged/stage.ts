@@ -1,3 +1,5 @@
+import type { View } from '@kv/membership';
+
 import type { Machine } from '../../machines/machine.js';
 import type { PlannedFault } from '../../plan/plan.js';
 import type { BurstCall } from '../../runner/bursts.js';
@@ -37,6 +39,20 @@ export class Stage {
 
   get machines(): readonly Machine[] {
     return this.#surroundings.machines;
+  }
+
+  /** The newest that any member has adopted. */
+  get view(): View {
+    return this.#surroundings.evidence.views.newest!;
+  }
+
+  /** Replication factors that the cluster may be given. */
+  get factors(): readonly number[] {
+    return this.#surroundings.hasSingleCopies ? [1, 2, 3] : [3, 4, 5];
+  }
+
+  pick<Item>(items: readonly Item[]): Item | undefined {
+    return items.length === 0 ? undefined : this.#surroundings.random.pick(items);
   }
 
   /** Between two bounds, as badly as the fault is. */

@@ -1,5 +1,6 @@
 import { type Inflict, nothingToUndo, type Undo } from '../fault.js';
 import type { FaultKind } from '../fault-kinds.js';
+import { changeFactor, compete, join, leave, loseNewcomers, replace } from './member-faults.js';
 import { delayLink, restartInTurn, stopAndGoOn } from './minority-faults.js';
 import {
   putRightInTurn,
@@ -40,6 +41,12 @@ export const stagedFaults: Record<StagedFault, Inflict> = {
     stage.burst(stage.between(150, 350), { only: 'get', paceMs: 20 });
     return stage.end;
   }),
+  'staged-join': staged(join),
+  'staged-leave': staged(leave),
+  'staged-replace': staged(replace),
+  'staged-factor': staged(changeFactor),
+  'staged-two-operators': staged(compete),
+  'staged-lost-newcomers': staged(loseNewcomers),
   'staged-long-absence': staged(stayAway),
   'staged-late-requests': staged(delayRequests),
   'staged-late-write-back': staged(delayWriteBack),

@@ -1,0 +1,118 @@
+import type { ViewDecisions } from '@kv/membership';
+import type { NodeComposition } from '@kv/node';
+import type { JointOwners } from '@kv/replication';
+
+import type { DeliberateBug } from './deliberate-bug.js';
+import { deciding } from './seams.js';
+
+function viewing(viewDecisions: Partial<ViewDecisions>): () => NodeComposition {
+  return () => ({ viewDecisions });
+}
+
+/** Coordinators know one half of a joint view only. */
+function countingOnly(half: keyof JointOwners): () => NodeComposition {
+  return () => ({
+    coordinated: ({ placement, ...view }) => ({
+      ...view,
+      placement: {
+        ...placement,
+        owners: (partition) => placement.joint?.(partition)?.[half] ?? placement.owners(partition),
+        joint: () => undefined,
+      },
+    }),
+  });
+}
+
+/** Mistakes in how members come and go. */
+export const memberBugs: readonly DeliberateBug[] = [
+  {
+    name: 'old-owners-alone',
+    breaks: 'during a change reads and writes need a quorum of the old owners only',
+    rule: '19',
+    checker: 'transfer',
+    profile: 'growth',
+    composition: countingOnly('old'),
+  },
+  {
+    name: 'new-owners-alone',
+    breaks: 'during a change reads and writes need a quorum of the new owners only',
+    rule: '19',
+    checker: 'visible',
+    profile: 'members',
+    composition: countingOnly('next'),
+  },
+  {
+    name: 'transfer-from-one-source',
+    breaks: 'a new owner merges from one old owner instead of a quorum',
+    rule: '20',
+    checker: 'transfer',
+    profile: 'growth',
+    composition: deciding({ isRebuilt: ({ mergedUnsuspected }) => mergedUnsuspected > 0 }),
+  },
+  {
+    name: 'staying-owner-not-merged',
+    breaks: 'an owner that keeps a partition does not merge it',
+    rule: '20',
+    checker: 'transfer',
+    profile: 'growth',
+    composition: deciding({ merges: ({ isOld }) => !isOld }),
+  },
+  {
+    name: 'newcomer-not-merged',
+    breaks: 'an owner that is added counts without having merged',
+    rule: '20',
+    checker: 'visible',
+    profile: 'growth',
+    composition: deciding({ merges: ({ isOld }) => isOld }),
+  },
+  {
+    name: 'change-never-given-up',
+    breaks: 'a partition without a quorum of new owners waits for ever',
+    rule: '20',
+    checker: 'available',
+    profile: 'newcomers',
+    composition: viewing({ goesBack: () => false }),
+  },
+  {
+    name: 'two-changes-at-once',
+    breaks: 'a change begins while another is under way',
+    rule: '20',
+    checker: 'views',
+    profile: 'members',
+    composition: viewing({ isStable: () => true }),
+  },
+  {
+    name: 'joint-view-not-durable',
+    breaks: 'a transfer is served under a view that a restart forgets',
+    rule: '21',
+    checker: 'views',
+    profile: 'members',
+    composition: viewing({ isStored: ({ next }) => next === undefined }),
+  },
+  {
+    name: 'newcomers-decide',
+    breaks: 'the end of a change needs a majority of the new voters too',
+    rule: '39',
+    checker: 'available',
+    profile: 'newcomers',
+    composition: viewing({ electorates: ({ layout, next = layout }) => [layout.voters, next.voters] }),
+  },
+  {
+    name: 'accepted-view-ignored',
+    breaks: 'a proposer keeps its own view although another was accepted',
+    rule: '39',
+    checker: 'views',
+    profile: 'members',
+    composition: viewing({ proposal: (own) => own }),
+  },
+  {
+    name: 'number-given-twice',
+    breaks: 'a newcomer gets the number above the highest that is in use',
+    rule: '39',
+    checker: 'views',
+    profile: 'members',
+    composition: viewing({
+      numberGiven: ({ members }) => 1 + Math.max(...members.map(({ number }) => number)),
+    }),
+  },
+];

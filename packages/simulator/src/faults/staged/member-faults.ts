@@ -1,0 +1,99 @@
+/** Changes of the members (rules 19-21, 39). An operator's request may be refused, or lost: what comes of it is judged all the same. */
+import { ChangeRequest } from '@kv/proto';
+
+import type { Machine } from '../../machines/machine.js';
+import type { Undo } from '../fault.js';
+import type { Stage } from './stage.js';
+
+export function join(stage: Stage): Promise<Undo> | undefined {
+  const newcomers = spares(stage).slice(0, stage.view.members.length === 1 ? 2 : stage.pick([1, 1, 2]));
+  if (newcomers.length === 0) return undefined;
+  for (const machine of newcomers) machine.join();
+  return underWrites(stage);
+}
+
+export function leave(stage: Stage): Promise<Undo> | undefined {
+  const { members, copies } = stage.view.layout;
+  return members.length > copies ? underWrites(stage, () => askToRemove(stage)) : join(stage);
+}
+
+export function replace(stage: Stage): Promise<Undo> | undefined {
+  const [spare] = spares(stage);
+  if (spare === undefined) return leave(stage);
+  const add = { id: spare.id, address: spare.host, zone: '', weight: 0 };
+  return underWrites(stage, async () => {
+    await ask(stage, { add, remove: [stage.pick(stage.view.members)!.id] });
+    if (spare.isSpare) spare.join();
+  });
+}
+
+export function changeFactor(stage: Stage): Promise<Undo> | undefined {
+  const { members, copies } = stage.view.layout;
+  const replicationFactor = stage.pick(
+    stage.factors.filter((factor) => factor !== copies && factor <= members.length),
+  );
+  return replicationFactor === undefined
+    ? join(stage)
+    : underWrites(stage, () => ask(stage, { replicationFactor }));
+}
+
+/** Several operators ask different members at about the same time. */
+export function compete(stage: Stage): Promise<Undo> | undefined {
+  const { members, copies } = stage.view.layout;
+  if (members.length <= copies) return join(stage);
+  const operator = async (delayMs: number): Promise<void> => {
+    await stage.sleep(delayMs);
+    await askToRemove(stage);
+  };
+  return underWrites(stage, () =>
+    Promise.all([0, 1, 2, 4, 8, 30].map((step) => operator(step * stage.between(2, 6)))),
+  );
+}
+
+/** A single owner is to share with two newcomers, who die as soon as they are needed. */
+export async function loseNewcomers(stage: Stage): Promise<Undo | undefined> {
+  if (stage.view.members.length > 1) {
+    spares(stage)[0]?.join();
+    return stage.end;
+  }
+  const newcomers = spares(stage).slice(0, 2);
+  for (const machine of newcomers) machine.join();
+  await stage.until(() => stage.view.next !== undefined, 5_000);
+  for (const machine of newcomers) await machine.kill();
+  await stage.sleep(7_000);
+  for (const machine of newcomers) machine.start();
+  return stage.end;
+}
+
+/** One owner misses the writes before the change, others are on their way throughout, and at times a member restarts in between. */
+async function underWrites(stage: Stage, begin?: () => Promise<unknown>): Promise<Undo> {
+  const [behind, ...others] = stage.cast.filter(({ isOwner, isSpare }) => isOwner && !isSpare);
+  if (behind !== undefined && stage.view.layout.copies > 2) {
+    const mend = stage.cut([behind], others);
+    stage.burst(30);
+    await stage.sleep(60);
+    await stage.restart(behind);
+    await mend();
+    await stage.until(() => behind.isServing, 500);
+  }
+  // An operator whose node is killed waits for ever.
+  void begin?.();
+  await stage.until(() => stage.view.next !== undefined, 2_000);
+  stage.burst(400, { paceMs: 80 });
+  await stage.sleep(40);
+  if (others[0] !== undefined && stage.between(0, 1) > 0.7) await stage.restart(others[0]);
+  return stage.end;
+}
+
+function askToRemove(stage: Stage): Promise<void> {
+  return ask(stage, { remove: [stage.pick(stage.view.members)!.id] });
+}
+
+async function ask(stage: Stage, request: Partial<ChangeRequest>): Promise<void> {
+  const node = stage.pick(stage.machines.filter(({ isServing }) => isServing))?.node;
+  await node?.change(ChangeRequest.create(request)).catch(() => undefined);
+}
+
+function spares({ cast }: Stage): Machine[] {
+  return cast.filter(({ isSpare }) => isSpare);
+}
