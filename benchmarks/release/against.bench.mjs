@@ -1,0 +1,48 @@
+/**
+ * Rates of this checkout, client and three nodes, divided by those of another one that is built: in turn, medians of seven.
+ *
+ *     node benchmarks/release/against.bench.mjs OTHER_CHECKOUT
+ */
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+
+import { peakOf, quantile, temporaryDirectory } from '../shared/stage.mjs';
+
+const value = 'v'.repeat(100);
+const keyOf = (number) => `key:${(number * 7_919) % 10_000}`;
+const sides = [await open(resolve(import.meta.dirname, '../..')), await open(process.argv[2])];
+for (const inFlight of [1_024, 256, 64, 8, 1]) {
+  for (const kind of ['put', 'get']) {
+    const ratios = [];
+    for (const side of sides)
+      await peakOf(side[kind], { inFlight, forMs: inFlight === 1_024 ? 4_000 : 1_500 });
+    for (let round = 0; round < 7; round += 1) {
+      const rates = [];
+      for (const index of round % 2 === 0 ? [0, 1] : [1, 0])
+        rates[index] = await peakOf(sides[index][kind], { inFlight, forMs: 1_000 });
+      ratios.push(rates[0] / rates[1]);
+    }
+    const [least, median, most] = [0, 0.5, 0.99].map((share) => quantile(ratios, share).toFixed(2));
+    console.log(`${kind}, ${inFlight} in flight: ${median} [${least}–${most}]`);
+  }
+}
+for (const side of sides) await side.close();
+
+async function open(root) {
+  const load = (path) => import(pathToFileURL(resolve(root, path, 'dist/index.js')).href);
+  const [{ KvClient }, { startLocalCluster }] = [
+    await load('packages/client'),
+    await load('apps/local-cluster'),
+  ];
+  const cluster = await startLocalCluster({
+    dataDirectory: temporaryDirectory(),
+    basePort: 0,
+    durability: 'interval',
+  });
+  const client = new KvClient(cluster.endpoints);
+  return {
+    put: (number) => client.put(keyOf(number), value, { previous: false }),
+    get: (number) => client.get(keyOf(number)),
+    close: () => client.close().then(() => cluster.stop()),
+  };
+}

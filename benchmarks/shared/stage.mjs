@@ -1,0 +1,75 @@
+/** What the benchmarks that run alone have in common. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+/** Removed when the process ends. */
+export function temporaryDirectory() {
+  const directory = mkdtempSync(join(tmpdir(), 'kv-bench-'));
+  process.on('exit', () => rmSync(directory, { recursive: true, force: true }));
+  return directory;
+}
+
+export async function fill(client, count, entryOf) {
+  function* entries() {
+    for (let number = 0; number < count; number += 1) yield entryOf(number);
+  }
+  const failed = (await client.putMany(entries(), { previous: false, timeoutMs: 60_000 })).find(
+    (result) => result instanceof Error,
+  );
+  if (failed !== undefined) throw failed;
+}
+
+/** Operations a second in a closed loop. */
+export async function peakOf(operation, { inFlight, forMs }) {
+  const startMs = performance.now();
+  let count = 0;
+  const worker = async () => {
+    while (performance.now() - startMs < forMs) await operation(count++);
+  };
+  await Promise.all(Array.from({ length: inFlight }, worker));
+  return (count * 1_000) / (performance.now() - startMs);
+}
+
+/** An open loop: operations begin on time, however long earlier ones take. `take` tells what ended since its last call. */
+export function steadyLoad(operation, perSecond) {
+  const startMs = performance.now();
+  let [begun, times, failures] = [0, [], []];
+  const timer = setInterval(() => {
+    const nowMs = performance.now();
+    while (begun < ((nowMs - startMs) * perSecond) / 1_000) {
+      operation(begun++).then(
+        () => times.push(performance.now() - nowMs),
+        (error) => failures.push(error),
+      );
+    }
+  }, 5);
+  return {
+    take() {
+      const taken = { p99Ms: quantile(times, 0.99), failures };
+      [times, failures] = [[], []];
+      return taken;
+    },
+    stop: () => clearInterval(timer),
+  };
+}
+
+export function quantile(numbers, share) {
+  return Float64Array.from(numbers).sort()[Math.floor(numbers.length * share)] ?? NaN;
+}
+
+export async function until(isSo) {
+  for (let looks = 0; !(await isSo()); looks += 1) {
+    if (looks === 3_000) throw new Error(`waited five minutes for ${isSo}`);
+    await sleep(100);
+  }
+}
+
+/** Of a process so far, on Linux. */
+export function processorMsOf(pid) {
+  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1].split(' ');
+  return 10 * (Number(fields[11]) + Number(fields[12]));
+}
+
+export const megabytes = (bytes) => `${(bytes / 1e6).toFixed(1)} MB`;
