@@ -143,7 +143,7 @@ describe('a request queue', () => {
 
   it('cuts messages by operations and by bytes; one alone may be larger', async () => {
     const { submit, messages, turn } = openQueue();
-    submit(1_030, 10);
+    submit(1_030);
     await turn();
     expect(sizes(messages)).toEqual([1_024]);
     messages[0]!.answer(...Array.from({ length: 1_024 }, (_, index) => index));
