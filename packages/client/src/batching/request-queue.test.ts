@@ -48,6 +48,7 @@ class Waiting extends QueuedRequest {
 
   leaves(): boolean {
     this.outcome = 'left';
+    this.timeoutMs = 1_000;
     return true;
   }
 
@@ -179,6 +180,7 @@ describe('a request queue', () => {
   it.each([
     ['is slow, but in time', 300, { id: 0 }],
     ['tells at once that the time was over', 1, tooLate],
+    ['had no more time than it took', 1_000, tooLate],
   ])('sends no fewer to a node that %s', async (_, afterMs, result) => {
     const { queue, submit, messages, turn, timers } = openQueue();
     submit(1);

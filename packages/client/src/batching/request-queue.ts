@@ -223,13 +223,15 @@ class QueuedBatch implements ExchangeSink, Batch {
     if (request === undefined) return;
     if (this.#answers === 0) this.#answersAtMs = this.#queue.nowMs();
     this.#answers += 1;
-    if (cameTooLate(result)) this.#hasTimedOut = true;
+    // One that left a backlog just before its deadline says nothing of its node.
+    if (cameTooLate(result) && this.#answersAtMs - this.sentAtMs < request.timeoutMs)
+      this.#hasTimedOut = true;
     request.answered(result, this.#answersAtMs);
   }
 
   onResultsEnd(): void {
     const isSlow = this.#queue.nowMs() - this.sentAtMs > lateAnswerMs;
-    // A node may be slow for reasons of its own, and a request may time out because it left late: neither alone is a reason to send few.
+    // A node may be slow for reasons of its own: that alone is no reason to send few.
     const isLate = isSlow && (this.#hasTimedOut || this.#queue.requestsMax > queueRequestsFirst);
     const count = this.#answers;
     this.#answers = 0;
