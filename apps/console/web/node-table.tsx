@@ -99,7 +99,10 @@ function Figures({ status, clock }: { readonly status: StatusView; readonly cloc
   );
 }
 
-function stateOf({ status, role, partitionsLeft = 0 }: NodeView): { readonly tone: string; readonly text: string } {
+function stateOf({ status, role, partitionsLeft = 0 }: NodeView): {
+  readonly tone: string;
+  readonly text: string;
+} {
   if (status === undefined) return { tone: 'bad', text: 'down' };
   if (!status.serving) return { tone: 'bad', text: 'not serving' };
   if (partitionsLeft > 0)

@@ -6,7 +6,8 @@ import { sampleBetween, sum } from './rates.js';
 const node = (id: string, uptimeMs: number, latencies: readonly number[]) =>
   ({ id, status: { uptimeMs }, activity: { reads: sum(latencies), writes: 0, latencies } }) as NodeView;
 const overview = (...nodes: NodeView[]): Overview => ({
-  epoch: 1, clusterId: '',
+  epoch: 1,
+  clusterId: '',
   self: 'a',
   nowMs: 0,
   latencyBoundsMs: [1, 11],
