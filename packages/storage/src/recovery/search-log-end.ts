@@ -136,7 +136,11 @@ async function isIntact(
   { partitions, timers }: LogEndSearchOptions,
 ): Promise<boolean> {
   const recordsStart = start + batchHeaderBytes;
-  const header = headerAt(await window.copy(start, recordsStart), 0, sequence)!;
+  const headerBytes = await window.copy(start, recordsStart);
+  // A sector that did not arrive may have held just one set bit of the header, which looks like a flipped one.
+  const isMended = readBatchHeader(headerBytes) === undefined;
+  if (isMended && (await hasZeroSector(window, { start, end: recordsStart }))) return false;
+  const header = headerAt(headerBytes, 0, sequence)!;
   const steps = salvage(await window.copy(recordsStart, end), { partitions });
   for (;;) {
     const step = steps.next();
