@@ -210,6 +210,8 @@ export class Machine {
   join(): void {
     this.#nodeOptions = { ...this.#options.node, peers: this.#options.others, replicationFactor: undefined };
     this.isSpare = false;
+    // It is of a member that was removed, and would rightly never serve again.
+    this.#backup = undefined;
     this.disk.wipe();
     this.start();
   }
