@@ -61,6 +61,8 @@ export class Purger {
   /** The newest one that this process entered. Its report is undefined where this member did not count. */
   #round: { readonly floor: Timestamp; readonly report: Promise<Report | undefined> } | undefined;
   #roundsRunning = 0;
+  /** The highest floor that peers asked for, and how often. */
+  #asked = { floor: 0, times: 0 };
   #cancelTimer: () => void = () => undefined;
   #isStopped = false;
 
@@ -107,7 +109,10 @@ export class Purger {
   async report({ floor, incarnations }: ReportRequest): Promise<Report> {
     const { membership, placement } = this.#ports;
     for (const told of incarnations) if (told.member !== placement.self) await membership.note(told);
-    this.#enter(floor);
+    if (floor > this.#asked.floor) this.#asked = { floor, times: 0 };
+    this.#asked.times += 1;
+    // Members whose disks take no floor would make each other enter it anew without end. Probes still bring it.
+    if (this.#asked.times <= this.#options.peers.length + 1) this.#enter(floor);
     const report = this.#round?.floor === floor ? await this.#round.report : undefined;
     if (report === undefined)
       throw new KvError('unavailable', 'this member has no report of that purge round');
