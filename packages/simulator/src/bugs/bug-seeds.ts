@@ -57,7 +57,7 @@ export const bugSeeds: Readonly<Record<string, number>> = {
   'scan-from-one-replica': 12,
   'second-round-after-the-end': 31,
   'staying-owner-not-merged': 15,
-  'suspect-ack-counted': 37,
+  'suspect-ack-counted': 347,
   'suspect-mark-lost': 3217,
   'suspect-read-counted': 37,
   'transfer-from-one-source': 207,
