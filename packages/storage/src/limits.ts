@@ -66,6 +66,9 @@ export const openedLogBytesMax = 16 * mebibyte;
 /** … longer than so many times the bytes of live records: runs that are too short never come to one. */
 export const openedLogRatio = 2 * snapshotLogRatio;
 
+/** A replica that drops records replaces large files at so many times their live bytes: a cache's disk is level after two lifetimes. */
+export const replicaFilesRatio = 2;
+
 /** After a snapshot failed, none is tried because of the log's length for so long: each trial costs the disk. */
 export const snapshotRetryMs = 60_000;
 
@@ -143,3 +146,6 @@ export const removalPauseMs = 40;
 
 /** Records that purging looks at in one turn of the event loop: less than a millisecond. */
 export const purgeSliceRecords = 2_048;
+
+/** They are fetched ahead so many at a time: more would not stay in the processor's caches. */
+export const purgeStepRecords = 256;

@@ -233,7 +233,7 @@ export class LocalEngine implements StorageEngine {
 
   readHashes(range: HashRange, recordsMax: number): HashPage {
     this.throwIfClosed();
-    const { locations, rest } = locationsIn(this.memory.index, range, recordsMax);
+    const { locations, rest } = locationsIn(this.memory, range, recordsMax);
     return { records: locations.map((location) => this.memory.viewAt(location)), rest };
   }
 

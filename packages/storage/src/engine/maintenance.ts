@@ -3,6 +3,7 @@ import {
   expirySweepMs,
   openedLogBytesMax,
   openedLogRatio,
+  replicaFilesRatio,
   snapshotLogBytesMin,
   snapshotLogRatio,
   snapshotRetryMs,
@@ -140,7 +141,8 @@ export class Maintenance {
   #snapshotIfMostlyDropped(): void {
     const { snapshots, log, memory } = this.#parts;
     const bytes = log.stats().logBytes + snapshots.bytes;
-    if (bytes <= openedLogBytesMax || bytes <= openedLogRatio * memory.liveBytes) return;
+    const ratio = memory.retainTombstones && bytes > snapshotLogBytesMin ? replicaFilesRatio : openedLogRatio;
+    if (bytes <= openedLogBytesMax || bytes <= ratio * memory.liveBytes) return;
     if (this.#maySnapshot()) this.#snapshotInBackground();
   }
 

@@ -16,6 +16,11 @@ export class OneAtATime {
     return result;
   }
 
+  /** Resolves once the tasks that have come so far have ended. */
+  async drained(): Promise<void> {
+    await this.#last;
+  }
+
   readonly #ended = (): void => {
     this.#tasks -= 1;
   };

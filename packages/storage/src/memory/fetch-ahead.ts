@@ -87,6 +87,18 @@ export class FetchAhead {
     this.#sum ^= this.#touchRecord(this.#index.tableOf(hash).locationOf(hash));
   }
 
+  /** Of records that a walk of the index has found. */
+  headers(locations: readonly number[]): void {
+    const segments = this.#segments;
+    let sum = 0;
+    for (const location of locations) {
+      const { words } = segments[slotOf(location)]!;
+      const record = wordOf(location);
+      sum ^= words[record]! ^ words[record + keyHashWord]!;
+    }
+    this.#sum ^= sum;
+  }
+
   #touchRecord(location: number): number {
     if (location === 0) return 0;
     const segment = this.#segments[slotOf(location)]!;

@@ -1,4 +1,5 @@
 import type { HashIndex } from './hash-index.js';
+import type { ReadableMemory } from './readable-memory.js';
 
 /** Unsigned hashes of keys, both ends included. Empty if `first` lies behind `last`. */
 export interface HashRange {
@@ -17,11 +18,18 @@ export function hashesOfPartition(partition: number, partitions: number): HashRa
  * Where the first records of a range lie, in the order of their hashes. Records of one hash are never parted, so a walk can go on
  * with `rest`, whatever happened to the index meanwhile.
  */
-export function locationsIn(
-  index: HashIndex,
-  { first, last }: HashRange,
-  countMax: number,
-): { readonly locations: number[]; readonly rest: HashRange } {
+export function locationsIn({ index, ahead }: ReadableMemory, range: HashRange, countMax: number): Located {
+  const located = lookUp(index, range, countMax);
+  ahead.headers(located.locations);
+  return located;
+}
+
+interface Located {
+  readonly locations: number[];
+  readonly rest: HashRange;
+}
+
+function lookUp(index: HashIndex, { first, last }: HashRange, countMax: number): Located {
   const locations: number[] = [];
   let previous = -1;
   for (let from = first; from <= last;) {

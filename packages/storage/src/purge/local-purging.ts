@@ -1,6 +1,7 @@
 import { type Timestamp, zeroTimestamp } from '@kv/hlc';
 
-import { purgeSliceRecords } from '../limits.js';
+import { purgeSliceRecords, purgeStepRecords } from '../limits.js';
+import { OneAtATime } from '../log/one-at-a-time.js';
 import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import { hashesOfPartition, locationsIn } from '../memory/hash-range.js';
 import { wordOf } from '../memory/segment.js';
@@ -40,7 +41,7 @@ export class LocalPurging implements Purging {
   #discardsFlushed = 0;
   /** Records since others had their turn. */
   #visited = 0;
-  #writing: Promise<void> = Promise.resolve();
+  readonly #writes = new OneAtATime();
 
   constructor(parts: PurgingParts) {
     const { purgeFloor = zeroTimestamp, purgedBelow = [] } = parts.floors;
@@ -65,7 +66,7 @@ export class LocalPurging implements Purging {
     if (floor > this.floor) this.floor = floor;
     const [digests] = await Promise.all([
       takeRoundDigests(memory, { floor, purgedBelow: [...this.#purgedBelow] }, betweenSlices),
-      this.#inTurn(() => this.#storeFloor()),
+      this.#writes.run(() => this.#storeFloor()),
     ]);
     return digests;
   }
@@ -84,7 +85,7 @@ export class LocalPurging implements Purging {
   }
 
   drop(partition: number, isWanted: () => boolean): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#writes.run(async () => {
       if (!isWanted()) return;
       this.#purgedBelow[partition] = zeroTimestamp;
       await this.#walk(partition, (location) => {
@@ -94,18 +95,12 @@ export class LocalPurging implements Purging {
   }
 
   flush(): Promise<void> {
-    return this.#inTurn(() => this.#flush());
+    return this.#writes.run(() => this.#flush());
   }
 
   /** Resolves once nothing is being written. */
   idle(): Promise<void> {
-    return this.#writing;
-  }
-
-  #inTurn(write: () => Promise<void>): Promise<void> {
-    const written = this.#writing.then(write);
-    this.#writing = written.catch(() => undefined);
-    return written;
+    return this.#writes.drained();
   }
 
   async #storeFloor(): Promise<void> {
@@ -123,8 +118,8 @@ export class LocalPurging implements Purging {
     await log.sync();
     if (discards > this.#discardsFlushed) {
       // Nothing in the log says that a record was discarded, and a checkpoint under way may have copied it.
-      if (snapshots.running) await snapshots.take();
-      await snapshots.take();
+      if (snapshots.running) await snapshots.take({ inBackground: true });
+      await snapshots.take({ inBackground: true });
       this.#discardsFlushed = discards;
     }
     await floors.store({ purgedBelow });
@@ -142,7 +137,7 @@ export class LocalPurging implements Purging {
   async #walk(partition: number, visit: (location: number) => void): Promise<void> {
     const { memory, betweenSlices } = this.#parts;
     for (let range = hashesOfPartition(partition, memory.partitions); range.first <= range.last;) {
-      const { locations, rest } = locationsIn(memory.index, range, purgeSliceRecords - this.#visited);
+      const { locations, rest } = locationsIn(memory, range, purgeStepRecords);
       for (const location of locations) visit(location);
       range = rest;
       this.#visited += locations.length;

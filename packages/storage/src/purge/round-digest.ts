@@ -1,6 +1,6 @@
 import type { Timestamp } from '@kv/hlc';
 
-import { purgeSliceRecords } from '../limits.js';
+import { purgeSliceRecords, purgeStepRecords } from '../limits.js';
 import { secondHashAt } from '../memory/digests.js';
 import { allHashes, locationsIn } from '../memory/hash-range.js';
 import type { KeyObserver } from '../memory/key-observers.js';
@@ -51,10 +51,13 @@ class DigestWalk implements KeyObserver {
 
   /** @returns whether there is more to do */
   step(): boolean {
-    const { locations, rest } = locationsIn(this.#memory.index, this.#ahead, purgeSliceRecords);
-    for (const location of locations) this.#addIfAhead(location, 1);
-    this.#ahead = rest;
-    return rest.first <= rest.last;
+    for (let visited = 0; visited < purgeSliceRecords; visited += purgeStepRecords) {
+      const { locations, rest } = locationsIn(this.#memory, this.#ahead, purgeStepRecords);
+      for (const location of locations) this.#addIfAhead(location, 1);
+      this.#ahead = rest;
+      if (rest.first > rest.last) return false;
+    }
+    return true;
   }
 
   changed(previous: number, next: number): void {
