@@ -6,7 +6,7 @@ import { ownerLists } from './layout.js';
 import { noVotes } from './paxos.js';
 import { type Heartbeat, Planner } from './planner.js';
 import { finalView, firstView, recoveryView, withFactor, withNewcomer, without } from './successors.js';
-import type { View } from './view.js';
+import { isStandby, type View } from './view.js';
 
 const founded = (ids: string) =>
   firstView(
@@ -37,6 +37,12 @@ describe('what a cluster does by itself', () => {
       layout: { copies: 1, voters: [1] },
       next: { copies: 3, voters: [1, 2, 3] },
     });
+  });
+
+  it('has one standby, and does not go to two copies with the other newcomer alone', () => {
+    const view = joined(joined(founded('a'), 'b'), 'c');
+    expect([1, 2, 3].filter((member) => isStandby(view, member))).toEqual([2]);
+    expect(plannerOf(view).step(beating([1, 3]), 0)).toBeUndefined();
   });
 
   it('gives a change up when the new owners have had no quorum for a while', () => {

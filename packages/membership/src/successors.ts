@@ -3,7 +3,7 @@ import { KvError } from '@kv/errors';
 import { memberNumberMax } from '@kv/ring';
 
 import { firstLayout, type Layout, nextLayout, ownerLists, votersAmong } from './layout.js';
-import { isStandby, memberNamed, roleOf, type View, type ViewMember } from './view.js';
+import { awaitsThird, isStandby, memberNamed, roleOf, type View, type ViewMember } from './view.js';
 
 export type Newcomer = Pick<ViewMember, 'id' | 'address'> &
   Partial<Pick<ViewMember, 'zone' | 'weight' | 'replaces'>>;
@@ -35,8 +35,7 @@ export function withNewcomer(view: View, newcomer: Newcomer, number = view.nextN
 /** Of the waiting members that are ready, those that can be given partitions now. */
 export function entering(view: View, isReady: (member: number) => boolean): readonly ViewMember[] {
   const ready = view.members.filter(({ number }) => roleOf(view, number) === 'waiting' && isReady(number));
-  const staysStandby =
-    ready.some(({ number }) => isStandby(view, number)) && ownersWith(view, ready).length === 2;
+  const staysStandby = awaitsThird(view) && ownersWith(view, ready).length === 2;
   return staysStandby ? ready.filter(({ replaces }) => replaces !== 0).slice(0, 1) : ready;
 }
 

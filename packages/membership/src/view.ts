@@ -49,8 +49,16 @@ export function memberNamed({ members }: View, id: string): ViewMember | undefin
   return members.find((member) => member.id === id);
 }
 
-/** Beside a single owner a second member copies everything, and counts for nothing: else either of the two could stop both. */
+/** Beside a single owner a second member counts for nothing until a third is there: else either of the two could stop both. */
+export function awaitsThird({ layout }: View): boolean {
+  return layout.members.length === 1 && layout.replicationFactor > 2;
+}
+
+/**
+ * That second member copies everything meanwhile. The third does not: such a copy is suspect when the change begins, and two
+ * suspects would leave the new owners without a quorum.
+ */
 export function isStandby(view: View, member: number): boolean {
-  const { members, replicationFactor } = view.layout;
-  return members.length === 1 && replicationFactor > 2 && roleOf(view, member) === 'waiting';
+  const waiting = view.members.find(({ number }) => roleOf(view, number) === 'waiting');
+  return awaitsThird(view) && waiting?.number === member;
 }
