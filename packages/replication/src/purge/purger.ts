@@ -61,8 +61,6 @@ export class Purger {
   /** The newest one that this process entered. Its report is undefined where this member did not count. */
   #round: { readonly floor: Timestamp; readonly report: Promise<Report | undefined> } | undefined;
   #roundsRunning = 0;
-  /** The highest floor that peers asked for, and how often. */
-  #asked = { floor: 0, times: 0 };
   #cancelTimer: () => void = () => undefined;
   #isStopped = false;
 
@@ -109,10 +107,7 @@ export class Purger {
   async report({ floor, incarnations }: ReportRequest): Promise<Report> {
     const { membership, placement } = this.#ports;
     for (const told of incarnations) if (told.member !== placement.self) await membership.note(told);
-    if (floor > this.#asked.floor) this.#asked = { floor, times: 0 };
-    this.#asked.times += 1;
-    // Members whose disks take no floor would make each other enter it anew without end. Probes still bring it.
-    if (this.#asked.times <= this.#options.peers.length + 1) this.#enter(floor);
+    this.#enter(floor);
     const report = this.#round?.floor === floor ? await this.#round.report : undefined;
     if (report === undefined)
       throw new KvError('unavailable', 'this member has no report of that purge round');
@@ -167,10 +162,13 @@ export class Purger {
     // Else one fast clock would stop all writes.
     if (this.#nowMs() - physicalMs(floor) < purgeFloorAgeMsMin) return;
     hlc.receive(floor);
+    const isRetry = floor === purging.floor;
     const round = { floor, report: this.#takeReport(floor) };
     this.#round = round;
     this.#roundsRunning += 1;
-    this.#conclude(floor, round.report)
+    const conclude = (): Promise<void> => this.#conclude(floor, round.report);
+    // A retry asks nobody before it has stored the floor: members with full disks would make each other retry without end.
+    (isRetry ? round.report.then(conclude) : conclude())
       .catch((error: unknown) => {
         // A floor that did not reach the disk was told to nobody, and is entered anew.
         if (this.#round === round) this.#round = undefined;
