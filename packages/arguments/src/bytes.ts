@@ -44,7 +44,7 @@ const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 export function decodeText(bytes: Uint8Array, start: number, end: number, subject: Subject): string {
   try {
-    return decoder.decode(bytes.subarray(start, end));
+    return decoder.decode(end - start === bytes.length ? bytes : bytes.subarray(start, end));
   } catch (cause) {
     throw notUtf8(subject, cause);
   }

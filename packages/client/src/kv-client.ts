@@ -117,8 +117,10 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     this.#pace = new Pace({ operations, bytes });
     const parts = { endpoints, router, twoOwners, busyPoll, pace: this.#pace };
     this.#attempts = new Attempts(this.#options, { ...shared, ...parts });
-    this.#ranges = new Ranges(this.#options, (request, bounds) =>
-      this.#begin(new Call('the next answer of a range', request, bounds)),
+    this.#ranges = new Ranges(
+      this.#options,
+      (request, bounds) => this.#begin(new Call('the next answer of a range', request, bounds)),
+      timers,
     );
     this.#operations = new Operations(this.#options, {
       ...shared,

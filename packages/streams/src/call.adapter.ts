@@ -48,10 +48,7 @@ export async function* call(
   signal.addEventListener('abort', giveUp, { once: true });
   try {
     if (signal.aborted) giveUp();
-    else {
-      stream.send(request);
-      stream.finish();
-    }
+    else stream.finish(request);
     for (;;) {
       const message = messages.shift();
       if (message !== undefined) yield message;

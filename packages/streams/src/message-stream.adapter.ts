@@ -74,8 +74,8 @@ export class MessageStream {
   }
 
   /** There is nothing more to say; what was sent is answered. */
-  finish(): void {
-    this.#stream.end();
+  finish(lastFrame?: Buffer): void {
+    this.#stream.end(lastFrame);
   }
 
   /** Nothing more is read; what has arrived may still be handed on. */

@@ -1,5 +1,7 @@
 import type { RangeRequest, RangeResponse, ScanEntry } from '@kv/proto';
 
+import type { Timers } from '../ports.js';
+
 export interface EntriesOf<Item> {
   /** Undefined: no key can be in the range. */
   readonly request: RangeRequest | undefined;
@@ -9,6 +11,7 @@ export interface EntriesOf<Item> {
   readonly ask: (request: RangeRequest) => Promise<RangeResponse>;
   /** What the caller gets. @throws KvError */
   readonly item: (entry: ScanEntry) => Item;
+  readonly timers: Timers;
 }
 
 /** Entries in the order of their keys, to be gone through once or more; each time begins anew. */
@@ -45,11 +48,11 @@ class EntryIterator<Item> implements AsyncIterableIterator<Item, undefined> {
       return new Promise((resolve) => resolve(this.#take()));
     }
     const result = this.#nextAfter(this.#waiting);
-    const waiting = result
-      .catch(() => undefined)
-      .then(() => {
-        if (this.#waiting === waiting) this.#waiting = undefined;
-      });
+    // One step, before the caller's: else its next call would wait too, and so would all later ones.
+    const over = (): void => {
+      if (this.#waiting === waiting) this.#waiting = undefined;
+    };
+    const waiting = result.then(over, over);
     this.#waiting = waiting;
     return result;
   }
@@ -86,6 +89,8 @@ class EntryIterator<Item> implements AsyncIterableIterator<Item, undefined> {
     if (this.#request === undefined || this.#answers === 1) return;
     this.#ahead = this.#of.ask(this.#request);
     this.#ahead.catch(() => undefined);
+    // The request leaves at the end of a turn, and the caller's loop may not let this one end.
+    await new Promise<void>((resolve) => this.#of.timers.nextTurn(resolve));
   }
 
   #take(): IteratorResult<Item, undefined> {

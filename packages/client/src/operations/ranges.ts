@@ -15,6 +15,7 @@ import {
   type ResolvedOptions,
 } from '../options.js';
 import type { Bounds } from '../operation.js';
+import type { Timers } from '../ports.js';
 import type { CallRequest } from './call.js';
 import { createEntries, limitOf } from './entries.js';
 import { type KeyValueEntry, unreadable, valueEntryOf } from './entry.js';
@@ -28,10 +29,12 @@ export type RunCall = (request: CallRequest<RangeResponse>, bounds: Bounds) => P
 export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
   readonly #options: ResolvedOptions<K, V>;
   readonly #run: RunCall;
+  readonly #timers: Timers;
 
-  constructor(options: ResolvedOptions<K, V>, run: RunCall) {
+  constructor(options: ResolvedOptions<K, V>, run: RunCall, timers: Timers) {
     this.#options = options;
     this.#run = run;
+    this.#timers = timers;
   }
 
   entries(options: RangeOptions<K>): AsyncIterable<[key: Decoded<K>, value: Decoded<V>]> {
@@ -90,6 +93,7 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
     return createEntries({
       request: keys && { ...keys, ...terms },
       limit: left,
+      timers: this.#timers,
       ask: (request) =>
         this.#run(
           { send: ({ connection }, call) => offered(connection.range?.(request, call), missing) },
