@@ -163,6 +163,7 @@ export class Attempts {
       const last = operation;
       this.#giveUp(last, () => closedError(last.outcome));
     }
+    this.#schedule.rest();
   }
 
   #refusal({ bytes, bounds: { signal }, outcome }: Operation): unknown {

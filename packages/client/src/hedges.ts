@@ -34,9 +34,14 @@ export class Hedges {
   record(latencyMs: number): void {
     this.#answers += 1;
     const step = latencyMs > this.#slowMs ? 1 - hedgeShareMax : -hedgeShareMax;
-    this.#slowMs = Math.max(hedgeDelayMsMin, this.#slowMs * (1 + step / 10));
+    // Ever more slowly: the reads of one batch take equally long, and one fast batch must not make the next seem slow.
+    const inertia = Math.min(inertiaMax, 10 + this.#answers / 10);
+    this.#slowMs = Math.max(hedgeDelayMsMin, this.#slowMs * (1 + step / inertia));
   }
 }
 
 /** What is hardly later than the others, as the end of a large batch is, comes before another node's answer. */
 const hedgeMargin = 1.1;
+
+/** The delay doubles within some 350 slow reads. */
+const inertiaMax = 500;

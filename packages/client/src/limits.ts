@@ -202,7 +202,7 @@ export const scanLimitMax = 0xffff_ffff;
 export const messageBytesReceivedMax = 16 * 1024 * 1024;
 
 /** A client in use asks for the ring again after so many milliseconds: nothing fails when members were added. */
-export const ringAgeMsMax = 10_000;
+export const ringAgeMsMax = 2_000;
 
 /** It looks at the ring's age once in so many operations. */
 export const ringLookOperations = 256;

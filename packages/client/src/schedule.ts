@@ -2,7 +2,7 @@
  * All operations under way, and one timer for the earliest moment at which one of them has to be looked at: with time-outs alike it is
  * set once in a while, and not once for each.
  */
-import { sweepMsMin, sweptPerMs } from './limits.js';
+import { sweepMsMin, sweptPerMs, twoOwnersTimeoutMs } from './limits.js';
 import type { TimePorts } from './ports.js';
 
 export interface Scheduled {
@@ -21,6 +21,7 @@ export class Schedule<Entry extends Scheduled> {
   #size = 0;
   #sweepAtMs = Infinity;
   #sweptAtMs = -Infinity;
+  #isDueSoon = false;
   #cancelSweep: (() => void) | undefined;
 
   constructor(onDue: (entry: Entry, nowMs: number) => void, ports: TimePorts) {
@@ -53,7 +54,8 @@ export class Schedule<Entry extends Scheduled> {
     entry.before = undefined;
     entry.after = undefined;
     this.#size -= 1;
-    if (this.#size === 0) this.#rest();
+    // A timer that is due soon holds up no exit, and spares the next operation of a loop its own.
+    if (this.#size === 0 && !this.#isDueSoon) this.rest();
   }
 
   set(entry: Entry, atMs: number, nowMs: number): void {
@@ -68,17 +70,19 @@ export class Schedule<Entry extends Scheduled> {
     if (sweepAtMs >= this.#sweepAtMs) return;
     this.#cancelSweep?.();
     this.#sweepAtMs = sweepAtMs;
+    this.#isDueSoon = sweepAtMs <= nowMs + twoOwnersTimeoutMs;
     this.#cancelSweep = this.#ports.timers.after(Math.max(0, this.#sweepAtMs - nowMs), this.#sweep);
   }
 
-  #rest(): void {
+  /** Cancels the timer. */
+  rest(): void {
     this.#cancelSweep?.();
     this.#cancelSweep = undefined;
     this.#sweepAtMs = Infinity;
   }
 
   readonly #sweep = (): void => {
-    this.#rest();
+    this.rest();
     const nowMs = this.#ports.clock.monotonicMs();
     this.#sweptAtMs = nowMs;
     let nextMs = Infinity;

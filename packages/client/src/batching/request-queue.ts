@@ -74,7 +74,7 @@ export class RequestQueue {
   withdraw(request: QueuedRequest): void {
     const place = request.index - this.#passed;
     if (request.batch !== undefined) request.batch.withdraw(request.index);
-    else if (this.#waiting[place] === request) this.#waiting[place] = undefined;
+    else if (place >= 0 && this.#waiting[place] === request) this.#waiting[place] = undefined;
   }
 
   #scheduleFlush(): void {
