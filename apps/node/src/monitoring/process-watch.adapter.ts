@@ -10,7 +10,8 @@ export interface ProcessWatch {
   stop(): void;
 }
 
-const sampleMs = 10;
+/** A delay may be told too short by as much. Each sample wakes the process: every 10 ms that took a hundredth of a core. */
+const sampleMs = 100;
 const windowMs = 30_000;
 
 /** Not prom-client's default metrics: they list every open file and handle, which holds the event loop where there are thousands. */

@@ -1,23 +1,37 @@
-import { monitorEventLoopDelay, performance } from 'node:perf_hooks';
+import { type IntervalHistogram, monitorEventLoopDelay, performance } from 'node:perf_hooks';
 
 import type { LoopDelay } from '../ports.js';
 
 const sampleMs = 10;
 const windowMs = 100;
+const idleMs = 2_000;
 
-/** The mean of the last tenth of a second in which it was asked. It begins to look when it is first asked. */
+/** The mean since it was asked before. Sampling ends some seconds after the last question, since each sample wakes the process. */
 export function systemLoopDelay(): LoopDelay {
-  const histogram = monitorEventLoopDelay({ resolution: sampleMs });
+  let histogram: IntervalHistogram | undefined;
   let windowEndsMs = -Infinity;
   let latestMs = 0;
+  let idleTimer: NodeJS.Timeout | undefined;
+  const endWindow = (): void => {
+    // Without a sample the loop has not turned.
+    if (histogram === undefined || histogram.count === 0) return;
+    latestMs = Math.max(0, histogram.mean / 1e6 - sampleMs);
+    histogram.reset();
+  };
+  const stop = (): void => {
+    endWindow();
+    histogram?.disable();
+    histogram = undefined;
+  };
   return {
     currentMs: () => {
       const nowMs = performance.now();
       if (nowMs < windowEndsMs) return latestMs;
-      // In a window of which nothing is known the loop has not turned, or nobody has asked for long.
-      if (histogram.count > 0) latestMs = Math.max(0, histogram.mean / 1e6 - sampleMs);
-      if (windowEndsMs === -Infinity) histogram.enable();
-      histogram.reset();
+      endWindow();
+      histogram ??= monitorEventLoopDelay({ resolution: sampleMs });
+      histogram.enable();
+      clearTimeout(idleTimer);
+      idleTimer = setTimeout(stop, idleMs).unref();
       windowEndsMs = nowMs + windowMs;
       return latestMs;
     },
