@@ -72,16 +72,18 @@ export function createBackgroundWork(timing: Timing, counters: BackgroundCounter
     { ...background, askForReport: (...call) => peers.askForReport(...call) },
   );
   let isRunning = false;
-  const onAdmitted = (): void => {
-    if (!isRunning) return;
+  const startMerging = (): void => {
     rebuilder.wake();
     transfer.start();
-    antiEntropy.wake();
   };
   return {
     purger,
     transfer,
-    onAdmitted,
+    onAdmitted: () => {
+      if (!isRunning) return;
+      startMerging();
+      antiEntropy.wake();
+    },
     onLoss: () => {
       transfer.stop();
       if (isRunning) rebuilder.restart();
@@ -89,7 +91,7 @@ export function createBackgroundWork(timing: Timing, counters: BackgroundCounter
     start: () => {
       isRunning = true;
       for (const work of [antiEntropy, expiredValues, purger]) work.start();
-      if (membership.isAdmitted()) onAdmitted();
+      if (membership.isAdmitted()) startMerging();
     },
     stop: () => {
       isRunning = false;

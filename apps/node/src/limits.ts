@@ -36,9 +36,6 @@ export const digestsPerMessageMax = 1_024;
 /** Operations in one message to a member: what it takes in before it turns to anything else. */
 export const operationsPerMessageMax = 1_024;
 
-/** Of these, operations whose answer may carry a record of 1 MiB: bounds the reply. */
-export const recordsReturnedPerMessageMax = 64;
-
 /** Bytes of the records in one reply to writes; of what is beyond it, what was replaced is unknown. */
 export const recordBytesReturnedMax = 64 * mebibyte;
 
@@ -48,7 +45,7 @@ export const recordBytesPerMessageMax = 2 * mebibyte;
 /** What a node accepts from a peer or a client in one message. */
 export const requestBytesMax = 8 * mebibyte;
 
-/** What a node accepts as a peer's reply: `recordsReturnedPerMessageMax` records of the largest size. */
+/** What a node accepts as a peer's reply: `recordsReturnedMax` records of the largest size. */
 export const replyBytesMax = 72 * mebibyte;
 
 /** Messages of one kind in flight to one member; later operations gather for the next message meanwhile. */

@@ -63,7 +63,7 @@ export class Serving {
         this.#awaited.delete(number);
         this.#look();
       },
-      isSettled: () => this.#state === 'serving' && ports.views.view.next === undefined,
+      isSettled: () => this.#state === 'serving' && !endsChange(ports.views),
     });
     this.#reached = new Promise((resolve, reject) => {
       this.#settle = { resolve, reject };
@@ -168,4 +168,9 @@ export class Serving {
     this.#ports.fence.sample();
     this.#cancelTimer = this.#ports.timers.after(this.#clockSampleIntervalMs, () => this.#sampleClock());
   }
+}
+
+/** The first voter proposes the end of a change, so it alone has to hear of progress soon. */
+function endsChange({ view, self }: ServingPorts['views']): boolean {
+  return view.next !== undefined && view.layout.voters[0] === self;
 }

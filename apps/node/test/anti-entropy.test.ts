@@ -1,7 +1,12 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 
 import type { NodeComposition, OpenedEvent } from '../src/index.js';
-import { createInMemoryCluster, type InMemoryCluster, until } from './in-memory-cluster.js';
+import {
+  createInMemoryCluster,
+  type InMemoryCluster,
+  startInMemoryCluster,
+  until,
+} from './in-memory-cluster.js';
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 const options = { antiEntropyIntervalMs: 50, probeIntervalMs: 50 };
@@ -59,6 +64,17 @@ describe('anti-entropy', () => {
     await until(areAlike);
     expect(recordsOf('c')).toBe(recordsOf('a'));
     await until(() => exchanged() >= 80);
+  });
+
+  it('brings a member that comes back up to date without waiting for its interval', async () => {
+    const seldom = { ...options, antiEntropyIntervalMs: 3_600_000, partitions: 256 };
+    cluster = await startInMemoryCluster(3, seldom);
+    await cluster.node('c').stop();
+    const write = { key: bytes('k'), value: bytes('v'), consistency: 'quorum', wantPrevious: false } as const;
+    await cluster.node('a').coordinator.put(write);
+    const back = await cluster.start('c', seldom);
+    await until(() => back.background().antiEntropy.passes === 1);
+    expect((await cluster.status('c')).keys).toBe(1);
   });
 
   it('is quiet while copies are alike', async () => {

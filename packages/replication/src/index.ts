@@ -105,3 +105,4 @@ export { type Decisions, soundDecisions } from './quorum/decisions.js';
 export { createWriteCore } from './quorum/write-core.js';
 export { createReadCore } from './quorum/read-core.js';
 export { newestRecord } from './quorum/newest-record.js';
+export { recordsReturnedMax } from './limits.js';

@@ -53,8 +53,11 @@ export const sortedScanRecordsMin = 256;
 /** Partitions whose digests are asked for in one question: some 160 bytes each in the reply. */
 export const digestsPerQuestionMax = 1_024;
 
-/** Partitions that anti-entropy compares in one question: a fraction of a millisecond's work for both sides. */
-export const partitionsComparedAtOnce = 32;
+/** Partitions that anti-entropy compares in one question: about a millisecond's work for both sides. */
+export const partitionsComparedAtOnce = 128;
+
+/** Those that differed are looked at again in smaller groups, just before their exchange: another member may have mended them. */
+export const partitionsExchangedAtOnce = 16;
 
 /** Partitions being rebuilt at a time. */
 export const rebuildsMax = 256;
@@ -108,8 +111,8 @@ export const purgeFloorAgeMsMin = 500;
 /** How often a member looks whether a purge round is due. */
 export const purgeLooksPerInterval = 4;
 
-/** A round looks at each record twice. With this rest between rounds, 20 s for a million, that takes about a hundredth of a core. */
-export const purgeRestMsPerRecord = 0.02;
+/** A round looks at each record twice. With this rest between rounds, 40 s for a million, that takes under 2 % of a core. */
+export const purgeRestMsPerRecord = 0.04;
 
 /** Records of one comparison of two copies: a millisecond of work. A copy with more than twice as many there is read whole. */
 export const comparedRecordsMax = 2_048;
@@ -120,8 +123,8 @@ export const comparedBytesEach = 64;
 /** Records that share a sum in it. Sums and heads together are least where about a hundredth of the records differ. */
 export const recordsPerLeaf = 3;
 
-/** Records that differ, fetched in one message: as many as a reply may hold. */
-export const fetchedRecordsMax = 64;
+/** Operations of one message whose answers may carry a record of 1 MiB: bounds the reply. */
+export const recordsReturnedMax = 64;
 
 /** By so much the time of a read may be behind its coordinator's wall clock: half of the drift bound. */
 export const staleTimeMsMax = 250;

@@ -2,7 +2,12 @@ import { describe, expect, it } from '@jest/globals';
 import { readRecord } from '@kv/storage';
 
 import { type ReadAnswer, readAnswersOf, sameAnswer, type ReservationResult } from '../src/index.js';
-import { comparisonDelayMs, comparisonsPerSecond, ownerTurnOperations } from '../src/limits.js';
+import {
+  comparisonDelayMs,
+  comparisonsPerSecond,
+  ownerTurnOperations,
+  recordsReturnedMax,
+} from '../src/limits.js';
 import { bytes, textOf } from './model/cluster.js';
 import { epochMs, facts, recordAt } from './model/core-harness.js';
 import {
@@ -51,6 +56,32 @@ describe('reads that were submitted together', () => {
     const [first] = asked as [number];
     const turns = [first, 5 - first, first].map((member) => all(ownerTurnOperations, member));
     expect(asked).toEqual(turns.flat());
+  });
+
+  it.each([
+    { old: [1, 2, 3], next: [1, 3, 4], asked: [3, 1], shows: 1 },
+    { old: [1, 2, 3], next: [2, 3, 4], asked: [2, 3, 1], shows: 1 },
+    { old: [2, 3, 4], next: [1, 3, 4], asked: [3, 4], shows: 3 },
+    { old: [1, 2, 3], next: [3, 4, 5], asked: [3, 2, 4, 1], shows: 1 },
+  ])('rule 19: ask $asked while $old become $next, and wait for them', async ({ asked, shows, ...joint }) => {
+    const owners = [...new Set([...joint.old, ...joint.next])];
+    const world = setUp(undefined, { owners: () => owners, joint: () => joint });
+    const [get] = await getAll(world, ['k']);
+    expect(world.reads.map(({ to, request }) => [to, request.wantValues])).toEqual(
+      asked.map((member) => [member, member === shows]),
+    );
+    for (const message of world.reads.toReversed()) {
+      expect(get!.caller.results).toEqual([]);
+      message.answer(readAnswersOf([found(recordAt(10))]));
+    }
+    expect(get!.caller.results).toMatchObject([{ found: true }]);
+  });
+
+  it('ask for as many values as a reply may hold, where this member is no owner', async () => {
+    const world = setUp(undefined, { owners: () => [2, 3, 4] });
+    await getAll(world, all(recordsReturnedMax + 1, 'k'));
+    const forValues = world.reads.filter(({ request }) => request.wantValues);
+    expect(forValues.map(({ request }) => request.keys.length)).toEqual([recordsReturnedMax, 1]);
   });
 
   it('pass over one that is late until it answers in time', async () => {

@@ -35,8 +35,8 @@ describe('writes that were submitted together', () => {
     await putAll(world, keys);
     // The local replica last: the others have the longer way.
     expect(world.writes.map(({ to, request }) => [to, request.count])).toEqual([
-      [3, keys.length],
       [2, keys.length],
+      [3, keys.length],
       [1, keys.length],
     ]);
     const records = readRecords(lastTo(1, world.writes).request.records);
@@ -221,14 +221,14 @@ describe('writes that were submitted together', () => {
     },
   );
 
-  it('are batches of one if they ask for what was there before, and the local replica cannot tell', async () => {
+  it('are shown what was there before by every owner, if the local replica cannot tell', async () => {
     const world = await warmedUp();
     const callers = await putAll(world, ['k', 'l'], { wantPrevious: true });
     expect(world.writes.map(({ request: { count, expected } }) => [count, expected])).toEqual(
-      all(world.writes.length, [1, undefined]),
+      all(world.writes.length, [2, undefined]),
     );
     const replaced = { ...stored, previous: recordAt(-20, { value: 'before' }) };
-    for (const message of [...world.writes]) message.answer(writeAnswersOf([replaced]));
+    for (const message of [...world.writes]) message.answer(writeAnswersOf([replaced, replaced]));
     for (const { caller } of callers) expect(previousOf(caller)).toMatchObject({ kind: 'value' });
   });
 

@@ -89,7 +89,11 @@ export function createMemberChannel(
         deadlineAtMs: ports.clock.monotonicMs() + timeoutMs,
       }),
     scanPartition: (operation) => orRefusal(replica.scanPartition(operation), ports.hlc),
-    readRange: (operation) => orRefusal(replica.readRange(operation), ports.hlc),
+    readRange: async (operation) => {
+      // The others' requests leave first, so that all make their pages side by side.
+      if (isLocal) await new Promise<void>((resolve) => ports.timers.nextTurn(resolve));
+      return orRefusal(replica.readRange(operation), ports.hlc);
+    },
     digest: (operation) => orRefusal(replica.digest(operation), ports.hlc),
     compare: (operation) => orRefusal(replica.compare(operation), ports.hlc),
   };
@@ -111,11 +115,19 @@ function sendRepairs(replica: Replica, batch: readonly QueuedRepair[], deadlineM
 
 function sendReads(replica: Replica, batch: readonly ReadRequest[], deadlineMs: number) {
   return replica.readBatch({
-    keys: batch.length === 1 ? batch[0]!.keys : batch.flatMap(({ keys }) => keys),
+    keys: keysOf(batch),
     wantValue: bitsOf(batch.map(({ keys, wantValues }) => ({ count: keys.length, isSet: wantValues }))),
     at: latest(batch),
     deadlineMs,
   });
+}
+
+/** Not `flatMap`, which took a twentieth of a node's time for small reads. */
+function keysOf(batch: readonly ReadRequest[]): ReadRequest['keys'] {
+  if (batch.length === 1) return batch[0]!.keys;
+  const keys: Uint8Array[] = [];
+  for (const request of batch) for (const key of request.keys) keys.push(key);
+  return keys;
 }
 
 function recordsOf(batch: readonly WriteRequest[]): Buffer {

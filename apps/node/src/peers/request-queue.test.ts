@@ -1,12 +1,8 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
+import { recordsReturnedMax } from '@kv/replication';
 import { createManualClock, createManualTimers, type ManualClock, type ManualTimers } from '@kv/testing';
 
-import {
-  batchesInFlightMax,
-  operationOverheadBytes,
-  operationsPerMessageMax,
-  recordsReturnedPerMessageMax,
-} from '../limits.js';
+import { batchesInFlightMax, operationOverheadBytes, operationsPerMessageMax } from '../limits.js';
 import {
   ByteBudget,
   QueueFull,
@@ -169,12 +165,12 @@ describe('a queue of requests', () => {
 
   it('bounds how many records a message may bring back', async () => {
     queue = queueOf(2 ** 30);
-    for (let number = 0; number <= recordsReturnedPerMessageMax; number += 1) {
+    for (let number = 0; number <= recordsReturnedMax; number += 1) {
       void submit(number, { returned: 1 });
       void submit(1_000 + number);
     }
     await turn();
-    expect(messages.map(({ requests }) => requests.length)).toEqual([2 * recordsReturnedPerMessageMax, 2]);
+    expect(messages.map(({ requests }) => requests.length)).toEqual([2 * recordsReturnedMax, 2]);
   });
 
   it('refuses what would be too many bytes, until there is room again', async () => {

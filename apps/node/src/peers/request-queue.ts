@@ -3,14 +3,13 @@
  * under way, requests of one turn of the event loop share one, and while as many are as may be, later ones wait for the next. So
  * batches grow with the load, and an idle queue adds no delay.
  */
-import type { AnswersReceiver } from '@kv/replication';
+import { type AnswersReceiver, recordsReturnedMax } from '@kv/replication';
 
 import {
   batchesInFlightMax,
   operationOverheadBytes,
   operationsPerMessageMax,
   recordBytesPerMessageMax,
-  recordsReturnedPerMessageMax,
 } from '../limits.js';
 import type { Clock, Timers } from '../ports.js';
 
@@ -140,7 +139,7 @@ export class RequestQueue<Request extends QueuedRequest, Answers> {
       const isFull =
         count + size.count > operationsPerMessageMax ||
         bytes + entry.bytes > recordBytesPerMessageMax ||
-        returned + size.returned > recordsReturnedPerMessageMax;
+        returned + size.returned > recordsReturnedMax;
       if (batch.length > 0 && isFull) break;
       looked += 1;
       if (entry.request.deadlineAtMs <= nowMs) {

@@ -5,16 +5,11 @@
 import { KvError, toKvError } from '@kv/errors';
 import { incarnationOf, memberOf } from '@kv/hlc';
 import type { RequestHeader } from '@kv/proto/internal';
-import { type Bits, countBits, type Replica, type WriteAnswers } from '@kv/replication';
+import { type Bits, countBits, type Replica, type WriteAnswers, recordsReturnedMax } from '@kv/replication';
 import { countRecords } from '@kv/storage';
 
 import type { MembershipStatus } from '../cluster/membership-status.js';
-import {
-  digestsPerMessageMax,
-  operationsPerMessageMax,
-  recordsReturnedPerMessageMax,
-  scanPageBytesMax,
-} from '../limits.js';
+import { digestsPerMessageMax, operationsPerMessageMax, scanPageBytesMax } from '../limits.js';
 import { toKeys } from '../messages/key-column.js';
 import {
   checkedHeader,
@@ -146,12 +141,10 @@ function boundsOf({ bytesMax }: { readonly bytesMax: number }, { at, deadlineMs 
 /** A reply carries up to a record for each operation that wants one, so their number bounds its size. */
 function checkCounts(count: number, wanted?: Bits): void {
   checkCount(count, operationsPerMessageMax);
-  if (wanted !== undefined && countBits(wanted) > recordsReturnedPerMessageMax) {
-    throw new KvError(
-      'invalid-argument',
-      `a message asks for at most ${recordsReturnedPerMessageMax} records`,
-      { outcome: 'not-applied' },
-    );
+  if (wanted !== undefined && countBits(wanted) > recordsReturnedMax) {
+    throw new KvError('invalid-argument', `a message asks for at most ${recordsReturnedMax} records`, {
+      outcome: 'not-applied',
+    });
   }
 }
 

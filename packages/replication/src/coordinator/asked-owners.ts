@@ -1,3 +1,5 @@
+import { countOwners } from '../quorum/consistency-level.js';
+import type { ReplicaSet } from './batcher.js';
 import type { Context } from './context.js';
 import type { Waiting } from './soft-timeouts.js';
 
@@ -31,18 +33,21 @@ export class AskedOwners implements Waiting {
     return this.#silent.length === 0;
   }
 
-  /** @param first so many are asked at once; the others if one of these is late, or what they say is not enough */
+  /** @param first owners that count for so many are asked at once; the others if one of these is late, or what they say is not enough */
   ask(
-    members: readonly number[],
+    replicaSet: ReplicaSet,
     { first, operations }: { readonly first: number; readonly operations: number },
   ): void {
     const { clock, hedges, ownerOrder, placement } = this.#context;
-    const order = ownerOrder.of(members, placement.self, operations);
+    const order = ownerOrder.of(replicaSet, placement.self, operations);
     this.#beganAtMs = clock.monotonicMs();
-    this.#rest = order.slice(first);
+    let count = first;
+    while (count < order.length && countOwners(order.slice(0, count), replicaSet.joint) < first) count += 1;
+    this.#rest = order.slice(count);
     if (this.#rest.length > 0) hedges.watch(this, this.#beganAtMs);
     // The local replica last: the others have the longer way.
-    for (const member of order.slice(0, first).reverse()) this.#ask(member);
+    for (let index = replicaSet.hasSelf ? 1 : 0; index < count; index += 1) this.#ask(order[index]!);
+    if (replicaSet.hasSelf) this.#ask(placement.self);
   }
 
   heard(member: number, answers: { readonly isNone: boolean }): void {

@@ -54,8 +54,8 @@ export abstract class Batch<Operation extends BatchedOperation<Answer>, Answer, 
   readonly #owners: AskedOwners;
   /** Operations that wait for what is heard here. */
   #waiting = 0;
-  /** What the owners that replied count for. */
-  #replies = 0;
+  /** Owners that replied. */
+  readonly #repliers: number[] = [];
   #cancelTimer: (() => void) | undefined = undefined;
 
   constructor(context: Context, replicaSet: ReplicaSet, { required }: { readonly required: number }) {
@@ -109,8 +109,7 @@ export abstract class Batch<Operation extends BatchedOperation<Answer>, Answer, 
     if (this.operations.some(isOver)) this.operations = this.operations.filter((each) => !isOver(each));
     const { length } = this.operations;
     if (length === 0) return;
-    const { members, joint } = this.replicaSet;
-    if (members.length < this.required) {
+    if (this.replicaSet.members.length < this.required) {
       // Nothing is sent: their failure is then a promise that nothing was applied.
       for (const operation of this.operations) this.goOn(operation);
       return;
@@ -134,8 +133,7 @@ export abstract class Batch<Operation extends BatchedOperation<Answer>, Answer, 
     waiting.operations += length;
     if (soonestMs - nowMs > options.softTimeoutMs) softTimeouts.watch(this, nowMs);
     else this.#timeDeadline(soonestMs - nowMs);
-    const first = joint === undefined ? this.askedAtFirst() : members.length;
-    this.#owners.ask(members, { first, operations: length });
+    this.#owners.ask(this.replicaSet, { first: this.askedAtFirst(), operations: length });
   }
 
   ask(member: number): void {
@@ -148,7 +146,7 @@ export abstract class Batch<Operation extends BatchedOperation<Answer>, Answer, 
     const { heard, operations } = this;
     heard.push({ member: from, answers, first });
     this.#owners.heard(from, answers);
-    if (!answers.isNone) this.#countReply();
+    if (!answers.isNone) this.#repliers.push(from);
     const verdict = this.#verdict(answers);
     let goesOn = false;
     for (let index = 0; index < operations.length; index += 1) {
@@ -205,14 +203,8 @@ export abstract class Batch<Operation extends BatchedOperation<Answer>, Answer, 
     this.#noteEnd();
   }
 
-  #countReply(): void {
-    const { joint } = this.replicaSet;
-    if (joint === undefined) this.#replies += 1;
-    else
-      this.#replies = countOwners(
-        this.heard.flatMap(({ member, answers }) => (answers.isNone ? [] : member)),
-        joint,
-      );
+  get #replies(): number {
+    return countOwners(this.#repliers, this.replicaSet.joint);
   }
 
   #verdict(last: All): BatchVerdict {

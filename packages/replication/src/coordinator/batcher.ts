@@ -1,4 +1,4 @@
-import { batchBytesMax, batchOperationsMax } from '../limits.js';
+import { batchBytesMax, batchOperationsMax, recordsReturnedMax } from '../limits.js';
 import type { JointOwners } from '../ports.js';
 import type { Comparisons } from './comparisons.js';
 import { type Context, partitionOfKey, requiredFor } from './context.js';
@@ -10,6 +10,7 @@ import { canExpect, WriteBatch } from './write-batch.js';
 /** The owners of a partition, whatever their order: operations on partitions with the same ones are sent together. */
 export interface ReplicaSet {
   readonly members: readonly number[];
+  /** The local replica has their records; as a new owner it may not. */
   readonly hasSelf: boolean;
   readonly joint: JointOwners | undefined;
   /** Batches that take more operations. */
@@ -37,7 +38,10 @@ export class Batcher {
   readonly #comparisons: Comparisons;
   /** By their members. A cluster has few: one for three members, ten for five. */
   readonly #replicaSets = new Map<string, ReplicaSet>();
-  /** By the list of owners, which partitions share: few are looked up for all operations, and stay in the processor's cache. Equal lists are one object only where the change of owners is equal too. */
+  /**
+   * By the list of owners, which partitions share: few are looked up for all operations, and stay in the processor's cache. Equal lists
+   * are one object only where the change of owners is equal too.
+   */
   readonly #byOwners = new WeakMap<readonly number[], ReplicaSet>();
   #due: { readonly batch: Flushing; readonly open: Open<Flushing> }[] = [];
 
@@ -100,7 +104,7 @@ export class Batcher {
       replicaSet = this.#replicaSets.get(name) ?? {
         members,
         joint,
-        hasSelf: members.includes(this.context.placement.self),
+        hasSelf: (joint?.old ?? members).includes(this.context.placement.self),
         ...{ writes: [], replacements: [], reads: [] },
       };
       this.#replicaSets.set(name, replicaSet);
@@ -112,5 +116,8 @@ export class Batcher {
 
 /** @param takesMany false: records come over the network with the answers, and their number in a message is bounded */
 function hasRoom(batch: Flushing, bytes: number, takesMany: boolean): boolean {
-  return takesMany && batch.length < batchOperationsMax && batch.bytes + bytes <= batchBytesMax;
+  return (
+    batch.length < (takesMany ? batchOperationsMax : recordsReturnedMax) &&
+    batch.bytes + bytes <= batchBytesMax
+  );
 }

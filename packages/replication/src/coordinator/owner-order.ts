@@ -1,4 +1,6 @@
 import { ownerTurnOperations } from '../limits.js';
+import type { JointOwners } from '../ports.js';
+import type { ReplicaSet } from './batcher.js';
 
 /**
  * Whom a batch asks first, where a quorum is enough: the local replica, then the other owners in turn, so that they share the
@@ -17,25 +19,26 @@ export class OwnerOrder {
   }
 
   /** @param operations of the batch */
-  of(members: readonly number[], self: number, operations: number): readonly number[] {
-    const others = members.filter((member) => member !== self);
+  of({ members, hasSelf, joint }: ReplicaSet, self: number, operations: number): readonly number[] {
+    const others = hasSelf ? members.filter((member) => member !== self) : members;
     const first = this.#turn % others.length || 0;
     this.#given += operations;
     if (this.#given >= ownerTurnOperations) {
       this.#given = 0;
       this.#turn += 1;
     }
-    const inTurn = this.#lateLast([...others.slice(first), ...others.slice(0, first)]);
-    return others.length < members.length ? [self, ...inTurn] : inTurn;
+    const order = [...others.slice(first), ...others.slice(0, first)];
+    if (this.#late.size > 0 || joint !== undefined)
+      order.sort((a, b) => this.#rankOf(a, joint) - this.#rankOf(b, joint));
+    return hasSelf ? [self, ...order] : order;
   }
 
-  #lateLast(members: readonly number[]): readonly number[] {
-    const late = this.#late;
-    if (late.size === 0) return members;
-    return [
-      ...members.filter((member) => !late.has(member)),
-      ...members.filter((member) => late.has(member)),
-    ];
+  /** While owners change, one that stays counts in both quorums (rule 19), and a new one may lack the record. */
+  #rankOf(member: number, joint: JointOwners | undefined): number {
+    const lateness = this.#late.has(member) ? 2 : 0;
+    if (joint === undefined) return lateness;
+    if (!joint.old.includes(member)) return lateness + 4;
+    return lateness + (joint.next.includes(member) ? 0 : 1);
   }
 
   wasLate(member: number): void {

@@ -69,8 +69,8 @@ export class WriteBatch extends Batch<Write, WriteAnswer, WriteAnswers> {
    */
   protected override askedAtFirst(): number {
     const { required } = this;
-    const { hasSelf, members } = this.replicaSet;
-    return hasSelf && (required === 1 || this.#isQuiet()) ? required : members.length;
+    const { hasSelf, joint, members } = this.replicaSet;
+    return hasSelf && joint === undefined && (required === 1 || this.#isQuiet()) ? required : members.length;
   }
 
   /** Others under way may be about the same keys: owners that do not have a record yet cost reads a second look. */

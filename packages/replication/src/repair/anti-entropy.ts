@@ -8,7 +8,7 @@
  * A pass is spread over half of the interval, a few partitions at a time: all at once they would hold up whatever else the two
  * members do, and what is written while so many answers are on their way would seem to differ.
  */
-import { partitionsComparedAtOnce } from '../limits.js';
+import { partitionsComparedAtOnce, partitionsExchangedAtOnce } from '../limits.js';
 import { incarnationOf } from '../quorum/incarnations.js';
 import { type Background, groupsOf, holdersOf } from './background.js';
 import type { DigestGatherer, GatheredDigest } from './digest-gatherer.js';
@@ -50,6 +50,7 @@ export class AntiEntropy {
   #cancelTimer: () => void = () => undefined;
   #stopped = false;
   #isResting = false;
+  #isHurried = false;
 
   constructor(options: AntiEntropyOptions, background: Background, gatherer: DigestGatherer) {
     this.#options = options;
@@ -66,13 +67,13 @@ export class AntiEntropy {
     if (this.#stopped || this.#shared.size === 0) return;
     const delayMs = (this.#options.intervalMs / 2) * (0.8 + 0.4 * this.#background.random.float());
     this.#isResting = true;
-    this.#cancelTimer = this.#background.timers.after(delayMs, () => this.wake());
+    this.#cancelTimer = this.#background.timers.after(delayMs, () => void this.#pass());
   }
 
-  /** Ends the rest between two passes: a member that was away has missed something. */
+  /** A member that was away has missed something: a pass begins now, unless one is under way, and makes no pauses. */
   wake(): void {
+    this.#isHurried = true;
     if (this.#stopped || !this.#isResting) return;
-    this.#isResting = false;
     this.#cancelTimer();
     void this.#pass();
   }
@@ -84,6 +85,7 @@ export class AntiEntropy {
 
   /** Never rejects. One member after the other: the next often has nothing left to say. */
   async #pass(): Promise<void> {
+    this.#isResting = false;
     for (const [member, partitions] of this.#shared) {
       try {
         await this.#compareWith(member, partitions);
@@ -93,6 +95,7 @@ export class AntiEntropy {
       if (this.#stopped) return;
     }
     this.#counters.passes += 1;
+    this.#isHurried = false;
     this.start();
   }
 
@@ -103,7 +106,7 @@ export class AntiEntropy {
     await this.#wait(this.#options.secondLookMs);
     const counters = this.#counters;
     const { differed, kept, sent } = counters;
-    for (const some of this.#fromAnywhere(groupsOf([...before.keys()]))) {
+    for (const some of this.#shuffled(groupsOf([...before.keys()], partitionsExchangedAtOnce))) {
       const again = await this.#look(member, some);
       if (again === undefined) break;
       for (const [partition, buckets] of again) {
@@ -124,7 +127,7 @@ export class AntiEntropy {
   async #differences(member: number, partitions: readonly number[]): Promise<Differences> {
     const differences = new Map<number, readonly number[]>();
     for (const [index, some] of groupsOf(partitions).entries()) {
-      if (index > 0) await this.#wait(this.#pauseMs);
+      if (index > 0 && !this.#isHurried) await this.#wait(this.#pauseMs);
       const found = await this.#look(member, some);
       if (found === undefined) break;
       for (const [partition, buckets] of found) differences.set(partition, buckets);
@@ -162,10 +165,10 @@ export class AntiEntropy {
     return differingBuckets(engine.digest(partition), words);
   }
 
-  /** Members that notice the same at the same time begin at different places, and so move it once. */
-  #fromAnywhere<Item>(items: readonly Item[]): Item[] {
-    const first = Math.floor(this.#background.random.float() * items.length);
-    return [...items.slice(first), ...items.slice(0, first)];
+  /** Members that notice the same at the same time seldom meet, and so move it once. */
+  #shuffled<Item>(items: readonly Item[]): Item[] {
+    const drawn = items.map((item) => ({ item, rank: this.#background.random.float() }));
+    return drawn.sort((a, b) => a.rank - b.rank).map(({ item }) => item);
   }
 
   /** Suspect copies are left to the rebuild, and one that was not admitted may turn out to be one. */

@@ -75,8 +75,7 @@ export function partitionsWhere(
   return Array.from({ length: engine.partitions }, (_, partition) => partition).filter(isSo);
 }
 
-export function groupsOf(partitions: readonly number[]): number[][] {
-  const size = partitionsComparedAtOnce;
+export function groupsOf(partitions: readonly number[], size = partitionsComparedAtOnce): number[][] {
   const length = Math.ceil(partitions.length / size);
   return Array.from({ length }, (_, index) => partitions.slice(index * size, (index + 1) * size));
 }

@@ -1,7 +1,7 @@
 /** The records in which another member's copy of a partition differs, found by leaves and fetched at the background's pace. */
 import { hashesOfPartition, type RecordView } from '@kv/storage';
 
-import { comparedBytesEach, comparedRecordsMax, fetchedRecordsMax, recordsPerLeaf } from '../limits.js';
+import { comparedBytesEach, comparedRecordsMax, recordsPerLeaf, recordsReturnedMax } from '../limits.js';
 import type { ReplicaChannel } from '../messages/channel.js';
 import type { ReadAnswer, ReplyFacts } from '../messages/replies.js';
 import type { Evidence } from '../quorum/evidence.js';
@@ -55,9 +55,9 @@ export async function* fetchRecords(
   replica: ReplicaChannel,
   keys: readonly Uint8Array[],
 ): AsyncGenerator<{ readonly records: readonly RecordView[]; readonly reply: ReplyFacts } | undefined, void> {
-  for (let first = 0; first < keys.length; first += fetchedRecordsMax) {
+  for (let first = 0; first < keys.length; first += recordsReturnedMax) {
     yield await background.pacer.run(async () => {
-      const answers = await read(background, replica, keys.slice(first, first + fetchedRecordsMax));
+      const answers = await read(background, replica, keys.slice(first, first + recordsReturnedMax));
       const replies = answers.filter((answer) => answer.kind === 'found' || answer.kind === 'absent');
       const records = replies.flatMap((reply) => (reply.kind === 'found' ? reply.record : []));
       const result = replies.length === answers.length ? { records, reply: replies[0]! } : undefined;

@@ -10,6 +10,7 @@ import {
   createCoordinator,
   createTimestampIssuer,
   type GetResult,
+  type Placement,
   type ReadAnswer,
   type ReadAnswers,
   type ReadRequest,
@@ -48,7 +49,7 @@ export function told<Result>(): Told<Result> {
 export const hedgeAfterMs = 10;
 
 /** A coordinator, member 1 of three, whose replicas answer when the test says so. */
-export function setUp(held?: ReadonlyMap<string, RecordView>) {
+export function setUp(held?: ReadonlyMap<string, RecordView>, placement: Partial<Placement> = {}) {
   const clock = createManualClock({ nowMs: epochMs });
   const timers = createManualTimers(clock);
   const hlc = createHybridLogicalClock({}, { clock });
@@ -75,11 +76,15 @@ export function setUp(held?: ReadonlyMap<string, RecordView>) {
       digest: () => new Promise(() => undefined),
     };
   };
-  const channels = new Map([1, 2, 3].map((to) => [to, channel(to)]));
+  const channels = new Map([1, 2, 3, 4, 5].map((to) => [to, channel(to)]));
   const coordinator = createCoordinator(
     { node: versionNode({ member: 1, incarnation: 1 }), replicationFactor: 3, partitions: 4 },
     {
-      placement: { self: 1, owners: (partition) => (partition % 2 === 0 ? [1, 2, 3] : [3, 1, 2]) },
+      placement: {
+        self: 1,
+        owners: (partition) => (partition % 2 === 0 ? [1, 2, 3] : [3, 1, 2]),
+        ...placement,
+      },
       replica: (to) => channels.get(to),
       ...(held === undefined ? {} : { peek: (key: Uint8Array) => held.get(textOf(key)) }),
       timestamps: createTimestampIssuer({
