@@ -120,7 +120,10 @@ it('a first server without its disk rejoins; what it took while out of reach is 
   await wipe();
   await startAgain([first]);
   expect((await kv(first, 'recover', '--from', saved, '--yes')).stdout).toBe('saved 1, skipped 0\n');
-  await eventually('the first has all keys', async () => (await client.status(first.address)).keys === 3_001);
+  await eventually('the first is rebuilt', async () => {
+    const { keys, damagedPartitions } = await client.status(first.address);
+    return keys === 3_001 && damagedPartitions.length === 0;
+  });
 
   await Promise.all([second.kill(), third.kill()]);
   expect(await kv(first, 'recover')).toMatchObject({

@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
 import { createManualClock } from '@kv/testing';
 
-import { instantClock } from './instant-clock.js';
+import { createInstantClock } from './instant-clock.js';
 
 describe('a clock that stands still while one piece of code runs', () => {
   it('says the same until that has ended, and then what it is', async () => {
     const clock = createManualClock({ nowMs: 1_000 });
-    const instant = instantClock(clock);
+    const instant = createInstantClock(clock);
     const monotonicMs = clock.monotonicMs();
     expect(instant.nowMs()).toBe(1_000);
     clock.advance(5);

@@ -9,7 +9,7 @@ import { memberNumberOf } from './cluster/members.js';
 import { MembershipStatus } from './cluster/membership-status.js';
 import { dataDirectoryFailure, openDataDirectory } from './cluster/open-data-directory.js';
 import type { NodeComposition } from './composition.js';
-import { instantClock } from './instant-clock.js';
+import { createInstantClock } from './instant-clock.js';
 import type { HeaderOptions } from './messages/message-header.js';
 import { defaults, memoryDirectory, type NodeOptions, timingOf } from './options.js';
 import { Peers } from './peers/peers.js';
@@ -37,7 +37,7 @@ export async function openNodeParts(
   const viewDecisions = { ...soundViewDecisions, ...composition.viewDecisions };
   const stores = await openStores(options, ports, { composition, teardown });
   const { identity, engine, views, membership } = stores;
-  const { fence, fenceClock, hlc } = createClocks(stores, ports, composition);
+  const { fence, instantClock, hlc } = createClocks(stores, ports, composition);
   const header: HeaderOptions = {
     clusterId: Buffer.from(identity.clusterId, 'hex'),
     epoch: () => views.view.epoch,
@@ -50,7 +50,7 @@ export async function openNodeParts(
     { ...header, timeoutMs: timing.probeTimeoutMs },
     {
       ...shared,
-      fenceClock,
+      instantClock,
       onAnswer: (member, floor) => epochs.current.background.purger.answered(member, floor),
     },
   );
@@ -85,7 +85,19 @@ export async function openNodeParts(
     epochs.current.background.stop();
     return views.close();
   });
-  return { ...stores, hlc, fence, header, peers, epochs, coordinator, changer, heartbeat, viewDecisions };
+  return {
+    ...stores,
+    hlc,
+    fence,
+    instantClock,
+    header,
+    peers,
+    epochs,
+    coordinator,
+    changer,
+    heartbeat,
+    viewDecisions,
+  };
 }
 
 function createClocks(
@@ -101,11 +113,11 @@ function createClocks(
     isKnownToAll: () => membership.areRulesShared(),
     decisions: leadDecisions,
   };
-  const fenceClock = instantClock(clock);
-  const fence = createClockFence({ maxDriftMs, lead }, { clock: fenceClock });
+  const instantClock = createInstantClock(clock);
+  const fence = createClockFence({ maxDriftMs, lead }, { clock: instantClock });
   return {
     fence,
-    fenceClock,
+    instantClock,
     hlc: createHybridLogicalClock({ maxDriftMs, ceiling: engine.ceiling }, { clock: fence }),
   };
 }
@@ -116,13 +128,13 @@ function heartbeatOf(
   { current, counters }: Epochs,
 ): Heartbeat {
   const { partitionsLeft } = current.background.transfer;
+  const isRebuilding = [...engine.suspectPartitions].some(
+    (partition) => current.placement.owns(partition) || !views.view.layout.members.includes(views.self),
+  );
   return {
-    ...{ zone, weight, partitionsLeft },
+    ...{ zone, weight, partitionsLeft, isRebuilding },
     isAdmitted: membership.isAdmitted(),
-    isRebuilding: [...engine.suspectPartitions].some(
-      (partition) => current.placement.owns(partition) || !views.view.layout.members.includes(views.self),
-    ),
-    hasLostDisk: views.state.hasLostDisk,
+    hasLostDisk: views.state.hasLostDisk && isRebuilding,
     progress: counters.rebuild.bytesMerged + engine.partitions - partitionsLeft,
     bytes: engine.liveBytes,
     votes: views.state.votes,

@@ -51,7 +51,10 @@ export function createServices(options: NodeOptions, ports: NodePorts, sources: 
   const { requestTimeoutMs = defaults.requestTimeoutMs, clientRequestsMax = defaults.clientRequestsMax } =
     options;
   const { slowOperationMs: slowMs = defaults.slowOperationMs, durability = defaults.durability } = options;
-  const meter = slowMs === 0 && options.httpPort === undefined ? undefined : new CallMeter({ slowMs }, ports);
+  const meter =
+    slowMs === 0 && options.httpPort === undefined
+      ? undefined
+      : new CallMeter({ slowMs }, { clock: parts.instantClock, logger });
   const admission = createAdmission(
     {
       bytesMax: admittedBytesMax,

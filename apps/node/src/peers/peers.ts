@@ -35,7 +35,7 @@ export interface PeersPorts extends HeaderPorts {
   readonly timers: Timers;
   readonly fence: ClockFence;
   /** The one that the fence reads: by any other an answer may seem to come from its future. */
-  readonly fenceClock: Clock;
+  readonly instantClock: Clock;
   readonly membership: MembershipStatus;
   readonly views: ViewKeeper;
   /** A peer answered a probe, and what it knows of losses was taken over. */
@@ -179,7 +179,7 @@ export class Peers {
   /** Asks whether it is there, compares the clocks, shows it this member's data directory, and takes over a newer view. */
   async #ping(member: number, connection: PeerConnection): Promise<void> {
     const { timeoutMs } = this.#options;
-    const { fenceClock: clock, fence, membership, views } = this.#ports;
+    const { instantClock: clock, fence, membership, views } = this.#ports;
     const sentAtMonotonicMs = clock.monotonicMs();
     const shown = membership.directory();
     const request = {

@@ -18,14 +18,14 @@ import type {
   WriteResult,
 } from '@kv/replication';
 
-import { asBuffer, noBytes } from '../messages/wire-bytes.js';
+import { forEncoding, noBytes } from '../messages/wire-bytes.js';
 
 export function fromGetResult(result: GetResult, omitsValue: boolean): GetResponse {
   const { serverTime, version } = result;
   return result.found
     ? {
         found: true,
-        value: omitsValue ? noBytes : asBuffer(result.value),
+        value: omitsValue ? noBytes : forEncoding(result.value),
         version,
         expiresAtMs: result.expiresAtMs,
         serverTime,
@@ -39,9 +39,9 @@ export function fromReplicaReadResult(
   omitsValue: boolean,
 ): ReplicaReadResponse {
   return {
-    identity: identity === undefined ? noBytes : asBuffer(identity),
+    identity: identity === undefined ? noBytes : forEncoding(identity),
     tombstone: record?.tombstone ?? false,
-    value: record === undefined || omitsValue ? noBytes : asBuffer(record.value),
+    value: record === undefined || omitsValue ? noBytes : forEncoding(record.value),
     version: record === undefined || omitsValue ? undefined : record.version,
     expiresAtMs: record?.expiresAtMs ?? 0,
     member,
@@ -58,7 +58,7 @@ export function fromWriteResult(
   return {
     version,
     previous: previousStates[previous.kind],
-    previousValue: previous.kind === 'value' ? asBuffer(previous.value) : noBytes,
+    previousValue: previous.kind === 'value' ? forEncoding(previous.value) : noBytes,
     serverTime,
     reserved,
   };
@@ -69,7 +69,7 @@ export function fromReplicaWriteResult(result: ReplicaWriteResult): ReplicaWrite
   return {
     stored: result.stored,
     previous: previousStates[previous.kind],
-    previousValue: previous.kind === 'value' ? asBuffer(previous.value) : noBytes,
+    previousValue: previous.kind === 'value' ? forEncoding(previous.value) : noBytes,
     previousVersion: result.previousVersion,
     member: result.member,
     incarnations: fromIncarnations(incarnations),

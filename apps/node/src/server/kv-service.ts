@@ -3,7 +3,7 @@ import type { ScanEntry as ScanEntryMessage, ScanResponse } from '@kv/proto';
 import type { Coordinator, ScanEntry } from '@kv/replication';
 
 import { requestOverheadBytes } from '../limits.js';
-import { asBuffer, noBytes } from '../messages/wire-bytes.js';
+import { asBuffer, forEncoding, noBytes } from '../messages/wire-bytes.js';
 import { authorize, localPrincipal } from '../security/principal.js';
 import { rangeReadable, scanReadable } from '../security/readable-keys.js';
 import type { KvService } from '../transport.js';
@@ -64,13 +64,12 @@ function fromScanPage(page: { entries: readonly ScanEntry[]; next: Uint8Array | 
   return { entries: page.entries.map(fromScanEntry), next };
 }
 
-/** Without another view of each: whoever encodes them copies any bytes. */
 function fromRangeEntry({ key, value, version, expiresAtMs }: ScanEntry): ScanEntryMessage {
-  return { key: key as Buffer, value: value as Buffer, version, expiresAtMs };
+  return { key: forEncoding(key), value: forEncoding(value), version, expiresAtMs };
 }
 
 function fromKey({ key, version, expiresAtMs }: ScanEntry): ScanEntryMessage {
-  return { key: key as Buffer, value: noBytes, version, expiresAtMs };
+  return { key: forEncoding(key), value: noBytes, version, expiresAtMs };
 }
 
 function fromScanEntry({ key, value, version, expiresAtMs }: ScanEntry): ScanEntryMessage {

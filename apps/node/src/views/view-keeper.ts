@@ -81,9 +81,7 @@ export class ViewKeeper {
       for (const listener of this.#listeners) listener.onLeaving?.();
       try {
         await this.#markOutdated(view);
-        const state = { ...this.#state, view, votes: noVotes };
-        await this.#ports.store(state);
-        this.#state = state;
+        await this.#store({ view, votes: noVotes });
       } finally {
         if (!this.#isClosed) for (const listener of this.#listeners) listener.onView(this.view);
       }
