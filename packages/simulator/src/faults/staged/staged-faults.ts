@@ -123,6 +123,8 @@ async function interruptRebuild(stage: Stage): Promise<Undo | undefined> {
   stage.burst(80);
   await stage.sleep(80);
   stage.slow(away!, loser!, stage.between(100, 300));
+  // Else repair brings the missed writes before anybody can miss them.
+  stage.cut([away!], [full!]);
   await empty();
   await stage.lose(loser!);
   await stage.until(() => loser!.isServing, 4_000);
