@@ -112,7 +112,7 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
 
   kv_event_loop_delay_seconds: ['Mean delay of late.', (f) => f.vitals.eventLoopDelayMs / 1_000],
   kv_event_loop_delay_max_seconds: [
-    'Longest delay of the last 30 to 60 s.',
+    'Longest delay of the last 30 to 60 s, sampled every 0.1 s.',
     (f) => f.process.loopDelayMsMax / 1_000,
   ],
   process_cpu_seconds_total: ['Processor time, user and system.', (f) => f.process.cpuSeconds],

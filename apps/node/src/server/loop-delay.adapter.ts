@@ -18,10 +18,14 @@ export function systemLoopDelay(): LoopDelay {
     latestMs = Math.max(0, histogram.mean / 1e6 - sampleMs);
     histogram.reset();
   };
-  const stop = (): void => {
+  const stopIfCalm = (): void => {
     endWindow();
-    histogram?.disable();
-    histogram = undefined;
+    // Else a stall would be told to whoever asks next, hours later.
+    if (latestMs > sampleMs) idleTimer?.refresh();
+    else {
+      histogram?.disable();
+      histogram = undefined;
+    }
   };
   return {
     currentMs: () => {
@@ -31,7 +35,7 @@ export function systemLoopDelay(): LoopDelay {
       histogram ??= monitorEventLoopDelay({ resolution: sampleMs });
       histogram.enable();
       clearTimeout(idleTimer);
-      idleTimer = setTimeout(stop, idleMs).unref();
+      idleTimer = setTimeout(stopIfCalm, idleMs).unref();
       windowEndsMs = nowMs + windowMs;
       return latestMs;
     },
