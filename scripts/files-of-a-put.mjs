@@ -5,10 +5,10 @@
 // CLONE is a clone that was built, by default this one; `--list` names the files. Client and nodes run in this process, talk over
 // loopback, and store on disk. V8 counts the calls of every function. Functions that also run while the cluster is idle do not count:
 // they belong to probes, repair and timers. Each of the puts is counted alone, until it is acknowledged.
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, realpath, rm } from 'node:fs/promises';
 import { Session } from 'node:inspector/promises';
 import { tmpdir } from 'node:os';
-import { join, relative, resolve } from 'node:path';
+import { join, relative } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
@@ -20,7 +20,7 @@ const idleMs = 3_000;
 const replicationMs = 100;
 
 const { values, positionals } = parseArgs({ options: { list: { type: 'boolean' } }, allowPositionals: true });
-const clone = resolve(positionals[0] ?? fileURLToPath(new URL('..', import.meta.url)));
+const clone = await realpath(positionals[0] ?? fileURLToPath(new URL('..', import.meta.url)));
 const directory = await mkdtemp(join(tmpdir(), 'kv-files-of-a-put-'));
 try {
   const filesOfEach = await withCluster(measure);

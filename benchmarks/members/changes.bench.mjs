@@ -2,7 +2,7 @@
  * A cluster goes from 1 to 3, 5 and 4 nodes, with one killed and one replaced, under half of the load that five nodes can do: puts and
  * gets in turn, by a client with default settings. It tells p99 before and during each change.
  *
- *     node benchmarks/members/changes.bench.mjs [keys, 200000]
+ *     node benchmarks/members/changes.bench.mjs [keys, 200000] [operations a second, instead]
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -21,7 +21,7 @@ const use = (client) => async (number) => {
   written.set(keyOf(number), valueOf(number));
 };
 
-const perSecond = Math.round((await peakOfFive()) / 2);
+const perSecond = Math.round(Number(process.argv[3] ?? (await peakOfFive()) / 2));
 console.log(`${perSecond} operations a second`);
 written.clear();
 const basePort = await findFreePorts(6);

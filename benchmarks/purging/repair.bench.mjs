@@ -29,18 +29,21 @@ const loopbackBytes = () => Number(/lo: *(\d+)/.exec(readFileSync('/proc/net/dev
 
 await fill(client, keys, (number) => [`key:${number}`, value]);
 await holds(keys);
-await sleep(10_000);
+// Until the garbage of filling is collected.
+await sleep(45_000);
 console.log(`at rest: ${await shareOfCore(30_000)} of a core`);
 const deletes = steadyLoad((number) => client.delete(`gone:${number}`), 0.5);
 console.log(`with purge rounds: ${await shareOfCore(60_000)} of a core`);
 deletes.stop();
+await until(async () => (await client.status(first.address)).tombstones === 0);
 
 await third.stop();
 await fill(client, missed, (number) => [`missed:${number}`, value]);
 // Until no write waits for it any more.
 await sleep(6_000);
 third.start();
-await third.waitUntilServing();
+// Repair begins as soon as it listens, before it serves.
+await until(() => client.status(third.address, { timeoutMs: 100 }).catch(() => false));
 const [startMs, startBytes] = [performance.now(), loopbackBytes()];
 await holds(keys + missed);
 const moved = loopbackBytes() - startBytes;

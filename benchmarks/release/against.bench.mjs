@@ -1,5 +1,6 @@
 /**
- * Rates of this checkout, client and three nodes, divided by those of another one that is built: in turn, medians of seven.
+ * Rates of this checkout, client and three nodes, divided by those of another one that is built: medians of 31 short turns, since a
+ * machine's speed changes from second to second.
  *
  *     node benchmarks/release/against.bench.mjs OTHER_CHECKOUT
  */
@@ -14,16 +15,15 @@ const sides = [await open(resolve(import.meta.dirname, '../..')), await open(pro
 for (const inFlight of [1_024, 256, 64, 8, 1]) {
   for (const kind of ['put', 'get']) {
     const ratios = [];
-    for (const side of sides)
-      await peakOf(side[kind], { inFlight, forMs: inFlight === 1_024 ? 4_000 : 1_500 });
-    for (let round = 0; round < 7; round += 1) {
+    for (const side of sides) await peakOf(side[kind], { inFlight, forMs: 5_000 });
+    for (let round = 0; round < 31; round += 1) {
       const rates = [];
       for (const index of round % 2 === 0 ? [0, 1] : [1, 0])
-        rates[index] = await peakOf(sides[index][kind], { inFlight, forMs: 1_000 });
+        rates[index] = await peakOf(sides[index][kind], { inFlight, forMs: 250 });
       ratios.push(rates[0] / rates[1]);
     }
-    const [least, median, most] = [0, 0.5, 0.99].map((share) => quantile(ratios, share).toFixed(2));
-    console.log(`${kind}, ${inFlight} in flight: ${median} [${least}–${most}]`);
+    const [low, median, high] = [0.25, 0.5, 0.75].map((share) => quantile(ratios, share).toFixed(2));
+    console.log(`${kind}, ${inFlight} in flight: ${median} (quartiles ${low}–${high})`);
   }
 }
 for (const side of sides) await side.close();
