@@ -37,7 +37,8 @@ export async function openNodeParts(
   const viewDecisions = { ...soundViewDecisions, ...composition.viewDecisions };
   const stores = await openStores(options, ports, { composition, teardown });
   const { identity, engine, views, membership } = stores;
-  const { fence, instantClock, hlc } = createClocks(stores, ports, composition);
+  const clocks = createClocks(stores, ports, composition);
+  const { fence, hlc } = clocks;
   const header: HeaderOptions = {
     clusterId: Buffer.from(identity.clusterId, 'hex'),
     epoch: () => views.view.epoch,
@@ -45,12 +46,11 @@ export async function openNodeParts(
     incarnations: () => membership.incarnations(),
     purgeFloor: () => engine.purging.durableFloor,
   };
-  const shared = { ...ports, ...stores, hlc, fence };
+  const shared = { ...ports, ...stores, ...clocks };
   const peers: Peers = new Peers(
     { ...header, timeoutMs: timing.probeTimeoutMs },
     {
       ...shared,
-      instantClock,
       onAnswer: (member, floor) => epochs.current.background.purger.answered(member, floor),
     },
   );
@@ -85,19 +85,7 @@ export async function openNodeParts(
     epochs.current.background.stop();
     return views.close();
   });
-  return {
-    ...stores,
-    hlc,
-    fence,
-    instantClock,
-    header,
-    peers,
-    epochs,
-    coordinator,
-    changer,
-    heartbeat,
-    viewDecisions,
-  };
+  return { ...stores, ...clocks, header, peers, epochs, coordinator, changer, heartbeat, viewDecisions };
 }
 
 function createClocks(
