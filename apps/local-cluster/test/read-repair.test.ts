@@ -4,6 +4,7 @@ import type { KvClient } from '@kv/client';
 import type { LocalCluster } from '../src/index.js';
 import { eventually } from './eventually.js';
 import { inFlight, range } from './in-flight.js';
+import { runKv } from './run-command.js';
 import { createStage } from './stage.js';
 import { startAgain } from './start-again.js';
 
@@ -26,9 +27,10 @@ describe('read repair', () => {
     await inFlight(8, keys, (key) => through[0].put(key, 'old', { consistency: 'all' }));
     await sleeper.kill();
     await inFlight(8, keys, (key) => through[0].put(key, 'new'));
+    // Looked at on its disk: once it runs, anti-entropy may be faster than any read.
+    expect((await runKv(['storage', 'dump', sleeper.dataDirectory])).stdout).toContain('"old"');
     await startAgain([sleeper], through);
 
-    expect(await ownCopies()).toContain('old');
     await eventually('every copy is repaired', async () => {
       const read = await inFlight(8, keys, (key) => through[0].get(key));
       expect(read).toEqual(keys.map(() => 'new'));

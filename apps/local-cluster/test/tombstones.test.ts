@@ -3,6 +3,7 @@ import type { KvClient } from '@kv/client';
 
 import type { LocalCluster } from '../src/index.js';
 import { eventually } from './eventually.js';
+import { runKv } from './run-command.js';
 import { createStage } from './stage.js';
 import { startAgain } from './start-again.js';
 
@@ -21,9 +22,9 @@ describe('tombstones', () => {
     await clients[0].put('deleted', 'old', { consistency: 'all' });
     await sleeper.kill();
     expect((await clients[0].delete('deleted')).previous).toBe('old');
+    // Looked at on its disk: once it runs, repair may be faster than any read.
+    expect((await runKv(['storage', 'dump', sleeper.dataDirectory])).stdout).toContain('"old"');
     await startAgain([sleeper], clients);
-    // Its own copy is the old value still; a quorum knows better, and tells it.
-    expect(await clients[2].get('deleted', { consistency: 'one' })).toBe('old');
     for (const client of clients) expect(await client.get('deleted')).toBeUndefined();
     await eventually('its copy is deleted too', async () => {
       expect(await clients[2].get('deleted')).toBeUndefined();

@@ -73,7 +73,7 @@ describe('anti-entropy', () => {
     const write = { key: bytes('k'), value: bytes('v'), consistency: 'quorum', wantPrevious: false } as const;
     await cluster.node('a').coordinator.put(write);
     const back = await cluster.start('c', seldom);
-    await until(() => back.background().antiEntropy.passes === 1);
+    await until(() => back.background().antiEntropy.passes > 0);
     expect((await cluster.status('c')).keys).toBe(1);
   });
 
