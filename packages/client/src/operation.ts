@@ -199,6 +199,13 @@ export abstract class Operation<T = unknown, R = unknown>
       this.#coordinate({ isTimedOut: true }, nowMs);
       return;
     }
+    const { queue } = this.contact!;
+    const isAnswering = nowMs - queue.heardAtMs < this.bounds.timeoutMs / 4;
+    // A retry would blame a node that is only busy, and begin at the end of another queue.
+    if (isAnswering && queue.isWaiting(this) && nowMs < this.endsAtMs) {
+      this.attempts!.extend(this, nowMs);
+      return;
+    }
     const outcome = this.isUnsent ? 'not-applied' : undefined;
     const timeoutMs = Math.round(nowMs - this.beganAtMs);
     this.lost(new KvError('timeout', `no answer within ${timeoutMs} ms`, { outcome }), nowMs);

@@ -220,6 +220,27 @@ describe('routing', () => {
     await Promise.allSettled(reads);
   });
 
+  it('shares a backlog evenly among the owners, beside members that own nothing yet', async () => {
+    const describe = { ...ring, replicationFactor: 2, partitions: owners.map(() => ({ members: [1, 2] })) };
+    const { cluster, client } = await routed({ describe, options: { hedging: false } });
+    const from = cluster.calls.length;
+    await cluster.settle(Promise.all(Array.from({ length: 2_000 }, (_, index) => client.get(`key${index}`))));
+    expect(Object.fromEntries(countsOf(sent(cluster, 'get', from)))).toEqual({ 'a:1': 1_000, 'b:1': 1_000 });
+  });
+
+  it('leaves a backlog with a node that keeps answering', async () => {
+    const describe = { ...ring, replicationFactor: 1, partitions: owners.map(() => ({ members: [2] })) };
+    const { cluster, client } = await routed({ describe, options: { hedging: false, timeoutMs: 1_000 } });
+    const from = cluster.calls.length;
+    const reads = Array.from({ length: 6_000 }, (_, index) => {
+      cluster.node('b:1').faults.get.push({ slowMs: 110 });
+      return client.get(`key${index}`);
+    });
+    await cluster.settle(Promise.all(reads));
+    const last = sent(cluster, 'get', from).filter(({ key }) => key === 'key5999');
+    expect(last).toEqual([{ endpoint: 'b:1', key: 'key5999' }]);
+  });
+
   it('sends to the owner that comes next what a node would get that does not answer', async () => {
     const { cluster, client } = await routed();
     cluster.node('b:1').up = false;

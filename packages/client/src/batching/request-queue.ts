@@ -72,9 +72,13 @@ export class RequestQueue {
 
   /** Nobody waits for it any more: it does not leave, or its node is told. */
   withdraw(request: QueuedRequest): void {
-    const place = request.index - this.#passed;
     if (request.batch !== undefined) request.batch.withdraw(request.index);
-    else if (place >= 0 && this.#waiting[place] === request) this.#waiting[place] = undefined;
+    else if (this.isWaiting(request)) this.#waiting[request.index - this.#passed] = undefined;
+  }
+
+  isWaiting(request: QueuedRequest): boolean {
+    const place = request.index - this.#passed;
+    return place >= this.#first && this.#waiting[place] === request;
   }
 
   #scheduleFlush(): void {

@@ -120,7 +120,7 @@ export class Router {
     return shareOf(this.#underWay, this.#routes!.members.length) + preferredOperations;
   }
 
-  /** The first owner at this place or behind it that answers and has room; if none has, the first that answers. */
+  /** The first owner at this place or behind it that answers and has room; if none has, the one with the least load. */
   #ownerFrom(
     place: number,
     owners: readonly number[],
@@ -135,7 +135,7 @@ export class Router {
       const contact = this.#ports.endpoints.reach(members[owners[(first + i) % owners.length]!]!);
       if (contact === undefined || contact.queue === except?.queue) continue;
       if (contact.queue.load <= loadMax) return contact;
-      full ??= contact;
+      if (full === undefined || contact.queue.load < full.queue.load) full = contact;
     }
     return full;
   }
