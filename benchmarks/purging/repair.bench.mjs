@@ -33,7 +33,7 @@ await holds(keys);
 await sleep(45_000);
 console.log(`at rest: ${await shareOfCore(30_000)} of a core`);
 const deletes = steadyLoad((number) => client.delete(`gone:${number}`), 0.5);
-console.log(`with purge rounds: ${await shareOfCore(60_000)} of a core`);
+console.log(`with purge rounds: ${await shareOfCore(80_000)} of a core`);
 deletes.stop();
 await until(async () => (await client.status(first.address)).tombstones === 0);
 
