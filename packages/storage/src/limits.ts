@@ -81,6 +81,9 @@ export const backgroundRestMsMax = 20;
 /** Bytes of records that a snapshot copies before it lets others have their turn. */
 export const snapshotSliceBytes = 256 * 1024;
 
+/** A snapshot is synced in steps of this size: the log's next sync waits until the disk has taken a step. */
+export const snapshotUnsyncedBytesMax = 4 * mebibyte;
+
 /** When memory is full, expired entries of an embedded store are looked for, but no more often than this. */
 export const expiryForRoomMsMin = 1_000;
 

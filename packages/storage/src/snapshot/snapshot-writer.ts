@@ -1,6 +1,6 @@
 import type { Timestamp } from '@kv/hlc';
 
-import { snapshotSliceBytes } from '../limits.js';
+import { snapshotSliceBytes, snapshotUnsyncedBytesMax } from '../limits.js';
 import { encodeBatchHeader, encodeFileHeader } from '../log/frame.js';
 import type { FilePlace } from '../log/log-writer.js';
 import { createWhole, writePartsFully } from '../log/write-file.js';
@@ -66,6 +66,7 @@ async function writeRecords(
     extent: keys,
   } as const;
   let bytes = 0;
+  let syncedBytes = 0;
   let total = 0;
   let batch = 0;
   // Goes out with the first batch.
@@ -84,6 +85,9 @@ async function writeRecords(
     await writePartsFully(file, all, bytes);
     bytes += bytesOfParts(all);
     total += records;
+    if (bytes - syncedBytes < snapshotUnsyncedBytesMax) return;
+    await file.sync();
+    syncedBytes = bytes;
   };
   for (let first = true; !cursor.done; first = false) {
     if (!first) {
