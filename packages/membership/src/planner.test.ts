@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 
 import { soundViewDecisions } from './decisions.js';
 import { forecast } from './forecast.js';
-import { ownerLists } from './layout.js';
+import { hasQuorums, ownerLists } from './layout.js';
 import { noVotes } from './paxos.js';
 import { type Heartbeat, Planner } from './planner.js';
 import { finalView, firstView, recoveryView, withFactor, withNewcomer, without } from './successors.js';
@@ -43,6 +43,23 @@ describe('what a cluster does by itself', () => {
     const view = joined(joined(founded('a'), 'b'), 'c');
     expect([1, 2, 3].filter((member) => isStandby(view, member))).toEqual([2]);
     expect(plannerOf(view).step(beating([1, 3]), 0)).toBeUndefined();
+  });
+
+  it('takes newcomers in one at a time, so that no operation waits for them', () => {
+    const all = beating([1, 2, 3, 4, 5]);
+    const first = plannerOf(joined(joined(founded('abc'), 'd'), 'e')).step(all, 0)!;
+    const second = plannerOf(finalView(first, [])).step(all, 0)!;
+    expect([first, second].map(({ next }) => next!.members)).toEqual([
+      [1, 2, 3, 4],
+      [1, 2, 3, 4, 5],
+    ]);
+    expect(hasQuorums(first.next!, (member) => member < 4)).toBe(true);
+    expect(hasQuorums(second.next!, (member) => member < 5)).toBe(true);
+  });
+
+  it('replaces a member before it adds one', () => {
+    const view = joined(joined(founded('abc'), 'd'), 'e', { replaces: 3 });
+    expect(plannerOf(view).step(beating([1, 2, 4, 5]), 0)!.next!.members).toEqual([1, 2, 5]);
   });
 
   it('gives a change up when the new owners have had no quorum for a while', () => {

@@ -67,8 +67,11 @@ export class Planner {
     const isMoved =
       view.layout.members.length > 1 && members.some((member, index) => member !== this.#view.members[index]);
     if (newcomers.length === 0 && !isMoved) return undefined;
-    const joint = withOwners(view, newcomers);
-    return canBegin(joint, heartbeats) ? joint : undefined;
+    for (const some of [...firstAlone(view, newcomers), newcomers]) {
+      const joint = withOwners(view, some);
+      if (canBegin(joint, heartbeats)) return joint;
+    }
+    return undefined;
   }
 
   #ending(next: Layout, heartbeats: Heartbeats, nowMs: number): View | undefined {
@@ -88,6 +91,15 @@ export class Planner {
     const isOverdue = isStalled || nowMs - this.#quorumAtMs > noQuorumMs;
     return !view.isRecovery && decisions.goesBack(isOverdue) ? viewBack(view) : undefined;
   }
+}
+
+/**
+ * Two newcomers would be the majority of some partitions' new owners, and every operation there would wait for them. So they enter one
+ * at a time, replacements first, unless copies are missing.
+ */
+function firstAlone({ layout }: View, newcomers: readonly ViewMember[]): ViewMember[][] {
+  if (newcomers.length < 2 || layout.copies < layout.replicationFactor) return [];
+  return [[newcomers.find(({ replaces }) => replaces !== 0) ?? newcomers[0]!]];
 }
 
 export function readinessOf(heartbeats: Heartbeats): (member: number) => boolean {
