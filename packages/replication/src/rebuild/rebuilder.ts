@@ -33,6 +33,7 @@ export class Rebuilder {
   /** Merged, while their marks are being taken away together. */
   #rebuilt: number[] = [];
   #clearing = false;
+  #dropping: Promise<Set<number>> | undefined;
   #stopped = false;
   /** Counts restarts. */
   #life = 0;
@@ -89,16 +90,29 @@ export class Rebuilder {
   }
 
   async #rebuild(partition: number): Promise<boolean> {
-    const { engine, placement, isStandby } = this.#background;
-    if (!isStandby && !placement.owners(partition).includes(placement.self)) {
-      await engine.purging.drop(partition, () => !this.#stopped);
-      return true;
+    const { placement } = this.#background;
+    if (this.#isForeign(partition)) {
+      this.#dropping ??= this.#dropForeign().finally(() => (this.#dropping = undefined));
+      return (await this.#dropping).has(partition);
     }
     const isOnlyHolder = holdersOf(this.#background, partition).join() === String(placement.self);
     if (isOnlyHolder && this.#options.hasLostDisk()) return false;
     const rebuild = this.#rebuilds.get(partition) ?? this.#begin(partition);
     this.#rebuilds.set(partition, rebuild);
     return rebuild.run();
+  }
+
+  #isForeign(partition: number): boolean {
+    const { placement, isStandby } = this.#background;
+    return !isStandby && !placement.owners(partition).includes(placement.self);
+  }
+
+  /** All before the first mark is taken away: that costs a checkpoint whenever something was dropped. */
+  async #dropForeign(): Promise<Set<number>> {
+    const { purging, suspectPartitions } = this.#background.engine;
+    const foreign = [...suspectPartitions].filter((partition) => this.#isForeign(partition));
+    await Promise.all(foreign.map((partition) => purging.drop(partition, () => !this.#stopped)));
+    return new Set(foreign);
   }
 
   #begin(partition: number): PartitionRebuild {
