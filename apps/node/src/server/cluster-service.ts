@@ -1,10 +1,17 @@
-import { type DescribeResponse, type ExplainResponse, MemberState, type VitalsResponse } from '@kv/proto';
+import {
+  type DescribeResponse,
+  type ExplainResponse,
+  MemberState,
+  type PartitionOwners,
+  type VitalsResponse,
+} from '@kv/proto';
 import type { ClockFence, HybridLogicalClock } from '@kv/hlc';
 import { memberNumbered } from '@kv/membership';
 import type { Durability, StorageEngine } from '@kv/storage';
 
 import type { Member } from '../cluster/members.js';
 import type { NodeIdentity } from '../cluster/node-file.js';
+import type { FixedPlacement } from '../cluster/placement.js';
 import type { Clock } from '../ports.js';
 import { authorize, localPrincipal } from '../security/principal.js';
 import type { ClusterService } from '../transport.js';
@@ -68,7 +75,7 @@ export function createClusterService(
     },
     describe: () =>
       Promise.resolve<DescribeResponse>({
-        epoch: views.view.epoch,
+        epoch: views.epoch,
         clusterId: identity.clusterId,
         replicationFactor: views.view.layout.copies,
         isChanging: views.view.next !== undefined,
@@ -78,7 +85,7 @@ export function createClusterService(
           role,
           partitionsLeft,
         })),
-        partitions: epochs.current.placement.lists.map((list) => ({ members: [...list] })),
+        partitions: ownersIn(epochs.current.placement),
         keyHash: { algorithm: 'xxh32', seed: 0, shift },
       }),
     status: () =>
@@ -104,4 +111,11 @@ export function createClusterService(
         },
       }),
   };
+}
+
+function ownersIn(placement: FixedPlacement): PartitionOwners[] {
+  return placement.lists.map((owners, partition) => {
+    const next = placement.joint?.(partition)?.next ?? owners;
+    return { members: [...owners], leaving: owners.filter((owner) => !next.includes(owner)) };
+  });
 }

@@ -32,12 +32,14 @@ export class ViewKeeper {
   readonly #ports: ViewKeeperPorts;
   readonly #listeners: ViewListener[] = [];
   #state: ViewState;
+  #epoch: number;
   #writing: Promise<unknown> = Promise.resolve();
   #isClosed = false;
 
   constructor(self: number, state: ViewState, ports: ViewKeeperPorts) {
     this.self = self;
     this.#state = state;
+    this.#epoch = state.view.epoch;
     this.#ports = ports;
   }
 
@@ -47,6 +49,11 @@ export class ViewKeeper {
 
   get view(): View {
     return this.#state.view;
+  }
+
+  /** Every request asks for it. Views differ in their hidden classes, so reading it there would cost compiled code with each. */
+  get epoch(): number {
+    return this.#epoch;
   }
 
   get isMember(): boolean {
@@ -77,7 +84,7 @@ export class ViewKeeper {
   /** A decided view is a fact, whoever tells it. Older ones are passed over. */
   adopt(view: View): Promise<void> {
     return this.#inTurn(async () => {
-      if (view.epoch <= this.view.epoch) return;
+      if (view.epoch <= this.epoch) return;
       for (const listener of this.#listeners) listener.onLeaving?.();
       try {
         await this.#markOutdated(view);
@@ -91,8 +98,7 @@ export class ViewKeeper {
   /** @throws KvError `wrong-epoch`; `unavailable` while it abstains */
   vote(epoch: number, ballot: Ballot): Promise<Vote> {
     return this.#inTurn(async () => {
-      if (epoch !== this.view.epoch)
-        throw new KvError('wrong-epoch', `this member is in epoch ${this.view.epoch}`);
+      if (epoch !== this.epoch) throw new KvError('wrong-epoch', `this member is in epoch ${this.epoch}`);
       if (!this.areVotesWhole) throw new KvError('unavailable', 'this member may have lost its votes');
       const votes = vote(this.#state.votes, ballot);
       if (votes !== undefined) await this.#store({ votes });
@@ -122,7 +128,7 @@ export class ViewKeeper {
     if (member === undefined) return;
     const before = placementOf(this.view, this.self);
     const lists = ownerLists(view.layout);
-    const isBehind = member.behindSince > this.view.epoch;
+    const isBehind = member.behindSince > this.epoch;
     await this.#mark((partition) =>
       lists[partition]!.includes(this.self) ? isBehind : before.owns(partition) || this.#holds(partition),
     );
@@ -142,6 +148,7 @@ export class ViewKeeper {
     const state = { ...this.#state, ...fields };
     await this.#ports.store(state);
     this.#state = state;
+    this.#epoch = state.view.epoch;
   }
 
   #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {

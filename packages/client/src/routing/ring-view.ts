@@ -1,4 +1,4 @@
-import type { DescribeResponse } from '@kv/proto';
+import type { DescribeResponse, PartitionOwners } from '@kv/proto';
 import { sharedLists } from '@kv/ring/shared-lists';
 
 /** Who owns what, as a node told. Members are named by their places in `addresses`. */
@@ -26,8 +26,10 @@ export function ringViewOf(response: DescribeResponse): RingView | undefined {
   const numbers = new Map(members.map(({ number, address }) => [address, number]));
   // A cluster of three has one list, not a thousand.
   const owners = sharedLists(
-    partitions.map(({ members: numbers }) =>
-      numbers.flatMap((number) => placeOf.get(number) ?? []).sort((a, b) => a - b),
+    partitions.map((partition) =>
+      coordinatorsOf(partition)
+        .flatMap((number) => placeOf.get(number) ?? [])
+        .sort((a, b) => a - b),
     ),
   );
   return {
@@ -38,4 +40,9 @@ export function ringViewOf(response: DescribeResponse): RingView | undefined {
     memberAt: (address) => numbers.get(address) ?? 0,
     ownersOf: (hash) => owners[shift === 32 ? 0 : hash >>> shift]!,
   };
+}
+
+/** Owners that stay are still the right ones when the change has ended, which this client hears seconds later. */
+function coordinatorsOf({ members, leaving }: PartitionOwners): readonly number[] {
+  return leaving.length === members.length ? members : members.filter((member) => !leaving.includes(member));
 }

@@ -39,6 +39,8 @@ export interface Member {
 export interface PartitionOwners {
   /** Member numbers, the preference list of the partition. */
   members: number[];
+  /** Those of them that give it up in the change under way. The others coordinate with fewer messages, also afterwards. */
+  leaving: number[];
 }
 
 /** partition of a key = algorithm(key, seed) >>> shift; 0 where shift is 32. */
@@ -231,6 +233,7 @@ export const Member = {
 
 class PartitionOwnersFields implements PartitionOwners {
   members: PartitionOwners["members"] = [];
+  leaving: PartitionOwners["leaving"] = [];
 }
 
 function createBasePartitionOwners(): PartitionOwners {
@@ -241,6 +244,11 @@ export const PartitionOwners = {
   encode(message: PartitionOwners, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
     writer.uint32(10).fork();
     for (const v of message.members) {
+      writer.uint32(v);
+    }
+    writer.ldelim();
+    writer.uint32(18).fork();
+    for (const v of message.leaving) {
       writer.uint32(v);
     }
     writer.ldelim();
@@ -271,6 +279,23 @@ export const PartitionOwners = {
           }
 
           break;
+        case 2:
+          if (tag === 16) {
+            message.leaving.push(reader.uint32());
+
+            continue;
+          }
+
+          if (tag === 18) {
+            const end2 = reader.uint32() + reader.pos;
+            while (reader.pos < end2) {
+              message.leaving.push(reader.uint32());
+            }
+
+            continue;
+          }
+
+          break;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -286,6 +311,7 @@ export const PartitionOwners = {
   fromPartial(object: DeepPartial<PartitionOwners>): PartitionOwners {
     const message = createBasePartitionOwners();
     message.members = object.members?.map((e) => e) || [];
+    message.leaving = object.leaving?.map((e) => e) || [];
     return message;
   },
 };
