@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { timestampOf } from '@kv/hlc';
 import { readRecord } from '@kv/storage';
 
 import { type ReadAnswer, readAnswersOf, sameAnswer, type ReservationResult } from '../src/index.js';
@@ -140,12 +141,50 @@ describe('reads that were submitted together', () => {
 
   it.each([
     ['is deleted', recordAt(10, { tombstone: true }), { found: false, version: recordAt(10).version }],
-    ['expires', recordAt(10, { expiresAtTick: 100 }), { found: true, expiresAtMs: epochMs + 100 }],
+    ['has expired', recordAt(10, { expiresAtTick: 100 }), { found: false, version: recordAt(10).version }],
   ])('go on alone where the record %s, and say the same', async (_what, record, result) => {
     const world = setUp();
+    world.clock.advance(100);
     const [get] = await getAll(world, ['k']);
     for (const message of world.reads) message.answer(readAnswersOf([found(readRecord(record.bytes))]));
     expect(get!.caller.results).toMatchObject([result]);
+  });
+
+  it('need no third owner for a record with time left to live', async () => {
+    const world = setUp();
+    const [get] = await getAll(world, ['k']);
+    for (const message of world.reads.toReversed())
+      message.answer(readAnswersOf([found(recordAt(10, { expiresAtTick: 100 }))]));
+    expect(get!.caller.results).toMatchObject([{ found: true, expiresAtMs: epochMs + 100 }]);
+    expect(world.reads).toHaveLength(2);
+  });
+
+  it.each([0, 1])(
+    'rule 16: ask again where the record has expired by the time of reply %i',
+    async (ahead) => {
+      const world = setUp();
+      const [get] = await getAll(world, ['k']);
+      const answer = found(recordAt(10, { expiresAtTick: 100 }));
+      const later = { ...answer, hlcTime: timestampOf(epochMs + 100) };
+      for (const index of [0, 1])
+        world.reads[index]!.answer(readAnswersOf([index === ahead ? later : answer]));
+      expect(get!.caller.results).toEqual([]);
+      expect(world.reads.map(({ request }) => request.at)).toContain(later.hlcTime);
+    },
+  );
+
+  it('leave a new owner alone, unless an old one hangs', async () => {
+    const joint = { old: [1, 2, 3], next: [1, 3, 4] };
+    const world = setUp(undefined, { owners: () => [1, 2, 3, 4], joint: () => joint });
+    world.clock.advance(1_000);
+    await getAll(world, ['k']);
+    await world.timers.advanceAsync(hedgeAfterMs);
+    for (const message of world.reads) message.answer(readAnswersOf([found(recordAt(10))]));
+    await world.timers.advanceAsync(comparisonDelayMs);
+    expect(world.reads.splice(0).map(({ to }) => to)).toEqual([3, 1]);
+    await getAll(world, ['k']);
+    await world.timers.advanceAsync(50);
+    expect(world.reads.map(({ to }) => to)).toEqual([3, 1, 2, 4]);
   });
 
   it('are repeated at ALL a moment later, and repair whoever differs', async () => {

@@ -324,3 +324,25 @@ describe('writes that were submitted together, and ask for what was there before
     );
   });
 });
+
+describe('rule 19: writes while owners change', () => {
+  it.each([
+    ['stored', [{ previous: { kind: 'value', value: recordAt(1).value } }]],
+    ['abstained', []],
+  ] as const)(
+    'tell what old owners replaced, and count a new one that %s accordingly',
+    async (kind, results) => {
+      const joint = { old: [1], next: [1, 2, 3] };
+      const world = await warmedUp(new Map([['k', recordAt(1)]]), {
+        owners: () => joint.next,
+        joint: () => joint,
+      });
+      world.clock.advance(10);
+      const [put] = await putAll(world, ['k'], { wantPrevious: true, consistency: 'one' });
+      lastTo(1, world.writes).answer({ ...writeAnswersOf([stored]), isAsExpected: () => true });
+      expect(put!.caller.results).toEqual([]);
+      lastTo(2, world.writes).answer(writeAnswersOf([{ kind, ...facts() }]));
+      expect(put!.caller.results).toMatchObject([...results]);
+    },
+  );
+});

@@ -87,6 +87,10 @@ class RemoteReadAnswers implements ReadAnswers {
     this.#headAt = headOffsets(response.statuses);
   }
 
+  get hlcTime(): ReplyFacts['hlcTime'] {
+    return this.#facts.hlcTime;
+  }
+
   isAbsent(index: number): boolean {
     return this.#response.statuses[index] === ReadStatus.ABSENT;
   }

@@ -39,12 +39,17 @@ export class AskedOwners implements Waiting {
     { first, operations }: { readonly first: number; readonly operations: number },
   ): void {
     const { clock, hedges, ownerOrder, placement } = this.#context;
+    const { joint } = replicaSet;
     const order = ownerOrder.of(replicaSet, placement.self, operations);
     this.#beganAtMs = clock.monotonicMs();
     let count = first;
-    while (count < order.length && countOwners(order.slice(0, count), replicaSet.joint) < first) count += 1;
+    if (joint === undefined) {
+      if (count < order.length) hedges.watch(this, this.#beganAtMs);
+    } else {
+      // No hedge: a new owner would lack the records, and their write-backs load a cluster that is slow already.
+      while (count < order.length && countOwners(order.slice(0, count), joint) < first) count += 1;
+    }
     this.#rest = order.slice(count);
-    if (this.#rest.length > 0) hedges.watch(this, this.#beganAtMs);
     // The local replica last: the others have the longer way.
     for (let index = replicaSet.hasSelf ? 1 : 0; index < count; index += 1) this.#ask(order[index]!);
     if (replicaSet.hasSelf) this.#ask(placement.self);

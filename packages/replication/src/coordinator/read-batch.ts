@@ -1,5 +1,5 @@
-import type { Timestamp } from '@kv/hlc';
-import type { RecordView } from '@kv/storage';
+import { physicalMs, type Timestamp } from '@kv/hlc';
+import { isExpired, type RecordView } from '@kv/storage';
 
 import { type ReadAnswers, sameAnswer } from '../messages/answers.js';
 import type { ReadRequest, ReplicaChannel } from '../messages/channel.js';
@@ -11,8 +11,8 @@ import { type Context, holdersFor, readTime, serverTime } from './context.js';
 import type { Read } from './read.js';
 
 /**
- * Reads that are over once enough owners show the same living record, one of them whole, or none. The others show heads. Whether a
- * record is dead, or has expired, is for a core to say.
+ * Reads that are over once enough owners show the same living record, one of them whole, or none. The others show heads. A record
+ * that is dead, or has expired by anybody's time, is left to a core.
  */
 export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
   readonly #comparisons: Comparisons;
@@ -69,13 +69,24 @@ export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
     const whole = this.#whole;
     if (whole === undefined || whole.answers.isNone) return true;
     const record = whole.answers.recordAt(whole.first + index);
-    if (record === undefined ? !whole.answers.isAbsent(whole.first + index) : isSpecial(record)) return false;
+    if (record === undefined ? !whole.answers.isAbsent(whole.first + index) : !this.#isAlive(record))
+      return false;
     const { isShownToo } = this.context.decisions;
     for (const heard of this.heard) {
       if (heard === whole || heard.answers.isNone) continue;
       if (!isShownToo(shows(heard, index, record))) return false;
     }
     return true;
+  }
+
+  /** By the read's time, this member's wall clock and every reply's time (rules 16, 38). */
+  #isAlive(record: RecordView): boolean {
+    if (record.tombstone) return false;
+    if (record.expiresAtMs === 0) return true;
+    let latest = (this.#time ??= serverTime(this.context));
+    if (this.#request!.at > latest) latest = this.#request!.at;
+    for (const { answers } of this.heard) if (answers.hlcTime > latest) latest = answers.hlcTime;
+    return !isExpired(record, physicalMs(latest));
   }
 
   protected finish(read: Read, index: number): boolean {
@@ -85,19 +96,16 @@ export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
     if (record === undefined && read.wantsVersion) return false;
     if (record === undefined) read.resolve({ serverTime: this.#time, found: false, version: undefined });
     else {
-      const { value, version } = record;
-      read.resolve({ serverTime: this.#time, found: true, value, version, expiresAtMs: 0 });
+      const { value, version, expiresAtMs } = record;
+      read.resolve({ serverTime: this.#time, found: true, value, version, expiresAtMs });
     }
     return true;
   }
 
   protected override onSpared(): void {
-    this.#comparisons.add(this.#request!.keys);
+    // What new owners lack is the transfer's to bring, at its pace.
+    if (this.replicaSet.joint === undefined) this.#comparisons.add(this.#request!.keys);
   }
-}
-
-function isSpecial({ tombstone, expiresAtMs }: RecordView): boolean {
-  return tombstone || expiresAtMs !== 0;
 }
 
 function shows(

@@ -96,8 +96,12 @@ export class WriteBatch extends Batch<Write, WriteAnswer, WriteAnswers> {
   }
 
   protected isAgreed(_write: Write, index: number): boolean {
-    const { answers, first } = this.heard.at(-1)!;
-    return this.#wantPrevious ? answers.isAsExpected(first + index) : answers.isStored(first + index);
+    const { member, answers, first } = this.heard.at(-1)!;
+    if (!this.#wantPrevious) return answers.isStored(first + index);
+    if (answers.isAsExpected(first + index)) return true;
+    // A new owner may lack the previous record. The old ones of the quorum tell it (rule 19).
+    const isNew = this.replicaSet.joint?.old.includes(member) === false;
+    return isNew && answers.answerAt(first + index).kind === 'stored';
   }
 
   protected finish(write: Write): boolean {

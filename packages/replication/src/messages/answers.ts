@@ -2,6 +2,7 @@
  * What a replica answered to a message of many operations. Nearly all answers of a message say the same, so they can be asked
  * for that without an object being made of each; those that say something else are read one at a time.
  */
+import { type Timestamp, zeroTimestamp } from '@kv/hlc';
 import type { RecordView } from '@kv/storage';
 
 import { compareHeld } from '../quorum/newest-record.js';
@@ -36,6 +37,8 @@ export interface WriteAnswers extends Answers<WriteAnswer> {
 }
 
 export interface ReadAnswers extends Answers<ReadAnswer> {
+  /** The replica's time (rule 16); 0 where it showed nothing. */
+  readonly hlcTime: Timestamp;
   isAbsent(index: number): boolean;
   /** The record that is shown, whole or by its head, if all of it is at hand. */
   recordAt(index: number): RecordView | undefined;
@@ -51,7 +54,7 @@ export interface AnswersReceiver<Batch> {
 export function writeAnswersOf(replies: readonly (WriteAnswer | undefined)[]): WriteAnswers {
   return {
     isNone: false,
-    incarnations: incarnationsOf(replies),
+    incarnations: factsOf(replies)?.incarnations ?? [],
     isStored: (index) => {
       const reply = replies[index];
       return reply?.kind === 'stored' && reply.previous === undefined;
@@ -68,7 +71,8 @@ export function readAnswersOf(replies: readonly (ReadAnswer | undefined)[]): Rea
   };
   return {
     isNone: false,
-    incarnations: incarnationsOf(replies),
+    incarnations: factsOf(replies)?.incarnations ?? [],
+    hlcTime: factsOf(replies)?.hlcTime ?? zeroTimestamp,
     isAbsent: (index) => replies[index]?.kind === 'absent',
     recordAt,
     shows: (index, record) => {
@@ -84,6 +88,7 @@ export function sameAnswer(answer: (Refusal & ReplyFacts) | Unreachable): WriteA
   return {
     isNone: answer.kind === 'unreachable',
     incarnations: answer.kind === 'unreachable' ? [] : answer.incarnations,
+    hlcTime: zeroTimestamp,
     isStored: () => false,
     isAsExpected: () => false,
     isAbsent: () => false,
@@ -93,9 +98,6 @@ export function sameAnswer(answer: (Refusal & ReplyFacts) | Unreachable): WriteA
   };
 }
 
-function incarnationsOf(answers: readonly (WriteAnswer | ReadAnswer | undefined)[]) {
-  for (const answer of answers) {
-    if (answer !== undefined && answer.kind !== 'unreachable') return answer.incarnations;
-  }
-  return [];
+function factsOf(answers: readonly (WriteAnswer | ReadAnswer | undefined)[]): ReplyFacts | undefined {
+  return answers.find((answer) => answer !== undefined && answer.kind !== 'unreachable');
 }

@@ -58,6 +58,10 @@ export class LocalReadAnswers implements ReadAnswers {
     return this.#facts.incarnations;
   }
 
+  get hlcTime(): ReplyFacts['hlcTime'] {
+    return this.#facts.hlcTime;
+  }
+
   isAbsent(index: number): boolean {
     const { records } = this.#results;
     return (

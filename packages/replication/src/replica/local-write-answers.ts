@@ -28,11 +28,9 @@ export interface LocalWriteResults {
 export class LocalWriteAnswers implements WriteAnswers {
   readonly isNone = false;
   readonly #told: LocalWriteResults;
-  readonly #areSilent: boolean;
 
   constructor(told: LocalWriteResults) {
     this.#told = told;
-    this.#areSilent = !told.isDurable || told.abstentions !== undefined;
   }
 
   get incarnations(): readonly Incarnation[] {
@@ -40,15 +38,16 @@ export class LocalWriteAnswers implements WriteAnswers {
   }
 
   isStored(index: number): boolean {
-    if (this.#areSilent) return false;
     const { results, wantPrevious } = this.#told;
-    return results.kindAt(index) === 'stored' && !bitAt(wantPrevious, index);
+    return this.#counts(index) && results.kindAt(index) === 'stored' && !bitAt(wantPrevious, index);
   }
 
   isAsExpected(index: number): boolean {
-    const { results, isDurable, abstentions } = this.#told;
-    // Also where others of the message abstain: its record is told nowhere else.
-    return isDurable && abstentions?.[index] !== true && results.replacedExpected(index);
+    return this.#counts(index) && this.#told.results.replacedExpected(index);
+  }
+
+  #counts(index: number): boolean {
+    return this.#told.isDurable && this.#told.abstentions?.[index] !== true;
   }
 
   answerAt(index: number): WriteAnswer {

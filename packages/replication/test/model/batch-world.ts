@@ -115,8 +115,11 @@ export const theOther = ({ reads }: World): number => reads.filter(({ to }) => t
 export const settle = () => new Promise((resolve) => setImmediate(resolve));
 
 /** The first timestamp waits for a durable ceiling. */
-export async function warmedUp(held?: ReadonlyMap<string, RecordView>): Promise<World> {
-  const world = setUp(held);
+export async function warmedUp(
+  held?: ReadonlyMap<string, RecordView>,
+  placement?: Partial<Placement>,
+): Promise<World> {
+  const world = setUp(held, placement);
   world.coordinator.submit.reserveAhead();
   await settle();
   return world;
