@@ -10,6 +10,7 @@ import {
   Purger,
   type RebuildCounters,
   Rebuilder,
+  type Traffic,
   Transfer,
 } from '@kv/replication';
 
@@ -30,6 +31,7 @@ export interface BackgroundParts extends Omit<Background, 'pacer' | 'timeoutMs'>
   readonly membership: MembershipStatus;
   readonly views: ViewKeeper;
   readonly peers: Peers;
+  readonly traffic: Traffic;
   readonly remainderBytesMax?: number | undefined;
 }
 
@@ -41,7 +43,12 @@ export interface BackgroundCounters {
 
 export function createBackgroundWork(timing: Timing, counters: BackgroundCounters, parts: BackgroundParts) {
   const { engine, membership, views, peers } = parts;
-  const pace = { bytesPerSecondMax: backgroundBytesPerSecondMax, atOnceMax: backgroundPagesMax };
+  const pace = {
+    bytesPerSecondMax: backgroundBytesPerSecondMax,
+    atOnceMax: backgroundPagesMax,
+    // The old owners keep all copies meanwhile, so a change is in no hurry.
+    yieldsTo: views.view.next === undefined ? undefined : parts.traffic,
+  };
   const background = { ...parts, pacer: createPacer(pace, parts), timeoutMs: backgroundTimeoutMs };
   const gatherer = createDigestGatherer(background);
   const merging = { pauseMs: timing.rebuildPauseMs, counters: counters.rebuild };

@@ -41,7 +41,7 @@ export async function openNodeParts(
   const { fence, hlc } = clocks;
   const header: HeaderOptions = {
     clusterId: Buffer.from(identity.clusterId, 'hex'),
-    epoch: () => views.view.epoch,
+    epoch: () => views.epoch,
     self: () => membership.node(),
     incarnations: () => membership.incarnations(),
     purgeFloor: () => engine.purging.durableFloor,

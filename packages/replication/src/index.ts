@@ -70,7 +70,7 @@ export {
 export { type VersionColumn, versionBytes } from './messages/version-column.js';
 export { createLocalReplica } from './replica/local-replica.js';
 export { replicaOfEpoch } from './replica/of-epoch.js';
-export type { LocalReplicaPorts, ReplicaObserver } from './replica/local-ports.js';
+export type { LocalReplicaPorts, ReplicaObserver, Traffic } from './replica/local-ports.js';
 export { createTimestampIssuer } from './coordinator/timestamp-issuer.js';
 
 // For a node that loses its data, and for copies that drift apart.

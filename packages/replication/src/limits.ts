@@ -59,6 +59,12 @@ export const partitionsComparedAtOnce = 128;
 /** Those that differed are looked at again in smaller groups, just before their exchange: another member may have mended them. */
 export const partitionsExchangedAtOnce = 16;
 
+/** A transfer beside clients rests so many times as long as it worked, … */
+export const yieldFactor = 4;
+
+/** … but no longer than this: a piece is a millisecond of work, and the rest of its time is the network's. */
+export const yieldMsMax = 20;
+
 /** Partitions being rebuilt at a time. */
 export const rebuildsMax = 256;
 
@@ -111,7 +117,7 @@ export const purgeFloorAgeMsMin = 500;
 /** How often a member looks whether a purge round is due. */
 export const purgeLooksPerInterval = 4;
 
-/** A round looks at each record twice. With this rest between rounds, 40 s for a million, that takes under 2 % of a core. */
+/** A round looks at each record twice. With this rest between rounds, 40 s for a million, that takes about 2 % of a core. */
 export const purgeRestMsPerRecord = 0.04;
 
 /** Records of one comparison of two copies: a millisecond of work. A copy with more than twice as many there is read whole. */

@@ -9,7 +9,7 @@ export interface HeaderOptions {
   readonly clusterId: Buffer;
   epoch(): number;
   /** Version node of this process: a loss raises it. */
-  self(): number;
+  readonly self: () => number;
   /** Of members that ever lost data, as every reply names them. */
   incarnations(): readonly Incarnation[];
   /** Of the newest purge round that was durably entered. */

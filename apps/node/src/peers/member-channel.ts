@@ -6,7 +6,6 @@ import {
   type Evidence,
   notSent,
   perhapsSent,
-  type ReadAnswers,
   type ReadRequest,
   type Refusal,
   type Replica,
@@ -24,10 +23,16 @@ import {
   type WriteRequest,
 } from '@kv/replication';
 
-import { backgroundBatchesMax, memberBytesMax } from '../limits.js';
+import { backgroundBatchesMax, batchesInFlightMax, memberBytesMax } from '../limits.js';
 import type { Clock, Timers } from '../ports.js';
 import { joined } from './joined.js';
-import { ByteBudget, QueueFull, RequestQueue } from './request-queue.js';
+import {
+  ByteBudget,
+  type QueuedRequest,
+  QueueFull,
+  RequestQueue,
+  type RequestSize,
+} from './request-queue.js';
 
 export interface ChannelOptions {
   /** Number of the member that is asked. */
@@ -51,34 +56,33 @@ export function createMemberChannel(
   replica: Replica,
   ports: ChannelPorts,
 ): ReplicaChannel {
-  const shared = {
-    ...{ member, isLocal },
-    failed: (error: unknown) => sameAnswer(answerFor(error, ports.hlc)),
-    notSent: sameAnswer(notSent),
-  };
-  const budget = new ByteBudget(memberBytesMax);
-  const writes = new RequestQueue<WriteRequest, WriteAnswers>(
-    { ...shared, sizeOf: writeSize, send: (batch, deadlineMs) => sendWrites(replica, batch, deadlineMs) },
-    { ...ports, budget },
-  );
-  const reads = new RequestQueue<ReadRequest, ReadAnswers>(
-    {
-      ...shared,
-      sizeOf: (request) => readSize(request, isLocal),
-      send: (batch, deadlineMs) => sendReads(replica, batch, deadlineMs),
-    },
-    { ...ports, budget },
-  );
-  const repairQueue = (own: ByteBudget, batchesMax?: number) =>
-    new RequestQueue<QueuedRepair, WriteAnswers>(
+  const { hlc, clock, timers } = ports;
+  const failed = (error: unknown) => sameAnswer(answerFor(error, hlc));
+  const shared = new ByteBudget(memberBytesMax);
+  const queueOf = <Request extends QueuedRequest, Answers>(
+    sizeOf: (request: Request, isLocal: boolean) => RequestSize,
+    send: (replica: Replica, batch: readonly Request[], deadlineMs: number) => Promise<Answers>,
+    { budget = shared, batchesMax = batchesInFlightMax } = {},
+  ) =>
+    new RequestQueue<Request, Answers | ReturnType<typeof sameAnswer>>(
       {
-        ...{ ...shared, batchesMax, sizeOf: writeSize },
-        send: (batch, deadlineMs) => sendRepairs(replica, batch, deadlineMs),
+        member,
+        isLocal,
+        batchesMax,
+        failed,
+        notSent: sameAnswer(notSent),
+        sizeOf: (request) => sizeOf(request, isLocal),
+        send: (batch, deadlineMs) => send(replica, batch, deadlineMs),
       },
-      { ...ports, budget: own },
+      { budget, clock, timers },
     );
-  const repairs = repairQueue(budget);
-  const backgroundRepairs = repairQueue(new ByteBudget(memberBytesMax), backgroundBatchesMax);
+  const writes = queueOf(writeSize, sendWrites);
+  const reads = queueOf(readSize, sendReads);
+  const repairs = queueOf(writeSize, sendRepairs);
+  const backgroundRepairs = queueOf(writeSize, sendRepairs, {
+    budget: new ByteBudget(memberBytesMax),
+    batchesMax: backgroundBatchesMax,
+  });
   return {
     write: (request, receiver) => writes.add(request, receiver),
     read: (request, receiver) => reads.add(request, receiver),
@@ -86,16 +90,16 @@ export function createMemberChannel(
       repair(isBackground ? backgroundRepairs : repairs, {
         records: record,
         evidence,
-        deadlineAtMs: ports.clock.monotonicMs() + timeoutMs,
+        deadlineAtMs: clock.monotonicMs() + timeoutMs,
       }),
-    scanPartition: (operation) => orRefusal(replica.scanPartition(operation), ports.hlc),
+    scanPartition: (operation) => orRefusal(replica.scanPartition(operation), hlc),
     readRange: async (operation) => {
       // The others' requests leave first, so that all make their pages side by side.
-      if (isLocal) await new Promise<void>((resolve) => ports.timers.nextTurn(resolve));
-      return orRefusal(replica.readRange(operation), ports.hlc);
+      if (isLocal) await new Promise<void>((resolve) => timers.nextTurn(resolve));
+      return orRefusal(replica.readRange(operation), hlc);
     },
-    digest: (operation) => orRefusal(replica.digest(operation), ports.hlc),
-    compare: (operation) => orRefusal(replica.compare(operation), ports.hlc),
+    digest: (operation) => orRefusal(replica.digest(operation), hlc),
+    compare: (operation) => orRefusal(replica.compare(operation), hlc),
   };
 }
 
@@ -136,12 +140,11 @@ function recordsOf(batch: readonly WriteRequest[]): Buffer {
 
 function repair(
   queue: RequestQueue<QueuedRepair, WriteAnswers>,
-  request: Pick<QueuedRepair, 'records' | 'evidence' | 'deadlineAtMs'>,
+  { records, evidence, deadlineAtMs }: Pick<QueuedRepair, 'records' | 'evidence' | 'deadlineAtMs'>,
 ) {
-  const facts = { count: 1, wantPrevious: false, expected: undefined, isAlone: false };
   return new Promise<WriteReply>((resolve, reject) => {
     queue.add(
-      { ...request, ...facts },
+      { records, count: 1, wantPrevious: false, expected: undefined, deadlineAtMs, isAlone: false, evidence },
       {
         onAnswers: (_from, answers, first) => {
           const answer = answers.answerAt(first);

@@ -88,12 +88,14 @@ export class Peers {
   /** The ways to their replicas, for requests of this epoch. */
   channels(epoch: number): Map<number, ReplicaChannel> {
     const ports = this.#ports;
+    const { hlc, clock } = ports;
+    const { clusterId, self } = this.#options;
     const channels = new Map<number, ReplicaChannel>();
     for (const [member, connection] of this.#connections) {
       const catchUp = (): Promise<void> => this.catchUp(member, epoch + 1);
       const replica = createRemoteReplica(
-        { ...this.#options, epoch: () => epoch, member },
-        { ...ports, connection, catchUp },
+        { clusterId, self, epoch: () => epoch, member },
+        { hlc, clock, connection, catchUp },
       );
       channels.set(member, createMemberChannel({ member }, replica, ports));
     }
@@ -102,7 +104,7 @@ export class Peers {
 
   /** Takes over the view of a member that has this epoch, if it can. Never rejects. @param address of one that is not known here */
   async catchUp(member: number, epoch: number, address = ''): Promise<void> {
-    const isBehind = (): boolean => this.#ports.views.view.epoch < epoch;
+    const isBehind = (): boolean => this.#ports.views.epoch < epoch;
     // A probe under way may have been answered before that member had the epoch.
     if (isBehind()) await this.#catchingUp.get(member);
     if (!isBehind()) return;
@@ -201,7 +203,7 @@ export class Peers {
     if (response.view !== undefined) await views.adopt(toView(response.view));
     const isAccepted =
       answer.verdict === 'accepted' && shown.incarnation === membership.directory().incarnation;
-    if (response.heartbeat !== undefined && epoch === views.view.epoch && isAccepted)
+    if (response.heartbeat !== undefined && epoch === views.epoch && isAccepted)
       this.heartbeats.set(member, toHeartbeat(response.heartbeat));
     this.#ports.onAnswer(member, purgeFloor);
   }

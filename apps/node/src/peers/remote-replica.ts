@@ -22,7 +22,7 @@ import {
 import { asBuffer, noBytes } from '../messages/wire-bytes.js';
 import { toWriteAnswers } from '../messages/write-results.js';
 
-export interface RemoteReplicaOptions extends HeaderOptions {
+export interface RemoteReplicaOptions extends Pick<HeaderOptions, 'clusterId' | 'epoch' | 'self'> {
   /** Number of the member that is asked. */
   readonly member: number;
 }

@@ -25,19 +25,19 @@ export function createMemberService(
       if (isStray(parts, request)) await changer.dismiss({ reason: 'stray', message: strayMessage(request) });
       const { epoch, from } = checkedHeader(request.header, options);
       const { directory, address } = request;
-      if (epoch > views.view.epoch) void peers.catchUp(memberOf(from), epoch, address);
+      if (epoch > views.epoch) void peers.catchUp(memberOf(from), epoch, address);
       // That a disk takes nothing now is no reason to call this member dead: it only says nothing about the directory.
       const judgement = directory && (await membership.judge(toDirectory(directory)).catch(() => undefined));
       return {
         header: reply(),
         ...fromJudgement(judgement),
         leadMs: Math.round(fence.leadMs()),
-        view: epoch < views.view.epoch ? fromView(views.view) : undefined,
+        view: epoch < views.epoch ? fromView(views.view) : undefined,
         heartbeat: fromHeartbeat(parts.heartbeat()),
       };
     },
     round: async ({ header, floor, incarnations }) => {
-      if (checkedHeader(header, options).epoch !== views.view.epoch)
+      if (checkedHeader(header, options).epoch !== views.epoch)
         throw new KvError('wrong-epoch', 'a purge round is of one view');
       const { purger } = epochs.current.background;
       return fromReport(await purger.report({ floor: checkedTimestamp(floor), incarnations }), reply());

@@ -15,7 +15,7 @@ export interface Epoch {
   readonly background: ReturnType<typeof createBackgroundWork>;
 }
 
-export type EpochsPorts = Omit<BackgroundParts, keyof CoordinatedView | 'isStandby'> &
+export type EpochsPorts = Omit<BackgroundParts, keyof CoordinatedView | 'isStandby' | 'traffic'> &
   Pick<NodePorts, 'clock' | 'timers'>;
 
 export class Epochs {
@@ -28,6 +28,7 @@ export class Epochs {
   readonly #ports: EpochsPorts;
   readonly #composition: NodeComposition;
   readonly #replica: Replica;
+  readonly #traffic = { batches: 0 };
   /** Nearly all requests are of the epoch of the one before. */
   #asked: { readonly epoch: number; readonly replica: Replica } | undefined;
 
@@ -37,12 +38,19 @@ export class Epochs {
     this.#ports = ports;
     this.#composition = composition;
     const view = {
-      epoch: () => views.view.epoch,
+      epoch: () => views.epoch,
       owns: (partition: number) => this.current.placement.owns(partition),
       incarnations: () => membership.incarnations(),
       isAdmitted: () => membership.isAdmitted(),
     };
-    this.#replica = (composition.localReplica ?? createLocalReplica)({ engine, hlc, view, observer });
+    const traffic = this.#traffic;
+    this.#replica = (composition.localReplica ?? createLocalReplica)({
+      engine,
+      hlc,
+      view,
+      observer,
+      traffic,
+    });
     this.current = this.#open();
     views.listen({
       onLeaving: () => this.current.background.stop(),
@@ -68,7 +76,7 @@ export class Epochs {
     const { views } = this.#ports;
     this.#asked = {
       epoch,
-      replica: replicaOfEpoch(this.#replica, () => epoch === views.view.epoch),
+      replica: replicaOfEpoch(this.#replica, () => epoch === views.epoch),
     };
     return this.#asked.replica;
   }
@@ -87,7 +95,13 @@ export class Epochs {
       replicationFactor: view.layout.copies,
       replica: (member: number) => channels.get(member),
     };
-    const parts = { ...this.#ports, ...coordinated, isStandby: isStandby(view, self), remainderBytesMax };
+    const parts = {
+      ...this.#ports,
+      ...coordinated,
+      isStandby: isStandby(view, self),
+      remainderBytesMax,
+      traffic: this.#traffic,
+    };
     return {
       placement,
       coordinated: this.#composition.coordinated?.(coordinated) ?? coordinated,

@@ -21,7 +21,7 @@ import type { TimestampIssuer, TimestampResult } from './timestamp-issuer.js';
 export interface CoordinatorPorts {
   readonly placement: Placement;
   /** The way to a member; undefined = there is none now, which counts as unreachable, not sent. */
-  replica(member: number): ReplicaChannel | undefined;
+  readonly replica: (member: number) => ReplicaChannel | undefined;
   /**
    * What the local replica holds at this moment, durable or not: replicas need not show a previous record that is the same. May
    * throw, which is as good as nothing. Default: nobody knows, and each previous record is shown.

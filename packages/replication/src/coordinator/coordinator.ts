@@ -1,5 +1,4 @@
 import { deferredLaterMs, deferredSoonMs } from '../limits.js';
-import type { ReplicaChannel } from '../messages/channel.js';
 import { type CoordinatorOptions, readyOptions } from '../options.js';
 import { soundDecisions } from '../quorum/decisions.js';
 import { Ownership } from '../quorum/ownership.js';
@@ -123,12 +122,22 @@ function createContext(
   counters: Context['counters'],
 ): Context {
   const options = readyOptions(coordinatorOptions);
-  const { placement, clock, timers } = ports;
-  const replica = (member: number): ReplicaChannel | undefined => ports.replica(member);
+  const { placement, replica, clock, timers } = ports;
   const ownerOrder = new OwnerOrder(options);
   const sending = { clock, options, ownerOrder, replica, timers };
+  // Field by field: a spread would give each epoch's context another hidden class, and V8 would compile every operation anew.
   return {
-    ...{ ...ports, replica, options, counters, ownerOrder },
+    placement,
+    replica,
+    options,
+    counters,
+    ownerOrder,
+    clock,
+    timers,
+    hlc: ports.hlc,
+    timestamps: ports.timestamps,
+    purgeFloor: ports.purgeFloor,
+    observer: ports.observer,
     peek: ports.peek?.bind(ports),
     ownership: new Ownership(placement, options.partitions),
     decisions: ports.decisions ?? soundDecisions,

@@ -1,4 +1,6 @@
+import { yieldFactor, yieldMsMax } from '../limits.js';
 import type { Clock, Timers } from '../ports.js';
+import type { Traffic } from '../replica/local-ports.js';
 
 /**
  * Lets background work through no faster than so many bytes a second, and so few pieces of it at a time, that clients
@@ -13,6 +15,8 @@ export interface PacerOptions {
   readonly bytesPerSecondMax: number;
   /** Pieces of work under way. */
   readonly atOnceMax: number;
+  /** Work that is not urgent rests after each piece while clients use this replica. */
+  readonly yieldsTo?: Readonly<Traffic> | undefined;
 }
 
 export function createPacer(options: PacerOptions, ports: { clock: Clock; timers: Timers }): Pacer {
@@ -21,6 +25,14 @@ export function createPacer(options: PacerOptions, ports: { clock: Clock; timers
   let running = 0;
   let freeAtMs = -Infinity;
   let cancelTimer: (() => void) | undefined;
+  let batches = options.yieldsTo?.batches;
+
+  /** A piece takes longer where either end is busy, so the rest grows with the load. */
+  function restAfter(workedMs: number): number {
+    if (batches === options.yieldsTo?.batches) return 0;
+    batches = options.yieldsTo?.batches;
+    return Math.min(yieldMsMax, workedMs * yieldFactor);
+  }
 
   function next(): void {
     if (cancelTimer !== undefined || running >= options.atOnceMax) return;
@@ -47,9 +59,11 @@ export function createPacer(options: PacerOptions, ports: { clock: Clock; timers
         next();
       });
       try {
+        const beganAtMs = clock.monotonicMs();
         const { bytes, result } = await work();
         const nowMs = clock.monotonicMs();
-        freeAtMs = Math.max(freeAtMs, nowMs) + (bytes * 1_000) / options.bytesPerSecondMax;
+        const bytesMs = (bytes * 1_000) / options.bytesPerSecondMax;
+        freeAtMs = Math.max(freeAtMs, nowMs) + Math.max(bytesMs, restAfter(nowMs - beganAtMs));
         return result;
       } finally {
         running -= 1;

@@ -8,6 +8,12 @@ export interface LocalReplicaPorts {
   readonly hlc: HybridLogicalClock;
   readonly view: LocalView;
   readonly observer?: ReplicaObserver | undefined;
+  readonly traffic?: Traffic | undefined;
+}
+
+/** Counts the batches that a replica has served for clients. */
+export interface Traffic {
+  batches: number;
 }
 
 /** For histories: what a replica did that no client sees. */

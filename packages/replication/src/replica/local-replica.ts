@@ -1,4 +1,5 @@
 import type { Replica } from '../messages/replica.js';
+import { anyTime } from '../repair/background.js';
 import { LocalGuard } from './local-guard.js';
 import type { LocalReplicaPorts } from './local-ports.js';
 import { LocalReads } from './local-reads.js';
@@ -10,13 +11,20 @@ import { LocalWrites } from './local-writes.js';
  * Every reply waits for the durability of what it shows (rule 7), so that a crash takes back nothing that was told.
  */
 export function createLocalReplica(ports: LocalReplicaPorts): Replica {
+  const { traffic = { batches: 0 } } = ports;
   const guard = new LocalGuard(ports);
   const writes = new LocalWrites(ports, guard);
   const reads = new LocalReads(ports, guard);
   return {
-    writeBatch: (batch) => writes.write(batch),
+    writeBatch: (batch) => {
+      traffic.batches += 1;
+      return writes.write(batch);
+    },
     repairBatch: (batch) => writes.repair(batch),
-    readBatch: (batch) => reads.read(batch),
+    readBatch: (batch) => {
+      if (batch.at !== anyTime) traffic.batches += 1;
+      return reads.read(batch);
+    },
     scanPartition: (operation) => reads.scanPartition(operation),
     readRange: (operation) => reads.readRange(operation),
     digest: (operation) => reads.digest(operation),
