@@ -41,23 +41,21 @@ export interface BackgroundCounters {
   readonly antiEntropy: AntiEntropyCounters;
 }
 
+const pace = { bytesPerSecondMax: backgroundBytesPerSecondMax, atOnceMax: backgroundPagesMax };
+
 export function createBackgroundWork(timing: Timing, counters: BackgroundCounters, parts: BackgroundParts) {
   const { engine, membership, views, peers } = parts;
-  const pace = {
-    bytesPerSecondMax: backgroundBytesPerSecondMax,
-    atOnceMax: backgroundPagesMax,
-    // The old owners keep all copies meanwhile, so a change is in no hurry.
-    yieldsTo: views.view.next === undefined ? undefined : parts.traffic,
-  };
   const background = { ...parts, pacer: createPacer(pace, parts), timeoutMs: backgroundTimeoutMs };
+  // Repairs are urgent. A change is not: the old owners keep all copies meanwhile.
+  const yielding = createPacer({ ...pace, yieldsTo: parts.traffic }, parts);
   const gatherer = createDigestGatherer(background);
   const merging = { pauseMs: timing.rebuildPauseMs, counters: counters.rebuild };
   const rebuilder = new Rebuilder(
-    { ...merging, hasLostDisk: () => views.state.hasLostDisk },
+    { ...merging, dropPacer: yielding, hasLostDisk: () => views.state.hasLostDisk },
     background,
     gatherer,
   );
-  const transfer = new Transfer({ ...merging, gatherer }, background);
+  const transfer = new Transfer({ ...merging, gatherer }, { ...background, pacer: yielding });
   const intervalMs = timing.antiEntropyIntervalMs;
   const secondLookMs = Math.min(secondLookMsMax, intervalMs / 4);
   const antiEntropy = new AntiEntropy(

@@ -59,11 +59,11 @@ export const partitionsComparedAtOnce = 128;
 /** Those that differed are looked at again in smaller groups, just before their exchange: another member may have mended them. */
 export const partitionsExchangedAtOnce = 16;
 
-/** A transfer beside clients rests so many times as long as it worked, … */
+/** Beside clients, work that is not urgent rests so many times as long as it worked, … */
 export const yieldFactor = 4;
 
-/** … but no longer than this: a piece is a millisecond of work, and the rest of its time is the network's. */
-export const yieldMsMax = 20;
+/** … but no longer than this: it may have waited for a member that does not answer. */
+export const yieldMsMax = 100;
 
 /** Partitions being rebuilt at a time. */
 export const rebuildsMax = 256;

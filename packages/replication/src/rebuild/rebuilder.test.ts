@@ -4,18 +4,21 @@ import { createManualClock, createManualTimers, createRecordingLogger } from '@k
 import { rebuildsMax } from '../limits.js';
 import { soundDecisions } from '../quorum/decisions.js';
 import type { Background } from '../repair/background.js';
+import { createPacer } from '../repair/pacer.js';
 import { Rebuilder } from './rebuilder.js';
 
-/** @param owners of every partition, where this is member 1 */
+/** Member 1, with these partitions suspect. */
 function setUp(partitions: number[], owners: (partition: number) => number[]) {
-  const timers = createManualTimers(createManualClock());
+  const clock = createManualClock();
+  const timers = createManualTimers(clock);
+  const dropPacer = createPacer({ bytesPerSecondMax: 1, atOnceMax: 1 }, { clock, timers });
   const sleep = (ms: number) => new Promise<void>((resolve) => timers.after(ms, resolve));
   const suspectPartitions = new Set(partitions);
   const dropped: number[] = [];
   const droppedAtClear: number[] = [];
   const engine = {
     suspectPartitions,
-    purging: { drop: (partition: number) => sleep(partition).then(() => dropped.push(partition)) },
+    purging: { drop: (partition: number) => sleep(1).then(() => dropped.push(partition)) },
     clearSuspect: async ([...cleared]: number[]) => {
       droppedAtClear.push(dropped.length);
       await sleep(10);
@@ -32,7 +35,7 @@ function setUp(partitions: number[], owners: (partition: number) => number[]) {
   };
   const counters = { partitionsRebuilt: 0, recordsMerged: 0, bytesMerged: 0, pauses: 0 };
   new Rebuilder(
-    { pauseMs: 100, counters, hasLostDisk: () => false },
+    { pauseMs: 100, counters, dropPacer, hasLostDisk: () => false },
     background as unknown as Background,
     {} as never,
   ).wake();

@@ -1,6 +1,7 @@
 import { rebuildsMax } from '../limits.js';
 import { type Background, holdersOf, otherHolders } from '../repair/background.js';
 import type { DigestGatherer } from '../repair/digest-gatherer.js';
+import type { Pacer } from '../repair/pacer.js';
 import { PartitionRebuild } from './partition-rebuild.js';
 
 /** Running totals since the start. */
@@ -17,6 +18,8 @@ export interface RebuilderOptions {
   /** After too few owners answered, in milliseconds. */
   readonly pauseMs: number;
   readonly counters: RebuildCounters;
+  /** For emptying partitions, which is never urgent. */
+  readonly dropPacer: Pacer;
   /** What it alone owned is gone: it serves nothing of that before an operator has said so (rule 39). */
   hasLostDisk(): boolean;
 }
@@ -111,7 +114,13 @@ export class Rebuilder {
   async #dropForeign(): Promise<Set<number>> {
     const { purging, suspectPartitions } = this.#background.engine;
     const foreign = [...suspectPartitions].filter((partition) => this.#isForeign(partition));
-    await Promise.all(foreign.map((partition) => purging.drop(partition, () => !this.#stopped)));
+    for (const partition of foreign) {
+      if (this.#stopped) break;
+      await this.#options.dropPacer.run(async () => {
+        await purging.drop(partition, () => !this.#stopped);
+        return { bytes: 0, result: undefined };
+      });
+    }
     return new Set(foreign);
   }
 

@@ -20,6 +20,6 @@ it.each([
     return Promise.resolve({ bytes, result: clock.monotonicMs() });
   });
   const next = pacer.run(() => Promise.resolve({ bytes: 0, result: clock.monotonicMs() }));
-  await timers.advanceAsync(100);
+  await timers.advanceAsync(1_000);
   expect((await next) - endedAtMs).toBe(restMs);
 });
