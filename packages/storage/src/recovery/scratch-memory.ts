@@ -1,3 +1,4 @@
+import type { RecoverySegment } from '../memory/record-memory.js';
 import { allocateMemory, Segment } from '../memory/segment.js';
 import type { ReaderMemory } from './file-reader.js';
 
@@ -6,5 +7,21 @@ export function scratchMemory(): ReaderMemory {
   return {
     reserve: (bytes) => new Segment(1, allocateMemory(bytes), 'recovering'),
     seal: () => undefined,
+  };
+}
+
+/** The same for a reader that keeps no record. Fresh memory for every chunk makes V8 collect the whole heap again and again. */
+export function recycledMemory(): ReaderMemory {
+  const fresh = scratchMemory();
+  let spare: RecoverySegment | undefined;
+  return {
+    reserve: (bytes) => {
+      const segment = spare?.bytes.length === bytes ? spare : fresh.reserve(bytes);
+      spare = undefined;
+      return segment;
+    },
+    seal: (segment) => {
+      spare = segment;
+    },
   };
 }

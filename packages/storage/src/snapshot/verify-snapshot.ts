@@ -1,6 +1,6 @@
 import type { FileSystem, Timers } from '../ports.js';
 import { FileWalk } from '../recovery/file-walk.js';
-import { scratchMemory } from '../recovery/scratch-memory.js';
+import { recycledMemory } from '../recovery/scratch-memory.js';
 
 /** Reads a snapshot that was just written back from the file system, every checksum. */
 export async function verifySnapshot(
@@ -17,7 +17,7 @@ export async function verifySnapshot(
     readonly records: number;
   },
 ): Promise<void> {
-  const walk = new FileWalk({ memory: scratchMemory(), timers });
+  const walk = new FileWalk({ memory: recycledMemory(), timers });
   const file = await fileSystem.openForRead(path);
   try {
     let records = 0;
