@@ -18,7 +18,7 @@ const crashEvery = 97;
 
 export const damageLoop: Loop = {
   name: 'damage',
-  title: 'logs and snapshots cut at every byte, with every bit flipped that is not of a value',
+  title: 'logs and checkpoints cut at every byte, with every bit flipped that is not of a value',
   counts: 'states',
   // Each byte is cut off, and has a bit flipped at least.
   minimum: bases * targetBytesMin * 2,
@@ -114,7 +114,7 @@ class Trials {
   #expectRightSuspects(suspects: number, offset: number): void {
     if (suspects !== 0) this.suspects += 1;
     const value = this.#valueAt(offset);
-    // In a snapshot the records of an atomic batch do not lie together.
+    // In a checkpoint the records of an atomic batch do not lie together.
     if (value === undefined || this.#base.kind === 'snapshot') return;
     if ((suspects & ~value.partitions) !== 0) throw new Error('partitions that were not hit are suspect');
     this.named += 1;

@@ -52,9 +52,9 @@ export async function createDamagedBase(seed: number, index: number): Promise<Da
   const history = new WriteHistory();
   const writer = new Writer(history, random, sizes);
   const options = { retainTombstones };
-  // A snapshot that fails leaves the log's file behind, and another one follows.
-  const noSnapshots = [{ on: 'create', times: Infinity, path: /snapshot/, effect: 'ENOSPC' }] as const;
-  const faulty = kind === 'older-log' ? createFaultyFileSystem(fileSystem, noSnapshots) : fileSystem;
+  // A checkpoint that fails leaves the log's file behind, and another one follows.
+  const noCheckpoints = [{ on: 'create', times: Infinity, path: /snapshot/, effect: 'ENOSPC' }] as const;
+  const faulty = kind === 'older-log' ? createFaultyFileSystem(fileSystem, noCheckpoints) : fileSystem;
   const engine = await openForTest(faulty, options);
   const lengthAfter = [0];
   let target = '';
@@ -104,7 +104,7 @@ class Writer {
     await engine.durable(last.position);
   }
 
-  /** Ever more, or a snapshot of small records would never be long. */
+  /** Ever more, or a checkpoint of small records would never be long. */
   get #keys(): number {
     return this.#sizes.keys + Math.floor(this.#history.count / 3);
   }

@@ -68,7 +68,7 @@ async function fillAndEmpty(directory: string, filler: string): Promise<Tally> {
   }
   await rm(filler, { force: true });
   let acknowledged = await writeAgain(engine, first.begun + 1);
-  // And full once more, in the middle of life; there is room again when a snapshot lets the log go.
+  // And full once more, in the middle of life; there is room again when a checkpoint lets the log go.
   const second = await writeUntilFull(engine, acknowledged.begun + 1);
   expectAll(engine, { ...second, acknowledged: Math.max(second.acknowledged, acknowledged.acknowledged) });
   await engine.close().catch(expectDiskFull);

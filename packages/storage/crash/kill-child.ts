@@ -9,7 +9,7 @@ import { partitions } from './engine-ports.js';
 const [directory = '', durability = 'always', from = '1', writersText = '1'] = process.argv.slice(2);
 const writers = Number(writersText);
 const acknowledgedPipe = 1;
-const snapshotEvery = 3_000;
+const checkpointEvery = 3_000;
 
 async function main(): Promise<void> {
   const engine = await openEngine(
@@ -27,7 +27,7 @@ async function main(): Promise<void> {
     const records = Array.from({ length: writers }, (_, index) => countedRecord(write + index));
     const last = engine.apply(Buffer.concat(records)).at(-1)!;
     if (last.kind !== 'stored') throw new Error(`not stored: ${JSON.stringify(last)}`);
-    if (Math.floor(write / snapshotEvery) !== Math.floor((write + writers) / snapshotEvery)) {
+    if (Math.floor(write / checkpointEvery) !== Math.floor((write + writers) / checkpointEvery)) {
       engine.snapshot().catch((error: unknown) => fail(error));
     }
     await engine.durable(last.position);

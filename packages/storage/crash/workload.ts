@@ -23,7 +23,7 @@ export interface WorkloadShape extends CrashTestOpen {
 const counterKey = 'counter';
 
 /**
- * Random writes, deletions, atomic batches, snapshots beside them, ceilings, marks and reopenings on one directory; knows at
+ * Random writes, deletions, atomic batches, checkpoints beside them, ceilings, marks and reopenings on one directory; knows at
  * every moment what a crash must not take.
  */
 export class Workload {
@@ -43,7 +43,7 @@ export class Workload {
   /** Marked for sure, and possibly, as bits. */
   #marked = 0;
   #maybeMarked = 0;
-  readonly #snapshots: Promise<void>[] = [];
+  readonly #checkpoints: Promise<void>[] = [];
 
   constructor(fileSystem: FileSystemShape, shape: WorkloadShape, random: SeededRandom) {
     this.#fileSystem = fileSystem;
@@ -94,7 +94,7 @@ export class Workload {
         await this.#step(this.#engine);
         this.#noteCleaning(this.#engine);
       }
-      await Promise.all(this.#snapshots.splice(0));
+      await Promise.all(this.#checkpoints.splice(0));
       await this.#close(this.#engine);
     }
   }
@@ -112,8 +112,8 @@ export class Workload {
     else if (dice < 0.45) this.#write(engine);
     else if (dice < 0.65) await this.#writeAndWait(engine);
     else if (dice < 0.8) await turn();
-    else if (dice < 0.88) this.#snapshots.push(engine.snapshot());
-    else if (dice < 0.92) await Promise.all(this.#snapshots.splice(0));
+    else if (dice < 0.88) this.#checkpoints.push(engine.snapshot());
+    else if (dice < 0.92) await Promise.all(this.#checkpoints.splice(0));
     else if (dice < 0.95) await this.#raiseCeiling(engine);
     else await this.#mark(engine);
   }

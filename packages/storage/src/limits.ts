@@ -20,7 +20,7 @@ export const durabilityIntervalMsDefault = 100;
 /** A minute of lost writes is no interval, it is `os`. */
 export const durabilityIntervalMsMax = 60_000;
 
-/** Between snapshots. */
+/** Between checkpoints. */
 export const snapshotIntervalMsDefault = 300_000;
 
 /** A day: longer ones belong into the caller's own schedule, with 0 here. */
@@ -54,35 +54,35 @@ export const diskFullRetryMsMin = 100;
 /** … up to this. */
 export const diskFullRetryMsMax = 5_000;
 
-/** A snapshot is taken once the log exceeds this, and … */
-export const snapshotLogBytesMin = 256 * mebibyte;
+/** A checkpoint is taken once the log exceeds this, and … */
+export const checkpointLogBytesMin = 256 * mebibyte;
 
 /** … this many times the bytes of live records. */
-export const snapshotLogRatio = 3;
+export const checkpointLogRatio = 3;
 
-/** Opening takes a snapshot itself if it had to read a log longer than this, and so does who dropped what expired, and … */
+/** Opening takes a checkpoint itself if it had to read a log longer than this, and so does who dropped what expired, and … */
 export const openedLogBytesMax = 16 * mebibyte;
 
 /** … longer than so many times the bytes of live records: runs that are too short never come to one. */
-export const openedLogRatio = 2 * snapshotLogRatio;
+export const openedLogRatio = 2 * checkpointLogRatio;
 
 /** A replica that drops records replaces large files at so many times their live bytes: a cache's disk is level after two lifetimes. */
 export const replicaFilesRatio = 2;
 
-/** After a snapshot failed, none is tried because of the log's length for so long: each trial costs the disk. */
-export const snapshotRetryMs = 60_000;
+/** After a checkpoint failed, none is tried because of the log's length for so long: each trial costs the disk. */
+export const checkpointRetryMs = 60_000;
 
-/** After a slice of a snapshot that nobody waits for, everybody else goes first for so many times as long as it took, … */
+/** After a slice of a checkpoint that nobody waits for, everybody else goes first for so many times as long as it took, … */
 export const backgroundRestRatio = 4;
 
 /** … at most so long. */
 export const backgroundRestMsMax = 20;
 
-/** Bytes of records that a snapshot copies before it lets others have their turn. */
-export const snapshotSliceBytes = 256 * 1024;
+/** Bytes of records that a checkpoint copies before it lets others have their turn. */
+export const checkpointSliceBytes = 256 * 1024;
 
-/** A snapshot is synced in steps of this size: the log's next sync waits until the disk has taken a step. */
-export const snapshotUnsyncedBytesMax = 4 * mebibyte;
+/** A checkpoint is synced in steps of this size: the log's next sync waits until the disk has taken a step. */
+export const checkpointUnsyncedBytesMax = 4 * mebibyte;
 
 /** When memory is full, expired entries of an embedded store are looked for, but no more often than this. */
 export const expiryForRoomMsMin = 1_000;
@@ -96,7 +96,7 @@ export const idleDeadShare = 1 / 2048;
 /** … nor is it below this: few keys overwritten without pause would be moved about without pause, and save nothing. */
 export const idleDeadBytesMax = 4 * mebibyte;
 
-/** Appended between two looks at whether memory should be cleaned, or a snapshot taken. */
+/** Appended between two looks at whether memory should be cleaned, or a checkpoint taken. */
 export const cleaningCheckBytes = 64 * 1024;
 
 /** Versions that an embedded store issues between two readings of the clock, in one turn of the event loop. */

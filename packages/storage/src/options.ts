@@ -34,7 +34,7 @@ export interface EngineOptions {
   readonly durability?: Durability | undefined;
   /** Between syncs at durability `interval`: 1 to 60,000 ms. Default 100. */
   readonly durabilityIntervalMs?: number | undefined;
-  /** Between snapshots, 0 = none by time; at most a day. Default 300,000. */
+  /** Between checkpoints, 0 = none by time; at most a day. Default 300,000. */
   readonly snapshotIntervalMs?: number | undefined;
   /**
    * Puts are refused above it, in bytes. Default the smaller of 60 % of the machine's or container's memory and half of

@@ -19,7 +19,7 @@ interface Workload {
 
 const newWorkload = (): Workload => ({ acknowledged: new Map(), attempted: new Map(), order: 0 });
 
-/** Three openings, puts, deletes, atomic batches, snapshots with writes beside them. */
+/** Three openings, puts, deletes, atomic batches, checkpoints with writes beside them. */
 async function run(
   fileSystem: MemoryFileSystem,
   workload: Workload,
@@ -106,7 +106,7 @@ async function crashEverywhere(
   return crashes.length;
 }
 
-describe('a crash after every file operation, with snapshots', () => {
+describe('a crash after every file operation, with checkpoints', () => {
   it('of the machine: no acknowledged write is lost', async () => {
     expect(await crashEverywhere({}, (fileSystem) => fileSystem.crash())).toBeGreaterThan(150);
   });
@@ -151,14 +151,14 @@ describe('a crash after every file operation, with snapshots', () => {
     }
   });
 
-  it('an atomic batch is there as a whole or not at all, also when a snapshot was taken beside it', async () => {
+  it('an atomic batch is there as a whole or not at all, also when a checkpoint was taken beside it', async () => {
     const keys = Array.from({ length: 30 }, (_, index) => `key${index}`);
     const crashes: MemoryFileSystem[] = [];
     const fileSystem = createMemoryFileSystem({ afterOperation: (_, now) => crashes.push(now.crash()) });
     const { engine } = await openOn(fileSystem);
     for (let round = 1; round <= 4; round += 1) {
       const snapshot = engine.snapshot();
-      // At each of the turns that the snapshot takes.
+      // At each of the turns that the checkpoint takes.
       for (let turn = 0; turn < round * 2; turn += 1) await new Promise((resolve) => setImmediate(resolve));
       engine.apply(
         Buffer.concat(

@@ -268,7 +268,7 @@ describe('engine', () => {
     }
   });
 
-  it('keeps the ceiling of the clock, in the log and over snapshots', async () => {
+  it('keeps the ceiling of the clock, in the log and over checkpoints', async () => {
     let fileSystem = createMemoryFileSystem();
     let { engine } = await openOn(fileSystem);
     expect(engine.ceiling).toBe(zeroTimestamp);
@@ -313,7 +313,7 @@ describe('engine', () => {
     await after.engine.close();
   });
 
-  it('snapshots replace the log, one at a time', async () => {
+  it('checkpoints replace the log, one at a time', async () => {
     const fileSystem = createMemoryFileSystem();
     const { engine } = await openOn(fileSystem);
     for (let order = 1; order <= 50; order += 1)
@@ -331,7 +331,7 @@ describe('engine', () => {
     await after.engine.close();
   });
 
-  it('snapshots that failed leave the old chain in place', async () => {
+  it('checkpoints that failed leave the old chain in place', async () => {
     const inner = createMemoryFileSystem();
     let lie = true;
     // A disk that gives back other bytes than it was given.
@@ -362,7 +362,7 @@ describe('engine', () => {
     expect([read(after.engine, 'a'), read(after.engine, 'b')]).toEqual(['1', '1']);
   });
 
-  it('snapshots get their name only once the log has everything that is in them', async () => {
+  it('checkpoints get their name only once the log has everything that is in them', async () => {
     for (const durability of ['always', 'os'] as const) {
       const inner = createMemoryFileSystem();
       let hold = Promise.resolve();
@@ -391,7 +391,7 @@ describe('engine', () => {
       await until(() => inner.paths().some((path) => path.includes('snapshot')));
       let release = (): void => undefined;
       hold = new Promise((resolve) => (release = resolve));
-      // Beside the snapshot: of many keys, so that some are in it.
+      // Beside the checkpoint: of many keys, so that some are in it.
       const keys = Array.from({ length: 50 }, (_, index) => `key${index}`);
       for (const key of keys) store(engine, { key, value: '1', order: 2 });
       await turns(50);
@@ -404,7 +404,7 @@ describe('engine', () => {
     }
   });
 
-  it('snapshots are given up by close, and the old chain is whole', async () => {
+  it('checkpoints are given up by close, and the old chain is whole', async () => {
     const fileSystem = createMemoryFileSystem();
     const { engine } = await openOn(fileSystem);
     for (let order = 1; order <= 40; order += 1)
@@ -420,7 +420,7 @@ describe('engine', () => {
     await after.engine.close();
   });
 
-  it('snapshots are taken when the log is long and mostly superseded, and log files end at their limit', async () => {
+  it('checkpoints are taken when the log is long and mostly superseded, and log files end at their limit', async () => {
     const fileSystem = createMemoryFileSystem();
     const { engine } = await openOn(fileSystem, { durability: 'os' });
     const value = 'v'.repeat(48 * 1024 * 1024);
@@ -441,7 +441,7 @@ describe('engine', () => {
     await after.engine.close();
   });
 
-  it('snapshots are taken by time, if anything was written since', async () => {
+  it('checkpoints are taken by time, if anything was written since', async () => {
     const { engine } = await openOn(createMemoryFileSystem(), { snapshotIntervalMs: 20 });
     await storeDurably(engine, { key: 'a', value: '1', order: 1 });
     await new Promise((resolve) => setTimeout(resolve, 80));

@@ -22,7 +22,7 @@ async function eventually(condition: () => boolean): Promise<void> {
   throw new Error('it did not come to pass');
 }
 
-/** Puts ten keys one by one, with a snapshot in the middle; tells which were acknowledged, and after which failure. */
+/** Puts ten keys one by one, with a checkpoint in the middle; tells which were acknowledged, and after which failure. */
 async function tenPuts({ engine, fatal }: Opened, acknowledged: string[]): Promise<void> {
   for (let order = 1; order <= 10; order += 1) {
     const key = `key${order}`;
@@ -195,7 +195,7 @@ describe('disk full', () => {
       disk.failSync('ENOSPC', /log/);
       const second = await outcome(engine, store(engine, { key: 'second', value: '2', order: 2 }));
       expect(second).toBe(durability === 'always' ? 'disk-full' : 'durable');
-      // At `os` nothing but a snapshot or the end of the file syncs.
+      // At `os` nothing but a checkpoint or the end of the file syncs.
       if (durability === 'os') {
         await expect(engine.snapshot()).rejects.toMatchObject({ code: 'disk-full' });
       }

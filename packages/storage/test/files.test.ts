@@ -49,7 +49,7 @@ describe('log and recovery', () => {
     for (let order = 1; order <= 6; order += 1) {
       await put(opened, `key${order}`, `value${order}`, order);
       durable = order;
-      if (order === 3) await opened.files.snapshots.take();
+      if (order === 3) await opened.files.checkpoints.take();
     }
     await close(opened);
     expect(states.length).toBeGreaterThan(30);
@@ -123,7 +123,7 @@ describe('log and recovery', () => {
       const again = await openOn(reopened);
       expect(contents(again.memory)).toEqual(found);
       expect(again.files.suspects.incarnation).toBe(3);
-      await again.files.snapshots.take();
+      await again.files.checkpoints.take();
       await again.files.suspects.clear([...Array(8).keys()])();
       const healthy = await openOn(reopened.crash());
       expect(healthy.files.recovery.damage).toEqual([]);
@@ -216,7 +216,7 @@ describe('long files', () => {
       if (order % 40 === 0) await opened.files.log.rotate();
       opened.files.log.kick();
       if (order % 20 === 0) await opened.files.log.durable(opened.memory.appended);
-      if (order === 120) await opened.files.snapshots.take();
+      if (order === 120) await opened.files.checkpoints.take();
     }
     await close(opened);
     opened = await openOn(fileSystem, { durability: 'os' });

@@ -61,7 +61,7 @@ describe('log corruption', () => {
     expect(narrow / (whole.length * 8)).toBeGreaterThan(0.4);
   });
 
-  it('every bit of a snapshot flipped: no wrong value, no loss unsaid', async () => {
+  it('every bit of a checkpoint flipped: no wrong value, no loss unsaid', async () => {
     const fileSystem = await twoBatches();
     const { engine: first } = await openOn(fileSystem);
     await first.snapshot();
@@ -102,7 +102,7 @@ describe('log corruption', () => {
     await expect(openOn(fileSystem)).rejects.toMatchObject({ code: 'corrupt' });
   });
 
-  it('of one record costs its partition only; the mark outlives restarts and snapshots, the rest is served', async () => {
+  it('of one record costs its partition only; the mark outlives restarts and checkpoints, the rest is served', async () => {
     const fileSystem = await twoBatches();
     const whole = fileSystem.contents(log);
     const valueOfA = fileHeaderBytes + batchHeaderBytes + keyOffset(0) + 'a'.length;

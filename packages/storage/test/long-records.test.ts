@@ -36,7 +36,7 @@ function flipped(fileSystem: MemoryFileSystem, byte: number, bit: number): Memor
 }
 
 describe('a record that takes many slices to hash', () => {
-  it('is recovered, and verified in a snapshot, while others have their turn', async () => {
+  it('is recovered, and verified in a checkpoint, while others have their turn', async () => {
     const { fileSystem } = await threeRecords();
     let turns = 0;
     const system = systemTimers({ keepAlive: false });

@@ -99,7 +99,7 @@ const rest: readonly Step[] = [
     },
   },
   {
-    // A megabyte comes in for nine keys, so memory is cleaned, beside a snapshot; what it moves has to stay what it is.
+    // A megabyte comes in for nine keys, so memory is cleaned, beside a checkpoint; what it moves has to stay what it is.
     name: 'clean',
     async run({ store, model }) {
       const snapshot = store.snapshot();
@@ -170,7 +170,7 @@ function expectedEntries(
 }
 
 describe('embedded store against a Map', () => {
-  it('is the same after any operations, snapshots, restarts and crashes', async () => {
+  it('is the same after any operations, checkpoints, restarts and crashes', async () => {
     let crashes = 0;
     await fc.assert(
       fc.asyncProperty(fc.array(step, { minLength: 5, maxLength: 30 }), range, async (steps, within) => {

@@ -4,11 +4,11 @@ import { type FilePlace, LogWriter } from '../log/log-writer.js';
 import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import type { RecordMemory } from '../memory/record-memory.js';
 import type { FileSystem, Timers } from '../ports.js';
-import { joinPath, logName, snapshotName } from '../recovery/file-names.js';
+import { joinPath, logName, checkpointName } from '../recovery/file-names.js';
 import { createManifestFile, firstManifest } from '../recovery/manifest.js';
 import type { SuspectMarks } from '../recovery/suspect-marks.js';
 import { naming } from '../recovery/take-directory.js';
-import { writeSnapshot } from '../snapshot/snapshot-writer.js';
+import { writeCheckpoint } from '../checkpoint/checkpoint-writer.js';
 
 export interface BackupTask {
   readonly fileSystem: FileSystem;
@@ -23,12 +23,12 @@ export interface BackupTask {
   readonly beforeSlice: () => void;
 }
 
-/** Of the only snapshot and the only log of a backup. */
+/** Of the only checkpoint and the only log of a backup. */
 const sequence = 1;
 
 /**
- * Makes a directory that opens to everything that was in the memory at one moment, the last of the backup: a snapshot, taken
- * in slices while writes go on, and a log of everything that was appended meanwhile, so that what the snapshot has only
+ * Makes a directory that opens to everything that was in the memory at one moment, the last of the backup: a checkpoint, taken
+ * in slices while writes go on, and a log of everything that was appended meanwhile, so that what the checkpoint has only
  * half of is whole again. The manifest comes last: without it the directory does not open.
  *
  * @throws KvError `invalid-argument` if the directory is not empty, or may not be written; `disk-full`; `closed`
@@ -50,7 +50,7 @@ export async function backUp(task: BackupTask): Promise<void> {
       await writeManifest(task, { place, lastBatch });
     } catch (error) {
       // So that the next try finds it empty. The first error is the one to tell.
-      for (const name of [snapshotName(sequence), logName(sequence)]) {
+      for (const name of [checkpointName(sequence), logName(sequence)]) {
         await fileSystem.remove(joinPath(directory, name)).catch(() => undefined);
       }
       throw error;
@@ -73,7 +73,7 @@ async function writeFiles(task: BackupTask, place: FilePlace): Promise<number> {
     written.catch(() => undefined);
   });
   try {
-    await writeSnapshot({
+    await writeCheckpoint({
       ...{ place, timers, sequence, ceiling, beforeSlice },
       cursor: memory.liveRecords(),
       keys: memory.entries,

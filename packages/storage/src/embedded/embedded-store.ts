@@ -55,7 +55,7 @@ export class EmbeddedStore<
     this.#ranges = new RangeReader({
       codecs: this.#codecs,
       ...ports,
-      open: (scan) => engine.viewAt(engine.moment(), scan),
+      open: (scan) => engine.viewAt(engine.openSnapshot(), scan),
     });
     this.#ports = ports;
     this.#clock = ports.clock;

@@ -180,8 +180,8 @@ describe('a view of the store', () => {
     view.close();
   });
 
-  it('shows what a copied Map shows, while writes, cleaning and snapshots go on', async () => {
-    const seen = { cleaned: 0, snapshots: 0 };
+  it('shows what a copied Map shows, while writes, cleaning and checkpoints go on', async () => {
+    const seen = { cleaned: 0, checkpoints: 0 };
     await fc.assert(
       fc.asyncProperty(fc.array(steps, { minLength: 50, maxLength: 200, size: 'max' }), async (run) => {
         const world = await createWorld();
@@ -190,13 +190,13 @@ describe('a view of the store', () => {
         for (const { view } of world.readings) view.close();
         const { appended, memoryBytes } = world.store.stats();
         if (appended * valueBytes > 1.5 * memoryBytes) seen.cleaned += 1;
-        if (world.store.stats().lastSnapshotAtMs > 0) seen.snapshots += 1;
+        if (world.store.stats().lastSnapshotAtMs > 0) seen.checkpoints += 1;
         await world.store.close();
       }),
       { numRuns: 100 },
     );
     expect(seen.cleaned).toBeGreaterThan(10);
-    expect(seen.snapshots).toBeGreaterThan(10);
+    expect(seen.checkpoints).toBeGreaterThan(10);
   });
 });
 

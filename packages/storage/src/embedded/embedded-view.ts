@@ -1,7 +1,7 @@
 import { KvError } from '@kv/errors';
 
 import type { LocalEngine } from '../engine/local-engine.js';
-import type { Found, Moment } from '../memory/moment.js';
+import type { Found, Snapshot } from '../memory/snapshot.js';
 import type { Clock, Timers } from '../ports.js';
 import { listOf } from './call-options.js';
 import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
@@ -10,7 +10,7 @@ import type { KvView, RangeOptions } from './store.js';
 import type { StoreCodecs } from './store-codecs.js';
 import type { Entries } from './store-entries.js';
 
-/** A moment of the engine with encodings and a clock. */
+/** A snapshot of the engine with encodings and a clock. */
 export class EmbeddedView<
   KeyEncoding extends AnyEncoding,
   ValueEncoding extends AnyEncoding,
@@ -19,7 +19,7 @@ export class EmbeddedView<
   readonly #codecs: StoreCodecs<KeyEncoding, ValueEncoding>;
   readonly #clock: Clock;
   readonly #ranges: RangeReader<KeyEncoding, ValueEncoding>;
-  #moment: Moment | undefined;
+  #snapshot: Snapshot | undefined;
 
   constructor(
     engine: LocalEngine,
@@ -34,8 +34,8 @@ export class EmbeddedView<
       ...ports,
       open: (scan) => engine.viewAt(this.#opened(), scan),
     });
-    this.#moment = engine.moment();
-    this.#moment.retain();
+    this.#snapshot = engine.openSnapshot();
+    this.#snapshot.retain();
   }
 
   get(key: EncodableBy<KeyEncoding>): DecodedBy<ValueEncoding> | undefined {
@@ -66,8 +66,8 @@ export class EmbeddedView<
   }
 
   close(): void {
-    this.#moment?.release();
-    this.#moment = undefined;
+    this.#snapshot?.release();
+    this.#snapshot = undefined;
   }
 
   [Symbol.dispose](): void {
@@ -82,8 +82,8 @@ export class EmbeddedView<
     return expiresAtMs !== 0 && expiresAtMs <= this.#clock.nowMs() ? undefined : found;
   }
 
-  #opened(): Moment {
-    if (this.#moment === undefined) throw new KvError('closed', 'the view was closed');
-    return this.#moment;
+  #opened(): Snapshot {
+    if (this.#snapshot === undefined) throw new KvError('closed', 'the view was closed');
+    return this.#snapshot;
   }
 }

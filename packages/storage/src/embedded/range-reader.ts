@@ -13,7 +13,7 @@ export interface RangeReaderParts<KeyEncoding extends AnyEncoding, ValueEncoding
   readonly codecs: StoreCodecs<KeyEncoding, ValueEncoding>;
   readonly clock: Clock;
   readonly timers: Timers;
-  /** Called when an iteration begins: its moment. */
+  /** Called when an iteration begins: its snapshot. */
   readonly open: (scan: ScanOptions) => KeyView;
 }
 

@@ -100,7 +100,7 @@ export interface KvStore<
   clear(range?: RangeOptions<EncodableBy<KeyEncoding>>): Promise<number>;
   /** Everything as it is now, to be read later. Close it. @throws KvError `closed` */
   view(): KvView<KeyEncoding, ValueEncoding>;
-  /** Writes everything to a new snapshot and lets the log before it go. */
+  /** Writes everything to a new checkpoint and lets the log before it go. */
   snapshot(): Promise<void>;
   /**
    * Makes a directory that opens to everything that is here at the moment when it is done, while writes go on.

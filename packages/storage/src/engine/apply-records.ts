@@ -81,14 +81,14 @@ export class RecordApplier {
   #offer(segment: Segment, offset: number, results: ResultColumns): void {
     const { memory } = this.#parts;
     const length = lengthAt(segment.words, offset >>> 2);
-    const { offer, present, twin } = memory.offer(segment, offset);
-    if (twin) this.#tellOfTwin(present);
+    const { offer, present, isClash } = memory.offer(segment, offset);
+    if (isClash) this.#reportClash(present);
     const position = offer === 'stored' ? memory.appended - (length >>> 3) + 1 : memory.positionAt(present);
     const before = present === 0 ? undefined : memory.segmentAt(present);
     results.add(offer, position, before, wordOf(present) << 2);
   }
 
-  #tellOfTwin(location: number): void {
+  #reportClash(location: number): void {
     const { memory, logger } = this.#parts;
     const { version, keyHash } = memory.viewAt(location);
     logger?.error(

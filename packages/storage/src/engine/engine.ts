@@ -212,7 +212,7 @@ export interface StorageEngine {
   persistCeiling(ceiling: Timestamp): Promise<void>;
   /** The largest timestamp of any record ever applied. */
   readonly newestTimestamp: Timestamp;
-  /** Writes all records to a new snapshot and lets the log before it go. One at a time: a second call joins the first. */
+  /** Writes all records to a new checkpoint and lets the log before it go. One at a time: a second call joins the first. */
   snapshot(): Promise<void>;
   /**
    * Makes a directory that opens to everything that was here at one moment, the last of the backup, while writes go on. It is
@@ -243,9 +243,9 @@ export interface EngineStats {
   readonly memoryBytes: number;
   /** Above it puts are refused. */
   readonly memoryBytesMax: number;
-  /** Bytes in log files that no snapshot covers. */
+  /** Bytes in log files that no checkpoint covers. */
   readonly logBytes: number;
-  /** Size of the current snapshot; 0 without one. */
+  /** Size of the current checkpoint; 0 without one. */
   readonly snapshotBytes: number;
   /** Unix milliseconds; 0 if this run took none. */
   readonly lastSnapshotAtMs: number;
@@ -262,7 +262,7 @@ export interface EngineStats {
 
 /** What opening found. */
 export interface RecoveryReport {
-  /** Records read from snapshot and log. */
+  /** Records read from checkpoint and log. */
   readonly records: number;
   /** Bytes of a last batch that a crash left incomplete: cut off, never acknowledged. */
   readonly cutBytes: number;

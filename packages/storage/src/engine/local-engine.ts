@@ -29,8 +29,8 @@ import { type HashRange, locationsIn } from '../memory/hash-range.js';
 import { KeyOrders } from '../memory/key-orders.js';
 import { KeyRange } from '../memory/key-range.js';
 import { KeyView } from '../memory/key-view.js';
-import type { Found, Moment } from '../memory/moment.js';
-import { Moments } from '../memory/moments.js';
+import type { Found, Snapshot } from '../memory/snapshot.js';
+import { Snapshots } from '../memory/snapshots.js';
 import { wordOf } from '../memory/segment.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { ResolvedEngineOptions } from '../options.js';
@@ -59,7 +59,7 @@ export interface LocalEnginePorts {
   readonly logger: Logger | undefined;
 }
 
-/** Records in memory, a log, and snapshots: decides what is taken in, leaves bytes to the memory and files to theirs. */
+/** Records in memory, a log, and checkpoints: decides what is taken in, leaves bytes to the memory and files to theirs. */
 export class LocalEngine implements StorageEngine {
   readonly partitions: number;
   readonly memory: SegmentedMemory;
@@ -69,7 +69,7 @@ export class LocalEngine implements StorageEngine {
   readonly #memoryBytesMax: number;
   readonly #orders: KeyOrders;
   readonly #rangePages: RangePages;
-  readonly #moments: Moments;
+  readonly #snapshots: Snapshots;
   readonly #admission: Admission;
   readonly #applier: RecordApplier;
   readonly #maintenance: Maintenance;
@@ -80,7 +80,7 @@ export class LocalEngine implements StorageEngine {
 
   constructor(options: LocalEngineOptions, { memory, files }: LocalEngineParts, ports: LocalEnginePorts) {
     const { memoryBytesMax, snapshotIntervalMs, damage } = options;
-    const { log, snapshots, suspects } = files;
+    const { log, checkpoints, suspects } = files;
     this.partitions = memory.partitions;
     this.memory = memory;
     this.#files = files;
@@ -88,30 +88,30 @@ export class LocalEngine implements StorageEngine {
     this.#memoryBytesMax = memoryBytesMax;
     this.#orders = new KeyOrders(memory);
     this.#rangePages = new RangePages({ memory, orders: this.#orders, timers: ports.timers });
-    this.#moments = new Moments(memory);
+    this.#snapshots = new Snapshots(memory);
     this.purging = new LocalPurging({
-      ...{ memory, log, snapshots, floors: files.floors },
+      ...{ memory, log, checkpoints, floors: files.floors },
       betweenSlices: async () => {
         await new Promise<void>((resolve) => ports.timers.nextTurn(resolve));
         this.throwIfClosed();
       },
       onFreed: () => this.#maintenance.freed(),
     });
-    this.#losses = new Losses(files, { snapshot: () => this.snapshot(), purging: this.purging });
+    this.#losses = new Losses(files, { checkpoint: () => this.snapshot(), purging: this.purging });
     this.#refused = damage === 'refuse' ? suspects.partitions : new Set();
     const cleaner = new Cleaner(memory, {
       deadBytesMin: Math.min(memoryBytesMax * idleDeadShare, idleDeadBytesMax),
     });
     const sweep = new ExpirySweep(memory);
     this.#admission = new Admission({
-      ...{ memory, moments: this.#moments, cleaner, log, memoryBytesMax },
+      ...{ memory, snapshots: this.#snapshots, cleaner, log, memoryBytesMax },
       sweep: memory.retainTombstones ? undefined : sweep,
       clock: ports.clock,
     });
     const { logger } = ports;
     this.#applier = new RecordApplier({ memory, admission: this.#admission, refused: this.#refused, logger });
     this.#maintenance = new Maintenance({
-      ...{ memory, cleaner, sweep, log, snapshots, snapshotIntervalMs },
+      ...{ memory, cleaner, sweep, log, checkpoints, snapshotIntervalMs },
       ...ports,
     });
   }
@@ -207,16 +207,16 @@ export class LocalEngine implements StorageEngine {
     return this.memory.findLoaded();
   }
 
-  /** The same as of a moment. */
-  findLoadedAt(moment: Moment): Found | undefined {
+  /** The same as of a snapshot. */
+  findLoadedAt(snapshot: Snapshot): Found | undefined {
     this.#throwUnlessServed();
-    return moment.findLoaded();
+    return snapshot.findLoaded();
   }
 
   /** Everything as it is now, to be read while writes go on. */
-  moment(): Moment {
+  openSnapshot(): Snapshot {
     this.throwIfClosed();
-    return this.#moments.now();
+    return this.#snapshots.now();
   }
 
   scanPartition(partition: number, options: ScanOptions = {}): Iterable<StoredRecord> {
@@ -237,11 +237,11 @@ export class LocalEngine implements StorageEngine {
     return { records: locations.map((location) => this.memory.viewAt(location)), rest };
   }
 
-  /** The records of a moment in order. @throws KvError `corrupt` if a partition is not served */
-  viewAt(moment: Moment, options: ScanOptions): KeyView {
+  /** The records of a snapshot in order. @throws KvError `corrupt` if a partition is not served */
+  viewAt(snapshot: Snapshot, options: ScanOptions): KeyView {
     this.throwIfClosed();
     for (const partition of this.#refused) this.#throwIfRefused(partition);
-    return new KeyView(moment, () => this.#orders.whole(), new KeyRange(options));
+    return new KeyView(snapshot, () => this.#orders.whole(), new KeyRange(options));
   }
 
   digest(partition: number): Uint32Array {
@@ -306,7 +306,7 @@ export class LocalEngine implements StorageEngine {
   async snapshot(): Promise<void> {
     this.throwIfClosed();
     try {
-      await this.#files.snapshots.take();
+      await this.#files.checkpoints.take();
     } catch (error) {
       throw isKvError(error) ? error : toFileError(error, 'cannot write a snapshot');
     }
@@ -325,15 +325,15 @@ export class LocalEngine implements StorageEngine {
 
   stats(): EngineStats {
     const { memory } = this;
-    const { snapshots, recovery } = this.#files;
+    const { checkpoints, recovery } = this.#files;
     return {
       keys: memory.keys,
       tombstones: memory.tombstones,
       suspectPartitions: this.suspectPartitions.size,
-      memoryBytes: memory.bytes + this.#orders.bytes + this.#moments.bytes,
+      memoryBytes: memory.bytes + this.#orders.bytes + this.#snapshots.bytes,
       memoryBytesMax: this.#memoryBytesMax,
-      snapshotBytes: snapshots.bytes,
-      lastSnapshotAtMs: snapshots.lastAtMs,
+      snapshotBytes: checkpoints.bytes,
+      lastSnapshotAtMs: checkpoints.lastAtMs,
       appended: memory.appendedRecords,
       ...this.#log.stats(),
       recovery,
@@ -355,7 +355,7 @@ export class LocalEngine implements StorageEngine {
   async #close(): Promise<void> {
     this.#maintenance.stop();
     this.#rangePages.stop();
-    await this.#files.snapshots.stop();
+    await this.#files.checkpoints.stop();
     let synced = false;
     try {
       await this.#log.close();

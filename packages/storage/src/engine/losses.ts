@@ -5,7 +5,7 @@ import type { Purging } from '../purge/purging.js';
 import { toFileError } from '../system/file-errors.js';
 
 interface LossesPorts {
-  snapshot(): Promise<void>;
+  checkpoint(): Promise<void>;
   readonly purging: Purging;
 }
 
@@ -27,7 +27,7 @@ export class Losses {
     const clear = this.#files.suspects.clear(partitions);
     await noting(this.#files.log.sync());
     // Or the next opening would find the damage again, and take it for another loss.
-    if (this.#files.damaged) await this.#ports.snapshot();
+    if (this.#files.damaged) await this.#ports.checkpoint();
     await noting(this.#ports.purging.flush());
     await noting(clear());
   }

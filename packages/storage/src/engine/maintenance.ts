@@ -4,23 +4,23 @@ import {
   openedLogBytesMax,
   openedLogRatio,
   replicaFilesRatio,
-  snapshotLogBytesMin,
-  snapshotLogRatio,
-  snapshotRetryMs,
+  checkpointLogBytesMin,
+  checkpointLogRatio,
+  checkpointRetryMs,
 } from '../limits.js';
 import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import type { Cleaner } from '../memory/cleaner.js';
 import type { ExpirySweep } from '../memory/expiry-sweep.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { Clock, Logger, Timers } from '../ports.js';
-import type { Snapshots } from '../snapshot/snapshots.js';
+import type { Checkpoints } from '../checkpoint/checkpoints.js';
 
 export interface MaintenanceParts {
   readonly memory: SegmentedMemory;
   readonly cleaner: Cleaner;
   readonly sweep: ExpirySweep;
   readonly log: WriteAheadLog;
-  readonly snapshots: Snapshots;
+  readonly checkpoints: Checkpoints;
   /** 0 = none by time. */
   readonly snapshotIntervalMs: number;
   readonly clock: Clock;
@@ -28,7 +28,7 @@ export interface MaintenanceParts {
   readonly logger: Logger | undefined;
 }
 
-/** What is done beside the traffic, in slices: cleaning, forgetting what has expired, snapshots. */
+/** What is done beside the traffic, in slices: cleaning, forgetting what has expired, checkpoints. */
 export class Maintenance {
   readonly #parts: MaintenanceParts;
   /** Bytes appended at which it is looked again whether something is due. */
@@ -36,14 +36,14 @@ export class Maintenance {
   #cleaning = false;
   #stopped = false;
   /** On the monotonic clock. */
-  #snapshotNotBeforeMs = -Infinity;
-  #cancelSnapshot: (() => void) | undefined;
+  #checkpointNotBeforeMs = -Infinity;
+  #cancelCheckpoint: (() => void) | undefined;
   #cancelSweep: (() => void) | undefined;
   #sweeping = false;
 
   constructor(parts: MaintenanceParts) {
     this.#parts = parts;
-    this.#scheduleSnapshot();
+    this.#scheduleCheckpoint();
     // What recovery left behind.
     this.#cleanInTurns();
     this.expiryNoted();
@@ -52,7 +52,7 @@ export class Maintenance {
   /** Something was appended: cheap, as it is called at every write. */
   appended(): void {
     const { memory, log } = this.#parts;
-    if (memory.appended * 8 >= this.#checkAtBytes || log.needsSnapshot) this.#check();
+    if (memory.appended * 8 >= this.#checkAtBytes || log.needsCheckpoint) this.#check();
   }
 
   /** Something that expires is there. The only copy sees to it by itself. */
@@ -91,12 +91,12 @@ export class Maintenance {
   freed(): void {
     if (this.#stopped) return;
     this.#cleanInTurns();
-    this.#snapshotIfMostlyDropped();
+    this.#checkpointIfMostlyDropped();
   }
 
   stop(): void {
     this.#stopped = true;
-    this.#cancelSnapshot?.();
+    this.#cancelCheckpoint?.();
     this.#cancelSweep?.();
   }
 
@@ -104,7 +104,7 @@ export class Maintenance {
     this.#checkAtBytes = this.#parts.memory.appended * 8 + cleaningCheckBytes;
     this.#cleanInTurns();
     if (this.#parts.cleaner.overdue) this.#clean(cleaningCheckBytes * 4);
-    this.#snapshotIfLogIsLong();
+    this.#checkpointIfLogIsLong();
   }
 
   #cleanInTurns(): void {
@@ -128,46 +128,47 @@ export class Maintenance {
     return cleaner.clean({ durableUpTo: log.written, nowMs: clock.nowMs(), bytesMax }) && cleaner.due;
   }
 
-  #snapshotIfLogIsLong(): void {
+  #checkpointIfLogIsLong(): void {
     const { log, memory } = this.#parts;
-    if (!this.#maySnapshot()) return;
+    if (!this.#mayCheckpoint()) return;
     const { logBytes } = log.stats();
-    const isShort = logBytes <= snapshotLogBytesMin || logBytes <= snapshotLogRatio * memory.liveBytes;
-    if (isShort && !log.needsSnapshot) return;
-    this.#snapshotInBackground();
+    const isShort = logBytes <= checkpointLogBytesMin || logBytes <= checkpointLogRatio * memory.liveBytes;
+    if (isShort && !log.needsCheckpoint) return;
+    this.#checkpointInBackground();
   }
 
   /** Nothing has to be appended for that: what expired may have been all there was. */
-  #snapshotIfMostlyDropped(): void {
-    const { snapshots, log, memory } = this.#parts;
-    const bytes = log.stats().logBytes + snapshots.bytes;
-    const ratio = memory.retainTombstones && bytes > snapshotLogBytesMin ? replicaFilesRatio : openedLogRatio;
+  #checkpointIfMostlyDropped(): void {
+    const { checkpoints, log, memory } = this.#parts;
+    const bytes = log.stats().logBytes + checkpoints.bytes;
+    const ratio =
+      memory.retainTombstones && bytes > checkpointLogBytesMin ? replicaFilesRatio : openedLogRatio;
     if (bytes <= openedLogBytesMax || bytes <= ratio * memory.liveBytes) return;
-    if (this.#maySnapshot()) this.#snapshotInBackground();
+    if (this.#mayCheckpoint()) this.#checkpointInBackground();
   }
 
-  #maySnapshot(): boolean {
-    const { snapshots, log, clock } = this.#parts;
+  #mayCheckpoint(): boolean {
+    const { checkpoints, log, clock } = this.#parts;
     return (
-      !snapshots.running && log.state.kind === 'open' && clock.monotonicMs() >= this.#snapshotNotBeforeMs
+      !checkpoints.running && log.state.kind === 'open' && clock.monotonicMs() >= this.#checkpointNotBeforeMs
     );
   }
 
-  #scheduleSnapshot(): void {
-    const { snapshotIntervalMs, timers, snapshots, log } = this.#parts;
+  #scheduleCheckpoint(): void {
+    const { snapshotIntervalMs, timers, checkpoints, log } = this.#parts;
     if (snapshotIntervalMs === 0) return;
-    this.#cancelSnapshot = timers.after(snapshotIntervalMs, () => {
-      this.#scheduleSnapshot();
-      if (!snapshots.covered && log.state.kind === 'open') this.#snapshotInBackground();
+    this.#cancelCheckpoint = timers.after(snapshotIntervalMs, () => {
+      this.#scheduleCheckpoint();
+      if (!checkpoints.covered && log.state.kind === 'open') this.#checkpointInBackground();
     });
   }
 
-  #snapshotInBackground(): void {
-    const { snapshots, logger, clock } = this.#parts;
-    snapshots.take({ inBackground: true }).catch((error: unknown) => {
+  #checkpointInBackground(): void {
+    const { checkpoints, logger, clock } = this.#parts;
+    checkpoints.take({ inBackground: true }).catch((error: unknown) => {
       if (this.#stopped) return;
       logger?.error({ err: error }, 'a snapshot failed; the log stays');
-      this.#snapshotNotBeforeMs = clock.monotonicMs() + snapshotRetryMs;
+      this.#checkpointNotBeforeMs = clock.monotonicMs() + checkpointRetryMs;
     });
   }
 }

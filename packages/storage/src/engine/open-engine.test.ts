@@ -34,7 +34,7 @@ describe('engine on the real file system', () => {
 
   afterEach(() => rm(parent, { recursive: true }));
 
-  it('basic operations, log recovery and snapshots', async () => {
+  it('basic operations, log recovery and checkpoints', async () => {
     for (let round = 1; round <= 4; round += 1) {
       const engine = await openEngine({ directory, memoryBytesMax: 1e9 }, ports());
       expect(engine.stats().recovery).toEqual({

@@ -12,7 +12,7 @@ import type { EnginePorts } from '../ports.js';
 import { viewRecord } from '../record/record.js';
 import { type EngineFiles, openFiles } from '../recovery/open-files.js';
 import { createSuspectMarks } from '../recovery/suspect-marks.js';
-import { createNoSnapshots } from '../snapshot/snapshots.js';
+import { createNoCheckpoints } from '../checkpoint/checkpoints.js';
 import { memoryBytesMaxDefault } from '../system/machine-memory.adapter.js';
 
 /**
@@ -90,7 +90,7 @@ function noFiles(
   const { retainTombstones } = options;
   return {
     log,
-    snapshots: createNoSnapshots(),
+    checkpoints: createNoCheckpoints(),
     suspects,
     floors: { store: () => Promise.resolve() },
     backup: (directory, beforeSlice) =>

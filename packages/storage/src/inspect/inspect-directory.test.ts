@@ -14,7 +14,7 @@ async function filled({ closed = true } = {}): Promise<MemoryFileSystem> {
   const fileSystem = createMemoryFileSystem();
   const opened = await openFilesOn(fileSystem);
   for (let order = 1; order <= 4; order += 1) await put(opened, `key${order}`, `value${order}`, order);
-  await opened.files.snapshots.take();
+  await opened.files.checkpoints.take();
   await put(opened, 'key1', undefined, 5);
   await put(opened, 'key2', 'newer', 6);
   if (!closed) return fileSystem.kill();

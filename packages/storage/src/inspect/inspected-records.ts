@@ -1,6 +1,6 @@
 import type { RecordMemory } from '../memory/record-memory.js';
 import { readRecord, readRecords, type RecordView } from '../record/record.js';
-import { joinPath, logName, snapshotName } from '../recovery/file-names.js';
+import { joinPath, logName, checkpointName } from '../recovery/file-names.js';
 import type { FileVisitor } from '../recovery/file-visitor.js';
 import { FileWalk } from '../recovery/file-walk.js';
 import { logEndOf } from '../recovery/find-log-end.js';
@@ -32,7 +32,7 @@ export async function* loggedRecords(
   const { partitions, snapshot, logFirst, logLast } = manifest;
   const recordsOf = (name: string, logEnd: LogEnd): Promise<InspectedRecord[]> =>
     readRecordsOf({ directory, name }, { partitions, logEnd }, ports);
-  if (snapshot !== 0) yield* await recordsOf(snapshotName(snapshot), unknownEnd);
+  if (snapshot !== 0) yield* await recordsOf(checkpointName(snapshot), unknownEnd);
   for (let sequence = logFirst; sequence <= logLast; sequence += 1) {
     yield* await recordsOf(logName(sequence), await logEndOf({ ...ports, directory, manifest }, sequence));
   }

@@ -11,13 +11,13 @@ export interface DirectoryInspection {
   readonly refusal: string | undefined;
   /** Id of the process that has the directory, or had it when it died; undefined if none. */
   readonly lockedBy: number | undefined;
-  /** Of every file there is: manifest, snapshot, logs in their order, then the others. */
+  /** Of every file there is: manifest, checkpoint, logs in their order, then the others. */
   readonly files: readonly FileInspection[];
   /** What opening would find; undefined if it would be refused. */
   readonly recovery: RecoveryForecast | undefined;
   /** The newest record of each key, tombstones and expired ones included, in no particular order. Iterate as often as you like. */
   entries(): Iterable<RecordView>;
-  /** Every intact record of snapshot and logs in the order of the files, those that were replaced included. */
+  /** Every intact record of checkpoint and logs in the order of the files, those that were replaced included. */
   records(): AsyncIterable<InspectedRecord>;
 }
 
@@ -28,7 +28,7 @@ export interface ManifestInspection {
   readonly incarnation: number;
   /** Partitions marked as having lost records. */
   readonly suspectPartitions: readonly number[];
-  /** Sequence of the snapshot that counts; 0 = none. */
+  /** Sequence of the checkpoint that counts; 0 = none. */
   readonly snapshot: number;
   /** The log files that count: from the first to the last, empty if the last is below the first. */
   readonly logFirst: number;
@@ -45,7 +45,7 @@ export type FileRole =
   | 'log'
   /** Left by a crash while it was made; opening removes it. */
   | 'temporary'
-  /** A log or snapshot that nothing depends on any more, or never did; opening removes it, or sets it aside. */
+  /** A log or checkpoint that nothing depends on any more, or never did; opening removes it, or sets it aside. */
   | 'not counted'
   /** Set aside by an earlier opening. */
   | 'set aside'
@@ -55,7 +55,7 @@ export interface FileInspection {
   readonly name: string;
   readonly role: FileRole;
   readonly bytes: number;
-  /** Of logs and snapshots, whether they count or not. */
+  /** Of logs and checkpoints, whether they count or not. */
   readonly content: FileContent | undefined;
 }
 

@@ -2,25 +2,25 @@
 export class DurabilityWaiters {
   #waiters: Waiter[] = [];
   /** Who waits for what is not taken yet: it will be taken together, so one promise does for all. */
-  #gathering: Waiter | undefined;
+  #nextBatch: Waiter | undefined;
   #taken = 0;
 
   /** Like `wait`, but shares the promise with all who wait for what `taken` has not been told of yet. */
   join(position: number): Promise<void> {
-    const gathering = this.#gathering;
-    if (gathering !== undefined && position > this.#taken) {
-      if (position > gathering.position) gathering.position = position;
-      return gathering.promise!;
+    const nextBatch = this.#nextBatch;
+    if (nextBatch !== undefined && position > this.#taken) {
+      if (position > nextBatch.position) nextBatch.position = position;
+      return nextBatch.promise!;
     }
     const promise = this.wait(position);
-    if (position > this.#taken) this.#gathering = this.#waiters.at(-1);
+    if (position > this.#taken) this.#nextBatch = this.#waiters.at(-1);
     return promise;
   }
 
   /** Everything up to here is on its way. */
   taken(position: number): void {
     this.#taken = position;
-    this.#gathering = undefined;
+    this.#nextBatch = undefined;
   }
 
   /** The promise may be left alone: its rejection is nobody's emergency. */
@@ -51,7 +51,7 @@ export class DurabilityWaiters {
   rejectAll(error: Error): void {
     const waiters = this.#waiters;
     this.#waiters = [];
-    this.#gathering = undefined;
+    this.#nextBatch = undefined;
     for (const { promise, reject } of waiters) {
       // Only now: for the many that resolve, it would be a second promise each.
       promise?.catch(() => undefined);

@@ -4,13 +4,13 @@ import { readU32, readU64, writeU32, writeU64 } from '../record/little-endian.js
 import { xxh32 } from '../record/xxh32.js';
 
 /**
- * How records lie in files. A log file and a snapshot alike are one file header, then batches; a batch is a header, then
+ * How records lie in files. A log file and a checkpoint alike are one file header, then batches; a batch is a header, then
  * records (record-layout.ts) laid end to end. All little-endian, all multiples of 8 bytes, so that a record begins at a
  * multiple of 8 of the file and can stay where it was read.
  *
  *     file header, 48 bytes                            batch header, 40 bytes
  *      0  4  checksum: XXH32 of bytes 4 to 48           0  4  checksum: XXH32 of bytes 4 to 40
- *      4  4  "KVLG" log, "KVSN" snapshot                4  4  "KVBT"
+ *      4  4  "KVLG" log, "KVSN" checkpoint                4  4  "KVBT"
  *      8  4  format version: 2                          8  8  batch sequence: one more than the batch before
  *     12  4  partitions                                16  8  ceiling of the clock, 0 = none
  *     16  8  file sequence, as in its name             24  8  newest batch on stable storage when this one was written
@@ -18,12 +18,12 @@ import { xxh32 } from '../record/xxh32.js';
  *     32  8  newest batch of older files that counts   36  4  number of records
  *     40  8  newest batch that was on stable storage
  *            when the file got its name; of a
- *            snapshot: about how many records it has
+ *            checkpoint: about how many records it has
  *
  * Batch sequences only grow, from log file to log file, too. Within a file there is no gap, so a missing piece shows. A
  * file that follows an error (a full disk, a crash) begins with what was in doubt, under new sequences; "newest batch of
  * older files that counts" then says how far the older ones are still needed, and whatever is wrong with them beyond it
- * is nobody's loss. A snapshot numbers its batches from 1, and its last one is empty: without it the snapshot is
+ * is nobody's loss. A checkpoint numbers its batches from 1, and its last one is empty: without it the checkpoint is
  * incomplete.
  *
  * The payload has no checksum of its own: each record has one, and the batch header says how many there are.
@@ -34,7 +34,7 @@ export const batchHeaderBytes = 40;
 export const fileFormatVersion = 2;
 
 const logMagic = magic('KVLG');
-const snapshotMagic = magic('KVSN');
+const checkpointMagic = magic('KVSN');
 const batchMagic = magic('KVBT');
 
 export interface FileHeader {
@@ -44,7 +44,7 @@ export interface FileHeader {
   readonly firstBatch: number;
   /** Batches of older files count up to this one. */
   readonly continuesAfter: number;
-  /** Of a log: batches up to this one were on stable storage when it got its name. Of a snapshot: about how many records it has. */
+  /** Of a log: batches up to this one were on stable storage when it got its name. Of a checkpoint: about how many records it has. */
   readonly extent: number;
 }
 
@@ -59,7 +59,7 @@ export interface BatchHeader {
 
 export function encodeFileHeader(header: FileHeader): Uint8Array {
   const bytes = new Uint8Array(fileHeaderBytes);
-  writeU32(bytes, 4, header.kind === 'log' ? logMagic : snapshotMagic);
+  writeU32(bytes, 4, header.kind === 'log' ? logMagic : checkpointMagic);
   writeU32(bytes, 8, fileFormatVersion);
   writeU32(bytes, 12, header.partitions);
   writeU64(bytes, 16, header.sequence);
@@ -78,7 +78,7 @@ export function encodeFileHeader(header: FileHeader): Uint8Array {
 export function readFileHeader(bytes: Uint8Array, offset = 0): FileHeader | number | undefined {
   if (xxh32(bytes, offset + 4, offset + fileHeaderBytes) !== readU32(bytes, offset)) return undefined;
   const kind = readU32(bytes, offset + 4);
-  if (kind !== logMagic && kind !== snapshotMagic) return undefined;
+  if (kind !== logMagic && kind !== checkpointMagic) return undefined;
   const version = readU32(bytes, offset + 8);
   if (version !== fileFormatVersion) return version;
   return {

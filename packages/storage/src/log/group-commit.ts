@@ -82,7 +82,7 @@ export class GroupCommitLog implements WriteAheadLog {
     return this.#progress.written;
   }
 
-  get needsSnapshot(): boolean {
+  get needsCheckpoint(): boolean {
     return this.#unsyncedBelow > 0;
   }
 
@@ -179,7 +179,7 @@ export class GroupCommitLog implements WriteAheadLog {
           const failure = this.#status.failure();
           if (failure !== undefined) throw failure;
           await this.#syncFile();
-          if (this.#hasWork() || this.needsSnapshot) throw diskFullAtClose();
+          if (this.#hasWork() || this.needsCheckpoint) throw diskFullAtClose();
         }
       } finally {
         this.#retry.cancel();
@@ -264,7 +264,7 @@ export class GroupCommitLog implements WriteAheadLog {
     } catch {
       return; // It has refused what waits already.
     }
-    if (!this.#status.isOpen()) return; // A snapshot's sync failed meanwhile: nothing to build on.
+    if (!this.#status.isOpen()) return; // A checkpoint's sync failed meanwhile: nothing to build on.
     this.#retry.reset();
     this.#reach(batches, ceiling);
     if (this.#files.currentBytes < logFileBytesMax) return;
@@ -336,7 +336,7 @@ export class GroupCommitLog implements WriteAheadLog {
       this.#writeFailed(error);
       return;
     }
-    // A snapshot's sync may have failed meanwhile.
+    // A checkpoint's sync may have failed meanwhile.
     if (!this.#status.isFull()) return;
     this.#status.open();
     this.#retry.reset();

@@ -86,7 +86,7 @@ export class LogFiles {
     return this.#current?.bytes ?? 0;
   }
 
-  /** In all files that no snapshot covers. */
+  /** In all files that no checkpoint covers. */
   get bytes(): number {
     let bytes = this.currentBytes;
     for (const older of this.#olderBytes.values()) bytes += older;

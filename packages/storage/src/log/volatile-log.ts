@@ -35,7 +35,7 @@ class VolatileLog implements WriteAheadLog {
     return this.#source.appended;
   }
 
-  get needsSnapshot(): boolean {
+  get needsCheckpoint(): boolean {
     return false;
   }
 

@@ -23,8 +23,8 @@ export interface WriteAheadLog {
   kick(): void;
   /** Everything up to here is as durable as the level promises. */
   readonly written: LogPosition;
-  /** Records were acknowledged whose file the disk had no room to sync: only a snapshot makes them durable now. */
-  readonly needsSnapshot: boolean;
+  /** Records were acknowledged whose file the disk had no room to sync: only a checkpoint makes them durable now. */
+  readonly needsCheckpoint: boolean;
   /** Of the newest batch that is as durable as the level promises. */
   readonly sequence: number;
   durable(position: LogPosition): Promise<void>;
@@ -35,7 +35,7 @@ export interface WriteAheadLog {
   rotate(): Promise<{ readonly sequence: number; readonly firstBatch: number }>;
   /** Resolves once everything appended before is on stable storage, whatever the durability level. */
   sync(): Promise<void>;
-  /** Forgets the files below, which a snapshot replaced. */
+  /** Forgets the files below, which a checkpoint replaced. */
   release(below: number): void;
   /** Ends everything because of an error on the same disk; returns the error that ended it first. */
   fail(error: unknown, what: string): KvError;
@@ -51,7 +51,7 @@ export interface WriteAheadLog {
 export type LogTap = (batch: AppendedBatch) => void;
 
 export interface LogStats {
-  /** In files that no snapshot covers. */
+  /** In files that no checkpoint covers. */
   readonly logBytes: number;
   /** Records durable at the log's level, of those appended by this run. */
   readonly durable: number;

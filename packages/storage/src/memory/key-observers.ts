@@ -1,4 +1,4 @@
-/** Who wants to know when a key comes, goes, or changes: ordered lists of keys, and views of a moment. */
+/** Who wants to know when a key comes, goes, or changes: ordered lists of keys, and snapshots. */
 export interface KeyObserver {
   /** `previous` is the location before, `next` the one after; 0 = the key is not there. Called after the change. */
   changed(previous: number, next: number): void;

@@ -2,25 +2,25 @@ import type { RecordView } from '../record/record.js';
 import { compareBytes } from '../record/compare-bytes.js';
 import type { KeyOrder } from './key-order.js';
 import type { KeyRange } from './key-range.js';
-import type { Moment } from './moment.js';
+import type { Snapshot } from './snapshot.js';
 
 /**
- * A range of the records of a moment, read in order while writes go on: the keys that are there now, merged with those that
+ * A range of the records of a snapshot, read in order while writes go on: the keys that are there now, merged with those that
  * went since, each with the record that it had.
  */
 export class KeyView {
-  readonly #moment: Moment;
+  readonly #snapshot: Snapshot;
   readonly #orderOf: () => KeyOrder;
   readonly #range: KeyRange;
   #last: Uint8Array | undefined;
   #done = false;
 
   /** @param orderOf the order of all keys, which may be made anew at any time */
-  constructor(moment: Moment, orderOf: () => KeyOrder, range: KeyRange) {
-    this.#moment = moment;
+  constructor(snapshot: Snapshot, orderOf: () => KeyOrder, range: KeyRange) {
+    this.#snapshot = snapshot;
     this.#orderOf = orderOf;
     this.#range = range;
-    moment.retain();
+    snapshot.retain();
   }
 
   get done(): boolean {
@@ -38,7 +38,7 @@ export class KeyView {
     const records: RecordView[] = [];
     let looked = 0;
     for (const key of this.#keys()) {
-      const found = this.#moment.find(key);
+      const found = this.#snapshot.find(key);
       if (found !== undefined) records.push(found.memory.viewAt(found.location));
       looked += 1;
       if (records.length < count && looked < 4 * count) continue;
@@ -53,13 +53,13 @@ export class KeyView {
   close(): void {
     if (this.#done) return;
     this.#done = true;
-    this.#moment.release();
+    this.#snapshot.release();
   }
 
   /** Those that are there now and those that went since, in order. */
   *#keys(): Generator<Uint8Array, void> {
     const present = this.#range.in(this.#orderOf().keys(), this.#last);
-    const gone = this.#range.in(this.#moment.gone, this.#last);
+    const gone = this.#range.in(this.#snapshot.gone, this.#last);
     const sign = this.#range.reverse ? -1 : 1;
     let a = present.next().value;
     let b = gone.next().value;

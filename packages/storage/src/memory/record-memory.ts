@@ -53,14 +53,14 @@ export interface RecordMemory {
    */
   takeAppended(bytesMax: number): AppendedBatch;
 
-  // --- snapshots
+  // --- checkpoints
 
   /**
    * All records, in the order of their keys' hashes, read as the walk goes: a key present throughout comes once, whatever
    * is written, cleaned or grown between two steps. Of a key that changes meanwhile some version comes, or none.
    */
   liveRecords(): LiveCursor;
-  /** Keys that have a record, tombstones included: what a snapshot holds … */
+  /** Keys that have a record, tombstones included: what a checkpoint holds … */
   readonly entries: number;
   /** … and the bytes of these records. */
   readonly liveBytes: number;

@@ -61,7 +61,7 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
   readonly #live: LiveTally;
   #appendedRecords = 0;
   #newest: number = zeroTimestamp;
-  readonly #offered: Mutable<Offered> = { offer: 'stored', present: 0, twin: false };
+  readonly #offered: Mutable<Offered> = { offer: 'stored', present: 0, isClash: false };
 
   constructor({ partitions, retainTombstones, logged = true }: RecordMemoryOptions) {
     const digests = retainTombstones ? new Digests(partitions) : undefined;
@@ -220,7 +220,7 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     const order = byVersion === 0 ? this.compareBytes(words, record, present) : byVersion;
     const offered = this.#offered;
     offered.present = present;
-    offered.twin = byVersion === 0 && order !== 0;
+    offered.isClash = byVersion === 0 && order !== 0;
     offered.offer = order > 0 ? 'stored' : order === 0 ? 'already' : 'newer';
     if (order <= 0) return offered;
     const length = lengthAt(words, record);

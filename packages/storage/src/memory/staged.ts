@@ -14,5 +14,5 @@ export interface Offered {
   /** Location of the record of this key that was here, 0 if there was none. */
   readonly present: number;
   /** That one had the same version and other bytes: must never be. */
-  readonly twin: boolean;
+  readonly isClash: boolean;
 }

@@ -7,7 +7,7 @@ import { hashesOfPartition, locationsIn } from '../memory/hash-range.js';
 import { wordOf } from '../memory/segment.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { PurgeFloors } from '../recovery/manifest.js';
-import type { Snapshots } from '../snapshot/snapshots.js';
+import type { Checkpoints } from '../checkpoint/checkpoints.js';
 import { isPurgedAt } from './is-purged.js';
 import type { Purging, RoundDigests } from './purging.js';
 import { takeRoundDigests } from './round-digest.js';
@@ -20,7 +20,7 @@ export interface StoredFloors extends PurgeFloors {
 export interface PurgingParts {
   readonly memory: SegmentedMemory;
   readonly log: WriteAheadLog;
-  readonly snapshots: Snapshots;
+  readonly checkpoints: Checkpoints;
   readonly floors: StoredFloors;
   /** Lets others have their turn. Rejects once the engine is closed. */
   readonly betweenSlices: () => Promise<void>;
@@ -111,15 +111,15 @@ export class LocalPurging implements Purging {
   }
 
   async #flush(): Promise<void> {
-    const { log, snapshots, floors } = this.#parts;
+    const { log, checkpoints, floors } = this.#parts;
     const [before, purgedBelow, discards] = [this.#flushed, [...this.#purgedBelow], this.#discards];
     const isChanged = (partition: number): boolean => purgedBelow[partition] !== before[partition];
     if (discards === this.#discardsFlushed && !before.some((_, partition) => isChanged(partition))) return;
     await log.sync();
     if (discards > this.#discardsFlushed) {
       // Nothing in the log says that a record was discarded, and a checkpoint under way may have copied it.
-      if (snapshots.running) await snapshots.take({ inBackground: true });
-      await snapshots.take({ inBackground: true });
+      if (checkpoints.running) await checkpoints.take({ inBackground: true });
+      await checkpoints.take({ inBackground: true });
       this.#discardsFlushed = discards;
     }
     await floors.store({ purgedBelow });

@@ -1,6 +1,6 @@
 /**
  * The record: one mutation of one key, encoded once by whoever coordinates it. The same bytes travel to the replicas,
- * go into each log and snapshot, lie in memory and are read back, so the checksum holds from end to end.
+ * go into each log and checkpoint, lie in memory and are read back, so the checksum holds from end to end.
  *
  * Little-endian, a multiple of 8 bytes long, 32 bytes fixed:
  *

@@ -9,7 +9,7 @@ export function logName(sequence: number): string {
   return `log-${String(sequence).padStart(digits, '0')}.kv`;
 }
 
-export function snapshotName(sequence: number): string {
+export function checkpointName(sequence: number): string {
   return `snapshot-${String(sequence).padStart(digits, '0')}.kv`;
 }
 

@@ -13,7 +13,7 @@ import { type LogEnd, unknownEnd } from './log-end.js';
 import { mendBatchHeader, mendFileHeader } from './mend-header.js';
 import { RecordWalk, type WalkPorts } from './record-walk.js';
 
-/** Reads log files and snapshots, batch by batch, for as far as their headers can be trusted. */
+/** Reads log files and checkpoints, batch by batch, for as far as their headers can be trusted. */
 export class FileWalk {
   readonly #reader: FileReader;
   readonly #records: RecordWalk;

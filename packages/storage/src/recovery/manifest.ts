@@ -23,9 +23,9 @@ export interface Manifest extends PurgeFloors {
   readonly partitions: number;
   /** Written with tombstones kept; a directory that let some go must never replicate. */
   readonly retainTombstones: boolean;
-  /** Sequence of the current snapshot, 0 = none. */
+  /** Sequence of the current checkpoint, 0 = none. */
   readonly snapshot: number;
-  /** Log files from here on belong on top of the snapshot. */
+  /** Log files from here on belong on top of the checkpoint. */
   readonly logFirst: number;
   /** The newest log file known to exist; 0 before the first. A later one that a crash left unmentioned holds nothing acknowledged. */
   readonly logLast: number;

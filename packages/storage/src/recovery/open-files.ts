@@ -10,8 +10,8 @@ import type { RecordMemory, RecoverySegment } from '../memory/record-memory.js';
 import type { ResolvedEngineOptions } from '../options.js';
 import type { EnginePorts, Logger } from '../ports.js';
 import type { StoredFloors } from '../purge/local-purging.js';
-import { createDirectorySnapshots } from '../snapshot/directory-snapshots.js';
-import type { Snapshots } from '../snapshot/snapshots.js';
+import { createDirectoryCheckpoints } from '../checkpoint/directory-checkpoints.js';
+import type { Checkpoints } from '../checkpoint/checkpoints.js';
 import { isSystemError } from '../system/file-errors.js';
 import { inChain, type ManifestFile, type PurgeFloors } from './manifest.js';
 import { releaseOldFiles } from './old-files.js';
@@ -23,11 +23,11 @@ import { naming, takeDirectory, unlessFull } from './take-directory.js';
 /** The part of an engine that is on the disk. */
 export interface EngineFiles {
   readonly log: WriteAheadLog;
-  readonly snapshots: Snapshots;
+  readonly checkpoints: Checkpoints;
   readonly suspects: SuspectMarks;
   readonly floors: StoredFloors;
   readonly recovery: RecoveryReport;
-  /** Files with damage are still part of what the next opening reads: a snapshot takes their place. */
+  /** Files with damage are still part of what the next opening reads: a checkpoint takes their place. */
   readonly damaged: boolean;
   readonly manifest: ManifestFile;
   /** See `StorageEngine.backup`. `beforeSlice` throws to give up. */
@@ -125,7 +125,7 @@ function assemble(
     readonly loss: Loss;
     readonly into: EngineMemory;
   },
-): Pick<EngineFiles, 'log' | 'snapshots' | 'suspects' | 'recovery'> & { readonly logFiles: LogFiles } {
+): Pick<EngineFiles, 'log' | 'checkpoints' | 'suspects' | 'recovery'> & { readonly logFiles: LogFiles } {
   const { fileSystem, clock, timers, logger } = ports;
   const { directory, partitions, durability } = options;
   const place = { fileSystem, directory, partitions, syncsBatches: durability === 'always' };
@@ -139,15 +139,15 @@ function assemble(
     { ...options, ceiling: found.ceiling },
     { source: memory, files: logFiles, timers, logger, onFatal: (error) => ports.onFatal?.(error) },
   );
-  const snapshots = createDirectorySnapshots({
+  const checkpoints = createDirectoryCheckpoints({
     ...{ place, clock, timers, memory, log, manifest },
-    bytes: found.snapshotBytes,
+    bytes: found.checkpointBytes,
   });
   const { records, cutBytes, damage } = found;
   return {
     log,
     logFiles,
-    snapshots,
+    checkpoints,
     suspects: createSuspectMarks(options, manifest, damage.partitions),
     recovery: { records, cutBytes, damage: damage.reasons },
   };
@@ -172,7 +172,7 @@ interface Loss {
 
 /**
  * Each loss begins a new incarnation (protocol rule 15), durable together with the marks and before anything else is
- * touched. Damage found again before a snapshot took its place is no new loss.
+ * touched. Damage found again before a checkpoint took its place is no new loss.
  */
 function lossOf(
   manifest: ManifestFile,

@@ -7,7 +7,7 @@ import type { FoundLog } from '../log/log-files.js';
 import type { RecordMemory, RecoverySegment } from '../memory/record-memory.js';
 import type { FileSystem, Timers } from '../ports.js';
 import { fixedBytes } from '../record/record-layout.js';
-import { joinPath, logName, snapshotName } from './file-names.js';
+import { joinPath, logName, checkpointName } from './file-names.js';
 import type { BatchDamage, FileVisitor, WalkedFile } from './file-visitor.js';
 import { FileWalk } from './file-walk.js';
 import { logEndOf } from './find-log-end.js';
@@ -36,7 +36,7 @@ export interface Replayed {
   readonly records: number;
   /** Of an incomplete last batch. */
   readonly cutBytes: number;
-  readonly snapshotBytes: number;
+  readonly checkpointBytes: number;
   /** Bytes of whole batches in each log file, by sequence. */
   readonly logBytes: ReadonlyMap<number, number>;
   /** The largest batch sequence met. */
@@ -48,7 +48,7 @@ export interface Replayed {
 }
 
 /**
- * Reads the snapshot and the logs on top of it, in order, and changes nothing on the disk. Only the manifest says which
+ * Reads the checkpoint and the logs on top of it, in order, and changes nothing on the disk. Only the manifest says which
  * logs count: it names a file before anything in it is acknowledged, so one that it does not name holds nothing that may
  * be missed, be it left by a crash or brought here by somebody.
  *
@@ -61,7 +61,7 @@ export interface Replayed {
 export async function replay(task: ReplayTask): Promise<Replayed> {
   const replay = new Replay(task);
   const { snapshot, logFirst, logLast } = task.manifest;
-  if (snapshot !== 0) await replay.snapshot(snapshot);
+  if (snapshot !== 0) await replay.checkpoint(snapshot);
   for (let sequence = logFirst; sequence <= logLast; sequence += 1) await replay.log(sequence);
   return replay.result();
 }
@@ -75,7 +75,7 @@ class Replay {
   #ceiling: Timestamp;
   #records = 0;
   #cutBytes = 0;
-  #snapshotBytes = 0;
+  #checkpointBytes = 0;
   #lastBatch: number;
   #syncedThrough: number;
   #newestLog: FoundLog | undefined;
@@ -89,9 +89,9 @@ class Replay {
     this.#lastBatch = this.#syncedThrough = manifest.batchFirst - 1;
   }
 
-  async snapshot(sequence: number): Promise<void> {
+  async checkpoint(sequence: number): Promise<void> {
     const { memory } = this.#task;
-    const name = snapshotName(sequence);
+    const name = checkpointName(sequence);
     const walked = await this.#read(name, unknownEnd, {
       header: (header, fileBytes) => {
         if (!this.#belongs(header, 'snapshot', sequence)) return false;
@@ -106,7 +106,7 @@ class Replay {
       damage: (damage) => this.#note(name, damage),
     });
     if (walked === undefined) return;
-    this.#snapshotBytes = walked.fileBytes;
+    this.#checkpointBytes = walked.fileBytes;
     if (walked.end.kind === 'damaged') this.#lose(name, walked.end.reason);
     else if (walked.end.kind !== 'complete' || walked.last?.records !== 0)
       this.#lose(name, 'its end is missing');
@@ -159,7 +159,7 @@ class Replay {
       ceiling: this.#ceiling,
       records: this.#records,
       cutBytes: this.#cutBytes,
-      snapshotBytes: this.#snapshotBytes,
+      checkpointBytes: this.#checkpointBytes,
       logBytes: this.#logBytes,
       lastBatch: this.#lastBatch,
       syncedThrough: this.#syncedThrough,

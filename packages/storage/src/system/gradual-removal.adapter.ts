@@ -11,7 +11,7 @@ interface Nameless {
 
 /**
  * Removes long files without holding up the machine. A system that removes a file of 64 MiB gives back its 16,000 pages in one go,
- * which takes a processor for a tenth of a second, and writers wait for it; a snapshot removes several. So the name goes at once, and
+ * which takes a processor for a tenth of a second, and writers wait for it; a checkpoint removes several. So the name goes at once, and
  * the rest piece by piece: of an open file without a name nothing is left after a crash.
  */
 export class GradualRemoval {

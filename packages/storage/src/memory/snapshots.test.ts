@@ -3,13 +3,13 @@ import { runInNewContext } from 'node:vm';
 
 import { describe, expect, it } from '@jest/globals';
 
-import { Moments } from './moments.js';
+import { Snapshots } from './snapshots.js';
 import { SegmentedMemory } from './segmented-memory.js';
 
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
 
-describe('the moments of a memory', () => {
+describe('the snapshots of a memory', () => {
   const created = () => {
     const memory = new SegmentedMemory({ partitions: 1, retainTombstones: false });
     let timestamp = 0;
@@ -17,34 +17,34 @@ describe('the moments of a memory', () => {
       memory.put(Uint8Array.of(1), new Uint8Array(5_000), (timestamp += 1), 0, 0);
     };
     put();
-    return { moments: new Moments(memory), put };
+    return { snapshots: new Snapshots(memory), put };
   };
 
   it('keep nothing once they are released', () => {
-    const { moments, put } = created();
-    const moment = moments.now();
-    moment.retain();
-    moment.retain();
+    const { snapshots, put } = created();
+    const snapshot = snapshots.now();
+    snapshot.retain();
+    snapshot.retain();
     put();
-    moment.release();
-    expect(moments.bytes).toBeGreaterThan(5_000);
-    moment.release();
-    expect([moments.bytes, moment.bytes]).toEqual([0, 0]);
+    snapshot.release();
+    expect(snapshots.bytes).toBeGreaterThan(5_000);
+    snapshot.release();
+    expect([snapshots.bytes, snapshot.bytes]).toEqual([0, 0]);
   });
 
   it('that nobody holds any more are forgotten, though nobody released them', async () => {
-    const { moments, put } = created();
+    const { snapshots, put } = created();
     // Not one that is held by this frame.
     const leak = (): void => {
-      moments.now().retain();
+      snapshots.now().retain();
     };
     leak();
     put();
-    expect(moments.bytes).toBeGreaterThan(5_000);
+    expect(snapshots.bytes).toBeGreaterThan(5_000);
     // What was looked at through a weak reference lives until the turn ends.
     await new Promise((resolve) => void setImmediate(resolve));
     collectGarbage();
     put();
-    expect(moments.bytes).toBe(0);
+    expect(snapshots.bytes).toBe(0);
   });
 });

@@ -1,13 +1,13 @@
 import type { KeyObserver } from './key-observers.js';
-import { Moment } from './moment.js';
+import { Snapshot } from './snapshot.js';
 import type { SegmentedMemory } from './segmented-memory.js';
 
-/** The moments that somebody reads. As long as there are none, writes pay nothing. */
-export class Moments implements KeyObserver {
+/** The snapshots that somebody reads. As long as there are none, writes pay nothing. */
+export class Snapshots implements KeyObserver {
   readonly #memory: SegmentedMemory;
   /** Weakly: one that nobody holds any more, and that nobody ended, must not collect changes for ever. */
-  readonly #open = new Set<WeakRef<Moment>>();
-  #newest: WeakRef<Moment> | undefined;
+  readonly #open = new Set<WeakRef<Snapshot>>();
+  #newest: WeakRef<Snapshot> | undefined;
 
   constructor(memory: SegmentedMemory) {
     this.#memory = memory;
@@ -21,30 +21,30 @@ export class Moments implements KeyObserver {
   }
 
   /** One and the same between two writes: many readers that begin together do not each keep what changes. */
-  now(): Moment {
+  now(): Snapshot {
     const newest = this.#newest?.deref();
     if (newest?.isPresent === true) return newest;
-    const moment = new Moment(this.#memory, () => {
+    const snapshot = new Snapshot(this.#memory, () => {
       this.#end(held);
     });
-    const held = new WeakRef(moment);
+    const held = new WeakRef(snapshot);
     if (this.#open.size === 0) this.#memory.observers.add(this);
     this.#open.add(held);
     this.#newest = held;
-    return moment;
+    return snapshot;
   }
 
   changed(previous: number, next: number): void {
     for (const each of this.#open) {
-      const moment = each.deref();
-      if (moment === undefined) this.#end(each);
-      else moment.changed(previous, next);
+      const snapshot = each.deref();
+      if (snapshot === undefined) this.#end(each);
+      else snapshot.changed(previous, next);
     }
   }
 
-  #end(moment: WeakRef<Moment>): void {
-    this.#open.delete(moment);
-    if (this.#newest === moment) this.#newest = undefined;
+  #end(snapshot: WeakRef<Snapshot>): void {
+    this.#open.delete(snapshot);
+    if (this.#newest === snapshot) this.#newest = undefined;
     if (this.#open.size === 0) this.#memory.observers.remove(this);
   }
 }

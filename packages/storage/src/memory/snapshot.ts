@@ -18,12 +18,12 @@ export interface Found {
  * All records as they were at one moment, while writes go on. Only for a memory that keeps no tombstones.
  *
  * Nothing is copied when it is made. From then on, whenever a key changes for the first time, the record that it had is
- * copied to a memory of the moment's own, or a tombstone put there if it had none. A key that is there reads as noted, every
+ * copied to a memory of the snapshot's own, or a tombstone put there if it had none. A key that is there reads as noted, every
  * other one as it is now. A copy, and not a reference: references to a few records of each segment would keep all of
- * them. So what a moment takes is bounded by what there was and what there is, however much is written: a key that came
+ * them. So what a snapshot takes is bounded by what there was and what there is, however much is written: a key that came
  * and went again is forgotten.
  */
-export class Moment {
+export class Snapshot {
   readonly #memory: SegmentedMemory;
   readonly #onEnd: () => void;
   #uses = 0;

@@ -13,8 +13,8 @@ import { bytesOf, directory, epochMs, openOn, read, store } from './engine-harne
 const snapshotIntervalMs = 60_000;
 const keys = 2_000;
 
-/** An engine whose files take a millisecond for each write, when a snapshot is due. */
-async function openWithDueSnapshot() {
+/** An engine whose files take a millisecond for each write, when a checkpoint is due. */
+async function openWithDueCheckpoint() {
   const inner = createMemoryFileSystem();
   const clock = createManualClock({ nowMs: epochMs });
   const timers = createManualTimers(clock);
@@ -61,9 +61,9 @@ async function openWithDueSnapshot() {
 const isTaken = (paths: readonly string[]): boolean =>
   paths.some((path) => path.endsWith('snapshot-0000000002.kv'));
 
-describe('a snapshot that nobody waits for', () => {
+describe('a checkpoint that nobody waits for', () => {
   it('rests between its slices, and ends', async () => {
-    const { inner, rest, close } = await openWithDueSnapshot();
+    const { inner, rest, close } = await openWithDueCheckpoint();
     expect(isTaken(inner.paths())).toBe(false);
     let rests = 0;
     for (; !isTaken(inner.paths()) && rests < 100; rests += 1) await rest();
@@ -77,7 +77,7 @@ describe('a snapshot that nobody waits for', () => {
   });
 
   it('hurries when somebody comes to wait for it', async () => {
-    const { inner, engine, rest, close } = await openWithDueSnapshot();
+    const { inner, engine, rest, close } = await openWithDueCheckpoint();
     const snapshot = engine.snapshot();
     // The one that has begun.
     await rest();
@@ -87,7 +87,7 @@ describe('a snapshot that nobody waits for', () => {
   });
 
   it('does not hold up a close', async () => {
-    const { inner, close } = await openWithDueSnapshot();
+    const { inner, close } = await openWithDueCheckpoint();
     await close();
     expect(isTaken(inner.paths())).toBe(false);
   });

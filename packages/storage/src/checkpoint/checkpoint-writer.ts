@@ -1,16 +1,16 @@
 import type { Timestamp } from '@kv/hlc';
 
-import { snapshotSliceBytes, snapshotUnsyncedBytesMax } from '../limits.js';
+import { checkpointSliceBytes, checkpointUnsyncedBytesMax } from '../limits.js';
 import { encodeBatchHeader, encodeFileHeader } from '../log/frame.js';
 import type { FilePlace } from '../log/log-writer.js';
 import { createWhole, writePartsFully } from '../log/write-file.js';
 import type { LiveCursor } from '../memory/record-memory.js';
 import type { Timers, WritableFile } from '../ports.js';
-import { snapshotName } from '../recovery/file-names.js';
+import { checkpointName } from '../recovery/file-names.js';
 import { bytesOfParts } from '../system/parts.js';
-import { verifySnapshot } from './verify-snapshot.js';
+import { verifyCheckpoint } from './verify-checkpoint.js';
 
-export interface SnapshotTask {
+export interface CheckpointTask {
   readonly place: FilePlace;
   readonly timers: Pick<Timers, 'nextTurn'>;
   readonly sequence: number;
@@ -21,26 +21,26 @@ export interface SnapshotTask {
   readonly ceiling: Timestamp;
   /** Throws to give up. */
   readonly beforeSlice: () => void;
-  /** Runs after the last record was read and before the snapshot gets its name. */
+  /** Runs after the last record was read and before the checkpoint gets its name. */
   readonly beforeNaming: () => Promise<void>;
 }
 
 /**
- * Writes every record to a new snapshot, in slices between which others have their turn, and reads it back before it gets
+ * Writes every record to a new checkpoint, in slices between which others have their turn, and reads it back before it gets
  * its name. Records that change meanwhile may be in it old or new, or not at all: a log has the change either way.
  *
- * @returns the snapshot's bytes
+ * @returns the checkpoint's bytes
  */
-export async function writeSnapshot(task: SnapshotTask): Promise<number> {
+export async function writeCheckpoint(task: CheckpointTask): Promise<number> {
   const { place, sequence, timers } = task;
   const { fileSystem, directory, partitions } = place;
   const { file, result } = await createWhole(
     fileSystem,
-    { directory, name: snapshotName(sequence) },
+    { directory, name: checkpointName(sequence) },
     async (created, temporaryPath) => {
       const { bytes, records } = await writeRecords(created, task);
       await created.sync();
-      await verifySnapshot(temporaryPath, { fileSystem, timers, partitions, records });
+      await verifyCheckpoint(temporaryPath, { fileSystem, timers, partitions, records });
       await task.beforeNaming();
       return bytes;
     },
@@ -52,11 +52,11 @@ export async function writeSnapshot(task: SnapshotTask): Promise<number> {
 
 async function writeRecords(
   file: WritableFile,
-  task: SnapshotTask,
+  task: CheckpointTask,
 ): Promise<{ readonly bytes: number; readonly records: number }> {
   const { place, sequence, cursor, keys, liveBytes, ceiling, timers } = task;
   const { partitions } = place;
-  const into = new Uint8Array(Math.min(snapshotSliceBytes, Math.max(liveBytes, 4096)));
+  const into = new Uint8Array(Math.min(checkpointSliceBytes, Math.max(liveBytes, 4096)));
   const header = {
     kind: 'snapshot',
     partitions,
@@ -85,7 +85,7 @@ async function writeRecords(
     await writePartsFully(file, all, bytes);
     bytes += bytesOfParts(all);
     total += records;
-    if (bytes - syncedBytes < snapshotUnsyncedBytesMax) return;
+    if (bytes - syncedBytes < checkpointUnsyncedBytesMax) return;
     await file.sync();
     syncedBytes = bytes;
   };

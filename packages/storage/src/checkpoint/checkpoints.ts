@@ -1,11 +1,11 @@
-/** Snapshots of a running engine: one at a time, each replacing the one before together with the log below it. */
-export interface Snapshots {
+/** Checkpoints of a running engine: one at a time, each replacing the one before together with the log below it. */
+export interface Checkpoints {
   readonly running: boolean;
   /** Nothing was appended since the last one. */
   readonly covered: boolean;
   /** Size of the current one; 0 without one. */
   readonly bytes: number;
-  /** Of all snapshots of this run. */
+  /** Of all checkpoints of this run. */
   readonly bytesWritten: number;
   /** Unix milliseconds; 0 if this run took none. */
   readonly lastAtMs: number;
@@ -15,7 +15,7 @@ export interface Snapshots {
   stop(): Promise<void>;
 }
 
-export function createNoSnapshots(): Snapshots {
+export function createNoCheckpoints(): Checkpoints {
   return {
     running: false,
     covered: true,

@@ -2,8 +2,8 @@ import type { FileSystem, Timers } from '../ports.js';
 import { FileWalk } from '../recovery/file-walk.js';
 import { recycledMemory } from '../recovery/scratch-memory.js';
 
-/** Reads a snapshot that was just written back from the file system, every checksum. */
-export async function verifySnapshot(
+/** Reads a checkpoint that was just written back from the file system, every checksum. */
+export async function verifyCheckpoint(
   path: string,
   {
     fileSystem,

@@ -8,36 +8,36 @@ import { releaseOldFiles } from '../recovery/old-files.js';
 import { inChain, type ManifestFile } from '../recovery/manifest.js';
 import { isDiskFull, isSystemError } from '../system/file-errors.js';
 import { BackgroundTurns } from './background-turns.js';
-import { type SnapshotTask, writeSnapshot } from './snapshot-writer.js';
-import type { Snapshots } from './snapshots.js';
+import { type CheckpointTask, writeCheckpoint } from './checkpoint-writer.js';
+import type { Checkpoints } from './checkpoints.js';
 
-export interface DirectorySnapshotsParts {
+export interface DirectoryCheckpointsParts {
   readonly place: FilePlace;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly memory: RecordMemory;
   readonly log: WriteAheadLog;
   readonly manifest: ManifestFile;
-  /** Of the current snapshot. */
+  /** Of the current checkpoint. */
   readonly bytes: number;
 }
 
 /**
- * The order of things is what makes a snapshot safe:
+ * The order of things is what makes a checkpoint safe:
  *
  * 1. The log's file ends; everything applied before is in memory, everything after goes into the next file or a later one.
  * 2. All records are written to a temporary file, synced, and read back.
- * 3. The log is synced: the snapshot may hold records (or half of an atomic batch) that were applied while it was
+ * 3. The log is synced: the checkpoint may hold records (or half of an atomic batch) that were applied while it was
  *    written, and after a crash the log must have them, too.
  * 4. The file gets its name. Then the manifest switches to it. Until here the old chain counts, and is complete.
  * 5. The old chain goes.
  */
-export function createDirectorySnapshots(parts: DirectorySnapshotsParts): Snapshots {
-  return new DirectorySnapshots(parts);
+export function createDirectoryCheckpoints(parts: DirectoryCheckpointsParts): Checkpoints {
+  return new DirectoryCheckpoints(parts);
 }
 
-class DirectorySnapshots implements Snapshots {
-  readonly #parts: DirectorySnapshotsParts;
+class DirectoryCheckpoints implements Checkpoints {
+  readonly #parts: DirectoryCheckpointsParts;
   #bytes: number;
   #bytesWritten = 0;
   #lastAtMs = 0;
@@ -46,7 +46,7 @@ class DirectorySnapshots implements Snapshots {
   #turns: BackgroundTurns | undefined;
   #stopped = false;
 
-  constructor(parts: DirectorySnapshotsParts) {
+  constructor(parts: DirectoryCheckpointsParts) {
     this.#parts = parts;
     this.#bytes = parts.bytes;
   }
@@ -101,14 +101,14 @@ class DirectorySnapshots implements Snapshots {
   }
 }
 
-/** @returns the new snapshot's bytes */
+/** @returns the new checkpoint's bytes */
 async function replaceChain(
-  { place, memory, log, manifest }: DirectorySnapshotsParts,
-  { timers, beforeSlice }: Pick<SnapshotTask, 'timers' | 'beforeSlice'>,
+  { place, memory, log, manifest }: DirectoryCheckpointsParts,
+  { timers, beforeSlice }: Pick<CheckpointTask, 'timers' | 'beforeSlice'>,
 ): Promise<number> {
   const { sequence, firstBatch } = await log.rotate();
   try {
-    const bytes = await writeSnapshot({
+    const bytes = await writeCheckpoint({
       ...{ place, timers, sequence, beforeSlice },
       cursor: memory.liveRecords(),
       keys: memory.entries,
@@ -122,7 +122,7 @@ async function replaceChain(
       batchFirst: firstBatch,
       ceiling: log.ceiling,
       newestTimestamp: memory.newestTimestamp,
-      // Older ones were set aside by earlier snapshots.
+      // Older ones were set aside by earlier checkpoints.
       quarantine: current.quarantine.filter((name) => inChain(current, name)),
     }));
     log.release(sequence);
