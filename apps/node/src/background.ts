@@ -4,7 +4,7 @@ import {
   AntiEntropy,
   type AntiEntropyCounters,
   type Background,
-  createDigestGatherer,
+  createDigestBatcher,
   createExpiredValues,
   createPacer,
   Purger,
@@ -48,20 +48,20 @@ export function createBackgroundWork(timing: Timing, counters: BackgroundCounter
   const background = { ...parts, pacer: createPacer(pace, parts), timeoutMs: backgroundTimeoutMs };
   // Repairs are urgent. A change is not: the old owners keep all copies meanwhile.
   const yielding = createPacer({ ...pace, yieldsTo: parts.traffic }, parts);
-  const gatherer = createDigestGatherer(background);
+  const digestBatcher = createDigestBatcher(background);
   const merging = { pauseMs: timing.rebuildPauseMs, counters: counters.rebuild };
   const rebuilder = new Rebuilder(
     { ...merging, dropPacer: yielding, hasLostDisk: () => views.state.hasLostDisk },
     background,
-    gatherer,
+    digestBatcher,
   );
-  const transfer = new Transfer({ ...merging, gatherer }, { ...background, pacer: yielding });
+  const transfer = new Transfer({ ...merging, digestBatcher }, { ...background, pacer: yielding });
   const intervalMs = timing.antiEntropyIntervalMs;
   const secondLookMs = Math.min(secondLookMsMax, intervalMs / 4);
   const antiEntropy = new AntiEntropy(
     { intervalMs, secondLookMs, counters: counters.antiEntropy },
     background,
-    gatherer,
+    digestBatcher,
   );
   // Whoever was admitted has heard peers, and what time it is there.
   const mayDrop = (): boolean => membership.isAdmitted() && membership.areRulesShared();

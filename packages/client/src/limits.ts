@@ -125,6 +125,9 @@ export const twoOwnersBytesMax = 16 * 1024;
 /** A node coordinates what two owners have not both answered by then. */
 export const twoOwnersTimeoutMs = 50;
 
+/** An idle client keeps a timer that is due within this time, as that of two owners is. It may delay the process's exit so long. */
+export const idleTimerMsMax = twoOwnersTimeoutMs;
+
 /** If two owners disagree more often than this in so many operations, or one is silent, nodes coordinate everything for a while. */
 export const breakerSample = 64;
 export const breakerFailuresMax = 8;

@@ -2,7 +2,7 @@
  * All operations under way, and one timer for the earliest moment at which one of them has to be looked at: with time-outs alike it is
  * set once in a while, and not once for each.
  */
-import { sweepMsMin, sweptPerMs, twoOwnersTimeoutMs } from './limits.js';
+import { idleTimerMsMax, sweepMsMin, sweptPerMs } from './limits.js';
 import type { TimePorts } from './ports.js';
 
 export interface Scheduled {
@@ -70,7 +70,7 @@ export class Schedule<Entry extends Scheduled> {
     if (sweepAtMs >= this.#sweepAtMs) return;
     this.#cancelSweep?.();
     this.#sweepAtMs = sweepAtMs;
-    this.#isDueSoon = sweepAtMs <= nowMs + twoOwnersTimeoutMs;
+    this.#isDueSoon = sweepAtMs <= nowMs + idleTimerMsMax;
     this.#cancelSweep = this.#ports.timers.after(Math.max(0, this.#sweepAtMs - nowMs), this.#sweep);
   }
 

@@ -6,7 +6,7 @@ import { checkedMaxDriftMs } from './options.js';
 import { PeerClocks, type PeerObservation } from './peer-clocks.js';
 
 /**
- * Decides whether this machine's wall clock may be trusted to stamp writes.
+ * Decides whether this machine's wall clock may be trusted to timestamp writes.
  *
  * The drift bound of the hybrid logical clock measures everything against the local wall clock. If that one is wrong it
  * lets the wrong timestamps in, its own first of all, and an acknowledged write then loses to an older one, or wins for
@@ -40,7 +40,7 @@ export interface ClockFence extends WallClock {
   observePeer(observation: PeerObservation): void;
   /** A member left the cluster: it has no say any more. */
   forgetPeer(member: number): void;
-  /** Samples, then judges. Anything but `ok`: refuse to stamp, nothing was applied. */
+  /** Samples, then judges. Anything but `ok`: refuse to timestamp, nothing was applied. */
   verdict(): ClockVerdict;
 }
 

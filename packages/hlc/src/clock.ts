@@ -20,7 +20,7 @@ const { isFinite } = Number;
 
 /**
  * The wall clock in whole milliseconds since 2020-01-01.
- * @throws ClockDriftError if it reads before 2020 or after 2089-09-06: a dead battery, a date set by mistake. A stamp made
+ * @throws ClockDriftError if it reads before 2020 or after 2089-09-06: a dead battery, a date set by mistake. A timestamp made
  * then would lose to, or win over, everything.
  * @throws TypeError if the port returns something other than a finite number.
  */

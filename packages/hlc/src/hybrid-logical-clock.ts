@@ -41,13 +41,13 @@ export interface HybridLogicalClock {
   current(): Timestamp;
   /**
    * The wall clock alone, whatever was received. Bounds of later timestamps are made from it: made from `current()`, a bound
-   * that somebody stamps above would push the next one further ahead, up to the drift bound.
+   * that somebody timestamps above would push the next one further ahead, up to the drift bound.
    * @throws ClockDriftError as `now()`.
    */
   wallTime(): Timestamp;
   /**
    * After a restart, how long to wait before the first `now()`, in milliseconds: until the wall clock is within half of
-   * `maxDriftMs` of the ceiling. Stamped sooner, timestamps would lie so far ahead that peers refuse them. 0 = go ahead.
+   * `maxDriftMs` of the ceiling. Timestamped sooner, timestamps would lie so far ahead that peers refuse them. 0 = go ahead.
    */
   readyInMs(): number;
   /**
@@ -82,7 +82,7 @@ export function createHybridLogicalClock(
 
 const { ceil, floor, max, min } = Math;
 
-/** A class: V8 updates number fields in place, where a closure's variables are boxed anew on every stamp. */
+/** A class: V8 updates number fields in place, where a closure's variables are boxed anew on every timestamp. */
 class SingleIntegerClock implements HybridLogicalClock {
   readonly #clock: WallClock;
   readonly #maxDriftMs: number;

@@ -5,7 +5,7 @@ import type { Timestamp } from './timestamp.js';
 /** What orders two writes of one key. Unique, because no node issues a timestamp twice and no node number is used twice. */
 export interface Version {
   readonly timestamp: Timestamp;
-  /** Who stamped it: `versionNode()` of a data directory, assigned once and never reused. */
+  /** Who timestamped it: `versionNode()` of a data directory, assigned once and never reused. */
   readonly node: number;
 }
 

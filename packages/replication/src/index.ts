@@ -97,7 +97,7 @@ export type { PurgeBlocker } from './purge/attendance.js';
 export { type Evidence, weakestEvidence } from './quorum/evidence.js';
 export type { Report } from './purge/proof.js';
 export { Purger, type ReportRequest } from './purge/purger.js';
-export { createDigestGatherer } from './repair/digest-gatherer.js';
+export { createDigestBatcher } from './repair/digest-batcher.js';
 export { createPacer } from './repair/pacer.js';
 
 // The decisions themselves, for simulators, checkers and benchmarks.

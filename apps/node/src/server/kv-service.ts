@@ -37,7 +37,7 @@ export function createKvService(
           coordinator.range(part, scanOptions(context)),
         );
         const next = rest === undefined ? noBytes : asBuffer(reverse ? rest.before : rest.from);
-        return { entries: entries.map(omitValues ? fromKey : fromRangeEntry), next };
+        return { entries: entries.map(omitValues ? fromKey : fromEntry), next };
       } finally {
         admission.give(requestOverheadBytes, principal.client);
       }
@@ -61,17 +61,13 @@ export function createKvService(
 
 function fromScanPage(page: { entries: readonly ScanEntry[]; next: Uint8Array | undefined }): ScanResponse {
   const next = page.next === undefined ? noBytes : asBuffer(page.next);
-  return { entries: page.entries.map(fromScanEntry), next };
+  return { entries: page.entries.map(fromEntry), next };
 }
 
-function fromRangeEntry({ key, value, version, expiresAtMs }: ScanEntry): ScanEntryMessage {
+function fromEntry({ key, value, version, expiresAtMs }: ScanEntry): ScanEntryMessage {
   return { key: forEncoding(key), value: forEncoding(value), version, expiresAtMs };
 }
 
 function fromKey({ key, version, expiresAtMs }: ScanEntry): ScanEntryMessage {
   return { key: forEncoding(key), value: noBytes, version, expiresAtMs };
-}
-
-function fromScanEntry({ key, value, version, expiresAtMs }: ScanEntry): ScanEntryMessage {
-  return { key: asBuffer(key), value: asBuffer(value), version, expiresAtMs };
 }

@@ -52,7 +52,7 @@ async function setUp(...sources: readonly Source[]) {
       });
     },
   });
-  const gatherer = {
+  const digestBatcher = {
     digest: (member: number) => {
       asked.push(member);
       const { records = [], isAway, isSuspect = false, purgedBelow = 0 } = sources[member - 2]!;
@@ -73,7 +73,7 @@ async function setUp(...sources: readonly Source[]) {
     replicationFactor: owners.length,
     pacer: { run: async (work: () => Promise<{ result: unknown }>) => (await work()).result },
   } as unknown as Background;
-  const options = { gatherer, isWanted: () => true, counters: {} } as never;
+  const options = { digestBatcher, isWanted: () => true, counters: {} } as never;
   const rebuild = new PartitionRebuild(0, background, options);
   return { hlc, engine, rebuild, asked, holds: (record: RecordView) => engine.get(record.key) !== undefined };
 }

@@ -12,7 +12,7 @@
  * Before a source shows anything it notes durably that this member began a new incarnation, and names it in every reply from then on:
  * so a write that a source takes in behind our back cannot be completed by an acknowledgement that this copy gave before its loss.
  *
- * A new owner gets a partition in the same way, from the old ones; if it is one of them, its own copy is a source too (rule 20).
+ * A new owner gets a partition in the same way, from the old ones; if it is one of them, the local replica is a source too (rule 20).
  */
 import { quorumOf } from '../quorum/consistency-level.js';
 import { incarnationOf } from '../quorum/incarnations.js';
@@ -78,7 +78,7 @@ export class PartitionRebuild {
   }
 
   async #mergeFrom(member: number): Promise<void> {
-    const answer = await this.#options.gatherer.digest(member, this.#partition);
+    const answer = await this.#options.digestBatcher.digest(member, this.#partition);
     if (answer?.digest.kind !== 'digest') return;
     const source = { partition: this.#partition, member, digest: answer.digest, facts: answer.facts };
     this.#merging = this.#merging.then(() => this.#merge(source)).catch(() => undefined);

@@ -1,6 +1,6 @@
 import { rebuildsMax } from '../limits.js';
 import { type Background, holdersOf, otherHolders } from '../repair/background.js';
-import type { DigestGatherer } from '../repair/digest-gatherer.js';
+import type { DigestBatcher } from '../repair/digest-batcher.js';
 import type { Pacer } from '../repair/pacer.js';
 import { PartitionRebuild } from './partition-rebuild.js';
 
@@ -28,7 +28,7 @@ export interface RebuilderOptions {
 export class Rebuilder {
   readonly #options: RebuilderOptions;
   readonly #background: Background;
-  readonly #gatherer: DigestGatherer;
+  readonly #digestBatcher: DigestBatcher;
   /** They know what they have, also while they pause. */
   readonly #rebuilds = new Map<number, PartitionRebuild>();
   readonly #running = new Set<number>();
@@ -43,11 +43,11 @@ export class Rebuilder {
   #cancelPause: (() => void) | undefined;
   readonly #counters: RebuildCounters;
 
-  constructor(options: RebuilderOptions, background: Background, gatherer: DigestGatherer) {
+  constructor(options: RebuilderOptions, background: Background, digestBatcher: DigestBatcher) {
     this.#options = options;
     this.#counters = options.counters;
     this.#background = background;
-    this.#gatherer = gatherer;
+    this.#digestBatcher = digestBatcher;
   }
 
   /** Looks for suspect partitions now: at the start, and when some were marked. */
@@ -131,7 +131,7 @@ export class Rebuilder {
     }
     const life = this.#life;
     return new PartitionRebuild(partition, this.#background, {
-      gatherer: this.#gatherer,
+      digestBatcher: this.#digestBatcher,
       isWanted: () => life === this.#life && !this.#stopped,
       counters: this.#counters,
     });

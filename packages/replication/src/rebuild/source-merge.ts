@@ -14,7 +14,7 @@ import { incarnationOf } from '../quorum/incarnations.js';
 import { type Background, sameWords } from '../repair/background.js';
 import { comparePages } from '../repair/compare-pages.js';
 import { differencesWith, fetchRecords } from '../repair/differences.js';
-import type { DigestGatherer } from '../repair/digest-gatherer.js';
+import type { DigestBatcher } from '../repair/digest-batcher.js';
 import { bytesOf, fetchPage, nextAfter, type Page, takeIn } from '../repair/pages.js';
 
 export interface Source {
@@ -26,7 +26,7 @@ export interface Source {
 }
 
 export interface MergeOptions {
-  readonly gatherer: DigestGatherer;
+  readonly digestBatcher: DigestBatcher;
   /** False: it is given up. */
   readonly isWanted: () => boolean;
   readonly counters: { recordsMerged: number; bytesMerged: number };
@@ -103,7 +103,7 @@ export class SourceMerge {
   /** If it purged, or lost records, meanwhile, what it has shown says nothing of it any more. */
   async #isAsItBegan(): Promise<boolean> {
     const { partition, member, digest: before } = this.#source;
-    const answer = await this.#options.gatherer.digest(member, partition);
+    const answer = await this.#options.digestBatcher.digest(member, partition);
     if (answer?.digest.kind !== 'digest' || !this.#counts(answer.facts)) return false;
     return answer.digest.purgedBelow === before.purgedBelow && (before.suspect || !answer.digest.suspect);
   }

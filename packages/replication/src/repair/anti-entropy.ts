@@ -11,7 +11,7 @@
 import { partitionsComparedAtOnce, partitionsExchangedAtOnce } from '../limits.js';
 import { incarnationOf } from '../quorum/incarnations.js';
 import { type Background, groupsOf, holdersOf } from './background.js';
-import type { DigestGatherer, GatheredDigest } from './digest-gatherer.js';
+import type { DigestBatcher, DigestAnswer } from './digest-batcher.js';
 import { Exchange } from './exchange.js';
 
 /** Running totals since the start. */
@@ -41,7 +41,7 @@ type Differences = ReadonlyMap<number, readonly number[]>;
 export class AntiEntropy {
   readonly #options: AntiEntropyOptions;
   readonly #background: Background;
-  readonly #gatherer: DigestGatherer;
+  readonly #digestBatcher: DigestBatcher;
   /** Partitions shared with each other member. */
   readonly #shared: ReadonlyMap<number, readonly number[]>;
   /** Between the questions of a pass. */
@@ -52,11 +52,11 @@ export class AntiEntropy {
   #isResting = false;
   #isHurried = false;
 
-  constructor(options: AntiEntropyOptions, background: Background, gatherer: DigestGatherer) {
+  constructor(options: AntiEntropyOptions, background: Background, digestBatcher: DigestBatcher) {
     this.#options = options;
     this.#counters = options.counters;
     this.#background = background;
-    this.#gatherer = gatherer;
+    this.#digestBatcher = digestBatcher;
     this.#shared = sharedPartitions(background);
     let questions = 0;
     for (const { length } of this.#shared.values()) questions += Math.ceil(length / partitionsComparedAtOnce);
@@ -138,7 +138,9 @@ export class AntiEntropy {
   /** @returns undefined if the member did not answer */
   async #look(member: number, partitions: readonly number[]): Promise<Differences | undefined> {
     const sound = partitions.filter((partition) => this.#isWanted(partition));
-    const answers = await Promise.all(sound.map((partition) => this.#gatherer.digest(member, partition)));
+    const answers = await Promise.all(
+      sound.map((partition) => this.#digestBatcher.digest(member, partition)),
+    );
     if (this.#stopped || (sound.length > 0 && answers.every((answer) => answer === undefined)))
       return undefined;
     const found = sound.map(
@@ -149,7 +151,7 @@ export class AntiEntropy {
   }
 
   /** @returns the buckets that differ */
-  #compare(partition: number, answer: GatheredDigest): readonly number[] {
+  #compare(partition: number, answer: DigestAnswer): readonly number[] {
     const { engine, placement } = this.#background;
     const { purging } = engine;
     if (answer?.digest.kind !== 'digest' || answer.digest.suspect || !this.#isWanted(partition)) return [];

@@ -3,20 +3,20 @@ import type { PartitionDigest, ReplyFacts } from '../messages/replies.js';
 import type { Background } from './background.js';
 
 /** One partition's digest at another member, with what the reply told beside it; undefined: no answer. */
-export type GatheredDigest = { readonly digest: PartitionDigest; readonly facts: ReplyFacts } | undefined;
+export type DigestAnswer = { readonly digest: PartitionDigest; readonly facts: ReplyFacts } | undefined;
 
 /** Questions for digests asked within one turn travel together: a node compares hundreds of partitions at a time. */
-export interface DigestGatherer {
+export interface DigestBatcher {
   /** Never rejects. */
-  digest(member: number, partition: number): Promise<GatheredDigest>;
+  digest(member: number, partition: number): Promise<DigestAnswer>;
 }
 
 interface Question {
   readonly partition: number;
-  readonly answer: (digest: GatheredDigest) => void;
+  readonly answer: (digest: DigestAnswer) => void;
 }
 
-export function createDigestGatherer(background: Background): DigestGatherer {
+export function createDigestBatcher(background: Background): DigestBatcher {
   const waiting = new Map<number, Question[]>();
 
   function flush(member: number): void {

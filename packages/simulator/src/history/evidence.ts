@@ -22,20 +22,20 @@ export interface EvidenceOptions {
   readonly judgesDurability: boolean;
 }
 
-/** A write, and the stamps that coordinators made for it. */
+/** A write, and the timestamps that coordinators made for it. */
 interface TracedWrite {
   readonly write: RecordedWrite;
-  readonly stamps: Version[];
+  readonly timestamps: Version[];
 }
 
-/** A stamp of an attempt of which its caller was told that it was not applied. */
+/** A timestamp of an attempt of which its caller was told that it was not applied. */
 interface DeniedStamp {
   readonly write: RecordedWrite;
   readonly key: string;
   readonly version: Version;
 }
 
-/** The first stamp, and one more. */
+/** The first timestamp, and one more. */
 const roundsMax = 2;
 
 /**
@@ -44,7 +44,7 @@ const roundsMax = 2;
  */
 const aheadMsMax = 2_000;
 
-/** What replicas admit: how far ahead of a wall clock a stamp may be, and with it the clocks that merged it. */
+/** What replicas admit: how far ahead of a wall clock a timestamp may be, and with it the clocks that merged it. */
 const stampAheadMsMax = 500;
 
 /** One is enough, and a run must not drown in them. */
@@ -52,7 +52,7 @@ const problemsMax = 20;
 
 /**
  * What is known of a run from above. Operations are recognised by the id that travels with them, in requests and in
- * records; stamps by the records that carry them.
+ * records; timestamps by the records that carry them.
  */
 export class EvidenceCollector {
   readonly #options: EvidenceOptions;
@@ -90,14 +90,14 @@ export class EvidenceCollector {
   /** A client sent a request of this operation. */
   requested(operationId: Uint8Array, write: RecordedWrite): void {
     const known = this.#writes.get(hex(operationId));
-    if (known === undefined) this.#writes.set(hex(operationId), { write, stamps: [] });
+    if (known === undefined) this.#writes.set(hex(operationId), { write, timestamps: [] });
   }
 
-  /** A coordinator made a stamp for an operation. */
+  /** A coordinator made a timestamp for an operation. */
   sending({ key, operationId, version, round }: SendingEvent): void {
     const traced = operationId === undefined ? undefined : this.#writes.get(hex(operationId));
     traced?.write.stamped(version);
-    traced?.stamps.push(version);
+    traced?.timestamps.push(version);
     if (typeof round === 'string' || round <= roundsMax) return;
     this.object('rounds', latin1(key), `a write is stamped for round ${round}`);
   }
@@ -129,7 +129,7 @@ export class EvidenceCollector {
   }
 
   /**
-   * Of attempts that were answered `not-applied`, the stamps that no replica ever wrote are nobody's. One that was written
+   * Of attempts that were answered `not-applied`, the timestamps that no replica ever wrote are nobody's. One that was written
    * counts: a request whose answer was lost may come again, and be refused then.
    */
   settle(): void {
@@ -146,12 +146,12 @@ export class EvidenceCollector {
   }
 
   #failed(request: PutRequest | DeleteRequest | undefined, error: unknown): void {
-    // A ticket is the stamp of other attempts, too.
+    // A ticket is the timestamp of other attempts, too.
     if (request === undefined || request.ticket !== undefined) return;
     if (!isKvError(error) || error.outcome !== 'not-applied') return;
     const { key, operationId, stampAbove, stampNotAfter } = request;
     const traced = this.#writes.get(hex(operationId));
-    for (const version of traced?.stamps ?? []) {
+    for (const version of traced?.timestamps ?? []) {
       const isOfAttempt =
         version.timestamp > stampAbove && (stampNotAfter === 0 || version.timestamp <= stampNotAfter);
       if (isOfAttempt) this.#denied.push({ write: traced!.write, key: latin1(key), version });

@@ -55,7 +55,7 @@ export class SimulatedClient {
   #writes = 0;
   readonly #bySequence = new Map<number, RecordedWrite>();
   /** Of writes that it gave to two owners, what it gave them. */
-  readonly #twins = new Map<number, ReplicaWriteRequest>();
+  readonly #replicaWrites = new Map<number, ReplicaWriteRequest>();
   readonly #reads = new ReadResponses();
 
   constructor(
@@ -164,8 +164,8 @@ export class SimulatedClient {
         value === undefined
           ? await this.#client.delete(key, asked)
           : await this.#client.put(key, value, { ...asked, ttlMs });
-      const twins = this.#twins.get(sequence);
-      if (isSameVersion(twins?.version, version)) this.#ports.evidence.acknowledgedByTwo(twins!);
+      const write = this.#replicaWrites.get(sequence);
+      if (isSameVersion(write?.version, version)) this.#ports.evidence.acknowledgedByTwo(write!);
       recorded.ended({ outcome: 'ok', version, previous: previousReport(previous, wantPrevious) });
       this.#note(id, () => `${kind} ${key}: ok ${version.timestamp}@${version.node}`);
       return undefined;
@@ -180,7 +180,7 @@ export class SimulatedClient {
     if (!writes.has(method)) return;
     const { operationId, key } = request as PutRequest | DeleteRequest | ReplicaWriteRequest;
     const sequence = operationId.readUInt32BE(12);
-    if (method === 'kv.ReplicaWrite') this.#twins.set(sequence, request as ReplicaWriteRequest);
+    if (method === 'kv.ReplicaWrite') this.#replicaWrites.set(sequence, request as ReplicaWriteRequest);
     const write = this.#bySequence.get(sequence);
     if (write === undefined)
       throw new Error(`${this.host} sends a write that it never began: ${key.toString()}`);

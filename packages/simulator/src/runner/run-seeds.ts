@@ -28,7 +28,7 @@ export async function runSeeds(
   const mayGoOn = (): boolean =>
     !isOver && next < from + seeds && (minutes === 0 || elapsedMs() < minutes * 60_000);
 
-  async function lane(): Promise<void> {
+  async function work(): Promise<void> {
     while (mayGoOn()) {
       const seed = next;
       next += 1;
@@ -39,6 +39,6 @@ export async function runSeeds(
       isOver ||= isEnough(report);
     }
   }
-  await Promise.all(Array.from({ length: workers }, lane));
+  await Promise.all(Array.from({ length: workers }, work));
   return reports;
 }

@@ -151,11 +151,11 @@ export class GeneratedClient {
     return this.#wait(attempt, storeWithTicket(this.#world, attempt, ticket, isFirst));
   }
 
-  /** Until the answer comes, or patience ends: then the attempt may go on by itself. */
+  /** Until the answer comes, or its time is over: then the attempt may go on by itself. */
   *#wait(attempt: Attempt, task: Task): Generator<undefined, AttemptResult> {
     const { random, start } = this.#world;
     start(task);
-    for (let patience = 6 + random.below(20); patience > 0; patience -= 1) {
+    for (let stepsLeft = 6 + random.below(20); stepsLeft > 0; stepsLeft -= 1) {
       if (attempt.result !== undefined) return attempt.result;
       yield;
     }
