@@ -1,29 +1,32 @@
 /**
  * A cluster goes from 1 to 3, 5 and 4 nodes, with one killed and one replaced, under half of the load that five nodes can do: puts and
- * gets in turn, by a client with default settings. It tells p99 before and during each change.
+ * gets in turn, by a client with default settings. It tells p99 in the 20 s before each change, during its transfer, and of its worst
+ * second. The worst second counts from the start of the new processes until 10 s after the transfer.
  *
- *     node benchmarks/members/changes.bench.mjs [keys, 200000] [operations a second, instead]
+ *     node benchmarks/members/changes.bench.mjs [keys, 1000000] [operations a second, instead]
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { KvClient } from '@kv/client';
 import { createLocalNode, findFreePorts, startLocalCluster } from '@kv/local-cluster';
 
-import { fill, peakOf, steadyLoad, temporaryDirectory, until } from '../shared/stage.mjs';
+import { fill, peakOf, quantile, steadyLoad, temporaryDirectory } from '../shared/stage.mjs';
 
-const keys = Number(process.argv[2] ?? 200_000);
+const keys = Number(process.argv[2] ?? 1_000_000);
 const keyOf = (number) => `key:${(number * 7_919) % keys}`;
 const valueOf = (number) => String(number).padStart(100);
-const written = new Map();
+/** By key, the number of its last acknowledged put. */
+const written = new Float64Array(keys).fill(-1);
+const changes = [];
 const use = (client) => async (number) => {
   if (number % 2 === 1) return client.get(keyOf(number));
   await client.put(keyOf(number), valueOf(number));
-  written.set(keyOf(number), valueOf(number));
+  written[number % keys] = number;
 };
 
 const perSecond = Math.round(Number(process.argv[3] ?? (await peakOfFive()) / 2));
 console.log(`${perSecond} operations a second`);
-written.clear();
+written.fill(-1);
 const basePort = await findFreePorts(6);
 const nodes = [0, 1, 2, 3, 4, 5].map((index) =>
   createLocalNode({
@@ -37,46 +40,78 @@ await start(nodes[0]);
 const client = new KvClient([nodes[0].address]);
 await fill(client, keys, (number) => [keyOf(number), valueOf(number)]);
 const load = steadyLoad(use(client), perSecond);
+await sleep(5_000);
+console.log(`warming up: ${failuresOf([load.take()])}`);
 await measure('1 to 3', 3, () => Promise.all(nodes.slice(1, 3).map(start)));
-await measure('3 to 5, one killed', 5, async () => {
-  await Promise.all(nodes.slice(3, 5).map(start));
-  await nodes[1].kill();
-  await start(nodes[1]);
-});
+await nodes[1].kill();
+await start(nodes[1]);
+await sleep(20_000);
+console.log(`one killed and started again: ${failuresOf([load.take()])}`);
+await measure('3 to 5', 5, () => Promise.all(nodes.slice(3, 5).map(start)));
 await measure('5 to 4', 4, () => client.changeMembers({ remove: ['node5'] }));
 await measure('one replaced', 4, async () => {
   await client.changeMembers({ remove: ['node3'], add: { id: 'node6', address: nodes[5].address } });
   await start(nodes[5]);
 });
 load.stop();
+changes.forEach(report);
 await sleep(5_000);
-const found = await client.getMany(written.keys());
-const lost = [...written.values()].filter((value, index) => value !== found[index]).length;
+const numbers = [...written].filter((number) => number >= 0);
+const found = await client.getMany(numbers.map(keyOf));
+const lost = numbers.filter((number, index) => valueOf(number) !== found[index]).length;
 const held = await Promise.all(
   (await client.describe()).members.map(async ({ address }) => (await client.status(address)).keys),
 );
 console.log(
-  `${lost} of ${written.size} written keys differ; keys max / mean ${(Math.max(...held) / ((3 * keys) / 4)).toFixed(3)}`,
+  `${lost} of ${numbers.length} written keys differ; keys max / mean ${(Math.max(...held) / ((3 * keys) / 4)).toFixed(3)}`,
 );
 await client.close();
 await Promise.all(nodes.map((node) => node.stop()));
 
 async function measure(name, size, begin) {
-  await sleep(3_000);
-  const settling = load.take();
-  await sleep(5_000);
-  const before = load.take();
-  const startMs = performance.now();
-  await begin();
-  await until(async () => {
-    const { members } = await sleep(200).then(() => client.describe());
-    return members.length === size && members.every(({ role }) => role === undefined);
-  });
-  const during = load.take();
-  const failures = [settling, before, during].flatMap((each) => each.failures);
-  console.log(
-    `${name}: ${((performance.now() - startMs) / 1_000).toFixed(1)} s, p99 ${before.p99Ms.toFixed(1)} ms before and ${during.p99Ms.toFixed(1)} during, ${failures.length} failed ${failures[0]?.message ?? ''}`,
+  const isOver = ({ members }) => members.length === size && members.every(({ role }) => role === undefined);
+  const before = await watch((seconds) => seconds.length === 20);
+  const [change] = await Promise.all([watch((seconds) => isOver(seconds.at(-1))), begin()]);
+  const after = await watch((seconds) => seconds.length === 10);
+  const transfer = change.slice(
+    Math.max(
+      0,
+      change.findIndex(({ isChanging }) => isChanging),
+    ),
   );
+  changes.push({ name, before, change, transfer, after });
+}
+
+/** Once the load has ended: sorting a million latencies would hold it up. */
+function report({ name, before, change, transfer, after }) {
+  const worstMs = Math.max(...[...change, ...after].map(({ p99Ms }) => p99Ms));
+  console.log(
+    `${name}: ${transfer.length} s, p99 ${p99Of(before)} ms before, ${p99Of(transfer)} during, ${worstMs.toFixed(0)} in the worst second, ${failuresOf([...before, ...change, ...after])}`,
+  );
+}
+
+/** The load and the members, second by second. */
+async function watch(isOver) {
+  const seconds = [];
+  do {
+    if (seconds.length === 1_200) throw new Error('a change took twenty minutes');
+    await sleep(1_000);
+    const { members, isChanging } = await client.describe();
+    seconds.push({ members, isChanging, ...load.take() });
+  } while (!isOver(seconds));
+  return seconds;
+}
+
+function p99Of(seconds) {
+  return quantile(
+    seconds.flatMap(({ times }) => times),
+    0.99,
+  ).toFixed(1);
+}
+
+function failuresOf(seconds) {
+  const failures = seconds.flatMap((second) => second.failures);
+  return `${failures.length} failed ${failures[0]?.message ?? ''}`;
 }
 
 function start(node) {

@@ -47,7 +47,7 @@ export function steadyLoad(operation, perSecond) {
   }, 5);
   return {
     take() {
-      const taken = { p99Ms: quantile(times, 0.99), failures };
+      const taken = { p99Ms: quantile(times, 0.99), times, failures };
       [times, failures] = [[], []];
       return taken;
     },

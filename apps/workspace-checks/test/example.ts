@@ -5,13 +5,14 @@ export function javascriptBlocks(markdown: string): string[] {
   return [...markdown.matchAll(/^```js\n(.*?)^```/gms)].map((match) => match[1] ?? '');
 }
 
-/** Turns `import { a as b } from 'x';` into `const { a: b } = require('x');`, and nothing else. */
+/** Turns `import { a as b } from 'x';` into `const { a: b } = require('x');`, and puts all into a function that may await. */
 export function toCommonJs(source: string): string {
-  return source
+  const body = source
     .replaceAll(
       /^import \{ (.+?) \} from ('[^']+');$/gm,
       (_all, names: string, module: string) =>
         `const { ${names.replaceAll(' as ', ': ')} } = require(${module});`,
     )
     .replaceAll(/^import (?:\* as )?(\w+) from ('[^']+');$/gm, 'const $1 = require($2);');
+  return `(async () => {\n${body}})();\n`;
 }

@@ -6,6 +6,7 @@ import { checkerNames } from '@kv/testing/checkers';
 
 it('docs/GUARANTEES.md names every checker', () => {
   const document = readFileSync(join(import.meta.dirname, '../../../docs/GUARANTEES.md'), 'utf8');
-  const named = [...document.matchAll(/^\| [^|]+\| `([a-z-]+)` +\|$/gm)].map(([, checker]) => checker);
+  const [list = ''] = /^The checkers are .*?\.$/ms.exec(document) ?? [];
+  const named = [...list.matchAll(/`([a-z-]+)`/g)].map(([, checker]) => checker);
   expect(named).toEqual(expect.arrayContaining([...checkerNames]));
 });
