@@ -42,7 +42,10 @@ export function ringViewOf(response: DescribeResponse): RingView | undefined {
   };
 }
 
-/** Owners that stay are still the right ones when the change has ended, which this client hears seconds later. */
-function coordinatorsOf({ members, leaving }: PartitionOwners): readonly number[] {
+/**
+ * Owners that stay are still the right ones when the change has ended, which this client hears seconds later. An application's own
+ * transport may not know `leaving`.
+ */
+function coordinatorsOf({ members = [], leaving = [] }: Partial<PartitionOwners>): readonly number[] {
   return leaving.length === members.length ? members : members.filter((member) => !leaving.includes(member));
 }
