@@ -111,6 +111,10 @@ it('a first server without its disk rejoins; what it took while out of reach is 
       await rm(join(first.dataDirectory, name), { recursive: true, force: true });
   };
   await grow();
+  // As long as only the first knows that the change has ended, its disk is the whole majority.
+  const ofSecond = new KvClient([second.address], { routing: false });
+  stage.atEnd(() => ofSecond.close());
+  await hasMembers(ofSecond, first, second, third);
   await Promise.all([second.stop(), third.stop(), wipe()]);
   await startAgain([first]);
   expect(await kv(first, 'put', 'meanwhile', 'taken')).toMatchObject({ exitCode: 0 });

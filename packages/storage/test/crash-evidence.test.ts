@@ -101,8 +101,8 @@ const mutants: readonly Mutant[] = [
     finding: /is lost|is missing|may be/,
   },
   {
-    name: 'a snapshot that is not synced before the log goes',
-    file: 'snapshot/snapshot-writer.js',
+    name: 'a checkpoint that is not synced before the log goes',
+    file: 'checkpoint/checkpoint-writer.js',
     code: 'await created.sync();',
     instead: '',
     words: 'sectors --job 0',

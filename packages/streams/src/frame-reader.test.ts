@@ -5,7 +5,10 @@ import { encodeFramed, PartitionOwners } from '@kv/proto';
 import { FrameReader, UnreadableFrame } from './frame-reader.js';
 
 const lengths = [0, 1, 2, 5, 100, 127, 128, 70_000];
-const messages = lengths.map((length) => ({ members: Array.from({ length }, (_, index) => index % 3) }));
+const messages = lengths.map((length) => ({
+  members: Array.from({ length }, (_, index) => index % 3),
+  leaving: [],
+}));
 const framed = messages.map((message) => encodeFramed(PartitionOwners, message));
 
 function readIn(pieceBytes: number): PartitionOwners[] {
