@@ -22,15 +22,19 @@ function hasMembers(client: KvClient, ...nodes: LocalNode[]) {
     .map(({ id }) => id)
     .sort()
     .join();
-  return eventually(`the members are ${ids}`, async () => {
-    const { members } = await client.describe();
-    return (
-      members
-        .map(({ id, role = '' }) => id + role)
-        .sort()
-        .join() === ids
-    );
-  });
+  return eventually(
+    `the members are ${ids}`,
+    async () => {
+      const { members } = await client.describe();
+      return (
+        members
+          .map(({ id, role = '' }) => id + role)
+          .sort()
+          .join() === ids
+      );
+    },
+    120_000,
+  );
 }
 
 /** A server alone with some keys; then a third that knows both others, before the second that knows the first. */

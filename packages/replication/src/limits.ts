@@ -62,7 +62,10 @@ export const partitionsExchangedAtOnce = 16;
 /** Beside clients, work that is not urgent rests so many times as long as it worked, … */
 export const yieldFactor = 4;
 
-/** … but no longer than this: it may have waited for a member that does not answer. */
+/** … but keeps this rate: the time of a small piece is nearly all waiting. */
+export const yieldBytesPerSecondMin = 512 * 1024;
+
+/** Of one rest: a change without progress is given up. */
 export const yieldMsMax = 100;
 
 /** Partitions being rebuilt at a time. */

@@ -18,6 +18,7 @@ function setUp(partitions: number[], owners: (partition: number) => number[]) {
   const droppedAtClear: number[] = [];
   const engine = {
     suspectPartitions,
+    liveBytes: 0,
     purging: { drop: (partition: number) => sleep(1).then(() => dropped.push(partition)) },
     clearSuspect: async ([...cleared]: number[]) => {
       droppedAtClear.push(dropped.length);

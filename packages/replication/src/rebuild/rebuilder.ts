@@ -112,13 +112,14 @@ export class Rebuilder {
 
   /** All before the first mark is taken away: that costs a checkpoint whenever something was dropped. */
   async #dropForeign(): Promise<Set<number>> {
-    const { purging, suspectPartitions } = this.#background.engine;
-    const foreign = [...suspectPartitions].filter((partition) => this.#isForeign(partition));
+    const { engine } = this.#background;
+    const foreign = [...engine.suspectPartitions].filter((partition) => this.#isForeign(partition));
     for (const partition of foreign) {
       if (this.#stopped) break;
       await this.#options.dropPacer.run(async () => {
-        await purging.drop(partition, () => !this.#stopped);
-        return { bytes: 0, result: undefined };
+        const { liveBytes } = engine;
+        await engine.purging.drop(partition, () => !this.#stopped);
+        return { bytes: Math.max(0, liveBytes - engine.liveBytes), result: undefined };
       });
     }
     return new Set(foreign);

@@ -40,7 +40,8 @@ export async function* differencesWith(
     range = rest;
     const result =
       reply.kind === 'refused' ? undefined : { ...reconcile(reply, records, sums.length), evidence, reply };
-    return { bytes: records.length * comparedBytesEach, result };
+    const compared = Math.max(records.length, result?.fetch.length ?? 0);
+    return { bytes: compared * comparedBytesEach, result };
   };
   while (range.first <= range.last) {
     const difference = membership.areRulesShared() ? await pacer.run(compareNext) : undefined;

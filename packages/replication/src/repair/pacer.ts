@@ -1,4 +1,4 @@
-import { yieldFactor, yieldMsMax } from '../limits.js';
+import { yieldBytesPerSecondMin, yieldFactor, yieldMsMax } from '../limits.js';
 import type { Clock, Timers } from '../ports.js';
 import type { Traffic } from '../replica/local-ports.js';
 
@@ -28,10 +28,10 @@ export function createPacer(options: PacerOptions, ports: { clock: Clock; timers
   let batches = options.yieldsTo?.batches;
 
   /** A piece takes longer where either end is busy, so the rest grows with the load. */
-  function restAfter(workedMs: number): number {
+  function restAfter({ workedMs, bytes }: { readonly workedMs: number; readonly bytes: number }): number {
     if (batches === options.yieldsTo?.batches) return 0;
     batches = options.yieldsTo?.batches;
-    return Math.min(yieldMsMax, workedMs * yieldFactor);
+    return Math.min(yieldMsMax, workedMs * yieldFactor, (bytes * 1_000) / yieldBytesPerSecondMin);
   }
 
   function next(): void {
@@ -63,7 +63,8 @@ export function createPacer(options: PacerOptions, ports: { clock: Clock; timers
         const { bytes, result } = await work();
         const nowMs = clock.monotonicMs();
         const bytesMs = (bytes * 1_000) / options.bytesPerSecondMax;
-        freeAtMs = Math.max(freeAtMs, nowMs) + Math.max(bytesMs, restAfter(nowMs - beganAtMs));
+        const restMs = restAfter({ workedMs: nowMs - beganAtMs, bytes });
+        freeAtMs = Math.max(freeAtMs, nowMs) + Math.max(bytesMs, restMs);
         return result;
       } finally {
         running -= 1;

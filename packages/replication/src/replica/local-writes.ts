@@ -12,8 +12,6 @@ import type { LocalReplicaPorts } from './local-ports.js';
 import { belowFloor, LocalWriteAnswers } from './local-write-answers.js';
 
 interface Arrival {
-  /** Laid end to end. */
-  readonly records: Uint8Array;
   readonly gate: RecordGate;
   readonly isRepair: boolean;
   readonly wantPrevious: Bits;
@@ -33,23 +31,23 @@ export class LocalWrites {
     this.#guard = guard;
   }
 
-  async write(batch: WriteBatch): Promise<WriteAnswers> {
-    startable(batch);
-    const { records, wantPrevious, expected } = batch;
-    return this.#take({ records, gate: this.#admit, isRepair: false, wantPrevious, expected });
+  write(batch: WriteBatch): Promise<WriteAnswers> {
+    const { wantPrevious, expected } = batch;
+    return this.#take(batch, { gate: this.#admit, isRepair: false, wantPrevious, expected });
   }
 
-  async repair(batch: RepairBatch): Promise<WriteAnswers> {
-    startable(batch);
-    const { records, evidence } = batch;
+  repair(batch: RepairBatch): Promise<WriteAnswers> {
     const { engine, view } = this.#ports;
     const known = { purgeFloor: engine.purging.floor, incarnations: view.incarnations() };
     // Some replica has admitted this version already. Checking its drift again could keep the replicas apart for ever.
-    const gate = isCurrent(evidence, known) ? this.#place : this.#placeAboveFloor;
-    return this.#take({ records, gate, isRepair: true, wantPrevious: noBits, expected: undefined });
+    const gate = isCurrent(batch.evidence, known) ? this.#place : this.#placeAboveFloor;
+    return this.#take(batch, { gate, isRepair: true, wantPrevious: noBits, expected: undefined });
   }
 
-  async #take({ records, gate, isRepair, wantPrevious, expected }: Arrival): Promise<WriteAnswers> {
+  async #take(batch: WriteBatch | RepairBatch, arrival: Arrival): Promise<WriteAnswers> {
+    startable(batch);
+    const { records } = batch;
+    const { gate, isRepair, wantPrevious, expected } = arrival;
     const tellsPrevious = expected !== undefined || hasBits(wantPrevious);
     const results = this.#ports.engine.apply(records, { gate, tellsPrevious, expected });
     this.#observe(records, results, isRepair);
