@@ -42,12 +42,12 @@ await fill(client, keys, (number) => [keyOf(number), valueOf(number)]);
 const load = steadyLoad(use(client), perSecond);
 await sleep(5_000);
 console.log(`warming up: ${failuresOf([load.take()])}`);
-await measure('1 to 3', 3, () => Promise.all(nodes.slice(1, 3).map(start)));
+await measure('1 to 3', 3, () => nodes.slice(1, 3).forEach((node) => node.start()));
 await nodes[1].kill();
 await start(nodes[1]);
 await sleep(20_000);
 console.log(`one killed and started again: ${failuresOf([load.take()])}`);
-await measure('3 to 5', 5, () => Promise.all(nodes.slice(3, 5).map(start)));
+await measure('3 to 5', 5, () => nodes.slice(3, 5).forEach((node) => node.start()));
 await measure('5 to 4', 4, () => client.changeMembers({ remove: ['node5'] }));
 await measure('one replaced', 4, async () => {
   await client.changeMembers({ remove: ['node3'], add: { id: 'node6', address: nodes[5].address } });

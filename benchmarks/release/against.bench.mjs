@@ -13,7 +13,7 @@ const value = 'v'.repeat(100);
 const keyOf = (number) => `key:${(number * 7_919) % 10_000}`;
 const sides = [await open(resolve(import.meta.dirname, '../..')), await open(process.argv[2])];
 for (const inFlight of [1_024, 256, 64, 8, 1]) {
-  for (const kind of ['put', 'get']) {
+  for (const kind of ['put', 'get', ...(inFlight === 256 ? ['putExpiring', 'getExpiring'] : [])]) {
     const ratios = [];
     for (const side of sides) await peakOf(side[kind], { inFlight, forMs: 5_000 });
     for (let round = 0; round < 31; round += 1) {
@@ -43,6 +43,8 @@ async function open(root) {
   return {
     put: (number) => client.put(keyOf(number), value, { previous: false }),
     get: (number) => client.get(keyOf(number)),
+    putExpiring: (number) => client.put(`ttl:${keyOf(number)}`, value, { previous: false, ttlMs: 3_600_000 }),
+    getExpiring: (number) => client.get(`ttl:${keyOf(number)}`),
     close: () => client.close().then(() => cluster.stop()),
   };
 }
