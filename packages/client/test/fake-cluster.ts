@@ -364,7 +364,7 @@ const unroutable: DescribeResponse = {
   members: [
     { id: 'node1', number: 1, address: 'a:1', zone: '', role: '', partitionsLeft: 0, state: MemberState.UP },
   ],
-  partitions: [{ members: [1] }],
+  partitions: [{ members: [1], leaving: [] }],
   keyHash: { algorithm: 'none', seed: 0, shift: 32 },
 };
 

@@ -24,7 +24,7 @@ const ring: DescribeResponse = {
       state: MemberState.UP,
     },
   })),
-  partitions: [{ members: [1, 2, 3] }],
+  partitions: [{ members: [1, 2, 3], leaving: [] }],
   keyHash: { algorithm: 'xxh32', seed: 0, shift: 32 },
 };
 

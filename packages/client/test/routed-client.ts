@@ -18,7 +18,7 @@ function ringOf(replicationFactor: number): DescribeResponse {
       const address = members[number - 1]!;
       return { id: address, number, address, zone: '', role: '', partitionsLeft: 0, state: MemberState.UP };
     }),
-    partitions: [{ members: numbers }],
+    partitions: [{ members: numbers, leaving: [] }],
     keyHash: { algorithm: 'xxh32', seed: 0, shift: 32 },
   };
 }

@@ -28,7 +28,7 @@ const ring: DescribeResponse = {
     partitionsLeft: 0,
     state: MemberState.UP,
   })),
-  partitions: owners.map((list) => ({ members: list })),
+  partitions: owners.map((list) => ({ members: list, leaving: [] })),
   keyHash: { algorithm: 'xxh32', seed: 0, shift: 30 },
 };
 
@@ -42,7 +42,7 @@ const keys = Array.from({ length: 40 }, (_, index) => `key${index}`);
 const everythingEverywhere: DescribeResponse = {
   ...ring,
   replicationFactor: 4,
-  partitions: owners.map(() => ({ members: [1, 2, 3, 4] })),
+  partitions: owners.map(() => ({ members: [1, 2, 3, 4], leaving: [] })),
 };
 
 interface Setting {
@@ -221,7 +221,11 @@ describe('routing', () => {
   });
 
   it('shares a backlog evenly among the owners, beside members that own nothing yet', async () => {
-    const describe = { ...ring, replicationFactor: 2, partitions: owners.map(() => ({ members: [1, 2] })) };
+    const describe = {
+      ...ring,
+      replicationFactor: 2,
+      partitions: owners.map(() => ({ members: [1, 2], leaving: [] })),
+    };
     const { cluster, client } = await routed({ describe, options: { hedging: false } });
     const from = cluster.calls.length;
     await cluster.settle(Promise.all(Array.from({ length: 2_000 }, (_, index) => client.get(`key${index}`))));
@@ -229,7 +233,11 @@ describe('routing', () => {
   });
 
   it('leaves a backlog with a node that keeps answering', async () => {
-    const describe = { ...ring, replicationFactor: 1, partitions: owners.map(() => ({ members: [2] })) };
+    const describe = {
+      ...ring,
+      replicationFactor: 1,
+      partitions: owners.map(() => ({ members: [2], leaving: [] })),
+    };
     const { cluster, client } = await routed({ describe, options: { hedging: false, timeoutMs: 1_000 } });
     const from = cluster.calls.length;
     const reads = Array.from({ length: 6_000 }, (_, index) => {
@@ -289,7 +297,11 @@ describe('routing', () => {
 
   it('asks for the ring again after a node said that it is out of date', async () => {
     const { cluster, client } = await routed();
-    cluster.describeResponse = { ...ring, epoch: 2, partitions: owners.map(() => ({ members: [4] })) };
+    cluster.describeResponse = {
+      ...ring,
+      epoch: 2,
+      partitions: owners.map(() => ({ members: [4], leaving: [] })),
+    };
     await cluster.timers.advanceAsync(2_000);
     cluster.faults.get.push({ fail: new KvError('wrong-epoch', 'old') });
     for (let turn = 0; turn < 4; turn += 1) await cluster.settle(client.getMany(keys));

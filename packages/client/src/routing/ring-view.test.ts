@@ -17,3 +17,11 @@ it.each([
   )!;
   expect(ring.ownersOf(0).map((place) => ring.addresses[place])).toEqual(asked);
 });
+
+it('routes by a transport that knows no leaving owners', () => {
+  const described = DescribeResponse.fromPartial({
+    members: [{ address: 'a', number: 1 }],
+    keyHash: { algorithm: 'xxh32', shift: 32 },
+  });
+  expect(ringViewOf({ ...described, partitions: [{ members: [1] } as never] })?.ownersOf(0)).toEqual([0]);
+});
