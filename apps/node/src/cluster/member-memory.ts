@@ -195,10 +195,7 @@ function decode(bytes: Uint8Array): Content | undefined {
   const fields = openSealedJson(bytes);
   if (fields?.['format'] !== format) return undefined;
   const { admitted, rules = 0, remembered } = fields as unknown as Omit<Content, 'rules'> & Partial<Content>;
-  // Older versions remembered no openings.
-  const complete = remembered.map((entry) => ({
-    ...{ openingId: 0, openedSequence: entry.logSequence },
-    ...entry,
-  }));
+  // Older versions remembered no openings. Their length may be of the process that runs now, so it says nothing of earlier ones.
+  const complete = remembered.map((entry) => ({ ...{ openingId: 0, openedSequence: 0 }, ...entry }));
   return { admitted, rules, remembered: complete };
 }

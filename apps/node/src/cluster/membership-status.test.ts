@@ -10,6 +10,8 @@ import {
 
 import { openMemberMemory } from './member-memory.js';
 import { type JudgedAnswer, MembershipStatus, rulesKnown } from './membership-status.js';
+import { sealJson } from './sealed-json.js';
+import { writeWholeFile } from './whole-file.js';
 
 /** What members of older versions tell of a log: no openings. */
 const logOf = (logSequence: number) => ({ openingId: 0, logSequence, openedSequence: logSequence });
@@ -45,6 +47,16 @@ async function setUp(fileSystem = createMemoryFileSystem()) {
   const hear = (by: number, answer: JudgedAnswer = accepted) =>
     membership.judged(by, membership.directory(), answer);
   return { engine, memory, membership, logger, events, hear, fileSystem };
+}
+
+/** As `setUp`, just upgraded: the older version had seen the log of member 2 at 9 batches. */
+async function setUpUpgraded() {
+  const fileSystem = createMemoryFileSystem();
+  await fileSystem.makeDirectory('data');
+  const peer = { member: 2, incarnation: 1, id: 'bb', logSequence: 9 };
+  const bytes = sealJson({ format: 1, admitted: 1, remembered: [peer] });
+  await writeWholeFile({ directory: 'data', name: 'members.json' }, bytes, fileSystem);
+  return { ...(await setUp(fileSystem)), peer: { ...peer, openingId: 4, openedSequence: 5 } };
 }
 
 describe('how a node stands with its peers', () => {
@@ -124,6 +136,21 @@ describe('how a node stands with its peers', () => {
     // Nor does it hear one: it would take late news for a loss.
     const { remembered } = await membership.judge({ member: 2, incarnation: 1, id: 'bb', ...logOf(1) });
     expect(remembered.map(({ logSequence }) => logSequence)).toEqual([0, 0]);
+  });
+
+  it.each([8, 12])(
+    'rule 15: a peer that was upgraded earlier and has written since is no old copy, though a third saw %d batches',
+    async (logSequence) => {
+      const { membership, hear, peer } = await setUpUpgraded();
+      await hear(3, { ...accepted, remembered: [{ ...peer, logSequence }] });
+      for (const now of [13, 14])
+        expect(await membership.judge({ ...peer, logSequence: now })).toMatchObject({ verdict: 'accepted' });
+    },
+  );
+
+  it('rule 15: an old copy is noticed by what was remembered before the upgrade', async () => {
+    const { membership, peer } = await setUpUpgraded();
+    expect(await membership.judge({ ...peer, logSequence: 5 })).toMatchObject({ verdict: 'outdated' });
   });
 
   it('rule 15: what a peer was told that it remembers outlives a crash', async () => {

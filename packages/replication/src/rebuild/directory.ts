@@ -30,7 +30,10 @@ export function judgeDirectory(shown: Directory, remembered: Directory | undefin
   if (shown.incarnation < remembered.incarnation) return 'outdated';
   if (remembered.id === '') return 'accepted';
   if (shown.id !== remembered.id) return 'outdated';
-  return shown.openedSequence < lengthAtOthers(remembered, shown.openingId) ? 'outdated' : 'accepted';
+  if (shown.openedSequence < lengthAtOthers(remembered, shown.openingId)) return 'outdated';
+  // Without openings only the simple version is left. The member itself recognises its errors (`isMistaken`).
+  const lacksOpening = shown.openingId === 0 || remembered.openingId === 0;
+  return lacksOpening && shown.logSequence < remembered.logSequence ? 'outdated' : 'accepted';
 }
 
 /** What is known from two sources, in whatever order they came; `known` itself if the other adds nothing. */
@@ -44,10 +47,10 @@ export function newerDirectory(known: Directory, told: Directory): Directory {
   return openedSequence === longer.openedSequence ? longer : { ...longer, openedSequence };
 }
 
-/** The longest log that is remembered of any opening but this one. */
+/** The longest log that is known to be of another opening than this one. An opening without a name may be this very one. */
 function lengthAtOthers(remembered: Directory, openingId: number): number {
-  const isSame = openingId !== 0 && openingId === remembered.openingId;
-  return isSame ? remembered.openedSequence : remembered.logSequence;
+  const isOther = openingId !== 0 && remembered.openingId !== 0 && openingId !== remembered.openingId;
+  return isOther ? remembered.logSequence : remembered.openedSequence;
 }
 
 /** For what a member of an older version tells of others, or is told: a length without its opening misleads. */
