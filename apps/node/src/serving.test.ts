@@ -84,6 +84,18 @@ describe('a member that comes back while another one is to be stopped next', () 
     expect(told).toEqual([true]);
   });
 
+  it('waits for a peer that missed the first probe and answers now', async () => {
+    const answering = [3];
+    const { serving, timers, told } = start({ members, answering });
+    await timers.advanceAsync(10);
+    answering.push(2);
+    await timers.advanceAsync(200);
+    serving.reachedBy(3);
+    expect(told).toEqual([]);
+    serving.reachedBy(2);
+    expect(told).toEqual([true]);
+  });
+
   it('waits a while only for a peer that answers and never asks, and for a quorum always', async () => {
     const { serving, timers, told } = start({ members });
     await timers.advanceAsync(2 * reachedByPeersMs);

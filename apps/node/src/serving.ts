@@ -130,8 +130,10 @@ export class Serving {
   }
 
   #heard(member: number): void {
-    if (this.#state !== 'starting' || !this.#answering.has(member) || !this.#asking.has(member)) return;
-    this.#awaited.delete(member);
+    if (this.#state !== 'starting') return;
+    // A peer that was too slow for the first probe is there after all, so it is awaited again.
+    if (this.#answering.has(member) && this.#asking.has(member)) this.#awaited.delete(member);
+    else this.#awaited.add(member);
     this.#look();
   }
 
