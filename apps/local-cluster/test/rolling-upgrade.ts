@@ -1,0 +1,138 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { expect } from '@jest/globals';
+import type { KvClient, KvClientOptions } from '@kv/client';
+
+import { createLocalNode, type LocalNode } from '../src/index.js';
+import { eventually } from './eventually.js';
+import { inFlight, range } from './in-flight.js';
+import type { Released } from './released.js';
+import type { Stage } from './stage.js';
+import { scannedKeys } from './use-everything.js';
+
+/** Three running nodes of a release. */
+export interface ReleasedCluster {
+  readonly nodes: readonly LocalNode[];
+  /** Of every node, before and after the upgrade. */
+  readonly flags: readonly string[];
+  /** Of every client. */
+  readonly credentials: KvClientOptions;
+  readonly releasedClient: KvClient;
+  readonly todaysClient: KvClient;
+}
+
+export const orderedPrefix = 'ordered/';
+export const ordered = range(50).map((index) => `${orderedPrefix}${String(index).padStart(2, '0')}`);
+
+export function withClients(
+  stage: Stage,
+  released: Released,
+  cluster: Pick<ReleasedCluster, 'nodes' | 'flags' | 'credentials'>,
+): ReleasedCluster {
+  const { nodes, credentials } = cluster;
+  for (const node of nodes) stage.atEnd(() => node.kill());
+  const endpoints = nodes.map(({ address }) => address);
+  const releasedClient = new released.client.KvClient(endpoints, { timeoutMs: 20_000, ...credentials });
+  stage.atEnd(() => releasedClient.close());
+  return { ...cluster, releasedClient, todaysClient: stage.client(endpoints, credentials) };
+}
+
+/**
+ * Upgrades as OPERATING.md says, without any further pause, and adds a fourth node. Meanwhile clients of both releases write and
+ * read: no operation may fail, no write be lost, and no member be rebuilt.
+ *
+ * @param afterEach called when a node serves with today's code
+ */
+export async function upgradeUnderLoad(
+  stage: Stage,
+  cluster: ReleasedCluster,
+  afterEach?: (node: LocalNode, upgraded: number) => Promise<void>,
+): Promise<void> {
+  const { nodes, flags, credentials, releasedClient, todaysClient } = cluster;
+  const clients = [releasedClient, todaysClient];
+  await inFlight(10, ordered, (key) => todaysClient.put(key, key));
+  for (const node of nodes) await untilWhole(stage.client([node.address], credentials), node);
+  const incarnations = await incarnationsOf(nodes);
+
+  const load = { isOver: false, acknowledged: new Map<string, string>() };
+  const upgrade = async (): Promise<void> => {
+    for (const [index, before] of nodes.entries()) {
+      await before.stop();
+      const after = createLocalNode({ ...before, arguments: flags });
+      stage.atEnd(() => after.kill());
+      after.start();
+      await untilServing(todaysClient, after);
+      for (const client of clients) expect(await scannedKeys(client, orderedPrefix)).toEqual(ordered);
+      await afterEach?.(after, index + 1);
+    }
+    const otherFlags = flags.filter((flag) => !flag.startsWith('--peers'));
+    (await stage.node('node4', '--join', nodes[0]!.address, ...otherFlags)).start();
+    await eventually('node4 owns partitions', async () =>
+      (await releasedClient.describe()).partitions.some((owners) => owners.includes(4)),
+    );
+  };
+  const writers = clients.flatMap((client, index) =>
+    range(4).map((writer) => writeAndRead(client, `${index}/${writer}`, load)),
+  );
+  await Promise.all([upgrade(), ...writers].map((work) => work.finally(() => (load.isOver = true))));
+
+  expect(await incarnationsOf(nodes)).toEqual(incarnations);
+  const keys = [...load.acknowledged.keys()];
+  expect(keys.length).toBeGreaterThan(100);
+  // The last session's life, and the drift that clocks may have.
+  await sleep(1_500);
+  for (const client of clients) {
+    expect(await client.getMany(keys)).toEqual([...load.acknowledged.values()]);
+    expect(await scannedKeys(client, 'session/')).toEqual([]);
+  }
+}
+
+/** Asks for the node's status, since the health check of `waitUntilServing` speaks no TLS. */
+export function untilServing(client: KvClient, { id, address }: LocalNode): Promise<void> {
+  return eventually(`${id} serves`, () =>
+    client.status(address).then(
+      ({ serving }) => serving,
+      () => false,
+    ),
+  );
+}
+
+/**
+ * Nodes of the first release serve before they reach every peer, and under load may take each other for an old copy and rebuild
+ * it. An upgrade must not begin in either state.
+ */
+function untilWhole(own: KvClient, { id, address }: LocalNode): Promise<void> {
+  return eventually(`${id} reaches all owners and is not being rebuilt`, async () => {
+    await own.get(id, { consistency: 'all' });
+    return (await own.status(address)).damagedPartitions.length === 0;
+  });
+}
+
+/** A member's incarnation grows when its peers take its directory for a lost one. */
+function incarnationsOf(nodes: readonly LocalNode[]): Promise<unknown[]> {
+  return Promise.all(nodes.map(async (node) => (await jsonFileOf(node, 'members.json'))['admitted']));
+}
+
+export async function jsonFileOf(
+  { dataDirectory }: LocalNode,
+  name: string,
+): Promise<Record<string, unknown>> {
+  return JSON.parse(await readFile(join(dataDirectory, name), 'utf8')) as Record<string, unknown>;
+}
+
+async function writeAndRead(
+  client: KvClient,
+  prefix: string,
+  load: { readonly isOver: boolean; readonly acknowledged: Map<string, string> },
+): Promise<void> {
+  for (let round = 0; !load.isOver; round += 1) {
+    const key = `${prefix}/${round % 50}`;
+    await client.put(key, String(round));
+    load.acknowledged.set(key, String(round));
+    expect(await client.get(key)).toBe(String(round));
+    // What expires meanwhile is left in its old and its new form.
+    if (round % 20 === 0) await client.put(`session/${key}`, 's'.repeat(1_000), { ttlMs: 500 });
+  }
+}
