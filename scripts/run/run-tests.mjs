@@ -33,8 +33,8 @@ function turboTest(filter) {
   return runChild('turbo', ['run', 'test', filter, ...flags]);
 }
 
-function report({ passed, failed, skipped, complaints }) {
-  const skips = skipped > 0 ? [`${skipped} skipped`] : [];
-  process.stdout.write([...skips, ...complaints, `${passed} passed, ${failed} failed`, ''].join('\n'));
+function report({ passed, failed, skipped, skips, complaints }) {
+  const notRun = skipped > 0 ? [`${skipped} skipped`, ...skips.map((title) => `  ${title}`)] : [];
+  process.stdout.write([...notRun, ...complaints, `${passed} passed, ${failed} failed`, ''].join('\n'));
   return failed === 0;
 }

@@ -8,7 +8,7 @@ export const resultFileOf = (folder) => join(folder, '.jest-result.json');
  * called process.exit) and counts as one failure; so does a suite that could not even be loaded.
  */
 export function sumResults(packages) {
-  const total = { passed: 0, failed: 0, skipped: 0, complaints: [] };
+  const total = { passed: 0, failed: 0, skipped: 0, skips: [], complaints: [] };
   for (const { folder, manifest } of packages) {
     const result = readResult(resultFileOf(folder));
     if (result === undefined) {
@@ -20,9 +20,21 @@ export function sumResults(packages) {
     total.passed += result.numPassedTests;
     total.failed += failed;
     total.skipped += result.numPendingTests + result.numTodoTests;
+    total.skips.push(...skipsOf(result));
     if (failed > 0) total.complaints.push(`${failed} failed in ${manifest.name}`);
   }
   return total;
+}
+
+/** The titles of skipped tests. A title that says `(needs ...)` stands for all the tests below it. */
+function skipsOf({ testResults = [] }) {
+  const titles = testResults
+    .flatMap(({ assertionResults }) => assertionResults)
+    .filter(({ status }) => status === 'pending' || status === 'todo')
+    .map(
+      ({ ancestorTitles, fullName }) => ancestorTitles.find((title) => title.includes('(needs ')) ?? fullName,
+    );
+  return [...new Set(titles)];
 }
 
 function readResult(file) {

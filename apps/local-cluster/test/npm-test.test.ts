@@ -45,6 +45,23 @@ describe('npm test', () => {
     expect(await summaryOf({ first: allPassed, second })).toMatchObject({ passed: 6, failed: 2, skipped: 2 });
   });
 
+  it('names what was skipped, and a group that needs something once', async () => {
+    const skipped = (...titles: string[]) => ({
+      status: 'pending',
+      ancestorTitles: titles.slice(0, -1),
+      fullName: titles.join(' '),
+    });
+    const group = 'upgrades (needs the git history)';
+    const assertionResults = [
+      skipped(group, 'a'),
+      skipped(group, 'b'),
+      skipped('a lock', 'holds'),
+      { status: 'passed' },
+    ];
+    const only = { ...allPassed, numPendingTests: 3, testResults: [{ assertionResults }] };
+    expect(await summaryOf({ only })).toMatchObject({ failed: 0, skips: [group, 'a lock holds'] });
+  });
+
   it('counts a package that reports nothing, or half a report, as failed, and names it', async () => {
     const summary = await summaryOf({ good: allPassed, missing: undefined, cut: '{"numPassedTests":3,' });
     expect(summary).toMatchObject({ passed: 3, failed: 2 });

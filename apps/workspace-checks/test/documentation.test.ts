@@ -1,15 +1,12 @@
-import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { describe, expect, it } from '@jest/globals';
 
-const workspace = join(import.meta.dirname, '../../..');
+import { projectFiles, workspace } from './project-files.js';
+
 const read = (file: string): string => readFileSync(join(workspace, file), 'utf8');
-const files = execFileSync('git', ['ls-files'], { cwd: workspace, encoding: 'utf8' })
-  .split('\n')
-  .filter((file) => file !== '' && existsSync(join(workspace, file)));
-const documents = files.filter((file) => file.endsWith('.md'));
+const documents = projectFiles().filter((file) => file.endsWith('.md'));
 
 describe('documentation', () => {
   it.each(documents)('%s: every link inside the project leads somewhere', (document) => {

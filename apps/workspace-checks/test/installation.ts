@@ -6,8 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
+import { projectFiles, workspace } from './project-files.js';
+
 const execute = promisify(execFile);
-const workspace = join(import.meta.dirname, '../../..');
 
 export interface Installation {
   /** The application's folder. */
@@ -41,11 +42,7 @@ export async function installFromClone(): Promise<Installation> {
 /** The files as they are now, also those that are not committed yet. */
 async function copyAsRepository(clone: string): Promise<void> {
   const git = async (...words: string[]): Promise<string> => (await execute('git', words)).stdout;
-  const files = await git('-C', workspace, 'ls-files', '-z', '--cached', '--others', '--exclude-standard');
-  const deleted = new Set((await git('-C', workspace, 'ls-files', '-z', '--deleted')).split('\0'));
-  for (const file of new Set(files.split('\0'))) {
-    if (!deleted.has(file)) await cp(join(workspace, file), join(clone, file));
-  }
+  for (const file of projectFiles()) await cp(join(workspace, file), join(clone, file));
   await git('init', '--quiet', '--initial-branch=main', clone);
   await git('-C', clone, 'add', '--all');
   const author = ['-c', 'user.name=test', '-c', 'user.email=test@localhost'];
