@@ -32,7 +32,7 @@ function start({ readyInMs = 0, members = [1], answering = [2, 3] }) {
         })),
     },
     hlc: { readyInMs: () => Math.max(0, readyAtMs - clock.monotonicMs()) },
-    fence: { sample: () => undefined },
+    fence: { sample: () => undefined, verdict: () => 'ok' },
     membership: { isAdmitted: () => true },
     ...{ clock, timers, logger: createRecordingLogger() },
   } as unknown as ServingPorts);

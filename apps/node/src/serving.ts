@@ -46,6 +46,8 @@ export class Serving {
   readonly #awaited: Set<number>;
   #cancelWait: (() => void) | undefined;
   #hasWaited = false;
+  /** The health service says SERVING. */
+  #isAnnounced = false;
   #settle: { resolve(): void; reject(error: unknown): void } | undefined;
   readonly #reached: Promise<void>;
 
@@ -154,9 +156,16 @@ export class Serving {
     }
     this.#cancelWait?.();
     this.#state = 'serving';
-    this.#tell(true);
+    this.#announce();
     this.#ports.logger.info({}, 'serving');
     this.#settle?.resolve();
+  }
+
+  /** A rolling restart must not go on beside a member whose clock is wrong, because that member refuses writes. */
+  #announce(): void {
+    if (this.#state !== 'serving' || this.#isAnnounced || this.#ports.fence.verdict() !== 'ok') return;
+    this.#isAnnounced = true;
+    this.#tell(true);
   }
 
   /** One timer, however many answers come meanwhile; a wait of days is looked at in between. */
@@ -168,6 +177,7 @@ export class Serving {
 
   #sampleClock(): void {
     this.#ports.fence.sample();
+    this.#announce();
     this.#cancelTimer = this.#ports.timers.after(this.#clockSampleIntervalMs, () => this.#sampleClock());
   }
 }
