@@ -1,9 +1,8 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import type { KvClient } from '@kv/client';
 
 import type { LocalCluster } from '../src/index.js';
+import { eventually } from './eventually.js';
 import { inFlight, range } from './in-flight.js';
 import { createStage } from './stage.js';
 import { startAgain } from './start-again.js';
@@ -31,11 +30,12 @@ describe('log recovery', () => {
         );
       }
     });
-    await sleep(1_500);
+    await eventually('every writer is under way', () =>
+      writers.every(({ acknowledged }) => acknowledged >= 20),
+    );
     await Promise.all(cluster.nodes.map((node) => node.kill()));
     killed = true;
     await Promise.all(writing);
-    expect(Math.min(...writers.map(({ acknowledged }) => acknowledged))).toBeGreaterThan(0);
 
     await startAgain(cluster.nodes, clients);
     for (const client of clients) {

@@ -34,6 +34,8 @@ describe('five nodes, three replicas of each key', () => {
     const clients = nodes.map(({ address }) => stage.client([address]));
     for (const [writer, client] of clients.entries()) {
       await inFlight(8, keys, (key) => client.put(key, `by ${writer}`));
+      // A read at level one is sure to see a write only if that was at level all.
+      await client.put(keys[0]!, `by ${writer}`, { consistency: 'all' });
       for (const reader of clients) {
         const values = await inFlight(8, keys, (key) => reader.get(key));
         expect(values).toEqual(keys.map(() => `by ${writer}`));

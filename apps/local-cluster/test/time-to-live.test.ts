@@ -20,8 +20,9 @@ beforeAll(async () => {
 describe('TTL', () => {
   it('a value is there at first, then expires on every node and is no previous value', async () => {
     const [first, second, third] = clients as [KvClient, KvClient, KvClient];
-    await first.put('session', 'short', { ttlMs: 2_000 });
-    expect(await second.get('session')).toBe('short');
+    await first.put('session', 'long', { ttlMs: 3_600_000 });
+    expect(await second.get('session')).toBe('long');
+    await first.put('session', 'short', { ttlMs: 500 });
     await eventually('the value expires', async () => (await third.get('session')) === undefined);
     // Once seen expired it stays so, whatever the other clocks say.
     for (const client of clients) expect(await client.get('session')).toBeUndefined();
