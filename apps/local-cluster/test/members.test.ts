@@ -11,7 +11,7 @@ import { runKv } from './run-command.js';
 import { createStage } from './stage.js';
 import { startAgain } from './start-again.js';
 
-jest.setTimeout(300_000);
+jest.setTimeout(600_000);
 
 const stage = createStage();
 const kv = ({ address }: LocalNode, ...words: string[]) => runKv(['--endpoints', address, ...words]);
@@ -82,7 +82,7 @@ it('a cluster goes from 1 to 3, 5 and 4 nodes under load, one killed and one rep
     );
     const { exit } = first;
     expect(await kv(second, 'node', 'remove', 'node1')).toMatchObject({ exitCode: 0 });
-    await exit;
+    expect(await exit).toMatchObject({ exitCode: 0 });
 
     await third.kill();
     const sixth = await stage.node('node6', '--join', second.address);

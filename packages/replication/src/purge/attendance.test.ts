@@ -1,0 +1,25 @@
+import { expect, it } from '@jest/globals';
+import { createManualClock, createManualTimers } from '@kv/testing';
+
+import { Attendance } from './attendance.js';
+
+it('says of each member why purging waits for it, and since when', () => {
+  const clock = createManualClock();
+  const timers = createManualTimers(clock);
+  const membership = {
+    isLeftOut: (member: number) => member === 3,
+    knowsRules: (member: number) => member !== 4,
+  };
+  const attendance = new Attendance({ peers: [2, 3, 4, 5, 6], awayAfterMs: 1_000 }, { clock, membership });
+  timers.advance(2_000);
+  for (const member of [4, 5, 6]) attendance.answered(member);
+  for (const member of [5, 6]) attendance.reported(member, false);
+  timers.advance(500);
+  attendance.reported(6, true);
+  expect(attendance.blockers()).toEqual([
+    { member: 2, reason: 'away', durationMs: 2_500 },
+    { member: 3, reason: 'left-out', durationMs: 2_500 },
+    { member: 4, reason: 'older-release', durationMs: 2_500 },
+    { member: 5, reason: 'no-report', durationMs: 500 },
+  ]);
+});
