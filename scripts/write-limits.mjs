@@ -27,6 +27,8 @@ const shown = {
     ttlMsMax: '',
     atomicBatchBytesMax: '',
     memoryShareDefault: '`memoryBytesMax`',
+    memoryReserveShare: '',
+    memoryReserveBytesMin: '',
     durabilityIntervalMsDefault: '`durabilityIntervalMs`',
     snapshotIntervalMsDefault: '`snapshotIntervalMs`',
   },

@@ -187,6 +187,7 @@ async function openStorage(
         durabilityIntervalMs: options.durabilityIntervalMs,
         snapshotIntervalMs: options.snapshotIntervalMs,
         memoryBytesMax: options.memoryBytesMax,
+        reserves: {},
         damage: 'rebuild',
       },
       { fileSystem, clock, timers, bootId, logger, onFatal },

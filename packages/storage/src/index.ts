@@ -32,7 +32,7 @@ export type {
   StorageEngine,
   StoredRecord,
 } from './engine/engine.js';
-export { type DamageMode, type Durability, type EngineOptions } from './options.js';
+export { type DamageMode, type Durability, type EngineOptions, type Reserves } from './options.js';
 export { digestBuckets } from './memory/digests.js';
 export { hashesOfPartition, type HashRange } from './memory/hash-range.js';
 export type { Purging, RoundDigests } from './purge/purging.js';

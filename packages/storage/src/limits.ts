@@ -108,6 +108,12 @@ export const stagedBytesMax = mebibyte;
 /** Share of the available memory that records may take: the rest is for the runtime, copies under way, and others. */
 export const memoryShareDefault = 0.6;
 
+/** Above its memory limit a replica takes records that another replica has stored, up to this share of the limit, … */
+export const memoryReserveShare = 0.25;
+
+/** … or this much if that is more: replicas that fill up together differ by all writes in flight, however small the limit. */
+export const memoryReserveBytesMin = 64 * mebibyte;
+
 /** Partitions of an embedded store: damage costs one of so many parts. */
 export const storePartitions = 64;
 

@@ -3,6 +3,8 @@ import { KvError } from '@kv/errors';
 import {
   durabilityIntervalMsDefault,
   durabilityIntervalMsMax,
+  memoryReserveBytesMin,
+  memoryReserveShare,
   partitionsDefault,
   partitionsMax,
   snapshotIntervalMsDefault,
@@ -36,11 +38,10 @@ export interface EngineOptions {
   readonly durabilityIntervalMs?: number | undefined;
   /** Between checkpoints, 0 = none by time; at most a day. Default 300,000. */
   readonly snapshotIntervalMs?: number | undefined;
-  /**
-   * Puts are refused above it, in bytes. Default the smaller of 60 % of the machine's or container's memory and half of
-   * V8's heap limit (`--max-old-space-size`), where small records live.
-   */
+  /** Puts are refused above it, in bytes. Default 60 % of the machine's or container's memory. */
   readonly memoryBytesMax?: number | undefined;
+  /** Room that a replica keeps for repairs once it is full. Default: none. `{}` gives the default sizes. */
+  readonly reserves?: Reserves | undefined;
   /**
    * Keep tombstones and expired records, as replication needs: a replica that forgot a delete would bring the key
    * back. Default true. False only where this engine is the only copy and versions only grow.
@@ -50,8 +51,15 @@ export interface EngineOptions {
   readonly damage?: DamageMode | undefined;
 }
 
-export type ResolvedEngineOptions = {
-  readonly [Name in keyof EngineOptions]-?: NonNullable<EngineOptions[Name]>;
+export interface Reserves {
+  /** On top of `memoryBytesMax`. Default a quarter of that limit, and at least 64 MiB. */
+  readonly memoryBytes?: number | undefined;
+}
+
+type Resolved<Options> = { readonly [Name in keyof Options]-?: NonNullable<Options[Name]> };
+
+export type ResolvedEngineOptions = Resolved<Omit<EngineOptions, 'reserves'>> & {
+  readonly reserves: Resolved<Reserves>;
 };
 
 /**
@@ -68,6 +76,10 @@ export function resolveEngineOptions(
     max: partitionsMax,
   });
   if ((partitions & (partitions - 1)) !== 0) refuse('partitions', `${partitions} is no power of two`);
+  const memoryBytesMax = integer('memoryBytesMax', options.memoryBytesMax ?? defaults.memoryBytesMax(), {
+    min: 1,
+    max: Number.MAX_SAFE_INTEGER,
+  });
   return {
     directory: directoryOption(options.directory),
     partitions,
@@ -82,13 +94,19 @@ export function resolveEngineOptions(
       options.snapshotIntervalMs ?? snapshotIntervalMsDefault,
       { min: 0, max: snapshotIntervalMsMax },
     ),
-    memoryBytesMax: integer('memoryBytesMax', options.memoryBytesMax ?? defaults.memoryBytesMax(), {
-      min: 1,
-      max: Number.MAX_SAFE_INTEGER,
-    }),
+    memoryBytesMax,
+    reserves: reservesOption(options.reserves, memoryBytesMax),
     retainTombstones: boolean('retainTombstones', options.retainTombstones ?? true),
     damage: damageOption(options.damage ?? 'refuse'),
   };
+}
+
+function reservesOption(reserves: Reserves | undefined, memoryBytesMax: number): Resolved<Reserves> {
+  if (reserves === undefined) return { memoryBytes: 0 };
+  const { memoryBytes = Math.max(Math.ceil(memoryBytesMax * memoryReserveShare), memoryReserveBytesMin) } =
+    reserves;
+  const range = { min: 0, max: Number.MAX_SAFE_INTEGER };
+  return { memoryBytes: integer('reserves.memoryBytes', memoryBytes, range) };
 }
 
 function directoryOption(directory: unknown): string {

@@ -50,8 +50,11 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
 
   kv_keys: ['Keys held, without tombstones.', (f) => f.status.keys],
   kv_tombstones: ['Deleted and expired records that wait to be purged.', (f) => f.status.tombstones],
-  kv_memory_bytes: ['Records in memory.', (f) => f.engine.memoryBytes],
-  kv_memory_limit_bytes: ['Above it puts are refused.', (f) => f.engine.memoryBytesMax],
+  kv_memory_bytes: ['Memory that counts against the limit.', (f) => f.engine.memoryUsedBytes],
+  kv_memory_limit_bytes: ['At this limit puts are refused.', (f) => f.engine.memoryBytesMax],
+  kv_memory_reserve_bytes: ['Repairs may exceed the limit by this.', (f) => f.engine.memoryReserveBytes],
+  kv_disk_full: ['1 while puts are refused because the disk is full.', (f) => Number(f.engine.diskFull)],
+  kv_repair_refused_records_total: ['Repairs that no reserve had room for.', (f) => f.engine.refusedRepairs],
   kv_log_bytes: ['Log that no checkpoint covers.', (f) => f.engine.logBytes],
   kv_log_records_total: ['Records appended to the log.', (f) => f.engine.appended],
   kv_log_batches_total: ['Writes to the log.', (f) => f.engine.batches],

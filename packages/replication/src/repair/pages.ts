@@ -53,7 +53,7 @@ export function takeIn(background: Background, records: readonly RecordView[], e
   const { engine, observer } = background;
   if (records.length === 0) return true;
   if (!isCurrent(evidence, knowledgeOf(background))) return false;
-  const results = engine.apply(records, { tellsPrevious: false });
+  const results = engine.apply(records, { isRepair: true, tellsPrevious: false });
   let isAllTaken = true;
   for (const [index, record] of records.entries()) {
     const kind = results.kindAt(index);

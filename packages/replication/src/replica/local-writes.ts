@@ -49,7 +49,7 @@ export class LocalWrites {
     const { records } = batch;
     const { gate, isRepair, wantPrevious, expected } = arrival;
     const tellsPrevious = expected !== undefined || hasBits(wantPrevious);
-    const results = this.#ports.engine.apply(records, { gate, tellsPrevious, expected });
+    const results = this.#ports.engine.apply(records, { gate, isRepair, tellsPrevious, expected });
     this.#observe(records, results, isRepair);
     const isDurable = await this.#isDurable(results);
     // Judged after the wait: what is said now is said as the incarnation that the facts name.

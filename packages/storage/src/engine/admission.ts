@@ -1,4 +1,4 @@
-import type { RefusalCode } from './engine.js';
+import type { ApplyOptions, EngineStats, RefusalCode } from './engine.js';
 import { expiryForRoomMsMin } from '../limits.js';
 import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import type { Cleaner } from '../memory/cleaner.js';
@@ -17,17 +17,47 @@ export interface AdmissionParts {
   readonly log: WriteAheadLog;
   readonly clock: Clock;
   readonly memoryBytesMax: number;
+  readonly memoryReserveBytes: number;
 }
 
-/** Decides whether records may be taken in, before any of them is. */
+export interface Needs {
+  /** Of the records that would be appended. */
+  readonly bytes: number;
+  /** By how much live records grow, which is less where records are replaced. */
+  readonly growth: number;
+}
+
+/**
+ * Decides whether records may be taken in, before any of them is.
+ *
+ * A put that adds to the live records is taken while `usedBytes` is below the limit. The last one may end in the reserve, so
+ * a replica that refuses puts always shows a full memory, however large the values are. Repairs may use the whole reserve.
+ */
 export class Admission {
   readonly #parts: AdmissionParts;
   #credit = 0;
   /** On the monotonic clock. */
   #expiryNotBeforeMs = -Infinity;
+  #usedBytesLowest = Infinity;
 
   constructor(parts: AdmissionParts) {
     this.#parts = parts;
+    this.#reserveEndBytes();
+  }
+
+  /** What lives takes up to 1.4 times its bytes; the index, and what is kept for snapshots, come on top. */
+  get usedBytes(): number {
+    const { memory, snapshots, memoryBytesMax } = this.#parts;
+    const other = memory.bytes - memory.space.usedBytes + snapshots.bytes;
+    const bytes = Math.ceil(memory.liveBytes * usedPerLiveBytesMax) + other;
+    // A limit beyond what the segments can hold is reached when they run out.
+    return memory.space.segmentsLeft < segmentsLeftForPutsMin ? Math.max(bytes, memoryBytesMax) : bytes;
+  }
+
+  stats(): Pick<EngineStats, 'memoryUsedBytes' | 'memoryBytesMax' | 'memoryReserveBytes' | 'diskFull'> {
+    const { memoryBytesMax, memoryReserveBytes } = this.#parts;
+    const diskFull = this.stateRefusal() === 'disk-full';
+    return { memoryUsedBytes: this.usedBytes, memoryBytesMax, memoryReserveBytes, diskFull };
   }
 
   /** What the state of the log refuses. */
@@ -50,14 +80,18 @@ export class Admission {
     return this.#credit >= 0 || this.#renewCredit(bytes);
   }
 
-  /**
-   * Whether so many more bytes of records fit. May clean first.
-   *
-   * @param growth by how much live records grow, which is less where records are replaced
-   */
-  fits(bytes: number, growth: number): boolean {
-    if (this.isRoomyFor(bytes)) return true;
-    return this.#parts.memory.space.segmentsLeft >= segmentsLeftMin && this.#makeRoom(growth, bytes);
+  /** Whether the records fit. May clean first. */
+  fits(needs: Needs, { isRepair = false }: ApplyOptions = {}): boolean {
+    if (this.isRoomyFor(needs.bytes)) return true;
+    if (this.#parts.memory.space.segmentsLeft < segmentsLeftMin) return false;
+    const endBytes = this.#reserveEndBytes();
+    const limitBytes = isRepair ? endBytes : this.#parts.memoryBytesMax;
+    const mayGrow = (): boolean => {
+      const { usedBytes } = this;
+      return usedBytes < limitBytes && usedBytes + needs.growth * usedPerLiveBytesMax <= endBytes;
+    };
+    if (needs.growth > 0 && !mayGrow() && !(this.#dropExpired() && mayGrow())) return false;
+    return this.#cleanDownTo(endBytes - needs.bytes);
   }
 
   /** What may be appended before it is looked again how much there is. */
@@ -65,21 +99,26 @@ export class Admission {
     const { memory, snapshots, memoryBytesMax } = this.#parts;
     const taken = memory.bytes * usedPerLiveBytesMax + snapshots.bytes + indexGrowthBytes;
     this.#credit = 0;
-    if (memory.space.segmentsLeft < segmentsLeftMin || taken + bytes > memoryBytesMax) return false;
+    if (memory.space.segmentsLeft < segmentsLeftForPutsMin || taken + bytes > memoryBytesMax) return false;
     this.#credit = Math.min(creditBytes, (memoryBytesMax - taken - bytes) / 2);
+    this.#usedBytesLowest = 0;
     return true;
   }
 
-  /** What lives takes up to 1.4 times its bytes; what waits for the log, or for cleaning, comes on top. */
-  #makeRoom(growth: number, bytes: number): boolean {
-    const { memory, snapshots, memoryBytesMax, clock } = this.#parts;
-    const other = (): number => memory.bytes - memory.space.usedBytes + snapshots.bytes;
-    const lives = (): boolean =>
-      (memory.liveBytes + growth) * usedPerLiveBytesMax + other() <= memoryBytesMax;
-    if (growth > 0 && !lives() && !(this.#dropExpired() && lives())) return false;
-    const limits = { durableUpTo: this.#parts.log.written, nowMs: clock.nowMs(), eager: true };
-    while (memory.bytes + snapshots.bytes + bytes > memoryBytesMax) {
-      if (!this.#parts.cleaner.clean(limits)) return false;
+  /** A replica that was opened above its limit, which may have been lowered, has its reserve on top of what it holds. */
+  #reserveEndBytes(): number {
+    const { memoryBytesMax, memoryReserveBytes } = this.#parts;
+    if (memoryReserveBytes === 0) return memoryBytesMax;
+    this.#usedBytesLowest = Math.min(this.#usedBytesLowest, this.usedBytes);
+    return Math.max(memoryBytesMax, this.#usedBytesLowest) + memoryReserveBytes;
+  }
+
+  /** Superseded records take memory until the log has written them and cleaning has come by. */
+  #cleanDownTo(bytesMax: number): boolean {
+    const { memory, snapshots, cleaner, log, clock } = this.#parts;
+    const limits = { durableUpTo: log.written, nowMs: clock.nowMs(), eager: true };
+    while (memory.bytes + snapshots.bytes > bytesMax) {
+      if (!cleaner.clean(limits)) return false;
     }
     return true;
   }
@@ -100,6 +139,9 @@ const usedPerLiveBytesMax = 1.4;
 
 /** Cleaning needs some, and so does a batch that was let in. */
 const segmentsLeftMin = 16;
+
+/** The rest is for repairs. */
+const segmentsLeftForPutsMin = 256;
 
 /** Between two looks at how much there is. */
 const creditBytes = 256 * 1024;

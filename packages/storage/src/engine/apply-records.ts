@@ -1,8 +1,8 @@
 import { KvError } from '@kv/errors';
 
-import type { Admission } from './admission.js';
+import type { Admission, Needs } from './admission.js';
 import { ResultColumns } from './apply-results.js';
-import type { ApplyOptions, ApplyResults, RecordGate, RefusalCode } from './engine.js';
+import type { ApplyOptions, ApplyResults, RefusalCode } from './engine.js';
 import { FactsCursor } from './facts-cursor.js';
 import { atomicBatchBytesMax, stagedBytesMax } from '../limits.js';
 import { lengthAt } from '../memory/record-words.js';
@@ -27,9 +27,14 @@ export interface ApplyParts {
 export class RecordApplier {
   readonly #parts: ApplyParts;
   readonly #facts = new FactsCursor();
+  #refusedRepairs = 0;
 
   constructor(parts: ApplyParts) {
     this.#parts = parts;
+  }
+
+  get refusedRepairs(): number {
+    return this.#refusedRepairs;
   }
 
   apply(input: Uint8Array | readonly RecordView[], options: ApplyOptions = noOptions): ApplyResults {
@@ -40,7 +45,7 @@ export class RecordApplier {
     const groups = gate === undefined ? groupsOf(records) : records.map((record) => [record]);
     for (const group of groups) refuseTooLong(bytesOf(group));
     const results = new ResultColumns(records.length, options);
-    for (const group of groups) this.#applyGroup(group, gate, results);
+    for (const group of groups) this.#applyGroup(group, options, results);
     return results;
   }
 
@@ -64,8 +69,11 @@ export class RecordApplier {
     return results;
   }
 
-  #applyGroup(group: readonly RecordView[], gate: RecordGate | undefined, results: ResultColumns): void {
-    const refusal = this.#refusalOf(group);
+  #applyGroup(group: readonly RecordView[], options: ApplyOptions, results: ResultColumns): void {
+    const { gate, isRepair = false } = options;
+    const refusal = this.#refusalOf(group, options);
+    if (isRepair && (refusal === 'memory-full' || refusal === 'disk-full'))
+      this.#refusedRepairs += group.length;
     for (const record of group) {
       if (refusal !== undefined) {
         results.refuse(refusal);
@@ -98,7 +106,7 @@ export class RecordApplier {
   }
 
   /** Decides for a whole atomic batch before any of it is applied. */
-  #refusalOf(group: readonly RecordView[]): RefusalCode | undefined {
+  #refusalOf(group: readonly RecordView[], options: ApplyOptions): RefusalCode | undefined {
     const { memory, admission, refused } = this.#parts;
     const state = admission.stateRefusal();
     if (state === 'closed' || state === 'internal') return state;
@@ -109,12 +117,12 @@ export class RecordApplier {
     // Deletes must get through: they are how memory is freed.
     if (group.every(({ tombstone }) => tombstone)) return undefined;
     if (admission.isRoomyFor(bytesOf(group))) return undefined;
-    const { bytes, growth } = this.#needsOf(group);
-    return bytes === 0 || admission.fits(bytes, growth) ? undefined : 'memory-full';
+    const needs = this.#needsOf(group);
+    return needs.bytes === 0 || admission.fits(needs, options) ? undefined : 'memory-full';
   }
 
   /** What is here already, or older than what is, needs no room. */
-  #needsOf(group: readonly RecordView[]): { readonly bytes: number; readonly growth: number } {
+  #needsOf(group: readonly RecordView[]): Needs {
     const { memory } = this.#parts;
     let bytes = 0;
     let growth = 0;

@@ -29,6 +29,8 @@ export type ApplyResult =
 /** What is asked of one `apply`. */
 export interface ApplyOptions {
   readonly gate?: RecordGate | undefined;
+  /** Another replica has stored these records: they may use the reserves. Default false. */
+  readonly isRepair?: boolean | undefined;
   /**
    * Whether the results tell what was replaced. Default true. Telling keeps memory, for as long as views of it may be held,
    * that would else be used again.
@@ -241,8 +243,16 @@ export interface EngineStats {
   readonly suspectPartitions: number;
   /** Records in memory with their bookkeeping, and superseded ones that still wait for the log. */
   readonly memoryBytes: number;
-  /** Above it puts are refused. */
+  /** What counts against `memoryBytesMax`: 1.4 times the live records, for what they take between cleanings, and the index. */
+  readonly memoryUsedBytes: number;
+  /** Puts are refused once `memoryUsedBytes` has reached it. Without a reserve, so is a put that would exceed it. */
   readonly memoryBytesMax: number;
+  /** Repairs may exceed the limit by so much. */
+  readonly memoryReserveBytes: number;
+  /** Records of repairs that this run refused because a reserve was used up too. */
+  readonly refusedRepairs: number;
+  /** Puts are refused for want of room on the disk. */
+  readonly diskFull: boolean;
   /** Bytes in log files that no checkpoint covers. */
   readonly logBytes: number;
   /** Size of the current checkpoint; 0 without one. */

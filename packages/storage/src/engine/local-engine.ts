@@ -43,7 +43,7 @@ import { toFileError } from '../system/file-errors.js';
 
 export type LocalEngineOptions = Pick<
   ResolvedEngineOptions,
-  'damage' | 'memoryBytesMax' | 'snapshotIntervalMs'
+  'damage' | 'memoryBytesMax' | 'reserves' | 'snapshotIntervalMs'
 >;
 
 export type LocalEngineFiles = Omit<EngineFiles, 'manifest'>;
@@ -66,7 +66,6 @@ export class LocalEngine implements StorageEngine {
   readonly purging: LocalPurging;
   readonly #files: LocalEngineFiles;
   readonly #log: WriteAheadLog;
-  readonly #memoryBytesMax: number;
   readonly #orders: KeyOrders;
   readonly #rangePages: RangePages;
   readonly #snapshots: Snapshots;
@@ -85,7 +84,6 @@ export class LocalEngine implements StorageEngine {
     this.memory = memory;
     this.#files = files;
     this.#log = log;
-    this.#memoryBytesMax = memoryBytesMax;
     this.#orders = new KeyOrders(memory);
     this.#rangePages = new RangePages({ memory, orders: this.#orders, timers: ports.timers });
     this.#snapshots = new Snapshots(memory);
@@ -105,6 +103,7 @@ export class LocalEngine implements StorageEngine {
     const sweep = new ExpirySweep(memory);
     this.#admission = new Admission({
       ...{ memory, snapshots: this.#snapshots, cleaner, log, memoryBytesMax },
+      memoryReserveBytes: options.reserves.memoryBytes,
       sweep: memory.retainTombstones ? undefined : sweep,
       clock: ports.clock,
     });
@@ -143,7 +142,7 @@ export class LocalEngine implements StorageEngine {
 
   /** Like `isRoomyFor`, after some tidying up, for records by which what lives grows so much. */
   fits(bytes: number, growth: number): boolean {
-    return this.#admission.fits(bytes, growth);
+    return this.#admission.fits({ bytes, growth });
   }
 
   /** Whoever appended to the memory says so. @returns the promise that it is durable */
@@ -331,7 +330,8 @@ export class LocalEngine implements StorageEngine {
       tombstones: memory.tombstones,
       suspectPartitions: this.suspectPartitions.size,
       memoryBytes: memory.bytes + this.#orders.bytes + this.#snapshots.bytes,
-      memoryBytesMax: this.#memoryBytesMax,
+      ...this.#admission.stats(),
+      refusedRepairs: this.#applier.refusedRepairs,
       snapshotBytes: checkpoints.bytes,
       lastSnapshotAtMs: checkpoints.lastAtMs,
       appended: memory.appendedRecords,

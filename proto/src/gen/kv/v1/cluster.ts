@@ -81,6 +81,7 @@ export interface StatusResponse {
   /** Keys held, tombstones not counted. */
   keys: number;
   tombstones: number;
+  /** What counts against the limit: puts are refused once it has reached memory_bytes_max. Repairs may take it higher. */
   memoryBytes: number;
   memoryBytesMax: number;
   logBytes: number;
@@ -89,6 +90,8 @@ export interface StatusResponse {
   serverTime: number;
   /** By how much server_time is ahead of the wall clock: clocks of most members were ahead, and were put right. */
   leadMs: number;
+  /** Puts are refused because the disk is full. */
+  diskFull: boolean;
   purging: Purging | undefined;
 }
 
@@ -594,6 +597,7 @@ class StatusResponseFields implements StatusResponse {
   damagedPartitions: StatusResponse["damagedPartitions"] = [];
   serverTime: StatusResponse["serverTime"] = 0;
   leadMs: StatusResponse["leadMs"] = 0;
+  diskFull: StatusResponse["diskFull"] = false;
   purging: StatusResponse["purging"] = undefined;
 }
 
@@ -643,6 +647,9 @@ export const StatusResponse = {
     }
     if (message.leadMs !== 0) {
       writer.uint32(104).uint64(message.leadMs);
+    }
+    if (message.diskFull !== false) {
+      writer.uint32(160).bool(message.diskFull);
     }
     if (message.purging !== undefined) {
       Purging.encode(message.purging, writer.uint32(322).fork()).ldelim();
@@ -758,6 +765,13 @@ export const StatusResponse = {
 
           message.leadMs = longToNumber(reader.uint64() as Long);
           continue;
+        case 20:
+          if (tag !== 160) {
+            break;
+          }
+
+          message.diskFull = reader.bool();
+          continue;
         case 40:
           if (tag !== 322) {
             break;
@@ -792,6 +806,7 @@ export const StatusResponse = {
     message.damagedPartitions = object.damagedPartitions?.map((e) => e) || [];
     message.serverTime = object.serverTime ?? 0;
     message.leadMs = object.leadMs ?? 0;
+    message.diskFull = object.diskFull ?? false;
     message.purging = (object.purging !== undefined && object.purging !== null)
       ? Purging.fromPartial(object.purging)
       : undefined;
