@@ -75,7 +75,7 @@ export abstract class Batch<Operation extends BatchedOperation<Answer>, Answer, 
   protected abstract isAgreed(operation: Operation, index: number): boolean;
   /** Tells its caller. False: something is in the way. */
   protected abstract finish(operation: Operation, index: number): boolean;
-  /** It goes on by itself; the answers to its first round follow. */
+  /** It goes on by itself; the answers to its first round follow. Without enough owners, `prepare` was not called before. */
   protected abstract goOn(operation: Operation): void;
   protected abstract noAnswer(): All;
   /** All were told without these owners. */
@@ -109,8 +109,8 @@ export abstract class Batch<Operation extends BatchedOperation<Answer>, Answer, 
     if (this.operations.some(isOver)) this.operations = this.operations.filter((each) => !isOver(each));
     const { length } = this.operations;
     if (length === 0) return;
-    if (this.replicaSet.members.length < this.required) {
-      // Nothing is sent: their failure is then a promise that nothing was applied.
+    if (countOwners(this.replicaSet.members, this.replicaSet.joint) < this.required) {
+      // A recovery leaves partitions with too few owners. Nothing is sent, so the failure promises that nothing was applied.
       for (const operation of this.operations) this.goOn(operation);
       return;
     }

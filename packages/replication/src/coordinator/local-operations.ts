@@ -18,6 +18,7 @@ import {
   boundedTimeoutMs,
   type Context,
   latestTime,
+  ownersOf,
   partitionOfKey,
   readTime,
   reserveAhead,
@@ -166,11 +167,8 @@ export function writeLocally(
 function checkTwoAreQuorum(context: Context, key: Uint8Array, outcome?: 'not-applied'): void {
   const { placement, options } = context;
   if ((placement.epoch ?? 1) === 1) return;
-  if (
-    quorumOf(options.replicationFactor) === 2 &&
-    placement.joint?.(partitionOfKey(context, key)) === undefined
-  )
-    return;
+  const { owners, joint } = ownersOf(context, partitionOfKey(context, key));
+  if (quorumOf(options.replicationFactor) === 2 && owners.length >= 2 && joint === undefined) return;
   throw new KvError('wrong-epoch', 'two owners are no quorum of this key now', { outcome });
 }
 

@@ -7,7 +7,7 @@ import { notSent, type ReadAnswer } from '../messages/replies.js';
 import { Batch, type BatchVerdict, type Heard } from './batch.js';
 import type { ReplicaSet } from './batcher.js';
 import type { Comparisons } from './comparisons.js';
-import { type Context, holdersFor, readTime, serverTime } from './context.js';
+import { type Context, holdersFor, latestTime, readTime, serverTime } from './context.js';
 import type { Read } from './read.js';
 
 /**
@@ -46,7 +46,7 @@ export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
   }
 
   protected goOn(read: Read): void {
-    read.goOn(this.#request!.at, this.#valueFrom);
+    read.goOn(this.#request?.at ?? latestTime(this.context), this.#valueFrom);
   }
 
   protected noAnswer(): ReadAnswers {

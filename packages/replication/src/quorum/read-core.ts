@@ -128,8 +128,10 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
   step(input: ReadInput): readonly ReadEffect[] {
     if (this.#isOver) return nothing;
     switch (input.kind) {
-      case 'start':
-        return this.#options.owners.length < this.#options.required ? this.#fail('no-quorum') : this.#ask();
+      case 'start': {
+        const { owners, joint, required } = this.#options;
+        return countOwners(owners, joint) < required ? this.#fail('no-quorum') : this.#ask();
+      }
       case 'answer':
         return this.#onAnswer(input.from, input.round, input.answer);
       case 'write-back-answer':

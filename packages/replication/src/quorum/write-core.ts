@@ -127,9 +127,9 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
   }
 
   #start(): readonly WriteEffect[] {
-    const { owners, required } = this.#options;
+    const { owners, joint, required } = this.#options;
     // With fewer owners than W nothing is sent: the failure is then a promise that nothing was applied.
-    if (owners.length < required) return this.#fail('no-quorum');
+    if (countOwners(owners, joint) < required) return this.#fail('no-quorum');
     this.#phase = 'in-round';
     return [{ kind: 'send', round: 1, version: this.#version, to: owners }];
   }
