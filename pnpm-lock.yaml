@@ -221,6 +221,9 @@ importers:
       '@kv/errors':
         specifier: workspace:*
         version: link:../../packages/errors
+      '@kv/membership':
+        specifier: workspace:*
+        version: link:../../packages/membership
       '@kv/storage':
         specifier: workspace:*
         version: link:../../packages/storage

@@ -1,5 +1,6 @@
 // Package kv.v1: what clients speak.
 export {
+  type ChangeObstacles,
   ClusterDefinition,
   type ClusterServiceImplementation,
   DescribeRequest,

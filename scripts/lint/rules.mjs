@@ -100,9 +100,10 @@ const mayImport = {
     'proto',
     'client',
     'node',
+    'cli',
     'testing',
   ],
-  'apps/cli': ['access', 'arguments', 'errors', 'client', 'storage'],
+  'apps/cli': ['access', 'arguments', 'errors', 'client', 'membership', 'storage'],
   'apps/local-cluster': ['errors', 'client', 'node'],
 };
 

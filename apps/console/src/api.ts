@@ -16,6 +16,13 @@ export interface Overview {
   readonly nowMs: number;
   readonly latencyBoundsMs: readonly number[];
   readonly nodes: readonly NodeView[];
+  readonly partitions: PartitionCounts;
+}
+
+export interface PartitionCounts {
+  readonly withoutQuorum: number;
+  /** Those of which fewer copies count than the replication factor asks for. */
+  readonly lackingCopy: number;
 }
 
 export interface NodeView {

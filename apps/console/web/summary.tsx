@@ -3,18 +3,9 @@ import { formatBytes, formatCount, formatDuration } from './format.js';
 import { sum } from './rates.js';
 import type { Cluster } from './use-cluster.js';
 
-export function Summary({ overview: { nodes }, ring }: Cluster) {
-  const serving = new Map(
-    nodes.flatMap(({ number, status }) =>
-      status?.serving === true ? [[number, new Set(status.damagedPartitions)] as const] : [],
-    ),
-  );
-  const shares = ring.owners.map(
-    (owners, partition) =>
-      owners.filter((owner) => serving.get(owner)?.has(partition) === false).length / owners.length,
-  );
-  const lost = shares.filter((share) => share <= 0.5).length;
-  const short = shares.filter((share) => share < 1).length;
+export function Summary({ overview: { nodes, partitions }, ring }: Cluster) {
+  const serving = new Set(nodes.filter(({ status }) => status?.serving).map(({ number }) => number));
+  const { withoutQuorum: lost, lackingCopy: short } = partitions;
   const missing = nodes.filter(({ number }) => !serving.has(number)).map(({ id }) => id);
   const rebuilding = sum(nodes.map(({ status }) => status?.damagedPartitions.length ?? 0));
   const repaired = sum(nodes.map(({ activity }) => activity?.repairedRecords ?? 0));
@@ -31,7 +22,7 @@ export function Summary({ overview: { nodes }, ring }: Cluster) {
         name="Partitions"
         tone={lost > 0 ? 'bad' : short > 0 ? 'warn' : 'good'}
         figure={lost > 0 ? `${formatCount(lost)} without quorum` : 'All have a quorum'}
-        note={`${formatCount(short)} of ${formatCount(shares.length)} lack a copy`}
+        note={`${formatCount(short)} of ${formatCount(ring.owners.length)} lack a copy`}
       />
       <Tile
         name="Repair"

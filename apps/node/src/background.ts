@@ -7,6 +7,7 @@ import {
   createDigestBatcher,
   createExpiredValues,
   createPacer,
+  Dropper,
   Purger,
   type RebuildCounters,
   Rebuilder,
@@ -47,15 +48,19 @@ export function createBackgroundWork(timing: Timing, counters: BackgroundCounter
   const { engine, membership, views, peers } = parts;
   const background = { ...parts, pacer: createPacer(pace, parts), timeoutMs: backgroundTimeoutMs };
   // Repairs are urgent. A change is not: the old owners keep all copies meanwhile.
-  const yielding = createPacer({ ...pace, yieldsTo: parts.traffic }, parts);
+  const yielding = { ...pace, yieldsTo: parts.traffic };
   const digestBatcher = createDigestBatcher(background);
   const merging = { pauseMs: timing.rebuildPauseMs, counters: counters.rebuild };
   const rebuilder = new Rebuilder(
-    { ...merging, dropPacer: yielding, hasLostDisk: () => views.state.hasLostDisk },
+    { ...merging, hasLostDisk: () => views.state.hasLostDisk, isIntact: () => views.isIntact },
     background,
     digestBatcher,
   );
-  const transfer = new Transfer({ ...merging, digestBatcher }, { ...background, pacer: yielding });
+  const dropper = new Dropper({ ...merging, pacer: createPacer(yielding, parts) }, background);
+  const transfer = new Transfer(
+    { ...merging, digestBatcher },
+    { ...background, pacer: createPacer({ ...yielding, within: background.pacer }, parts) },
+  );
   const intervalMs = timing.antiEntropyIntervalMs;
   const secondLookMs = Math.min(secondLookMsMax, intervalMs / 4);
   const antiEntropy = new AntiEntropy(
@@ -79,11 +84,13 @@ export function createBackgroundWork(timing: Timing, counters: BackgroundCounter
   let isRunning = false;
   const startMerging = (): void => {
     rebuilder.wake();
+    dropper.wake();
     transfer.start();
   };
   return {
     purger,
     transfer,
+    dropper,
     onAdmitted: () => {
       if (!isRunning) return;
       startMerging();
@@ -100,7 +107,7 @@ export function createBackgroundWork(timing: Timing, counters: BackgroundCounter
     },
     stop: () => {
       isRunning = false;
-      for (const work of [purger, expiredValues, antiEntropy, transfer, rebuilder]) work.stop();
+      for (const work of [purger, expiredValues, antiEntropy, transfer, dropper, rebuilder]) work.stop();
     },
   };
 }

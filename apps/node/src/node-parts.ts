@@ -3,7 +3,7 @@ import { type Heartbeat, soundViewDecisions } from '@kv/membership';
 import { createCoordinator, createTimestampIssuer, soundDecisions } from '@kv/replication';
 import { openEngine, type StorageEngine } from '@kv/storage';
 
-import { findCluster } from './cluster/find-cluster.js';
+import { describeAt, findCluster } from './cluster/find-cluster.js';
 import { openMemberMemory } from './cluster/member-memory.js';
 import { memberNumberOf } from './cluster/members.js';
 import { MembershipStatus } from './cluster/membership-status.js';
@@ -16,6 +16,8 @@ import { Peers } from './peers/peers.js';
 import type { NodePorts } from './ports.js';
 import type { Teardown } from './teardown.js';
 import { Epochs } from './views/epochs.js';
+import { FillWatch } from './views/fill-watch.js';
+import { ownHeartbeat } from './views/own-heartbeat.js';
 import { ViewChanger } from './views/view-changer.js';
 import { writeViewFile } from './views/view-file.js';
 import { ViewKeeper } from './views/view-keeper.js';
@@ -52,6 +54,7 @@ export async function openNodeParts(
     {
       ...shared,
       onAnswer: (member, floor) => epochs.current.background.purger.answered(member, floor),
+      onRival: (address) => changer.giveWay(address),
     },
   );
   teardown.defer(() => peers.close());
@@ -78,8 +81,14 @@ export async function openNodeParts(
   views.listen({ onView: () => coordinator.enter(epochs.current.coordinated) });
   views.listen({ onView: () => membership.reconsider() });
 
-  const heartbeat = (): Heartbeat => heartbeatOf(options, stores, epochs);
-  const changer = new ViewChanger(timing, { ...shared, peers, heartbeat, decisions: viewDecisions });
+  const fillWatch = new FillWatch(timing.changeNoProgressMs, { ...shared, peers });
+  const heartbeat = (): Heartbeat => ownHeartbeat(options, { ...stores, epochs, fillWatch });
+  const changer: ViewChanger = new ViewChanger(timing, {
+    ...shared,
+    peers,
+    heartbeat,
+    decisions: viewDecisions,
+  });
   teardown.defer(() => {
     changer.stop();
     epochs.current.background.stop();
@@ -110,26 +119,6 @@ function createClocks(
   };
 }
 
-function heartbeatOf(
-  { zone = '', weight = 0 }: NodeOptions,
-  { engine, views, membership }: Stores,
-  { current, counters }: Epochs,
-): Heartbeat {
-  const { partitionsLeft } = current.background.transfer;
-  const isRebuilding = [...engine.suspectPartitions].some(
-    (partition) => current.placement.owns(partition) || !views.view.layout.members.includes(views.self),
-  );
-  return {
-    ...{ zone, weight, partitionsLeft, isRebuilding },
-    isAdmitted: membership.isAdmitted(),
-    hasLostDisk: views.state.hasLostDisk && isRebuilding,
-    progress: counters.rebuild.bytesMerged + engine.partitions - partitionsLeft,
-    bytes: engine.liveBytes,
-    votes: views.state.votes,
-    areVotesWhole: views.areVotesWhole,
-  };
-}
-
 async function openStores(
   options: NodeOptions,
   ports: NodePorts,
@@ -140,6 +129,7 @@ async function openStores(
     fileSystem,
     random,
     findCluster: (told) => findCluster(told, ports),
+    describeAt: (address) => describeAt(address, ports.transport),
   });
   teardown.defer(() => directory.release());
   const { identity } = directory;

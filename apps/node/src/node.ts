@@ -46,7 +46,7 @@ export interface Node {
   background(): { readonly rebuild: RebuildCounters; readonly antiEntropy: AntiEntropyCounters };
   /** As `Change` of the Cluster service. */
   change(request: ChangeRequest): Promise<ChangeResponse>;
-  /** Resolves if it has stopped by itself, and its directory never serves again: above all when it was removed. */
+  /** Resolves if it has stopped by itself: above all when it was removed. */
   dismissed(): Promise<Dismissal>;
   /** Resolves once it serves; rejects with KvError `closed` if it is stopped first. */
   serving(): Promise<void>;

@@ -66,18 +66,10 @@ export function createServices(options: NodeOptions, ports: NodePorts, sources: 
   );
   const vitals = () => vitalsOf({ ...sources, meter, loopDelay });
   const explain = createExplainer(parts, ports);
-  const described = createClusterService(
+  const cluster = createClusterService(
     { identity, durability, version: softwareVersion() },
     { ...parts, changes, clock, members, isServing, vitals, explain },
   );
-  const cluster: ClusterService = {
-    ...described,
-    // Operators watch the figure that admission compares with the limit.
-    status: async (...call) => ({
-      ...(await described.status(...call)),
-      memoryBytes: parts.engine.stats().memoryUsedBytes,
-    }),
-  };
   const services = {
     kv: createKvService({ requestTimeoutMs }, { coordinator, admission, meter, timers, logger }),
     cluster,

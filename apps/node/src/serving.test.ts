@@ -34,6 +34,7 @@ function start({ readyInMs = 0, members = [1], answering = [2, 3] }) {
     hlc: { readyInMs: () => Math.max(0, readyAtMs - clock.monotonicMs()) },
     fence: { sample: () => undefined },
     membership: { isAdmitted: () => true },
+    changer: { leadsChange: () => false },
     ...{ clock, timers, logger: createRecordingLogger() },
   } as unknown as ServingPorts);
   serving.start((isServing) => told.push(isServing));

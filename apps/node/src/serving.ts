@@ -11,6 +11,7 @@ import type { ViewKeeper } from './views/view-keeper.js';
 export interface ServingPorts {
   readonly peers: { probed(): readonly ProbedPeer[] };
   readonly views: Pick<ViewKeeper, 'self' | 'view' | 'isMember' | 'listen'>;
+  readonly changer: { leadsChange(): boolean };
   readonly hlc: HybridLogicalClock;
   readonly fence: ClockFence;
   /** Whether this member counts at all. */
@@ -63,7 +64,7 @@ export class Serving {
         this.#awaited.delete(number);
         this.#look();
       },
-      isSettled: () => this.#state === 'serving' && !endsChange(ports.views),
+      isSettled: () => this.#state === 'serving' && !ports.changer.leadsChange(),
     });
     this.#reached = new Promise((resolve, reject) => {
       this.#settle = { resolve, reject };
@@ -168,9 +169,4 @@ export class Serving {
     this.#ports.fence.sample();
     this.#cancelTimer = this.#ports.timers.after(this.#clockSampleIntervalMs, () => this.#sampleClock());
   }
-}
-
-/** The first voter proposes the end of a change, so it alone has to hear of progress soon. */
-function endsChange({ view, self }: ServingPorts['views']): boolean {
-  return view.next !== undefined && view.layout.voters[0] === self;
 }

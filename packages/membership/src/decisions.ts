@@ -1,4 +1,4 @@
-import type { View } from './view.js';
+import { isChanging, type View } from './view.js';
 
 /** What a simulator replaces to plant a bug; nothing else replaces any. */
 export interface ViewDecisions {
@@ -20,7 +20,7 @@ export const soundViewDecisions: ViewDecisions = {
   electorates: ({ layout }) => [layout.voters],
   proposal: (own, accepted) => accepted ?? own,
   numberGiven: ({ nextNumber }) => nextNumber,
-  isStable: ({ next }) => next === undefined,
+  isStable: (view) => !isChanging(view),
   goesBack: (isOverdue) => isOverdue,
   isStored: () => true,
 };

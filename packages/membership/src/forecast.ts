@@ -1,5 +1,5 @@
-import { failuresTolerated, ownerLists, partitionsOf } from './layout.js';
-import type { Heartbeats } from './planner.js';
+import type { Heartbeats } from './heartbeat.js';
+import { failuresTolerated, ownerLists, shareOf } from './layout.js';
 import type { View } from './view.js';
 
 /** What a change would move, for the operator who thinks of it. */
@@ -7,10 +7,6 @@ export interface Forecast {
   readonly moves: Move[];
   /** Members that may fail meanwhile, beside those that are down, without an operation failing. */
   readonly failuresTolerated: number;
-  /** Of a recovery: partitions of which no copy is left, … */
-  readonly partitionsLost: number;
-  /** … and those whose copies may all have missed an acknowledged write. */
-  readonly partitionsInDoubt: number;
 }
 
 export interface Move {
@@ -24,13 +20,11 @@ export interface Move {
 
 export function forecast(before: View, after: View, heartbeats: Heartbeats): Forecast {
   const { layout, next = layout } = after;
-  const [owned, kept, planned] = [ownerLists(before.layout), ownerLists(layout), ownerLists(next)];
-  const share = (lists: typeof owned, member: number): number =>
-    lists.filter((list) => list.includes(member)).length;
-  const holders = [...heartbeats].filter(([member]) => share(kept, member) > 0);
+  const [kept, planned] = [ownerLists(layout), ownerLists(next)];
+  const holders = [...heartbeats].filter(([member]) => shareOf(layout, member) > 0);
   const bytesEach =
     sum(holders.map(([, { bytes }]) => bytes)) /
-    Math.max(1, sum(holders.map(([member]) => share(kept, member))));
+    Math.max(1, sum(holders.map(([member]) => shareOf(layout, member))));
   const everybody = new Map([...before.members, ...after.members].map(({ number, id }) => [number, id]));
   const moves = [...everybody].map(([member, id]): Move => {
     const received = planned.filter(
@@ -38,24 +32,17 @@ export function forecast(before: View, after: View, heartbeats: Heartbeats): For
     ).length;
     return {
       id,
-      partitionsBefore: share(owned, member),
-      partitionsAfter: share(planned, member),
+      partitionsBefore: shareOf(before.layout, member),
+      partitionsAfter: shareOf(next, member),
       partitionsReceived: received,
       bytesReceived: Math.round(received * bytesEach),
     };
   });
   // A newcomer is waited for.
   const isUp = (member: number): boolean => heartbeats.has(member) || !layout.members.includes(member);
-  const partitionsLost = kept.filter(({ length }) => length === 0).length;
-  const certain = kept.filter(
-    (list, partition) =>
-      2 * list.filter((member) => owned[partition]!.includes(member)).length >= layout.copies,
-  );
   return {
     moves,
     failuresTolerated: Math.max(0, Math.min(failuresTolerated(layout, isUp), failuresTolerated(next, isUp))),
-    partitionsLost,
-    partitionsInDoubt: partitionsOf(layout) - certain.length - partitionsLost,
   };
 }
 

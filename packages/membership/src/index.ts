@@ -1,5 +1,6 @@
 // Members and what they own.
 export {
+  isChanging,
   isStandby,
   memberNamed,
   memberNumbered,
@@ -9,6 +10,26 @@ export {
   type ViewMember,
 } from './view.js';
 export { hasQuorums, type Layout, majorityOf, ownerLists, partitionsOf } from './layout.js';
+export {
+  defendedAddress,
+  type MemberAddress,
+  movedAddresses,
+  withAddresses,
+  withMoves,
+} from './addresses.js';
+
+// Whether they have quorums.
+export {
+  counting,
+  judgeQuorums,
+  type Quorums,
+  type QuorumState,
+  type ReplicaSets,
+  replicaSetsOf,
+  type Standing,
+  standingOf,
+  type Standings,
+} from './quorum.js';
 
 // What may follow, and when.
 export {
@@ -16,14 +37,17 @@ export {
   firstView,
   knownMember,
   type Newcomer,
-  recoveryView,
+  postponed,
   refusal,
   withFactor,
   withNewcomer,
   without,
   withOwners,
 } from './successors.js';
-export { canBegin, type Heartbeat, type Heartbeats, Planner, readinessOf } from './planner.js';
+export { type Heartbeat, type Heartbeats } from './heartbeat.js';
+export { canBegin, canBeginAfterDrops, Planner, proposerOf, readinessOf } from './planner.js';
+export { growingMembers, type Shortage, shortagesOf } from './capacity.js';
+export { planRecovery } from './recovery.js';
 export { forecast, type Forecast } from './forecast.js';
 
 // Who decides it.

@@ -78,6 +78,11 @@ export function ownerLists(layout: Layout): readonly (readonly number[])[] {
   return lists;
 }
 
+/** How many partitions a member owns. */
+export function shareOf({ owners }: Layout, member: number): number {
+  return owners.reduce((share, owner) => (owner === member ? share + 1 : share), 0);
+}
+
 /** How many more of these members may fail before the voters, or the owners of some partition, have no majority; negative: too many have. */
 export function failuresTolerated(layout: Layout, isUp: (member: number) => boolean): number {
   let least = Infinity;
@@ -91,6 +96,6 @@ export function hasQuorums(layout: Layout, isUp: (member: number) => boolean): b
   return failuresTolerated(layout, isUp) >= 0;
 }
 
-export function majorityOf(members: readonly number[]): number {
+export function majorityOf(members: { readonly length: number }): number {
   return (members.length >>> 1) + 1;
 }

@@ -1,33 +1,12 @@
-/** What a cluster does next by itself, as decisions only (rule 20): take newcomers in, end a change, or give it up. */
+/** What a cluster does next by itself, as decisions only (rule 20): take newcomers in, begin and end a change, or give it up. */
+import { growingMembers, type Shortage, shortagesOf } from './capacity.js';
 import type { ViewDecisions } from './decisions.js';
-import { hasQuorums, type Layout } from './layout.js';
-import { mergedVotes, type Votes } from './paxos.js';
-import { entering, finalView, viewBack, withOwners } from './successors.js';
-import type { View, ViewMember } from './view.js';
-
-/** What a member says of itself in answers to probes. It holds for the epoch of the answer. */
-export interface Heartbeat {
-  /** It counts (rule 15). */
-  readonly isAdmitted: boolean;
-  /** It has suspect partitions. */
-  readonly isRebuilding: boolean;
-  /** Its directory took the place of a lost one, and is not rebuilt yet. */
-  readonly hasLostDisk: boolean;
-  /** That it has yet to merge in this joint view. */
-  readonly partitionsLeft: number;
-  /** Grows while it merges. */
-  readonly progress: number;
-  /** Of its records. */
-  readonly bytes: number;
-  /** As it was started; empty and 0 = as the view has them. */
-  readonly zone: string;
-  readonly weight: number;
-  readonly votes: Votes;
-  readonly areVotesWhole: boolean;
-}
-
-/** By member: those that answer in this epoch, this one included. */
-export type Heartbeats = ReadonlyMap<number, Heartbeat>;
+import type { Heartbeat, Heartbeats } from './heartbeat.js';
+import { hasQuorums, type Layout, ownerLists } from './layout.js';
+import { mergedVotes } from './paxos.js';
+import { judgeQuorums, replicaSetsOf } from './quorum.js';
+import { begun, entering, finalView, viewBack, withOwners } from './successors.js';
+import { roleOf, type View, type ViewMember } from './view.js';
 
 export interface PlannerOptions {
   /** New owners without a quorum hold up operations: after so long the change is given up. */
@@ -39,6 +18,8 @@ export interface PlannerOptions {
 
 /** For one view. Times are of a monotonic clock. */
 export class Planner {
+  /** The members whose lack of memory held up a change in the last step. */
+  shortages: readonly Shortage[] = [];
   readonly #view: View;
   readonly #options: PlannerOptions;
   readonly #progress = new Map<number, number>();
@@ -53,44 +34,111 @@ export class Planner {
 
   /** @returns the successor to propose, if any is due */
   step(heartbeats: Heartbeats, nowMs: number): View | undefined {
-    const { next } = this.#view;
-    const due = next === undefined ? this.#beginning(heartbeats) : this.#ending(next, heartbeats, nowMs);
+    const due = this.#due(heartbeats, nowMs);
     // What a proposer left half decided is finished now, not by surprise with the next change.
     return mergedVotes([...heartbeats.values()].map(({ votes }) => votes)).accepted ?? due;
+  }
+
+  #due(heartbeats: Heartbeats, nowMs: number): View | undefined {
+    const { next, planned } = this.#view;
+    for (const [member, { progress }] of heartbeats) {
+      if (progress !== this.#progress.get(member)) this.#progressAtMs = nowMs;
+      this.#progress.set(member, progress);
+    }
+    if (next !== undefined) return this.#ending(next, heartbeats, nowMs);
+    return planned === undefined ? this.#beginning(heartbeats) : this.#waiting(heartbeats, nowMs);
   }
 
   #beginning(heartbeats: Heartbeats): View | undefined {
     const members = this.#view.members.map((member) => asStarted(member, heartbeats.get(member.number)));
     const view = { ...this.#view, members };
+    const shortagesIn = ({ next }: View): Shortage[] => shortagesOf({ view, next: next! }, heartbeats);
     const isReady = readinessOf(heartbeats);
-    const newcomers = entering(view, isReady);
+    const tooSmall = entering(view, isReady).flatMap((each) => shortagesIn(withOwners(view, [each])));
+    const newcomers = entering(
+      view,
+      (each) => isReady(each) && !tooSmall.some(({ member }) => member === each),
+    );
     const isMoved =
       view.layout.members.length > 1 && members.some((member, index) => member !== this.#view.members[index]);
+    this.shortages = tooSmall;
     if (newcomers.length === 0 && !isMoved) return undefined;
     for (const some of [...firstAlone(view, newcomers), newcomers]) {
       const joint = withOwners(view, some);
-      if (canBegin(joint, heartbeats)) return joint;
+      const shortages = shortagesIn(joint);
+      this.shortages = [...tooSmall, ...shortages];
+      if (shortages.length === 0 && !hasFilledUp(joint, heartbeats) && canBegin(joint, heartbeats))
+        return joint;
     }
     return undefined;
   }
 
+  #waiting(heartbeats: Heartbeats, nowMs: number): View | undefined {
+    const joint = begun(this.#view);
+    if (canBegin(joint, heartbeats)) return joint;
+    return this.#isStalled(nowMs) ? viewBack(this.#view) : undefined;
+  }
+
   #ending(next: Layout, heartbeats: Heartbeats, nowMs: number): View | undefined {
     const view = this.#view;
-    const { noQuorumMs, noProgressMs, decisions } = this.#options;
+    const { noQuorumMs, decisions } = this.#options;
     const counts = (member: number): boolean => heartbeats.get(member)?.isAdmitted === true;
     const hasMerged = (member: number): boolean =>
       counts(member) && heartbeats.get(member)?.partitionsLeft === 0;
     if (hasQuorums(next, counts)) this.#quorumAtMs = nowMs;
-    for (const [member, { progress }] of heartbeats) {
-      if (progress !== this.#progress.get(member)) this.#progressAtMs = nowMs;
-      this.#progress.set(member, progress);
-    }
+    this.shortages = shortagesOf({ view, next }, heartbeats);
+    if (!view.isRecovery && (this.shortages.length > 0 || hasFilledUp(view, heartbeats)))
+      return viewBack(view);
     const behind = next.members.filter((member) => !hasMerged(member));
-    const isStalled = nowMs - this.#progressAtMs > noProgressMs;
-    if (behind.length === 0 || (isStalled && hasQuorums(next, hasMerged))) return finalView(view, behind);
+    // The old owners would drop their copies for a newcomer that may never hold them.
+    const mayLeaveBehind = behind.every((member) => roleOf(view, member) !== 'joining');
+    const isStalled = this.#isStalled(nowMs);
+    if (behind.length === 0 || (isStalled && mayLeaveBehind && hasQuorums(next, hasMerged)))
+      return finalView(view, behind);
     const isOverdue = isStalled || nowMs - this.#quorumAtMs > noQuorumMs;
     return !view.isRecovery && decisions.goesBack(isOverdue) ? viewBack(view) : undefined;
   }
+
+  #isStalled(nowMs: number): boolean {
+    return nowMs - this.#progressAtMs > this.#options.noProgressMs;
+  }
+}
+
+/** One voter proposes, so that ballots do not outbid each other. Nothing is unsafe if several think that they are the one. */
+export function proposerOf({ layout }: View, heartbeats: Heartbeats): number | undefined {
+  return layout.voters.find((member) => heartbeats.get(member)?.isAdmitted === true);
+}
+
+export function readinessOf(heartbeats: Heartbeats): (member: number) => boolean {
+  return (member) => {
+    const heartbeat = heartbeats.get(member);
+    return (
+      heartbeat !== undefined && heartbeat.isAdmitted && !heartbeat.isRebuilding && !heartbeat.hasFilledUp
+    );
+  };
+}
+
+/** A joint view that operations would have no quorums in is not begun. */
+export function canBegin(view: View, heartbeats: Heartbeats): boolean {
+  return (
+    view.next === undefined ||
+    (judgeQuorums(replicaSetsOf(view), heartbeats).overall === 'present' &&
+      hasQuorums(view.next, (member) => heartbeats.get(member)?.isAdmitted === true))
+  );
+}
+
+/** Whether the change can begin once members have dropped the partitions that they gave away before, and now get back. */
+export function canBeginAfterDrops(view: View, heartbeats: Heartbeats): boolean {
+  const lists = ownerLists(view.layout);
+  const afterDrops = [...heartbeats].map(([member, heartbeat]): [number, Heartbeat] => {
+    const owned = [...heartbeat.suspects].filter((partition) => lists[partition]?.includes(member));
+    return [member, { ...heartbeat, suspects: new Set(owned) }];
+  });
+  return canBegin(view, new Map(afterDrops));
+}
+
+function hasFilledUp({ layout, next = layout }: View, heartbeats: Heartbeats): boolean {
+  return growingMembers(layout, next).some((member) => heartbeats.get(member)?.hasFilledUp === true);
 }
 
 /**
@@ -100,18 +148,6 @@ export class Planner {
 function firstAlone({ layout }: View, newcomers: readonly ViewMember[]): ViewMember[][] {
   if (newcomers.length < 2 || layout.copies < layout.replicationFactor) return [];
   return [[newcomers.find(({ replaces }) => replaces !== 0) ?? newcomers[0]!]];
-}
-
-export function readinessOf(heartbeats: Heartbeats): (member: number) => boolean {
-  return (member) => {
-    const heartbeat = heartbeats.get(member);
-    return heartbeat !== undefined && heartbeat.isAdmitted && !heartbeat.isRebuilding;
-  };
-}
-
-/** A joint view that operations would have no quorums in is not begun. */
-export function canBegin({ layout, next }: View, heartbeats: Heartbeats): boolean {
-  return next === undefined || [layout, next].every((each) => hasQuorums(each, readinessOf(heartbeats)));
 }
 
 /** The same object if it was started with the zone and weight that it has. */

@@ -2,8 +2,8 @@
 import { KvError } from '@kv/errors';
 import { memberNumberMax } from '@kv/ring';
 
-import { firstLayout, type Layout, nextLayout, ownerLists, votersAmong } from './layout.js';
-import { awaitsThird, isStandby, memberNamed, roleOf, type View, type ViewMember } from './view.js';
+import { firstLayout, nextLayout } from './layout.js';
+import { awaitsThird, memberNamed, roleOf, type View, type ViewMember } from './view.js';
 
 export type Newcomer = Pick<ViewMember, 'id' | 'address'> &
   Partial<Pick<ViewMember, 'zone' | 'weight' | 'replaces'>>;
@@ -90,36 +90,17 @@ export function finalView(view: View, behind: readonly number[]): View {
 
 /** Gives a change up. Newcomers wait again. */
 export function viewBack(view: View): View {
-  return following(view, { next: undefined });
+  return following(view, { next: undefined, planned: undefined });
 }
 
-/** Far above what the lost members may have decided without the survivors. */
-const recoveryEpochs = 1_000;
+/** In the place of a joint view that cannot begin yet: a stable view that remembers the change. */
+export function postponed(joint: View): View {
+  return { ...joint, next: undefined, planned: joint.next };
+}
 
-/**
- * Decided by nobody: the survivors share whatever copies they have.
- *
- * @param hasData false for a survivor that lost its disk
- */
-export function recoveryView(
-  view: View,
-  survivors: readonly ViewMember[],
-  hasData: (member: number) => boolean,
-): View {
-  const { copies, replicationFactor } = view.layout;
-  const holders = survivors.map(({ number }) => number).filter(hasData);
-  const standby = holders.find((member) => isStandby(view, member));
-  const owners = ownerLists(view.layout).flatMap((list) => {
-    const left = list.filter((member) => holders.includes(member));
-    return Array.from({ length: copies }, (_, place) => left[place] ?? standby ?? 0);
-  });
-  const next = nextLayout(
-    view.layout,
-    standby !== undefined && survivors.length === 2 ? survivors.slice(0, 1) : survivors,
-    replicationFactor,
-  );
-  const layout: Layout = { ...view.layout, owners, members: next.members, voters: votersAmong(survivors) };
-  return { ...view, epoch: view.epoch + recoveryEpochs, members: survivors, layout, next, isRecovery: true };
+/** The joint view of a change that was postponed. */
+export function begun(view: View): View {
+  return following(view, { next: view.planned, planned: undefined });
 }
 
 export function knownMember(view: View, id: string): ViewMember {
@@ -142,7 +123,7 @@ function memberOf(
   { id, address, zone = '', weight = 1, replaces = 0 }: Newcomer,
   number: number,
 ): ViewMember {
-  return { id, number, address, zone, weight, replaces, behindSince: 0 };
+  return { id, number, address, zone, weight, replaces, behindSince: 0, moves: 0 };
 }
 
 function following(view: View, change: Partial<View>): View {

@@ -14,6 +14,8 @@ export interface View {
   readonly layout: Layout;
   /** Of a joint view. */
   readonly next?: Layout | undefined;
+  /** Of a change that waits until members have dropped the partitions that it gives back to them. */
+  readonly planned?: Layout | undefined;
   /** An operator gave up a majority: `layout` has holes, and there is no way back to it. */
   readonly isRecovery: boolean;
 }
@@ -23,6 +25,8 @@ export interface ViewMember {
   readonly number: number;
   /** host:port; empty for a first member that nobody has had to reach. */
   readonly address: string;
+  /** How often the address has changed. */
+  readonly moves: number;
   /** Empty = a zone of its own. */
   readonly zone: string;
   readonly weight: number;
@@ -39,6 +43,11 @@ export function roleOf({ layout, next = layout }: View, member: number): MemberR
   const stays = next.members.includes(member);
   if (layout.members.includes(member)) return stays ? 'active' : 'leaving';
   return stays ? 'joining' : 'waiting';
+}
+
+/** Partitions are moving, or will as soon as they can. */
+export function isChanging({ next, planned }: View): boolean {
+  return next !== undefined || planned !== undefined;
 }
 
 export function memberNumbered({ members }: View, number: number): ViewMember | undefined {

@@ -88,6 +88,7 @@ export {
   withoutLength,
 } from './rebuild/directory.js';
 export { type RebuildCounters, Rebuilder } from './rebuild/rebuilder.js';
+export { Dropper } from './rebuild/dropper.js';
 export { Transfer } from './rebuild/transfer.js';
 export { incarnationOf, Incarnations } from './quorum/incarnations.js';
 export { AntiEntropy, type AntiEntropyCounters } from './repair/anti-entropy.js';

@@ -85,4 +85,5 @@ export type {
 // The real surroundings.
 export { nodeFileSystem } from './system/node-file-system.adapter.js';
 export { systemBootId } from './system/boot-id.adapter.js';
+export { memoryBytesMaxDefault } from './system/machine-memory.adapter.js';
 export { systemClock, systemTimers, type SystemTimersOptions } from './system/system-ports.adapter.js';

@@ -1,33 +1,11 @@
-import type { ClusterDescription } from '@kv/client';
-
 import { formatDuration } from '../format.js';
-import { type Examined, type Finding, problem, type Silent, warning } from './finding.js';
+import { type Examined, type Finding, problem, warning } from './finding.js';
 
 /** Half of what nodes tolerate. */
 const clockSpreadMsMax = 250;
 
 /** What shows only when members are compared. */
-export function* clusterFindings(
-  cluster: ClusterDescription,
-  nodes: readonly Examined[],
-  silent: readonly Silent[],
-): Generator<Finding> {
-  const lost = partitionsWithoutQuorum(cluster, nodes);
-  if (lost > 0) {
-    yield problem(
-      `${lost} of ${cluster.partitions.length} partitions have no quorum, as seen from here`,
-      'Requests for their keys fail. Bring the missing nodes back with their disks.',
-    );
-  }
-  for (const { id, reason } of silent) {
-    const isSeen = nodes.some(({ vitals }) => vitals?.membersDown.includes(id) === false);
-    yield problem(
-      `${id} does not answer: ${reason}`,
-      isSeen
-        ? 'Other members reached it a moment ago. Check the way from here to it, and the TLS options.'
-        : 'Start it again; if its disk is lost, with an empty directory. Restart no other node meanwhile.',
-    );
-  }
+export function* clusterFindings(nodes: readonly Examined[]): Generator<Finding> {
   for (const { status, vitals } of nodes) {
     const cutOff = vitals?.membersDown.filter((id) => nodes.some((node) => node.status.id === id)) ?? [];
     if (cutOff.length === 0) continue;
@@ -71,21 +49,6 @@ function* purgingFindings(nodes: readonly Examined[]): Generator<Finding> {
       purgingAdvice[reason] ?? 'See its log.',
     );
   }
-}
-
-function partitionsWithoutQuorum(
-  { members, partitions }: ClusterDescription,
-  nodes: readonly Examined[],
-): number {
-  const damagedOf = new Map<number | undefined, ReadonlySet<number>>();
-  for (const { status } of nodes) {
-    if (status.serving)
-      damagedOf.set(members.find(({ id }) => id === status.id)?.number, new Set(status.damagedPartitions));
-  }
-  return partitions.filter((owners, partition) => {
-    const sound = owners.filter((owner) => damagedOf.get(owner)?.has(partition) === false);
-    return 2 * sound.length <= owners.length;
-  }).length;
 }
 
 /** Each read its clock between question and answer, so a slow answer is not taken for a wrong clock. */

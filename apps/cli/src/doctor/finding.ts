@@ -5,10 +5,23 @@ export interface Finding {
   readonly severity: 'problem' | 'warning';
   readonly what: string;
   readonly advice: string;
+  /** The advice for programs, where it has such a form. Take the first remedy that is possible. */
+  readonly remedies?: readonly Remedy[];
 }
+
+export type Remedy =
+  /** Start the member again with its directory, or with an empty one if its disk is lost. */
+  | { readonly action: 'start'; readonly id: string }
+  /** Run `kv node remove`, or `kv node replace` with a new machine. */
+  | { readonly action: 'remove' | 'replace'; readonly id: string }
+  /** Restart the member with a higher memory limit. */
+  | { readonly action: 'add-memory'; readonly id: string }
+  /** Start a further node, run `kv recover`, or let the cluster mend itself. */
+  | { readonly action: 'add-node' | 'recover' | 'wait' };
 
 /** A member that answered. */
 export interface Examined {
+  readonly address: string;
   readonly status: NodeStatus;
   /** Undefined for a node of an earlier release. */
   readonly vitals: NodeVitals | undefined;
@@ -23,5 +36,12 @@ export interface Silent {
   readonly reason: string;
 }
 
-export const problem = (what: string, advice: string): Finding => ({ severity: 'problem', what, advice });
-export const warning = (what: string, advice: string): Finding => ({ severity: 'warning', what, advice });
+function findingOf(severity: Finding['severity']) {
+  return (what: string, advice: string, remedies?: readonly Remedy[]): Finding => ({
+    ...{ severity, what, advice },
+    ...(remedies && { remedies }),
+  });
+}
+
+export const problem = findingOf('problem');
+export const warning = findingOf('warning');

@@ -27,13 +27,21 @@ export function* nodeFindings({ status, vitals }: Examined): Generator<Finding> 
     const finding = memoryBytes >= memoryShareFull * memoryBytesMax ? problem : warning;
     yield finding(
       `${id} uses ${formatBytes(memoryBytes)} of ${formatBytes(memoryBytesMax)} memory`,
-      'At the limit puts are refused. Delete keys, or raise --memory-limit.',
+      'At the limit puts are refused. Delete keys, add a node, or raise --memory-limit.',
+      [{ action: 'add-memory', id }, { action: 'add-node' }],
+    );
+  }
+  if (status.diskFull === true) {
+    yield problem(
+      `the disk of ${id} is full`,
+      'Puts are refused. Delete keys, add a node, or make room on the disk.',
     );
   }
   if (damagedPartitions.length > 0) {
     yield warning(
       `${id} is rebuilding ${damagedPartitions.length} partitions`,
       'That ends by itself. Restart no other node until then.',
+      [{ action: 'wait' }],
     );
   }
   if (leadMs > 0) {

@@ -17,7 +17,9 @@ export async function followChange(
     if (cluster.epoch > epoch || (cluster.epoch === epoch && cluster.isChanging !== true)) {
       const isDone = moves.every(({ id, partitionsAfter }) => shareOf(cluster, id) === partitionsAfter);
       await err.line(
-        isDone ? 'done' : 'the change was given up, since too few new owners answered; all is as before',
+        isDone
+          ? 'done'
+          : 'the change was given up, since new owners did not answer or had no room; all is as before, and kv doctor tells more',
       );
       return isDone ? exitCodes.ok : exitCodes.failed;
     }

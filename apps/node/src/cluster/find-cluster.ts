@@ -2,6 +2,7 @@
 import { hasCode, isKvError } from '@kv/errors';
 import type { View } from '@kv/membership';
 import type { DescribeResponse } from '@kv/proto';
+import { memoryBytesMaxDefault } from '@kv/storage';
 import { parseEndpoint } from '@kv/streams';
 
 import { StartFailure } from '../errors.js';
@@ -103,7 +104,7 @@ async function askAll(addresses: readonly string[], transport: NodeTransport): P
 }
 
 async function enter(told: Told, { address: asked, cluster }: Answer, ports: Ports): Promise<FoundCluster> {
-  const { id, zone = '', weight = 0, replicationFactor = 0 } = told;
+  const { id, zone = '', weight = 0, replicationFactor = 0, memoryBytesMax = memoryBytesMaxDefault() } = told;
   const partitions = cluster.partitions.length;
   if ((told.partitions ?? partitions) !== partitions) {
     throw new StartFailure(
@@ -115,13 +116,14 @@ async function enter(told: Told, { address: asked, cluster }: Answer, ports: Por
   const known = peers.find((peer) => peer.id === id)?.address;
   if (known !== undefined) await checkPlaceIsFree(told, known, ports);
   const shape = { peers, partitions, replicationFactor: cluster.replicationFactor };
-  if (known !== undefined && cluster.epoch === 1 && clusterIdOf(shape) === cluster.clusterId)
+  const isInPlace = known !== undefined && (told.advertise ?? known) === known;
+  if (isInPlace && cluster.epoch === 1 && clusterIdOf(shape) === cluster.clusterId)
     return { kind: 'founded', shape };
   const address = known ?? (await ownAddress(told, ports));
   const connection = ports.transport.connect(asked);
   try {
     const joined = await connection.join(
-      { id, address, zone, weight, replicationFactor },
+      { id, address, zone, weight, replicationFactor, memoryBytesMax },
       { timeoutMs: defaults.requestTimeoutMs },
     );
     return { kind: 'joined', ...joined, view: toView(joined.view) };
@@ -140,7 +142,8 @@ async function enter(told: Told, { address: asked, cluster }: Answer, ports: Por
 /** A second process under one id would issue versions that are equal to the first one's. */
 async function checkPlaceIsFree(told: Told, address: string, { transport }: Ports): Promise<void> {
   if ((await describeAt(address, transport)) === undefined) {
-    checkOwnAddress(told, { id: told.id, address });
+    // With another --advertise it moves.
+    if (told.advertise === undefined) checkOwnAddress(told, { id: told.id, address });
     return;
   }
   const isSamePort = told.port === undefined || told.port === parseEndpoint(address)?.port;

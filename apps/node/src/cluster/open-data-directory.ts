@@ -1,4 +1,5 @@
 import { isErrorCode } from '@kv/errors';
+import { movedAddresses } from '@kv/membership';
 import type { DirectoryLock, FileSystem } from '@kv/storage';
 
 import { isStartFailure, StartFailure } from '../errors.js';
@@ -53,8 +54,14 @@ async function identify(
   const { fileSystem } = ports;
   const { dataDirectory: directory } = options;
   const stored = await readNodeFile(directory, fileSystem);
-  if (stored !== undefined)
-    return confirmIdentity(options, stored, await readViewFile(directory, fileSystem));
+  if (stored !== undefined) {
+    const state = await readViewFile(directory, fileSystem);
+    const confirmed = await confirmIdentity(options, { identity: stored, stored: state }, ports);
+    // A move is durable before anybody is called.
+    if (confirmed.state !== state && movedAddresses(confirmed.state.view).length > 0)
+      await writeViewFile(directory, confirmed.state, fileSystem);
+    return confirmed;
+  }
   await refuseUsed(directory, fileSystem);
   const resolved = await createIdentity(options, ports);
   // node.json last: it makes the directory a used one.

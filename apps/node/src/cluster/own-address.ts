@@ -20,6 +20,6 @@ export function checkOwnAddress({ advertise, port }: NodeOptions, { id, address:
   if (port === undefined || port === parseEndpoint(listed)?.port) return;
   throw new StartFailure(
     'usage',
-    `--port: expected the port of ${expected}, got ${port} (with --advertise ${listed} this node may listen elsewhere)`,
+    `--port: expected the port of ${expected}, got ${port} (with --advertise ${listed} this node may listen elsewhere, and with another --advertise it moves)`,
   );
 }

@@ -16,10 +16,11 @@ import { firstState, type ViewState } from '../views/view-file.js';
 import { clusterIdOf, type ClusterShape } from './cluster-identity.js';
 import type { FoundCluster } from './find-cluster.js';
 import { memberNumberOf } from './members.js';
+import { movedView, type MovePorts } from './move.js';
 import type { NodeIdentity } from './node-file.js';
 import { checkOwnAddress } from './own-address.js';
 
-export interface IdentityPorts {
+export interface IdentityPorts extends MovePorts {
   readonly findCluster: (told: NodeOptions & { readonly id: string }) => Promise<FoundCluster | undefined>;
   readonly random: Pick<Random, 'uint32'>;
 }
@@ -30,27 +31,27 @@ export interface Resolved {
 }
 
 /** For a directory that has been used. */
-export function confirmIdentity(
+export async function confirmIdentity(
   told: NodeOptions,
-  identity: NodeIdentity,
-  stored: ViewState | undefined,
-): Resolved {
+  { identity, stored }: { readonly identity: NodeIdentity; readonly stored: ViewState | undefined },
+  ports: MovePorts,
+): Promise<Resolved> {
   const state = stored ?? foundersState(told, identity);
   if (state.dismissal !== undefined)
     throw new StartFailure('data-directory', `--data-dir ${told.dataDirectory}: ${state.dismissal.message}`);
   const what = `the data directory ${told.dataDirectory} belongs to ${identity.id} of cluster ${identity.clusterId}`;
+  const options = { ...told, peers: sorted(told.peers) };
+  const view = await movedView(options, { ...identity, view: state.view }, ports);
   return checked(
-    { ...told, peers: sorted(told.peers) },
-    { identity, state },
+    options,
+    { identity, state: view === state.view ? state : { ...state, view } },
     { reason: 'data-directory', what },
   );
 }
 
 /** For an empty one. */
-export async function createIdentity(
-  told: NodeOptions,
-  { findCluster, random }: IdentityPorts,
-): Promise<Resolved> {
+export async function createIdentity(told: NodeOptions, ports: IdentityPorts): Promise<Resolved> {
+  const { findCluster, random } = ports;
   const id = told.id ?? idByDefault(told);
   const options = { ...told, id, peers: sorted(told.peers) };
   for (const { address } of options.peers ?? []) refuseWildcard('--peers', address);
@@ -61,7 +62,7 @@ export async function createIdentity(
     const shape = { peers: [], replicationFactor: view.layout.copies, partitions: partitionsOf(view.layout) };
     return {
       identity: { ...shape, clusterId, id, directoryId, number: memberNamed(view, id)!.number },
-      state: firstState(view, hasLostDisk),
+      state: firstState(await movedView(options, { view, id, clusterId }, ports), hasLostDisk),
     };
   }
   const shape = found?.shape ?? toldShape(options, id);

@@ -1,9 +1,10 @@
-import type { Overview, Ring } from '@kv/console';
+import type { Overview, PartitionCounts, Ring } from '@kv/console';
+import { counting, judgeQuorums, type ReplicaSets, replicaSetsOf, type Standings } from '@kv/membership';
 
 import { latencyBoundsMs } from '../monitoring/call-meter.js';
 import { metricsContentType } from '../monitoring/metrics.js';
 import { isSafeToRestart } from '../monitoring/safe-to-restart.js';
-import type { Survey } from '../monitoring/survey.js';
+import { standingsIn, type Survey } from '../monitoring/survey.js';
 import type { NodeParts } from '../node-parts.js';
 import type { Clock } from '../ports.js';
 import type { CallContext, NodeServices } from '../transport.js';
@@ -34,11 +35,12 @@ export function createRoutes({
   return {
     '/healthz': get('health', () => text('ok')),
     '/readyz': get('health', () => (isServing() ? text('ready') : text('not serving', 503))),
-    '/safe-to-restart': get('health', async () =>
-      isSafeToRestart(parts.epochs.current.placement, await survey.take())
+    '/safe-to-restart': get('health', async () => {
+      const surveyed = await survey.take();
+      return isSafeToRestart({ self: parts.views.self, sets: replicaSetsOf(parts.views.view) }, surveyed)
         ? text('safe')
-        : text('not safe: without this node some keys have no quorum', 503),
-    ),
+        : text('not safe: without this node some keys have no quorum', 503);
+    }),
     '/metrics': get('metrics', async (_, context) => ({
       status: 200,
       headers: { 'content-type': metricsContentType },
@@ -47,7 +49,7 @@ export function createRoutes({
     '/api/ring': get('describe', () => json({ owners: parts.epochs.current.placement.lists } satisfies Ring)),
     '/api/overview': get('vitals', async () => {
       const { clusterId, id: self } = parts.identity;
-      const nodes = (await survey.take()).map(nodeView);
+      const surveyed = await survey.take();
       const { epoch } = parts.views.view;
       return json({
         epoch,
@@ -55,11 +57,21 @@ export function createRoutes({
         self,
         nowMs: clock.nowMs(),
         latencyBoundsMs,
-        nodes,
+        nodes: surveyed.map(nodeView),
+        partitions: partitionCounts(replicaSetsOf(parts.views.view), standingsIn(surveyed)),
       } satisfies Overview);
     }),
     ...keyRoutes(services),
     ...Object.fromEntries([...files].map(([path, file]) => [path, fileRoute(file)])),
+  };
+}
+
+function partitionCounts(sets: ReplicaSets, standings: Standings): PartitionCounts {
+  const { partitions } = judgeQuorums(sets, standings);
+  return {
+    withoutQuorum: partitions.filter((state) => state !== 'present').length,
+    lackingCopy: sets.owners.filter((owners, each) => counting(owners, each, standings).length < sets.copies)
+      .length,
   };
 }
 

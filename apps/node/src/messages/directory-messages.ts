@@ -23,7 +23,7 @@ const verdictOf = {
 /** @param judgement undefined: nothing was shown, or it could not be remembered */
 export function fromJudgement(
   judgement: Judgement | undefined,
-): Omit<PingResponse, 'header' | 'leadMs' | 'view' | 'heartbeat'> {
+): Pick<PingResponse, 'verdict' | 'remembered' | 'confirmed' | 'rules'> {
   return {
     verdict: judgement === undefined ? DirectoryVerdict.UNSPECIFIED : verdictOf[judgement.verdict],
     remembered: judgement?.remembered.map(fromDirectory) ?? [],

@@ -5,6 +5,7 @@
 import { KvError } from '@kv/errors';
 import { type Heartbeat, noVotes, type View, type Votes } from '@kv/membership';
 import type * as wire from '@kv/proto/internal';
+import { bitAt } from '@kv/replication';
 
 export function fromView(view: View | undefined): wire.View | undefined {
   return view as wire.View | undefined;
@@ -26,9 +27,23 @@ export function toVotes(message: wire.Votes | undefined): Votes {
 }
 
 export function fromHeartbeat(heartbeat: Heartbeat): wire.Heartbeat {
-  return { ...heartbeat, votes: fromVotes(heartbeat.votes) };
+  return { ...heartbeat, suspects: bitsOf(heartbeat.suspects), votes: fromVotes(heartbeat.votes) };
 }
 
-export function toHeartbeat(message: wire.Heartbeat): Heartbeat {
-  return { ...message, votes: toVotes(message.votes) };
+export function toHeartbeat(message: wire.Heartbeat, partitions: number): Heartbeat {
+  return { ...message, suspects: suspectsOf(message, partitions), votes: toVotes(message.votes) };
+}
+
+function bitsOf(partitions: ReadonlySet<number>): Buffer {
+  const last = [...partitions].reduce((highest, partition) => Math.max(highest, partition), -1);
+  const bits = Buffer.alloc((last + 8) >>> 3);
+  for (const partition of partitions) bits[partition >>> 3]! |= 1 << (partition & 7);
+  return bits;
+}
+
+/** An earlier release only says that it rebuilds some partitions, so none of them is counted. */
+function suspectsOf({ suspects, isRebuilding }: wire.Heartbeat, partitions: number): Set<number> {
+  if (suspects.length === 0 && !isRebuilding) return new Set();
+  const all = Array.from({ length: partitions }, (_, partition) => partition);
+  return new Set(suspects.length === 0 ? all : all.filter((partition) => bitAt(suspects, partition)));
 }

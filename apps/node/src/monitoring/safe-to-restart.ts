@@ -1,25 +1,15 @@
-import { quorumOf } from '@kv/replication';
+import { judgeQuorums, type ReplicaSets } from '@kv/membership';
 
-import type { FixedPlacement } from '../cluster/placement.js';
-import type { SurveyedMember } from './survey.js';
+import { standingsIn, type SurveyedMember } from './survey.js';
 
-/** Whether each partition of this member keeps a quorum without it: of owners that serve, and are not rebuilding that partition. */
+/** Whether each partition of this member keeps a quorum without it. An owner that does not serve yet may not be reached by the others. */
 export function isSafeToRestart(
-  placement: Pick<FixedPlacement, 'self' | 'lists' | 'joint'>,
+  { self, sets }: { readonly self: number; readonly sets: ReplicaSets },
   survey: readonly Pick<SurveyedMember, 'member' | 'status'>[],
 ): boolean {
-  const { self, lists } = placement;
-  const damagedOf = new Map<number, ReadonlySet<number>>();
-  for (const { member, status } of survey) {
-    if (member.number !== self && status?.serving === true)
-      damagedOf.set(member.number, new Set(status.damagedPartitions));
-  }
-  const keepsQuorum = (owners: readonly number[], partition: number): boolean => {
-    const sound = owners.filter((owner) => damagedOf.get(owner)?.has(partition) === false);
-    return !owners.includes(self) || sound.length >= quorumOf(owners.length);
-  };
-  return lists.every(
-    (owners, partition) =>
-      keepsQuorum(owners, partition) && keepsQuorum(placement.joint?.(partition)?.next ?? [], partition),
-  );
+  const others = survey.filter(({ member, status }) => member.number !== self && status?.serving === true);
+  const isOwn = (partition: number): boolean =>
+    [sets.owners, sets.nextOwners].some((lists) => lists?.[partition]?.includes(self));
+  const { partitions } = judgeQuorums(sets, standingsIn(others));
+  return partitions.every((state, partition) => state === 'present' || !isOwn(partition));
 }

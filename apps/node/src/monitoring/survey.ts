@@ -1,4 +1,5 @@
 /** How all members are right now, asked when somebody wants to know. */
+import { standingOf, type Standings } from '@kv/membership';
 import type { VitalsResponse, StatusResponse } from '@kv/proto';
 
 import type { Member } from '../cluster/members.js';
@@ -15,6 +16,12 @@ export interface SurveyedMember {
   /** By this node's wall clock. */
   readonly askedAtMs: number;
   readonly answeredAtMs: number;
+}
+
+export function standingsIn(survey: readonly Pick<SurveyedMember, 'member' | 'status'>[]): Standings {
+  return new Map(
+    survey.flatMap(({ member, status }) => (status ? [[member.number, standingOf(status)] as const] : [])),
+  );
 }
 
 export interface SurveyPorts extends Pick<NodePorts, 'transport' | 'clock'> {

@@ -1,6 +1,16 @@
 import type { ClockFence, Timestamp } from '@kv/hlc';
-import { type Ballot, type Heartbeat, memberNumbered, type View, type Vote } from '@kv/membership';
 import {
+  type Ballot,
+  type Heartbeat,
+  memberNumbered,
+  partitionsOf,
+  roleOf,
+  type View,
+  type Vote,
+} from '@kv/membership';
+import { PingRequest } from '@kv/proto/internal';
+import {
+  type Directory,
   type Incarnation,
   type ReplicaChannel,
   ReplicaUnreachable,
@@ -24,6 +34,7 @@ import type { NodeTransport, PeerConnection } from '../transport.js';
 import type { ViewKeeper } from '../views/view-keeper.js';
 import { createMemberChannel } from './member-channel.js';
 import { createRemoteReplica } from './remote-replica.js';
+import { RivalWatch } from './rival-watch.js';
 
 export interface PeersOptions extends HeaderOptions {
   /** For probes and votes. */
@@ -40,6 +51,8 @@ export interface PeersPorts extends HeaderPorts {
   readonly views: ViewKeeper;
   /** A peer answered a probe, and what it knows of losses was taken over. */
   onAnswer(member: number, purgeFloor: Timestamp): void;
+  /** A peer reaches another process of this member at that address. */
+  onRival(address: string): void;
 }
 
 export interface VoteReply extends Vote {
@@ -55,11 +68,15 @@ export class Peers {
   readonly heartbeats = new Map<number, Heartbeat>();
   readonly #options: PeersOptions;
   readonly #ports: PeersPorts;
-  readonly #connections = new Map<number, PeerConnection>();
+  readonly #connections = new Map<
+    number,
+    { readonly address: string; readonly connection: PeerConnection }
+  >();
+  readonly #rivals = new RivalWatch((member) => this.#openingOf(member));
   readonly #answering = new Set<number>();
   readonly #catchingUp = new Map<number, Promise<void>>();
   /** A removed member tells it too. */
-  #address = '';
+  #own = { address: '', moves: 0 };
 
   constructor(options: PeersOptions, ports: PeersPorts) {
     this.#options = options;
@@ -91,7 +108,7 @@ export class Peers {
     const { hlc, clock } = ports;
     const { clusterId, self } = this.#options;
     const channels = new Map<number, ReplicaChannel>();
-    for (const [member, connection] of this.#connections) {
+    for (const [member, { connection }] of this.#connections) {
       const catchUp = (): Promise<void> => this.catchUp(member, epoch + 1);
       const replica = createRemoteReplica(
         { clusterId, self, epoch: () => epoch, member },
@@ -115,6 +132,23 @@ export class Peers {
         .finally(() => this.#catchingUp.delete(member));
     this.#catchingUp.set(member, running);
     await running;
+  }
+
+  /**
+   * A member calls, and tells where it is. It is looked for there from now on, unless it still answers where it was (rule 46).
+   *
+   * @returns the address of the other process, if the caller is a second one
+   */
+  async calledBy(
+    shown: Directory,
+    told: Pick<PingRequest, 'address' | 'moves'>,
+  ): Promise<string | undefined> {
+    const { member } = shown;
+    const known = this.#connections.get(member)?.address;
+    const isElsewhere = ![known, ''].includes(told.address);
+    if (known !== undefined && (await this.#rivals.hasRival(shown, isElsewhere))) return known;
+    await this.#ports.views.learnAddresses([{ number: member, address: told.address, moves: told.moves }]);
+    return undefined;
   }
 
   /** Has a peer enter a purge round. */
@@ -142,21 +176,22 @@ export class Peers {
   }
 
   close(): void {
-    for (const connection of this.#connections.values()) connection.close();
+    for (const { connection } of this.#connections.values()) connection.close();
   }
 
   #follow(view: View): void {
     const { transport, fence, views } = this.#ports;
     this.heartbeats.clear();
-    for (const [member, connection] of this.#connections) {
-      if (memberNumbered(view, member) !== undefined) continue;
+    for (const [member, { address, connection }] of this.#connections) {
+      if (memberNumbered(view, member)?.address === address) continue;
       connection.close();
       fence.forgetPeer(member);
       this.#connections.delete(member);
     }
-    for (const { number, address } of view.members) {
-      if (number === views.self) this.#address = address;
-      else if (!this.#connections.has(number)) this.#connections.set(number, transport.connect(address));
+    for (const { number, address, moves } of view.members) {
+      if (number === views.self) this.#own = { address, moves };
+      else if (!this.#connections.has(number))
+        this.#connections.set(number, { address, connection: transport.connect(address) });
     }
   }
 
@@ -174,6 +209,7 @@ export class Peers {
     } catch (error) {
       this.#answering.delete(member);
       this.heartbeats.delete(member);
+      this.#rivals.probed(member, 0);
       throw error;
     }
   }
@@ -187,12 +223,15 @@ export class Peers {
     const request = {
       header: requestHeader(this.#options, this.#ports, { deadlineMs: timeoutMs }),
       directory: fromDirectory(shown),
-      address: this.#address,
+      ...this.#own,
       calledId: memberNumbered(views.view, member)?.id ?? '',
       wasAdmitted: membership.wasAdmitted(),
     };
     const response = await connection.ping(request, { timeoutMs });
     const { epoch, purgeFloor } = openReplyHeader(response.header, member);
+    if (response.rivalAddress !== '') return this.#ports.onRival(response.rivalAddress);
+    this.#rivals.probed(member, response.openingId);
+    await views.learnAddresses(response.addresses);
     // The clock of one that owns nothing must not fence a single owner.
     if (views.view.layout.members.includes(member)) {
       const peer = { member, peerWallMs: response.header?.wallTimeMs ?? 0, peerLeadMs: response.leadMs };
@@ -204,14 +243,27 @@ export class Peers {
     const isAccepted =
       answer.verdict === 'accepted' && shown.incarnation === membership.directory().incarnation;
     if (response.heartbeat !== undefined && epoch === views.epoch && isAccepted)
-      this.heartbeats.set(member, toHeartbeat(response.heartbeat));
+      this.heartbeats.set(member, toHeartbeat(response.heartbeat, partitionsOf(views.view.layout)));
     this.#ports.onAnswer(member, purgeFloor);
   }
 
+  /** Without a directory a probe changes nothing, and is answered at once. */
+  async #openingOf(member: number): Promise<number> {
+    const { timeoutMs } = this.#options;
+    const header = requestHeader(this.#options, this.#ports, { deadlineMs: timeoutMs });
+    const response = await this.#connectionTo(member).ping(PingRequest.create({ header }), { timeoutMs });
+    openReplyHeader(response.header, member);
+    return response.openingId;
+  }
+
+  /** Calls carry the cluster secret. So an address that `kv node add` named is not called before a member has spoken for it. */
   #connectionTo(member: number): PeerConnection {
-    const connection = this.#connections.get(member);
+    const { views, membership } = this.#ports;
+    const { connection } = this.#connections.get(member) ?? {};
     if (connection === undefined)
       throw new ReplicaUnreachable(`member ${member} was removed`, { sent: false });
+    if (roleOf(views.view, member) === 'waiting' && !membership.remembers(member))
+      throw new ReplicaUnreachable(`member ${member} has not called yet`, { sent: false });
     return connection;
   }
 }

@@ -3,10 +3,11 @@ import {
   type ExplainResponse,
   MemberState,
   type PartitionOwners,
+  type StatusResponse,
   type VitalsResponse,
 } from '@kv/proto';
 import type { ClockFence, HybridLogicalClock } from '@kv/hlc';
-import { memberNumbered } from '@kv/membership';
+import { type Heartbeat, isChanging, memberNumbered } from '@kv/membership';
 import type { Durability, StorageEngine } from '@kv/storage';
 
 import type { Member } from '../cluster/members.js';
@@ -17,6 +18,7 @@ import { authorize, localPrincipal } from '../security/principal.js';
 import type { ClusterService } from '../transport.js';
 import type { ChangeRequests } from '../views/change-requests.js';
 import type { Epochs } from '../views/epochs.js';
+import type { ViewChanger } from '../views/view-changer.js';
 import type { ViewKeeper } from '../views/view-keeper.js';
 
 export interface ClusterServiceOptions {
@@ -34,6 +36,8 @@ export interface ClusterServicePorts {
   readonly views: ViewKeeper;
   readonly epochs: Epochs;
   readonly changes: ChangeRequests;
+  readonly changer: ViewChanger;
+  readonly heartbeat: () => Heartbeat;
   /** As this node sees them now. */
   readonly members: () => readonly Member[];
   /** Takes reads and writes: not while its clock is wrong, since clients take their time from those who serve. */
@@ -45,21 +49,11 @@ export interface ClusterServicePorts {
 const stateOf = { up: MemberState.UP, down: MemberState.DOWN } as const;
 
 export function createClusterService(
-  { identity, durability, version }: ClusterServiceOptions,
-  {
-    engine,
-    hlc,
-    fence,
-    clock,
-    views,
-    epochs,
-    changes,
-    members,
-    isServing,
-    vitals,
-    explain,
-  }: ClusterServicePorts,
+  options: ClusterServiceOptions,
+  ports: ClusterServicePorts,
 ): ClusterService {
+  const { clock, views, epochs, changes, members, vitals, explain } = ports;
+  const { identity } = options;
   const startedMs = clock.monotonicMs();
   const shift = 32 - Math.log2(identity.partitions);
   return {
@@ -78,44 +72,59 @@ export function createClusterService(
         epoch: views.epoch,
         clusterId: identity.clusterId,
         replicationFactor: views.view.layout.copies,
-        isChanging: views.view.next !== undefined,
+        isChanging: isChanging(views.view),
+        isRecovery: views.view.isRecovery,
         members: members().map(({ state, role = '', partitionsLeft = 0, ...member }) => ({
           ...member,
           state: stateOf[state],
           role,
           partitionsLeft,
+          isVoter: views.view.layout.voters.includes(member.number),
         })),
         partitions: ownersIn(epochs.current.placement),
         keyHash: { algorithm: 'xxh32', seed: 0, shift },
       }),
+    // No clock, however broken, may make of the uptime a number that no reader decodes.
     status: () =>
-      Promise.resolve({
-        id: identity.id,
-        version,
-        // No clock, however broken, may make of this a number that no reader decodes.
-        uptimeMs: Math.max(0, Math.floor(clock.monotonicMs() - startedMs)),
-        serving: isServing(),
-        durability,
-        ...engine.stats(),
-        damagedPartitions: [...engine.suspectPartitions].filter((partition) =>
-          epochs.current.placement.owns(partition),
-        ),
-        serverTime: hlc.wallTime(),
-        leadMs: Math.round(fence.leadMs()),
-        purging: {
-          remainderBytes: engine.purging.remainderBytes,
-          purgedRecords: engine.purging.purgedRecords,
-          blockers: epochs.current.background.purger
-            .blockers()
-            .map(({ member, ...blocker }) => ({ id: memberNumbered(views.view, member)!.id, ...blocker })),
-        },
-      }),
+      Promise.resolve(statusOf(options, ports, Math.max(0, Math.floor(clock.monotonicMs() - startedMs)))),
+  };
+}
+
+function statusOf(
+  { identity, durability, version }: ClusterServiceOptions,
+  { engine, hlc, fence, views, epochs, changer, heartbeat, isServing }: ClusterServicePorts,
+  uptimeMs: number,
+): StatusResponse {
+  const { isAdmitted, isIntact, hasLostDisk, areVotesWhole, suspects, memoryBytes } = heartbeat();
+  const { placement, background } = epochs.current;
+  return {
+    ...{ id: identity.id, clusterId: identity.clusterId, version, durability, uptimeMs },
+    serving: isServing(),
+    ...engine.stats(),
+    // Operators watch the figure that admission compares with the limit.
+    memoryBytes,
+    damagedPartitions: [...suspects].filter((partition) => placement.owns(partition)),
+    standing: { isAdmitted, isIntact, hasLostDisk, areVotesWhole },
+    changeObstacles: changer.obstacles(),
+    serverTime: hlc.wallTime(),
+    leadMs: Math.round(fence.leadMs()),
+    purging: {
+      remainderBytes: engine.purging.remainderBytes,
+      purgedRecords: engine.purging.purgedRecords,
+      blockers: background.purger
+        .blockers()
+        .map(({ member, ...blocker }) => ({ id: memberNumbered(views.view, member)!.id, ...blocker })),
+    },
   };
 }
 
 function ownersIn(placement: FixedPlacement): PartitionOwners[] {
   return placement.lists.map((owners, partition) => {
     const next = placement.joint?.(partition)?.next ?? owners;
-    return { members: [...owners], leaving: owners.filter((owner) => !next.includes(owner)) };
+    return {
+      members: [...owners],
+      leaving: owners.filter((owner) => !next.includes(owner)),
+      joining: next.filter((owner) => !owners.includes(owner)),
+    };
   });
 }

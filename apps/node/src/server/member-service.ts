@@ -1,8 +1,10 @@
 /** What members ask of each other about the cluster itself: probes, purge rounds, votes, and the way in. */
 import { KvError } from '@kv/errors';
 import { memberOf } from '@kv/hlc';
+import { movedAddresses } from '@kv/membership';
 import type { PingRequest, ReplyHeader } from '@kv/proto/internal';
 
+import type { Judgement } from '../cluster/membership-status.js';
 import { fromJudgement, toDirectory } from '../messages/directory-messages.js';
 import { checkedHeader, checkedTimestamp, replyHeader } from '../messages/message-header.js';
 import { fromReport } from '../messages/reply-messages.js';
@@ -20,20 +22,36 @@ export function createMemberService(
 ): MemberService {
   const { header: options, identity, hlc, fence, membership, views, peers, epochs, changer } = parts;
   const reply = (): ReplyHeader => replyHeader(options, { hlc, clock }, options.purgeFloor());
+
+  /** A second process of a member is neither judged nor believed (rule 46). */
+  async function hear({
+    header,
+    directory,
+    ...told
+  }: PingRequest): Promise<{ rivalAddress?: string; judgement?: Judgement }> {
+    if (header === undefined || directory === undefined) return {};
+    const shown = toDirectory(directory);
+    const rivalAddress = await peers.calledBy(shown, told);
+    if (rivalAddress !== undefined) return { rivalAddress };
+    if (header.epoch > views.epoch) void peers.catchUp(shown.member, header.epoch, told.address);
+    return { judgement: await membership.judge(shown) };
+  }
+
   return {
     ping: async (request) => {
       if (isStray(parts, request)) await changer.dismiss({ reason: 'stray', message: strayMessage(request) });
-      const { epoch, from } = checkedHeader(request.header, options);
-      const { directory, address } = request;
-      if (epoch > views.epoch) void peers.catchUp(memberOf(from), epoch, address);
+      const { epoch } = checkedHeader(request.header, options);
       // That a disk takes nothing now is no reason to call this member dead: it only says nothing about the directory.
-      const judgement = directory && (await membership.judge(toDirectory(directory)).catch(() => undefined));
+      const { rivalAddress = '', judgement } = (await hear(request).catch(() => undefined)) ?? {};
       return {
         header: reply(),
         ...fromJudgement(judgement),
         leadMs: Math.round(fence.leadMs()),
         view: epoch < views.epoch ? fromView(views.view) : undefined,
         heartbeat: fromHeartbeat(parts.heartbeat()),
+        addresses: movedAddresses(views.view),
+        openingId: membership.directory().openingId,
+        rivalAddress,
       };
     },
     round: async ({ header, floor, incarnations }) => {

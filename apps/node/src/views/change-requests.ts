@@ -2,15 +2,20 @@
 import { KvError } from '@kv/errors';
 import {
   canBegin,
+  canBeginAfterDrops,
   entering,
   forecast,
-  hasQuorums,
   type Heartbeats,
+  judgeQuorums,
   knownMember,
   memberNamed,
+  planRecovery,
+  postponed,
   readinessOf,
-  recoveryView,
   refusal,
+  replicaSetsOf,
+  roleOf,
+  shortagesOf,
   type View,
   type ViewDecisions,
   withFactor,
@@ -18,7 +23,7 @@ import {
   without,
   withOwners,
 } from '@kv/membership';
-import type { ChangeRequest, ChangeResponse } from '@kv/proto';
+import { type ChangeRequest, ChangeResponse } from '@kv/proto';
 import type { JoinRequest } from '@kv/proto/internal';
 
 import { describeAt } from '../cluster/find-cluster.js';
@@ -26,6 +31,7 @@ import type { MembershipStatus } from '../cluster/membership-status.js';
 import { replicationFactorMax } from '../limits.js';
 import type { Peers } from '../peers/peers.js';
 import type { NodeTransport } from '../transport.js';
+import { noQuorum, notNow, shortageMessage } from './change-refusals.js';
 import { checkedNewcomer } from './check-newcomer.js';
 import type { ViewChanger } from './view-changer.js';
 import type { ViewKeeper } from './view-keeper.js';
@@ -52,8 +58,10 @@ export class ChangeRequests {
   async join(request: JoinRequest): Promise<{ readonly view: View; readonly hasLostDisk: boolean }> {
     const { views, membership } = this.#ports;
     const known = memberNamed(views.view, request.id);
-    if (known?.address === request.address)
+    if (known?.address === request.address) {
+      this.#refuseTooSmall(views.view, request);
       return { view: views.view, hasLostDisk: membership.remembers(known.number) };
+    }
     const view = this.#stableView();
     const { replicationFactor } = view.layout;
     if (![0, replicationFactor].includes(request.replicationFactor)) {
@@ -61,7 +69,9 @@ export class ChangeRequests {
         `--replication-factor is ${request.replicationFactor} here and ${replicationFactor} in the cluster: leave it out, and change it with kv node factor`,
       );
     }
-    return { view: await this.#decide(view, this.#withNewcomer(view, request)), hasLostDisk: false };
+    const successor = this.#withNewcomer(view, request);
+    this.#refuseTooSmall(successor, request);
+    return { view: await this.#decide(view, successor), hasLostDisk: false };
   }
 
   /** @throws as `join` */
@@ -72,21 +82,21 @@ export class ChangeRequests {
     const view = this.#stableView();
     const heartbeats = changer.heartbeats();
     const successor = this.#successor(view, request, heartbeats);
-    if (!canBegin(successor, heartbeats))
-      throw notNow(
-        'some partitions would have no quorum: bring back the members that are down or being rebuilt first',
-      );
+    const first = beginning(view, successor, heartbeats);
+    this.#refuseShortage(successor);
     if (!request.dryRun) {
       const foreign = request.add && (await describeAt(request.add.address, transport));
       if (foreign !== undefined)
         throw refusal(
           `the node there belongs to cluster ${foreign.clusterId}: stop it, add it, and start it with an empty data directory`,
         );
-      await this.#decide(view, successor);
+      await this.#decide(view, first);
     }
     const isReady = (member: number): boolean => heartbeats.has(member) || member >= view.nextNumber;
     const joint = request.add === undefined ? successor : withOwners(successor, entering(successor, isReady));
-    return { epoch: successor.epoch, lost: [], ...forecast(view, joint, heartbeats) };
+    // The joint view of a postponed change is the one after.
+    const epoch = first.planned === undefined ? first.epoch : first.epoch + 1;
+    return ChangeResponse.create({ epoch, ...forecast(view, joint, heartbeats) });
   }
 
   #successor(view: View, { add, remove, replicationFactor }: ChangeRequest, heartbeats: Heartbeats): View {
@@ -118,32 +128,53 @@ export class ChangeRequests {
     const { views, changer, peers } = this.#ports;
     const { view } = views;
     const heartbeats = changer.heartbeats();
-    const hasData = (member: number): boolean => heartbeats.get(member)?.hasLostDisk === false;
-    if (!view.isRecovery && hasQuorums(view.layout, hasData))
-      throw refusal(
-        'no majority is lost: kv node remove, or kv node replace, does without a member that is gone',
-      );
-    const survivors = view.members.filter(({ number }) => number === views.self || peers.answers(number));
-    const lost = view.members.filter((member) => !survivors.includes(member)).map(({ id }) => id);
-    const silent = survivors.find(({ number }) => !heartbeats.has(number));
+    const silent = view.members.find(({ number }) => peers.answers(number) && !heartbeats.has(number));
     if (silent !== undefined || !views.isMember)
       throw notNow(`${silent?.id ?? 'this node'} is of an older release or view`);
-    const recovery = recoveryView(view, survivors, hasData);
+    const { overall } = judgeQuorums(replicaSetsOf(view), heartbeats);
+    if (overall !== 'lost' && !view.isRecovery) {
+      const meanwhile =
+        overall === 'healing' ? 'the members that answer restore every quorum by themselves. Then ' : '';
+      throw refusal(
+        `no majority is lost: ${meanwhile}kv node remove, or kv node replace, does without a member that is gone`,
+      );
+    }
+    const lost = view.members.filter(({ number }) => !heartbeats.has(number)).map(({ id }) => id);
+    const { view: recovery, ...losses } = planRecovery(view, heartbeats);
     if (!dryRun) {
       if (lost.toSorted().join() !== remove.toSorted().join())
         throw refusal(`the members that do not answer are now: ${lost.join(', ') || 'none'}`);
       await views.adopt(recovery);
     }
-    return { epoch: recovery.epoch, lost, ...forecast(view, recovery, heartbeats) };
+    return ChangeResponse.create({
+      ...{ epoch: recovery.epoch, lost, ...losses, ...forecast(view, recovery, heartbeats) },
+      partitionsLost: losses.lostPartitions.length,
+      partitionsInDoubt: losses.doubtfulPartitions.length,
+    });
+  }
+
+  /** @param limits the memory limit of a newcomer, in the place of those that the members tell */
+  #refuseShortage(joint: View, limits?: Parameters<typeof shortagesOf>[2]): void {
+    if (joint.next === undefined) return;
+    const { views, changer } = this.#ports;
+    const [shortage] = shortagesOf({ view: views.view, next: joint.next }, changer.heartbeats(), limits);
+    if (shortage !== undefined) throw refusal(shortageMessage(joint, shortage));
+  }
+
+  #refuseTooSmall(view: View, { id, memoryBytesMax }: JoinRequest): void {
+    const newcomer = memberNamed(view, id)!;
+    if (roleOf(view, newcomer.number) === 'waiting')
+      this.#refuseShortage(withOwners(view, [newcomer]), new Map([[newcomer.number, { memoryBytesMax }]]));
   }
 
   #stableView(): View {
-    const { views, membership, decisions } = this.#ports;
+    const { views, membership, changer, decisions } = this.#ports;
     if (!membership.areRulesShared())
       throw notNow('members can change once all of them have run this release: start or upgrade the others');
-    if (!decisions.isStable(views.view))
-      throw notNow('another change is under way: wait for its end, which kv status --watch shows');
-    return views.view;
+    if (decisions.isStable(views.view)) return views.view;
+    if (judgeQuorums(replicaSetsOf(views.view), changer.heartbeats()).overall === 'lost')
+      throw noQuorum('lost');
+    throw notNow('another change is under way: wait for its end, which kv status --watch shows');
   }
 
   async #decide(view: View, successor: View): Promise<View> {
@@ -157,6 +188,15 @@ export class ChangeRequests {
   }
 }
 
-function notNow(message: string): KvError {
-  return new KvError('unavailable', message, { outcome: 'not-applied' });
+/** The successor as it can be decided now. @throws KvError `unavailable` if waiting would not help */
+function beginning(view: View, successor: View, heartbeats: Heartbeats): View {
+  if (canBegin(successor, heartbeats)) return successor;
+  // A member of an earlier release, which tells no memory limit, would not begin a change that was postponed.
+  const areAllUpgraded = [...heartbeats.values()].every(({ memoryBytesMax }) => memoryBytesMax > 0);
+  if (!canBeginAfterDrops(successor, heartbeats))
+    throw noQuorum(judgeQuorums(replicaSetsOf(view), heartbeats).overall);
+  if (areAllUpgraded) return postponed(successor);
+  throw notNow(
+    'members still drop the partitions that this change gives back to them: ask again in a minute',
+  );
 }

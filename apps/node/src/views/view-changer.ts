@@ -6,18 +6,24 @@ import {
   hasQuorums,
   type Heartbeat,
   type Heartbeats,
+  isChanging,
+  memberNumbered,
   mergedVotes,
   Planner,
   propose,
+  proposerOf,
   type View,
   type ViewDecisions,
 } from '@kv/membership';
+import type { ChangeObstacles } from '@kv/proto';
 import { incarnationOf, Incarnations, soundDecisions } from '@kv/replication';
 
 import type { MembershipStatus } from '../cluster/membership-status.js';
+import { rivalMessage } from '../cluster/move.js';
 import type { Timing } from '../options.js';
 import type { Peers, VoteReply } from '../peers/peers.js';
 import type { NodePorts } from '../ports.js';
+import { ObstacleWatch } from './change-obstacles.js';
 import type { Dismissal } from './view-file.js';
 import type { ViewKeeper } from './view-keeper.js';
 
@@ -36,6 +42,7 @@ export class ViewChanger {
   readonly dismissed: Promise<Dismissal>;
   readonly #timing: Timing;
   readonly #ports: ViewChangerPorts;
+  readonly #obstacles: ObstacleWatch;
   #onDismissed: (dismissal: Dismissal) => void = () => undefined;
   #planner: Planner;
   #highestBallot = 0;
@@ -47,7 +54,13 @@ export class ViewChanger {
     this.#ports = ports;
     this.dismissed = new Promise((resolve) => (this.#onDismissed = resolve));
     this.#planner = this.#plannerOf(ports.views.view);
-    ports.views.listen({ onView: (view) => (this.#planner = this.#plannerOf(view)) });
+    this.#obstacles = new ObstacleWatch(ports.views.view, ports.logger);
+    ports.views.listen({
+      onView: (view) => {
+        this.#planner = this.#plannerOf(view);
+        this.#obstacles.adopted(view);
+      },
+    });
   }
 
   start(): void {
@@ -58,7 +71,7 @@ export class ViewChanger {
         logger.debug({ err: error }, 'a step of a change failed, and is tried again'),
       )
       .then(() => {
-        const isBusy = views.view.next !== undefined || !views.areVotesWhole;
+        const isBusy = isChanging(views.view) || !views.areVotesWhole;
         if (!this.#isStopped)
           this.#cancelTimer = timers.after(isBusy ? probeIntervalAtStartMs : probeIntervalMs / 2, () =>
             this.start(),
@@ -74,6 +87,16 @@ export class ViewChanger {
   heartbeats(): Heartbeats {
     const { peers, views } = this.#ports;
     return new Map([...peers.heartbeats, [views.self, this.#ports.heartbeat()]]);
+  }
+
+  obstacles(): ChangeObstacles {
+    return this.#obstacles.obstacles(this.heartbeats());
+  }
+
+  /** This member proposes the next step of the change under way, so it has to hear of progress soon. */
+  leadsChange(): boolean {
+    const { view, self } = this.#ports.views;
+    return isChanging(view) && proposerOf(view, this.heartbeats()) === self;
   }
 
   /** @throws KvError `wrong-epoch`; `unavailable` while this member abstains */
@@ -119,6 +142,15 @@ export class ViewChanger {
     }
   }
 
+  /** Another process answers as this member (rule 46). Nothing is stored: this directory may serve once that process has stopped. */
+  giveWay(address: string): void {
+    const { view, self } = this.#ports.views;
+    this.#onDismissed({
+      reason: 'duplicate',
+      message: rivalMessage(memberNumbered(view, self)?.id ?? 'this member', address),
+    });
+  }
+
   async #look(): Promise<void> {
     const { views, membership, clock } = this.#ports;
     if (!views.isMember) return this.#leaveIfKnown();
@@ -126,17 +158,21 @@ export class ViewChanger {
     await this.#noteRebuilt();
     const { view } = views;
     const heartbeats = this.heartbeats();
-    const counts = (member: number): boolean => heartbeats.get(member)?.isAdmitted === true;
     const due = this.#planner.step(heartbeats, clock.monotonicMs());
-    // One proposes, so that ballots do not outbid each other. Nothing is unsafe if several think that they are the one.
-    const isProposer = view.layout.voters.find(counts) === views.self;
+    this.#obstacles.planned(this.#planner.shortages);
+    const isProposer = proposerOf(view, heartbeats) === views.self;
     if (due !== undefined && isProposer && membership.areRulesShared()) await this.decide(view, due);
   }
 
   async #noteRebuilt(): Promise<void> {
     const { views, peers, membership } = this.#ports;
-    if (views.state.hasLostDisk && !this.#ports.heartbeat().isRebuilding)
-      await views.update(() => ({ hasLostDisk: false }));
+    if (!views.isIntact) {
+      await views.update(() => {
+        const { isAdmitted, isRebuilding } = this.#ports.heartbeat();
+        if (!isAdmitted || isRebuilding) return undefined;
+        return { hasLostDisk: false, intactIn: membership.directory().incarnation };
+      });
+    }
     if (views.areVotesWhole) return;
     await views.update(({ view, votes }) => {
       if (!membership.isAdmitted() || !areVotesRebuilt(view.layout.voters, views.self, peers.heartbeats))
@@ -151,10 +187,10 @@ export class ViewChanger {
     const { views, peers } = this.#ports;
     if (!hasQuorums(views.view.layout, (member) => peers.heartbeats.has(member))) return;
     this.stop();
+    const { address } = views.view.members.find(({ number }) => peers.heartbeats.has(number))!;
     await this.dismiss({
       reason: 'removed',
-      message:
-        'this node was removed from its cluster; with an empty data directory it joins as a new member',
+      message: `this node was removed from its cluster: take its address out of the clients' endpoints. To add it again, start it with an empty data directory and --join ${address}; without --join it may create a new, empty cluster`,
     });
   }
 

@@ -14,13 +14,18 @@ export interface ViewState {
   readonly votesOf: number;
   /** This directory took the place of a lost one, and is not rebuilt yet. */
   readonly hasLostDisk: boolean;
+  /** The newest incarnation that is known to lack nothing that it acknowledged. Default 1, which has never lost anything. */
+  readonly intactIn?: number | undefined;
   readonly dismissal?: Dismissal | undefined;
 }
 
-/** Why a directory never serves again. */
+/** Why a node stops by itself. */
 export interface Dismissal {
-  /** `stray`: it created a cluster of its own in the place of another's member. */
-  readonly reason: 'removed' | 'stray';
+  /**
+   * `stray`: it created a cluster of its own in the place of another's member. `duplicate`: another process runs as this member; only
+   * then may its directory serve again.
+   */
+  readonly reason: 'removed' | 'stray' | 'duplicate';
   /** One sentence, and what to do. */
   readonly message: string;
 }
@@ -40,9 +45,23 @@ export async function readViewFile(
   const bytes = await readWholeFile({ directory, name }, fileSystem);
   if (bytes === undefined) return undefined;
   const { format: found, ...state } = openSealedJson(bytes) ?? {};
-  if (found === format) return state as unknown as ViewState;
+  if (found === format) return completed(state as unknown as ViewState);
   if (found !== undefined) throw new KvError('unimplemented', `${name} is of a newer release`);
   throw new KvError('corrupt', `${directory}/${name} is damaged: start the node with an empty directory`);
+}
+
+/** An earlier release counted no moves. */
+function completed(state: ViewState): ViewState {
+  const counted = (view: View): View => ({
+    ...view,
+    members: view.members.map((member) => ({ ...{ moves: 0 }, ...member })),
+  });
+  const { view, votes } = state;
+  return {
+    ...state,
+    view: counted(view),
+    votes: { ...votes, accepted: votes.accepted && counted(votes.accepted) },
+  };
 }
 
 export async function writeViewFile(

@@ -1,13 +1,17 @@
 import { KvError } from '@kv/errors';
 import {
   type Ballot,
+  defendedAddress,
   isStandby,
+  type MemberAddress,
   memberNumbered,
+  movedAddresses,
   noVotes,
   ownerLists,
   type View,
   vote,
   type Vote,
+  withAddresses,
 } from '@kv/membership';
 import { partitionsWhere } from '@kv/replication';
 import { hashesOfPartition, type StorageEngine } from '@kv/storage';
@@ -16,7 +20,7 @@ import { placementOf } from '../cluster/placement.js';
 import type { ViewState } from './view-file.js';
 
 export interface ViewListener {
-  /** Another view is about to be adopted. `onView` follows, with the same one if the disk did not take it. */
+  /** Another view, or the same with other addresses, is about to be adopted. `onView` follows, with the same one if the disk did not take it. */
   onLeaving?(): void;
   onView(view: View): void;
 }
@@ -64,6 +68,12 @@ export class ViewKeeper {
     return this.#state.votesOf === this.#ports.engine.incarnation;
   }
 
+  /** It has lost no data, or has been rebuilt since. Whatever is suspect here was marked by a change of members. */
+  get isIntact(): boolean {
+    const { hasLostDisk, intactIn = 1 } = this.#state;
+    return !hasLostDisk && intactIn === this.#ports.engine.incarnation;
+  }
+
   listen(listener: ViewListener): void {
     this.#listeners.push(listener);
   }
@@ -85,13 +95,21 @@ export class ViewKeeper {
   adopt(view: View): Promise<void> {
     return this.#inTurn(async () => {
       if (view.epoch <= this.epoch) return;
-      for (const listener of this.#listeners) listener.onLeaving?.();
-      try {
+      const addresses = [...this.#defended(movedAddresses(view)), ...movedAddresses(this.view)];
+      await this.#betweenViews(async () => {
         await this.#markOutdated(view);
-        await this.#store({ view, votes: noVotes });
-      } finally {
-        if (!this.#isClosed) for (const listener of this.#listeners) listener.onView(this.view);
-      }
+        await this.#store({ view: withAddresses(view, addresses), votes: noVotes });
+      });
+    });
+  }
+
+  /** Takes over the addresses that are newer than those known here (rule 46). */
+  async learnAddresses(told: readonly MemberAddress[]): Promise<void> {
+    const learned = (): View => withAddresses(this.view, this.#defended(told));
+    if (learned() === this.view) return;
+    await this.#inTurn(async () => {
+      const view = learned();
+      if (view !== this.view) await this.#betweenViews(() => this.#store({ view }));
     });
   }
 
@@ -117,6 +135,20 @@ export class ViewKeeper {
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.#writing;
+  }
+
+  #defended(told: readonly MemberAddress[]): MemberAddress[] {
+    const own = memberNumbered(this.view, this.self);
+    return told.map((each) => (each.number === own?.number ? defendedAddress(own, each) : each));
+  }
+
+  async #betweenViews(work: () => Promise<void>): Promise<void> {
+    for (const listener of this.#listeners) listener.onLeaving?.();
+    try {
+      await work();
+    } finally {
+      if (!this.#isClosed) for (const listener of this.#listeners) listener.onView(this.view);
+    }
   }
 
   /**

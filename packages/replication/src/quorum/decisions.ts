@@ -91,6 +91,8 @@ export interface RebuildTally {
   readonly writeQuorum: number;
   /** Owners beside the suspect one. */
   readonly others: number;
+  /** The suspect one has lost nothing, and only missed a transfer (rule 20). */
+  readonly isIntact: boolean;
   /** Merged from, in whatever state. */
   readonly merged: number;
   /** Of these, those that were not suspect themselves. */
@@ -125,8 +127,8 @@ export const soundDecisions: Decisions = {
   leftNoTrace: heldNothing,
   isOwnRecord: (isOwn) => isOwn,
 
-  isRebuilt: ({ replicationFactor, writeQuorum, others, merged, mergedUnsuspected }) =>
-    mergedUnsuspected > replicationFactor - writeQuorum || merged >= others,
+  isRebuilt: ({ replicationFactor, writeQuorum, others, isIntact, merged, mergedUnsuspected }) =>
+    mergedUnsuspected > (isIntact ? 0 : replicationFactor - writeQuorum) || merged >= others,
   countsIncarnation: (replied, newestKnown) => replied >= newestKnown,
   asksExpiredAgain: () => true,
 

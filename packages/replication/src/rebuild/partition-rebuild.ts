@@ -12,6 +12,9 @@
  * Before a source shows anything it notes durably that this member began a new incarnation, and names it in every reply from then on:
  * so a write that a source takes in behind our back cannot be completed by an acknowledgement that this copy gave before its loss.
  *
+ * An owner that only missed a transfer still holds everything that it acknowledged. It lacks what the old owners gave to the new ones,
+ * and each owner that counts has all of that. So one such source is enough.
+ *
  * A new owner gets a partition in the same way, from the old ones; if it is one of them, the local replica is a source too (rule 20).
  */
 import { quorumOf } from '../quorum/consistency-level.js';
@@ -19,17 +22,22 @@ import { incarnationOf } from '../quorum/incarnations.js';
 import { type Background, holdersOf, knowledgeOf, otherHolders } from '../repair/background.js';
 import { type MergeOptions, type Source, SourceMerge } from './source-merge.js';
 
+export interface RebuildOptions extends MergeOptions {
+  /** This copy only missed a transfer. Default false. */
+  readonly isIntact?: () => boolean;
+}
+
 export class PartitionRebuild {
   readonly #partition: number;
   readonly #background: Background;
-  readonly #options: MergeOptions;
+  readonly #options: RebuildOptions;
   /** Owners that gave all they hold, and whether they may have lost records themselves. */
   readonly #merged = new Map<number, { readonly isSuspect: boolean }>();
   #isWhole = false;
   /** Sources are read one after the other: one may replace what the other gave, and the second has little left to give. */
   #merging: Promise<void> = Promise.resolve();
 
-  constructor(partition: number, background: Background, options: MergeOptions) {
+  constructor(partition: number, background: Background, options: RebuildOptions) {
     this.#partition = partition;
     this.#background = background;
     this.#options = options;
@@ -72,6 +80,7 @@ export class PartitionRebuild {
     const sources = [...this.#merged.values()];
     return decisions.isRebuilt({
       ...{ replicationFactor, others, writeQuorum: quorumOf(replicationFactor) },
+      isIntact: this.#options.isIntact?.() === true,
       merged: sources.length,
       mergedUnsuspected: sources.filter(({ isSuspect }) => !isSuspect).length + (isSourceItself ? 1 : 0),
     });

@@ -1,7 +1,6 @@
 import { rebuildsMax } from '../limits.js';
-import { type Background, holdersOf, otherHolders } from '../repair/background.js';
+import { type Background, holdersOf, isForeign, otherHolders } from '../repair/background.js';
 import type { DigestBatcher } from '../repair/digest-batcher.js';
-import type { Pacer } from '../repair/pacer.js';
 import { PartitionRebuild } from './partition-rebuild.js';
 
 /** Running totals since the start. */
@@ -18,13 +17,13 @@ export interface RebuilderOptions {
   /** After too few owners answered, in milliseconds. */
   readonly pauseMs: number;
   readonly counters: RebuildCounters;
-  /** For emptying partitions, which is never urgent. */
-  readonly dropPacer: Pacer;
   /** What it alone owned is gone: it serves nothing of that before an operator has said so (rule 39). */
   hasLostDisk(): boolean;
+  /** This member has lost no data: its partitions are only suspect because it missed their transfer (rule 20). */
+  isIntact(): boolean;
 }
 
-/** Rebuilds suspect partitions from their other owners until none is left (rule 14). Those that are not this member's are emptied. */
+/** Rebuilds suspect partitions from their other owners until none is left (rule 14). */
 export class Rebuilder {
   readonly #options: RebuilderOptions;
   readonly #background: Background;
@@ -36,7 +35,6 @@ export class Rebuilder {
   /** Merged, while their marks are being taken away together. */
   #rebuilt: number[] = [];
   #clearing = false;
-  #dropping: Promise<Set<number>> | undefined;
   #stopped = false;
   /** Counts restarts. */
   #life = 0;
@@ -56,6 +54,7 @@ export class Rebuilder {
     for (const partition of this.#background.engine.suspectPartitions) {
       if (this.#running.size >= rebuildsMax) return;
       if (this.#running.has(partition) || this.#paused.has(partition)) continue;
+      if (isForeign(this.#background, partition)) continue;
       if (!this.#rebuilt.includes(partition)) void this.#run(partition);
     }
   }
@@ -94,35 +93,11 @@ export class Rebuilder {
 
   async #rebuild(partition: number): Promise<boolean> {
     const { placement } = this.#background;
-    if (this.#isForeign(partition)) {
-      this.#dropping ??= this.#dropForeign().finally(() => (this.#dropping = undefined));
-      return (await this.#dropping).has(partition);
-    }
     const isOnlyHolder = holdersOf(this.#background, partition).join() === String(placement.self);
     if (isOnlyHolder && this.#options.hasLostDisk()) return false;
     const rebuild = this.#rebuilds.get(partition) ?? this.#begin(partition);
     this.#rebuilds.set(partition, rebuild);
     return rebuild.run();
-  }
-
-  #isForeign(partition: number): boolean {
-    const { placement, isStandby } = this.#background;
-    return !isStandby && !placement.owners(partition).includes(placement.self);
-  }
-
-  /** All before the first mark is taken away: that costs a checkpoint whenever something was dropped. */
-  async #dropForeign(): Promise<Set<number>> {
-    const { engine } = this.#background;
-    const foreign = [...engine.suspectPartitions].filter((partition) => this.#isForeign(partition));
-    for (const partition of foreign) {
-      if (this.#stopped) break;
-      await this.#options.dropPacer.run(async () => {
-        const { liveBytes } = engine;
-        await engine.purging.drop(partition, () => !this.#stopped);
-        return { bytes: Math.max(0, liveBytes - engine.liveBytes), result: undefined };
-      });
-    }
-    return new Set(foreign);
   }
 
   #begin(partition: number): PartitionRebuild {
@@ -134,6 +109,7 @@ export class Rebuilder {
     return new PartitionRebuild(partition, this.#background, {
       digestBatcher: this.#digestBatcher,
       isWanted: () => life === this.#life && !this.#stopped,
+      isIntact: () => this.#options.isIntact(),
       counters: this.#counters,
     });
   }

@@ -68,6 +68,11 @@ export function otherHolders(background: Background, partition: number): readonl
   return holdersOf(background, partition).filter((member) => member !== background.placement.self);
 }
 
+/** This member neither owns the partition nor copies it as a standby. */
+export function isForeign({ placement, isStandby }: Background, partition: number): boolean {
+  return !isStandby && !placement.owners(partition).includes(placement.self);
+}
+
 export function partitionsWhere(
   { engine }: Pick<Background, 'engine'>,
   isSo: (partition: number) => boolean,

@@ -17,6 +17,8 @@ export interface PacerOptions {
   readonly atOnceMax: number;
   /** Work that is not urgent rests after each piece while clients use this replica. */
   readonly yieldsTo?: Readonly<Traffic> | undefined;
+  /** Its work takes its turn there too, so that both together keep that pacer's rate. */
+  readonly within?: Pacer | undefined;
 }
 
 export function createPacer(options: PacerOptions, ports: { clock: Clock; timers: Timers }): Pacer {
@@ -52,6 +54,16 @@ export function createPacer(options: PacerOptions, ports: { clock: Clock; timers
     });
   }
 
+  async function measured<Done extends { readonly bytes: number }>(work: () => Promise<Done>): Promise<Done> {
+    const beganAtMs = clock.monotonicMs();
+    const done = await work();
+    const nowMs = clock.monotonicMs();
+    const bytesMs = (done.bytes * 1_000) / options.bytesPerSecondMax;
+    const restMs = restAfter({ workedMs: nowMs - beganAtMs, bytes: done.bytes });
+    freeAtMs = Math.max(freeAtMs, nowMs) + Math.max(bytesMs, restMs);
+    return done;
+  }
+
   return {
     run: async (work) => {
       await new Promise<void>((resolve) => {
@@ -59,13 +71,8 @@ export function createPacer(options: PacerOptions, ports: { clock: Clock; timers
         next();
       });
       try {
-        const beganAtMs = clock.monotonicMs();
-        const { bytes, result } = await work();
-        const nowMs = clock.monotonicMs();
-        const bytesMs = (bytes * 1_000) / options.bytesPerSecondMax;
-        const restMs = restAfter({ workedMs: nowMs - beganAtMs, bytes });
-        freeAtMs = Math.max(freeAtMs, nowMs) + Math.max(bytesMs, restMs);
-        return result;
+        if (options.within === undefined) return (await measured(work)).result;
+        return await options.within.run(() => measured(work));
       } finally {
         running -= 1;
         next();

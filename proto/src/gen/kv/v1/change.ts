@@ -44,6 +44,9 @@ export interface ChangeResponse {
   partitionsLost: number;
   /** and those whose copies may all have missed an acknowledged write. */
   partitionsInDoubt: number;
+  /** The numbers of the partitions behind these two counts. */
+  lostPartitions: number[];
+  doubtfulPartitions: number[];
 }
 
 /** What a change means for one member. */
@@ -245,6 +248,8 @@ class ChangeResponseFields implements ChangeResponse {
   lost: ChangeResponse["lost"] = [];
   partitionsLost: ChangeResponse["partitionsLost"] = 0;
   partitionsInDoubt: ChangeResponse["partitionsInDoubt"] = 0;
+  lostPartitions: ChangeResponse["lostPartitions"] = [];
+  doubtfulPartitions: ChangeResponse["doubtfulPartitions"] = [];
 }
 
 function createBaseChangeResponse(): ChangeResponse {
@@ -271,6 +276,16 @@ export const ChangeResponse = {
     if (message.partitionsInDoubt !== 0) {
       writer.uint32(48).uint32(message.partitionsInDoubt);
     }
+    writer.uint32(58).fork();
+    for (const v of message.lostPartitions) {
+      writer.uint32(v);
+    }
+    writer.ldelim();
+    writer.uint32(66).fork();
+    for (const v of message.doubtfulPartitions) {
+      writer.uint32(v);
+    }
+    writer.ldelim();
     return writer;
   },
 
@@ -323,6 +338,40 @@ export const ChangeResponse = {
 
           message.partitionsInDoubt = reader.uint32();
           continue;
+        case 7:
+          if (tag === 56) {
+            message.lostPartitions.push(reader.uint32());
+
+            continue;
+          }
+
+          if (tag === 58) {
+            const end2 = reader.uint32() + reader.pos;
+            while (reader.pos < end2) {
+              message.lostPartitions.push(reader.uint32());
+            }
+
+            continue;
+          }
+
+          break;
+        case 8:
+          if (tag === 64) {
+            message.doubtfulPartitions.push(reader.uint32());
+
+            continue;
+          }
+
+          if (tag === 66) {
+            const end2 = reader.uint32() + reader.pos;
+            while (reader.pos < end2) {
+              message.doubtfulPartitions.push(reader.uint32());
+            }
+
+            continue;
+          }
+
+          break;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -343,6 +392,8 @@ export const ChangeResponse = {
     message.lost = object.lost?.map((e) => e) || [];
     message.partitionsLost = object.partitionsLost ?? 0;
     message.partitionsInDoubt = object.partitionsInDoubt ?? 0;
+    message.lostPartitions = object.lostPartitions?.map((e) => e) || [];
+    message.doubtfulPartitions = object.doubtfulPartitions?.map((e) => e) || [];
     return message;
   },
 };

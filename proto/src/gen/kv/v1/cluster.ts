@@ -34,6 +34,8 @@ export interface Member {
   role: string;
   /** That it has yet to merge in the change under way. */
   partitionsLeft: number;
+  /** It votes on changes of the members. */
+  isVoter: boolean;
 }
 
 export interface PartitionOwners {
@@ -41,6 +43,8 @@ export interface PartitionOwners {
   members: number[];
   /** Those of them that give it up in the change under way. The others coordinate with fewer messages, also afterwards. */
   leaving: number[];
+  /** Members that get it in the change under way. */
+  joining: number[];
 }
 
 /** partition of a key = algorithm(key, seed) >>> shift; 0 where shift is 32. */
@@ -64,8 +68,10 @@ export interface DescribeResponse {
   keyHash:
     | KeyHash
     | undefined;
-  /** Partitions are moving; `partitions` names their old owners until that has ended. */
+  /** Partitions are moving, or about to; `partitions` names their old owners until that has ended. */
   isChanging: boolean;
+  /** The change under way is a recovery from a lost majority. */
+  isRecovery: boolean;
 }
 
 export interface StatusRequest {
@@ -90,9 +96,43 @@ export interface StatusResponse {
   serverTime: number;
   /** By how much server_time is ahead of the wall clock: clocks of most members were ahead, and were put right. */
   leadMs: number;
+  clusterId: string;
+  standing: Standing | undefined;
+  changeObstacles:
+    | ChangeObstacles
+    | undefined;
   /** Puts are refused because the disk is full. */
   diskFull: boolean;
   purging: Purging | undefined;
+}
+
+/** What decides, beside `damaged_partitions`, whether the copies of a member count in quorums. */
+export interface Standing {
+  /** Its peers have accepted its data directory. */
+  isAdmitted: boolean;
+  /** It has lost no data. Its damaged partitions only missed a transfer. */
+  isIntact: boolean;
+  /** Its directory took the place of a lost one, and is not rebuilt yet. */
+  hasLostDisk: boolean;
+  /** It has lost none of its votes, or has merged those of the other voters since. */
+  areVotesWhole: boolean;
+}
+
+/** What keeps the members from changing, as far as the answering node has seen it. */
+export interface ChangeObstacles {
+  /** Attempts in a row that were given up, while a newcomer still waits or the change is being tried again. */
+  attemptsGivenUp: number;
+  shortages: MemoryShortage[];
+  /** Ids of the members that recently had no room for the records that they merged. */
+  filledUp: string[];
+}
+
+/** A member whose memory limit is too low for the partitions that it would get. */
+export interface MemoryShortage {
+  id: string;
+  /** Estimated from the mean size of a partition. */
+  bytesNeeded: number;
+  bytesMax: number;
 }
 
 /** How deleted and expired records are freed; `tombstones` counts those that wait for it. */
@@ -121,6 +161,7 @@ class MemberFields implements Member {
   state: Member["state"] = 0;
   role: Member["role"] = "";
   partitionsLeft: Member["partitionsLeft"] = 0;
+  isVoter: Member["isVoter"] = false;
 }
 
 function createBaseMember(): Member {
@@ -149,6 +190,9 @@ export const Member = {
     }
     if (message.partitionsLeft !== 0) {
       writer.uint32(56).uint32(message.partitionsLeft);
+    }
+    if (message.isVoter !== false) {
+      writer.uint32(64).bool(message.isVoter);
     }
     return writer;
   },
@@ -209,6 +253,13 @@ export const Member = {
 
           message.partitionsLeft = reader.uint32();
           continue;
+        case 8:
+          if (tag !== 64) {
+            break;
+          }
+
+          message.isVoter = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -230,6 +281,7 @@ export const Member = {
     message.state = object.state ?? 0;
     message.role = object.role ?? "";
     message.partitionsLeft = object.partitionsLeft ?? 0;
+    message.isVoter = object.isVoter ?? false;
     return message;
   },
 };
@@ -237,6 +289,7 @@ export const Member = {
 class PartitionOwnersFields implements PartitionOwners {
   members: PartitionOwners["members"] = [];
   leaving: PartitionOwners["leaving"] = [];
+  joining: PartitionOwners["joining"] = [];
 }
 
 function createBasePartitionOwners(): PartitionOwners {
@@ -252,6 +305,11 @@ export const PartitionOwners = {
     writer.ldelim();
     writer.uint32(18).fork();
     for (const v of message.leaving) {
+      writer.uint32(v);
+    }
+    writer.ldelim();
+    writer.uint32(26).fork();
+    for (const v of message.joining) {
       writer.uint32(v);
     }
     writer.ldelim();
@@ -299,6 +357,23 @@ export const PartitionOwners = {
           }
 
           break;
+        case 3:
+          if (tag === 24) {
+            message.joining.push(reader.uint32());
+
+            continue;
+          }
+
+          if (tag === 26) {
+            const end2 = reader.uint32() + reader.pos;
+            while (reader.pos < end2) {
+              message.joining.push(reader.uint32());
+            }
+
+            continue;
+          }
+
+          break;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -315,6 +390,7 @@ export const PartitionOwners = {
     const message = createBasePartitionOwners();
     message.members = object.members?.map((e) => e) || [];
     message.leaving = object.leaving?.map((e) => e) || [];
+    message.joining = object.joining?.map((e) => e) || [];
     return message;
   },
 };
@@ -434,6 +510,7 @@ class DescribeResponseFields implements DescribeResponse {
   partitions: DescribeResponse["partitions"] = [];
   keyHash: DescribeResponse["keyHash"] = undefined;
   isChanging: DescribeResponse["isChanging"] = false;
+  isRecovery: DescribeResponse["isRecovery"] = false;
 }
 
 function createBaseDescribeResponse(): DescribeResponse {
@@ -462,6 +539,9 @@ export const DescribeResponse = {
     }
     if (message.isChanging !== false) {
       writer.uint32(56).bool(message.isChanging);
+    }
+    if (message.isRecovery !== false) {
+      writer.uint32(64).bool(message.isRecovery);
     }
     return writer;
   },
@@ -522,6 +602,13 @@ export const DescribeResponse = {
 
           message.isChanging = reader.bool();
           continue;
+        case 8:
+          if (tag !== 64) {
+            break;
+          }
+
+          message.isRecovery = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -545,6 +632,7 @@ export const DescribeResponse = {
       ? KeyHash.fromPartial(object.keyHash)
       : undefined;
     message.isChanging = object.isChanging ?? false;
+    message.isRecovery = object.isRecovery ?? false;
     return message;
   },
 };
@@ -597,6 +685,9 @@ class StatusResponseFields implements StatusResponse {
   damagedPartitions: StatusResponse["damagedPartitions"] = [];
   serverTime: StatusResponse["serverTime"] = 0;
   leadMs: StatusResponse["leadMs"] = 0;
+  clusterId: StatusResponse["clusterId"] = "";
+  standing: StatusResponse["standing"] = undefined;
+  changeObstacles: StatusResponse["changeObstacles"] = undefined;
   diskFull: StatusResponse["diskFull"] = false;
   purging: StatusResponse["purging"] = undefined;
 }
@@ -647,6 +738,15 @@ export const StatusResponse = {
     }
     if (message.leadMs !== 0) {
       writer.uint32(104).uint64(message.leadMs);
+    }
+    if (message.clusterId !== "") {
+      writer.uint32(114).string(message.clusterId);
+    }
+    if (message.standing !== undefined) {
+      Standing.encode(message.standing, writer.uint32(122).fork()).ldelim();
+    }
+    if (message.changeObstacles !== undefined) {
+      ChangeObstacles.encode(message.changeObstacles, writer.uint32(130).fork()).ldelim();
     }
     if (message.diskFull !== false) {
       writer.uint32(160).bool(message.diskFull);
@@ -765,6 +865,27 @@ export const StatusResponse = {
 
           message.leadMs = longToNumber(reader.uint64() as Long);
           continue;
+        case 14:
+          if (tag !== 114) {
+            break;
+          }
+
+          message.clusterId = reader.string();
+          continue;
+        case 15:
+          if (tag !== 122) {
+            break;
+          }
+
+          message.standing = Standing.decode(reader, reader.uint32());
+          continue;
+        case 16:
+          if (tag !== 130) {
+            break;
+          }
+
+          message.changeObstacles = ChangeObstacles.decode(reader, reader.uint32());
+          continue;
         case 20:
           if (tag !== 160) {
             break;
@@ -806,10 +927,248 @@ export const StatusResponse = {
     message.damagedPartitions = object.damagedPartitions?.map((e) => e) || [];
     message.serverTime = object.serverTime ?? 0;
     message.leadMs = object.leadMs ?? 0;
+    message.clusterId = object.clusterId ?? "";
+    message.standing = (object.standing !== undefined && object.standing !== null)
+      ? Standing.fromPartial(object.standing)
+      : undefined;
+    message.changeObstacles = (object.changeObstacles !== undefined && object.changeObstacles !== null)
+      ? ChangeObstacles.fromPartial(object.changeObstacles)
+      : undefined;
     message.diskFull = object.diskFull ?? false;
     message.purging = (object.purging !== undefined && object.purging !== null)
       ? Purging.fromPartial(object.purging)
       : undefined;
+    return message;
+  },
+};
+
+class StandingFields implements Standing {
+  isAdmitted: Standing["isAdmitted"] = false;
+  isIntact: Standing["isIntact"] = false;
+  hasLostDisk: Standing["hasLostDisk"] = false;
+  areVotesWhole: Standing["areVotesWhole"] = false;
+}
+
+function createBaseStanding(): Standing {
+  return new StandingFields();
+}
+
+export const Standing = {
+  encode(message: Standing, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.isAdmitted !== false) {
+      writer.uint32(8).bool(message.isAdmitted);
+    }
+    if (message.isIntact !== false) {
+      writer.uint32(16).bool(message.isIntact);
+    }
+    if (message.hasLostDisk !== false) {
+      writer.uint32(24).bool(message.hasLostDisk);
+    }
+    if (message.areVotesWhole !== false) {
+      writer.uint32(32).bool(message.areVotesWhole);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): Standing {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseStanding();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 8) {
+            break;
+          }
+
+          message.isAdmitted = reader.bool();
+          continue;
+        case 2:
+          if (tag !== 16) {
+            break;
+          }
+
+          message.isIntact = reader.bool();
+          continue;
+        case 3:
+          if (tag !== 24) {
+            break;
+          }
+
+          message.hasLostDisk = reader.bool();
+          continue;
+        case 4:
+          if (tag !== 32) {
+            break;
+          }
+
+          message.areVotesWhole = reader.bool();
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<Standing>): Standing {
+    return Standing.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Standing>): Standing {
+    const message = createBaseStanding();
+    message.isAdmitted = object.isAdmitted ?? false;
+    message.isIntact = object.isIntact ?? false;
+    message.hasLostDisk = object.hasLostDisk ?? false;
+    message.areVotesWhole = object.areVotesWhole ?? false;
+    return message;
+  },
+};
+
+class ChangeObstaclesFields implements ChangeObstacles {
+  attemptsGivenUp: ChangeObstacles["attemptsGivenUp"] = 0;
+  shortages: ChangeObstacles["shortages"] = [];
+  filledUp: ChangeObstacles["filledUp"] = [];
+}
+
+function createBaseChangeObstacles(): ChangeObstacles {
+  return new ChangeObstaclesFields();
+}
+
+export const ChangeObstacles = {
+  encode(message: ChangeObstacles, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.attemptsGivenUp !== 0) {
+      writer.uint32(8).uint32(message.attemptsGivenUp);
+    }
+    for (const v of message.shortages) {
+      MemoryShortage.encode(v!, writer.uint32(18).fork()).ldelim();
+    }
+    for (const v of message.filledUp) {
+      writer.uint32(26).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): ChangeObstacles {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseChangeObstacles();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 8) {
+            break;
+          }
+
+          message.attemptsGivenUp = reader.uint32();
+          continue;
+        case 2:
+          if (tag !== 18) {
+            break;
+          }
+
+          message.shortages.push(MemoryShortage.decode(reader, reader.uint32()));
+          continue;
+        case 3:
+          if (tag !== 26) {
+            break;
+          }
+
+          message.filledUp.push(reader.string());
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<ChangeObstacles>): ChangeObstacles {
+    return ChangeObstacles.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ChangeObstacles>): ChangeObstacles {
+    const message = createBaseChangeObstacles();
+    message.attemptsGivenUp = object.attemptsGivenUp ?? 0;
+    message.shortages = object.shortages?.map((e) => MemoryShortage.fromPartial(e)) || [];
+    message.filledUp = object.filledUp?.map((e) => e) || [];
+    return message;
+  },
+};
+
+class MemoryShortageFields implements MemoryShortage {
+  id: MemoryShortage["id"] = "";
+  bytesNeeded: MemoryShortage["bytesNeeded"] = 0;
+  bytesMax: MemoryShortage["bytesMax"] = 0;
+}
+
+function createBaseMemoryShortage(): MemoryShortage {
+  return new MemoryShortageFields();
+}
+
+export const MemoryShortage = {
+  encode(message: MemoryShortage, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.id !== "") {
+      writer.uint32(10).string(message.id);
+    }
+    if (message.bytesNeeded !== 0) {
+      writer.uint32(16).uint64(message.bytesNeeded);
+    }
+    if (message.bytesMax !== 0) {
+      writer.uint32(24).uint64(message.bytesMax);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): MemoryShortage {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseMemoryShortage();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.id = reader.string();
+          continue;
+        case 2:
+          if (tag !== 16) {
+            break;
+          }
+
+          message.bytesNeeded = longToNumber(reader.uint64() as Long);
+          continue;
+        case 3:
+          if (tag !== 24) {
+            break;
+          }
+
+          message.bytesMax = longToNumber(reader.uint64() as Long);
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<MemoryShortage>): MemoryShortage {
+    return MemoryShortage.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<MemoryShortage>): MemoryShortage {
+    const message = createBaseMemoryShortage();
+    message.id = object.id ?? "";
+    message.bytesNeeded = object.bytesNeeded ?? 0;
+    message.bytesMax = object.bytesMax ?? 0;
     return message;
   },
 };

@@ -9,7 +9,7 @@ import Long from "long";
 import _m0 from "protobufjs/minimal.js";
 
 const noBytes = Buffer.alloc(0);
-import { Heartbeat, View, Votes } from "./view.js";
+import { Heartbeat, MemberAddress, View, Votes } from "./view.js";
 
 export enum WriteStatus {
   UNSPECIFIED = 0,
@@ -229,6 +229,8 @@ export interface PingRequest {
   calledId: string;
   /** The sender has counted in its cluster at some time. */
   wasAdmitted: boolean;
+  /** How often the sender's address has changed. */
+  moves: number;
 }
 
 export interface PingResponse {
@@ -247,7 +249,15 @@ export interface PingResponse {
   leadMs: number;
   /** The receiver's, if the sender's epoch is older. */
   view: View | undefined;
-  heartbeat: Heartbeat | undefined;
+  heartbeat:
+    | Heartbeat
+    | undefined;
+  /** Of the members that have moved. */
+  addresses: MemberAddress[];
+  /** Of the process that answers, as in Directory. */
+  openingId: number;
+  /** Another process answers as the sender's member at this address. The sender's directory was not judged, and it has to stop. */
+  rivalAddress: string;
 }
 
 export interface DigestRequest {
@@ -340,6 +350,7 @@ export interface JoinRequest {
   zone: string;
   weight: number;
   replicationFactor: number;
+  memoryBytesMax: number;
 }
 
 export interface JoinResponse {
@@ -1825,6 +1836,7 @@ class PingRequestFields implements PingRequest {
   address: PingRequest["address"] = "";
   calledId: PingRequest["calledId"] = "";
   wasAdmitted: PingRequest["wasAdmitted"] = false;
+  moves: PingRequest["moves"] = 0;
 }
 
 function createBasePingRequest(): PingRequest {
@@ -1847,6 +1859,9 @@ export const PingRequest = {
     }
     if (message.wasAdmitted !== false) {
       writer.uint32(40).bool(message.wasAdmitted);
+    }
+    if (message.moves !== 0) {
+      writer.uint32(48).uint32(message.moves);
     }
     return writer;
   },
@@ -1893,6 +1908,13 @@ export const PingRequest = {
 
           message.wasAdmitted = reader.bool();
           continue;
+        case 6:
+          if (tag !== 48) {
+            break;
+          }
+
+          message.moves = reader.uint32();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1916,6 +1938,7 @@ export const PingRequest = {
     message.address = object.address ?? "";
     message.calledId = object.calledId ?? "";
     message.wasAdmitted = object.wasAdmitted ?? false;
+    message.moves = object.moves ?? 0;
     return message;
   },
 };
@@ -1929,6 +1952,9 @@ class PingResponseFields implements PingResponse {
   leadMs: PingResponse["leadMs"] = 0;
   view: PingResponse["view"] = undefined;
   heartbeat: PingResponse["heartbeat"] = undefined;
+  addresses: PingResponse["addresses"] = [];
+  openingId: PingResponse["openingId"] = 0;
+  rivalAddress: PingResponse["rivalAddress"] = "";
 }
 
 function createBasePingResponse(): PingResponse {
@@ -1960,6 +1986,15 @@ export const PingResponse = {
     }
     if (message.heartbeat !== undefined) {
       Heartbeat.encode(message.heartbeat, writer.uint32(66).fork()).ldelim();
+    }
+    for (const v of message.addresses) {
+      MemberAddress.encode(v!, writer.uint32(74).fork()).ldelim();
+    }
+    if (message.openingId !== 0) {
+      writer.uint32(85).fixed32(message.openingId);
+    }
+    if (message.rivalAddress !== "") {
+      writer.uint32(90).string(message.rivalAddress);
     }
     return writer;
   },
@@ -2027,6 +2062,27 @@ export const PingResponse = {
 
           message.heartbeat = Heartbeat.decode(reader, reader.uint32());
           continue;
+        case 9:
+          if (tag !== 74) {
+            break;
+          }
+
+          message.addresses.push(MemberAddress.decode(reader, reader.uint32()));
+          continue;
+        case 10:
+          if (tag !== 85) {
+            break;
+          }
+
+          message.openingId = reader.fixed32();
+          continue;
+        case 11:
+          if (tag !== 90) {
+            break;
+          }
+
+          message.rivalAddress = reader.string();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2053,6 +2109,9 @@ export const PingResponse = {
     message.heartbeat = (object.heartbeat !== undefined && object.heartbeat !== null)
       ? Heartbeat.fromPartial(object.heartbeat)
       : undefined;
+    message.addresses = object.addresses?.map((e) => MemberAddress.fromPartial(e)) || [];
+    message.openingId = object.openingId ?? 0;
+    message.rivalAddress = object.rivalAddress ?? "";
     return message;
   },
 };
@@ -2844,6 +2903,7 @@ class JoinRequestFields implements JoinRequest {
   zone: JoinRequest["zone"] = "";
   weight: JoinRequest["weight"] = 0;
   replicationFactor: JoinRequest["replicationFactor"] = 0;
+  memoryBytesMax: JoinRequest["memoryBytesMax"] = 0;
 }
 
 function createBaseJoinRequest(): JoinRequest {
@@ -2866,6 +2926,9 @@ export const JoinRequest = {
     }
     if (message.replicationFactor !== 0) {
       writer.uint32(40).uint32(message.replicationFactor);
+    }
+    if (message.memoryBytesMax !== 0) {
+      writer.uint32(48).uint64(message.memoryBytesMax);
     }
     return writer;
   },
@@ -2912,6 +2975,13 @@ export const JoinRequest = {
 
           message.replicationFactor = reader.uint32();
           continue;
+        case 6:
+          if (tag !== 48) {
+            break;
+          }
+
+          message.memoryBytesMax = longToNumber(reader.uint64() as Long);
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2931,6 +3001,7 @@ export const JoinRequest = {
     message.zone = object.zone ?? "";
     message.weight = object.weight ?? 0;
     message.replicationFactor = object.replicationFactor ?? 0;
+    message.memoryBytesMax = object.memoryBytesMax ?? 0;
     return message;
   },
 };

@@ -8,6 +8,8 @@
 import Long from "long";
 import _m0 from "protobufjs/minimal.js";
 
+const noBytes = Buffer.alloc(0);
+
 export interface View {
   epoch: number;
   members: ViewMember[];
@@ -15,6 +17,7 @@ export interface View {
   layout: Layout | undefined;
   next: Layout | undefined;
   isRecovery: boolean;
+  planned: Layout | undefined;
 }
 
 export interface ViewMember {
@@ -25,6 +28,13 @@ export interface ViewMember {
   weight: number;
   replaces: number;
   behindSince: number;
+  moves: number;
+}
+
+export interface MemberAddress {
+  number: number;
+  address: string;
+  moves: number;
 }
 
 export interface Layout {
@@ -52,6 +62,12 @@ export interface Heartbeat {
   weight: number;
   votes: Votes | undefined;
   areVotesWhole: boolean;
+  /** One bit for each partition, least significant first. Missing bits are 0. */
+  suspects: Buffer;
+  isIntact: boolean;
+  memoryBytes: number;
+  memoryBytesMax: number;
+  hasFilledUp: boolean;
 }
 
 class ViewFields implements View {
@@ -61,6 +77,7 @@ class ViewFields implements View {
   layout: View["layout"] = undefined;
   next: View["next"] = undefined;
   isRecovery: View["isRecovery"] = false;
+  planned: View["planned"] = undefined;
 }
 
 function createBaseView(): View {
@@ -86,6 +103,9 @@ export const View = {
     }
     if (message.isRecovery !== false) {
       writer.uint32(48).bool(message.isRecovery);
+    }
+    if (message.planned !== undefined) {
+      Layout.encode(message.planned, writer.uint32(58).fork()).ldelim();
     }
     return writer;
   },
@@ -139,6 +159,13 @@ export const View = {
 
           message.isRecovery = reader.bool();
           continue;
+        case 7:
+          if (tag !== 58) {
+            break;
+          }
+
+          message.planned = Layout.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -161,6 +188,9 @@ export const View = {
       : undefined;
     message.next = (object.next !== undefined && object.next !== null) ? Layout.fromPartial(object.next) : undefined;
     message.isRecovery = object.isRecovery ?? false;
+    message.planned = (object.planned !== undefined && object.planned !== null)
+      ? Layout.fromPartial(object.planned)
+      : undefined;
     return message;
   },
 };
@@ -173,6 +203,7 @@ class ViewMemberFields implements ViewMember {
   weight: ViewMember["weight"] = 0;
   replaces: ViewMember["replaces"] = 0;
   behindSince: ViewMember["behindSince"] = 0;
+  moves: ViewMember["moves"] = 0;
 }
 
 function createBaseViewMember(): ViewMember {
@@ -201,6 +232,9 @@ export const ViewMember = {
     }
     if (message.behindSince !== 0) {
       writer.uint32(56).uint64(message.behindSince);
+    }
+    if (message.moves !== 0) {
+      writer.uint32(64).uint32(message.moves);
     }
     return writer;
   },
@@ -261,6 +295,13 @@ export const ViewMember = {
 
           message.behindSince = longToNumber(reader.uint64() as Long);
           continue;
+        case 8:
+          if (tag !== 64) {
+            break;
+          }
+
+          message.moves = reader.uint32();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -282,6 +323,80 @@ export const ViewMember = {
     message.weight = object.weight ?? 0;
     message.replaces = object.replaces ?? 0;
     message.behindSince = object.behindSince ?? 0;
+    message.moves = object.moves ?? 0;
+    return message;
+  },
+};
+
+class MemberAddressFields implements MemberAddress {
+  number: MemberAddress["number"] = 0;
+  address: MemberAddress["address"] = "";
+  moves: MemberAddress["moves"] = 0;
+}
+
+function createBaseMemberAddress(): MemberAddress {
+  return new MemberAddressFields();
+}
+
+export const MemberAddress = {
+  encode(message: MemberAddress, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.number !== 0) {
+      writer.uint32(8).uint32(message.number);
+    }
+    if (message.address !== "") {
+      writer.uint32(18).string(message.address);
+    }
+    if (message.moves !== 0) {
+      writer.uint32(24).uint32(message.moves);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): MemberAddress {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseMemberAddress();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 8) {
+            break;
+          }
+
+          message.number = reader.uint32();
+          continue;
+        case 2:
+          if (tag !== 18) {
+            break;
+          }
+
+          message.address = reader.string();
+          continue;
+        case 3:
+          if (tag !== 24) {
+            break;
+          }
+
+          message.moves = reader.uint32();
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<MemberAddress>): MemberAddress {
+    return MemberAddress.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<MemberAddress>): MemberAddress {
+    const message = createBaseMemberAddress();
+    message.number = object.number ?? 0;
+    message.address = object.address ?? "";
+    message.moves = object.moves ?? 0;
     return message;
   },
 };
@@ -505,6 +620,11 @@ class HeartbeatFields implements Heartbeat {
   weight: Heartbeat["weight"] = 0;
   votes: Heartbeat["votes"] = undefined;
   areVotesWhole: Heartbeat["areVotesWhole"] = false;
+  suspects: Heartbeat["suspects"] = noBytes;
+  isIntact: Heartbeat["isIntact"] = false;
+  memoryBytes: Heartbeat["memoryBytes"] = 0;
+  memoryBytesMax: Heartbeat["memoryBytesMax"] = 0;
+  hasFilledUp: Heartbeat["hasFilledUp"] = false;
 }
 
 function createBaseHeartbeat(): Heartbeat {
@@ -542,6 +662,21 @@ export const Heartbeat = {
     }
     if (message.areVotesWhole !== false) {
       writer.uint32(80).bool(message.areVotesWhole);
+    }
+    if (message.suspects.length !== 0) {
+      writer.uint32(90).bytes(message.suspects);
+    }
+    if (message.isIntact !== false) {
+      writer.uint32(96).bool(message.isIntact);
+    }
+    if (message.memoryBytes !== 0) {
+      writer.uint32(104).uint64(message.memoryBytes);
+    }
+    if (message.memoryBytesMax !== 0) {
+      writer.uint32(112).uint64(message.memoryBytesMax);
+    }
+    if (message.hasFilledUp !== false) {
+      writer.uint32(120).bool(message.hasFilledUp);
     }
     return writer;
   },
@@ -623,6 +758,41 @@ export const Heartbeat = {
 
           message.areVotesWhole = reader.bool();
           continue;
+        case 11:
+          if (tag !== 90) {
+            break;
+          }
+
+          message.suspects = reader.bytes() as Buffer;
+          continue;
+        case 12:
+          if (tag !== 96) {
+            break;
+          }
+
+          message.isIntact = reader.bool();
+          continue;
+        case 13:
+          if (tag !== 104) {
+            break;
+          }
+
+          message.memoryBytes = longToNumber(reader.uint64() as Long);
+          continue;
+        case 14:
+          if (tag !== 112) {
+            break;
+          }
+
+          message.memoryBytesMax = longToNumber(reader.uint64() as Long);
+          continue;
+        case 15:
+          if (tag !== 120) {
+            break;
+          }
+
+          message.hasFilledUp = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -647,6 +817,11 @@ export const Heartbeat = {
     message.weight = object.weight ?? 0;
     message.votes = (object.votes !== undefined && object.votes !== null) ? Votes.fromPartial(object.votes) : undefined;
     message.areVotesWhole = object.areVotesWhole ?? false;
+    message.suspects = object.suspects ?? noBytes;
+    message.isIntact = object.isIntact ?? false;
+    message.memoryBytes = object.memoryBytes ?? 0;
+    message.memoryBytesMax = object.memoryBytesMax ?? 0;
+    message.hasFilledUp = object.hasFilledUp ?? false;
     return message;
   },
 };

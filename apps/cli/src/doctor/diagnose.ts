@@ -1,0 +1,94 @@
+/** What `kv doctor` finds, without a terminal. The simulator's operator follows the same advice. */
+import type { ClusterDescription, KvClient } from '@kv/client';
+import { hasCode } from '@kv/errors';
+
+import { messageOf } from '../errors.js';
+import { changeFindings } from './change-findings.js';
+import { clusterFindings } from './cluster-findings.js';
+import { type Examined, type Finding, problem, type Silent } from './finding.js';
+import { memberFindings } from './member-findings.js';
+import { nodeFindings } from './node-findings.js';
+
+export type { Finding, Remedy } from './finding.js';
+
+export interface DiagnosisPorts {
+  readonly client: Pick<KvClient, 'describe' | 'status' | 'vitals'>;
+  /** Those that the client was given. */
+  readonly endpoints: readonly string[];
+  readonly nowMs: () => number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Asks every member and every endpoint. @returns problems before warnings */
+export async function diagnose(ports: DiagnosisPorts): Promise<Finding[]> {
+  const { client, endpoints, signal } = ports;
+  let cluster: ClusterDescription;
+  try {
+    cluster = await client.describe(signal && { signal });
+  } catch (error) {
+    const advice = hasCode(error, 'unauthenticated')
+      ? 'Give a token by KV_TOKEN or --token-file, and a certificate by --tls-cert and --tls-key.'
+      : 'Check that the nodes run, that --endpoints names them, and --tls-ca if they use TLS.';
+    return [problem(messageOf(error), advice)];
+  }
+  // The endpoints too, since the members' own addresses may not be reachable from here.
+  const addresses = new Set([...endpoints, ...cluster.members.map(({ address }) => address)]);
+  const answers = await Promise.all([...addresses].map((address) => examine(address, ports)));
+  const examined = answers.filter((answer) => 'status' in answer);
+  const own = examined.filter(({ status }) => (status.clusterId || cluster.clusterId) === cluster.clusterId);
+  const nodes: Examined[] = [];
+  const silent: Silent[] = [];
+  for (const { id, address } of cluster.members) {
+    const node = own.find(({ status }) => status.id === id);
+    const failure = answers
+      .filter((answer) => 'reason' in answer)
+      .find((answer) => answer.address === address);
+    if (node === undefined)
+      silent.push({ id, reason: failure?.reason ?? `another node answers at ${address}` });
+    else nodes.push(node);
+  }
+  const isMember = (node: Examined): boolean =>
+    own.includes(node) && cluster.members.some(({ id }) => id === node.status.id);
+  return [
+    ...examined.filter((node) => !isMember(node)).map((node) => strangerFinding(cluster, node)),
+    ...memberFindings(cluster, nodes, silent),
+    ...changeFindings(cluster, nodes),
+    ...clusterFindings(nodes),
+    ...nodes.flatMap((node) => [...nodeFindings(node)]),
+  ].sort((a, b) => a.severity.localeCompare(b.severity));
+}
+
+async function examine(
+  address: string,
+  { client, nowMs, signal }: DiagnosisPorts,
+): Promise<Examined | { address: string; reason: string }> {
+  const options = signal && { signal };
+  try {
+    // First, so that the time to connect does not blur the reading of the clock.
+    const vitals = await client.vitals(address, options).catch((error: unknown) => {
+      if (hasCode(error, 'unimplemented')) return undefined;
+      throw error;
+    });
+    const askedAtMs = nowMs();
+    return {
+      address,
+      vitals,
+      askedAtMs,
+      status: await client.status(address, options),
+      answeredAtMs: nowMs(),
+    };
+  } catch (error) {
+    return { address, reason: messageOf(error) };
+  }
+}
+
+/** A node of an earlier release does not tell its cluster, and shows only by its id. */
+function strangerFinding({ clusterId, members }: ClusterDescription, { address, status }: Examined): Finding {
+  const here = `cluster ${clusterId} (${members.map(({ id }) => id).join(', ')})`;
+  return problem(
+    status.clusterId && status.clusterId !== clusterId
+      ? `the endpoints belong to different clusters: ${status.id} at ${address} to cluster ${status.clusterId}, others to ${here}`
+      : `${status.id} at ${address} is no member of ${here}`,
+    'Give clients the endpoints of one cluster only. A node that was started empty without --join has created a cluster of its own: stop it, and save what it took with `kv recover --from DIR`.',
+  );
+}

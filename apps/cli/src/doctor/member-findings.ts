@@ -1,0 +1,86 @@
+import type { ClusterDescription } from '@kv/client';
+import { judgeQuorums, type Quorums, standingOf } from '@kv/membership';
+
+import { type Examined, type Finding, problem, type Remedy, type Silent } from './finding.js';
+
+/** Members that are missing, and what that means for quorums. */
+export function* memberFindings(
+  cluster: ClusterDescription,
+  nodes: readonly Examined[],
+  silent: readonly Silent[],
+): Generator<Finding> {
+  const quorums = quorumsOf(cluster, nodes);
+  if (quorums.overall !== 'present') yield quorumFinding(quorums, silent);
+  for (const { id, reason } of silent) {
+    const what = `${id} does not answer: ${reason}`;
+    if (nodes.some(({ vitals }) => vitals?.membersDown.includes(id) === false)) {
+      yield problem(
+        what,
+        'Other members reached it a moment ago. Check the way from here to it, and the TLS options.',
+      );
+      continue;
+    }
+    const start = 'Start it again; if its disk is lost, with an empty directory.';
+    if (quorums.overall === 'lost') yield problem(what, start, [{ action: 'start', id }]);
+    else {
+      const ways = waysWithout(cluster, id);
+      const commands = ways.map(
+        (way) => `\`kv node ${way} ${id}${way === 'replace' ? ' ID@HOST:PORT' : ''}\``,
+      );
+      yield problem(
+        what,
+        `${start} If it is gone for good, run ${commands.join(' or ')}. Restart no other node meanwhile.`,
+        [{ action: 'start', id }, ...ways.map((action) => ({ action, id }))],
+      );
+    }
+  }
+}
+
+function quorumsOf(cluster: ClusterDescription, nodes: readonly Examined[]): Quorums {
+  const { members, partitions, nextPartitions, replicationFactor, isRecovery = false } = cluster;
+  const numberOf = (id: string): number => members.find((member) => member.id === id)!.number;
+  const voters = members.filter(({ isVoter }) => isVoter);
+  // A node of an earlier release does not tell who votes. All owners do, unless the cluster has grown beyond five.
+  const assumed = members.filter(({ role }) => role === undefined || role === 'leaving');
+  return judgeQuorums(
+    {
+      members: members.map(({ number }) => number),
+      voters: (voters.length > 0 ? voters : assumed).map(({ number }) => number),
+      ...{ copies: replicationFactor, owners: partitions, nextOwners: nextPartitions, isRecovery },
+    },
+    new Map(nodes.map(({ status }) => [numberOf(status.id), standingOf(status)])),
+  );
+}
+
+function quorumFinding({ partitions, overall }: Quorums, silent: readonly Silent[]): Finding {
+  const count = partitions.filter((state) => state !== 'present').length;
+  const [what, effect] =
+    count > 0
+      ? [`${count} of ${partitions.length} partitions have no quorum`, 'Requests for their keys fail.']
+      : ['the voters have no quorum', 'The members cannot change, and a node that restarts may not serve.'];
+  if (overall === 'healing') {
+    return problem(
+      `${what}, as seen from here`,
+      `${effect} The members that answer restore the quorum by themselves: wait, and restart no node meanwhile.`,
+      [{ action: 'wait' }],
+    );
+  }
+  const starts = silent.map(({ id }): Remedy => ({ action: 'start', id }));
+  return problem(
+    `${what}, as seen from here`,
+    silent.length === 0
+      ? `${effect} Their only copy was lost with a disk: run \`kv recover\`, which says what is gone before it asks.`
+      : `${effect} Bring the missing nodes back with their disks. If they are gone for good, run \`kv recover\`, which says what may be lost before it asks.`,
+    [...starts, { action: 'recover' }],
+  );
+}
+
+/** A member can only be removed where enough others are left for all copies, and only replaced if it owns something. */
+function waysWithout(
+  { members, replicationFactor }: ClusterDescription,
+  id: string,
+): ('remove' | 'replace')[] {
+  const owners = members.filter(({ role }) => role === undefined || role === 'leaving');
+  if (!owners.some((member) => member.id === id)) return ['remove'];
+  return owners.length > replicationFactor ? ['remove', 'replace'] : ['replace'];
+}

@@ -1,0 +1,29 @@
+/** Why a change of the members cannot be made, and what the operator can do about it. */
+import { KvError } from '@kv/errors';
+import { memberNumbered, type QuorumState, type Shortage, type View } from '@kv/membership';
+
+const mebibyte = 1024 * 1024;
+
+/** For what may be possible later. */
+export function notNow(message: string): KvError {
+  return new KvError('unavailable', message, { outcome: 'not-applied' });
+}
+
+const withoutQuorum: Readonly<Record<QuorumState, string>> = {
+  present:
+    'some partitions would have no quorum among their new owners: bring back the members that are down, or remove them all in one command',
+  healing:
+    'some partitions have no quorum until their owners are rebuilt: ask again when kv doctor finds none',
+  lost: 'some partitions have no quorum: bring back the members that are down, or run kv recover if they are gone for good',
+};
+
+/** @param state of the quorums as they are now */
+export function noQuorum(state: QuorumState): KvError {
+  return notNow(withoutQuorum[state]);
+}
+
+export function shortageMessage(view: View, { member, bytesNeeded, bytesMax }: Shortage): string {
+  const { id } = memberNumbered(view, member)!;
+  const told = (bytes: number): string => `${bytes} bytes (${(bytes / mebibyte).toFixed(1)} MiB)`;
+  return `${id} needs about ${told(bytesNeeded)} of memory for its partitions, and its limit is ${told(bytesMax)}: raise its --memory-limit, or delete keys`;
+}

@@ -1,0 +1,135 @@
+/**
+ * Whether partitions have a quorum, and whether they get one back without an operator. Changes of members, `kv recover`, `kv doctor`,
+ * the console and `/safe-to-restart` all ask here. Otherwise two of them could each send the operator to the other.
+ */
+import { majorityOf, ownerLists } from './layout.js';
+import type { View } from './view.js';
+
+/** What decides whether the copies of a member count. */
+export interface Standing {
+  /** Its peers have accepted its data directory (rule 15). */
+  readonly isAdmitted: boolean;
+  /** Partitions of which its copy does not count (rule 14). */
+  readonly suspects: ReadonlySet<number>;
+  /** It has lost no data. Its suspect partitions only missed a transfer, or were given away (rule 20). */
+  readonly isIntact: boolean;
+  /** Its directory took the place of a lost one, and is not rebuilt yet. */
+  readonly hasLostDisk: boolean;
+  /** It has lost none of its votes, or has merged those of the other voters since (rule 39). */
+  readonly areVotesWhole: boolean;
+}
+
+/** By member number, for the members that answer. */
+export type Standings = ReadonlyMap<number, Standing>;
+
+/** The part of a view that quorums depend on. Clients can tell it from a description of the cluster. */
+export interface ReplicaSets {
+  readonly members: readonly number[];
+  readonly voters: readonly number[];
+  /** N; during a change the old one. */
+  readonly copies: number;
+  /** The owners of each partition; during a change the old ones. */
+  readonly owners: readonly (readonly number[])[];
+  /** The new owners of each partition during a change. */
+  readonly nextOwners?: readonly (readonly number[])[] | undefined;
+  readonly isRecovery: boolean;
+}
+
+/** `healing`: the members that answer restore the quorum by themselves. `lost`: that needs an absent member, or a recovery. */
+export type QuorumState = 'present' | 'healing' | 'lost';
+
+export interface Quorums {
+  /** Index = partition. */
+  readonly partitions: readonly QuorumState[];
+  /** Without a quorum of voters no change can be decided, and a member that restarts is not admitted. */
+  readonly voters: QuorumState;
+  /** The worst of all these. */
+  readonly overall: QuorumState;
+}
+
+export function judgeQuorums(sets: ReplicaSets, standings: Standings): Quorums {
+  const { members, copies, nextOwners, isRecovery } = sets;
+  const areAllThere = members.every((member) => standings.has(member));
+  const voters = stateOf(votesOf(sets.voters, standings), { required: majorityOf(sets.voters), areAllThere });
+  const partitions = sets.owners.map((owners, partition): QuorumState => {
+    const required = majorityOf({ length: copies });
+    const old = stateOf(copiesOf(owners, partition, standings), { required, areAllThere });
+    const next = nextOwners?.[partition] ?? owners;
+    if (old === 'present' && counting(next, partition, standings).length >= majorityOf(next)) return old;
+    // A recovery only goes forward. Any other change is given up if its new owners have no quorum.
+    if (isRecovery) return areAllThere ? 'healing' : 'lost';
+    return old === 'lost' || (old === 'present' && voters === 'lost') ? 'lost' : 'healing';
+  });
+  const worst = (['lost', 'healing'] as const).find(
+    (state) => voters === state || partitions.includes(state),
+  );
+  return { partitions, voters, overall: worst ?? 'present' };
+}
+
+export function replicaSetsOf({ members, layout, next, isRecovery }: View): ReplicaSets {
+  return {
+    members: members.map(({ number }) => number),
+    voters: layout.voters,
+    copies: layout.copies,
+    owners: ownerLists(layout),
+    nextOwners: next && ownerLists(next),
+    isRecovery,
+  };
+}
+
+/** The owners whose copy of the partition counts in quorums now. */
+export function counting(owners: readonly number[], partition: number, standings: Standings): number[] {
+  return owners.filter((owner) => {
+    const standing = standings.get(owner);
+    return standing?.isAdmitted === true && !standing.suspects.has(partition);
+  });
+}
+
+/** What a member's `Status` tells of its standing. */
+export interface StandingStatus {
+  readonly serving: boolean;
+  readonly damagedPartitions: readonly number[];
+  /** Undefined for a node of an earlier release. */
+  readonly standing?: Omit<Standing, 'suspects'> | undefined;
+}
+
+export function standingOf({ serving, damagedPartitions, standing }: StandingStatus): Standing {
+  const assumed = { isAdmitted: serving, isIntact: false, hasLostDisk: false, areVotesWhole: true };
+  return { ...(standing ?? assumed), suspects: new Set(damagedPartitions) };
+}
+
+/** One member's copy of a partition, or of the votes; undefined if the member does not answer. */
+type Copy = (Omit<Standing, 'suspects' | 'areVotesWhole'> & { readonly isSuspect: boolean }) | undefined;
+
+function copiesOf(owners: readonly number[], partition: number, standings: Standings): Copy[] {
+  return owners.map((owner) => {
+    const standing = standings.get(owner);
+    return standing && { ...standing, isSuspect: standing.suspects.has(partition) };
+  });
+}
+
+function votesOf(voters: readonly number[], standings: Standings): Copy[] {
+  return voters.map((voter) => {
+    const standing = standings.get(voter);
+    return (
+      standing && { ...standing, isSuspect: !standing.areVotesWhole, isIntact: false, hasLostDisk: false }
+    );
+  });
+}
+
+/** Follows the rebuilds of rules 14 and 20 to their end. Where all members answer, each of them is admitted in the end. */
+function stateOf(
+  copies: readonly Copy[],
+  { required, areAllThere }: { readonly required: number; readonly areAllThere: boolean },
+): QuorumState {
+  const present = copies.filter((copy) => copy !== undefined);
+  if (present.filter(({ isAdmitted, isSuspect }) => isAdmitted && !isSuspect).length >= required)
+    return 'present';
+  const admitted = present.filter(({ isAdmitted }) => isAdmitted || areAllThere);
+  const whole = admitted.filter(({ isSuspect }) => !isSuspect).length;
+  const sources = whole === 0 ? 0 : admitted.filter((copy) => !copy.isSuspect || copy.isIntact).length;
+  const isOnlyCopyLost = copies.length === 1 && present[0]?.hasLostDisk === true && whole === 0;
+  const areAllRebuilt =
+    sources > copies.length - required || (present.length === copies.length && !isOnlyCopyLost);
+  return (areAllRebuilt ? admitted.length : sources) >= required ? 'healing' : 'lost';
+}

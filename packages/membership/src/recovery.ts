@@ -1,0 +1,78 @@
+/** Going on without a majority that is lost for good. No vote decides this: the operator does, and is told what it may cost. */
+import type { Heartbeats } from './heartbeat.js';
+import { type Layout, majorityOf, nextLayout, ownerLists, votersAmong } from './layout.js';
+import { isStandby, type View } from './view.js';
+
+export interface Recovery {
+  /** A joint view, in which the survivors share whatever copies they have. */
+  readonly view: View;
+  /** Partitions of which no copy is left. */
+  readonly lostPartitions: number[];
+  /** Partitions whose remaining copies may all have missed an acknowledged write. */
+  readonly doubtfulPartitions: number[];
+}
+
+/** Far above what the lost members may have decided without the survivors. */
+const recoveryEpochs = 1_000;
+
+/** @param heartbeats of the survivors */
+export function planRecovery(view: View, heartbeats: Heartbeats): Recovery {
+  const { copies, replicationFactor } = view.layout;
+  const survivors = view.members.filter(({ number }) => heartbeats.has(number));
+  const standby = survivors.find(({ number }) => isStandby(view, number))?.number;
+  const holders = ownerLists(view.layout).map((_, partition) => holdersOf(view, partition, heartbeats));
+  const next = nextLayout(
+    view.layout,
+    standby !== undefined && survivors.length === 2 ? survivors.slice(0, 1) : survivors,
+    replicationFactor,
+  );
+  const layout: Layout = {
+    ...view.layout,
+    owners: holders.flatMap((list) => Array.from({ length: copies }, (_, place) => list[place] ?? 0)),
+    members: next.members,
+    voters: votersAmong(survivors),
+  };
+  const partitions = [...holders.keys()];
+  const isLost = (partition: number): boolean => holders[partition]!.length === 0;
+  const isCertain = (partition: number): boolean =>
+    [view.layout, view.next ?? view.layout].every((each) => keepsAllWrites(each, partition, heartbeats));
+  const epoch = view.epoch + recoveryEpochs;
+  return {
+    view: { ...view, epoch, members: survivors, layout, next, planned: undefined, isRecovery: true },
+    lostPartitions: partitions.filter(isLost),
+    doubtfulPartitions: partitions.filter((partition) => !isLost(partition) && !isCertain(partition)),
+  };
+}
+
+/**
+ * The survivors from which the partition is merged. A standby, or a new owner that has finished its transfer, is only added where too
+ * few owners are left. Otherwise a merge could take its copy in the place of an owner's, which may be newer.
+ */
+function holdersOf(view: View, partition: number, heartbeats: Heartbeats): number[] {
+  const { layout, next = layout } = view;
+  const hasCopy = (member: number): boolean => {
+    const heartbeat = heartbeats.get(member);
+    return heartbeat !== undefined && !(heartbeat.hasLostDisk && heartbeat.suspects.has(partition));
+  };
+  const owners = ownerLists(layout)[partition]!.filter(hasCopy);
+  const spares = [
+    ...ownerLists(next)[partition]!.filter((member) => heartbeats.get(member)?.partitionsLeft === 0),
+    ...[...heartbeats.keys()].filter((member) => isStandby(view, member)),
+  ].filter((member) => hasCopy(member) && !owners.includes(member));
+  return [...owners, ...spares.slice(0, Math.max(0, sourcesNeeded(layout) - owners.length))];
+}
+
+/** Every write quorum of these owners includes a survivor that has lost nothing, and one of the survivors missed no transfer. */
+function keepsAllWrites(layout: Layout, partition: number, heartbeats: Heartbeats): boolean {
+  const survivors = ownerLists(layout)
+    [partition]!.flatMap((owner) => heartbeats.get(owner) ?? [])
+    .filter(({ hasLostDisk, isAdmitted }) => isAdmitted || !hasLostDisk);
+  const whole = survivors.filter(({ suspects }) => !suspects.has(partition));
+  const intact = survivors.filter((survivor) => survivor.isIntact || whole.includes(survivor));
+  return whole.length > 0 && intact.length >= sourcesNeeded(layout);
+}
+
+/** N - W + 1. */
+function sourcesNeeded({ copies }: Layout): number {
+  return copies - majorityOf({ length: copies }) + 1;
+}

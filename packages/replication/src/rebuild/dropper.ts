@@ -1,0 +1,68 @@
+import { type Background, isForeign } from '../repair/background.js';
+import type { Pacer } from '../repair/pacer.js';
+
+export interface DropperOptions {
+  /** After the disk refused a drop, in milliseconds. */
+  readonly pauseMs: number;
+  /** Dropping is never urgent, so it yields to clients. */
+  readonly pacer: Pacer;
+}
+
+/** Empties the suspect partitions that this member does not own, and takes their marks away (rule 20). */
+export class Dropper {
+  partitionsDropped = 0;
+  readonly #options: DropperOptions;
+  readonly #background: Background;
+  #isRunning = false;
+  #isStopped = false;
+  #cancelPause: () => void = () => undefined;
+
+  constructor(options: DropperOptions, background: Background) {
+    this.#options = options;
+    this.#background = background;
+  }
+
+  /** Looks for such partitions now: at the start, and when some were marked. */
+  wake(): void {
+    if (this.#isRunning || this.#isStopped) return;
+    const { engine, logger, timers } = this.#background;
+    const foreign = [...engine.suspectPartitions].filter((each) => isForeign(this.#background, each));
+    if (foreign.length === 0) return;
+    this.#cancelPause();
+    this.#isRunning = true;
+    this.#drop(foreign).then(
+      () => {
+        this.#isRunning = false;
+        this.wake();
+      },
+      (error: unknown) => {
+        this.#isRunning = false;
+        if (this.#isStopped) return;
+        logger.warn({ err: error }, 'partitions that were given away could not be dropped yet');
+        this.#cancelPause = timers.after(this.#options.pauseMs, () => this.wake());
+      },
+    );
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancelPause();
+  }
+
+  /** The marks go together at the end, because making a drop durable costs a checkpoint. */
+  async #drop(partitions: readonly number[]): Promise<void> {
+    const { engine, logger } = this.#background;
+    const isWanted = (): boolean => !this.#isStopped;
+    for (const partition of partitions) {
+      await this.#options.pacer.run(async () => {
+        const { liveBytes } = engine;
+        await engine.purging.drop(partition, isWanted);
+        return { bytes: Math.max(0, liveBytes - engine.liveBytes), result: undefined };
+      });
+      if (!isWanted()) return;
+      this.partitionsDropped += 1;
+    }
+    await engine.clearSuspect(partitions);
+    logger.info({ dropped: partitions.length }, 'partitions dropped');
+  }
+}
