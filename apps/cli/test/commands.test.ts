@@ -265,7 +265,7 @@ describe('kv ring', () => {
   it('counts the partitions and primaries of each member', async () => {
     const { stdout } = await runCli(new FakeStore(), ['ring']);
     expect(stdout).toContain('cluster c1, epoch 1: 3 partitions, replication factor 2, keys by xxh32');
-    expect(stdout).toMatch(/node1 +1 +a:1 +- +up +2 +1\n/);
+    expect(stdout).toMatch(/node1 +1 +a:1 +- +up +3 +1\n/);
     expect(stdout).toMatch(/node2 +2 +b:1 +z +down +3 +2\n/);
     expect(JSON.parse((await runCli(new FakeStore(), ['ring', '--json'])).stdout)).toMatchObject({
       clusterId: 'c1',

@@ -37,6 +37,8 @@ const vitals = {
   versionClashes: 0,
 };
 
+const noObstacles = { attemptsGivenUp: 0, shortages: [], filledUp: [] };
+
 type Symptom = Partial<NodeStatus & NodeVitals & NonNullable<NodeVitals['security']>>;
 
 /** node1 is well, and of a release without vitals. */
@@ -70,6 +72,18 @@ describe('kv doctor', () => {
       0,
       'waits for node1 (older-release, 5s)\n  Upgrade it',
     ],
+    [{ diskFull: true }, 3, 'the disk of node2 is full'],
+    [{ clusterId: 'other' }, 3, 'different clusters: node2 at b:1 to cluster other'],
+    [{ changeObstacles: { ...noObstacles, attemptsGivenUp: 1 } }, 0, 'was given up once'],
+    [{ changeObstacles: { ...noObstacles, attemptsGivenUp: 3 } }, 3, 'was given up 3 times in a row'],
+    [{ changeObstacles: { ...noObstacles, filledUp: ['node1'] } }, 3, 'node1 ran out of memory or disk'],
+    [
+      {
+        changeObstacles: { ...noObstacles, shortages: [{ id: 'node1', bytesNeeded: 2048, bytesMax: 1024 }] },
+      },
+      3,
+      'needs about 2.0 KiB of memory, and its limit is 1.0 KiB',
+    ],
     [{ exposed: true }, 0, 'without TLS'],
     [{ certificateExpiresAtMs: nowMs + 1 }, 0, 'valid only until'],
     [{ certificateExpiresAtMs: nowMs }, 3, 'valid only until'],
@@ -90,6 +104,17 @@ describe('kv doctor', () => {
       severity: 'problem',
       what: 'node2 does not answer: refused',
       advice: expect.stringContaining('Start it'),
+      remedies: [{ action: 'start', id: 'node2' }],
+    });
+  });
+
+  it('advises a recovery where a quorum does not come back by itself', async () => {
+    const store = clusterWith({});
+    store.statuses['b:1'] = new KvError('unavailable', 'refused');
+    const { stdout } = await runCli(store, ['doctor', '--json', '--endpoints', 'a:1']);
+    expect(JSON.parse(stdout)[0]).toMatchObject({
+      advice: expect.stringContaining('kv recover'),
+      remedies: [{ action: 'start', id: 'node2' }, { action: 'recover' }],
     });
   });
 });

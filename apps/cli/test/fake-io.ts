@@ -139,7 +139,11 @@ const description = {
     { id: 'node1', number: 1, address: 'a:1', zone: '', state: 'up' as const },
     { id: 'node2', number: 2, address: 'b:1', zone: 'z', state: 'down' as const },
   ],
-  partitions: [[1, 2], [2, 1], [2]],
+  partitions: [
+    [1, 2],
+    [2, 1],
+    [2, 1],
+  ],
   keyHash: { algorithm: 'xxh32', seed: 0, shift: 31 },
 };
 

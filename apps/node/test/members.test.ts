@@ -1,61 +1,9 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { ChangeRequest } from '@kv/proto';
 
-import type { NodeOptions } from '../src/index.js';
-import { createInMemoryCluster, type InMemoryCluster, until } from './in-memory-cluster.js';
-
-const quick = { peers: undefined, probeIntervalMs: 150, probeIntervalAtStartMs: 20, rebuildPauseMs: 50 };
-const keys = Array.from({ length: 100 }, (_, index) => Buffer.from(`key${index}`));
-let cluster: InMemoryCluster;
+import { change, cluster, foundAt, get, grown, keys, put, settled, start } from './changing-cluster.js';
+import { until } from './in-memory-cluster.js';
 
 afterEach(() => cluster.stop());
-
-const start = (id: string, options: Partial<NodeOptions> = {}) => cluster.start(id, { ...quick, ...options });
-const change = (id: string, request: Partial<ChangeRequest>) =>
-  cluster.node(id).change(ChangeRequest.create(request));
-const put = (id: string, key: Buffer) =>
-  cluster.node(id).coordinator.put({ key, value: key, ttlMs: 0, consistency: 'quorum', wantPrevious: false });
-const get = (id: string, key: Buffer) => cluster.node(id).coordinator.get({ key, consistency: 'quorum' });
-const foundAt = async (id: string) =>
-  (await Promise.all(keys.map((key) => get(id, key)))).filter(({ found }) => found).length;
-
-/** These are the members, and together they hold so many copies of each key. */
-function settled(ids: string[], copies: number) {
-  return until(async () => {
-    const statuses = await Promise.all(ids.map((id) => cluster.status(id)));
-    const isStable = (id: string) => {
-      const members = cluster.node(id).members();
-      return (
-        members.length === ids.length &&
-        members.every(
-          ({ role = 'standby', partitionsLeft }) => role === 'standby' && partitionsLeft === undefined,
-        )
-      );
-    };
-    const areAllOwners =
-      ids.length < 3 ||
-      cluster
-        .node(ids[0]!)
-        .members()
-        .every(({ role }) => role === undefined);
-    const areWhole = ids.every((id) => cluster.node(id).suspectPartitions().size === 0);
-    return (
-      ids.every(isStable) &&
-      areAllOwners &&
-      areWhole &&
-      statuses.every(({ serving }) => serving) &&
-      statuses.reduce((sum, each) => sum + each.keys, 0) === copies * keys.length
-    );
-  });
-}
-
-async function grown(...others: string[]) {
-  cluster = createInMemoryCluster(5);
-  await (await start('a')).serving();
-  await Promise.all(keys.map((key) => put('a', key)));
-  await Promise.all(others.map((id) => start(id, { join: 'a:1' })));
-  await settled(['a', ...others], Math.min(3, others.length + 1));
-}
 
 describe('a second member', () => {
   it('copies everything, and the first goes on without it, also after a restart', async () => {
@@ -125,7 +73,10 @@ describe('an operator', () => {
     await cluster.node('d').stop();
     await change('b', { remove: ['d'] });
     await settled(['a', 'b', 'c'], 3);
-    expect(await (await start('d')).dismissed()).toMatchObject({ reason: 'removed' });
+    expect(await (await start('d')).dismissed()).toMatchObject({
+      reason: 'removed',
+      message: expect.stringMatching(/empty data directory and --join [abc]:1/),
+    });
     await expect(start('d')).rejects.toThrow('was removed');
   });
 

@@ -1,33 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { soundViewDecisions } from './decisions.js';
+import { allPartitions, beating, founded, joined, plannerOf } from '../test/views.js';
 import { forecast } from './forecast.js';
 import { hasQuorums, ownerLists } from './layout.js';
-import { noVotes } from './paxos.js';
-import { type Heartbeat, Planner } from './planner.js';
-import { finalView, firstView, recoveryView, withFactor, withNewcomer, without } from './successors.js';
-import { isStandby, type View } from './view.js';
-
-const founded = (ids: string) =>
-  firstView(
-    ids.split('').map((id) => ({ id, address: id })),
-    { partitions: 64, replicationFactor: 3 },
-  );
-const joined = (view: View, id: string, more = {}) => withNewcomer(view, { id, address: id, ...more });
-const plannerOf = (view: View) =>
-  new Planner(view, { noQuorumMs: 5, noProgressMs: 60, decisions: soundViewDecisions }, 0);
-
-function beating(members: number[], changes: Record<number, Partial<Heartbeat>> = {}) {
-  const well = {
-    isAdmitted: true,
-    isRebuilding: false,
-    hasLostDisk: false,
-    areVotesWhole: true,
-    votes: noVotes,
-  };
-  const figures = { partitionsLeft: 0, progress: 0, bytes: 6_400, zone: '', weight: 0 };
-  return new Map(members.map((member) => [member, { ...well, ...figures, ...changes[member] }]));
-}
+import { canBegin, canBeginAfterDrops, proposerOf } from './planner.js';
+import { finalView, postponed, withFactor, without } from './successors.js';
+import { isStandby } from './view.js';
 
 describe('what a cluster does by itself', () => {
   it('keeps one copy with two members, and three once a third is ready', () => {
@@ -68,12 +46,16 @@ describe('what a cluster does by itself', () => {
     expect(planner.step(beating([1]), 6)).toMatchObject({ layout: { copies: 1 }, next: undefined });
   });
 
-  it('waits for a new owner as long as it makes progress, and then leaves it behind', () => {
+  it.each([
+    ['leaves an old member behind', 3, [1, 2, 3, 4], [0, 0, 4, 0]],
+    ['goes back without a newcomer', 4, [1, 2, 3], [0, 0, 0, 0]],
+  ])('waits for a new owner as long as it makes progress, and then %s', (_, slow, owners, behindSince) => {
     const planner = plannerOf(plannerOf(joined(founded('abc'), 'd')).step(beating([1, 2, 3, 4]), 0)!);
     const at = (nowMs: number, progress: number) =>
-      planner.step(beating([1, 2, 3, 4], { 4: { partitionsLeft: 9, progress } }), nowMs);
+      planner.step(beating([1, 2, 3, 4], { [slow]: { partitionsLeft: 9, progress } }), nowMs);
     expect([at(0, 1), at(100, 2), at(160, 2)]).toEqual([undefined, undefined, undefined]);
-    expect(at(161, 2)?.members.map(({ behindSince }) => behindSince)).toEqual([0, 0, 0, 4]);
+    const { layout, members } = at(161, 2)!;
+    expect([layout.members, members.map((member) => member.behindSince)]).toEqual([owners, behindSince]);
   });
 
   it('places copies by the zones and weights that members were started with', () => {
@@ -120,13 +102,65 @@ describe('what an operator asks for', () => {
   ])('is refused: %s', (message, change) => {
     expect(change).toThrow(message);
   });
+});
 
-  it('a recovery says which partitions are lost, and which in doubt', () => {
-    const view = founded('abcd');
-    const recovery = recoveryView(view, view.members.slice(0, 1), () => true);
-    expect(forecast(view, recovery, beating([1]))).toMatchObject({
-      partitionsLost: 16,
-      partitionsInDoubt: 48,
-    });
+describe('a change that gives back partitions which are still being dropped', () => {
+  const all = () => true;
+  const single = finalView(withFactor(founded('abc'), 1, all), []);
+  const joint = withFactor(single, 3, all);
+  const givenAway = (member: number) => ({
+    suspects: new Set(
+      [...allPartitions].filter((each) => !ownerLists(single.layout)[each]!.includes(member)),
+    ),
   });
+  const dropping = beating([1, 2, 3], { 1: givenAway(1), 2: givenAway(2), 3: givenAway(3) });
+
+  it('waits, and begins by itself', () => {
+    expect([canBegin(joint, dropping), canBeginAfterDrops(joint, dropping)]).toEqual([false, true]);
+    const planner = plannerOf(postponed(joint));
+    expect(planner.step(dropping, 0)).toBeUndefined();
+    expect(planner.step(beating([1, 2, 3]), 1)).toMatchObject({ next: joint.next, planned: undefined });
+  });
+
+  it('is given up if the drops make no progress', () => {
+    const planner = plannerOf(postponed(joint));
+    planner.step(dropping, 0);
+    expect(planner.step(dropping, 61)).toMatchObject({ next: undefined, planned: undefined });
+  });
+});
+
+describe('a member with too little memory', () => {
+  const waiting = joined(joined(founded('abc'), 'd'), 'e');
+  const joint = plannerOf(waiting).step(beating([1, 2, 3, 4]), 0)!;
+
+  it('waits, and lets the next newcomer pass', () => {
+    const planner = plannerOf(waiting);
+    const begun = planner.step(beating([1, 2, 3, 4, 5], { 4: { memoryBytesMax: 4_799 } }), 0);
+    expect(begun!.next!.members).toEqual([1, 2, 3, 5]);
+    expect(planner.shortages).toEqual([{ member: 4, bytesNeeded: 4_800, bytesMax: 4_799 }]);
+  });
+
+  it('may still replace a full machine of its own size', () => {
+    const full = { memoryBytes: 7_000, memoryBytesMax: 6_400 };
+    const view = joined(founded('abc'), 'd', { replaces: 3 });
+    expect(plannerOf(view).step(beating([1, 2, 4], { 1: full, 2: full, 4: full }), 0)).toBeDefined();
+  });
+
+  it.each([
+    ['fills up', { hasFilledUp: true }],
+    ['no longer fits what the others hold', { memoryBytesMax: 4_000 }],
+  ])('makes the change go back if it %s', (_, state) => {
+    const back = plannerOf(joint).step(beating([1, 2, 3, 4], { 4: state }), 0);
+    expect(back).toMatchObject({ layout: waiting.layout, next: undefined });
+    expect(plannerOf(back!).step(beating([1, 2, 3, 4], { 4: state }), 0)).toBeUndefined();
+  });
+
+  it('does not hold up a change that gives it room', () => {
+    const heartbeats = beating([1, 2, 3, 4], { 1: { hasFilledUp: true, memoryBytesMax: 1 } });
+    expect(plannerOf(joint).step(heartbeats, 0)!.layout.members).toEqual([1, 2, 3, 4]);
+  });
+});
+
+it('the first voter that counts proposes', () => {
+  expect(proposerOf(founded('abc'), beating([2, 3], { 2: { isAdmitted: false } }))).toBe(3);
 });

@@ -1,7 +1,8 @@
 /** Going on without a majority that is lost for good. No vote decides this: the operator does, and is told what it may cost. */
+import { shortagesOf } from './capacity.js';
 import type { Heartbeats } from './heartbeat.js';
 import { type Layout, majorityOf, nextLayout, ownerLists, votersAmong } from './layout.js';
-import { isStandby, type View } from './view.js';
+import { isStandby, type View, type ViewMember } from './view.js';
 
 export interface Recovery {
   /** A joint view, in which the survivors share whatever copies they have. */
@@ -17,15 +18,12 @@ const recoveryEpochs = 1_000;
 
 /** @param heartbeats of the survivors */
 export function planRecovery(view: View, heartbeats: Heartbeats): Recovery {
-  const { copies, replicationFactor } = view.layout;
+  const { copies } = view.layout;
   const survivors = view.members.filter(({ number }) => heartbeats.has(number));
   const standby = survivors.find(({ number }) => isStandby(view, number))?.number;
   const holders = ownerLists(view.layout).map((_, partition) => holdersOf(view, partition, heartbeats));
-  const next = nextLayout(
-    view.layout,
-    standby !== undefined && survivors.length === 2 ? survivors.slice(0, 1) : survivors,
-    replicationFactor,
-  );
+  const owners = standby !== undefined && survivors.length === 2 ? survivors.slice(0, 1) : survivors;
+  const next = fittingLayout(view, owners, heartbeats);
   const layout: Layout = {
     ...view.layout,
     owners: holders.flatMap((list) => Array.from({ length: copies }, (_, place) => list[place] ?? 0)),
@@ -42,6 +40,14 @@ export function planRecovery(view: View, heartbeats: Heartbeats): Recovery {
     lostPartitions: partitions.filter(isLost),
     doubtfulPartitions: partitions.filter((partition) => !isLost(partition) && !isCertain(partition)),
   };
+}
+
+/** A recovery cannot go back, and no node can join before its end. So it keeps fewer copies where the survivors lack the memory. */
+function fittingLayout(view: View, owners: readonly ViewMember[], heartbeats: Heartbeats): Layout {
+  let next = nextLayout(view.layout, owners, view.layout.replicationFactor);
+  while (next.copies > 1 && shortagesOf({ view, next }, heartbeats).length > 0)
+    next = nextLayout(view.layout, owners, next.copies - 1);
+  return next;
 }
 
 /**

@@ -36,11 +36,16 @@ async function giveUpLost(context: Context): Promise<ExitCode> {
   return followChange(context, await client.changeMembers({ recover: true, remove: plan.lost }, { signal }));
 }
 
-function lossesOf({ lost, partitionsLost, partitionsInDoubt }: ChangePlan): string {
+function lossesOf({ lost, partitionsLost, partitionsInDoubt, loweredFactor }: ChangePlan): string {
   return [
     `members that do not answer, and must never run again: ${shown(lost.join(', ')) || 'none'}`,
     `${counted(partitionsLost, 'partition')} without any copy: their keys are gone`,
     `${counted(partitionsInDoubt, 'partition')} with a minority of their copies: the latest writes and deletes may be missing`,
+    ...(loweredFactor > 0
+      ? [
+          `the replication factor falls to ${loweredFactor}, for lack of memory: add nodes afterwards, and raise it with kv node factor`,
+        ]
+      : []),
   ].join('\n');
 }
 

@@ -16,6 +16,7 @@ const peers = ['a', 'b', 'c'].map((id, index) => ({ id, address: `h:${index + 1}
 const options = { id: 'b', dataDirectory: 'data', peers };
 
 const random = createSeededRandom(1);
+const describeAt = () => Promise.resolve(undefined);
 
 let fileSystem: MemoryFileSystem;
 let joined: ClusterShape;
@@ -23,7 +24,7 @@ let joined: ClusterShape;
 async function open(told: NodeOptions) {
   const findCluster = () =>
     Promise.resolve(told.join === undefined ? undefined : ({ kind: 'founded', shape: joined } as const));
-  const directory = await openDataDirectory(told, { fileSystem, findCluster, random });
+  const directory = await openDataDirectory(told, { fileSystem, findCluster, describeAt, random });
   await directory.release();
   return directory.identity;
 }
@@ -140,15 +141,20 @@ describe('a data directory that was used', () => {
     expect(await open({ dataDirectory: 'data', host: '0.0.0.0', port: 2 })).toEqual(identity);
   });
 
-  it('refuses another address than the list has for it, showing both', async () => {
+  it('refuses another port than the list has for it, showing both', async () => {
     for (const told of [{}, { peers }, { join: 'nobody:1' }]) {
       expect(await refusal({ dataDirectory: 'data', ...told, port: 7 })).toMatchObject({
         message: expect.stringMatching(/--port.*h:2, got 7/),
       });
-      expect(await refusal({ dataDirectory: 'data', ...told, advertise: 'x:2' })).toMatchObject({
-        message: expect.stringMatching(/--advertise.*h:2, got x:2/),
-      });
     }
+  });
+
+  it('remembers a move, also beside the old list', async () => {
+    await open({ ...options, advertise: 'x:7' });
+    expect(await refusal({ ...options, port: 7 })).toBeUndefined();
+    expect(await refusal({ ...options, port: 2 })).toMatchObject({
+      message: expect.stringMatching(/--port.*x:7, got 2/),
+    });
   });
 
   it.each([
@@ -171,7 +177,7 @@ describe('a data directory that was used', () => {
 
   it('is refused to a second process', async () => {
     const first = await openDataDirectory(options, {
-      ...{ fileSystem, random },
+      ...{ fileSystem, describeAt, random },
       findCluster: () => Promise.resolve(undefined),
     });
     expect(await refusal(options)).toMatchObject({
@@ -208,7 +214,7 @@ describe('a data directory whose node.json is missing', () => {
   async function useStore(): Promise<void> {
     const clock = createManualClock({ nowMs: 1_780_000_000_000 });
     const directory = await openDataDirectory(told, {
-      ...{ fileSystem, random },
+      ...{ fileSystem, describeAt, random },
       findCluster: () => Promise.resolve(undefined),
     });
     const engine = await openEngine(

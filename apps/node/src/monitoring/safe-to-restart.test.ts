@@ -16,16 +16,10 @@ it.each<[string, number, Partial<StatusResponse> | undefined, boolean]>([
     status:
       number === other ? state && StatusResponse.create(state) : StatusResponse.create({ serving: true }),
   }));
-  expect(
-    isSafeToRestart(
-      {
-        self: 1,
-        lists: [
-          [1, 2, 3],
-          [2, 3, 4],
-        ],
-      },
-      survey,
-    ),
-  ).toBe(isSafe);
+  const owners = [
+    [1, 2, 3],
+    [2, 3, 4],
+  ];
+  const sets = { members: [1, 2, 3, 4], voters: [1, 2, 3, 4], copies: 3, owners, isRecovery: false };
+  expect(isSafeToRestart({ self: 1, sets }, survey)).toBe(isSafe);
 });

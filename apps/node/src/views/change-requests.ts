@@ -56,7 +56,9 @@ export class ChangeRequests {
 
   /** @throws KvError `invalid-argument` for what cannot be, `unavailable` for what cannot be now */
   async join(request: JoinRequest): Promise<{ readonly view: View; readonly hasLostDisk: boolean }> {
-    const { views, membership } = this.#ports;
+    const { views, membership, peers } = this.#ports;
+    // The memory that a newcomer needs is judged by what the members hold now.
+    await peers.refresh();
     const known = memberNamed(views.view, request.id);
     if (known?.address === request.address) {
       this.#refuseTooSmall(views.view, request);
@@ -141,6 +143,7 @@ export class ChangeRequests {
     }
     const lost = view.members.filter(({ number }) => !heartbeats.has(number)).map(({ id }) => id);
     const { view: recovery, ...losses } = planRecovery(view, heartbeats);
+    const { replicationFactor } = recovery.next!;
     if (!dryRun) {
       if (lost.toSorted().join() !== remove.toSorted().join())
         throw refusal(`the members that do not answer are now: ${lost.join(', ') || 'none'}`);
@@ -148,6 +151,7 @@ export class ChangeRequests {
     }
     return ChangeResponse.create({
       ...{ epoch: recovery.epoch, lost, ...losses, ...forecast(view, recovery, heartbeats) },
+      loweredFactor: replicationFactor < view.layout.replicationFactor ? replicationFactor : 0,
       partitionsLost: losses.lostPartitions.length,
       partitionsInDoubt: losses.doubtfulPartitions.length,
     });

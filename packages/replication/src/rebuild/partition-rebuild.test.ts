@@ -6,7 +6,7 @@ import { createManualClock, createManualTimers } from '@kv/testing';
 import { at, epochMs, facts, recordAt } from '../../test/model/core-harness.js';
 import type { Background } from '../repair/background.js';
 import { soundDecisions } from '../quorum/decisions.js';
-import { PartitionRebuild } from './partition-rebuild.js';
+import { PartitionRebuild, type RebuildOptions } from './partition-rebuild.js';
 
 /** Another owner: what it holds, and in what state it is. */
 interface Source {
@@ -75,8 +75,31 @@ async function setUp(...sources: readonly Source[]) {
   } as unknown as Background;
   const options = { digestBatcher, isWanted: () => true, counters: {} } as never;
   const rebuild = new PartitionRebuild(0, background, options);
-  return { hlc, engine, rebuild, asked, holds: (record: RecordView) => engine.get(record.key) !== undefined };
+  const catchUp = new PartitionRebuild(0, background, {
+    ...(options as RebuildOptions),
+    isIntact: () => true,
+  });
+  return {
+    hlc,
+    engine,
+    rebuild,
+    catchUp,
+    asked,
+    holds: (record: RecordView) => engine.get(record.key) !== undefined,
+  };
 }
+
+describe('a copy that only missed a transfer', () => {
+  it('rule 20: is whole with what one owner that counts gave', async () => {
+    const { catchUp, holds } = await setUp({ records: [first] }, { isAway: true });
+    expect([await catchUp.run(), holds(first)]).toEqual([true, true]);
+  });
+
+  it('rule 20: is not whole with what another suspect gave', async () => {
+    const { catchUp } = await setUp({ isSuspect: true, records: [first] }, { isAway: true });
+    expect(await catchUp.run()).toBe(false);
+  });
+});
 
 describe('a copy that may have lost records', () => {
   it('rule 14: is whole when both other owners gave what they hold, page by page', async () => {

@@ -29,3 +29,17 @@ it.each([
   await timers.advanceAsync(1_000);
   expect((await next) - endedAtMs).toBeCloseTo(restMs);
 });
+
+it('a transfer and a repair together keep one rate', async () => {
+  const clock = createManualClock();
+  const ports = { clock, timers: createManualTimers(clock) };
+  const pace = { bytesPerSecondMax: 10 * mebibyte, atOnceMax: 1 };
+  const repair = createPacer(pace, ports);
+  let moved = 0;
+  for (const pacer of [repair, createPacer({ ...pace, within: repair }, ports)]) {
+    for (let piece = 0; piece < 20; piece += 1)
+      void pacer.run(() => Promise.resolve({ bytes: mebibyte, result: (moved += 1) }));
+  }
+  await ports.timers.advanceAsync(950);
+  expect(moved).toBe(10);
+});

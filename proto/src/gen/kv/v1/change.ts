@@ -47,6 +47,8 @@ export interface ChangeResponse {
   /** The numbers of the partitions behind these two counts. */
   lostPartitions: number[];
   doubtfulPartitions: number[];
+  /** Of a recovery whose survivors lack the memory for all copies: the replication factor afterwards. Else 0. */
+  loweredFactor: number;
 }
 
 /** What a change means for one member. */
@@ -250,6 +252,7 @@ class ChangeResponseFields implements ChangeResponse {
   partitionsInDoubt: ChangeResponse["partitionsInDoubt"] = 0;
   lostPartitions: ChangeResponse["lostPartitions"] = [];
   doubtfulPartitions: ChangeResponse["doubtfulPartitions"] = [];
+  loweredFactor: ChangeResponse["loweredFactor"] = 0;
 }
 
 function createBaseChangeResponse(): ChangeResponse {
@@ -286,6 +289,9 @@ export const ChangeResponse = {
       writer.uint32(v);
     }
     writer.ldelim();
+    if (message.loweredFactor !== 0) {
+      writer.uint32(72).uint32(message.loweredFactor);
+    }
     return writer;
   },
 
@@ -372,6 +378,13 @@ export const ChangeResponse = {
           }
 
           break;
+        case 9:
+          if (tag !== 72) {
+            break;
+          }
+
+          message.loweredFactor = reader.uint32();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -394,6 +407,7 @@ export const ChangeResponse = {
     message.partitionsInDoubt = object.partitionsInDoubt ?? 0;
     message.lostPartitions = object.lostPartitions?.map((e) => e) || [];
     message.doubtfulPartitions = object.doubtfulPartitions?.map((e) => e) || [];
+    message.loweredFactor = object.loweredFactor ?? 0;
     return message;
   },
 };
