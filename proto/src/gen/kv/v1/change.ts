@@ -44,6 +44,11 @@ export interface ChangeResponse {
   partitionsLost: number;
   /** and those whose copies may all have missed an acknowledged write. */
   partitionsInDoubt: number;
+  /** The numbers of the partitions behind these two counts. */
+  lostPartitions: number[];
+  doubtfulPartitions: number[];
+  /** Of a recovery whose survivors lack the memory for all copies: the replication factor afterwards. Else 0. */
+  loweredFactor: number;
 }
 
 /** What a change means for one member. */
@@ -245,6 +250,9 @@ class ChangeResponseFields implements ChangeResponse {
   lost: ChangeResponse["lost"] = [];
   partitionsLost: ChangeResponse["partitionsLost"] = 0;
   partitionsInDoubt: ChangeResponse["partitionsInDoubt"] = 0;
+  lostPartitions: ChangeResponse["lostPartitions"] = [];
+  doubtfulPartitions: ChangeResponse["doubtfulPartitions"] = [];
+  loweredFactor: ChangeResponse["loweredFactor"] = 0;
 }
 
 function createBaseChangeResponse(): ChangeResponse {
@@ -270,6 +278,19 @@ export const ChangeResponse = {
     }
     if (message.partitionsInDoubt !== 0) {
       writer.uint32(48).uint32(message.partitionsInDoubt);
+    }
+    writer.uint32(58).fork();
+    for (const v of message.lostPartitions) {
+      writer.uint32(v);
+    }
+    writer.ldelim();
+    writer.uint32(66).fork();
+    for (const v of message.doubtfulPartitions) {
+      writer.uint32(v);
+    }
+    writer.ldelim();
+    if (message.loweredFactor !== 0) {
+      writer.uint32(72).uint32(message.loweredFactor);
     }
     return writer;
   },
@@ -323,6 +344,47 @@ export const ChangeResponse = {
 
           message.partitionsInDoubt = reader.uint32();
           continue;
+        case 7:
+          if (tag === 56) {
+            message.lostPartitions.push(reader.uint32());
+
+            continue;
+          }
+
+          if (tag === 58) {
+            const end2 = reader.uint32() + reader.pos;
+            while (reader.pos < end2) {
+              message.lostPartitions.push(reader.uint32());
+            }
+
+            continue;
+          }
+
+          break;
+        case 8:
+          if (tag === 64) {
+            message.doubtfulPartitions.push(reader.uint32());
+
+            continue;
+          }
+
+          if (tag === 66) {
+            const end2 = reader.uint32() + reader.pos;
+            while (reader.pos < end2) {
+              message.doubtfulPartitions.push(reader.uint32());
+            }
+
+            continue;
+          }
+
+          break;
+        case 9:
+          if (tag !== 72) {
+            break;
+          }
+
+          message.loweredFactor = reader.uint32();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -343,6 +405,9 @@ export const ChangeResponse = {
     message.lost = object.lost?.map((e) => e) || [];
     message.partitionsLost = object.partitionsLost ?? 0;
     message.partitionsInDoubt = object.partitionsInDoubt ?? 0;
+    message.lostPartitions = object.lostPartitions?.map((e) => e) || [];
+    message.doubtfulPartitions = object.doubtfulPartitions?.map((e) => e) || [];
+    message.loweredFactor = object.loweredFactor ?? 0;
     return message;
   },
 };
