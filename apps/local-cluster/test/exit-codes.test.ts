@@ -28,19 +28,20 @@ async function startNode({ fault = '', env = {} } = {}) {
   const logs = (message: string) =>
     eventually(`the node logs "${message}"`, () => output().stdout.includes(`"msg":"${message}"`));
   await logs('serving');
-  const client = stage.client([`127.0.0.1:${port}`], { timeoutMs: 2_000 });
+  const client = stage.client([`127.0.0.1:${port}`]);
   const breakDown = async (): Promise<void> => {
     await client.put('before', '');
     child.kill('SIGUSR2');
     await logs('broken');
     // Something is left to sync. Whether the node lives to acknowledge it does not matter.
-    await client.put('after', '').catch(() => undefined);
+    await client.put('after', '', { timeoutMs: 2_000 }).catch(() => undefined);
   };
   return { child, outcome, logs, breakDown };
 }
 
 const ended = (exitCode: number, message: string) => ({ exitCode, stdout: expect.stringContaining(message) });
-const frozenDisk = 'files.datasync = files.sync = () => new Promise(() => {})';
+/** The timer keeps the process alive, as a call to the disk would. */
+const frozenDisk = 'files.datasync = files.sync = () => new Promise((done) => setTimeout(done, 1e6))';
 
 describe('a node process', () => {
   it.concurrent('ends with 1 when a frozen disk keeps it from stopping', async () => {
