@@ -21,12 +21,13 @@ async function startNode({ fault = '', env = {} } = {}) {
   const flags = ['--data-dir', await stage.directory(), '--peers', `node1@127.0.0.1:${port}`];
   const words = ['--import', `data:text/javascript,${encodeURIComponent(preload)}`, nodeMain, ...flags];
   // At this level the log is synced by a call of its own, which a fault can replace.
-  const { child, outcome, output } = startCommand(process.execPath, [...words, '--durability=interval'], {
+  const started = startCommand(process.execPath, [...words, '--durability=interval'], {
     env,
   });
+  const { child, outcome } = started;
   stage.atEnd(() => child.kill('SIGKILL'));
   const logs = (message: string) =>
-    eventually(`the node logs "${message}"`, () => output().stdout.includes(`"msg":"${message}"`));
+    eventually(`the node logs "${message}"`, () => started.output().stdout.includes(`"msg":"${message}"`));
   await logs('serving');
   const client = stage.client([`127.0.0.1:${port}`]);
   const breakDown = async (): Promise<void> => {
