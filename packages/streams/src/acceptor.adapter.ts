@@ -1,7 +1,9 @@
 /** Takes connections in plain text, with TLS, or both on one port, and hands them to whoever speaks the protocol. */
+import { constants } from 'node:crypto';
 import { createServer, type Server, type Socket } from 'node:net';
-import { createServer as createTlsServer, type PeerCertificate, type TLSSocket } from 'node:tls';
+import { Server as TlsServer, type TlsOptions, type TLSSocket } from 'node:tls';
 
+import { hasPurpose, unitsOf } from './certificate-chain.adapter.js';
 import { type ConnectionEntry, ConnectionTable, type ConnectionTableLimits } from './connection-table.js';
 import type { Timers } from './ports.js';
 import type { RemoteEnd } from './served-method.js';
@@ -93,11 +95,9 @@ export class Acceptor {
     const material = tls.material();
     const known = this.#tlsServers.get(material);
     if (known !== undefined) return known;
-    const server = createTlsServer({
-      ...material.options,
+    const server = createTlsServer(material, {
       ALPNProtocols: [this.#options.protocol],
       requestCert: tls.asksForCertificate,
-      rejectUnauthorized: false,
     });
     server.on('secureConnection', (socket) =>
       this.#accept(socket, { isEncrypted: true, ...certificateOf(socket) }),
@@ -118,12 +118,17 @@ export class Acceptor {
   }
 }
 
+/** It resumes no session: a resumed handshake checks no certificate, at either end, so one that has expired since would pass. */
+export function createTlsServer(material: TlsMaterial, options: TlsOptions): TlsServer {
+  const secureOptions = constants.SSL_OP_NO_TICKET;
+  return new TlsServer({ ...material.options, ...options, secureOptions, rejectUnauthorized: false });
+}
+
 function certificateOf(socket: TLSSocket): Pick<RemoteEnd, 'certificate' | 'certificateProblem'> {
-  // `authorized` alone is not enough: a resumed session without any certificate has it, too.
-  const certificate = socket.getPeerCertificate() as Partial<PeerCertificate> | null;
-  if (certificate?.raw === undefined) return {};
+  const certificate = socket.getPeerX509Certificate();
+  if (certificate === undefined) return {};
   if (!socket.authorized) return { certificateProblem: String(socket.authorizationError) };
-  return { certificate: { units: [certificate.subject?.OU ?? []].flat() } };
+  return { certificate: { units: unitsOf(certificate), isForServers: hasPurpose(certificate, 'server') } };
 }
 
 function addressesOf({ localAddress, remoteAddress, remotePort }: Socket): string {

@@ -9,6 +9,7 @@ import { KvError } from '@kv/errors';
 import { type Credentials, dial, dialFailure, speaksNoTls } from './dial.adapter.js';
 import type { Endpoint } from './endpoint.js';
 import type { Timers } from './ports.js';
+import { refusesStrangers } from './refuses-strangers.adapter.js';
 
 /** As they are now: fake timers that a test installs later must not stop connections. */
 const { setImmediate } = globalThis;
@@ -49,6 +50,8 @@ export class Connection {
   #session: ClientHttp2Session | undefined;
   /** With those that are left, but whose last streams are not over yet. */
   readonly #sessions = new Set<ClientHttp2Session>();
+  /** Sessions that fell back to plain text, and whose peer demands `headers` there. */
+  readonly #demanding = new WeakSet<ClientHttp2Session>();
   readonly #waiters = new Set<Waiter>();
   readonly #cancels = new Map<TimerKind, () => void>();
   #failures = 0;
@@ -113,10 +116,11 @@ export class Connection {
     });
   }
 
-  /** What proves the caller. A secret that was meant for TLS never leaves without it. */
+  /** What proves the caller. A secret that was meant for TLS leaves without it only for a peer that demands it. */
   headersFor(session: ClientHttp2Session): Readonly<Record<string, string>> | undefined {
     const { tls, headers } = this.#credentials;
-    return tls === undefined || session.encrypted === true ? headers?.() : undefined;
+    const maySend = tls === undefined || session.encrypted === true || this.#demanding.has(session);
+    return maySend ? headers?.() : undefined;
   }
 
   /** A stream was given up before its end. Peers count that, and end a connection with many such streams. */
@@ -171,9 +175,20 @@ export class Connection {
     });
     session.on('goaway', () => this.#lost(session));
     // Only now somebody has answered: a system accepts connections for a process that hangs, too.
-    session.once('remoteSettings', () => this.#opened(session));
+    session.once('remoteSettings', () => {
+      if (credentials === this.#credentials) this.#opened(session);
+      else void this.#fellBack(session);
+    });
     this.#after('soft', softTimeoutMs, () => this.#leaveWaiting('unreachable'));
     this.#after('attempt', attemptMs, () => session.destroy(new Error('it did not answer in time')));
+  }
+
+  /** A peer that had the secret before it gets TLS refuses calls without it. Any other peer need not see it in plain text. */
+  async #fellBack(session: ClientHttp2Session): Promise<void> {
+    const { guardedPath } = this.#credentials;
+    if (guardedPath !== undefined && (await refusesStrangers(session, guardedPath)))
+      this.#demanding.add(session);
+    if (!session.destroyed) this.#opened(session);
   }
 
   #opened(session: ClientHttp2Session): void {

@@ -12,14 +12,15 @@ export interface Credentials {
   readonly serverName?: string | undefined;
   /** A peer that speaks no TLS is called in plain text, and without `headers`. */
   readonly mayFallBack?: boolean | undefined;
+  /** Such a peer gets `headers` after all if it refuses a call of this method without them. */
+  readonly guardedPath?: string | undefined;
   /** Asked for each call. */
   readonly headers?: (() => Readonly<Record<string, string>>) | undefined;
 }
 
 export function dial({ host, port }: Endpoint, { tls, serverName }: Credentials): Socket {
   if (tls === undefined) return connectPlain({ host, port, noDelay: true });
-  // RFC 6066 allows neither an address nor a final dot here.
-  const servername = serverName ?? (isIP(host) === 0 ? host.replace(/\.$/, '') : '');
+  const servername = serverName ?? serverNameOf(host);
   const secureContext = tls().context;
   return connectTls({
     host,
@@ -31,6 +32,19 @@ export function dial({ host, port }: Endpoint, { tls, serverName }: Credentials)
   }).setNoDelay();
 }
 
+/** RFC 6066 allows neither an address nor a final dot in a server name. */
+export function serverNameOf(host: string): string {
+  return isIP(host) === 0 ? host.replace(/\.$/, '') : '';
+}
+
+/** Whether a handshake failed because the peer's certificate is not trusted, or names another host. */
+export function isDistrusted(error: unknown): boolean {
+  // Codes with ERR_SSL are alerts of the peer, which are about one's own certificate.
+  return /^(?!ERR_SSL).*CERT|^UNABLE_TO_|^(INVALID_CA|INVALID_PURPOSE|PATH_LENGTH_EXCEEDED|UNSPECIFIED)$/.test(
+    codeOf(error),
+  );
+}
+
 /** Whether a handshake failed because the answer was no TLS. A certificate that is refused is another matter. */
 export function speaksNoTls(error: unknown): boolean {
   return /WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG/.test(codeOf(error));
@@ -39,6 +53,7 @@ export function speaksNoTls(error: unknown): boolean {
 /** Why an attempt to connect failed, for people. */
 export function dialFailure(error: Error | undefined, { tls }: Credentials): string {
   if (speaksNoTls(error)) return 'it does not speak TLS';
+  if (isDistrusted(error)) return `its certificate is not trusted here: ${error!.message}`;
   const wasHungUpOn = error === undefined || /ECONNRESET|EPIPE|ERR_HTTP2_ERROR/.test(codeOf(error));
   const reason = error?.message ?? 'it closed the connection';
   return wasHungUpOn && tls === undefined ? `${reason} (does it need TLS?)` : reason;

@@ -16,7 +16,7 @@ export interface RemoteEnd {
   readonly address: string;
   readonly isEncrypted: boolean;
   /** Only one that a trusted authority signed. `units`: the OU fields of its subject. */
-  readonly certificate?: { readonly units: readonly string[] };
+  readonly certificate?: { readonly units: readonly string[]; readonly isForServers: boolean };
   /** Why the one that it showed is not trusted. */
   readonly certificateProblem?: string;
 }

@@ -1,13 +1,16 @@
-import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { createPrivateKey, type KeyObject, type X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 
-import { KvError } from '@kv/errors';
-
-export interface Pem {
-  /** The option or file that it came from, for messages. */
-  readonly name: string;
-  readonly text: string;
-}
+import {
+  chainOf,
+  hasPurpose,
+  isAuthority,
+  nameOf,
+  type Purpose,
+  timeProblem,
+  trustedText,
+} from './certificate-chain.adapter.js';
+import { certificatesIn, type Pem, refused } from './pem-certificates.adapter.js';
 
 /** Certificates and a key that are known to fit together. */
 export interface TlsMaterial {
@@ -15,42 +18,66 @@ export interface TlsMaterial {
   readonly context: SecureContext;
   /** One's own. */
   readonly certificate: X509Certificate | undefined;
+  /** When the first of one's own certificate, its issuers and its authority expires. `Infinity` without a certificate. */
+  readonly expiresAtMs: number;
+}
+
+export interface TlsUse {
+  /** What one's own certificate is needed for. Default: it is not checked. */
+  readonly purpose?: Purpose;
+  readonly nowMs?: number;
 }
 
 /**
- * Checks each part first: OpenSSL's errors name no file, and it takes any text for an empty list of authorities.
+ * Checks each part first: OpenSSL's errors name no file, it takes any text for an empty list of authorities, and it leaves time and
+ * purpose to the other end.
  *
  * @throws KvError `invalid-argument`
  */
-export function tlsMaterialOf({
-  cert,
-  key,
-  ca,
-}: Readonly<Record<'cert' | 'key' | 'ca', Pem | undefined>>): TlsMaterial {
+export function tlsMaterialOf(
+  { cert, key, ca }: Readonly<Record<'cert' | 'key' | 'ca', Pem | undefined>>,
+  { purpose, nowMs = Date.now() }: TlsUse = {},
+): TlsMaterial {
   if (cert !== undefined && key === undefined) throw refused(cert, 'a certificate needs its key as well');
   if (key !== undefined && cert === undefined) throw refused(key, 'a key needs its certificate as well');
-  if (ca !== undefined) firstCertificate(ca);
-  const certificate = cert && firstCertificate(cert);
+  const trusted = ca && certificatesIn(ca);
+  const own = cert && certificatesIn(cert);
+  const authorities = trusted?.map(({ certificate }) => certificate) ?? [];
+  if (ca !== undefined) checkAuthorities(ca, authorities, nowMs);
+  const chain = chainOf({ sent: own?.map(({ certificate }) => certificate) ?? [], authorities }, nowMs);
+  const [certificate] = chain;
   if (key !== undefined && certificate?.checkPrivateKey(privateKey(key)) === false) {
     throw refused(key, `this is not the key of ${cert!.name}`);
   }
-  const options = { cert: cert?.text, key: key?.text, ca: ca?.text, minVersion: 'TLSv1.2' } as const;
+  for (const link of chain) {
+    const isUnfit = purpose !== undefined && !hasPurpose(link, purpose);
+    const problem = isUnfit
+      ? `${nameOf(link)} is not valid for ${purpose}s: its extended key usage lacks ${purpose}Auth`
+      : timeProblem(link, nowMs);
+    if (problem !== undefined) throw refused(authorities.includes(link) ? ca! : cert!, problem);
+  }
+  const options = {
+    cert: own?.map(({ text }) => text).join(''),
+    key: key?.text,
+    ca: trusted && trustedText(trusted),
+    minVersion: 'TLSv1.2',
+  } as const;
+  const expiresAtMs = Math.min(...chain.map(({ validTo }) => Date.parse(validTo)));
   try {
-    return { options, context: createSecureContext(options), certificate };
+    return { options, context: createSecureContext(options), certificate, expiresAtMs };
   } catch (cause) {
     throw refused(cert ?? { name: 'TLS' }, (cause as Error).message, cause);
   }
 }
 
-/** Reads all of them, so that a bundle that is half written is refused. */
-function firstCertificate(pem: Pem): X509Certificate {
-  const begin = '-----BEGIN CERTIFICATE-----';
-  const [, first = '', ...others] = pem.text.split(begin);
-  try {
-    return [first, ...others].map((rest) => new X509Certificate(begin + rest))[0]!;
-  } catch (cause) {
-    throw refused(pem, `expected whole certificates in PEM form (${begin})`, cause);
-  }
+/** One usable authority is enough: a bundle keeps an old one beside its successor. */
+function checkAuthorities(pem: Pem, certificates: readonly X509Certificate[], nowMs: number): void {
+  const problems = certificates.map((certificate) =>
+    isAuthority(certificate)
+      ? timeProblem(certificate, nowMs)
+      : `${nameOf(certificate)} is no authority: give the certificate of its issuer`,
+  );
+  if (!problems.includes(undefined)) throw refused(pem, problems[0]!);
 }
 
 function privateKey(pem: Pem): KeyObject {
@@ -59,8 +86,4 @@ function privateKey(pem: Pem): KeyObject {
   } catch (cause) {
     throw refused(pem, 'expected a private key in PEM form, without a passphrase', cause);
   }
-}
-
-function refused({ name }: Pick<Pem, 'name'>, problem: string, cause?: unknown): KvError {
-  return new KvError('invalid-argument', `${name}: ${problem}`, { cause });
 }

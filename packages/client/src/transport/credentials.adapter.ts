@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 
 import { checkNames, nameOfType, savedText } from '@kv/arguments';
 import { KvError } from '@kv/errors';
-import { type Credentials, type Pem, type TlsMaterial, tlsMaterialOf } from '@kv/streams';
+import { type Credentials, looksLikeSecret, type Pem, type TlsMaterial, tlsMaterialOf } from '@kv/streams';
 
 import { tlsOptionNames } from '../option-names.js';
 import type { SecurityOptions, TlsOptions } from '../options.js';
@@ -35,11 +35,8 @@ function checkedToken(token: string): string {
 }
 
 function materialOf(options: TlsOptions): TlsMaterial {
-  return tlsMaterialOf({
-    ca: pemOf(options, 'ca'),
-    cert: pemOf(options, 'cert'),
-    key: pemOf(options, 'key'),
-  });
+  const parts = { ca: pemOf(options, 'ca'), cert: pemOf(options, 'cert'), key: pemOf(options, 'key') };
+  return tlsMaterialOf(parts, { purpose: 'client' });
 }
 
 function pemOf(options: TlsOptions, part: 'ca' | 'cert' | 'key'): Pem | undefined {
@@ -50,19 +47,20 @@ function pemOf(options: TlsOptions, part: 'ca' | 'cert' | 'key'): Pem | undefine
     throw new KvError('invalid-argument', `${name}: either this or ${name}File is needed, not both`);
   }
   if (content !== undefined) return { name, text: savedText(Buffer.from(content), name) };
-  return path === undefined ? undefined : readPem(checkedText(path, `${name}File`));
+  return path === undefined ? undefined : readPem(checkedText(path, `${name}File`), `${name}File`);
 }
 
-function readPem(path: string): Pem {
+function readPem(path: string, option: string): Pem {
   let bytes: Buffer;
   try {
     bytes = readFileSync(path);
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException;
     // A key that was given in the place of its path must not reach a log.
+    const file = looksLikeSecret(path) ? `the file that ${option} names` : path;
     const problem = path.includes('-----BEGIN')
       ? 'a path is needed, not PEM'
-      : `${path} cannot be read (${String(code)})`;
+      : `${file} cannot be read (${String(code)})`;
     throw new KvError('invalid-argument', `tls: ${problem}`);
   }
   return { name: path, text: savedText(bytes, path) };
