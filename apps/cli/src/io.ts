@@ -49,6 +49,8 @@ export interface CliIo {
   readonly openFile: (path: string) => Promise<{ readonly stream: Readable; readonly bytes: number }>;
   /** `isSecret`: if it is new, only its owner may read it. */
   readonly createFile: (path: string, options?: { readonly isSecret: boolean }) => Promise<NewFile>;
+  /** Waits until no other command edits these files, and gives what releases them. Default: nothing else edits them. */
+  readonly lockFiles?: (paths: readonly string[]) => Promise<() => Promise<void>>;
   readonly makeDirectory: (path: string) => Promise<unknown>;
   /** Makes keys and secrets. */
   readonly crypto: webcrypto.Crypto;

@@ -109,6 +109,8 @@ function programOf(
     .configureOutput({
       writeOut: (text) => void io.stdout.write(text),
       writeErr: (text) => void io.stderr.write(text),
+      // The value of an unknown option, as in `--token=…`, may be a secret.
+      outputError: (text, write) => write(text.replace(/(unknown option '--[^=']*)=.*'(?=\n)/s, "$1'")),
     })
     .configureHelp({ showGlobalOptions: true })
     .showHelpAfterError('(kv --help tells more)')

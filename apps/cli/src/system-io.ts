@@ -1,12 +1,13 @@
-import { webcrypto } from 'node:crypto';
+import { randomBytes, webcrypto } from 'node:crypto';
 import { createReadStream, createWriteStream } from 'node:fs';
-import { mkdir, open, readlink, rename, rm, stat } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { mkdir, open, rename, rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 
 import { KvClient } from '@kv/client';
 import { inspectDirectory, nodeFileSystem, systemTimers } from '@kv/storage';
 
+import { linkedFrom, lockFiles, statIfThere } from './file-locks.js';
 import type { CliIo, NewFile } from './io.js';
 
 export function systemIo(signal: AbortSignal): CliIo {
@@ -28,30 +29,28 @@ export function systemIo(signal: AbortSignal): CliIo {
       return { stream: createReadStream(path, { fd: handle }), bytes: size };
     },
     createFile,
+    lockFiles: (paths) => lockFiles(paths, signal),
     makeDirectory: (path) => mkdir(path, { recursive: true }),
     crypto: webcrypto,
   };
 }
 
 async function createFile(path: string, { isSecret } = { isSecret: false }): Promise<NewFile> {
-  const known = await stat(path).catch((error: unknown) => {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-    return undefined;
-  });
+  const known = await statIfThere(path);
   // A pipe or a device takes bytes as they come.
   if (known?.isFile() === false) {
     const stream = createWriteStream(path, { fd: await open(path, 'w') });
     return { stream, commit: () => Promise.resolve(), discard: () => Promise.resolve() };
   }
   const target = await linkedFrom(path);
-  const partial = `${target}.partial`;
-  // Made anew: one that was left behind has its own mode, or is a link.
-  await rm(partial, { force: true });
-  const handle = await open(partial, 'wx', isSecret ? 0o600 : 0o666);
-  // A node has to read its users after root has changed them, too.
-  if (known !== undefined && process.getuid?.() === 0) await handle.chown(known.uid, known.gid);
-  // What only its owner could read stays so.
-  if (known !== undefined) await handle.chmod(known.mode);
+  // A name of its own: with a shared one, a command could give the final name to what another has half written.
+  const partial = `${target}.${randomBytes(4).toString('hex')}.partial`;
+  const handle = await open(partial, 'wx', isSecret || known !== undefined ? 0o600 : 0o666);
+  if (known !== undefined) {
+    // A node has to read its users after root has changed them, too. Where the owner must stay, `lockFiles` has checked that it can.
+    await handle.chown(known.uid, known.gid).catch(() => undefined);
+    await handle.chmod(known.mode);
+  }
   return {
     stream: createWriteStream(partial, { fd: handle, flush: true }),
     async commit() {
@@ -60,10 +59,4 @@ async function createFile(path: string, { isSecret } = { isSecret: false }): Pro
     },
     discard: () => rm(partial, { force: true }),
   };
-}
-
-/** Where a symbolic link leads, also if nothing is there yet: the link stays. */
-async function linkedFrom(path: string): Promise<string> {
-  const next = await readlink(path).catch(() => undefined);
-  return next === undefined ? path : linkedFrom(resolve(dirname(path), next));
 }

@@ -3,32 +3,52 @@ import { pipeline } from 'node:stream/promises';
 
 import { savedText } from '@kv/arguments';
 
-import type { CliIo } from './io.js';
+import type { CliIo, NewFile } from './io.js';
 
-/** Undefined: there is no such file. */
-export async function readText(io: CliIo, path: string): Promise<string | undefined> {
+/** Undefined: there is no such file. @param name for messages */
+export async function readText(io: CliIo, path: string, name = path): Promise<string | undefined> {
   try {
-    return savedText(await buffer((await io.openFile(path)).stream), path);
+    return savedText(await buffer((await io.openFile(path)).stream), name);
   } catch (error) {
     const { code, errno } = error as NodeJS.ErrnoException;
     if (code === 'ENOENT') return undefined;
     throw errno === undefined
       ? error
-      : new Error(`${path} cannot be read (${String(code)})`, { cause: error });
+      : new Error(`${name} cannot be read (${String(code)})`, { cause: error });
   }
 }
 
-/** All at once, since a running node may read it at any moment. */
-export async function writeText(
-  io: CliIo,
-  { path, text, isSecret }: { readonly path: string; readonly text: string; readonly isSecret: boolean },
-): Promise<void> {
-  const file = await io.createFile(path, { isSecret });
+export interface TextFile {
+  readonly path: string;
+  readonly text: string;
+  readonly isSecret: boolean;
+}
+
+/**
+ * Each file changes at once, since a running node may read it at any moment. None changes before all are written, so a full disk does
+ * not part a certificate from its key.
+ */
+export async function writeTexts(io: CliIo, texts: readonly TextFile[]): Promise<void> {
+  const files: NewFile[] = [];
   try {
-    await pipeline([text], file.stream);
-    await file.commit();
+    for (const { path, text, isSecret } of texts) {
+      const file = await io.createFile(path, { isSecret });
+      files.push(file);
+      await pipeline([text], file.stream);
+    }
+    for (const file of files) await file.commit();
   } catch (error) {
-    await file.discard();
+    for (const file of files) await file.discard();
     throw error;
+  }
+}
+
+/** Runs an edit of these files while no other command edits them. */
+export async function editing<T>(io: CliIo, paths: readonly string[], edit: () => Promise<T>): Promise<T> {
+  const release = await io.lockFiles?.(paths);
+  try {
+    return await edit();
+  } finally {
+    await release?.();
   }
 }

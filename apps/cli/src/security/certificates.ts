@@ -8,6 +8,7 @@ import { memberUnit } from '@kv/access';
 import * as x509 from '@peculiar/x509';
 
 import type { CliIo } from '../io.js';
+import { dayMs } from './renewal.js';
 
 /** In PEM form. */
 export interface CertifiedKey {
@@ -18,7 +19,6 @@ export interface CertifiedKey {
 type Ports = Pick<CliIo, 'crypto' | 'nowMs'>;
 
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
-const dayMs = 86_400_000;
 const authorityDays = 3_650;
 
 export async function createAuthority({ crypto, nowMs }: Ports): Promise<CertifiedKey> {
@@ -47,10 +47,14 @@ export async function issue(
   const { clientAuth, serverAuth } = x509.ExtendedKeyUsage;
   const isMember = hosts.length > 0;
   const names = hosts.map((value) => ({ type: isIP(value) === 0 ? 'dns' : 'ip', value }) as const);
+  const { notBefore, notAfter } = validity(nowMs(), days);
+  // Verifiers find the issuer by the identifier that it gives itself, however that was computed.
+  const issuerId = issuer.getExtension(x509.SubjectKeyIdentifierExtension)?.keyId;
   const fields = {
     subject: isMember ? `OU=${memberUnit}, CN=kv node` : 'CN=kv client',
     issuer: issuer.subjectName,
-    ...validity(nowMs(), days),
+    notBefore,
+    notAfter: notAfter < issuer.notAfter ? notAfter : issuer.notAfter,
     publicKey: keys.publicKey,
     signingKey: await crypto.subtle.importKey('pkcs8', issuerKey, algorithm, false, ['sign']),
     signingAlgorithm: algorithm,
@@ -58,7 +62,7 @@ export async function issue(
       new x509.BasicConstraintsExtension(false, undefined, true),
       new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
       new x509.ExtendedKeyUsageExtension(isMember ? [serverAuth, clientAuth] : [clientAuth]),
-      await x509.AuthorityKeyIdentifierExtension.create(issuer.publicKey, false, crypto),
+      ...(issuerId === undefined ? [] : [new x509.AuthorityKeyIdentifierExtension(issuerId)]),
       ...(isMember ? [new x509.SubjectAlternativeNameExtension(names)] : []),
     ],
   };

@@ -7,8 +7,11 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { type ActOffline, type OfflineContext, wholeNumber } from '../command.js';
 import { UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
+import { formatTime } from '../format.js';
+import type { CliIo } from '../io.js';
 import { formatTable } from '../table.js';
-import { readText, writeText } from '../text-files.js';
+import { editing, readText, writeTexts } from '../text-files.js';
+import { checkedAuthority, dayMs, hostsOf } from './renewal.js';
 
 export function addCertsCommand(program: Command, act: ActOffline): void {
   program
@@ -39,38 +42,23 @@ interface CreateOptions {
   readonly renew?: boolean;
 }
 
-async function create(
-  { io, options, global, out }: OfflineContext<CreateOptions>,
-  directory: string,
-): Promise<ExitCode> {
-  const { days, renew = false } = options;
-  const old = async (name: FileName): Promise<string> => {
-    const text = await readText(io, join(directory, name));
-    if (text === undefined) throw new UsageError(`--renew: ${directory} has no ${name}`);
-    return text;
-  };
-  for (const name of renew ? [] : Object.keys(purposes)) {
-    if ((await readText(io, join(directory, name))) === undefined) continue;
-    throw new UsageError(`${directory} has a ${name} already; choose another directory, or add --renew`);
-  }
-  // Only here: every other command would wait for the library to load.
-  const { createAuthority, issue } = await import('./certificates.js');
-  const authority = renew
-    ? { cert: await old('ca.crt'), key: await old('ca.key') }
-    : await createAuthority(io);
-  const hosts =
-    renew && options.hosts === undefined
-      ? hostsOf(await old('node.crt'))
-      : [...new Set(['localhost', '127.0.0.1', '::1', ...(options.hosts ?? [])])];
-  const node = await issue(authority, { hosts, days }, io);
-  const client = await issue(authority, { hosts: [], days }, io);
-  const secret = `${io.crypto.getRandomValues(Buffer.alloc(32)).toString('base64url')}\n`;
-  const files = Object.entries({
-    ...(renew ? {} : { 'ca.crt': authority.cert, 'ca.key': authority.key, 'cluster.secret': secret }),
-    ...{ 'node.crt': node.cert, 'node.key': node.key, 'client.crt': client.cert, 'client.key': client.key },
-  }).map(([name, text]) => ({ path: join(directory, name), text, purpose: purposes[name as FileName] }));
-  await io.makeDirectory(directory);
-  for (const { path, text } of files) await writeText(io, { path, text, isSecret: !path.endsWith('.crt') });
+const renewed: readonly FileName[] = ['node.crt', 'node.key', 'client.crt', 'client.key'];
+
+async function create(context: OfflineContext<CreateOptions>, directory: string): Promise<ExitCode> {
+  const { io, options, global, out } = context;
+  const names = options.renew === true ? renewed : (Object.keys(purposes) as FileName[]);
+  const files = names.map((name) => ({ name, path: join(directory, name), purpose: purposes[name] }));
+  // A directory that is not there has nothing to lock.
+  if (options.renew === true) await oldText(io, directory, 'ca.crt');
+  else await io.makeDirectory(directory);
+  const paths = files.map(({ path }) => path);
+  await editing(io, paths, async () => {
+    const texts = await newTexts(context, directory);
+    await writeTexts(
+      io,
+      files.map(({ name, path }) => ({ path, text: texts[name], isSecret: !name.endsWith('.crt') })),
+    );
+  });
   const rows = files.map(({ path, purpose }) => [path, purpose]);
   await out.line(
     global.json ? JSON.stringify(files, ['path', 'purpose']) : formatTable(['FILE', 'FOR'], rows),
@@ -78,9 +66,44 @@ async function create(
   return exitCodes.ok;
 }
 
-function hostsOf(cert: string): readonly string[] {
-  const names = new X509Certificate(cert).subjectAltName?.split(', ') ?? [];
-  return names.map((name) => name.slice(name.indexOf(':') + 1));
+async function newTexts(
+  { io, options, err }: OfflineContext<CreateOptions>,
+  directory: string,
+): Promise<Readonly<Record<FileName, string>>> {
+  const { renew = false } = options;
+  const old = (name: FileName): Promise<string> => oldText(io, directory, name);
+  for (const name of renew ? [] : Object.keys(purposes)) {
+    if ((await readText(io, join(directory, name))) === undefined) continue;
+    throw new UsageError(`${directory} has a ${name} already; choose another directory, or add --renew`);
+  }
+  // Only here: every other command would wait for the library to load.
+  const { createAuthority, issue } = await import('./certificates.js');
+  const authority = renew
+    ? checkedAuthority({ cert: await old('ca.crt'), key: await old('ca.key') }, io.nowMs())
+    : await createAuthority(io);
+  const hosts =
+    renew && options.hosts === undefined
+      ? hostsOf(await old('node.crt'))
+      : [...new Set(['localhost', '127.0.0.1', '::1', ...(options.hosts ?? [])])];
+  const { days } = options;
+  const endMs = Date.parse(new X509Certificate(authority.cert).validTo);
+  if (renew && endMs < io.nowMs() + days * dayMs)
+    await err.line(
+      `The certificates are valid only until ${formatTime(endMs)}, when their authority expires.`,
+    );
+  const node = await issue(authority, { hosts, days }, io);
+  const client = await issue(authority, { hosts: [], days }, io);
+  const secret = `${io.crypto.getRandomValues(Buffer.alloc(32)).toString('base64url')}\n`;
+  return {
+    ...{ 'ca.crt': authority.cert, 'ca.key': authority.key, 'cluster.secret': secret },
+    ...{ 'node.crt': node.cert, 'node.key': node.key, 'client.crt': client.cert, 'client.key': client.key },
+  };
+}
+
+async function oldText(io: CliIo, directory: string, name: FileName): Promise<string> {
+  const text = await readText(io, join(directory, name));
+  if (text === undefined) throw new UsageError(`--renew: ${directory} has no ${name}`);
+  return text;
 }
 
 function hostList(text: string, earlier: readonly string[] = []): readonly string[] {

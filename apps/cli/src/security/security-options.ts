@@ -31,7 +31,9 @@ export async function securityOptionsOf(command: Command, io: CliIo): Promise<Se
   };
   const usesTls = flags.tls ?? Object.values(tls).some((value) => value !== undefined);
   const tokenFile = flags.tokenFile ?? variable('KV_TOKEN_FILE');
-  const token = tokenFile === undefined ? variable('KV_TOKEN') : await readText(io, tokenFile);
+  // No message names the file: somebody may have given the token in its place.
+  const token =
+    tokenFile === undefined ? variable('KV_TOKEN') : await readText(io, tokenFile, '--token-file');
   if (tokenFile !== undefined && token === undefined)
     throw new UsageError('--token-file: there is no such file');
   return { tls: usesTls ? tls : undefined, token };

@@ -4,8 +4,9 @@ import type { Command } from 'commander';
 import type { ActOffline, OfflineContext } from '../command.js';
 import { UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
+import { shown } from '../format.js';
 import { formatTable } from '../table.js';
-import { readText, writeText } from '../text-files.js';
+import { editing, readText, writeTexts } from '../text-files.js';
 
 export function addUsersCommand(program: Command, act: ActOffline): void {
   const users = program.command('users').description('edit the file that nodes take as --users');
@@ -30,14 +31,26 @@ async function add(
   name: string,
 ): Promise<ExitCode> {
   const { read = [], write = [], admin = [], replace = false } = options;
-  const file = { name: path, text: (await readText(io, path)) ?? '' };
-  const isBlank = file.text.replaceAll(/^\s*#.*/gm, '').trim() === '';
-  if (!isBlank && parseUsers(file).has(name) && !replace) {
-    throw new UsageError(`${path} has a user ${name} already; --replace gives it a new token`);
-  }
   const { token, hash } = createToken(name, (count) => io.crypto.getRandomValues(Buffer.alloc(count)));
-  await writeText(io, { path, text: withUser(file, { name, hash, read, write, admin }), isSecret: true });
-  await out.line(global.json ? JSON.stringify({ name, token }) : token);
+  await editing(io, [path], async () => {
+    const file = { name: path, text: (await readText(io, path)) ?? '' };
+    const isBlank = file.text.replaceAll(/^\s*#.*/gm, '').trim() === '';
+    if (!isBlank && parseUsers(file).has(name) && !replace) {
+      throw new UsageError(`${path} has a user ${name} already; --replace gives it a new token`);
+    }
+    await writeTexts(io, [
+      { path, text: withUser(file, { name, hash, read, write, admin }), isSecret: true },
+    ]);
+  });
+  try {
+    await out.line(global.json ? JSON.stringify({ name, token }) : token);
+    await out.flushed();
+  } catch (cause) {
+    // Elsewhere a reader that goes away is no failure, but this is the only copy of the token.
+    throw new Error(`${name} was added, but its token could not be printed; --replace gives it a new one`, {
+      cause,
+    });
+  }
   if ([...read, ...write, ...admin].some((prefix) => prefix.endsWith('*'))) {
     await err.line("A * is part of its prefix, and no wildcard. The prefix '' is every key.");
   }
@@ -46,20 +59,27 @@ async function add(
 }
 
 async function remove(context: OfflineContext, path: string, name: string): Promise<ExitCode> {
-  const { text, users } = await existing(context, path);
-  if (!users.has(name)) {
-    await context.err.line(`${path} has no user ${JSON.stringify(name)}`);
-    return exitCodes.notFound;
-  }
-  await writeText(context.io, { path, text: withoutUser({ name: path, text }, name), isSecret: true });
-  return exitCodes.ok;
+  const { io, err } = context;
+  // A directory that is not there has nothing to lock.
+  await existing(context, path);
+  const isRemoved = await editing(io, [path], async () => {
+    const { text, users } = await existing(context, path);
+    if (!users.has(name)) return false;
+    await writeTexts(io, [{ path, text: withoutUser({ name: path, text }, name), isSecret: true }]);
+    return true;
+  });
+  if (isRemoved) return exitCodes.ok;
+  await err.line(`${path} has no user ${JSON.stringify(name)}`);
+  return exitCodes.notFound;
 }
 
 async function list(context: OfflineContext, path: string): Promise<ExitCode> {
   const users = [...(await existing(context, path)).users.values()];
   const rows = users.map((user) => [
     user.name,
-    ...rights.map((right) => user[right].map((prefix) => JSON.stringify(prefix)).join(' ') || '-'),
+    ...rights.map(
+      (right) => user[right].map((prefix) => `"${shown(prefix).replaceAll('"', '\\"')}"`).join(' ') || '-',
+    ),
   ]);
   await context.out.line(
     context.global.json

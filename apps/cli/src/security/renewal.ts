@@ -1,0 +1,60 @@
+/** What `kv certs create --renew` takes from the old files. A mistake there would replace working certificates with useless ones. */
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+
+import { UsageError } from '../errors.js';
+import type { CertifiedKey } from './certificates.js';
+
+export const dayMs = 86_400_000;
+
+/**
+ * The certificate in `ca.crt` that belongs to `ca.key`: while an authority is replaced, the file holds two.
+ *
+ * @throws UsageError if there is none, or if nobody would trust what it signs
+ */
+export function checkedAuthority({ cert, key }: CertifiedKey, nowMs: number): CertifiedKey {
+  const privateKey = read('ca.key', 'a private key in PEM form, without a passphrase', () =>
+    createPrivateKey({ key, passphrase: '' }),
+  );
+  const [authority] = certificatesIn('ca.crt', cert)
+    .filter((each) => each.checkPrivateKey(privateKey))
+    .sort((a, b) => Date.parse(b.validTo) - Date.parse(a.validTo));
+  if (authority === undefined) throw refused('ca.key is not the key of ca.crt');
+  if (!authority.ca) throw refused('ca.crt is no authority: it may not sign certificates');
+  if (nowMs < Date.parse(authority.validFrom) || nowMs >= Date.parse(authority.validTo))
+    throw refused(`ca.crt is valid only from ${authority.validFrom} to ${authority.validTo}`);
+  const usages = authority.keyUsage as string[] | undefined;
+  if (usages !== undefined && !serverAndClientAuth.every((usage) => usages.includes(usage)))
+    throw refused('ca.crt is not valid for both servers and clients');
+  if (privateKey.asymmetricKeyDetails?.namedCurve !== 'prime256v1')
+    throw refused('ca.key is no P-256 key, as this command makes them: renew with the tool that made it');
+  return { cert: authority.toString(), key };
+}
+
+const serverAndClientAuth = ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'];
+
+/** @throws UsageError */
+export function hostsOf(cert: string): readonly string[] {
+  const names = certificatesIn('node.crt', cert)[0]!.subjectAltName?.split(', ') ?? [];
+  const hosts = names.flatMap((name) => /^(?:DNS|IP Address):(.*)/.exec(name)?.[1] ?? []);
+  if (hosts.length === 0) throw refused('node.crt names no host: give --hosts');
+  return hosts;
+}
+
+function certificatesIn(name: string, text: string): X509Certificate[] {
+  const [, first = '', ...others] = text.split('-----BEGIN CERTIFICATE-----');
+  return read(name, 'whole certificates in PEM form', () =>
+    [first, ...others].map((rest) => new X509Certificate(`-----BEGIN CERTIFICATE-----${rest}`)),
+  );
+}
+
+function read<T>(name: string, expectation: string, parse: () => T): T {
+  try {
+    return parse();
+  } catch {
+    throw refused(`${name}: expected ${expectation}`);
+  }
+}
+
+function refused(problem: string): UsageError {
+  return new UsageError(`--renew: ${problem}`);
+}
