@@ -19,7 +19,7 @@ import { type NodeParts, openNodeParts } from './node-parts.js';
 import { connectionLimitsOf, defaults, type NodeOptions, timingOf } from './options.js';
 import type { NodePorts } from './ports.js';
 import { warnIfOpen } from './security/check-options.js';
-import { openSecurity, requireProofOfMembership, type Security } from './security/security.js';
+import { openSecurity, type Security } from './security/security.js';
 import { createServices } from './services.js';
 import { Serving } from './serving.js';
 import { Teardown } from './teardown.js';
@@ -71,9 +71,12 @@ export async function createNode(
       options.join !== undefined ||
       options.peers?.some(({ id }) => id !== (options.id ?? defaults.id)) === true
     )
-      requireProofOfMembership(security);
+      security.checkFitsCluster();
     const parts = await openNodeParts(options, guarded, { composition, teardown });
-    if (parts.views.view.members.length > 1) requireProofOfMembership(security);
+    security.keepFitting(() => {
+      const { view, self } = parts.views;
+      return view.members.length > 1 ? (options.advertise ?? memberNumbered(view, self)?.address) : undefined;
+    });
     return await bringOnline(options, guarded, { parts, security, teardown });
   } catch (error) {
     await teardown.run().catch((cause: unknown) => {

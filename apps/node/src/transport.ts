@@ -33,13 +33,20 @@ export interface NodeTransport {
    */
   listen(endpoint: { host: string; port: number }, services: NodeServices): Promise<Listener>;
   /** No I/O yet: the connection is made when it is first used, and again whenever it was lost. */
-  connect(address: string): PeerConnection;
+  connect(address: string, options?: ConnectOptions): PeerConnection;
+  /** @throws StartFailure `usage` if members that call this node at this address would refuse its certificate */
+  checkCertificateNames?(address: string): void;
   /** The same transport, which names the principal of every call. A transport without this carries only a node that asks for no proof. */
   guarded?(guards: Guards): NodeTransport;
 }
 
+export interface ConnectOptions {
+  /** For an address that is not known to be a member's. A certificate is still shown, because nobody can reuse it. */
+  readonly withoutSecret?: boolean;
+}
+
 export interface Guards {
-  readonly security: Pick<Security, 'gate' | 'tls' | 'credentials'>;
+  readonly security: Pick<Security, 'gate' | 'tls' | 'credentials' | 'checkNames'>;
   readonly limits: ConnectionTableLimits;
 }
 

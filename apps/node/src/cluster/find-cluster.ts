@@ -9,7 +9,8 @@ import { joinRetryMs, joinTimeoutMs, connectTimeoutMs } from '../limits.js';
 import { toView } from '../messages/view-messages.js';
 import { defaults, type NodeOptions, timingOf } from '../options.js';
 import type { NodePorts } from '../ports.js';
-import type { NodeTransport } from '../transport.js';
+import { refusalIn } from '../security/refusals.js';
+import type { ConnectOptions, NodeTransport } from '../transport.js';
 import { clusterIdOf, type ClusterShape } from './cluster-identity.js';
 import { listenFor } from './lobby.js';
 import { checkOwnAddress } from './own-address.js';
@@ -36,9 +37,14 @@ export async function findCluster(told: Told, ports: Ports): Promise<FoundCluste
   const addresses = await whereToLook(told, ports);
   let mayCreate = addresses.length === 0 || told.peers?.some(({ id }) => id === told.id) === true;
   let giveUpAtMs = clock.monotonicMs() + joinTimeoutMs;
-  for (let said = ''; ;) {
-    let reason = `waiting for ${addresses.join(', ')} to answer, for at most ${joinTimeoutMs / 1_000} s`;
-    const answer = await askAll(addresses, ports.transport);
+  for (const said = new Set<string>(); ;) {
+    const { answer, failures } = await askAll(addresses, ports.transport);
+    const refusals = failures.flatMap((failure) => refusalIn(failure) ?? []);
+    // One member with wrong settings must not keep the others from founding their cluster.
+    if (refusals.length > 0 && refusals.length === addresses.length)
+      throw refusedBy(told, addresses[0]!, refusals[0]!);
+    const causes = failures.map(({ message }) => message).join('; ');
+    let reason = `waiting for ${addresses.join(', ')} to answer, for at most ${joinTimeoutMs / 1_000} s (${causes})`;
     if (answer === undefined && mayCreate) return undefined;
     mayCreate = false;
     try {
@@ -52,25 +58,39 @@ export async function findCluster(told: Told, ports: Ports): Promise<FoundCluste
     if (clock.monotonicMs() >= giveUpAtMs) {
       throw new StartFailure(
         'cluster',
-        `${flagOf(told)}: no cluster answers at ${addresses.join(', ')}: check the address and the credentials, or name this node in --peers too, to create one`,
+        `${flagOf(told)}: no cluster answers at ${addresses.join(', ')}: check the address and the credentials, or name this node in --peers too, to create one (${causes})`,
       );
     }
-    if (reason !== said) logger.warn({ join: addresses.join() }, reason);
-    said = reason;
+    if (!said.has(reason)) logger.warn({ join: addresses.join() }, reason);
+    said.add(reason);
     await new Promise<void>((resolve) => void timers.after(joinRetryMs, resolve));
   }
 }
 
-/** Undefined: no member of any cluster answers there. */
-export async function describeAt(
+/**
+ * Who runs at an address that a caller named, in words that follow "the node there". The cluster secret is not sent, because anybody
+ * may listen there.
+ *
+ * @returns undefined if no node answers
+ */
+export async function occupantAt(address: string, transport: NodeTransport): Promise<string | undefined> {
+  try {
+    const { clusterId } = await describeAt(address, transport, { withoutSecret: true });
+    return `belongs to cluster ${clusterId}`;
+  } catch (error) {
+    const refusal = refusalIn(error);
+    return refusal === undefined ? undefined : `is running already (${refusal})`;
+  }
+}
+
+async function describeAt(
   address: string,
   transport: NodeTransport,
-): Promise<DescribeResponse | undefined> {
-  const connection = transport.connect(address);
+  options?: ConnectOptions,
+): Promise<DescribeResponse> {
+  const connection = transport.connect(address, options);
   try {
     return await connection.describe({}, { timeoutMs: connectTimeoutMs });
-  } catch {
-    return undefined;
   } finally {
     connection.close();
   }
@@ -92,14 +112,19 @@ interface Answer {
   readonly cluster: DescribeResponse;
 }
 
-/** That of the newest view. */
-async function askAll(addresses: readonly string[], transport: NodeTransport): Promise<Answer | undefined> {
-  const answers = await Promise.all(
-    addresses.map(async (address) => ({ address, cluster: await describeAt(address, transport) })),
+/** The answer with the newest view, and why the others gave none. */
+async function askAll(addresses: readonly string[], transport: NodeTransport) {
+  const outcomes = await Promise.allSettled(
+    addresses.map(async (address): Promise<Answer> => ({
+      address,
+      cluster: await describeAt(address, transport),
+    })),
   );
-  return answers
-    .filter((answer): answer is Answer => answer.cluster !== undefined)
-    .sort((a, b) => b.cluster.epoch - a.cluster.epoch)[0];
+  const answers = outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : []));
+  return {
+    answer: answers.sort((a, b) => b.cluster.epoch - a.cluster.epoch)[0],
+    failures: outcomes.flatMap((outcome) => (outcome.status === 'rejected' ? (outcome.reason as Error) : [])),
+  };
 }
 
 async function enter(told: Told, { address: asked, cluster }: Answer, ports: Ports): Promise<FoundCluster> {
@@ -118,6 +143,7 @@ async function enter(told: Told, { address: asked, cluster }: Answer, ports: Por
   if (known !== undefined && cluster.epoch === 1 && clusterIdOf(shape) === cluster.clusterId)
     return { kind: 'founded', shape };
   const address = known ?? (await ownAddress(told, ports));
+  ports.transport.checkCertificateNames?.(address);
   const connection = ports.transport.connect(asked);
   try {
     const joined = await connection.join(
@@ -126,6 +152,8 @@ async function enter(told: Told, { address: asked, cluster }: Answer, ports: Por
     );
     return { kind: 'joined', ...joined, view: toView(joined.view) };
   } catch (cause) {
+    const refusal = refusalIn(cause);
+    if (refusal !== undefined) throw refusedBy(told, asked, refusal);
     if (!isKvError(cause) || hasCode(cause, 'unavailable') || hasCode(cause, 'closed')) throw cause;
     throw new StartFailure(
       'usage',
@@ -139,7 +167,8 @@ async function enter(told: Told, { address: asked, cluster }: Answer, ports: Por
 
 /** A second process under one id would issue versions that are equal to the first one's. */
 async function checkPlaceIsFree(told: Told, address: string, { transport }: Ports): Promise<void> {
-  if ((await describeAt(address, transport)) === undefined) {
+  // The address may be one that a caller of `kv node add` named.
+  if ((await occupantAt(address, transport)) === undefined) {
     checkOwnAddress(told, { id: told.id, address });
     return;
   }
@@ -159,6 +188,14 @@ async function ownAddress(told: Told, ports: Ports): Promise<string> {
     ports,
   );
   return listed ?? address;
+}
+
+/** Waiting does not mend a secret or a certificate. */
+function refusedBy(told: Told, address: string, refusal: string): StartFailure {
+  return new StartFailure(
+    'cluster',
+    `${flagOf(told)}: ${told.id} and the member at ${address} do not accept each other: ${refusal}; give ${told.id} the members' --cluster-secret and --tls-ca, and a --tls-cert like theirs`,
+  );
 }
 
 function flagOf({ join }: Told): string {

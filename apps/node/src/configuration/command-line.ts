@@ -31,12 +31,16 @@ export function readCommandLine({ argv, version, ...sources }: CommandLineInput)
     const lookUp = openSources({ ...sources, flags: command.opts() });
     const configuration = configurationFrom(lookUp);
     const isPrinted = command.getOptionValue('printConfig') === true;
-    return isPrinted ? { kind: 'answer', text: formatSources(lookUp) } : { kind: 'run', configuration };
+    return isPrinted
+      ? { kind: 'answer', text: formatSources(lookUp, sources.readFile) }
+      : { kind: 'run', configuration };
   } catch (error) {
     if (error instanceof StartFailure) return { kind: 'refused', problem: error.message };
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return { kind: 'answer', text: output.join('') };
-    return { kind: 'refused', problem: error.message.replace(/^error: /, '') };
+    // The value of a mistyped flag may be a secret, and so may a word that only begins with a dash.
+    const problem = error.message.replace(/(unknown option '(?:--[^=]{0,40}|-.)).*'$/s, "$1'");
+    return { kind: 'refused', problem: problem.replace(/^error: /, '') };
   }
 }
 

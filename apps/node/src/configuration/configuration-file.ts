@@ -4,23 +4,33 @@ import { parseYaml } from '@kv/access';
 import { savedText } from '@kv/arguments';
 
 import { StartFailure } from '../errors.js';
+import { mayBeSecret } from './may-be-secret.js';
 import { settings } from './settings.js';
+
+/** YAML's spellings of null, except for the empty one. In quotes they are text. */
+const nullTag = {
+  tag: 'tag:yaml.org,2002:null',
+  default: true,
+  test: /^(~|null|Null|NULL)$/,
+  resolve: () => null,
+};
 
 /**
  * The texts in a configuration file, by flag. It is YAML or JSON, and every value is read as text, like that of a flag: the id `007`
- * stays `007`.
+ * stays `007`. Only `null` is no text: it means that the setting is absent.
  *
  * @throws StartFailure `usage`
  */
 export function readConfigurationFile(
   path: string,
   readFile: (path: string) => Uint8Array,
-): ReadonlyMap<string, string> {
+): ReadonlyMap<string, string | undefined> {
+  const bytes = bytesOf(path, readFile);
   try {
-    const text = savedText(readFile(path), 'its content');
+    const text = savedText(bytes, 'its content');
     // As a failed copy leaves it; the node would start without its TLS and users.
     if (text.trim() === '') throw new Error('the file is empty');
-    const document = parseYaml(text, { schema: 'failsafe' });
+    const document = parseYaml(text, { schema: 'failsafe', customTags: [nullTag], stringKeys: true });
     const content: unknown = document.toJS({ mapAsMap: true }) || new Map();
     if (!(content instanceof Map)) throw new Error('expected YAML or JSON with lines such as "port: 50051"');
     const entries = [...(content as Map<string, unknown>)];
@@ -30,15 +40,30 @@ export function readConfigurationFile(
   }
 }
 
-function textOf(name: string, value: unknown, directory: string): string {
+function bytesOf(path: string, readFile: (path: string) => Uint8Array): Uint8Array {
+  try {
+    return readFile(path);
+  } catch (error) {
+    const { code = 'no such file' } = error as NodeJS.ErrnoException;
+    const file = mayBeSecret('--config', path) ? '--config: the file that it names' : `--config ${path}: it`;
+    throw new StartFailure('usage', `${file} cannot be read (${code})`);
+  }
+}
+
+function textOf(name: string, value: unknown, directory: string): string | undefined {
   const setting = Object.values(settings).find(({ flag }) => flag === name);
   if (setting === undefined) {
     throw new Error(
       `there is no setting ${JSON.stringify(name)}; they are named like the flags, such as data-dir`,
     );
   }
+  if (value === null) return undefined;
   const { placeholder } = setting;
-  if (placeholder === 'LIST' && Array.isArray(value)) return value.join(',');
+  if (placeholder === 'LIST' && Array.isArray(value)) {
+    const items = value.filter((item) => item !== null);
+    if (items.every((item) => typeof item === 'string')) return items.join(',');
+    throw new Error(`${name}: expected a list of texts`);
+  }
   // Taken for absent, `users:` from a template that lacks a variable would leave the node open.
   if (typeof value !== 'string' || value === '') throw new Error(`${name}: expected one value`);
   const isPath = (placeholder === 'FILE' || placeholder === 'DIR') && 'value' in setting.parse(value);

@@ -77,8 +77,9 @@ export function expectZone(text: string): Parsed<string> {
 
 export function expectFile(text: string): Parsed<string> {
   // A key that was given in the place of its path must not reach a log.
-  if (/\n|-----BEGIN/.test(text)) return { problem: 'expected the path of a file, got its content' };
-  return expected(text === '' || text.includes('\0') ? undefined : text, 'the path of a file', text);
+  if (/[\n\r]|-----BEGIN/.test(text)) return { problem: 'expected the path of a file, got its content' };
+  if (text.includes('\0')) return { problem: 'expected the path of a file, got text with a NUL character' };
+  return expected(text === '' ? undefined : text, 'the path of a file', text);
 }
 
 export function expectBoolean(text: string): Parsed<boolean> {

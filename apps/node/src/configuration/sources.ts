@@ -1,5 +1,7 @@
 /** Where settings come from: a flag wins over a variable, and a variable over the configuration file. */
+import { printable } from '../process/printable.js';
 import { readConfigurationFile } from './configuration-file.js';
+import { mayBeSecret } from './may-be-secret.js';
 import { environmentName, type Setting, settings } from './settings.js';
 
 export interface Sources {
@@ -30,15 +32,28 @@ export function openSources({ flags, environment, readFile }: Sources): LookUp {
   };
 }
 
-/** What `--print-config` shows; it is a configuration file itself. Settings name the files of secrets, and never hold one. */
-export function formatSources(lookUp: LookUp): string {
+/** What `--print-config` shows; it is a configuration file itself. */
+export function formatSources(lookUp: LookUp, readFile: Sources['readFile']): string {
   const lines = Object.values(settings).map((setting) => {
     const given = lookUp(setting);
-    return given === undefined
-      ? `${`# ${setting.flag}: ${setting.byDefault ?? 'none'}`.padEnd(48)} # default\n`
-      : `${`${setting.flag}: ${JSON.stringify(given.text)}`.padEnd(48)} # from ${given.source}\n`;
+    const { flag, placeholder, byDefault = 'none' } = setting;
+    if (given === undefined) return `${`# ${flag}: ${byDefault}`.padEnd(48)} # default\n`;
+    const isHidden =
+      placeholder === 'FILE' && mayBeSecret(`--${flag}`, given.text) && !canRead(given.text, readFile);
+    // The line stays a setting: as a comment it would make a file with which a node starts unprotected.
+    const text = isHidden ? '(not shown: it names no file that can be read)' : given.text;
+    return `${printable(`${`${flag}: ${JSON.stringify(text)}`.padEnd(48)} # from ${given.source}`)}\n`;
   });
   return `# For id, peers, replication-factor and partitions, an existing data directory wins over the default.\n${lines.join('')}`;
+}
+
+function canRead(path: string, readFile: Sources['readFile']): boolean {
+  try {
+    readFile(path);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /**

@@ -66,10 +66,10 @@ export class Link {
     });
   }
 
-  failed({ bytes, options }: LinkCall, { message, outcome, cause }: KvError): void {
+  failed({ bytes, options }: LinkCall, cause: KvError): void {
     this.#bytes -= bytes;
-    const isSent = outcome !== 'not-applied';
-    const text = `${this.#address} did not answer: ${message}`;
+    const isSent = cause.outcome !== 'not-applied';
+    const text = `${this.#address} did not answer: ${cause.message}`;
     options.reject(new ReplicaUnreachable(text, { sent: isSent, cause }));
   }
 

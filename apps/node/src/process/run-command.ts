@@ -16,6 +16,7 @@ import { softwareVersion } from '../version.js';
 import { type ExitCode, exitCodes } from './exit-codes.js';
 import { LogOutput, standardOutputSink } from './log-output.adapter.js';
 import { watchParent } from './parent-watch.js';
+import { printable } from './printable.js';
 
 const exitCodeOf: Readonly<Record<StartFailureReason, ExitCode>> = {
   usage: exitCodes.usage,
@@ -38,7 +39,7 @@ export function runCommand(process: NodeJS.Process): void {
       process.stdout.write(line.text);
       return;
     case 'refused':
-      process.stderr.write(`kv-node: ${line.problem}\n`);
+      tell(process, line.problem);
       process.exitCode = exitCodes.usage;
       return;
     case 'run':
@@ -58,14 +59,18 @@ async function runNode(process: NodeJS.Process, { options, logLevel }: NodeConfi
     const node = await createNode(options, { ...systemPorts({ logger }), onFatal });
     life.started(node);
     const { reason, message } = await node.dismissed();
-    process.stderr.write(`kv-node: ${message}\n`);
+    tell(process, message);
     process.exit(reason === 'removed' ? exitCodes.stopped : exitCodes.dataDirectory);
   } catch (error) {
     if (!isStartFailure(error)) logger.fatal({ err: error }, 'the node could not start');
     const sentence = error instanceof Error ? error.message : String(error);
-    process.stderr.write(`kv-node: ${sentence}\n`);
+    tell(process, sentence);
     process.exit(isStartFailure(error) ? exitCodeOf[error.reason] : exitCodes.failed);
   }
+}
+
+function tell({ stderr }: NodeJS.Process, sentence: string): void {
+  stderr.write(`kv-node: ${printable(sentence)}\n`);
 }
 
 function createLogger(process: NodeJS.Process, level: LogLevel): Logger {
@@ -73,7 +78,9 @@ function createLogger(process: NodeJS.Process, level: LogLevel): Logger {
     logger.warn({ lines }, 'lines of this log were lost: standard output did not take them');
   });
   process.once('exit', () => output.flushSync());
-  const logger = pino({ level, timestamp: stdTimeFunctions.isoTime }, output);
+  // JSON escapes only the control characters of ASCII.
+  const write = (line: string): void => output.write(`${printable(line.trimEnd())}\n`);
+  const logger = pino({ level, timestamp: stdTimeFunctions.isoTime }, { write });
   return logger;
 }
 

@@ -35,8 +35,11 @@ export function identify(proof: Proof, policy: Policy): Identity {
     return stranger(`this node needs a client certificate${distrust}`);
   const claimed = bySecret(proof, policy);
   if (claimed !== undefined) return claimed;
-  if (certificate?.units.includes(memberUnit) === true) return member;
-  return policy.users === undefined ? anonymous : stranger(`this node needs a token${distrust}`);
+  // An authority that issues clients' certificates may let its applicants choose their OU.
+  if (certificate?.isForServers === true && certificate.units.includes(memberUnit)) return member;
+  if (policy.users === undefined) return anonymous;
+  const unused = proof.clusterSecret === undefined ? '' : ', and has no cluster secret';
+  return stranger(`this node needs a token${unused}${distrust}`);
 }
 
 /** A secret that is shown counts already, so that a wrong one is noticed before the transition ends. */

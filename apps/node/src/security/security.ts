@@ -1,18 +1,28 @@
 /** A node's certificates, users and cluster secret, as their files have them now. */
-import { digestOf, memberUnit, parseUsers } from '@kv/access';
+import { digestOf, parseUsers } from '@kv/access';
 import type { SecurityVitals } from '@kv/proto';
-import { type Credentials, type ServerTls, type TlsMaterial, tlsMaterialOf } from '@kv/streams';
+import { ReplicaDefinition } from '@kv/proto/internal';
+import type { Credentials, ServerTls } from '@kv/streams';
 
 import { isLoopback } from '../configuration/wildcard.js';
 import { StartFailure } from '../errors.js';
 import { clusterSecretLengthMin } from '../limits.js';
+import { pathOf } from '../messages/method-path.js';
 import { defaults, type NodeOptions } from '../options.js';
 import type { NodePorts } from '../ports.js';
 import type { Teardown } from '../teardown.js';
 import { checkSecurityOptions } from './check-options.js';
 import { Gate } from './gate.js';
 import { asksForProof, clusterSecretHeader, type Policy } from './identify.js';
-import { type TextFile, type Watched, watchFiles } from './watched-files.js';
+import {
+  checkReplacement,
+  nameRefusal,
+  type NodeTls,
+  nodeTlsOf,
+  proofRefusal,
+  trustRefusal,
+} from './node-tls.js';
+import { type Parse, type TextFile, type Watched, watchFiles } from './watched-files.js';
 
 export interface Security {
   readonly isOn: boolean;
@@ -20,8 +30,12 @@ export interface Security {
   readonly tls: ServerTls | undefined;
   /** For calls to other members. */
   readonly credentials: Credentials;
-  /** Members that are set up like this one would let it in. */
-  readonly canProveMembership: boolean;
+  /** @throws StartFailure `usage` if members that are set up like this node would refuse it for ever */
+  checkFitsCluster(): void;
+  /** @throws StartFailure `usage` if its certificate does not name the host of this address */
+  checkNames(address: string): void;
+  /** Checks both while `address` gives one, which means that other members call it there: now, and for each new certificate. */
+  keepFitting(address: () => string | undefined): void;
   vitals(): SecurityVitals;
 }
 
@@ -32,7 +46,10 @@ export async function openSecurity(
   teardown: Teardown,
 ): Promise<Security> {
   checkSecurityOptions(options);
-  const { tls, users, secrets } = await watchAll(options, ports, teardown);
+  let memberAddress = (): string | undefined => undefined;
+  const { tls, users, secrets } = await watchAll(options, { ...ports, teardown }, (next, current) =>
+    checkReplacement({ next, current, address: memberAddress() }, options),
+  );
   const isInTransition = options.transition === true;
   const policy: Policy = {
     needsTls: tls !== undefined,
@@ -43,6 +60,9 @@ export async function openSecurity(
   const gate = new Gate({ policy, isInTransition }, ports);
   // Never against the public authorities: they sign for anybody.
   const asksForCertificate = options.tlsCaFile !== undefined;
+  const checkFitsCluster = (): void =>
+    refuseStart(trustRefusal(tls?.current, options) ?? proofRefusal(tls?.current, options));
+  const checkNames = (address: string): void => refuseStart(nameRefusal(tls?.current, address));
   return {
     isOn: policy.needsTls || asksForProof(policy),
     gate,
@@ -50,13 +70,21 @@ export async function openSecurity(
     credentials: {
       tls: tls && (() => tls.current),
       mayFallBack: isInTransition,
+      guardedPath: secrets && pathOf(ReplicaDefinition, ReplicaDefinition.methods.link),
       headers: secrets && (() => ({ [clusterSecretHeader]: secrets.current[0]! })),
     },
-    canProveMembership:
-      !asksForProof(policy) || secrets !== undefined || (asksForCertificate && isOfMember(tls!.current)),
+    checkFitsCluster,
+    checkNames,
+    keepFitting(address) {
+      memberAddress = address;
+      const now = address();
+      if (now === undefined) return;
+      checkFitsCluster();
+      checkNames(now);
+    },
     vitals: () => ({
       exposed: !isLoopback(options.host ?? defaults.host),
-      certificateExpiresAtMs: tls === undefined ? 0 : Date.parse(tls.current.certificate!.validTo),
+      certificateExpiresAtMs: tls?.current.expiresAtMs ?? 0,
       usersDigest: users?.current.digest ?? '',
       transition: isInTransition,
       unprovenCalls: gate.unprovenCalls,
@@ -65,10 +93,18 @@ export async function openSecurity(
   };
 }
 
-async function watchAll(options: NodeOptions, ports: NodePorts, teardown: Teardown) {
+function refuseStart(refusal: string | undefined): void {
+  if (refusal !== undefined) throw new StartFailure('usage', refusal);
+}
+
+async function watchAll(
+  options: NodeOptions,
+  { teardown, ...ports }: NodePorts & { readonly teardown: Teardown },
+  checkNewTls: (next: NodeTls, current: NodeTls) => void,
+) {
   async function watch<T>(
     paths: Record<string, string | undefined>,
-    parse: (files: readonly TextFile[]) => T,
+    parse: Parse<T>,
   ): Promise<Watched<T> | undefined> {
     if (Object.values(paths).every((path) => path === undefined)) return undefined;
     const watched = await watchFiles(paths, parse, ports);
@@ -76,9 +112,13 @@ async function watchAll(options: NodeOptions, ports: NodePorts, teardown: Teardo
     return watched;
   }
   return {
-    tls: await watch(
+    tls: await watch<NodeTls>(
       { '--tls-cert': options.tlsCertFile, '--tls-key': options.tlsKeyFile, '--tls-ca': options.tlsCaFile },
-      ([cert, key, ca]) => tlsMaterialOf({ cert, key, ca }),
+      async ([cert, key, ca], current) => {
+        const next = await nodeTlsOf({ cert, key, ca }, ports.clock.nowMs());
+        if (current !== undefined) checkNewTls(next, current);
+        return next;
+      },
     ),
     users: await watch({ '--users': options.usersFile }, ([file]) => usersOf(file!)),
     secrets: await watch({ '--cluster-secret': options.clusterSecretFile }, ([file]) => parseSecrets(file!)),
@@ -102,18 +142,5 @@ function parseSecrets({ name, text }: TextFile): readonly string[] {
   if (secrets.length > 0 && secrets.every(isUsable)) return secrets;
   throw new Error(
     `${name}: expected one secret a line, of ${clusterSecretLengthMin} to 1024 ASCII characters without spaces`,
-  );
-}
-
-function isOfMember({ certificate }: TlsMaterial): boolean {
-  return [certificate?.toLegacyObject().subject.OU].flat().includes(memberUnit);
-}
-
-/** @throws StartFailure `usage` where the members would refuse each other for ever */
-export function requireProofOfMembership({ canProveMembership }: Security): void {
-  if (canProveMembership) return;
-  throw new StartFailure(
-    'usage',
-    `members have to prove themselves, too: give --cluster-secret FILE, or --tls-ca and a --tls-cert with OU=${memberUnit}`,
   );
 }

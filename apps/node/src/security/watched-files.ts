@@ -4,6 +4,7 @@
  */
 import { savedText } from '@kv/arguments';
 
+import { mayBeSecret } from '../configuration/may-be-secret.js';
 import { StartFailure } from '../errors.js';
 import { reloadIntervalMs, watchedFileBytesMax } from '../limits.js';
 import type { NodePorts } from '../ports.js';
@@ -22,6 +23,9 @@ export interface Watched<T> {
   stop(): void;
 }
 
+/** @param current undefined at the start */
+export type Parse<T> = (files: readonly TextFile[], current: T | undefined) => T | Promise<T>;
+
 type Ports = Pick<NodePorts, 'fileSystem' | 'timers' | 'logger'>;
 
 /**
@@ -31,7 +35,7 @@ type Ports = Pick<NodePorts, 'fileSystem' | 'timers' | 'logger'>;
  */
 export async function watchFiles<T>(
   paths: Readonly<Record<string, string | undefined>>,
-  parse: (files: readonly TextFile[]) => T,
+  parse: Parse<T>,
   ports: Ports,
 ): Promise<Watched<T>> {
   const flags = Object.keys(paths).filter((flag) => paths[flag] !== undefined);
@@ -40,7 +44,7 @@ export async function watchFiles<T>(
   let current: T;
   try {
     used = await readAll();
-    current = parse(used);
+    current = await parse(used, undefined);
   } catch (cause) {
     throw new StartFailure('usage', (cause as Error).message, { cause });
   }
@@ -50,7 +54,7 @@ export async function watchFiles<T>(
     try {
       const files = await readAll();
       if (files.some(({ text }, index) => text !== used[index]?.text)) {
-        watched.current = parse(files);
+        watched.current = await parse(files, watched.current);
         used = files;
         ports.logger.info({ flags }, 'files were read again');
       }
@@ -83,8 +87,7 @@ async function readText(
 ): Promise<TextFile> {
   const bytes = await readBytes(path, ports).catch((error: unknown) => {
     const { code, message } = error as NodeJS.ErrnoException;
-    // Somebody may have given the secret itself in the place of its file.
-    const file = flag === '--cluster-secret' ? 'the file that it names' : path;
+    const file = mayBeSecret(flag, path) ? 'the file that it names' : path;
     throw new Error(`${flag}: ${file} cannot be read (${code ?? message})`);
   });
   const name = `${flag} ${path}`;

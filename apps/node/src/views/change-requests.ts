@@ -21,7 +21,7 @@ import {
 import type { ChangeRequest, ChangeResponse } from '@kv/proto';
 import type { JoinRequest } from '@kv/proto/internal';
 
-import { describeAt } from '../cluster/find-cluster.js';
+import { occupantAt } from '../cluster/find-cluster.js';
 import type { MembershipStatus } from '../cluster/membership-status.js';
 import { replicationFactorMax } from '../limits.js';
 import type { Peers } from '../peers/peers.js';
@@ -77,10 +77,10 @@ export class ChangeRequests {
         'some partitions would have no quorum: bring back the members that are down or being rebuilt first',
       );
     if (!request.dryRun) {
-      const foreign = request.add && (await describeAt(request.add.address, transport));
-      if (foreign !== undefined)
+      const occupant = request.add && (await occupantAt(request.add.address, transport));
+      if (occupant !== undefined)
         throw refusal(
-          `the node there belongs to cluster ${foreign.clusterId}: stop it, add it, and start it with an empty data directory`,
+          `the node there ${occupant}: stop it, add it, and start it with an empty data directory`,
         );
       await this.#decide(view, successor);
     }
