@@ -1,9 +1,24 @@
 import { X509Certificate } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  chmodSync,
+  chownSync,
+  copyFileSync,
+  linkSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Writable } from 'node:stream';
 
-import { afterAll, expect, it } from '@jest/globals';
+import { afterAll, describe, expect, it } from '@jest/globals';
 import { parseUsers, userOfToken } from '@kv/access';
 
 import { systemIo } from '../src/index.js';
@@ -55,4 +70,160 @@ it('kv users adds, replaces, lists and removes, in a file that Windows saved', a
     (await kv('users', 'remove', path, '007')).code,
   ]).toEqual([0, 1]);
   expect(readFileSync(path, 'utf8')).toContain('# ours');
+});
+
+const newDirectory = (): string => mkdtempSync(join(directory, 'case-'));
+const namesIn = (path: string) => [...parseUsers({ name: path, text: readFileSync(path, 'utf8') }).keys()];
+
+describe('kv users', () => {
+  it('loses no change when commands run at once, under any name of the file', async () => {
+    const home = newDirectory();
+    const [path, link] = [join(home, 'users.yaml'), join(home, 'link')];
+    symlinkSync(path, link);
+    await kv('users', 'add', link, 'gone');
+    const names = ['a', 'b', 'c', 'd', 'e', 'f'];
+    const results = await Promise.all([
+      kv('users', 'remove', path, 'gone'),
+      ...names.map((name, index) => kv('users', 'add', index % 2 === 0 ? path : link, name)),
+    ]);
+    expect(results.filter(({ code }) => code !== 0)).toEqual([]);
+    expect(namesIn(path).sort()).toEqual(names);
+    expect(readdirSync(home).sort()).toEqual(['link', 'users.yaml']);
+  });
+
+  it('follows a relative link in a directory that is a link itself', async () => {
+    const home = newDirectory();
+    mkdirSync(join(home, 'deep/real'), { recursive: true });
+    symlinkSync('deep/real', join(home, 'short'));
+    symlinkSync('../users.yaml', join(home, 'deep/real/link'));
+    await kv('users', 'add', join(home, 'short/link'), 'a');
+    expect(namesIn(join(home, 'deep/users.yaml'))).toEqual(['a']);
+  });
+
+  it('refuses a file with another hard link, where a removed user would stay', async () => {
+    const path = join(newDirectory(), 'users.yaml');
+    await kv('users', 'add', path, 'a');
+    linkSync(path, `${path}.2`);
+    expect(await kv('users', 'remove', path, 'a')).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('hard links'),
+    });
+  });
+
+  it('keeps the mode and the owner', async () => {
+    const path = join(newDirectory(), 'users.yaml');
+    await kv('users', 'add', path, 'a');
+    chmodSync(path, 0o640);
+    if (process.getuid?.() === 0) chownSync(path, 1234, 2345);
+    const { mode, uid, gid } = statSync(path);
+    await kv('users', 'add', path, 'b');
+    expect(statSync(path)).toMatchObject({ mode, uid, gid });
+  });
+
+  it('fails if the token cannot be printed', async () => {
+    const closed = Object.assign(new Error('write EPIPE'), { code: 'EPIPE' });
+    const stdout = new Writable({ write: (_chunk, _encoding, done) => done(closed) });
+    const argv = ['users', 'add', join(newDirectory(), 'users.yaml'), 'a'];
+    expect(await runCli(new FakeStore(), argv, { io: { openFile, createFile, stdout } })).toMatchObject({
+      code: 3,
+      stderr: expect.stringContaining('--replace'),
+    });
+  });
+
+  it('stores no token, and prints prefixes as text', async () => {
+    const path = join(newDirectory(), 'users.yaml');
+    const { stdout } = await kv('users', 'add', path, 'a', '--read', '\x9b2J');
+    const secret = stdout.trim().slice('a.'.length);
+    expect(Buffer.from(secret, 'base64url')).toHaveLength(32);
+    expect(readFileSync(path, 'utf8')).not.toContain(secret);
+    expect((await kv('users', 'list', path)).stdout).toContain('"\\x9b2J"');
+  });
+});
+
+describe('kv certs create', () => {
+  async function created() {
+    const home = newDirectory();
+    await kv('certs', 'create', home);
+    return (name = ''): string => join(home, name);
+  }
+  const certificateAt = (path: string) => new X509Certificate(readFileSync(path));
+  const contentOf = (home: string) => readdirSync(home).map((name) => readFileSync(join(home, name), 'utf8'));
+
+  it('lets one of several commands at once make the directory', async () => {
+    const home = join(newDirectory(), 'new');
+    const results = await Promise.all([1, 2, 3].map(() => kv('certs', 'create', home)));
+    expect(results.map(({ code }) => code).sort()).toEqual([0, 2, 2]);
+  });
+
+  type At = Awaited<ReturnType<typeof created>>;
+  it.each<[string, (at: At) => void]>([
+    ['is not the key of ca.crt', (at) => copyFileSync(at('node.key'), at('ca.key'))],
+    ['expected a private key', (at) => copyFileSync(at('ca.crt'), at('ca.key'))],
+    ['names no host', (at) => copyFileSync(at('client.crt'), at('node.crt'))],
+    ['hard links', (at) => linkSync(at('client.key'), at('copy'))],
+    [
+      'is no authority',
+      (at) => ['crt', 'key'].forEach((kind) => copyFileSync(at(`node.${kind}`), at(`ca.${kind}`))),
+    ],
+    [
+      'one would overwrite the other',
+      (at) => {
+        rmSync(at('node.key'));
+        symlinkSync('node.crt', at('node.key'));
+      },
+    ],
+  ])('renews nothing, and says: %s', async (problem, spoil) => {
+    const at = await created();
+    spoil(at);
+    const before = contentOf(at());
+    expect(await kv('certs', 'create', at(), '--renew')).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining(problem),
+    });
+    expect(contentOf(at())).toEqual(before);
+  });
+
+  it('renews nothing if one file cannot be written', async () => {
+    const at = await created();
+    const before = contentOf(at());
+    const failing: typeof createFile = (path, options) =>
+      path.endsWith('node.key') ? Promise.reject(new Error('ENOSPC')) : createFile(path, options);
+    const io = { openFile, createFile: failing };
+    expect(await runCli(new FakeStore(), ['certs', 'create', at(), '--renew'], { io })).toMatchObject({
+      code: 3,
+    });
+    expect(contentOf(at())).toEqual(before);
+  });
+
+  it('renews under the authority of its key, where ca.crt holds two', async () => {
+    const [at, next] = await Promise.all([created(), created()]);
+    appendFileSync(at('ca.crt'), readFileSync(next('ca.crt')));
+    copyFileSync(next('ca.key'), at('ca.key'));
+    await kv('certs', 'create', at(), '--renew');
+    expect(certificateAt(at('node.crt')).checkIssued(certificateAt(next('ca.crt')))).toBe(true);
+  });
+
+  it('renews no further than the authority lives', async () => {
+    const at = await created();
+    const { validTo } = certificateAt(at('ca.crt'));
+    const renewAt = (nowMs: number) =>
+      runCli(Object.assign(new FakeStore(), { nowMs }), ['certs', 'create', at(), '--renew'], {
+        io: { openFile, createFile },
+      });
+    expect((await renewAt(Date.parse(validTo) - 1_000)).stderr).toContain('when their authority expires');
+    expect(certificateAt(at('node.crt')).validTo).toBe(validTo);
+    expect(await renewAt(Date.parse(validTo) + 1_000)).toMatchObject({ code: 2 });
+  });
+});
+
+it.each([
+  [['--token-file', `ops.${'s3cret'.repeat(60)}`]],
+  [['--token=ops.s3cret']],
+  [['--tls-key', Buffer.alloc(90, 'key').toString('base64').concat('s3cret')]],
+])('does not repeat a secret that was given in place of a file: %#', async (flags) => {
+  const { connect } = systemIo(new AbortController().signal);
+  const argv = ['--endpoints', '127.0.0.1:1', ...flags, 'get', 'k'];
+  const { stderr } = await runCli(new FakeStore(), argv, { io: { openFile, connect } });
+  expect(stderr).toMatch(/token|keyFile/);
+  expect(stderr).not.toContain('s3cret');
 });

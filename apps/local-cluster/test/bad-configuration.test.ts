@@ -52,7 +52,7 @@ describe('bad input at the start of a node', () => {
     ['memory-limit', 'much'],
     ['request-timeout-ms', '0'],
     ['log-level', 'loud'],
-    ['join', 'nowhere'],
+    ['join', '127.0.0.1:grpc'],
     ['id', 'a/b'],
   ])('--%s %s', async (name, value) => {
     expectRefusal(await runNode(await flags({ [name]: value })), `--${name}`, value);
@@ -61,6 +61,26 @@ describe('bad input at the start of a node', () => {
   it('a bad value from the environment is named by its variable', async () => {
     const outcome = await runNode(await flags(), { env: { KV_PARTITIONS: '1000' } });
     expectRefusal(outcome, 'KV_PARTITIONS', '1000');
+  });
+
+  it.each([
+    ['--config', 'data-dir: "/dev/null/\\e[2J\\x9b\\u202e"', []],
+    ['--config', 'data-dir: "\\x9b2J"', ['--print-config']],
+    ['--users', 'users: { "\\x9b2J": {} }', []],
+  ])('control characters in the file of %s are written out: %s', async (flag, text, more) => {
+    const file = join(await stage.directory(), 'a\x1b[2J');
+    await writeFile(file, text);
+    const { stdout, stderr } = await runNode(['--port', '0', flag, file, ...more]);
+    expect(stdout + stderr).toContain('\\u009b');
+    expect(stdout + stderr).not.toMatch(/(?!\n)[\p{Cc}\u202e]/u);
+  });
+
+  it.each(['cluster-secret', 'users', 'tls-key'])('a secret in place of the file of --%s', async (name) => {
+    const secret = 's3cret'.repeat(8);
+    const tls = name === 'tls-key' && { 'tls-cert': '/dev/null' };
+    const outcome = await runNode(await flags({ [name]: secret, ...tls }));
+    expectRefusal(outcome, `--${name}: the file that it names cannot be read`);
+    expect(outcome.stdout + outcome.stderr).not.toContain(secret);
   });
 
   it('a port in use', async () => {

@@ -3,13 +3,15 @@ import { copyFileSync, readFileSync, renameSync, symlinkSync, writeFileSync } fr
 import { connect, type IncomingHttpHeaders } from 'node:http2';
 import { get } from 'node:https';
 import { join } from 'node:path';
+import type { SecureContextOptions } from 'node:tls';
 
 import { describe, expect, it } from '@jest/globals';
 import { KvClient, type KvClientOptions } from '@kv/client';
-import { createNode, type NodeOptions, systemPorts } from '@kv/node';
-import { createRecordingLogger } from '@kv/testing';
+import type { NodeOptions } from '@kv/node';
 
 import { eventually } from './eventually.js';
+import { makeCertificate } from './make-certificate.js';
+import { startInProcess } from './node-in-process.js';
 import { runKv } from './run-command.js';
 import { createStage } from './stage.js';
 import { trialSecurity } from './trial-security.js';
@@ -19,17 +21,9 @@ const [ours, theirs] = await Promise.all([trialSecurity(stage), trialSecurity(st
 const { tls, path, token } = ours;
 
 async function start(options: Partial<NodeOptions>) {
-  const logger = createRecordingLogger();
-  const node = await createNode({ dataDirectory: ':memory:', port: 0, ...options }, systemPorts({ logger }));
-  stage.atEnd(() => node.stop({ drainMs: 0 }));
+  const node = await startInProcess(stage, options);
   await node.serving();
-  const { address } = node;
-  return {
-    httpPort: node.httpPort,
-    address,
-    log: () => JSON.stringify(logger.entries),
-    client: (given: KvClientOptions) => stage.client([address], given),
-  };
+  return { ...node, client: (given: KvClientOptions) => stage.client([node.address], given) };
 }
 
 const mutual = await start({ ...ours.nodeTls, tlsClientAuth: true, httpPort: 0 });
@@ -87,7 +81,6 @@ describe('mutual TLS', () => {
         ).on('error', reject);
       });
     const own = { cert: readFileSync(tls.certFile), key: readFileSync(tls.keyFile) };
-    // The second of each pair resumes the TLS session of the first.
     expect([await statusOf('/readyz'), await statusOf('/metrics')]).toEqual([200, 401]);
     expect([await statusOf('/', own), await statusOf('/metrics', own)]).toEqual([200, 200]);
   });
@@ -100,21 +93,32 @@ describe('mutual TLS', () => {
     ['a client', path('client'), '7'],
     ['a member of another authority', theirs.path('node'), '16'],
   ])("answers a member's call with the certificate of %s", async (_, name, status) => {
-    const session = connect(`https://${mutual.address}`, {
-      ca: readFileSync(tls.caFile),
-      cert: readFileSync(`${name}.crt`),
-      key: readFileSync(`${name}.key`),
-    });
-    const call = session.request({
-      ':method': 'POST',
-      ':path': '/kv.internal.v1.Replica/Link',
-      'content-type': 'application/grpc',
-    });
-    const [trailers] = (await once(call.end().resume(), 'trailers')) as [IncomingHttpHeaders];
-    session.destroy();
-    expect(trailers['grpc-status']).toBe(status);
+    const own = { cert: readFileSync(`${name}.crt`), key: readFileSync(`${name}.key`) };
+    expect(await statusOfMemberCall(mutual.address, own)).toBe(status);
+  });
+
+  it("takes nobody for a member whose certificate has a member's OU, but is only for clients", async () => {
+    const issuer = makeCertificate('company', { isAuthority: true });
+    const tlsCaFile = path('with-company.crt');
+    writeFileSync(tlsCaFile, readFileSync(tls.caFile, 'utf8') + issuer.cert);
+    const { address } = await start({ ...ours.nodeTls, tlsCaFile, tlsClientAuth: true });
+    const { cert, key } = makeCertificate('app', { issuer, unit: 'kv-member', purposes: ['client'] });
+    expect(await statusOfMemberCall(address, { cert, key })).toBe('7');
   });
 });
+
+async function statusOfMemberCall(address: string, own: SecureContextOptions, headers = {}) {
+  const session = connect(`https://${address}`, { ca: readFileSync(tls.caFile), ...own });
+  const call = session.request({
+    ':method': 'POST',
+    ':path': '/kv.internal.v1.Replica/Link',
+    'content-type': 'application/grpc',
+    ...headers,
+  });
+  const [trailers] = (await once(call.end().resume(), 'trailers')) as [IncomingHttpHeaders];
+  session.destroy();
+  return trailers['grpc-status'];
+}
 
 describe('files that change', () => {
   it('give new connections the new certificate when a link is swapped, and leave the old connections alone', async () => {
@@ -130,6 +134,54 @@ describe('files that change', () => {
     // It could not connect again: it trusts the old authority only.
     expect(await connected.get('a')).toBe('1');
     await expectRefusal(node, { tls }, /certificate/);
+  });
+
+  it('let a new cluster secret in beside the old one, and then shut the old one out', async () => {
+    const clusterSecretFile = join(await stage.directory(), 'secret');
+    const secrets = ['o'.repeat(32), 'n'.repeat(32)];
+    writeFileSync(clusterSecretFile, secrets[0]!);
+    const { address } = await start({ ...ours.nodeTls, clusterSecretFile });
+    const answers = async (): Promise<string> => {
+      const asked = secrets.map((secret) => statusOfMemberCall(address, {}, { 'kv-cluster-secret': secret }));
+      return (await Promise.all(asked)).join();
+    };
+    expect(await answers()).toBe('0,16');
+    writeFileSync(clusterSecretFile, secrets.join('\n'));
+    await eventually('both are accepted', async () => (await answers()) === '0,0');
+    writeFileSync(clusterSecretFile, secrets[1]!);
+    await eventually('the old one is refused', async () => (await answers()) === '16,0');
+  });
+
+  it('let members that run move to a new authority', async () => {
+    const home = await stage.directory();
+    const files = {
+      tlsCaFile: join(home, 'ca'),
+      tlsCertFile: join(home, 'crt'),
+      tlsKeyFile: join(home, 'key'),
+    };
+    const write = (authorities: readonly (typeof ours)[], own: typeof ours): void => {
+      writeFileSync(
+        files.tlsCaFile,
+        authorities.map((each) => readFileSync(each.tls.caFile, 'utf8')).join(''),
+      );
+      copyFileSync(own.nodeTls.tlsCertFile, files.tlsCertFile);
+      copyFileSync(own.nodeTls.tlsKeyFile, files.tlsKeyFile);
+    };
+    write([ours], ours);
+    const first = await start({ ...files, tlsClientAuth: true });
+    const second = await start({ ...files, tlsClientAuth: true, id: 'b', join: first.address });
+    const steps = [
+      [[ours, theirs], ours],
+      [[ours, theirs], theirs],
+      [[theirs], theirs],
+    ] as const;
+    for (const [done, [authorities, own]] of steps.entries()) {
+      write(authorities, own);
+      const hasRead = ({ log }: typeof first): boolean => log().split('read again').length > done + 1;
+      await eventually('both have read the files', () => hasRead(first) && hasRead(second));
+      await second.client({ tls: own.tls }).put('a', '1', { consistency: 'all' });
+    }
+    await expectRefusal(first, { tls: { ...tls, caFile: theirs.tls.caFile } }, /not trusted/);
   });
 
   it('keep the users while the file is broken, and take a removed user out of open sessions', async () => {
@@ -177,4 +229,10 @@ it.each<[string, KvClientOptions]>([
   ['token: one word', { token: '' }],
 ])('a client is not made half secured: %s', (problem, options) => {
   expect(() => new KvClient(mutual.address, options)).toThrow(problem);
+});
+
+it('the console loads nothing foreign, and no other page may frame it', async () => {
+  const { httpPort } = await start({ httpPort: 0 });
+  const { headers } = await fetch(`http://127.0.0.1:${httpPort!}/`, { method: 'HEAD' });
+  expect(headers.get('content-security-policy')).toMatch(/default-src 'self';.*frame-ancestors 'none'/);
 });

@@ -38,7 +38,15 @@ describe('a configuration file', () => {
     expect(read(text)).toEqual(sources());
   });
 
+  it.each(['{"id": null, "users": null, "peers": null, "zone": "null"}', "id: ~\nport: Null\nzone: 'null'"])(
+    'takes null for absent, and "null" for text: %j',
+    (file) => {
+      expect(read(file)).toEqual({ ...read('# nothing', ['--zone', 'null']), kind: 'run' });
+    },
+  );
+
   it.each([
+    ['peers: [{ a: b }]', 'peers: expected a list of texts'],
     ['dataDir: x', 'no setting "dataDir"'],
     ['port: many', 'kv.yaml (port): expected a whole number'],
     ['port: 1\nport: 2', 'line 2'],
@@ -48,5 +56,41 @@ describe('a configuration file', () => {
     ['tls-key: "-----BEGIN PRIVATE KEY-----"', 'got its content'],
   ])('is refused with %j', (file, problem) => {
     expect(read(file)).toEqual({ kind: 'refused', problem: expect.stringContaining(problem) });
+  });
+});
+
+describe('a secret in place of its file name', () => {
+  const short = 's3cret';
+  const long = short.repeat(8);
+  const readWith = (argv: readonly string[], file = '#') =>
+    readCommandLine({
+      argv: ['--print-config', '--config', 'kv.yaml', ...argv],
+      environment: {},
+      readFile(path) {
+        if (path === 'kv.yaml' || path === 'there') return Buffer.from(file);
+        throw new Error(`ENOENT: ${path}`);
+      },
+      version: '',
+    });
+
+  it.each<[string[], string]>([
+    [['--cluster-secret', short], '#'],
+    [[`--cluster-secrets=${short}`], '#'],
+    [['--tls-key', `${short}/+`.repeat(20)], '#'],
+    [['--users', `ops.${long}`], '#'],
+    [['--config', `cluster-secret: ${long}`], '#'],
+    [[], `cluster-secret: ${short}`],
+    [[], `cluster-secret: *${short}`],
+    [[], `cluster-secret: !${short}`],
+    [[], `cluster-secret: |${short}`],
+    [[], `cluster-secret: "${short}\\0"`],
+  ])('is never printed: %j %j', (argv, file) => {
+    expect(JSON.stringify(readWith(argv, file))).not.toContain(short);
+  });
+
+  it('does not hide the names of files', () => {
+    expect(readWith(['--cluster-secret', 'there', '--tls-key', 'certs/missing.key'])).toMatchObject({
+      text: expect.stringMatching(/tls-key: "certs\/missing.key".*cluster-secret: "there"/s),
+    });
   });
 });
