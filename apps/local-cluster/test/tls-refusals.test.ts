@@ -9,6 +9,7 @@ import type { NodeOptions } from '@kv/node';
 import { findFreePorts } from '../src/index.js';
 import { eventually } from './eventually.js';
 import { startInProcess } from './node-in-process.js';
+import { runKv } from './run-command.js';
 import { createStage } from './stage.js';
 import { trialSecurity } from './trial-security.js';
 
@@ -79,11 +80,19 @@ describe('the cluster secret', () => {
   }
   const adding = (address: string) => ({ add: { id: 'b', address } });
 
-  it('is not sent to ask who runs at an address that a caller wants to add', async () => {
-    const [node, { address, callsOf }] = await Promise.all([serving(secret), startListener()]);
-    await stage.client([node.address]).changeMembers(adding(address));
-    expect(callsOf('Describe')).toHaveLength(1);
-    expect(callsOf('Describe')[0]).not.toHaveProperty('kv-cluster-secret');
+  it('is not sent to an address that a caller adds, and neither is the token of kv doctor', async () => {
+    const [node, { address, callsOf }] = await Promise.all([
+      serving({ ...secret, ...users }),
+      startListener(),
+    ]);
+    const client = stage.client([node.address], { token: ours.token });
+    // A new node serves a moment before it votes.
+    await eventually('it is added', () => client.changeMembers(adding(address)).then(Boolean, () => false));
+    writeFileSync(ours.path('token'), ours.token);
+    await runKv(['--endpoints', node.address, '--token-file', ours.path('token'), 'doctor']);
+    expect(callsOf('Describe')).not.toEqual([]);
+    expect(JSON.stringify(callsOf(''))).not.toContain('kv-cluster-secret');
+    expect(JSON.stringify(callsOf('Vitals'))).not.toContain('authorization');
   });
 
   it('is not needed to notice a secured node of another cluster there', async () => {

@@ -31,8 +31,10 @@ export async function diagnose(ports: DiagnosisPorts): Promise<Finding[]> {
       : 'Check that the nodes run, that --endpoints names them, and --tls-ca if they use TLS.';
     return [problem(messageOf(error), advice)];
   }
+  // Calls carry the token, and a newcomer that no member reaches is only an address that somebody gave to `kv node add`.
+  const known = cluster.members.filter(({ role, state }) => role !== 'waiting' || state !== 'down');
   // The endpoints too, since the members' own addresses may not be reachable from here.
-  const addresses = new Set([...endpoints, ...cluster.members.map(({ address }) => address)]);
+  const addresses = new Set([...endpoints, ...known.map(({ address }) => address)]);
   const answers = await Promise.all([...addresses].map((address) => examine(address, ports)));
   const examined = answers.filter((answer) => 'status' in answer);
   const own = examined.filter(({ status }) => (status.clusterId || cluster.clusterId) === cluster.clusterId);
@@ -43,8 +45,8 @@ export async function diagnose(ports: DiagnosisPorts): Promise<Finding[]> {
     const failure = answers
       .filter((answer) => 'reason' in answer)
       .find((answer) => answer.address === address);
-    if (node === undefined)
-      silent.push({ id, reason: failure?.reason ?? `another node answers at ${address}` });
+    const otherwise = addresses.has(address) ? `another node answers at ${address}` : 'no member reaches it';
+    if (node === undefined) silent.push({ id, reason: failure?.reason ?? otherwise });
     else nodes.push(node);
   }
   const isMember = (node: Examined): boolean =>

@@ -68,6 +68,11 @@ export async function findCluster(told: Told, ports: Ports): Promise<FoundCluste
   }
 }
 
+/** For the address of a member, since it sends the cluster secret. Undefined: no member of any cluster answers there. */
+export function describeAt(address: string, transport: NodeTransport): Promise<DescribeResponse | undefined> {
+  return askAt(address, transport).catch(() => undefined);
+}
+
 /**
  * Who runs at an address that a caller named, in words that follow "the node there". The cluster secret is not sent, because anybody
  * may listen there.
@@ -76,7 +81,7 @@ export async function findCluster(told: Told, ports: Ports): Promise<FoundCluste
  */
 export async function occupantAt(address: string, transport: NodeTransport): Promise<string | undefined> {
   try {
-    const { clusterId } = await describeAt(address, transport, { withoutSecret: true });
+    const { clusterId } = await askAt(address, transport, { withoutSecret: true });
     return `belongs to cluster ${clusterId}`;
   } catch (error) {
     const refusal = refusalIn(error);
@@ -84,7 +89,7 @@ export async function occupantAt(address: string, transport: NodeTransport): Pro
   }
 }
 
-async function describeAt(
+async function askAt(
   address: string,
   transport: NodeTransport,
   options?: ConnectOptions,
@@ -118,7 +123,7 @@ async function askAll(addresses: readonly string[], transport: NodeTransport) {
   const outcomes = await Promise.allSettled(
     addresses.map(async (address): Promise<Answer> => ({
       address,
-      cluster: await describeAt(address, transport),
+      cluster: await askAt(address, transport),
     })),
   );
   const answers = outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : []));
