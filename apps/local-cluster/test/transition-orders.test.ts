@@ -1,4 +1,4 @@
-import { expect, it, jest } from '@jest/globals';
+import { it, jest } from '@jest/globals';
 import type { KvClientOptions } from '@kv/client';
 import type { NodeOptions } from '@kv/node';
 

@@ -3,5 +3,5 @@
  * is expected, and the message about the missing file must not repeat them.
  */
 export function looksLikeSecret(path: string): boolean {
-  return /\n|-----|[\w+=-]{40}|^[A-Za-z\d+/=\s]{60,}$/.test(path);
+  return /\n|-----|[\w+=-]{40}|[A-Za-z\d+/=\s]{60}/.test(path);
 }
