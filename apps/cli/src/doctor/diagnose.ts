@@ -32,7 +32,9 @@ export async function diagnose(ports: DiagnosisPorts): Promise<Finding[]> {
     return [problem(messageOf(error), advice)];
   }
   // Calls carry the token, and a newcomer that no member reaches is only an address that somebody gave to `kv node add`.
-  const known = cluster.members.filter(({ role, state }) => role !== 'waiting' || state !== 'down');
+  const known = cluster.members.filter(
+    ({ role, state }) => state !== 'down' || (role !== 'waiting' && role !== 'standby'),
+  );
   // The endpoints too, since the members' own addresses may not be reachable from here.
   const addresses = new Set([...endpoints, ...known.map(({ address }) => address)]);
   const answers = await Promise.all([...addresses].map((address) => examine(address, ports)));

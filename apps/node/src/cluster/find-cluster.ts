@@ -38,7 +38,8 @@ export async function findCluster(told: Told, ports: Ports): Promise<FoundCluste
   const addresses = await whereToLook(told, ports);
   let mayCreate = addresses.length === 0 || told.peers?.some(({ id }) => id === told.id) === true;
   let giveUpAtMs = clock.monotonicMs() + joinTimeoutMs;
-  for (const said = new Set<string>(); ;) {
+  const said = new Set<string>();
+  for (;;) {
     const { answer, failures } = await askAll(addresses, ports.transport);
     const refusals = failures.flatMap((failure) => refusalIn(failure) ?? []);
     // One member with wrong settings must not keep the others from founding their cluster.

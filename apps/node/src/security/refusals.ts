@@ -1,4 +1,6 @@
 /** Calls between members that fail for a secret or a certificate, which waiting does not mend. */
+import { isNativeError } from 'node:util/types';
+
 import { hasCode } from '@kv/errors';
 import { isDistrusted } from '@kv/streams';
 
@@ -7,7 +9,7 @@ import type { Call } from '../transport.js';
 
 /** The cause in words. Undefined: the call failed for another reason. */
 export function refusalIn(error: unknown): string | undefined {
-  for (let each = error as Error | undefined; each !== undefined; each = each.cause as Error | undefined) {
+  for (let each = error; isNativeError(each); each = each.cause) {
     if (hasCode(each, 'unauthenticated') || hasCode(each, 'permission-denied'))
       return `it answers "${each.message}"`;
     if (isDistrusted(each)) return `its certificate is not trusted here: ${each.message}`;
