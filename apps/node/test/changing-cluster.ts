@@ -58,8 +58,13 @@ export function settled(ids: string[], copies: number) {
   });
 }
 
-export async function grown(...others: string[]) {
+export function emptyCluster() {
   cluster = createInMemoryCluster(5);
+  return cluster;
+}
+
+export async function grown(...others: string[]) {
+  emptyCluster();
   await (await start('a')).serving();
   await Promise.all(keys.map((key) => put('a', key)));
   await Promise.all(others.map((id) => start(id, { join: 'a:1' })));

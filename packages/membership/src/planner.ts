@@ -120,11 +120,10 @@ export function readinessOf(heartbeats: Heartbeats): (member: number) => boolean
 
 /** A joint view that operations would have no quorums in is not begun. */
 export function canBegin(view: View, heartbeats: Heartbeats): boolean {
-  return (
-    view.next === undefined ||
-    (judgeQuorums(replicaSetsOf(view), heartbeats).overall === 'present' &&
-      hasQuorums(view.next, (member) => heartbeats.get(member)?.isAdmitted === true))
-  );
+  if (view.next === undefined) return true;
+  const { partitions, voters } = judgeQuorums(replicaSetsOf(view), heartbeats);
+  const isAdmitted = (member: number): boolean => heartbeats.get(member)?.isAdmitted === true;
+  return partitions.every((state) => state === 'present') && voters !== 'lost' && hasQuorums(view.next, isAdmitted);
 }
 
 /** Whether the change can begin once members have dropped the partitions that they gave away before, and now get back. */

@@ -103,6 +103,8 @@ export class ViewChanger {
   async vote(epoch: number, ballot: Ballot): Promise<VoteReply> {
     const { views, membership } = this.#ports;
     if (!membership.isAdmitted()) throw new KvError('unavailable', 'this member does not count yet');
+    // Right after a first start it may not have looked yet whether its votes are whole.
+    await this.#noteRebuilt();
     const vote = await views.vote(epoch, ballot);
     if (!views.areVotesWhole)
       throw new KvError('unavailable', 'meanwhile this member turned out to have lost data');
