@@ -29,6 +29,8 @@ const shown = {
     memoryShareDefault: '`memoryBytesMax`',
     memoryReserveShare: '',
     memoryReserveBytesMin: '',
+    missedReserveShare: '',
+    diskReserveBytesMax: '',
     durabilityIntervalMsDefault: '`durabilityIntervalMs`',
     snapshotIntervalMsDefault: '`snapshotIntervalMs`',
   },

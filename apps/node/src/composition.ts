@@ -35,6 +35,10 @@ export interface NodeComposition {
   readonly maxDriftMs?: number | undefined;
   /** Above it purging goes on without an owner that is away. Default: a tenth of the memory limit. */
   readonly remainderBytesMax?: number | undefined;
+  /** By which repairs may exceed the memory limit. Default: a quarter of it, and at least 64 MiB. */
+  readonly memoryReserveBytes?: number | undefined;
+  /** Of the room that is kept for a full disk; 0 = none. Default 64 MiB. */
+  readonly diskReserveBytesMax?: number | undefined;
   readonly observer?: NodeObserver | undefined;
 }
 

@@ -1,7 +1,14 @@
 import { createClockFence, createHybridLogicalClock, physicalMs } from '@kv/hlc';
 import { type Heartbeat, soundViewDecisions } from '@kv/membership';
 import { createCoordinator, createTimestampIssuer, soundDecisions } from '@kv/replication';
-import { openEngine, type StorageEngine } from '@kv/storage';
+import {
+  DiskReserve,
+  drawingOnReserve,
+  type EngineOptions,
+  openEngine,
+  type Reserves,
+  type StorageEngine,
+} from '@kv/storage';
 
 import { findCluster } from './cluster/find-cluster.js';
 import { openMemberMemory } from './cluster/member-memory.js';
@@ -51,7 +58,10 @@ export async function openNodeParts(
     { ...header, timeoutMs: timing.probeTimeoutMs },
     {
       ...shared,
-      onAnswer: (member, floor) => epochs.current.background.purger.answered(member, floor),
+      onAnswer: (member, floor) => {
+        epochs.headroom.answered(member);
+        epochs.current.background.purger.answered(member, floor);
+      },
     },
   );
   teardown.defer(() => peers.close());
@@ -127,6 +137,7 @@ function heartbeatOf(
     bytes: engine.liveBytes,
     votes: views.state.votes,
     areVotesWhole: views.areVotesWhole,
+    headroom: engine.headroom(),
   };
 }
 
@@ -135,7 +146,11 @@ async function openStores(
   ports: NodePorts,
   { composition, teardown }: { readonly composition: NodeComposition; readonly teardown: Teardown },
 ) {
-  const { fileSystem, random, logger } = ports;
+  const { random, logger } = ports;
+  const place = options.dataDirectory === memoryDirectory ? undefined : options.dataDirectory;
+  const reserves = reservesOf(place, ports, composition);
+  // The lock and the small files are written on a full disk too.
+  const fileSystem = drawingOnReserve(ports.fileSystem, reserves.disk);
   const directory = await openDataDirectory(options, {
     fileSystem,
     random,
@@ -147,11 +162,11 @@ async function openStores(
     directory: directory.engineDirectory,
     partitions: identity.partitions,
     retainTombstones: composition.retainTombstones ?? true,
+    reserves,
   });
   teardown.defer(() => opened.close());
   const engine = composition.engine?.(opened) ?? opened;
-  const place = options.dataDirectory === memoryDirectory ? undefined : options.dataDirectory;
-  const memory = await openMemberMemory(place, ports);
+  const memory = await openMemberMemory(place, { ...ports, fileSystem });
   teardown.defer(() => memory.close());
   const self = memberNumberOf(identity);
   const isStored = composition.viewDecisions?.isStored ?? soundViewDecisions.isStored;
@@ -174,10 +189,19 @@ async function openStores(
   return { identity, engine, views, membership };
 }
 
+function reservesOf(
+  directory: string | undefined,
+  { fileSystem }: NodePorts,
+  { memoryReserveBytes: memoryBytes, diskReserveBytesMax: bytesMax }: NodeComposition,
+): Reserves {
+  const hasDisk = directory !== undefined && bytesMax !== 0;
+  return { memoryBytes, disk: hasDisk ? new DiskReserve({ directory, bytesMax }, fileSystem) : undefined };
+}
+
 async function openStorage(
   options: NodeOptions,
   { fileSystem, clock, timers, bootId, logger, onFatal }: NodePorts,
-  place: { readonly directory: string; readonly partitions: number; readonly retainTombstones: boolean },
+  place: Pick<EngineOptions, 'directory' | 'partitions' | 'retainTombstones' | 'reserves'>,
 ): Promise<StorageEngine> {
   try {
     return await openEngine(
@@ -187,7 +211,6 @@ async function openStorage(
         durabilityIntervalMs: options.durabilityIntervalMs,
         snapshotIntervalMs: options.snapshotIntervalMs,
         memoryBytesMax: options.memoryBytesMax,
-        reserves: {},
         damage: 'rebuild',
       },
       { fileSystem, clock, timers, bootId, logger, onFatal },

@@ -26,6 +26,7 @@ export interface InMemoryCluster {
   start(id: string, options?: Partial<NodeOptions>, composition?: NodeComposition): Promise<Node>;
   /** As clients are told. */
   status(id: string): Promise<StatusResponse>;
+  disk(id: string): MemoryFileSystem;
   /** What is on its disk now, as a copy of its own. The node must be stopped. */
   copyDisk(id: string): MemoryFileSystem;
   /** Before its next start; undefined = an empty one. */
@@ -83,6 +84,7 @@ export function createInMemoryCluster(count: number): InMemoryCluster {
     },
     status: (id) =>
       services.get(id)!.cluster.status({}, { signal: new AbortController().signal, metadata: new Map() }),
+    disk: (id) => fileSystems.get(id)!,
     copyDisk: (id) => fileSystems.get(id)!.crash(),
     putDisk: (id, disk = createMemoryFileSystem()) => void fileSystems.set(id, disk),
     setClock: (id, ms) => void aheadMs.set(id, ms),

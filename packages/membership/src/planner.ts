@@ -24,6 +24,9 @@ export interface Heartbeat {
   readonly weight: number;
   readonly votes: Votes;
   readonly areVotesWhole: boolean;
+  /** How much more its storage can take (rule 40). Older releases do not say. */
+  readonly headroom?:
+    { readonly putBytes: number; readonly missedBytes: number; readonly isDiskFull: boolean } | undefined;
 }
 
 /** By member: those that answer in this epoch, this one included. */

@@ -69,6 +69,7 @@ export {
 } from './messages/channel.js';
 export { type VersionColumn, versionBytes } from './messages/version-column.js';
 export { createLocalReplica } from './replica/local-replica.js';
+export { OwnersHeadroom } from './replica/owners-headroom.js';
 export { replicaOfEpoch } from './replica/of-epoch.js';
 export type { LocalReplicaPorts, ReplicaObserver, Traffic } from './replica/local-ports.js';
 export { createTimestampIssuer } from './coordinator/timestamp-issuer.js';

@@ -21,6 +21,7 @@ export type {
   ApplyResults,
   EngineStats,
   HashPage,
+  Headroom,
   LogPosition,
   RangePage,
   RangePageBounds,
@@ -35,6 +36,8 @@ export type {
 export { type DamageMode, type Durability, type EngineOptions, type Reserves } from './options.js';
 export { digestBuckets } from './memory/digests.js';
 export { hashesOfPartition, type HashRange } from './memory/hash-range.js';
+export { DiskReserve, type DiskReserveOptions } from './reserve/disk-reserve.js';
+export { drawingOnReserve } from './reserve/drawing-on-reserve.js';
 export type { Purging, RoundDigests } from './purge/purging.js';
 export { nextIncarnation } from './recovery/suspect-marks.js';
 export type {

@@ -114,6 +114,42 @@ export const memoryReserveShare = 0.25;
 /** … or this much if that is more: replicas that fill up together differ by all writes in flight, however small the limit. */
 export const memoryReserveBytesMin = 64 * mebibyte;
 
+/** The other owners refuse puts once those that a full replica has missed come to this share of its memory reserve. */
+export const missedReserveShare = 0.25;
+
+/** A refused put counts as missed for up to so long. By then repair has brought it, or no replica has stored it. */
+export const missedPutsMs = 60_000;
+
+/** A replica's disk reserve is so many times its live records, which is room for a checkpoint and the deletes before it, … */
+export const diskReservePerLiveBytes = 1.25;
+
+/** … and at least this, for the small files. */
+export const diskReserveBytesMin = 256 * 1024;
+
+/** A replica keeps up to so much of its disk free for deletes, repairs and small files, once puts have filled the rest. */
+export const diskReserveBytesMax = 64 * mebibyte;
+
+/** A checkpoint leaves so much of the reserve to the log, or reads would fail while it is written. */
+export const diskReserveKeptBytes = 128 * 1024;
+
+/** Repairs are refused once only this share of the disk reserve is left: it is for deletes, the clock and small files. */
+export const diskReserveWithoutRepairsShare = 0.25;
+
+/** Between two tries to win the disk reserve back. */
+export const diskReserveRetryMs = 500;
+
+/** The first files of the reserve, … */
+export const reserveFileBytesMin = 64 * 1024;
+
+/** … and the longest: below `removedAtOnceBytesMax`, so that the room is there when the file is removed. */
+export const reserveFileBytesMax = 4 * mebibyte;
+
+/** On a full disk a checkpoint is taken once it would free this share of the live bytes, … */
+export const roomCheckpointDeadShare = 1 / 16;
+
+/** … and at least this. */
+export const roomCheckpointDeadBytesMin = 32 * 1024;
+
 /** Partitions of an embedded store: damage costs one of so many parts. */
 export const storePartitions = 64;
 

@@ -10,6 +10,7 @@ import {
   snapshotIntervalMsDefault,
   snapshotIntervalMsMax,
 } from './limits.js';
+import type { DiskReserve } from './reserve/disk-reserve.js';
 
 /**
  * When an acknowledged write survives what:
@@ -40,7 +41,7 @@ export interface EngineOptions {
   readonly snapshotIntervalMs?: number | undefined;
   /** Puts are refused above it, in bytes. Default 60 % of the machine's or container's memory. */
   readonly memoryBytesMax?: number | undefined;
-  /** Room that a replica keeps for repairs once it is full. Default: none. `{}` gives the default sizes. */
+  /** Room that a replica keeps for repairs once it is full. Default: none. */
   readonly reserves?: Reserves | undefined;
   /**
    * Keep tombstones and expired records, as replication needs: a replica that forgot a delete would bring the key
@@ -54,13 +55,15 @@ export interface EngineOptions {
 export interface Reserves {
   /** On top of `memoryBytesMax`. Default a quarter of that limit, and at least 64 MiB. */
   readonly memoryBytes?: number | undefined;
+  /** The engine fills it and draws on it. Its maker may draw on it too, from before the opening. Default: none. */
+  readonly disk?: DiskReserve | undefined;
 }
 
-type Resolved<Options> = { readonly [Name in keyof Options]-?: NonNullable<Options[Name]> };
+type ResolvedReserves = Reserves & { readonly memoryBytes: number };
 
-export type ResolvedEngineOptions = Resolved<Omit<EngineOptions, 'reserves'>> & {
-  readonly reserves: Resolved<Reserves>;
-};
+export type ResolvedEngineOptions = {
+  readonly [Name in keyof EngineOptions]-?: NonNullable<EngineOptions[Name]>;
+} & { readonly reserves: ResolvedReserves };
 
 /**
  * Checks every option and fills in the defaults.
@@ -101,12 +104,12 @@ export function resolveEngineOptions(
   };
 }
 
-function reservesOption(reserves: Reserves | undefined, memoryBytesMax: number): Resolved<Reserves> {
+function reservesOption(reserves: Reserves | undefined, memoryBytesMax: number): ResolvedReserves {
   if (reserves === undefined) return { memoryBytes: 0 };
   const { memoryBytes = Math.max(Math.ceil(memoryBytesMax * memoryReserveShare), memoryReserveBytesMin) } =
     reserves;
   const range = { min: 0, max: Number.MAX_SAFE_INTEGER };
-  return { memoryBytes: integer('reserves.memoryBytes', memoryBytes, range) };
+  return { memoryBytes: integer('reserves.memoryBytes', memoryBytes, range), disk: reserves.disk };
 }
 
 function directoryOption(directory: unknown): string {

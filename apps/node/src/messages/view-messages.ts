@@ -26,7 +26,7 @@ export function toVotes(message: wire.Votes | undefined): Votes {
 }
 
 export function fromHeartbeat(heartbeat: Heartbeat): wire.Heartbeat {
-  return { ...heartbeat, votes: fromVotes(heartbeat.votes) };
+  return { ...heartbeat, headroom: heartbeat.headroom, votes: fromVotes(heartbeat.votes) };
 }
 
 export function toHeartbeat(message: wire.Heartbeat): Heartbeat {

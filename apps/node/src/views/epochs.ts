@@ -1,5 +1,11 @@
 import { isStandby } from '@kv/membership';
-import { type CoordinatedView, createLocalReplica, type Replica, replicaOfEpoch } from '@kv/replication';
+import {
+  type CoordinatedView,
+  createLocalReplica,
+  OwnersHeadroom,
+  type Replica,
+  replicaOfEpoch,
+} from '@kv/replication';
 
 import { type BackgroundCounters, type BackgroundParts, createBackgroundWork } from '../background.js';
 import { type FixedPlacement, placementOf } from '../cluster/placement.js';
@@ -24,6 +30,10 @@ export class Epochs {
     rebuild: { partitionsRebuilt: 0, recordsMerged: 0, bytesMerged: 0, pauses: 0 },
     antiEntropy: { passes: 0, compared: 0, differed: 0, kept: 0, sent: 0, abandoned: 0 },
   };
+  readonly headroom = new OwnersHeadroom({
+    placement: () => this.current.placement,
+    headroomOf: (member) => this.#ports.peers.heartbeats.get(member)?.headroom,
+  });
   readonly #timing: Timing;
   readonly #ports: EpochsPorts;
   readonly #composition: NodeComposition;
@@ -50,6 +60,7 @@ export class Epochs {
       view,
       observer,
       traffic,
+      headroom: this.headroom,
     });
     this.current = this.#open();
     views.listen({

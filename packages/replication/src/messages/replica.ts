@@ -53,6 +53,8 @@ export interface RepairBatch extends Bounds {
   /** Laid end to end. */
   readonly records: Uint8Array;
   readonly evidence: Evidence;
+  /** The sender's time, where that is another process (rule 16). */
+  readonly at?: Timestamp;
 }
 
 export interface ReadBatch extends Bounds {

@@ -4,9 +4,10 @@
  * Where the source has purged further than this copy, what it lacks below its floor was deleted: there its records replace those here.
  * Where it has purged less, its records below this copy's floor are passed over (rule 18).
  */
-import type { Timestamp } from '@kv/hlc';
+import { physicalMs, plusMs, type Timestamp } from '@kv/hlc';
 import type { RecordView } from '@kv/storage';
 
+import { expiryAheadMs } from '../limits.js';
 import type { ReplicaChannel } from '../messages/channel.js';
 import type { PartitionDigest, ReplyFacts } from '../messages/replies.js';
 import { evidenceOf } from '../quorum/evidence.js';
@@ -62,6 +63,7 @@ export class SourceMerge {
       if (!isRead || !(await this.#isAsItBegan())) return false;
     }
     engine.purging.purge(partition, digest.purgedBelow);
+    await this.#keepTime(facts.hlcTime);
     return true;
   }
 
@@ -150,5 +152,14 @@ export class SourceMerge {
   #adoptTime(time: Timestamp): void {
     const { hlc } = this.#background;
     if (hlc.admits(time)) hlc.receive(time);
+  }
+
+  /** A crash must not take the adopted time away again while a record that has expired by it still has its value here. */
+  async #keepTime(time: Timestamp): Promise<void> {
+    const { engine, hlc } = this.#background;
+    if (time <= hlc.ceiling() || !hlc.admits(time) || engine.nextExpiryMs > physicalMs(time)) return;
+    const ceiling = plusMs(time, expiryAheadMs);
+    await engine.persistCeiling(ceiling);
+    hlc.ceilingPersisted(ceiling);
   }
 }

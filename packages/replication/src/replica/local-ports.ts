@@ -2,11 +2,14 @@ import type { HybridLogicalClock, Timestamp } from '@kv/hlc';
 import type { RecordView, StorageEngine } from '@kv/storage';
 
 import type { Incarnation } from '../messages/replies.js';
+import type { OwnersHeadroom } from './owners-headroom.js';
 
 export interface LocalReplicaPorts {
   readonly engine: StorageEngine;
   readonly hlc: HybridLogicalClock;
   readonly view: LocalView;
+  /** Default: only this replica's own limits refuse puts. */
+  readonly headroom?: OwnersHeadroom | undefined;
   readonly observer?: ReplicaObserver | undefined;
   readonly traffic?: Traffic | undefined;
 }

@@ -1,5 +1,14 @@
 import type { ErrorCode } from '@kv/errors';
-import { type ApplyResults, type RecordFacts, type RecordGate, readRecords } from '@kv/storage';
+import { physicalMs, type Timestamp, timestampOf, zeroTimestamp } from '@kv/hlc';
+import {
+  type ApplyOptions,
+  type ApplyResults,
+  isExpired,
+  type RecordFacts,
+  type RecordGate,
+  readRecords,
+  viewRecords,
+} from '@kv/storage';
 
 import { keyBytesMax, valueBytesMax } from '../limits.js';
 import type { WriteAnswers } from '../messages/answers.js';
@@ -10,6 +19,7 @@ import { isCurrent } from '../quorum/evidence.js';
 import { type LocalGuard, startable } from './local-guard.js';
 import type { LocalReplicaPorts } from './local-ports.js';
 import { belowFloor, LocalWriteAnswers } from './local-write-answers.js';
+import type { OwnersHeadroom } from './owners-headroom.js';
 
 interface Arrival {
   readonly gate: RecordGate;
@@ -49,13 +59,37 @@ export class LocalWrites {
     const { records } = batch;
     const { gate, isRepair, wantPrevious, expected } = arrival;
     const tellsPrevious = expected !== undefined || hasBits(wantPrevious);
-    const results = this.#ports.engine.apply(records, { gate, isRepair, tellsPrevious, expected });
+    const options = { gate, isRepair, tellsPrevious, expected };
+    const results = isRepair
+      ? this.#ports.engine.apply(records, options)
+      : this.#applyWrites(records, options);
     this.#observe(records, results, isRepair);
-    const isDurable = await this.#isDurable(results);
+    const isDurable = await (isRepair
+      ? this.#isRepairDurable(batch as RepairBatch, results)
+      : this.#isDurable(results));
     // Judged after the wait: what is said now is said as the incarnation that the facts name.
     const facts = this.#guard.facts();
     const abstentions = this.#guard.isCertain ? undefined : this.#abstentions(records);
     return new LocalWriteAnswers({ results, wantPrevious, isDurable, abstentions, facts });
+  }
+
+  /** Rule 40: within what the other owners can take. */
+  #applyWrites(records: Uint8Array, options: ApplyOptions): ApplyResults {
+    const { engine, headroom } = this.#ports;
+    if (headroom === undefined) return engine.apply(records, options);
+    const before = engine.liveBytes;
+    const results = engine.apply(
+      records,
+      headroom.isRoomyFor(records.length) ? options : { ...options, growthGate: this.#growthGate(headroom) },
+    );
+    headroom.grown(engine.liveBytes - before);
+    return results;
+  }
+
+  #growthGate(headroom: OwnersHeadroom): ApplyOptions['growthGate'] {
+    const { engine } = this.#ports;
+    const before = engine.liveBytes;
+    return (keyHash) => headroom.refusalOf(this.#guard.partitionOf(keyHash), engine.liveBytes - before);
   }
 
   readonly #admit = (facts: RecordFacts): ErrorCode | undefined =>
@@ -78,6 +112,27 @@ export class LocalWrites {
     }
   }
 
+  /**
+   * Rule 16: a read that calls a record expired counts this copy once it has the record. This copy did not show it, so the
+   * read's time is not durable here yet, and a crash would bring the record to life again.
+   */
+  async #isRepairDurable(
+    { records, at = zeroTimestamp }: RepairBatch,
+    results: ApplyResults,
+  ): Promise<boolean> {
+    const { hlc } = this.#ports;
+    try {
+      const expiry = latestExpiry(records, Math.max(at, hlc.current()) as Timestamp);
+      if (expiry > hlc.ceiling()) {
+        if (this.#guard.merge(expiry) !== undefined) return false;
+        await this.#guard.persist(expiry);
+      }
+    } catch {
+      return false;
+    }
+    return this.#isDurable(results);
+  }
+
   #observe(records: Uint8Array, results: ApplyResults, isRepair: boolean): void {
     const { observer } = this.#ports;
     if (observer?.applied === undefined) return;
@@ -89,6 +144,15 @@ export class LocalWrites {
   #abstentions(records: Uint8Array): readonly boolean[] {
     return readRecords(records).map(({ keyHash }) => this.#guard.abstains(this.#guard.partitionOf(keyHash)));
   }
+}
+
+/** Of the records that have expired by then; zero if none has. */
+function latestExpiry(records: Uint8Array, time: Timestamp): Timestamp {
+  let latestMs = 0;
+  for (const record of viewRecords(records)) {
+    if (isExpired(record, physicalMs(time))) latestMs = Math.max(latestMs, record.expiresAtMs);
+  }
+  return latestMs > physicalMs(zeroTimestamp) ? timestampOf(latestMs) : zeroTimestamp;
 }
 
 /**

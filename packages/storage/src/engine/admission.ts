@@ -1,11 +1,12 @@
-import type { ApplyOptions, EngineStats, RefusalCode } from './engine.js';
-import { expiryForRoomMsMin } from '../limits.js';
+import type { ApplyOptions, EngineStats, Headroom, RefusalCode } from './engine.js';
+import { expiryForRoomMsMin, missedPutsMs, missedReserveShare } from '../limits.js';
 import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import type { Cleaner } from '../memory/cleaner.js';
 import type { ExpirySweep } from '../memory/expiry-sweep.js';
 import type { Snapshots } from '../memory/snapshots.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { Clock } from '../ports.js';
+import type { DiskReserve } from '../reserve/disk-reserve.js';
 
 export interface AdmissionParts {
   readonly memory: SegmentedMemory;
@@ -18,6 +19,7 @@ export interface AdmissionParts {
   readonly clock: Clock;
   readonly memoryBytesMax: number;
   readonly memoryReserveBytes: number;
+  readonly diskReserve: DiskReserve | undefined;
 }
 
 export interface Needs {
@@ -38,7 +40,10 @@ export class Admission {
   #credit = 0;
   /** On the monotonic clock. */
   #expiryNotBeforeMs = -Infinity;
+  /** Of this run. */
   #usedBytesLowest = Infinity;
+  /** Growth that puts were refused of late: other replicas may have stored them. Forgotten at `untilMs`, on the monotonic clock. */
+  #missed = { bytes: 0, untilMs: -Infinity };
 
   constructor(parts: AdmissionParts) {
     this.#parts = parts;
@@ -54,10 +59,32 @@ export class Admission {
     return memory.space.segmentsLeft < segmentsLeftForPutsMin ? Math.max(bytes, memoryBytesMax) : bytes;
   }
 
+  /** Puts are refused. Deletes and repairs may still be taken, from the reserve. */
+  get isDiskFull(): boolean {
+    return this.#parts.diskReserve?.isFull === true || this.#parts.log.state.kind === 'full';
+  }
+
+  /** Whether the disk has room for records that are not deletes. */
+  hasDiskFor({ isRepair = false }: ApplyOptions): boolean {
+    return isRepair ? this.#parts.diskReserve?.isLow !== true : !this.isDiskFull;
+  }
+
   stats(): Pick<EngineStats, 'memoryUsedBytes' | 'memoryBytesMax' | 'memoryReserveBytes' | 'diskFull'> {
     const { memoryBytesMax, memoryReserveBytes } = this.#parts;
-    const diskFull = this.stateRefusal() === 'disk-full';
-    return { memoryUsedBytes: this.usedBytes, memoryBytesMax, memoryReserveBytes, diskFull };
+    return { memoryUsedBytes: this.usedBytes, memoryBytesMax, memoryReserveBytes, diskFull: this.isDiskFull };
+  }
+
+  headroom(): Headroom {
+    const { memoryBytesMax, memoryReserveBytes, clock } = this.#parts;
+    const { usedBytes, isDiskFull } = this;
+    if (usedBytes < memoryBytesMax || clock.monotonicMs() >= this.#missed.untilMs) this.#missed.bytes = 0;
+    const missedUpTo = this.#reserveEndBytes() - memoryReserveBytes * (1 - missedReserveShare);
+    const recordBytesUpTo = (bytes: number): number => Math.ceil((bytes - usedBytes) / usedPerLiveBytesMax);
+    return {
+      putBytes: isDiskFull ? 0 : Math.max(0, recordBytesUpTo(memoryBytesMax)),
+      missedBytes: Math.max(0, recordBytesUpTo(missedUpTo) - this.#missed.bytes),
+      isDiskFull,
+    };
   }
 
   /** What the state of the log refuses. */
@@ -90,8 +117,17 @@ export class Admission {
       const { usedBytes } = this;
       return usedBytes < limitBytes && usedBytes + needs.growth * usedPerLiveBytesMax <= endBytes;
     };
-    if (needs.growth > 0 && !mayGrow() && !(this.#dropExpired() && mayGrow())) return false;
-    return this.#cleanDownTo(endBytes - needs.bytes);
+    if (needs.growth <= 0 || mayGrow() || (this.#dropExpired() && mayGrow())) {
+      return this.#cleanDownTo(endBytes - needs.bytes);
+    }
+    if (!isRepair) this.#noteMissed(needs.growth);
+    return false;
+  }
+
+  #noteMissed(bytes: number): void {
+    const nowMs = this.#parts.clock.monotonicMs();
+    if (nowMs >= this.#missed.untilMs) this.#missed = { bytes: 0, untilMs: nowMs + missedPutsMs };
+    this.#missed.bytes += bytes;
   }
 
   /** What may be appended before it is looked again how much there is. */

@@ -52,8 +52,9 @@ export class RecordApplier {
   #applyBytes(input: Uint8Array, options: ApplyOptions): ApplyResults {
     const { memory, admission } = this.#parts;
     // Else by views: a refusal of some must not be one of all.
-    const roomy = this.#parts.refused.size === 0 && admission.stateRefusal() === undefined;
-    if (!roomy || !admission.isRoomyFor(input.length)) return this.apply(readRecords(input.slice()), options);
+    const isOpen = this.#parts.refused.size === 0 && admission.stateRefusal() === undefined;
+    if (!isOpen || !this.#isRoomyFor(input.length, options))
+      return this.apply(readRecords(input.slice()), options);
     const { segment, start, end, records } = memory.stage(input);
     const results = new ResultColumns(records, options);
     const { gate } = options;
@@ -116,9 +117,18 @@ export class RecordApplier {
     if (state !== undefined) return state;
     // Deletes must get through: they are how memory is freed.
     if (group.every(({ tombstone }) => tombstone)) return undefined;
-    if (admission.isRoomyFor(bytesOf(group))) return undefined;
+    if (this.#isRoomyFor(bytesOf(group), options)) return undefined;
     const needs = this.#needsOf(group);
-    return needs.bytes === 0 || admission.fits(needs, options) ? undefined : 'memory-full';
+    if (needs.bytes === 0) return undefined;
+    if (!admission.hasDiskFor(options)) return 'disk-full';
+    if (!admission.fits(needs, options)) return 'memory-full';
+    return needs.growth > 0 ? options.growthGate?.(group[0]!.keyHash) : undefined;
+  }
+
+  /** So many bytes are taken without a look at what they replace. */
+  #isRoomyFor(bytes: number, { growthGate }: ApplyOptions): boolean {
+    const { admission } = this.#parts;
+    return growthGate === undefined && !admission.isDiskFull && admission.isRoomyFor(bytes);
   }
 
   /** What is here already, or older than what is, needs no room. */

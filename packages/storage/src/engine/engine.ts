@@ -31,6 +31,8 @@ export interface ApplyOptions {
   readonly gate?: RecordGate | undefined;
   /** Another replica has stored these records: they may use the reserves. Default false. */
   readonly isRepair?: boolean | undefined;
+  /** Asked about each record that would add to the live ones. A code refuses it. Makes the call slower. */
+  readonly growthGate?: ((keyHash: number) => RefusalCode | undefined) | undefined;
   /**
    * Whether the results tell what was replaced. Default true. Telling keeps memory, for as long as views of it may be held,
    * that would else be used again.
@@ -225,6 +227,7 @@ export interface StorageEngine {
   backup(directory: string): Promise<void>;
   /** Of the newest records of all keys: what a copy of everything takes. */
   readonly liveBytes: number;
+  headroom(): Headroom;
   stats(): EngineStats;
   /**
    * Makes everything durable, gives the directory free. A second call joins the first.
@@ -233,6 +236,15 @@ export interface StorageEngine {
    * was taken in, and `internal` if the disk failed.
    */
   close(): Promise<void>;
+}
+
+/** How much more a replica can take, in bytes of records. The other owners of its partitions go by it (protocol rule 40). */
+export interface Headroom {
+  /** Until it refuses puts. */
+  readonly putBytes: number;
+  /** That the others may store, with or without it, and that its memory reserve can still make up for. */
+  readonly missedBytes: number;
+  readonly isDiskFull: boolean;
 }
 
 export interface EngineStats {

@@ -8,6 +8,7 @@ import type {
   ApplyResults,
   EngineStats,
   HashPage,
+  Headroom,
   LogPosition,
   RangePage,
   RangePageBounds,
@@ -39,6 +40,7 @@ import { LocalPurging } from '../purge/local-purging.js';
 import type { RecordView } from '../record/record.js';
 import { partitionOfHash } from '../record/record.js';
 import type { EngineFiles } from '../recovery/open-files.js';
+import { ReserveKeeper } from '../reserve/reserve-keeper.js';
 import { toFileError } from '../system/file-errors.js';
 
 export type LocalEngineOptions = Pick<
@@ -72,6 +74,7 @@ export class LocalEngine implements StorageEngine {
   readonly #admission: Admission;
   readonly #applier: RecordApplier;
   readonly #maintenance: Maintenance;
+  readonly #reserveKeeper: ReserveKeeper | undefined;
   readonly #losses: Losses;
   /** Partitions that are neither read nor written. */
   readonly #refused: ReadonlySet<number>;
@@ -101,16 +104,20 @@ export class LocalEngine implements StorageEngine {
       deadBytesMin: Math.min(memoryBytesMax * idleDeadShare, idleDeadBytesMax),
     });
     const sweep = new ExpirySweep(memory);
+    const { memoryBytes: memoryReserveBytes, disk: reserve } = options.reserves;
     this.#admission = new Admission({
       ...{ memory, snapshots: this.#snapshots, cleaner, log, memoryBytesMax },
-      memoryReserveBytes: options.reserves.memoryBytes,
+      memoryReserveBytes,
+      diskReserve: reserve,
       sweep: memory.retainTombstones ? undefined : sweep,
       clock: ports.clock,
     });
     const { logger } = ports;
     this.#applier = new RecordApplier({ memory, admission: this.#admission, refused: this.#refused, logger });
+    this.#reserveKeeper = reserve && new ReserveKeeper({ reserve, memory, log, checkpoints, ...ports });
     this.#maintenance = new Maintenance({
       ...{ memory, cleaner, sweep, log, checkpoints, snapshotIntervalMs },
+      reserveKeeper: this.#reserveKeeper,
       ...ports,
     });
   }
@@ -322,6 +329,10 @@ export class LocalEngine implements StorageEngine {
     return this.memory.liveBytes;
   }
 
+  headroom(): Headroom {
+    return this.#admission.headroom();
+  }
+
   stats(): EngineStats {
     const { memory } = this;
     const { checkpoints, recovery } = this.#files;
@@ -355,7 +366,7 @@ export class LocalEngine implements StorageEngine {
   async #close(): Promise<void> {
     this.#maintenance.stop();
     this.#rangePages.stop();
-    await this.#files.checkpoints.stop();
+    await Promise.all([this.#reserveKeeper?.stop(), this.#files.checkpoints.stop()]);
     let synced = false;
     try {
       await this.#log.close();

@@ -14,6 +14,7 @@ import type { ExpirySweep } from '../memory/expiry-sweep.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { Clock, Logger, Timers } from '../ports.js';
 import type { Checkpoints } from '../checkpoint/checkpoints.js';
+import type { ReserveKeeper } from '../reserve/reserve-keeper.js';
 
 export interface MaintenanceParts {
   readonly memory: SegmentedMemory;
@@ -21,6 +22,7 @@ export interface MaintenanceParts {
   readonly sweep: ExpirySweep;
   readonly log: WriteAheadLog;
   readonly checkpoints: Checkpoints;
+  readonly reserveKeeper: ReserveKeeper | undefined;
   /** 0 = none by time. */
   readonly snapshotIntervalMs: number;
   readonly clock: Clock;
@@ -92,6 +94,7 @@ export class Maintenance {
     if (this.#stopped) return;
     this.#cleanInTurns();
     this.#checkpointIfMostlyDropped();
+    this.#parts.reserveKeeper?.look();
   }
 
   stop(): void {
@@ -105,6 +108,7 @@ export class Maintenance {
     this.#cleanInTurns();
     if (this.#parts.cleaner.overdue) this.#clean(cleaningCheckBytes * 4);
     this.#checkpointIfLogIsLong();
+    this.#parts.reserveKeeper?.look();
   }
 
   #cleanInTurns(): void {

@@ -6,6 +6,7 @@ import { logFileBytesMax } from '../limits.js';
 import type { AppendedBatch } from '../memory/record-memory.js';
 import type { Durability } from '../options.js';
 import type { Logger, Timers } from '../ports.js';
+import type { DiskReserve } from '../reserve/disk-reserve.js';
 import { isDiskFull } from '../system/file-errors.js';
 import { closed, diskFull, diskFullAtClose, quietRejection } from './log-errors.js';
 import type { LogFiles } from './log-files.js';
@@ -26,6 +27,7 @@ export interface GroupCommitOptions {
 export interface GroupCommitPorts {
   readonly source: LogSource;
   readonly files: LogFiles;
+  readonly reserve?: Pick<DiskReserve, 'spend'> | undefined;
   readonly timers: Timers;
   readonly logger: Logger | undefined;
   readonly onFatal: (error: Error) => void;
@@ -38,10 +40,10 @@ export interface GroupCommitPorts {
  * synced, and only then the next is begun. So there is one write in flight, batches lie in the order of their sequence, and a
  * sync is shared by everything that came during the one before. Nothing is copied: a batch is ranges of the memory.
  *
- * A write that found the disk full is kept, and tried again in a new file, until there is room; appending is refused
- * meanwhile. After any error a file is never written again, as nobody knows what of it is on the disk. A failed sync ends
- * everything (the system may have dropped the pages and report success next time): see "Can Applications Recover from
- * fsync Failures?", USENIX ATC 2020.
+ * A write that found the disk full is kept, and tried again in a new file: at once while there is reserve to give up, then
+ * until there is room, and appending is refused meanwhile. After any error a file is never written again, as nobody knows what
+ * of it is on the disk. A failed sync ends everything (the system may have dropped the pages and report success next time):
+ * see "Can Applications Recover from fsync Failures?", USENIX ATC 2020.
  */
 export class GroupCommitLog implements WriteAheadLog {
   readonly #options: GroupCommitOptions;
@@ -224,7 +226,8 @@ export class GroupCommitLog implements WriteAheadLog {
     try {
       if (!this.#files.writeAtOnce(batch, ceiling)) return false;
     } catch (error) {
-      this.#writeFailed(error);
+      if (this.#mayDrawOnReserve(error)) void this.#turns.run(() => this.#drawOnReserve(error));
+      else this.#writeFailed(error);
       return true;
     }
     this.#syncLater();
@@ -255,7 +258,8 @@ export class GroupCommitLog implements WriteAheadLog {
     try {
       await this.#files.write(batches, ceiling);
     } catch (error) {
-      this.#writeFailed(error);
+      if (this.#mayDrawOnReserve(error)) await this.#drawOnReserve(error);
+      else this.#writeFailed(error);
       return;
     }
     try {
@@ -306,6 +310,17 @@ export class GroupCommitLog implements WriteAheadLog {
     await this.#files.end();
   }
 
+  #mayDrawOnReserve(error: unknown): boolean {
+    return this.#ports.reserve !== undefined && isDiskFull(error);
+  }
+
+  /** The log stays open, and nobody who waits is refused: the next flush writes the same batches to a new file. */
+  async #drawOnReserve(error: unknown): Promise<void> {
+    if ((await this.#ports.reserve?.spend()) !== true) this.#writeFailed(error);
+    // A sync that fails has refused what waits already.
+    else if (this.#status.isOpen()) await this.#endFile().catch(() => undefined);
+  }
+
   #writeFailed(error: unknown): void {
     if (!this.#status.isOpen() && !this.#status.isFull()) return;
     if (!isDiskFull(error)) {
@@ -333,6 +348,7 @@ export class GroupCommitLog implements WriteAheadLog {
       await this.#endFile();
       await this.#files.write(batches, ceiling);
     } catch (error) {
+      if (this.#mayDrawOnReserve(error)) await this.#ports.reserve?.spend();
       this.#writeFailed(error);
       return;
     }

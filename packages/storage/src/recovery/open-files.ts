@@ -3,6 +3,7 @@ import { zeroTimestamp } from '@kv/hlc';
 
 import { backUp } from '../backup/back-up.js';
 import type { RecoveryReport } from '../engine/engine.js';
+import { diskReserveKeptBytes } from '../limits.js';
 import { GroupCommitLog } from '../log/group-commit.js';
 import { LogFiles } from '../log/log-files.js';
 import type { WriteAheadLog } from '../log/write-ahead-log.js';
@@ -10,6 +11,7 @@ import type { RecordMemory, RecoverySegment } from '../memory/record-memory.js';
 import type { ResolvedEngineOptions } from '../options.js';
 import type { EnginePorts, Logger } from '../ports.js';
 import type { StoredFloors } from '../purge/local-purging.js';
+import { drawingOnReserve } from '../reserve/drawing-on-reserve.js';
 import { createDirectoryCheckpoints } from '../checkpoint/directory-checkpoints.js';
 import type { Checkpoints } from '../checkpoint/checkpoints.js';
 import { isSystemError } from '../system/file-errors.js';
@@ -56,7 +58,11 @@ export async function openFiles(
 ): Promise<EngineFiles> {
   const { fileSystem, logger } = ports;
   const { directory } = options;
-  const { lock, manifest, names } = await takeDirectory(fileSystem, options, logger);
+  const { lock, manifest, names } = await takeDirectory(
+    drawingOnReserve(fileSystem, options.reserves.disk),
+    options,
+    logger,
+  );
   let opened = false;
   try {
     const files = await naming(`cannot recover ${directory}`, async () => {
@@ -137,10 +143,17 @@ function assemble(
   });
   const log = new GroupCommitLog(
     { ...options, ceiling: found.ceiling },
-    { source: memory, files: logFiles, timers, logger, onFatal: (error) => ports.onFatal?.(error) },
+    {
+      ...{ source: memory, files: logFiles, reserve: options.reserves.disk, timers, logger },
+      onFatal: (error) => ports.onFatal?.(error),
+    },
   );
   const checkpoints = createDirectoryCheckpoints({
-    ...{ place, clock, timers, memory, log, manifest },
+    ...{ clock, timers, memory, log, manifest },
+    place: {
+      ...place,
+      fileSystem: drawingOnReserve(fileSystem, options.reserves.disk, diskReserveKeptBytes),
+    },
     bytes: found.checkpointBytes,
   });
   const { records, cutBytes, damage } = found;

@@ -41,8 +41,9 @@ const attemptsMax = 200;
 /** @returns false if others are trying, too */
 async function tryLock(directory: string, owner: Owner): Promise<boolean> {
   const announcement = join(directory, `${lockName}.${owner.pid}.${owner.token}`);
-  await writeDurably(announcement, JSON.stringify(owner));
   try {
+    // One that a full disk left empty would block this process's next try.
+    await writeDurably(announcement, JSON.stringify(owner));
     if (await othersAnnounced(directory, owner)) return false;
     const path = join(directory, lockName);
     const present = await readOwner(path);

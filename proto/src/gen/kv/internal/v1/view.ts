@@ -52,6 +52,17 @@ export interface Heartbeat {
   weight: number;
   votes: Votes | undefined;
   areVotesWhole: boolean;
+  /** Absent from older releases. */
+  headroom: Headroom | undefined;
+}
+
+/** How much more a member can take, in bytes of records. */
+export interface Headroom {
+  /** Until it refuses puts. */
+  putBytes: number;
+  /** That other owners may store, and that its memory reserve can still make up for. */
+  missedBytes: number;
+  isDiskFull: boolean;
 }
 
 class ViewFields implements View {
@@ -505,6 +516,7 @@ class HeartbeatFields implements Heartbeat {
   weight: Heartbeat["weight"] = 0;
   votes: Heartbeat["votes"] = undefined;
   areVotesWhole: Heartbeat["areVotesWhole"] = false;
+  headroom: Heartbeat["headroom"] = undefined;
 }
 
 function createBaseHeartbeat(): Heartbeat {
@@ -542,6 +554,9 @@ export const Heartbeat = {
     }
     if (message.areVotesWhole !== false) {
       writer.uint32(80).bool(message.areVotesWhole);
+    }
+    if (message.headroom !== undefined) {
+      Headroom.encode(message.headroom, writer.uint32(162).fork()).ldelim();
     }
     return writer;
   },
@@ -623,6 +638,13 @@ export const Heartbeat = {
 
           message.areVotesWhole = reader.bool();
           continue;
+        case 20:
+          if (tag !== 162) {
+            break;
+          }
+
+          message.headroom = Headroom.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -647,6 +669,82 @@ export const Heartbeat = {
     message.weight = object.weight ?? 0;
     message.votes = (object.votes !== undefined && object.votes !== null) ? Votes.fromPartial(object.votes) : undefined;
     message.areVotesWhole = object.areVotesWhole ?? false;
+    message.headroom = (object.headroom !== undefined && object.headroom !== null)
+      ? Headroom.fromPartial(object.headroom)
+      : undefined;
+    return message;
+  },
+};
+
+class HeadroomFields implements Headroom {
+  putBytes: Headroom["putBytes"] = 0;
+  missedBytes: Headroom["missedBytes"] = 0;
+  isDiskFull: Headroom["isDiskFull"] = false;
+}
+
+function createBaseHeadroom(): Headroom {
+  return new HeadroomFields();
+}
+
+export const Headroom = {
+  encode(message: Headroom, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.putBytes !== 0) {
+      writer.uint32(8).uint64(message.putBytes);
+    }
+    if (message.missedBytes !== 0) {
+      writer.uint32(16).uint64(message.missedBytes);
+    }
+    if (message.isDiskFull !== false) {
+      writer.uint32(24).bool(message.isDiskFull);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): Headroom {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseHeadroom();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 8) {
+            break;
+          }
+
+          message.putBytes = longToNumber(reader.uint64() as Long);
+          continue;
+        case 2:
+          if (tag !== 16) {
+            break;
+          }
+
+          message.missedBytes = longToNumber(reader.uint64() as Long);
+          continue;
+        case 3:
+          if (tag !== 24) {
+            break;
+          }
+
+          message.isDiskFull = reader.bool();
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<Headroom>): Headroom {
+    return Headroom.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Headroom>): Headroom {
+    const message = createBaseHeadroom();
+    message.putBytes = object.putBytes ?? 0;
+    message.missedBytes = object.missedBytes ?? 0;
+    message.isDiskFull = object.isDiskFull ?? false;
     return message;
   },
 };

@@ -1,0 +1,70 @@
+import type { Headroom, RefusalCode } from '@kv/storage';
+
+import type { Placement } from '../ports.js';
+
+export interface OwnersHeadroomPorts {
+  placement(): Placement;
+  /** What the member said last. Undefined: it does not answer, or is of an older release, and holds nobody back. */
+  headroomOf(member: number): Headroom | undefined;
+}
+
+/**
+ * Keeps a replica that has room from running away from owners that have none (rule 40).
+ *
+ * Whatever one replica stores, the others must take later, into their reserves. So between two answers of another owner, puts
+ * add no more here than that owner said it could take. Deletes count against puts, so the room that they free is there at once.
+ */
+export class OwnersHeadroom {
+  readonly #ports: OwnersHeadroomPorts;
+  /** By how much clients' writes have changed the live records here. */
+  #grownBytes = 0;
+  /** That figure at each member's last answer. */
+  readonly #grownAtAnswer = new Map<number, number>();
+  /** Below this figure no partition is held back. */
+  #unlimitedBelow = Infinity;
+
+  constructor(ports: OwnersHeadroomPorts) {
+    this.#ports = ports;
+  }
+
+  answered(member: number): void {
+    this.#grownAtAnswer.set(member, this.#grownBytes);
+    this.#unlimitedBelow = Infinity;
+    for (const [each, grownBytes] of this.#grownAtAnswer) {
+      const { putBytes = Infinity, missedBytes = Infinity } = this.#ports.headroomOf(each) ?? {};
+      this.#unlimitedBelow = Math.min(this.#unlimitedBelow, grownBytes + Math.min(putBytes, missedBytes));
+    }
+  }
+
+  /** @param bytes negative where records were deleted or have shrunk */
+  grown(bytes: number): void {
+    this.#grownBytes += bytes;
+  }
+
+  /** So many more bytes fit everywhere: the usual case, told cheaply. */
+  isRoomyFor(bytes: number): boolean {
+    return this.#grownBytes + bytes < this.#unlimitedBelow;
+  }
+
+  /**
+   * Refuses a put if too few owners have room for a quorum, or if one has missed as much as it can make up for.
+   *
+   * @param pendingBytes growth that `grown` has not been told yet
+   */
+  refusalOf(partition: number, pendingBytes: number): RefusalCode | undefined {
+    const placement = this.#ports.placement();
+    const owners = placement.owners(partition);
+    const deciding = placement.joint?.(partition)?.old ?? owners;
+    let full = 0;
+    for (const member of owners) {
+      const headroom = this.#ports.headroomOf(member);
+      const grownAtAnswer = this.#grownAtAnswer.get(member);
+      if (headroom === undefined || grownAtAnswer === undefined) continue;
+      const addedBytes = this.#grownBytes + pendingBytes - grownAtAnswer;
+      if (addedBytes >= headroom.missedBytes) return 'memory-full';
+      if (addedBytes >= headroom.putBytes && deciding.includes(member)) full += 1;
+      if (2 * full >= deciding.length) return headroom.isDiskFull ? 'disk-full' : 'memory-full';
+    }
+    return undefined;
+  }
+}

@@ -1,0 +1,53 @@
+import type { FileSystem, WritableFile } from '../ports.js';
+import { isDiskFull } from '../system/file-errors.js';
+import type { DiskReserve } from './disk-reserve.js';
+
+/**
+ * A file system for locks, and for files that count only once they are whole. Where the disk is full, it gives up reserve and goes on.
+ *
+ * @param keptBytes of the reserve, which it leaves to others
+ */
+export function drawingOnReserve(
+  fileSystem: FileSystem,
+  reserve: DiskReserve | undefined,
+  keptBytes = 0,
+): FileSystem {
+  if (reserve === undefined) return fileSystem;
+  const spendsOn = async (error: unknown): Promise<boolean> =>
+    isDiskFull(error) && (await reserve.spend(keptBytes));
+
+  async function repeated<Result>(operation: () => Promise<Result>): Promise<Result> {
+    for (;;) {
+      try {
+        return await operation();
+      } catch (error) {
+        if (!(await spendsOn(error))) throw error;
+      }
+    }
+  }
+
+  const drawing = (file: WritableFile): WritableFile => ({
+    syncsWrites: file.syncsWrites,
+    write: (bytes, position) => repeated(() => file.write(bytes, position)),
+    writev: (parts, position) => repeated(() => file.writev(parts, position)),
+    writevAtOnce: () => undefined,
+    // A second sync would report success for dropped pages. The caller's next file finds the room.
+    sync: () =>
+      file.sync().catch(async (error: unknown) => {
+        await spendsOn(error);
+        throw error;
+      }),
+    close: () => file.close(),
+  });
+
+  return {
+    makeDirectory: (directory) => fileSystem.makeDirectory(directory),
+    list: (directory) => fileSystem.list(directory),
+    openForRead: (path) => fileSystem.openForRead(path),
+    create: async (path, options) => drawing(await repeated(() => fileSystem.create(path, options))),
+    rename: (from, to) => repeated(() => fileSystem.rename(from, to)),
+    remove: (path) => fileSystem.remove(path),
+    syncDirectory: (directory) => fileSystem.syncDirectory(directory),
+    lock: (directory) => repeated(() => fileSystem.lock(directory)),
+  };
+}
