@@ -158,6 +158,13 @@ describe('a copy that may have lost records', () => {
     expect(hlc.current()).toBeGreaterThanOrEqual(time);
   });
 
+  it('rule 16: makes that time durable where a record has expired by it', async () => {
+    const time = plusMs(now, 300);
+    const { rebuild, engine } = await setUp({ records: [recordAt(5, { expiresAtTick: 200 })], time }, {});
+    await rebuild.run();
+    expect(engine.ceiling).toBeGreaterThanOrEqual(time);
+  });
+
   it('takes records, and no time, from one whose clock is beyond the drift bound', async () => {
     const { rebuild, hlc, holds } = await setUp({ records: [first], time: plusMs(now, 60_000) }, {});
     await rebuild.run();

@@ -6,7 +6,7 @@ import { createManualClock, createManualTimers } from '@kv/testing';
 import { at, epochMs, recordAt } from '../../test/model/core-harness.js';
 import { keyBytesMax, valueBytesMax } from '../limits.js';
 import type { WriteAnswers } from '../messages/answers.js';
-import type { ReadBatch, Replica } from '../messages/replica.js';
+import type { ReadBatch, RepairBatch, Replica } from '../messages/replica.js';
 import type { WriteAnswer } from '../messages/replies.js';
 import { versionBytes, writeVersion } from '../messages/version-column.js';
 import { createLocalReplica } from './local-replica.js';
@@ -82,12 +82,13 @@ function batchesOfOne(replica: Replica) {
       const wanted = Uint8Array.of(wantPrevious ? 1 : 0);
       return (await replica.writeBatch({ records: record, wantPrevious: wanted, ...bounds })).answerAt(0);
     },
-    repair: async ({ record }: { record: Uint8Array }) =>
+    repair: async ({ record, ...sent }: { record: Uint8Array } & Pick<RepairBatch, 'at'>) =>
       (
         await replica.repairBatch({
           records: record,
           evidence: { purgeFloor: zeroTimestamp, sources: [] },
           ...bounds,
+          ...sent,
         })
       ).answerAt(0),
     read: async (batch: Pick<ReadBatch, 'at' | 'signal'>) =>
@@ -291,6 +292,24 @@ describe('rule 16: time that a read merged', () => {
     expect(ceilings).toEqual([at(550)]);
     await replica.read({ at: at(300) });
     expect(ceilings).toEqual([at(550)]);
+  });
+
+  it('rule 16: it is durable before the write-back of a record that has expired by it is acknowledged', async () => {
+    const { replica, ceilings } = await setUp();
+    await replica.read({ at: at(300) });
+    await replica.repair({ record: recordAt(10, { expiresAtTick: 301 }).bytes });
+    expect(ceilings).toEqual([]);
+    const answer = await replica.repair({ record: recordAt(11, { expiresAtTick: 300 }).bytes });
+    expect(answer.kind).toBe('stored');
+    expect(ceilings).toEqual([at(300)]);
+  });
+
+  it("rule 16: an owner that restarted between a read and its write-back goes by the sender's time", async () => {
+    const { replica, ceilings } = await setUp();
+    await replica.repair({ record: recordAt(10, { expiresAtTick: 300 }).bytes, at: at(400) });
+    expect(ceilings).toEqual([at(300)]);
+    const beyondDrift = { record: recordAt(11, { expiresAtTick: 600 }).bytes, at: at(700) };
+    expect(await replica.repair(beyondDrift)).toMatchObject({ kind: 'unreachable' });
   });
 
   it('rule 38: the time goes to the disk with a version well above what the disk knows', async () => {
