@@ -73,7 +73,7 @@ export class LocalWrites {
     return new LocalWriteAnswers({ results, wantPrevious, isDurable, abstentions, facts });
   }
 
-  /** Rule 40: within what the other owners can take. */
+  /** Rule 48: within what the other owners can take. */
   #applyWrites(records: Uint8Array, options: ApplyOptions): ApplyResults {
     const { engine, headroom } = this.#ports;
     if (headroom === undefined) return engine.apply(records, options);

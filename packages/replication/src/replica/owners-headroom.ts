@@ -9,7 +9,7 @@ export interface OwnersHeadroomPorts {
 }
 
 /**
- * Keeps a replica that has room from running away from owners that have none (rule 40).
+ * Keeps a replica that has room from running away from owners that have none (rule 48).
  *
  * Whatever one replica stores, the others must take later, into their reserves. So between two answers of another owner, puts
  * add no more here than that owner said it could take. Deletes count against puts, so the room that they free is there at once.

@@ -238,7 +238,7 @@ export interface StorageEngine {
   close(): Promise<void>;
 }
 
-/** How much more a replica can take, in bytes of records. The other owners of its partitions go by it (protocol rule 40). */
+/** How much more a replica can take, in bytes of records. The other owners of its partitions go by it (protocol rule 48). */
 export interface Headroom {
   /** Until it refuses puts. */
   readonly putBytes: number;
