@@ -107,6 +107,18 @@ describe('a replica with a full disk', () => {
     expect({ refusal, damage: recovery?.damage }).toEqual({ refusal: undefined, damage: [] });
   });
 
+  it('has a reserve for deletes when its own puts have filled the disk without a pause', async () => {
+    const disk = createMemoryFileSystem({ capacityBytes: 4_000_000, listOperations: false });
+    const engine = await openWithReserve(disk);
+    let keys = 0;
+    while ((await offer(engine, `k${keys}`)) === 'stored') keys += 1;
+    expect(reserveBytesOn(disk)).toBeGreaterThan(engine.liveBytes);
+    for (let index = 0; index < keys / 2; index += 1) await remove(engine, `k${index}`);
+    await until(() => !engine.stats().diskFull);
+    expect(await offer(engine, 'again')).toBe('stored');
+    await engine.close();
+  });
+
   it('takes a checkpoint for which only the reserve has room', async () => {
     const { engine } = await filled();
     await engine.snapshot();

@@ -1,5 +1,5 @@
 import { reserveFileBytesMax, reserveFileBytesMin } from '../limits.js';
-import { writeFully } from '../log/write-file.js';
+import { writePartsFully } from '../log/write-file.js';
 import type { FileSystem } from '../ports.js';
 import { joinPath } from '../recovery/file-names.js';
 import { isMissing } from '../system/file-errors.js';
@@ -37,8 +37,9 @@ export class ReserveFiles {
     const path = joinPath(this.#directory, nameOf(this.count));
     const file = await this.#fileSystem.create(path);
     try {
-      const bytes = noise();
-      for (let at = 0; at < pieceBytes(this.count); at += bytes.length) await writeFully(file, bytes, at);
+      // One write, so that it keeps pace with the log.
+      const parts = new Array<Uint8Array>(pieceBytes(this.count) / reserveFileBytesMin).fill(noise());
+      await writePartsFully(file, parts, 0);
       // Some file systems allocate nothing before a sync.
       await file.sync();
     } catch (error) {

@@ -74,8 +74,12 @@ export class ReserveKeeper {
   /** A log or a checkpoint that needs the room goes first. */
   async #fill(): Promise<void> {
     const { reserve, memory, log, checkpoints } = this.#parts;
-    const isRoomNeeded = log.state.kind !== 'open' || (reserve.isFull && checkpoints.running);
-    if (!this.#isStopped && !isRoomNeeded) await reserve.fill(memory.liveBytes);
+    if (reserve.isFull && checkpoints.running) return;
+    // Records that came meanwhile are caught up with at once, or a fast load would fill the disk before there is a reserve.
+    while (!this.#isStopped && log.state.kind === 'open' && !reserve.suits(memory.liveBytes)) {
+      await reserve.fill(memory.liveBytes);
+      if (reserve.isFull) return;
+    }
   }
 
   #isCheckpointDue(): boolean {
