@@ -1,6 +1,7 @@
 import { randomBytes, randomInt } from 'node:crypto';
 import { open, readdir, readFile, rename, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
+import { performance } from 'node:perf_hooks';
 
 import { KvError } from '@kv/errors';
 
@@ -24,8 +25,10 @@ import { pause } from './system-ports.adapter.js';
 export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   const owner: Owner = { ...(await ownIdentity()), token: randomBytes(8).toString('hex') };
   for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
+    const beganMs = performance.now();
     if (await tryLock(directory, owner)) return { release: () => release(directory, owner) };
-    await pause(randomInt(1, 40));
+    // On a busy machine tries take longer than a fixed pause, and contenders would meet each other again and again.
+    await pause(randomInt(1, 40 + Math.ceil((performance.now() - beganMs) * pausePerTryMax)));
   }
   throw locked(directory, 'other processes that are opening it');
 }
@@ -37,6 +40,7 @@ interface Owner extends OwnerIdentity {
 
 const lockName = 'LOCK';
 const attemptsMax = 200;
+const pausePerTryMax = 10;
 
 /** @returns false if others are trying, too */
 async function tryLock(directory: string, owner: Owner): Promise<boolean> {

@@ -18,6 +18,12 @@ export class GradualRemoval {
   readonly #backlog: Nameless[] = [];
   #bytes = 0;
   #isShrinking = false;
+  readonly #rest: () => Promise<void>;
+
+  /** @param rest comes before each piece */
+  constructor(rest = (): Promise<void> => pause(removalPauseMs, undefined, { ref: false })) {
+    this.#rest = rest;
+  }
 
   async remove(path: string): Promise<void> {
     const file = await openIfLong(path);
@@ -52,7 +58,7 @@ export class GradualRemoval {
 
   async #shrink(file: Nameless): Promise<void> {
     while (file.bytes > removalStepBytes) {
-      await pause(removalPauseMs, undefined, { ref: false });
+      await this.#rest();
       // The more there is, the faster: else a store that writes fast would fill the disk.
       const step = Math.min(file.bytes, Math.max(removalStepBytes, Math.floor(this.#bytes / 64)));
       await file.handle.truncate(file.bytes - step);

@@ -32,21 +32,18 @@ const path = (name: string): string => join(directory, name);
 
 describe('the removal of files', () => {
   it('takes the name of a long one at once, and the rest piece by piece', async () => {
-    const removal = new GradualRemoval();
+    const seen = new Set<number>();
+    const removal = new GradualRemoval(async () => {
+      if (process.platform === 'linux') for (const size of await namelessBytes()) seen.add(size);
+    });
     const bytes = removedAtOnceBytesMax + 2 * removalStepBytes;
     for (const name of ['a', 'b']) await writeFile(path(name), Buffer.alloc(bytes, 1));
     await removal.remove(path('a'));
     await removal.remove(path('b'));
     expect(await readdir(directory)).toEqual([]);
     if (process.platform !== 'linux') return;
-    const seen = new Set<number>();
-    for (let sizes = await namelessBytes(); sizes.length > 0; sizes = await namelessBytes()) {
-      for (const size of sizes) seen.add(size);
-    }
-    // Which of the steps are seen depends on the machine's load.
-    expect([...seen].filter((size) => size % removalStepBytes !== 0)).toEqual([]);
-    expect(seen.size).toBeGreaterThan(1);
-    expect(Math.max(...seen)).toBeLessThanOrEqual(bytes);
+    while ((await namelessBytes()).length > 0);
+    expect([...seen]).toEqual([0, 1, 2].map((steps) => bytes - steps * removalStepBytes));
   });
 
   it('leaves the bytes alone that another name still shows', async () => {
