@@ -26,7 +26,7 @@ import {
 import { type ChangeRequest, ChangeResponse } from '@kv/proto';
 import type { JoinRequest } from '@kv/proto/internal';
 
-import { describeAt } from '../cluster/find-cluster.js';
+import { occupantAt } from '../cluster/find-cluster.js';
 import type { MembershipStatus } from '../cluster/membership-status.js';
 import { replicationFactorMax } from '../limits.js';
 import type { Peers } from '../peers/peers.js';
@@ -56,7 +56,9 @@ export class ChangeRequests {
 
   /** @throws KvError `invalid-argument` for what cannot be, `unavailable` for what cannot be now */
   async join(request: JoinRequest): Promise<{ readonly view: View; readonly hasLostDisk: boolean }> {
-    const { views, membership } = this.#ports;
+    const { views, membership, peers } = this.#ports;
+    // The memory that a newcomer needs is judged by what the members hold now.
+    await peers.refresh();
     const known = memberNamed(views.view, request.id);
     if (known?.address === request.address) {
       this.#refuseTooSmall(views.view, request);
@@ -85,10 +87,10 @@ export class ChangeRequests {
     const first = beginning(view, successor, heartbeats);
     this.#refuseShortage(successor);
     if (!request.dryRun) {
-      const foreign = request.add && (await describeAt(request.add.address, transport));
-      if (foreign !== undefined)
+      const occupant = request.add && (await occupantAt(request.add.address, transport));
+      if (occupant !== undefined)
         throw refusal(
-          `the node there belongs to cluster ${foreign.clusterId}: stop it, add it, and start it with an empty data directory`,
+          `the node there ${occupant}: stop it, add it, and start it with an empty data directory`,
         );
       await this.#decide(view, first);
     }
@@ -141,6 +143,7 @@ export class ChangeRequests {
     }
     const lost = view.members.filter(({ number }) => !heartbeats.has(number)).map(({ id }) => id);
     const { view: recovery, ...losses } = planRecovery(view, heartbeats);
+    const { replicationFactor } = recovery.next!;
     if (!dryRun) {
       if (lost.toSorted().join() !== remove.toSorted().join())
         throw refusal(`the members that do not answer are now: ${lost.join(', ') || 'none'}`);
@@ -148,6 +151,7 @@ export class ChangeRequests {
     }
     return ChangeResponse.create({
       ...{ epoch: recovery.epoch, lost, ...losses, ...forecast(view, recovery, heartbeats) },
+      loweredFactor: replicationFactor < view.layout.replicationFactor ? replicationFactor : 0,
       partitionsLost: losses.lostPartitions.length,
       partitionsInDoubt: losses.doubtfulPartitions.length,
     });
