@@ -86,8 +86,7 @@ describe('the cluster secret', () => {
       startListener(),
     ]);
     const client = stage.client([node.address], { token: ours.token });
-    // A new node serves a moment before it votes.
-    await eventually('it is added', () => client.changeMembers(adding(address)).then(Boolean, () => false));
+    await client.changeMembers(adding(address));
     writeFileSync(ours.path('token'), ours.token);
     await runKv(['--endpoints', node.address, '--token-file', ours.path('token'), 'doctor']);
     expect(callsOf('Describe')).not.toEqual([]);

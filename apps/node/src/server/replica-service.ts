@@ -55,12 +55,12 @@ export function createReplicaService(
       return { header: reply(), results: fromWriteAnswers(answers, count) };
     },
     repair: async ({ header, records, purgeFloor, sources }) => {
-      const { replica, deadlineMs } = await open(header);
+      const { replica, deadlineMs, at } = await open(header);
       const count = countRecords(records);
       checkCounts(count);
       const evidence = { purgeFloor: checkedTimestamp(purgeFloor), sources };
       const answers = await ofOneIncarnation(
-        orNotApplied(replica.repairBatch({ records, evidence, deadlineMs })),
+        orNotApplied(replica.repairBatch({ records, evidence, deadlineMs, at })),
       );
       return { header: reply(), results: fromWriteAnswers(answers, count) };
     },
