@@ -379,3 +379,48 @@ describe('hybrid logical clock: properties over any history', () => {
     );
   });
 });
+
+describe('hybrid logical clock: times that a client chose', () => {
+  const start = timestampOf(startMs);
+
+  it('follows them up to 20 ms ahead, lets them pass up to the drift bound, and refuses them beyond', () => {
+    const { hlc } = setUp();
+    for (const aheadMs of [20, 21, 500]) hlc.witness(plusMs(start, aheadMs));
+    expect(hlc.current()).toBe(plusMs(start, 20));
+    expect(() => hlc.witness(plusMs(start, 501))).toThrow(drift);
+    expect(() => hlc.nowAbove(plusMs(start, 501))).toThrow(drift);
+  });
+
+  it('issues above them without moving there, and wants a ceiling that covers it', () => {
+    const { hlc } = setUp();
+    const ahead = hlc.nowAbove(plusMs(start, 495));
+    expect(ahead).toBe(plusMs(start, 495) + 1);
+    expect(physicalMs(hlc.now())).toBe(startMs);
+    expect(hlc.ceilingDue()).toBeGreaterThan(ahead);
+  });
+
+  it('goes on in the next millisecond when all counters above a bound are taken', () => {
+    const { hlc } = setUp();
+    const bound = timestampOf(startMs + 100, 4_094);
+    expect([1, 2, 3].map(() => hlc.nowAbove(bound) - bound)).toEqual([1, 2, 3]);
+  });
+
+  it('never issues a timestamp twice, also when the clock reaches those that it issued ahead', () => {
+    const step = fc.record({ passMs: fc.nat(15), aheadMs: fc.option(fc.nat(60)), counter: fc.nat(2) });
+    fc.assert(
+      fc.property(fc.array(step, { minLength: 200, maxLength: 400 }), (steps) => {
+        const { clock, hlc } = setUp();
+        const issued = steps.map(({ passMs, aheadMs, counter }) => {
+          clock.advance(Math.max(0, passMs - 13));
+          if (aheadMs === null) return hlc.now();
+          const bound = timestampOf(clock.nowMs() + aheadMs, counter);
+          const timestamp = hlc.nowAbove(bound);
+          expect(timestamp).toBeGreaterThan(bound);
+          return timestamp;
+        });
+        expect(new Set(issued).size).toBe(issued.length);
+      }),
+      { seed: 1, numRuns: 20 },
+    );
+  });
+});

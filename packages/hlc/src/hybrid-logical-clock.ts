@@ -1,6 +1,7 @@
 import { wallMsSinceEpoch, type WallClock } from './clock.js';
 import { ClockDriftError } from './errors.js';
-import { timestampsPerMs } from './limits.js';
+import { IssuedAhead } from './issued-ahead.js';
+import { followedMsMax, timestampsPerMs } from './limits.js';
 import { checkedMaxDriftMs } from './options.js';
 import { checkedTimestamp, isTimestamp, maxTimestamp, zeroTimestamp, type Timestamp } from './timestamp.js';
 
@@ -12,7 +13,8 @@ import { checkedTimestamp, isTimestamp, maxTimestamp, zeroTimestamp, type Timest
  * becomes "the larger of the wall clock and newest + 1": a full counter carries into the physical part by itself.
  *
  * What it promises:
- * - `now()` is above every timestamp that this clock issued, received or read before, whatever the wall clock does.
+ * - `now()` is above every timestamp that it issued, and that this clock received or read before, whatever the wall clock does.
+ * - A time that a client may have chosen moves the clock at most 20 ms ahead (`witness`, `nowAbove`). No timestamp is issued twice.
  * - A remote timestamp more than `maxDriftMs` ahead of the wall clock is refused before it is merged. Merged, one wrong
  *   clock would drag every clock of the cluster along, for good.
  * - The same across restarts, if no timestamp above `ceiling()` leaves the process. Memory is lost, so a bound ahead of
@@ -32,6 +34,18 @@ export interface HybridLogicalClock {
    * @throws ClockDriftError if it is more than `maxDriftMs` ahead of the wall clock; nothing was merged.
    */
   receive(remote: Timestamp): void;
+  /**
+   * As `receive`, for a time that a client may have chosen. It is checked, but merged only if it lies at most 20 ms ahead of the wall
+   * clock. Otherwise one client could move the clock beyond the upper bounds of all other clients' writes.
+   * @throws ClockDriftError as `receive`.
+   */
+  witness(remote: Timestamp): void;
+  /**
+   * Issues a timestamp above `bound`, which is witnessed. If the bound is not merged, the timestamp lies just above it and the clock
+   * stays behind: later timestamps may be smaller, but never equal.
+   * @throws ClockDriftError as `receive` and `now`.
+   */
+  nowAbove(bound: Timestamp): Timestamp;
   /** Whether `receive(remote)` would merge it. */
   admits(remote: Timestamp): boolean;
   /**
@@ -89,10 +103,11 @@ class SingleIntegerClock implements HybridLogicalClock {
   /** How far a ceiling lies ahead of what was issued, in timestamps. */
   readonly #ceilingStep: number;
   readonly #ceilingAtStart: Timestamp;
-  /** The newest timestamp issued, received or read. Never decreases. */
+  /** The newest timestamp issued by `now`, merged or read. Never decreases. */
   #newest: number;
-  /** The newest timestamp issued in this life; 0 before the first. At most `#newest`. */
+  /** The largest timestamp issued in this life; 0 before the first. */
   #issued = 0;
+  readonly #issuedAhead = new IssuedAhead();
   #ceiling: Timestamp;
 
   constructor(options: HybridLogicalClockOptions, clock: WallClock) {
@@ -106,18 +121,39 @@ class SingleIntegerClock implements HybridLogicalClock {
 
   now(): Timestamp {
     const wall = wallMsSinceEpoch(this.#clock) * timestampsPerMs;
-    const next = wall > this.#newest ? wall : this.#newest + 1;
+    const next = this.#issueFrom(wall > this.#newest ? wall : this.#newest + 1);
+    this.#newest = next;
+    return next;
+  }
+
+  nowAbove(bound: Timestamp): Timestamp {
+    this.witness(bound);
+    if (bound <= this.#newest) return this.now();
+    const next = this.#issueFrom(bound + 1);
+    this.#issuedAhead.take(next, { passed: this.current() });
+    return next;
+  }
+
+  #issueFrom(first: number): Timestamp {
+    const next = this.#issuedAhead.firstFree(first);
     if (!isTimestamp(next))
       throw new ClockDriftError('no timestamp is left: the clock is at its end, in 2089');
-    this.#newest = next;
-    this.#issued = next;
+    if (next > this.#issued) this.#issued = next;
     return next;
   }
 
   receive(remote: Timestamp): void {
+    this.#merge(remote, this.#maxDriftMs);
+  }
+
+  witness(remote: Timestamp): void {
+    this.#merge(remote, followedMsMax);
+  }
+
+  #merge(remote: Timestamp, mergedMsMax: number): void {
     const aheadMs = this.#aheadMs(remote);
     if (aheadMs > this.#maxDriftMs) throw tooFarAhead(aheadMs, this.#maxDriftMs);
-    if (remote > this.#newest) this.#newest = remote;
+    if (remote > this.#newest && aheadMs <= mergedMsMax) this.#newest = remote;
   }
 
   admits(remote: Timestamp): boolean {

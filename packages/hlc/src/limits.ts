@@ -14,6 +14,9 @@ export const maxDriftMsMin = 10;
 /** Above this a wrong clock could decide who wins for longer than anyone would wait. */
 export const maxDriftMsMax = 3_600_000;
 
+/** How far ahead a time that a client chose can move a clock. Sound clocks differ by less, and clients allow their writes 400 ms. */
+export const followedMsMax = 20;
+
 /** A version's node is 16 bits of member number and 16 bits of incarnation. */
 export const memberMax = 0xffff;
 export const incarnationMax = 0xffff;

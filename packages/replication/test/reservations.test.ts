@@ -122,7 +122,7 @@ describe('rule 10: reserved versions', () => {
     const { version } = await coordinator.reserve({ key, lowerBound: plusMs(now, 100) });
     expect(version.timestamp).toBeGreaterThan(plusMs(now, 100));
     const failures = [
-      [{ upperBound: plusMs(now, 50) }, 'timeout'],
+      [{ lowerBound: plusMs(now, 100), upperBound: plusMs(now, 50) }, 'timeout'],
       [{ lowerBound: plusMs(now, 900) }, 'clock-drift'],
     ] as const;
     for (const [bounds, code] of failures) {

@@ -125,8 +125,16 @@ describe('rule 11: bounds of a timestamp', () => {
     const above = await issuer.issue({ above: plusMs(now, 100) });
     expect(above).toEqual({ kind: 'issued', timestamp: plusMs(now, 100) + 1 });
     const next = (plusMs(now, 100) + 2) as Timestamp;
-    expect(await issuer.issue({ notAfter: next })).toEqual({ kind: 'issued', timestamp: next });
-    expect(await issuer.issue({ notAfter: next })).toEqual({ kind: 'refused', reason: 'upper-bound' });
+    const bounds = { above: plusMs(now, 100), notAfter: next };
+    expect(await issuer.issue(bounds)).toEqual({ kind: 'issued', timestamp: next });
+    expect(await issuer.issue(bounds)).toEqual({ kind: 'refused', reason: 'upper-bound' });
     expect(await issuer.issue({ above: plusMs(now, 501) })).toEqual({ kind: 'refused', reason: 'drift' });
+  });
+
+  it("rule 11: one caller's lower bound does not push the next caller beyond its upper bound", async () => {
+    const { issuer } = setUp();
+    const now = timestampOf(startMs);
+    await issuer.issue({ above: plusMs(now, 495) });
+    expect(await issuer.issue({ notAfter: plusMs(now, 1) })).toMatchObject({ kind: 'issued' });
   });
 });

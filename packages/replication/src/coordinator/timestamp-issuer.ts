@@ -89,8 +89,7 @@ class CeilingIssuer implements TimestampIssuer {
       if (!usesOwnTimestamp({ fenced, admitted: true })) return 'fenced';
       if (isAdmitted?.() === false) return 'unconfirmed';
       if (hlc.readyInMs() > 0) return 'not-ready';
-      if (above !== undefined) hlc.receive(above);
-      const timestamp = hlc.now();
+      const timestamp = above === undefined ? hlc.now() : hlc.nowAbove(above);
       // A coordinator checks its own timestamp like a stranger's (rule 17): every replica would refuse it.
       return usesOwnTimestamp({ fenced, admitted: hlc.admits(timestamp) }) ? timestamp : 'drift';
     } catch (error) {
