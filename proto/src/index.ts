@@ -56,6 +56,7 @@ export {
 // The same bytes as the messages' own methods, for less.
 export { encodeDirectly, encodeFramed, framed, MessageBuilder } from './direct-writer.js';
 export { decodeDirectly } from './direct-reader.js';
+export { partsOfSessionRequest } from './session-parts.js';
 export { type OperationFields, readSessionRequest } from './session-reader.js';
 
 // How failures travel.

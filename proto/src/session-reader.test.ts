@@ -265,9 +265,14 @@ describe('a request of a session, read in place', () => {
   });
 
   it.each([
-    ['a number that JavaScript cannot hold', [34, 9, 57, 0, 0, 0, 0, 0, 0, 32, 0]],
-    ['a time to live beyond all numbers', [34, 11, 32, ...varint(2n ** 63n - 1n, 10)]],
-    ['one before all numbers', [34, 11, 32, ...varint(-(2n ** 53n), 10)]],
+    [{ stampAbove: 2 ** 53 }, [34, 9, 57, 1, 0, 0, 0, 0, 0, 32, 0]],
+    [{ ttlMs: 2 ** 63 }, [34, 11, 32, ...varint(2n ** 63n - 1n, 10)]],
+    [{ ttlMs: -(2 ** 53) }, [34, 11, 32, ...varint(-(2n ** 53n), 10)]],
+  ])('leaves %j, which is no safe integer, to the check of its operation', (fields, bytes) => {
+    expect(readPart(...bytes)).toMatchObject(fields);
+  });
+
+  it.each([
     ['a number of eleven bytes', [8, ...Array<number>(10).fill(0x80), 0]],
     ['the field 0', [0, 0]],
     ['the end of a group that did not begin', [0x5c]],

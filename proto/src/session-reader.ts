@@ -1,6 +1,7 @@
 /**
  * Reads a SessionRequest without an object for each operation and each request in it. What it understands is exactly
- * what the generated code does, but for damaged messages, of which it accepts fewer.
+ * what the generated code does, but for damaged messages, of which it accepts fewer, and for numbers beyond the safe integers:
+ * those fail their own operation, not the whole session.
  */
 import { ConsistencyLevel } from './gen/kv/v1/kv.js';
 import { noBytes, WireReader } from './wire-reader.js';

@@ -1,6 +1,7 @@
 /**
  * The encoding of protobuf, read in place: a number of 64 bits takes no object, bytes are views. It accepts what the format
- * allows and nothing else; whatever it throws is a RangeError.
+ * allows and nothing else; whatever it throws is a RangeError. A number beyond the safe integers is rounded, and is still no safe
+ * integer, so the check of its field refuses it.
  */
 export class WireReader {
   readonly #bytes: Uint8Array;
@@ -15,6 +16,11 @@ export class WireReader {
     this.#memory = bytes.buffer;
     this.#offset = bytes.byteOffset;
     this.#end = bytes.length;
+  }
+
+  /** Offset of the next byte. */
+  get at(): number {
+    return this.#at;
   }
 
   hasMore(): boolean {
@@ -63,8 +69,8 @@ export class WireReader {
     const high = this.#sevens(at + 8, 2) & 0xff;
     // A negative one is told apart by its uppermost bit, and is what its complement and one add up to.
     return (high & 0x80) === 0
-      ? safe(low + middle * 2 ** 28 + high * 2 ** 56)
-      : -safe((low ^ bits28) + (middle ^ bits28) * 2 ** 28 + (high ^ 0xff) * 2 ** 56 + 1);
+      ? low + middle * 2 ** 28 + high * 2 ** 56
+      : -((low ^ bits28) + (middle ^ bits28) * 2 ** 28 + (high ^ 0xff) * 2 ** 56 + 1);
   }
 
   fixed64(): number {
@@ -73,7 +79,7 @@ export class WireReader {
     this.#at = this.#endAfter(8);
     const low = bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
     const high = bytes[at + 4]! | (bytes[at + 5]! << 8) | (bytes[at + 6]! << 16) | (bytes[at + 7]! << 24);
-    return safe((high >>> 0) * 2 ** 32 + (low >>> 0));
+    return (high >>> 0) * 2 ** 32 + (low >>> 0);
   }
 
   bytes(): Uint8Array {
@@ -156,8 +162,3 @@ const bits28 = 2 ** 28 - 1;
 
 /** As many as protobuf's own libraries accept. */
 const groupDepthMax = 100;
-
-function safe(value: number): number {
-  if (value <= Number.MAX_SAFE_INTEGER) return value;
-  throw new RangeError('a number is larger than MAX_SAFE_INTEGER');
-}

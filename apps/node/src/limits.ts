@@ -9,6 +9,9 @@ export const publicRequestBytesMax = 2 * mebibyte;
 /** Bytes of clients' requests that a node has not answered; above it they are refused as `overloaded`. */
 export const admittedBytesMax = 64 * mebibyte;
 
+/** Keys and values in flight on one connection; above it requests are refused as `overloaded`, so that others find room. */
+export const clientBytesMax = 24 * mebibyte;
+
 /** What a request counts against `admittedBytesMax` beside its key and value: about what it takes while it is under way. */
 export const requestOverheadBytes = 1_024;
 
@@ -26,6 +29,12 @@ export const sessionBuildersIdleMax = 8;
 
 /** Operations of one session under way; above it the node reads no further, and the client's messages wait. */
 export const sessionOperationsMax = 16_384;
+
+/** Operations of all clients that a node begins or refuses in one turn of the event loop. Beyond it connections take turns. */
+export const operationsPerTurnMax = 2_048;
+
+/** A message of a session with more operations and cancellations is taken as several. `@kv/client` sends no more in one. */
+export const sessionPartOperationsMax = 1_024;
 
 /** Bytes of answers that the caller of a stream has not taken; above it the node reads nothing more of it. */
 export const sessionUnsentBytesMax = 16 * mebibyte;
@@ -57,7 +66,7 @@ export const memberBytesMax = 32 * mebibyte;
 /** What an operation counts against `memberBytesMax` beside its record or key. */
 export const operationOverheadBytes = 128;
 
-/** Connections to the gRPC port. At the limit the oldest that was never let in makes way; else the newcomer is closed. */
+/** Connections of clients to the gRPC port; above it their calls are refused as `overloaded`. Members are not counted. */
 export const connectionsMaxDefault = 10_000;
 
 /** A connection that has not finished its handshake by then is closed. */

@@ -65,7 +65,7 @@ describe('the HTTP port', () => {
     ['/api/get', '{', 400, 'expected JSON'],
     ['/api/get', 'null', 400, 'key: expected text'],
     ['/api/put', '{"key":"a","value":"\\ud800"}', 400, 'value: expected text'],
-    ['/api/explain', '{"key":""}', 400, 'has 0 bytes'],
+    ['/api/explain', '{"key":""}', 400, 'the key is empty'],
     ['/api/delete', undefined, 405, 'expected POST'],
     ['/../package.json', undefined, 404, 'not found'],
   ])('says what is wrong with %s %s', async (path, body, status, problem) => {

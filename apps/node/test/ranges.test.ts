@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import type { KeyBounds, RangeResult } from '@kv/replication';
+import { createLocalReplica, type KeyBounds, type RangeResult } from '@kv/replication';
 
 import type { Node } from '../src/index.js';
-import { type InMemoryCluster, startInMemoryCluster } from './in-memory-cluster.js';
+import { createInMemoryCluster, type InMemoryCluster, startInMemoryCluster } from './in-memory-cluster.js';
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 const textOf = (value: Uint8Array) => new TextDecoder().decode(value);
@@ -104,5 +104,54 @@ describe.each([3, 5])('keys in order over a cluster of %d', (size) => {
     expect(new Set(all).size).toBe(300);
     expect(await scanned(cluster.node('c'), 'key 1', few[41])).toEqual(few.slice(42));
     expect(await scanned(cluster.node('c'), '', all[41])).toEqual(all.slice(42));
+  });
+});
+
+describe('keys without their large values', () => {
+  const large = 'v'.repeat(300_000);
+  const all = { from: bytes(''), before: bytes(''), reverse: false, limit: 0, consistency: 'all' } as const;
+
+  it('come in one page that holds none of the values, with their versions and expiries', async () => {
+    cluster = await startInMemoryCluster(3);
+    const { coordinator } = cluster.node('a');
+    const write = { value: bytes(large), ttlMs: 600_000, consistency: 'all', wantPrevious: false } as const;
+    for (const key of ['1', '2', '3']) await coordinator.put({ ...write, key: bytes(key) });
+    await remove(cluster.node('a'), '2');
+    const { entries, rest } = await coordinator.range({ ...all, omitValues: true });
+    expect(entries.map(({ key, value }) => [textOf(key), value.length])).toEqual([
+      ['1', 0],
+      ['3', 0],
+    ]);
+    expect(rest).toBeUndefined();
+    const { version, expiresAtMs } = (await coordinator.range(all)).entries[0]!;
+    expect([entries[0]!.version, entries[0]!.expiresAtMs]).toEqual([version, expiresAtMs]);
+  });
+
+  it('come beside a member of an older release, and no owner is repaired with an empty value', async () => {
+    cluster = createInMemoryCluster(3);
+    const { network } = cluster;
+    const older: typeof createLocalReplica = (ports) => {
+      const replica = createLocalReplica(ports);
+      return { ...replica, readRange: (page) => replica.readRange({ ...page, omitValues: false }) };
+    };
+    await Promise.all([
+      cluster.start('a'),
+      cluster.start('b'),
+      cluster.start('c', {}, { localReplica: older }),
+    ]);
+    await Promise.all(cluster.nodes.map((node) => node.serving()));
+    const node = cluster.node('a');
+    for (const key of ['1', '2']) await put(node, key, large);
+    network.cutOff('c:1');
+    await put(node, '3', large);
+    network.heal('c:1');
+    const keys: string[] = [];
+    for (let rest: KeyBounds | undefined = all; rest !== undefined;) {
+      const page: RangeResult = await node.coordinator.range({ ...all, ...rest, omitValues: true });
+      keys.push(...page.entries.map(({ key }) => textOf(key)));
+      rest = page.rest;
+    }
+    expect(keys).toEqual(['1', '2', '3']);
+    expect(node.coordinator.counters().repairsSent).toBe(0);
   });
 });

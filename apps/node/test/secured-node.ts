@@ -2,7 +2,7 @@ import { createToken, type Right, withUser } from '@kv/access';
 import { framed } from '@kv/proto';
 import { systemTimers } from '@kv/storage';
 import { call, Connection } from '@kv/streams';
-import { createMemoryFileSystem, createRecordingLogger } from '@kv/testing';
+import { createMemoryFileSystem, createRecordingLogger, type MemoryFileSystem } from '@kv/testing';
 
 import { createNode, type Node, type NodeOptions, systemPorts } from '../src/index.js';
 
@@ -15,8 +15,7 @@ const secretsOf = (name: string) => createToken(name, (count) => Buffer.alloc(co
 
 export const as = (name: string): Headers => ({ authorization: `Bearer ${secretsOf(name).token}` });
 
-/** A cluster of one with these users and an HTTP port, with its files in memory. */
-export async function startSecuredNode(users: Rights, options: Partial<NodeOptions> = {}): Promise<Node> {
+export function writeUsers(fileSystem: MemoryFileSystem, users: Rights): void {
   let text = '';
   for (const [name, rights] of Object.entries(users)) {
     text = withUser(
@@ -24,9 +23,17 @@ export async function startSecuredNode(users: Rights, options: Partial<NodeOptio
       { name, hash: secretsOf(name).hash, read: [], write: [], admin: [], ...rights },
     );
   }
-  const fileSystem = createMemoryFileSystem();
-  await fileSystem.makeDirectory('/etc');
   fileSystem.replace('/etc/users', Buffer.from(text));
+}
+
+/** A cluster of one with these users and an HTTP port, with its files in memory. */
+export async function startSecuredNode(
+  users: Rights,
+  options: Partial<NodeOptions> = {},
+  fileSystem = createMemoryFileSystem(),
+): Promise<Node> {
+  await fileSystem.makeDirectory('/etc');
+  writeUsers(fileSystem, users);
   fileSystem.replace(
     '/etc/secret',
     Buffer.from(`\ufeff# rotated\r\n${'n'.repeat(32)}\r\n${clusterSecret} \r\n`),

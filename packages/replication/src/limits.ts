@@ -23,6 +23,15 @@ export const scanPageRecordsMax = 512;
 /** Bytes of one such page, unless a single record is larger. */
 export const scanPageBytesMax = 256 * 1024;
 
+/** Pages of scans and ranges that a node fetches at once, each of up to 1 MiB from each owner. Others wait for their turn. */
+export const pagesMax = 32;
+
+/** The same for one connection: twice what one scan fetches ahead. */
+export const clientPagesMax = 16;
+
+/** Records that all scans of a node hold before their readers ask for them; beyond it scans fetch one page at a time. */
+export const readAheadBytesMax = 64 * 1024 * 1024;
+
 /** Records of one page of a range of keys, asked of one replica: a millisecond of its work. */
 export const rangePageRecordsMax = 2_048;
 

@@ -32,10 +32,29 @@ describe('connections to a server', () => {
     const { dropped, add } = setUp();
     add('user').proven();
     add('stranger');
-    add('member').proven();
-    add('newcomer').proven();
-    expect(add('one too many').isOpen).toBe(false);
-    expect(dropped).toEqual(['stranger: connections', 'one too many: connections']);
+    for (const name of ['second', 'third', 'fourth']) add(name);
+    expect(dropped).toEqual(['stranger: connections']);
+  });
+
+  it('let members in, and no further client, while clients have all places', () => {
+    const { table, dropped, add } = setUp();
+    const [first] = [1, 2, 3].map(() => add('client')).filter((client) => client.proven());
+    const late = add('late');
+    expect([late.proven(), late.proven(), table.dropped.connections]).toEqual([false, false, 1]);
+    for (let members = 0; members < 5; members += 1) add('member').provenMember();
+    expect(dropped).toEqual([]);
+    first!.closed();
+    expect(late.proven()).toBe(true);
+  });
+
+  it('give up their place when their caller is no longer let in, unless another call is open', () => {
+    const { add } = setUp();
+    const [removed, shared] = [1, 2, 3].map(() => add('client')).filter((client) => client.proven());
+    shared!.callBegan();
+    shared!.disproven();
+    expect(add('late').proven()).toBe(false);
+    removed!.disproven();
+    expect(add('late').proven()).toBe(true);
   });
 
   it('lose strangers and then the one that holds most when memory runs short, whoever asked for the last byte', () => {

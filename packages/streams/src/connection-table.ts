@@ -2,6 +2,7 @@
 import type { Timers } from './ports.js';
 
 export interface ConnectionTableLimits {
+  /** Of clients. Members are not counted. */
   readonly connectionsMax: number;
   /** From the moment of connecting until the protocol is spoken. */
   readonly handshakeMs: number;
@@ -18,8 +19,12 @@ export interface ConnectionEntry {
   readonly isOpen: boolean;
   /** The handshake is done. */
   established(): void;
-  /** Its caller was let in, so it no longer makes way for newcomers. */
-  proven(): void;
+  /** A client was let in on it, so it no longer makes way for newcomers. Returns false if clients have taken all places. */
+  proven(): boolean;
+  /** A member was let in on it. It needs no place, and never makes way. */
+  provenMember(): void;
+  /** Its caller is no longer let in. Unless other calls are open on it, it gives up its place. */
+  disproven(): void;
   callBegan(): void;
   callEnded(): void;
   /** So many bytes more are held for it, or fewer. */
@@ -29,9 +34,13 @@ export interface ConnectionEntry {
 
 interface Row {
   heldBytes: number;
+  wasRefused: boolean;
   cancelTimer: () => void;
   readonly drop: (reason: DropReason) => void;
 }
+
+/** While clients have all places, so many newcomers are heard all the same: only its first call shows that one is a member. */
+const newcomersMax = 256;
 
 export class ConnectionTable {
   /** Running totals. */
@@ -41,6 +50,7 @@ export class ConnectionTable {
   readonly #rows = new Set<Row>();
   /** The oldest first. It makes way when the table is full, so that strangers cannot lock out members and users. */
   readonly #unproven = new Set<Row>();
+  readonly #clients = new Set<Row>();
   #heldBytes = 0;
 
   constructor(limits: ConnectionTableLimits, { timers }: { readonly timers: Timers }) {
@@ -56,16 +66,17 @@ export class ConnectionTable {
     return this.#heldBytes;
   }
 
-  /** @param drop ends the connection; it is called at once if there is no room */
+  /** @param drop ends the connection */
   add(drop: Row['drop']): ConnectionEntry {
     const { connectionsMax, handshakeMs, idleMs } = this.#limits;
     const rows = this.#rows;
-    const row: Row = { heldBytes: 0, cancelTimer: () => undefined, drop };
+    const row: Row = { heldBytes: 0, wasRefused: false, cancelTimer: () => undefined, drop };
     rows.add(row);
     this.#unproven.add(row);
     this.#dropAfter(row, handshakeMs, 'handshake');
+    const room = Math.max(connectionsMax - this.#clients.size, Math.min(connectionsMax, newcomersMax));
     const [oldest = row] = this.#unproven;
-    if (rows.size > connectionsMax) this.#drop(oldest, 'connections');
+    if (this.#unproven.size > room) this.#drop(oldest, 'connections');
     let calls = 0;
     const count = (more: number): void => {
       calls += more;
@@ -77,12 +88,32 @@ export class ConnectionTable {
         return rows.has(row);
       },
       established: () => count(0),
-      proven: () => void this.#unproven.delete(row),
+      proven: () => this.#place(row),
+      provenMember: () => {
+        this.#unproven.delete(row);
+        this.#clients.delete(row);
+      },
+      disproven: () => {
+        if (calls === 0 && this.#clients.delete(row)) this.#unproven.add(row);
+      },
       callBegan: () => count(1),
       callEnded: () => count(-1),
       hold: (bytes) => this.#hold(row, bytes),
       closed: () => this.#remove(row),
     };
+  }
+
+  #place(row: Row): boolean {
+    if (!this.#unproven.has(row)) return true;
+    if (this.#clients.size >= this.#limits.connectionsMax) {
+      // Whoever watches for dropped connections wants to hear of this, too.
+      if (!row.wasRefused) this.dropped.connections += 1;
+      row.wasRefused = true;
+      return false;
+    }
+    this.#unproven.delete(row);
+    this.#clients.add(row);
+    return true;
   }
 
   #hold(row: Row, bytes: number): void {
@@ -112,6 +143,7 @@ export class ConnectionTable {
   #remove(row: Row): void {
     if (!this.#rows.delete(row)) return;
     this.#unproven.delete(row);
+    this.#clients.delete(row);
     this.#heldBytes -= row.heldBytes;
     row.cancelTimer();
   }

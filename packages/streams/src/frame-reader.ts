@@ -46,12 +46,14 @@ export class FrameReader {
 
   /** @throws UnreadableFrame if a message cannot be read or is larger than `bytesMax`; the stream is of no use then */
   push(chunk: Buffer): void {
-    let at = 0;
-    while (at < chunk.length) {
-      if (this.#message !== undefined) at += this.#fillMessage(this.#message, chunk, at);
-      else if (this.#prefixFilled === 0 && chunk.length - at >= prefixBytes) at += this.#whole(chunk, at);
-      else at += this.#fillPrefix(chunk, at);
-    }
+    for (let at = 0; at < chunk.length;) at += this.pushSome(chunk, at);
+  }
+
+  /** Reads from `at` on, at most to the end of one message. Returns how many bytes it read. @throws as `push` */
+  pushSome(chunk: Buffer, at: number): number {
+    if (this.#message !== undefined) return this.#fillMessage(this.#message, chunk, at);
+    if (this.#prefixFilled === 0 && chunk.length - at >= prefixBytes) return this.#whole(chunk, at);
+    return this.#fillPrefix(chunk, at);
   }
 
   /** The usual case: a message that lies in one chunk is handed on as it lies there. */

@@ -1,13 +1,24 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import { gunzipSync, inflateSync } from 'node:zlib';
 
-import { KvError } from '@kv/errors';
+import { hasCode, KvError } from '@kv/errors';
 import { type CallFailure, errorTrailerKey, framed } from '@kv/proto';
 
 import type { Accepted } from './acceptor.adapter.js';
-import { FrameReader, UnreadableFrame } from './frame-reader.js';
+import type { FairTurns, Step } from './fair-turns.js';
+import { UnreadableFrame } from './frame-reader.js';
+import { bytesPerCost, Inbox, type InboxOptions } from './inbox.js';
 import type { CallHandler, ServedCall, ServedMethod } from './served-method.js';
 import { internalStatus } from './status.js';
+
+declare module './served-method.js' {
+  interface ServedMethod {
+    /** Cuts a message into parts that are handled one at a time, between those of other connections. Default: it is one part. */
+    readonly partsOf?: InboxOptions['partsOf'];
+    /** It is answered although clients have taken all connections: a node calls it before it can show that it is a member. */
+    readonly isAnsweredWhenFull?: boolean;
+  }
+}
 
 const answerHeaders = {
   ':status': 200,
@@ -18,12 +29,15 @@ const answerHeaders = {
 /** About what an open stream takes beside its headers and messages. */
 const streamBytes = 16 * 1024;
 
+const noPlace = 'this node has as many connections of clients as --max-connections allows';
+
 const refusedHandler: CallHandler = { onMessage: () => undefined, onEnd: () => undefined };
 
 export interface StreamedCallOptions {
   readonly connection: Accepted;
   /** What may still arrive while the call is paused. */
   readonly windowBytes: number;
+  readonly turns: FairTurns;
   readonly method: ServedMethod;
   readonly headers: IncomingHttpHeaders;
   /** What the caller is told of an error. */
@@ -37,10 +51,15 @@ export class StreamedCall implements ServedCall {
   readonly handler: CallHandler = refusedHandler;
   readonly #stream: ServerHttp2Stream;
   readonly #options: StreamedCallOptions;
-  readonly #reader: FrameReader;
+  readonly #inbox: Inbox;
   readonly #headerBytes: number;
   #trailers: OutgoingHttpHeaders = { 'grpc-status': 0 };
   #isOver = false;
+  #isPaused = false;
+  /** A handler may resume the call while it handles a message. */
+  #isHandling = false;
+  /** The caller has ended its requests, and the handler was not told yet. */
+  #isEndDue = false;
   /** A call that is no stream keeps its request to the end. */
   #requestBytes = 0;
   /** As the connection was last told. */
@@ -53,19 +72,23 @@ export class StreamedCall implements ServedCall {
     this.#stream = stream;
     this.#options = options;
     this.metadata = { get: (key) => headers[key]?.toString() };
-    this.#reader = new FrameReader({
+    this.#inbox = new Inbox({
       bytesMax: method.requestBytesMax,
       decompress: decompressor(headers['grpc-encoding'], method),
-      onMessage: (message) => {
-        if (method.isStream !== true) this.#requestBytes = message.length;
-        if (!this.#isOver) this.handler.onMessage(message);
-      },
+      partsOf: method.partsOf,
     });
     // At once: the caller learns that the call stands, though nothing is answered yet.
     stream.respond(answerHeaders, { waitForTrailers: true });
     stream.on('wantTrailers', () => stream.sendTrailers(this.#trailers));
-    stream.on('data', (chunk: Buffer) => this.#guard(() => this.#reader.push(chunk)));
-    stream.on('end', () => this.#guard(() => this.#halfClosed()));
+    stream.on('data', (chunk: Buffer) => {
+      if (this.#isOver) return;
+      this.#inbox.add(chunk);
+      this.#read();
+    });
+    stream.on('end', () => {
+      this.#isEndDue = true;
+      this.#read();
+    });
     stream.on('error', () => undefined); // `close` follows.
     stream.on('close', () => {
       this.#over();
@@ -74,7 +97,7 @@ export class StreamedCall implements ServedCall {
     connection.entry.callBegan();
     try {
       this.handler = method.open(this);
-      if (method.isPublic !== true) connection.entry.proven();
+      this.#takePlace();
     } catch (error) {
       this.fail(error);
     }
@@ -92,12 +115,13 @@ export class StreamedCall implements ServedCall {
   }
 
   pause(): void {
-    this.#stream.pause();
-    this.#account();
+    this.#isPaused = true;
   }
 
   resume(): void {
-    this.#stream.resume();
+    if (!this.#isPaused) return;
+    this.#isPaused = false;
+    this.#read();
   }
 
   end(): void {
@@ -110,9 +134,10 @@ export class StreamedCall implements ServedCall {
   fail(error: unknown): void {
     // One who is gone reads no answer.
     if (this.#isOver && (error as { name?: unknown } | null)?.name === 'AbortError') return;
-    const { failureOf, headers } = this.#options;
+    const { failureOf, headers, connection } = this.#options;
     this.#trailers = trailersOf(failureOf(error, headers[':path'] ?? ''));
     this.end();
+    if (hasCode(error, 'unauthenticated')) connection.entry.disproven();
   }
 
   readonly #onSent = (): void => {
@@ -123,26 +148,66 @@ export class StreamedCall implements ServedCall {
   /** Tells the connection what memory this call holds. */
   #account(): void {
     const { method, connection, windowBytes } = this.#options;
-    const unread =
-      this.#requestBytes + this.#reader.reservedBytes + (this.#stream.isPaused() ? windowBytes : 0);
+    const unread = this.#requestBytes + this.#inbox.heldBytes + (this.#stream.isPaused() ? windowBytes : 0);
     const messages = method.isSelfLimiting === true ? 0 : unread + this.unsentBytes;
     const bytes = this.#stream.destroyed ? 0 : streamBytes + this.#headerBytes + messages;
     if (bytes !== this.#heldBytes) connection.entry.hold(bytes - this.#heldBytes);
     this.#heldBytes = bytes;
   }
 
-  #halfClosed(): void {
-    if (this.#reader.isWithinMessage) throw this.#unreadable('the call ended within a message');
-    this.handler.onEnd();
+  /** @throws KvError `overloaded` if the call is a client's, and clients have taken all connections */
+  #takePlace(): void {
+    const { method, connection } = this.#options;
+    if (method.isSelfLimiting === true) connection.entry.provenMember();
+    else if (method.isPublic === true || connection.entry.proven() || method.isAnsweredWhenFull === true)
+      return;
+    else throw new KvError('overloaded', noPlace, { outcome: 'not-applied' });
   }
 
-  #guard(work: () => void): void {
-    if (this.#isOver) return;
+  #read(): void {
+    if (this.#isHandling) return;
+    const { method, turns } = this.#options;
+    // Members do not wait for their turn: the clients of other nodes would wait with them.
+    if (method.isSelfLimiting === true) while (this.#step() !== undefined);
+    else turns.run(this.remote, this.#step);
+    this.#throttle();
+  }
+
+  readonly #step: Step = () => {
+    if (this.#isOver || this.#isPaused) return undefined;
+    this.#isHandling = true;
     try {
-      work();
+      return this.#handleNext();
     } catch (error) {
       this.fail(error instanceof UnreadableFrame ? this.#unreadable(error.message) : error);
+      // It may have failed at the end of the largest message.
+      return this.#options.method.requestBytesMax / bytesPerCost;
+    } finally {
+      this.#isHandling = false;
+      this.#throttle();
     }
+  };
+
+  #handleNext(): number | undefined {
+    const part = this.#inbox.next();
+    if (part !== undefined) {
+      if (this.#options.method.isStream !== true) this.#requestBytes = part.message.length;
+      this.handler.onMessage(part.message);
+      return part.cost;
+    }
+    if (!this.#isEndDue) return undefined;
+    this.#isEndDue = false;
+    if (this.#inbox.isWithinMessage) throw this.#unreadable('the call ended within a message');
+    this.handler.onEnd();
+    // A call that is no stream decodes its request only now.
+    return this.#requestBytes / bytesPerCost;
+  }
+
+  /** More than one large message waits in the caller's memory, not in the node's. */
+  #throttle(): void {
+    const isFull = !this.#isOver && this.#inbox.waitingBytes > this.#options.method.requestBytesMax;
+    if (isFull) this.#stream.pause();
+    else if (this.#stream.isPaused()) this.#stream.resume();
     this.#account();
   }
 

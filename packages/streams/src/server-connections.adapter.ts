@@ -11,6 +11,7 @@ import type { Server } from 'node:net';
 import { type Accepted, Acceptor, type ServerTls } from './acceptor.adapter.js';
 import type { ConnectionTable, ConnectionTableLimits } from './connection-table.js';
 import { type ConnectionLimits, keepAlive } from './connection.adapter.js';
+import { FairTurns, type NextTurn } from './fair-turns.js';
 import type { Timers } from './ports.js';
 import { StreamedCall, type StreamedCallOptions, trailersOf } from './served-call.adapter.js';
 import type { CallHandler, ServedMethod } from './served-method.js';
@@ -26,6 +27,8 @@ export interface ServerOptions extends Pick<StreamedCallOptions, 'failureOf'> {
       readonly callsMax: number;
       /** Calls of one connection that were cancelled, or may be, before its client is told to take another. */
       readonly resetsMax: number;
+      /** Of the requests of all clients in one turn of the event loop, in operations of a session. */
+      readonly costPerTurnMax: number;
     };
 }
 
@@ -34,6 +37,7 @@ export class ServerConnections {
   readonly #options: ServerOptions;
   readonly #timers: Timers;
   readonly #acceptor: Acceptor;
+  readonly #turns: FairTurns;
   /** It does not listen: it is handed the connections that were accepted. */
   readonly #http2: Http2Server;
   readonly #sessions = new Set<ServerHttp2Session>();
@@ -42,10 +46,11 @@ export class ServerConnections {
   readonly #resets = new WeakMap<object, number>();
   #isDraining = false;
 
-  constructor(options: ServerOptions, { timers }: { readonly timers: Timers }) {
+  constructor(options: ServerOptions, { timers }: { readonly timers: Timers & NextTurn }) {
     this.#options = options;
     this.#timers = timers;
     const { limits, tls } = options;
+    this.#turns = new FairTurns({ costMax: limits.costPerTurnMax }, { timers });
     this.#http2 = createServer({
       maxSessionMemory: Number.MAX_SAFE_INTEGER, // The table of connections bounds it, for all together.
       settings: { maxConcurrentStreams: limits.callsMax, initialWindowSize: limits.windowBytes },
@@ -116,7 +121,8 @@ export class ServerConnections {
       return;
     }
     const { windowBytes } = limits;
-    const { handler } = new StreamedCall(stream, { method, headers, failureOf, connection, windowBytes });
+    const options = { method, headers, failureOf, connection, windowBytes, turns: this.#turns };
+    const { handler } = new StreamedCall(stream, options);
     this.#calls.add(handler);
     stream.once('close', () => this.#calls.delete(handler));
     if (this.#isDraining) void handler.drain?.();

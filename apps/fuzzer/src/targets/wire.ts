@@ -53,7 +53,12 @@ export const sessionRequest: Target = {
     if (cancelled === undefined) return false;
     // The generated code misreads numbers of 32 bits that are written longer than they need to be.
     if (/[\x80-\xff]{5}|\x80{4}/.test(bytes.toString('latin1'))) return true;
-    const plain = SessionRequest.decode(bytes);
+    // It also refuses the whole message for one number beyond the safe integers.
+    const plain = unlessRefused(
+      () => SessionRequest.decode(bytes),
+      (error) => error instanceof Error && error.message.includes('_SAFE_INTEGER'),
+    );
+    if (plain === undefined) return true;
     deepEqual([cancelled, read.length], [plain.cancelled, plain.operations.length]);
     for (const [index, operation] of plain.operations.entries()) {
       const fields = read[index]!;

@@ -1,5 +1,4 @@
 /** Asks every owner of a key what it holds. Nothing is written back, so asking does not change the answer. */
-import { KvError } from '@kv/errors';
 import { physicalMs } from '@kv/hlc';
 import { memberNumbered } from '@kv/membership';
 import type { ExplainResponse } from '@kv/proto';
@@ -11,19 +10,17 @@ import type { NodeParts } from '../node-parts.js';
 import type { NodePorts } from '../ports.js';
 import { judgeCopies } from './verdict.js';
 
-const keyBytesMax = 1_024;
-
 export function createExplainer(
   parts: NodeParts,
   ports: NodePorts,
 ): (key: Uint8Array) => Promise<ExplainResponse> {
-  const { identity, views, epochs, hlc } = parts;
+  const { identity, views, epochs, hlc, coordinator } = parts;
   const idOf = (member: number): string => memberNumbered(views.view, member)?.id ?? `member ${member}`;
 
   const ask = (member: number, key: Uint8Array): Promise<ReadAnswer> =>
     new Promise((resolve) => {
       const deadlineAtMs = ports.clock.monotonicMs() + surveyTimeoutMs;
-      const request = { keys: [key], at: hlc.current(), wantValues: true, deadlineAtMs, isAlone: true };
+      const request = { keys: [key], at: hlc.current(), wantValues: false, deadlineAtMs, isAlone: true };
       const cancel = ports.timers.after(surveyTimeoutMs, () => resolve({ kind: 'unreachable' }));
       epochs.current.coordinated.replica(member)?.read(request, {
         onAnswers: (_, answers, first) => {
@@ -34,12 +31,7 @@ export function createExplainer(
     });
 
   return async (key) => {
-    if (key.length === 0 || key.length > keyBytesMax) {
-      throw new KvError(
-        'invalid-argument',
-        `the key has ${key.length} bytes; it must have 1 to ${keyBytesMax}`,
-      );
-    }
+    coordinator.check.key(key);
     const partition = partitionOfHash(hashKey(key), identity.partitions);
     const copies = await Promise.all(
       epochs.current.placement

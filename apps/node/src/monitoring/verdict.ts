@@ -2,7 +2,7 @@
 import { physicalMs } from '@kv/hlc';
 import { ExplainedReplica, type ExplainResponse } from '@kv/proto';
 import { newestRecord, quorumOf, type ReadAnswer } from '@kv/replication';
-import { compareRecords, isExpired, type RecordView } from '@kv/storage';
+import { compareRecords, headOf, isExpired, type RecordHead } from '@kv/storage';
 
 export interface Copy {
   readonly member: number;
@@ -18,25 +18,24 @@ export function judgeCopies(
   copies: readonly Copy[],
   { idOf, nowMs }: Circumstances,
 ): Omit<ExplainResponse, 'partition'> {
-  const shown = copies.flatMap(({ answer }) => {
-    if (answer.kind !== 'found' && answer.kind !== 'absent') return [];
-    return [answer.kind === 'found' ? answer.record : undefined];
-  });
+  const shown = copies.flatMap(({ answer }) =>
+    answer.kind === 'refused' || answer.kind === 'unreachable' ? [] : [headIn(answer)],
+  );
   const winner = newestRecord(shown);
-  const wins = (record: RecordView): boolean => winner !== undefined && compareRecords(record, winner) === 0;
+  const wins = (record: RecordHead): boolean => winner !== undefined && compareRecords(record, winner) === 0;
   const replicas = copies.map(({ member, answer }): ExplainedReplica => {
-    if (answer.kind !== 'found') {
+    const record = headIn(answer);
+    if (record === undefined) {
       const state = answer.kind === 'refused' ? `refused: ${answer.code}` : answer.kind;
       return ExplainedReplica.create({ member: idOf(member), state });
     }
-    const { record } = answer;
-    const { version, expiresAtMs, value } = record;
+    const { version, expiresAtMs } = record;
     return {
       member: idOf(member),
       state: stateOf(record, nowMs),
       version,
       issuedBy: idOf(version.node >>> 16),
-      valueBytes: value.length,
+      valueBytes: valueBytesOf(record),
       expiresAtMs,
       wins: wins(record),
     };
@@ -59,14 +58,25 @@ export function judgeCopies(
   return { replicas, verdict: sentences.join(' ') };
 }
 
+/** Only heads are compared: a megabyte from each owner would tell no more. */
+function headIn(answer: ReadAnswer): RecordHead | undefined {
+  if (answer.kind === 'found') return headOf(answer.record);
+  return answer.kind === 'head' ? answer.head : undefined;
+}
+
+/** A head holds the length of its record's value at this place, as docs/STORAGE-FORMAT.md shows. */
+function valueBytesOf({ bytes }: RecordHead): number {
+  return new DataView(bytes.buffer, bytes.byteOffset).getUint32(24, true);
+}
+
 const nouns = { value: 'value', tombstone: 'delete', expired: 'expired value' } as const;
 
-function stateOf(record: RecordView, nowMs: number): keyof typeof nouns {
+function stateOf(record: RecordHead, nowMs: number): keyof typeof nouns {
   if (record.tombstone) return 'tombstone';
   return isExpired(record, nowMs) ? 'expired' : 'value';
 }
 
-function reasonOf({ version }: RecordView, runnerUp: RecordView | undefined): string {
+function reasonOf({ version }: RecordHead, runnerUp: RecordHead | undefined): string {
   if (runnerUp === undefined) return 'no owner shows another version';
   const { timestamp, node } = runnerUp.version;
   const laterMs = physicalMs(version.timestamp) - physicalMs(timestamp);

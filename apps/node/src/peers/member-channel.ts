@@ -92,7 +92,11 @@ export function createMemberChannel(
         evidence,
         deadlineAtMs: clock.monotonicMs() + timeoutMs,
       }),
-    scanPartition: (operation) => orRefusal(replica.scanPartition(operation), hlc),
+    scanPartition: async (operation) => {
+      // A scan that needs no other member would otherwise go through all partitions without a turn for anybody else.
+      if (isLocal) await new Promise<void>((resolve) => timers.nextTurn(resolve));
+      return orRefusal(replica.scanPartition(operation), hlc);
+    },
     readRange: async (operation) => {
       // The others' requests leave first, so that all make their pages side by side.
       if (isLocal) await new Promise<void>((resolve) => timers.nextTurn(resolve));

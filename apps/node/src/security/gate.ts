@@ -1,11 +1,12 @@
 import { type Action, refusalOf } from '@kv/access';
+import { KvError } from '@kv/errors';
 import type { RemoteEnd } from '@kv/streams';
 
-import { refusalLinesPerSecondMax } from '../limits.js';
+import { refusalLinesPerSecondMax, reloadIntervalMs } from '../limits.js';
 import type { NodePorts } from '../ports.js';
 import { throttledWarnings } from '../throttled-log.js';
 import { identify, identifyInTransition, type Policy, type Proof } from './identify.js';
-import { authorize, type Principal } from './principal.js';
+import { authorize, type ClientLoad, type Principal } from './principal.js';
 
 export interface GateOptions {
   /** Its users and secrets change when their files do. */
@@ -21,18 +22,28 @@ export class Gate {
   unprovenCalls = 0;
   readonly #options: GateOptions;
   readonly #warn;
-  readonly #clients = new WeakMap<RemoteEnd, { requestsUnderWay: number }>();
+  readonly #clients = new WeakMap<RemoteEnd, ClientLoad>();
+  readonly #timers: NodePorts['timers'];
+  /** For each open call of a user, what ends it if that user is gone. */
+  readonly #checks = new Set<() => void>();
+  #cancelChecks: (() => void) | undefined;
 
-  constructor(options: GateOptions, ports: Pick<NodePorts, 'clock' | 'logger'>) {
+  constructor(options: GateOptions, ports: Pick<NodePorts, 'clock' | 'logger' | 'timers'>) {
+    this.#timers = ports.timers;
     this.#options = options;
     this.#warn = throttledWarnings(refusalLinesPerSecondMax, ports);
   }
 
   /**
+   * @param end is called once a second from the removal of the call's user until the call is over
    * @returns who calls, and what is to be called once when the call is over
    * @throws KvError `unauthenticated` or `permission-denied`
    */
-  enter(proof: Proof, action: Action): { readonly principal: Principal; readonly leave: () => void } {
+  enter(
+    proof: Proof,
+    action: Action,
+    end?: (error: KvError) => void,
+  ): { readonly principal: Principal; readonly leave: () => void } {
     const { policy, isInTransition } = this.#options;
     const principal = this.#principalOf(proof);
     const facts = { from: proof.remote.address, action };
@@ -44,15 +55,46 @@ export class Gate {
       throw error;
     }
     const later = isInTransition ? refusalOf(identify(proof, policy), action) : undefined;
-    if (later === undefined) return { principal, leave: () => undefined };
+    if (later === undefined) return { principal, leave: this.#watch(principal, end) };
     this.#warn({ ...facts, reason: later.message }, 'this call will be refused when the transition ends');
     this.unprovenCalls += 1;
     return { principal, leave: () => void (this.unprovenCalls -= 1) };
   }
 
+  /** An idle session asks for no right, and would keep its connection for ever. Returns what ends the watch. */
+  #watch(principal: Principal, end: ((error: KvError) => void) | undefined): () => void {
+    if (
+      end === undefined ||
+      this.#options.policy.users === undefined ||
+      principal.identity().kind !== 'user'
+    ) {
+      return () => undefined;
+    }
+    const check = (): void => {
+      const who = principal.identity();
+      if (who.kind === 'stranger') end(new KvError('unauthenticated', who.reason));
+    };
+    this.#checks.add(check);
+    this.#checkLater();
+    return () => {
+      this.#checks.delete(check);
+      if (this.#checks.size > 0) return;
+      this.#cancelChecks?.();
+      this.#cancelChecks = undefined;
+    };
+  }
+
+  #checkLater(): void {
+    this.#cancelChecks ??= this.#timers.after(reloadIntervalMs, () => {
+      this.#cancelChecks = undefined;
+      for (const check of this.#checks) check();
+      if (this.#checks.size > 0) this.#checkLater();
+    });
+  }
+
   #principalOf(proof: Proof): Principal {
     const { policy, isInTransition } = this.#options;
-    const client = this.#clients.get(proof.remote) ?? { requestsUnderWay: 0 };
+    const client = this.#clients.get(proof.remote) ?? { requestsUnderWay: 0, bytesUnderWay: 0 };
     this.#clients.set(proof.remote, client);
     const identifyNow = () => (isInTransition ? identifyInTransition : identify)(proof, policy);
     let users = policy.users?.current;

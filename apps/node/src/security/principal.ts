@@ -8,7 +8,13 @@ export interface Principal {
   /** As of now: a user who is removed loses the sessions that are open, too. */
   identity(): Identity;
   /** Shared by all calls of one connection. Undefined: there is none. */
-  readonly client?: { requestsUnderWay: number };
+  readonly client?: ClientLoad;
+}
+
+/** What admission has taken on for one connection. */
+export interface ClientLoad {
+  requestsUnderWay: number;
+  bytesUnderWay: number;
 }
 
 /** Of a transport within the process. A node that is to be secured does not start on one. */

@@ -4,7 +4,7 @@ import type { Coordinator } from '@kv/replication';
 import { systemTimers } from '@kv/storage';
 import { createRecordingLogger } from '@kv/testing';
 
-import { requestOverheadBytes } from '../limits.js';
+import { admittedBytesMax, clientBytesMax, requestOverheadBytes } from '../limits.js';
 import { createKvService } from './kv-service.js';
 import { createAdmission } from './admission.js';
 import { systemLoopDelay } from './loop-delay.adapter.js';
@@ -20,6 +20,19 @@ describe('admission', () => {
     expect(() => admission.take(1)).toThrow(expect.objectContaining(overloaded));
     admission.give(60);
     admission.take(60);
+  });
+
+  it('leaves room for others beside a client that sends large values', () => {
+    const admission = createAdmission({ ...options, bytesMax: admittedBytesMax }, {});
+    const [greedy, other] = [1, 2].map(() => ({ requestsUnderWay: 0, bytesUnderWay: 0 }));
+    const large = requestOverheadBytes + clientBytesMax;
+    admission.take(large, greedy);
+    expect(() => admission.take(requestOverheadBytes + 1, greedy)).toThrow(
+      expect.objectContaining(overloaded),
+    );
+    admission.take(large, other);
+    admission.give(large, greedy);
+    admission.take(large, greedy);
   });
 
   it('takes a single request however large it is', () => {
@@ -68,7 +81,7 @@ it('a scan counts for as long as somebody reads it', async () => {
   const scan = async function* () {
     yield { entries: [], next: undefined };
   };
-  const coordinator = { submit: {}, scan } as unknown as Coordinator;
+  const coordinator = { submit: {}, scan, check: { scan: () => undefined } } as unknown as Coordinator;
   const admission = createAdmission({ ...options, bytesMax: requestOverheadBytes }, {});
   const ports = { coordinator, admission, timers: systemTimers(), logger: createRecordingLogger() };
   const kv = createKvService({ requestTimeoutMs: 1_000 }, ports);

@@ -1,5 +1,6 @@
 import { KvError } from '@kv/errors';
 
+import { clientBytesMax, requestOverheadBytes } from '../limits.js';
 import type { LoopDelay } from '../ports.js';
 import type { Principal } from '../security/principal.js';
 
@@ -60,13 +61,23 @@ export function createAdmission(
       if (client !== undefined) {
         if (client.requestsUnderWay >= clientRequestsMax)
           refuse('too many requests of this client are under way');
+        // The number of requests has its own limit, so their overhead is not counted twice.
+        if (
+          client.bytesUnderWay + bytes >
+          clientBytesMax + (client.requestsUnderWay + 1) * requestOverheadBytes
+        )
+          refuse('too many bytes of requests of this client are under way');
         client.requestsUnderWay += 1;
+        client.bytesUnderWay += bytes;
       }
       taken += bytes;
       requests += 1;
     },
     give: (bytes, client) => {
-      if (client !== undefined) client.requestsUnderWay -= 1;
+      if (client !== undefined) {
+        client.requestsUnderWay -= 1;
+        client.bytesUnderWay -= bytes;
+      }
       taken -= bytes;
       requests -= 1;
     },

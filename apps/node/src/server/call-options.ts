@@ -30,8 +30,12 @@ export function callerTimeoutMs({ metadata }: Pick<CallContext, 'metadata'>): nu
 /** As every client of gRPC says it: a number of up to eight digits, and its unit. */
 function standardTimeoutMs(text: string | Uint8Array | undefined): number | undefined {
   const [, number, unit] = /^(\d{1,8})([HMSmun])$/.exec(String(text)) ?? [];
-  return unit === undefined ? undefined : Math.max(1, Math.floor(Number(number) * unitMs[unit]!));
+  if (unit === undefined) return undefined;
+  return Math.min(Math.max(1, Math.floor(Number(number) * unitMs[unit]!)), timeoutMsMax);
 }
+
+/** What `Operation.timeout_ms` can hold. */
+const timeoutMsMax = 0xffff_ffff;
 
 const unitMs: Readonly<Record<string, number>> = { H: 3.6e6, M: 6e4, S: 1e3, m: 1, u: 1e-3, n: 1e-6 };
 
@@ -43,7 +47,8 @@ export function answerWithinMs(callerMs: number): number {
 /** A scan may take as long as its caller likes: the request timeout bounds each of its pages, not the whole. */
 export function scanOptions(context: CallContext): CallOptions {
   const callerMs = callerTimeoutMs(context);
-  return { signal: context.signal, timeoutMs: callerMs === undefined ? undefined : answerWithinMs(callerMs) };
+  const timeoutMs = callerMs === undefined ? undefined : answerWithinMs(callerMs);
+  return { signal: context.signal, timeoutMs, client: context.principal?.client };
 }
 
 export function toConsistency(level: LevelMessage): ConsistencyLevel {

@@ -5,6 +5,7 @@ import {
   clientKeepAliveMs,
   clientKeepAliveTimeoutMs,
   concurrentStreamsMax,
+  operationsPerTurnMax,
   linkWindowBytes,
   resetsPerConnectionMax,
 } from '../limits.js';
@@ -18,6 +19,7 @@ import { failureOf } from './told-error.js';
 const callLimits = {
   callsMax: concurrentStreamsMax,
   resetsMax: resetsPerConnectionMax,
+  costPerTurnMax: operationsPerTurnMax,
   windowBytes: linkWindowBytes,
   keepAliveMs: clientKeepAliveMs,
   keepAliveTimeoutMs: clientKeepAliveTimeoutMs,

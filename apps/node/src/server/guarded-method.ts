@@ -7,7 +7,12 @@ import { localPrincipal, type Principal } from '../security/principal.js';
 
 /** A method that has to be told who calls, so it cannot be served without `guarded`. */
 export interface NodeMethod extends Omit<ServedMethod, 'open'> {
-  readonly open: (call: ServedCall, principal: Principal) => CallHandler;
+  readonly open: (call: ServedCall, principal: Principal) => NodeCallHandler;
+}
+
+export interface NodeCallHandler extends CallHandler {
+  /** Operations of a stream are in flight. Default false. */
+  readonly isBusy?: boolean;
 }
 
 /** @param gate undefined: everybody may do everything */
@@ -20,7 +25,11 @@ export function guarded(method: NodeMethod, action: Action, gate: Gate | undefin
       authorization: metadata.get('authorization'),
       clusterSecret: metadata.get(clusterSecretHeader),
     };
-    const { principal, leave } = gate.enter(proof, action);
+    // Only between operations: a client takes `unauthenticated` before the first answer as a promise that nothing was applied.
+    const end = (error: unknown): void => {
+      if (handler.isBusy !== true) call.fail(error);
+    };
+    const { principal, leave } = gate.enter(proof, action, method.isStream === true ? end : undefined);
     const handler = method.open(call, principal);
     const onClosed = handler.onClosed?.bind(handler);
     handler.onClosed = () => {

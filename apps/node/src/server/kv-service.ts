@@ -20,17 +20,27 @@ export function createKvService(
     touch: async ({ key, ttlMs }, context) => {
       const { principal = localPrincipal } = context;
       authorize(principal.identity(), 'touch', key);
-      const bytes = requestOverheadBytes + key.length;
-      admission.take(bytes, principal.client);
+      let taken = 0;
+      // A touch stores the value again, so it costs what a put of that value does.
+      const admit = (valueBytes: number): void => {
+        if (taken > 0) admission.give(taken, principal.client);
+        taken = 0;
+        const bytes = requestOverheadBytes + key.length + valueBytes;
+        admission.take(bytes, principal.client);
+        taken = bytes;
+      };
+      admit(0);
       try {
-        return { found: await coordinator.touch({ key, ttlMs }, scanOptions(context)) };
+        return { found: await coordinator.touch({ key, ttlMs, admit }, scanOptions(context)) };
       } finally {
-        admission.give(bytes, principal.client);
+        if (taken > 0) admission.give(taken, principal.client);
       }
     },
     range: async ({ from, before, reverse, limit, omitValues, consistency }, context) => {
       const { principal = localPrincipal } = context;
-      const request = { from, before, reverse, limit, consistency: toConsistency(consistency) };
+      const request = { from, before, reverse, limit, omitValues, consistency: toConsistency(consistency) };
+      // Before it is narrowed to what the user may read, which could hide a wrong bound.
+      coordinator.check.range(request);
       admission.take(requestOverheadBytes, principal.client);
       try {
         const { entries, rest } = await rangeReadable(principal.identity(), request, (part) =>
@@ -45,7 +55,8 @@ export function createKvService(
     scan: async function* ({ prefix, after, limit, consistency }, context) {
       const { principal = localPrincipal } = context;
       const request = { prefix, after, limit, consistency: toConsistency(consistency) };
-      // Its pages are bounded by themselves; only what keeps the scan itself is counted.
+      coordinator.check.scan(request);
+      // The coordinator bounds its pages; only what keeps the scan itself is counted.
       admission.take(requestOverheadBytes, principal.client);
       try {
         const pages = scanReadable(principal, request, (part) =>

@@ -1,6 +1,6 @@
 import type { Action } from '@kv/access';
 import { KvError } from '@kv/errors';
-import { ClusterDefinition, KVDefinition } from '@kv/proto';
+import { ClusterDefinition, KVDefinition, partsOfSessionRequest } from '@kv/proto';
 import { ReplicaDefinition } from '@kv/proto/internal';
 import { HealthDefinition, HealthServiceImpl, type HealthState } from 'nice-grpc-server-health';
 
@@ -10,6 +10,7 @@ import {
   publicRequestBytesMax,
   requestBytesMax,
   sessionOperationsMax,
+  sessionPartOperationsMax,
 } from '../limits.js';
 import { pathOf } from '../messages/method-path.js';
 import type { Logger } from '../ports.js';
@@ -40,6 +41,7 @@ export function servedMethods(
     requestBytesMax,
     underWayMax: linkCallsMax,
   });
+  const partsOf = (message: Buffer) => partsOfSessionRequest(message, sessionPartOperationsMax);
   const small = { requestBytesMax: healthRequestBytesMax };
   const methods: readonly (readonly [path: string, Action, NodeMethod])[] = [
     [pathOf(KVDefinition, get), 'get', singleOperation(kv, 'get')],
@@ -49,8 +51,12 @@ export function servedMethods(
     [pathOf(KVDefinition, touch), 'touch', method(touch, kv.touch)],
     [pathOf(KVDefinition, range), 'range', method(range, kv.range)],
     [pathOf(KVDefinition, scan), 'scan', method(scan, kv.scan)],
-    [pathOf(KVDefinition, session), 'session', client],
-    [pathOf(ClusterDefinition, describe), 'describe', method(describe, cluster.describe)],
+    [pathOf(KVDefinition, session), 'session', { ...client, partsOf }],
+    [
+      pathOf(ClusterDefinition, describe),
+      'describe',
+      { ...method(describe, cluster.describe), isAnsweredWhenFull: true },
+    ],
     [pathOf(ClusterDefinition, status), 'status', method(status, cluster.status)],
     [pathOf(ClusterDefinition, vitals), 'vitals', method(vitals, cluster.vitals)],
     [pathOf(ClusterDefinition, explain), 'explain', method(explain, cluster.explain)],

@@ -54,6 +54,8 @@ export interface OperationHost {
   /** The operation is over. Its result goes to what is returned; undefined if nobody waits for it any more. */
   end(operation: SessionOperation): ResultMessages | undefined;
   fail(operation: SessionOperation, error: unknown): void;
+  /** An operation of the message that is being read will fail. */
+  noteRefusal(): void;
 }
 
 export function createOperation(fields: OperationFields, host: OperationHost): SessionOperation {
@@ -65,6 +67,7 @@ export function createOperation(fields: OperationFields, host: OperationHost): S
       outcome: 'not-applied',
     });
   } catch (error) {
+    host.noteRefusal();
     // Others of its message are carried out, so it is told when it would have begun.
     const begin = (): never => {
       throw error;
@@ -130,6 +133,9 @@ const kinds: Readonly<Record<OperationName, Kind>> = {
     submit: (operation, submit) => {
       const { key, isTombstone, reserved: version = noVersion, operationId } = operation;
       const { wantPrevious, leads, secondReplica } = operation;
+      if (isTombstone && operation.value.length > 0) {
+        throw new KvError('invalid-argument', 'a tombstone has no value', { outcome: 'not-applied' });
+      }
       const value = isTombstone ? undefined : operation.value;
       const request = { key, value, version, operationId, wantPrevious, leads, secondReplica };
       return submit.replicaWrite(request, operation, operation);
@@ -197,7 +203,7 @@ class Submitted implements SessionOperation, PutRequest, CallOptions, Caller<unk
     this.operationId = fields.operationId;
     this.lowerBound = fields.stampAbove;
     this.upperBound = fields.stampNotAfter;
-    this.reserved = toVersion(fields.ticket);
+    this.reserved = toVersion(fields.ticket, this.name === 'replicaWrite' ? 'version' : 'ticket');
     this.leads = fields.leads;
     this.secondReplica = fields.twin;
     this.#reserves = fields.reserve;

@@ -51,6 +51,9 @@ interface CoordinatedSessionPorts extends SessionServicePorts, SessionPorts {
 
 export const sessionPath = pathOf(KVDefinition, KVDefinition.methods.session);
 
+/** A stack trace costs more than an operation, and only that of a defect is ever read. The first errors of a message show a defect. */
+const tracedRefusalsMax = 8;
+
 class CoordinatedSession implements Session, OperationHost {
   readonly requestTimeoutMs: number;
   readonly submit: Submissions;
@@ -63,6 +66,8 @@ class CoordinatedSession implements Session, OperationHost {
   #flushIsDue = false;
   readonly #drain = new Drain();
   #isClosed = false;
+  /** Of the message that is being received, before stack traces are turned off for its rest. */
+  #refusalsLeft = 0;
 
   constructor({ requestTimeoutMs }: { readonly requestTimeoutMs: number }, ports: CoordinatedSessionPorts) {
     this.requestTimeoutMs = requestTimeoutMs;
@@ -80,8 +85,15 @@ class CoordinatedSession implements Session, OperationHost {
     this.receivedAtMs = this.#ports.meter?.nowMs() ?? 0;
     // Read as a whole first: of a message that is damaged nothing is begun.
     const operations: SessionOperation[] = [];
-    for (const id of this.#read(message, operations)) this.#underWay.get(id)?.abandon();
-    for (const operation of operations) this.#begin(operation);
+    const { stackTraceLimit } = Error;
+    this.#refusalsLeft = tracedRefusalsMax;
+    try {
+      for (const id of this.#read(message, operations)) this.#underWay.get(id)?.abandon();
+      for (const operation of operations) this.#begin(operation);
+    } finally {
+      if (this.#refusalsLeft === 0) Error.stackTraceLimit = stackTraceLimit;
+      this.#refusalsLeft = 0;
+    }
   }
 
   drained(): Promise<void> {
@@ -113,9 +125,16 @@ class CoordinatedSession implements Session, OperationHost {
   }
 
   fail(operation: SessionOperation, error: unknown): void {
+    this.noteRefusal();
     const { id, isRead } = operation;
     const told = toldError(error, { path: isRead ? readPath : sessionPath, logger: this.#ports.logger });
     this.end(operation, told.code)?.add({ id, error: kvErrorToMessage(told) });
+  }
+
+  noteRefusal(): void {
+    if (this.#refusalsLeft === 0) return;
+    this.#refusalsLeft -= 1;
+    if (this.#refusalsLeft === 0) Error.stackTraceLimit = 0;
   }
 
   /** @returns the ids of those that nobody waits for any more */

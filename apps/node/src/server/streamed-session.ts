@@ -2,8 +2,8 @@ import type { KvError } from '@kv/errors';
 
 import { sessionUnsentBytesMax } from '../limits.js';
 import type { Session, SessionPorts } from '../transport.js';
-import type { CallHandler, ServedCall } from '@kv/streams';
-import type { NodeMethod } from './guarded-method.js';
+import type { ServedCall } from '@kv/streams';
+import type { NodeCallHandler, NodeMethod } from './guarded-method.js';
 
 export interface SessionOptions {
   readonly requestBytesMax: number;
@@ -23,7 +23,7 @@ export function streamedSession(open: (ports: SessionPorts) => Session, options:
   };
 }
 
-class StreamedSession implements CallHandler {
+class StreamedSession implements NodeCallHandler {
   readonly #call: ServedCall;
   readonly #session: Session;
   readonly #options: SessionOptions;
@@ -38,6 +38,10 @@ class StreamedSession implements CallHandler {
         this.#adjust();
       },
     });
+  }
+
+  get isBusy(): boolean {
+    return this.#session.underWay > 0;
   }
 
   onMessage(message: Buffer): void {

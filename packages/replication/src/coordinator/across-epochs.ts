@@ -42,7 +42,7 @@ export async function* scanAcrossEpochs(
   }
 }
 
-function timeLeft({ clock }: Context, { signal, timeoutMs = Infinity }: CallOptions): () => CallOptions {
-  const endsAtMs = clock.monotonicMs() + timeoutMs;
-  return () => ({ signal, timeoutMs: endsAtMs - clock.monotonicMs() });
+function timeLeft({ clock }: Context, options: CallOptions): () => CallOptions {
+  const endsAtMs = clock.monotonicMs() + (options.timeoutMs ?? Infinity);
+  return () => ({ ...options, timeoutMs: endsAtMs - clock.monotonicMs() });
 }

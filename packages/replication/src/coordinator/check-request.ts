@@ -3,8 +3,18 @@ import { isTimestamp, type Timestamp, type Version } from '@kv/hlc';
 
 import type { ConsistencyLevel } from '../quorum/consistency-level.js';
 import { keyBytesMax, operationIdBytes, ttlMsMax, valueBytesMax } from '../limits.js';
-import type { DeleteRequest, PutRequest, ReplicaWriteRequest, ReservationRequest } from './requests.js';
+import type { CheckedRange } from './range.js';
+import type {
+  DeleteRequest,
+  PutRequest,
+  RangeRequest,
+  ReplicaWriteRequest,
+  ReservationRequest,
+  ScanRequest,
+  TouchRequest,
+} from './requests.js';
 import type { CheckedReservation } from './reservation.js';
+import type { CheckedScan } from './scan.js';
 
 /** A request, checked where it enters; nothing was handed to anybody when one of these throws. */
 export interface CheckedWrite extends CheckedReservation {
@@ -23,10 +33,42 @@ export interface CheckedWrite extends CheckedReservation {
 export function checkPut(request: PutRequest): CheckedWrite {
   const { value, ttlMs = 0 } = request;
   checkValue(value);
-  if (!Number.isSafeInteger(ttlMs) || ttlMs < 0 || ttlMs > ttlMsMax) {
-    throw refused(`the time to live must be from 0 to ${ttlMsMax} whole milliseconds, it is ${ttlMs}`);
-  }
+  checkTtl(ttlMs);
   return checkWrite(request, value, ttlMs);
+}
+
+/** @throws as `checkPut` */
+export function checkTouch({ key, ttlMs }: TouchRequest): void {
+  checkKey(key);
+  checkTtl(ttlMs);
+}
+
+/** @throws KvError `invalid-argument`, and `unimplemented` for the level `linearizable` */
+export function checkScan({
+  prefix = noBytes,
+  after = noBytes,
+  limit = 0,
+  consistency,
+}: ScanRequest): CheckedScan {
+  checkKeyPart(prefix, 'prefix');
+  checkKeyPart(after, 'after');
+  return { prefix, after, limit: checkedLimit(limit), level: checkScanLevel(consistency) };
+}
+
+/** @throws as `checkScan` */
+export function checkRange(request: RangeRequest): CheckedRange {
+  const { from, before, reverse, limit, consistency, omitValues } = request;
+  // A bound may be what follows the longest key.
+  checkKeyPart(from, 'from', keyBytesMax + 1);
+  checkKeyPart(before, 'before', keyBytesMax + 1);
+  return {
+    from,
+    before,
+    reverse,
+    omitValues,
+    limit: checkedLimit(limit),
+    level: checkScanLevel(consistency),
+  };
 }
 
 /** @returns its operation id, if it has one. @throws as `checkPut` */
@@ -88,29 +130,28 @@ export function checkLevel(level: ConsistencyLevel, outcome?: 'not-applied'): Co
  *
  * @throws KvError `unimplemented` for `linearizable`
  */
-export function checkScanLevel(level: ConsistencyLevel): ConsistencyLevel {
+function checkScanLevel(level: ConsistencyLevel): ConsistencyLevel {
   if (level !== 'linearizable') return checkLevel(level);
   throw new KvError('unimplemented', 'a scan is no linearizable read: scan at quorum or all');
 }
 
 /** Of a scan: as long as a key may be, and may be empty. @throws KvError `invalid-argument` */
-export function checkKeyPart(part: Uint8Array, name: string, bytesMax = keyBytesMax): void {
+function checkKeyPart(part: Uint8Array, name: string, bytesMax = keyBytesMax): void {
   checkBytes(part, name);
   if (part.length > bytesMax) {
     throw new KvError('invalid-argument', `${name} has ${part.length} bytes, the limit is ${bytesMax}`);
   }
 }
 
-/** Of a range: a key, or what follows one. @throws KvError `invalid-argument` */
-export function checkBound(bound: Uint8Array, name: string): void {
-  checkKeyPart(bound, name, keyBytesMax + 1);
+/** Entries in all; 0 becomes Infinity. @throws KvError `invalid-argument` */
+function checkedLimit(limit: number): number {
+  if (Number.isSafeInteger(limit) && limit >= 0) return limit === 0 ? Infinity : limit;
+  throw new KvError('invalid-argument', `the limit must be a whole number from 0, it is ${limit}`);
 }
 
-/** Entries in all; 0 = no limit. @throws KvError `invalid-argument` */
-export function checkLimit(limit: number): void {
-  if (!Number.isSafeInteger(limit) || limit < 0) {
-    throw new KvError('invalid-argument', `the limit must be a whole number from 0, it is ${limit}`);
-  }
+function checkTtl(ttlMs: number): void {
+  if (Number.isSafeInteger(ttlMs) && ttlMs >= 0 && ttlMs <= ttlMsMax) return;
+  throw refused(`the time to live must be from 0 to ${ttlMsMax} whole milliseconds, it is ${ttlMs}`);
 }
 
 function checkedOperationId(operationId: Uint8Array | undefined): Uint8Array | undefined {
@@ -149,6 +190,8 @@ function checkVersion({ timestamp, node }: Version, name: string): void {
 
 /** 32 bits: member number and incarnation. */
 const nodeMax = 0xffff_ffff;
+
+const noBytes = new Uint8Array(0);
 
 function checkValue(value: Uint8Array): void {
   checkBytes(value, 'value');

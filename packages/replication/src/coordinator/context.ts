@@ -13,6 +13,7 @@ import type { Counters } from './counters.js';
 import type { DeferredReplication } from './deferred-replication.js';
 import type { CoordinatorObserver } from './observer.js';
 import type { OwnerOrder } from './owner-order.js';
+import type { PageQueue } from './page-queue.js';
 import type { RecordArena } from './record-arena.js';
 import type { CallOptions } from './requests.js';
 import type { SoftTimeouts } from './soft-timeouts.js';
@@ -38,11 +39,18 @@ export interface CoordinatorPorts {
   readonly observer?: CoordinatorObserver | undefined;
 }
 
+/** What the epochs of a coordinator share. */
+export interface Lasting {
+  readonly counters: Counters;
+  readonly pages: PageQueue;
+  /** Of all scans. */
+  readonly readAhead: { bytes: number };
+}
+
 /** What all operations of one coordinator share. */
-export interface Context extends CoordinatorPorts {
+export interface Context extends CoordinatorPorts, Lasting {
   readonly options: ReadyOptions;
   readonly ownership: Ownership;
-  readonly counters: Counters;
   readonly decisions: Decisions;
   readonly readRepair: ReadRepair;
   /** After them an owner that has not answered is thought to hang. */

@@ -5,12 +5,13 @@ import { Ownership } from '../quorum/ownership.js';
 import { ReadRepair } from '../repair/read-repair.js';
 import { rangeAcrossEpochs, scanAcrossEpochs } from './across-epochs.js';
 import { Batcher } from './batcher.js';
-import { checkBound, checkKeyPart, checkLimit, checkScanLevel } from './check-request.js';
+import { checkKey, checkRange, checkScan } from './check-request.js';
 import { Comparisons } from './comparisons.js';
-import type { Context, CoordinatorPorts } from './context.js';
+import type { Context, CoordinatorPorts, Lasting } from './context.js';
 import { type CoordinatorCounters, createCounters } from './counters.js';
 import { DeferredReplication } from './deferred-replication.js';
 import { OwnerOrder } from './owner-order.js';
+import { PageQueue } from './page-queue.js';
 import { Read } from './read.js';
 import { RecordArena } from './record-arena.js';
 import type {
@@ -32,6 +33,12 @@ import { createTouch } from './touch.js';
 export interface Coordinator extends Promises {
   /** The same operations without a promise, and those of the local replica alone: for sessions, which have many under way. */
   readonly submit: Submissions;
+  /** The checks that operations begin with, for callers that narrow a request or answer it themselves. They throw as the operations do. */
+  readonly check: {
+    readonly key: (key: Uint8Array) => void;
+    readonly scan: (request: ScanRequest) => void;
+    readonly range: (request: RangeRequest) => void;
+  };
   /**
    * Every key present throughout, once, in order of partition, then key; no snapshot. `timeoutMs` bounds the whole scan,
    * the coordinator's `requestTimeoutMs` each page. Fails at the first partition without a quorum, as `get` does. Not offered
@@ -62,34 +69,26 @@ export type CoordinatedView = Pick<CoordinatorPorts, 'placement' | 'replica'> &
 /** @throws KvError `invalid-argument` for options out of range */
 export function createCoordinator(options: CoordinatorOptions, ports: CoordinatorPorts): Coordinator {
   const counters = createCounters();
-  let current = openEpoch(createContext(options, ports, counters));
+  const lasting = { counters, pages: new PageQueue(ports), readAhead: { bytes: 0 } };
+  let current = openEpoch(createContext(options, ports, lasting));
   const submit = createSubmissions(() => current.batcher);
   const newest = (): Context => current.batcher.context;
   const promises = promisesOf(submit);
   return {
     submit,
+    check: { key: checkKey, scan: checkScan, range: checkRange },
     ...promises,
     touch: createTouch(newest(), promises),
     async *scan(request, call = {}) {
-      const { prefix = noBytes, after = noBytes, limit = 0 } = request;
-      checkKeyPart(prefix, 'prefix');
-      checkKeyPart(after, 'after');
-      checkLimit(limit);
-      const level = checkScanLevel(request.consistency);
-      yield* scanAcrossEpochs(newest, { prefix, after, limit: limit === 0 ? Infinity : limit, level }, call);
+      yield* scanAcrossEpochs(newest, checkScan(request), call);
     },
-    range: async ({ from, before, reverse, limit, consistency }, call = {}) => {
-      checkBound(from, 'from');
-      checkBound(before, 'before');
-      checkLimit(limit);
-      const level = checkScanLevel(consistency);
-      const range = { from, before, reverse, limit: limit === 0 ? Infinity : limit, level };
-      const { records: entries, rest } = await rangeAcrossEpochs(newest, range, call);
+    range: async (request, call = {}) => {
+      const { records: entries, rest } = await rangeAcrossEpochs(newest, checkRange(request), call);
       return { entries, rest };
     },
     enter: ({ replicationFactor, ...view }) => {
       const { batcher } = current;
-      current = openEpoch(createContext({ ...options, replicationFactor }, { ...ports, ...view }, counters));
+      current = openEpoch(createContext({ ...options, replicationFactor }, { ...ports, ...view }, lasting));
       batcher.successor = current.batcher;
     },
     counters: () => ({ ...counters }),
@@ -119,7 +118,7 @@ function openEpoch(context: Context) {
 function createContext(
   coordinatorOptions: CoordinatorOptions,
   ports: CoordinatorPorts,
-  counters: Context['counters'],
+  { counters, pages, readAhead }: Lasting,
 ): Context {
   const options = readyOptions(coordinatorOptions);
   const { placement, replica, clock, timers } = ports;
@@ -131,6 +130,8 @@ function createContext(
     replica,
     options,
     counters,
+    pages,
+    readAhead,
     ownerOrder,
     clock,
     timers,
@@ -152,5 +153,3 @@ function createContext(
     waiting: { operations: 0 },
   };
 }
-
-const noBytes = new Uint8Array(0);

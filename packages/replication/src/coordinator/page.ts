@@ -10,7 +10,7 @@ import type { ConsistencyLevel } from '../quorum/consistency-level.js';
 import type { Ownership } from '../quorum/ownership.js';
 import { createScanCore, type ScanAnswer, type ScanEffect, type ScanInput } from '../quorum/scan-core.js';
 import { type Caller, promised } from './caller.js';
-import { type Context, readTime, requiredFor } from './context.js';
+import { boundedTimeoutMs, type Context, readTime, requiredFor } from './context.js';
 import { Operation } from './operation.js';
 import type { CallOptions, ScanEntry } from './requests.js';
 import { isOutlived, staleTimeError } from './stale-time.js';
@@ -24,6 +24,8 @@ export interface PageRequest {
   readonly joint?: JointOwners | undefined;
   readonly ownership?: Ownership | undefined;
   readonly isReverse?: boolean | undefined;
+  /** Owners may show records without their values. Such a record must never be stored, so nothing is repaired. */
+  readonly omitValues?: boolean | undefined;
   readonly level: ConsistencyLevel;
   readonly ask: (
     replica: ReplicaChannel,
@@ -38,10 +40,13 @@ export interface MergedPage {
 }
 
 export function fetchPage(context: Context, request: PageRequest, options: CallOptions): Promise<MergedPage> {
-  return promised<MergedPage>(
-    (caller) => new PageScan(context, request, options, caller).start(),
-    options.signal,
-  );
+  const { clock, pages } = context;
+  const { signal, client = request, timeoutMs = Infinity } = options;
+  const endsAtMs = clock.monotonicMs() + timeoutMs;
+  return pages.run(client, { timeoutMs: boundedTimeoutMs(context, options), signal }, () => {
+    const left = { timeoutMs: endsAtMs - clock.monotonicMs() };
+    return promised<MergedPage>((caller) => new PageScan(context, request, left, caller).start(), signal);
+  });
 }
 
 export function entryOf({ key, value, version, expiresAtMs }: RecordView): ScanEntry {
@@ -81,7 +86,7 @@ class PageScan extends Operation<ScanInput, ScanEffect, MergedPage> {
         else this.resolve(effect);
         return;
       case 'repair':
-        readRepair.repair(effect);
+        if (this.#request.omitValues !== true) readRepair.repair(effect);
         return;
       case 'failed':
         this.reject(this.#error(effect));

@@ -5,12 +5,20 @@ import type { Context } from './context.js';
 import { fetchPage, type MergedPage } from './page.js';
 import type { CallOptions } from './requests.js';
 
+declare module '../messages/replica.js' {
+  interface RangeOperation {
+    /** Records may be shown with empty values. A member of an older release shows them whole. Default false. */
+    readonly omitValues?: boolean | undefined;
+  }
+}
+
 export interface CheckedRange extends KeyBounds {
   /** Infinity = as many as fit. */
   readonly limit: number;
   readonly level: ConsistencyLevel;
   /** Fail rather than wait until owners have put all keys in order. */
   readonly isFew?: boolean | undefined;
+  readonly omitValues?: boolean | undefined;
 }
 
 /** The next records of a range that are alive, at least one if there is any, and the bounds of what follows them. */
@@ -31,15 +39,15 @@ export async function readRange(
 ): Promise<RangeSlice> {
   const { clock, ownership } = context;
   const endsAtMs = clock.monotonicMs() + (options.timeoutMs ?? Infinity);
-  const { level, reverse: isReverse, isFew = false } = range;
+  const { level, reverse: isReverse, isFew = false, omitValues = false } = range;
   let { from, before }: Pick<KeyBounds, 'from' | 'before'> = range;
   let limit = Math.min(Math.max(range.limit, rangePageRecordsFirst), rangePageRecordsMax);
   for (;;) {
-    const bounds = { from, before, reverse: isReverse, limit, bytesMax: scanPageBytesMax, isFew };
+    const bounds = { from, before, reverse: isReverse, limit, bytesMax: scanPageBytesMax, isFew, omitValues };
     const { records, next } = await fetchPage(
       context,
       {
-        ...{ what: 'a range of keys', owners: ownership.members, ownership, isReverse, level },
+        ...{ what: 'a range of keys', owners: ownership.members, ownership, isReverse, level, omitValues },
         ask: (replica, call) => replica.readRange({ ...bounds, ...call }),
       },
       { ...options, timeoutMs: endsAtMs - clock.monotonicMs() },

@@ -11,6 +11,8 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
   /** Answer within this many milliseconds; the coordinator's `requestTimeoutMs` bounds it. */
   readonly timeoutMs?: number | undefined;
+  /** The same object for all calls of one client, whose scans and ranges share its turns. Default: each page is a client's only one. */
+  readonly client?: object | undefined;
 }
 
 export interface GetRequest {
@@ -136,6 +138,8 @@ export interface TouchRequest {
   readonly key: Uint8Array;
   /** Milliseconds from now after which the value is gone; 0 = never. */
   readonly ttlMs: number;
+  /** Is told the size of the value before it is stored again, and may refuse that by throwing. */
+  readonly admit?: ((valueBytes: number) => void) | undefined;
 }
 
 export interface ScanRequest {
@@ -151,6 +155,8 @@ export interface ScanRequest {
 export interface RangeRequest extends KeyBounds {
   /** Entries at most; 0 = as many as fit into one answer. */
   readonly limit: number;
+  /** Values are not needed, and may be empty in the result. Default false. */
+  readonly omitValues?: boolean | undefined;
   readonly consistency: ConsistencyLevel;
 }
 

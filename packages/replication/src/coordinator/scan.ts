@@ -6,12 +6,14 @@ import {
   sortedScanPagesMax,
   sortedScanRecordsMax,
   sortedScanRecordsMin,
+  valueBytesMax,
 } from '../limits.js';
 import type { KeyBounds } from '../messages/replica.js';
 import type { ConsistencyLevel } from '../quorum/consistency-level.js';
 import { type Context, partitionOfKey } from './context.js';
 import { entryOf, fetchPage, type MergedPage } from './page.js';
 import { readRange } from './range.js';
+import { ReadAhead } from './read-ahead.js';
 import type { CallOptions, ScanPage } from './requests.js';
 
 export interface CheckedScan {
@@ -32,10 +34,8 @@ export async function* runScan(
   scan: CheckedScan,
   options: CallOptions,
 ): AsyncGenerator<ScanPage, void, undefined> {
-  const few = await readFew(context, scan, options);
-  const pages = few === undefined ? eachPartition(context, scan, options) : inPages(few);
   let left = scan.limit;
-  for await (const { records, next } of pages) {
+  for await (const { records, next } of pagesOf(context, scan, options)) {
     const entries = records.slice(0, left).map(entryOf);
     left -= entries.length;
     if (entries.length > 0)
@@ -45,11 +45,27 @@ export async function* runScan(
   yield { entries: [], next: undefined };
 }
 
+async function* pagesOf(
+  context: Context,
+  scan: CheckedScan,
+  options: CallOptions,
+): AsyncGenerator<MergedPage, void, undefined> {
+  const held = new ReadAhead(context.readAhead);
+  try {
+    const few = await readFew(context, scan, options, held);
+    if (few === undefined) held.give();
+    yield* few === undefined ? eachPartition(context, scan, options, held) : inPages(few);
+  } finally {
+    held.give();
+  }
+}
+
 /** Undefined: they are many, or cannot be told so. */
 async function readFew(
   context: Context,
   { prefix, after, limit, level }: CheckedScan,
   options: CallOptions,
+  held: ReadAhead,
 ): Promise<readonly RecordView[] | undefined> {
   const found: RecordView[] = [];
   let rest: KeyBounds | undefined = boundsOf(prefix);
@@ -59,6 +75,9 @@ async function readFew(
     if (left === 0 || pages === sortedScanPagesMax) return undefined;
     try {
       const slice = await readRange(context, { ...rest, limit: left, level, isFew: true }, options);
+      // The last page is free, as a scan without any room holds one, too.
+      const bytes = slice.records.reduce((sum, record) => sum + record.bytes.length, 0);
+      if (slice.rest !== undefined && !held.take(bytes)) return undefined;
       found.push(...slice.records);
       left -= slice.records.length;
       rest = slice.rest;
@@ -110,10 +129,10 @@ async function* eachPartition(
   context: Context,
   scan: CheckedScan,
   options: CallOptions,
+  held: ReadAhead,
 ): AsyncGenerator<MergedPage, void, undefined> {
   const { partitions, scanAheadPages } = context.options;
-  const { signal, timeoutMs = Infinity } = options;
-  const endsAtMs = context.clock.monotonicMs() + timeoutMs;
+  const endsAtMs = context.clock.monotonicMs() + (options.timeoutMs ?? Infinity);
   const { prefix, level } = scan;
   const limit = Math.min(scan.limit, scanPageRecordsMax);
   const fetch = (partition: number, after: Uint8Array): Promise<MergedPage> => {
@@ -127,7 +146,7 @@ async function* eachPartition(
         ask: (replica, call) =>
           replica.scanPartition({ partition, prefix, after, limit, bytesMax: scanPageBytesMax, ...call }),
       },
-      { signal, timeoutMs: endsAtMs - context.clock.monotonicMs() },
+      { ...options, timeoutMs: endsAtMs - context.clock.monotonicMs() },
     );
     // A page that was fetched ahead may fail when the scan was left already: nobody is there to be told.
     page.catch(() => undefined);
@@ -137,6 +156,8 @@ async function* eachPartition(
   const ahead: Promise<MergedPage>[] = [];
   for (let partition = start; partition < partitions; partition += 1) {
     while (ahead.length < scanAheadPages && partition + ahead.length < partitions) {
+      // The size of a page is not known before it comes. The first is not ahead, and costs nothing.
+      if (ahead.length > 0 && !held.take(valueBytesMax)) break;
       const next = partition + ahead.length;
       ahead.push(fetch(next, next === start ? scan.after : noBytes));
     }
@@ -146,6 +167,7 @@ async function* eachPartition(
       page = await fetch(partition, page.next);
       yield page;
     }
+    if (ahead.length > 0) held.give(valueBytesMax);
   }
 }
 

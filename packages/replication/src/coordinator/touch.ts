@@ -8,7 +8,9 @@
  */
 import { incarnationOf, physicalMs, type Timestamp, type Version } from '@kv/hlc';
 
+import { thrownError } from '../errors.js';
 import { ttlMsMax } from '../limits.js';
+import { checkTouch } from './check-request.js';
 import { type Context, serverTime } from './context.js';
 import type { CallOptions, TouchRequest } from './requests.js';
 import type { Promises } from './submissions.js';
@@ -17,12 +19,17 @@ export type Touch = (request: TouchRequest, options?: CallOptions) => Promise<bo
 
 export function createTouch(context: Context, { get, put }: Pick<Promises, 'get' | 'put'>): Touch {
   let touches = 0;
-  return async ({ key, ttlMs }, options = {}) => {
+  return async (request, options = {}) => {
+    checkTouch(request);
+    const { key, ttlMs, admit } = request;
     const { clock } = context;
     const endsAtMs = clock.monotonicMs() + (options.timeoutMs ?? Infinity);
     const floor = context.purgeFloor?.() ?? 0;
-    const read = await get({ key, consistency: 'quorum' }, options);
+    const read = await get({ key, consistency: 'quorum' }, options).catch((error: unknown) => {
+      throw thrownError(error, 'not-applied');
+    });
     if (!read.found) return false;
+    admit?.(read.value.length);
     touches = (touches + 1) % touchesAtOnceMax;
     const version = revisionOf(Math.max(read.version.timestamp, floor), {
       by: context.options.node(),

@@ -70,7 +70,7 @@ export class LocalReads {
 
   async readRange(operation: RangeOperation): Promise<ScanReply> {
     startable(operation);
-    const { from, before, reverse, limit, bytesMax, isFew, at } = operation;
+    const { from, before, reverse, limit, bytesMax, isFew, omitValues, at } = operation;
     const { engine, view } = this.#ports;
     const guard = this.#guard;
     const refusal = guard.merge(at) ?? (view.isAdmitted?.() === false ? 'unavailable' : undefined);
@@ -79,7 +79,8 @@ export class LocalReads {
       const { purgeFloor } = guard;
       const suspects = new Set(engine.suspectPartitions);
       const range = { from: boundOf(from), before: boundOf(before), reverse };
-      const found = await engine.readRange(range, { recordsMax: limit, bytesMax, isFew });
+      const bounds = { recordsMax: limit, bytesMax, isFew, omitValues };
+      const found = await engine.readRange(range, bounds);
       if (found === undefined) return guard.refuse('unavailable');
       const { records: bytes, more, position } = found;
       await guard.shown(position);

@@ -8,6 +8,14 @@ import { lengthAt } from '../memory/record-words.js';
 import { wordOf } from '../memory/segment.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { Timers } from '../ports.js';
+import { encodeRecord } from '../record/encode-record.js';
+
+declare module './engine.js' {
+  interface RangePageBounds {
+    /** A record with a large value is given with an empty one, and must not be stored. Default false. */
+    readonly omitValues?: boolean | undefined;
+  }
+}
 
 export interface RangePagesParts {
   readonly memory: SegmentedMemory;
@@ -67,13 +75,13 @@ export class RangePages {
   }
 
   /** Keys are looked up some at a time, so that their waits for the memory become one. */
-  #pageOf(keys: Iterable<Uint8Array>, { recordsMax, bytesMax }: RangePageBounds): RangePage {
+  #pageOf(keys: Iterable<Uint8Array>, bounds: RangePageBounds): RangePage {
     const { memory } = this.#parts;
-    const page = new PageBuilder(memory, bytesMax);
+    const page = new PageBuilder(memory, bounds);
     const list = this.#keys;
     const iterator = keys[Symbol.iterator]();
     for (let next = iterator.next(); next.done !== true;) {
-      const wanted = Math.min(fetchedAhead, recordsMax - page.count);
+      const wanted = Math.min(fetchedAhead, bounds.recordsMax - page.count);
       if (wanted <= 0) return page.build({ more: true });
       list.clear();
       let count = 0;
@@ -96,14 +104,18 @@ export class RangePages {
 class PageBuilder {
   readonly #memory: SegmentedMemory;
   readonly #bytesMax: number;
+  readonly #omitValues: boolean;
   readonly #locations: number[] = [];
+  /** By location, what is given in the place of a record with a large value. */
+  readonly #emptied = new Map<number, Uint8Array>();
   #bytes = 0;
   #position = 0;
   /** Without a use, a load would be left out. */
   #touched = 0;
 
-  constructor(memory: SegmentedMemory, bytesMax: number) {
+  constructor(memory: SegmentedMemory, { bytesMax, omitValues = false }: RangePageBounds) {
     this.#memory = memory;
+    this.#omitValues = omitValues;
     this.#bytesMax = bytesMax;
   }
 
@@ -114,7 +126,8 @@ class PageBuilder {
   /** @returns false if it does not fit; the first one always does */
   add(location: number): boolean {
     if (location === 0) return true;
-    const length = this.#memory.lengthAt(location);
+    const isEmptied = this.#omitValues && this.#memory.valueBytesAt(location) > keptValueBytesMax;
+    const length = isEmptied ? this.#empty(location) : this.#memory.lengthAt(location);
     if (this.#bytes + length > this.#bytesMax && this.count > 0) return false;
     this.#bytes += length;
     this.#locations.push(location);
@@ -135,6 +148,14 @@ class PageBuilder {
     return { records, count: this.count, more, position: this.#position as LogPosition };
   }
 
+  /** @returns the length of the record without its value */
+  #empty(location: number): number {
+    const { key, version, expiresAtMs } = this.#memory.viewAt(location);
+    const record = encodeRecord({ key, value: noBytes, version, expiresAtMs });
+    this.#emptied.set(location, record);
+    return record.length;
+  }
+
   /** Has the processor load the ends of records, too, before the first of them is copied. */
   #touch(start: number, end: number): void {
     let sum = 0;
@@ -149,6 +170,11 @@ class PageBuilder {
 
   /** @returns where the next one goes */
   #copy(location: number, into: Int32Array, at: number): number {
+    const emptied = this.#omitValues ? this.#emptied.get(location) : undefined;
+    if (emptied !== undefined) {
+      new Uint8Array(into.buffer).set(emptied, 4 * at);
+      return at + (emptied.length >>> 2);
+    }
     const from = this.#memory.wordsAt(location);
     const record = wordOf(location);
     // Records are whole words, and of a short one a loop makes a copy before a call has begun.
@@ -160,3 +186,8 @@ class PageBuilder {
 }
 
 const wordsCopiedInLoop = 128;
+
+/** Copying and sending a value of so many bytes costs about as much as encoding its record anew. */
+const keptValueBytesMax = 512;
+
+const noBytes = new Uint8Array(0);

@@ -293,6 +293,7 @@ export interface Operation {
   replicaWrite?: ReplicaWriteRequest | undefined;
 }
 
+/** A node takes a message of more than 1,024 operations and cancellations as several, in the order of its bytes. */
 export interface SessionRequest {
   operations: Operation[];
   /**

@@ -185,6 +185,8 @@ export interface ReadRangeRequest {
   bytesMax: number;
   /** Refuse rather than put all keys in order first, unless they are. */
   isFew: boolean;
+  /** Records may come with empty values, and must not be stored. Members of older releases send them whole. */
+  omitValues: boolean;
 }
 
 /** Of all partitions that the sender owns. */
@@ -1484,6 +1486,7 @@ class ReadRangeRequestFields implements ReadRangeRequest {
   limit: ReadRangeRequest["limit"] = 0;
   bytesMax: ReadRangeRequest["bytesMax"] = 0;
   isFew: ReadRangeRequest["isFew"] = false;
+  omitValues: ReadRangeRequest["omitValues"] = false;
 }
 
 function createBaseReadRangeRequest(): ReadRangeRequest {
@@ -1512,6 +1515,9 @@ export const ReadRangeRequest = {
     }
     if (message.isFew !== false) {
       writer.uint32(56).bool(message.isFew);
+    }
+    if (message.omitValues !== false) {
+      writer.uint32(64).bool(message.omitValues);
     }
     return writer;
   },
@@ -1572,6 +1578,13 @@ export const ReadRangeRequest = {
 
           message.isFew = reader.bool();
           continue;
+        case 8:
+          if (tag !== 64) {
+            break;
+          }
+
+          message.omitValues = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1595,6 +1608,7 @@ export const ReadRangeRequest = {
     message.limit = object.limit ?? 0;
     message.bytesMax = object.bytesMax ?? 0;
     message.isFew = object.isFew ?? false;
+    message.omitValues = object.omitValues ?? false;
     return message;
   },
 };
