@@ -9,10 +9,11 @@ function setUp() {
   let done = '';
   /** One piece of work for each letter. */
   const send = (connection: object, pieces: string): void => {
-    const left = [...pieces];
+    let at = 0;
     turns.run(connection, () => {
-      if (left.length === 0) return undefined;
-      done += left.shift();
+      if (at === pieces.length) return undefined;
+      done += pieces.charAt(at);
+      at += 1;
       return 1;
     });
   };

@@ -50,12 +50,13 @@ export class FairTurns {
     this.#budget = this.#costMax;
     // What is deleted and added again comes last, and this loop reaches it again.
     for (const [connection, steps] of this.#waiting) {
-      if (this.#budget <= 0) return this.#askForTurn();
+      if (this.#budget <= 0) break;
       const step = steps.values().next().value!;
       steps.delete(step);
       if (this.#take(step)) steps.add(step);
       this.#waiting.delete(connection);
       if (steps.size > 0) this.#waiting.set(connection, steps);
     }
+    if (this.#waiting.size > 0) this.#askForTurn();
   }
 }
