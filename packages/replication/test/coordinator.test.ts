@@ -157,6 +157,10 @@ describe('conflicts', () => {
     expect(version.timestamp).toBeGreaterThan(plusMs(now, 100));
     await expect(put(members[0]!, 'y', { upperBound: plusMs(now, 50) })).rejects.toMatchObject({
       code: 'timeout',
+      outcome: 'unknown',
+    });
+    await expect(put(members[0]!, 'y', { upperBound: plusMs(now, -1) })).rejects.toMatchObject({
+      code: 'timeout',
       outcome: 'not-applied',
     });
     await expect(put(members[0]!, 'y', { lowerBound: plusMs(now, 900) })).rejects.toMatchObject({

@@ -168,15 +168,16 @@ describe('what a replica refuses, before it appends', () => {
     expect(hlc.current()).toBe(timestampOf(epochMs));
   });
 
-  it('the clock is merged by a direct write at the bound (boundary conditions)', async () => {
+  it('a write at the bound is stored, and moves the clock only from nearby (boundary conditions)', async () => {
     const { replica, hlc } = await setUp();
     const record = recordAt(500).bytes;
     expect(await replica.write({ record, wantPrevious: false })).toMatchObject({
       kind: 'stored',
-      hlcTime: at(500),
+      hlcTime: at(0),
       epoch: 3,
     });
-    expect(hlc.now()).toBeGreaterThan(at(500));
+    await replica.write({ record: recordAt(20).bytes, wantPrevious: false });
+    expect(hlc.current()).toBe(at(20));
   });
 
   it('a partition that it does not own, or bytes that are no record', async () => {
