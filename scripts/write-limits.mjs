@@ -37,6 +37,8 @@ const shown = {
   'apps/node': {
     publicRequestBytesMax: '',
     admittedBytesMax: '',
+    clientBytesMax: '',
+    operationsPerTurnMax: '',
     clientRequestsMaxDefault: '`--max-client-requests`',
     connectionsMaxDefault: '`--max-connections`',
     handshakeTimeoutMsDefault: '`--handshake-timeout-ms`',
@@ -49,7 +51,8 @@ const shown = {
     drainMs: '',
     stopMs: '',
   },
-  'packages/hlc': { maxDriftMsDefault: '' },
+  'packages/replication': { pagesMax: '', clientPagesMax: '', readAheadBytesMax: '' },
+  'packages/hlc': { maxDriftMsDefault: '', followedMsMax: '' },
   'packages/ring': { partitionsDefault: '`--partitions`', partitionsMax: '' },
 };
 

@@ -8,6 +8,7 @@ const lengths = [0, 1, 2, 5, 100, 127, 128, 70_000];
 const messages = lengths.map((length) => ({
   members: Array.from({ length }, (_, index) => index % 3),
   leaving: [],
+  joining: [],
 }));
 const framed = messages.map((message) => encodeFramed(PartitionOwners, message));
 

@@ -11,15 +11,6 @@ import { bytesPerCost, Inbox, type InboxOptions } from './inbox.js';
 import type { CallHandler, ServedCall, ServedMethod } from './served-method.js';
 import { internalStatus } from './status.js';
 
-declare module './served-method.js' {
-  interface ServedMethod {
-    /** Cuts a message into parts that are handled one at a time, between those of other connections. Default: it is one part. */
-    readonly partsOf?: InboxOptions['partsOf'];
-    /** It is answered although clients have taken all connections: a node calls it before it can show that it is a member. */
-    readonly isAnsweredWhenFull?: boolean;
-  }
-}
-
 const answerHeaders = {
   ':status': 200,
   'content-type': 'application/grpc+proto',

@@ -1,3 +1,5 @@
+import type { InboxOptions } from './inbox.js';
+
 /** What a node does with the calls to one method, whatever carries them. */
 export interface ServedMethod {
   readonly requestBytesMax: number;
@@ -5,8 +7,12 @@ export interface ServedMethod {
   readonly isStream?: boolean;
   /** Anybody may call it, so a call proves nothing about its connection. */
   readonly isPublic?: boolean;
-  /** Its callers bound what they have under way themselves: it does not count against the memory of connections. */
+  /** Only members call it. They bound their calls themselves, so it needs no place, waits for no turn and does not count against the memory of connections. */
   readonly isSelfLimiting?: boolean;
+  /** Cuts a message into parts that are handled one at a time, between those of other connections. Default: it is one part. */
+  readonly partsOf?: InboxOptions['partsOf'];
+  /** It is answered although clients have taken all connections: a node calls it before it can show that it is a member. */
+  readonly isAnsweredWhenFull?: boolean;
   /** Whatever it throws refuses the call before a message is read. */
   open(call: ServedCall): CallHandler;
 }
@@ -27,7 +33,7 @@ export interface ServedCall {
   send(message: Buffer): void;
   /** Of messages that the network has not taken yet. */
   readonly unsentBytes: number;
-  /** Reads no further message until `resume`. One that is on its way may still come. */
+  /** Hands over no further message until `resume`. */
   pause(): void;
   resume(): void;
   end(): void;

@@ -97,7 +97,7 @@ export const settings = {
   transition: setting('transition BOOLEAN', 'also accept plain text and strangers', expectBoolean, false),
   connectionsMax: setting(
     'max-connections N',
-    'connections to the port',
+    'connections of clients to the port',
     whole(1, 1_000_000),
     defaults.connectionsMax,
   ),

@@ -3,7 +3,8 @@ import { describe, expect, it } from '@jest/globals';
 import { confirmIdentity, createIdentity } from '../cluster/resolve-identity.js';
 import { parsePeerList } from './peer-list.js';
 
-const ports = { random: { uint32: () => 1 }, findCluster: () => Promise.resolve(undefined) };
+const nobody = () => Promise.resolve(undefined);
+const ports = { random: { uint32: () => 1 }, findCluster: nobody, describeAt: nobody };
 const peersOf = (text: string) => parsePeerList(text) as Exclude<ReturnType<typeof parsePeerList>, string>;
 
 describe('an address that means all addresses of a machine', () => {
@@ -23,11 +24,11 @@ describe('an address that means all addresses of a machine', () => {
     },
   );
 
-  it('stays where a cluster on one machine was created with it', () => {
+  it('stays where a cluster on one machine was created with it', async () => {
     const peers = peersOf('a@0.0.0.0:1,b@0.0.0.0:2');
     const shape = { peers, replicationFactor: 2, partitions: 16 };
     const stored = { ...shape, id: 'a', directoryId: '0'.repeat(32), clusterId: '0'.repeat(32) };
     const options = { id: 'a', dataDirectory: 'data', peers };
-    expect(confirmIdentity(options, stored, undefined).identity).toBe(stored);
+    expect((await confirmIdentity(options, { identity: stored, stored: undefined }, ports)).identity).toBe(stored);
   });
 });

@@ -1,7 +1,7 @@
 import { runInThisContext } from 'node:vm';
 
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { PingRequest } from '@kv/proto/internal';
+import { PingRequest, PingResponse } from '@kv/proto/internal';
 import { KvError } from '@kv/errors';
 import { systemClock, systemTimers } from '@kv/storage';
 import { createRecordingLogger } from '@kv/testing';
@@ -32,7 +32,7 @@ function listen(port: number): Promise<Listener> {
       repair: unused,
       read: unused,
       scanPartition: unused,
-      ping: () => Promise.resolve({ header: undefined, remembered: [] }),
+      ping: () => Promise.resolve(PingResponse.create()),
       digest: unused,
     },
   } as unknown as NodeServices;

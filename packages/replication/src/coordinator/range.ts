@@ -5,13 +5,6 @@ import type { Context } from './context.js';
 import { fetchPage, type MergedPage } from './page.js';
 import type { CallOptions } from './requests.js';
 
-declare module '../messages/replica.js' {
-  interface RangeOperation {
-    /** Records may be shown with empty values. A member of an older release shows them whole. Default false. */
-    readonly omitValues?: boolean | undefined;
-  }
-}
-
 export interface CheckedRange extends KeyBounds {
   /** Infinity = as many as fit. */
   readonly limit: number;

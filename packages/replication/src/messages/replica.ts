@@ -93,6 +93,8 @@ export interface RangeOperation extends Bounds, KeyBounds {
   readonly bytesMax: number;
   /** Refuse rather than put all keys in order first, unless they are. */
   readonly isFew: boolean;
+  /** Records may be shown with empty values. A member of an older release shows them whole. Default false. */
+  readonly omitValues?: boolean | undefined;
   /** As in `ReadBatch`. */
   readonly at: Timestamp;
 }

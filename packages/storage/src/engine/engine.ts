@@ -96,6 +96,8 @@ export interface RangePageBounds {
   readonly bytesMax: number;
   /** Only if the range has few keys, or all keys are in order anyway. Default false. */
   readonly isFew?: boolean | undefined;
+  /** A record with a large value is given with an empty one, and must not be stored. Default false. */
+  readonly omitValues?: boolean | undefined;
 }
 
 /** The first records of a range, or the last ones if it is gone through in reverse. */

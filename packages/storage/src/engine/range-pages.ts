@@ -10,13 +10,6 @@ import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { Timers } from '../ports.js';
 import { encodeRecord } from '../record/encode-record.js';
 
-declare module './engine.js' {
-  interface RangePageBounds {
-    /** A record with a large value is given with an empty one, and must not be stored. Default false. */
-    readonly omitValues?: boolean | undefined;
-  }
-}
-
 export interface RangePagesParts {
   readonly memory: SegmentedMemory;
   readonly orders: KeyOrders;
