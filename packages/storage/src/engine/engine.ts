@@ -31,6 +31,8 @@ export interface ApplyOptions {
   readonly gate?: RecordGate | undefined;
   /** Another replica has stored these records: they may use the reserves. Default false. */
   readonly isRepair?: boolean | undefined;
+  /** Asked about each record that would add to the live ones. A code refuses it. Makes the call slower. */
+  readonly growthGate?: ((keyHash: number) => RefusalCode | undefined) | undefined;
   /**
    * Whether the results tell what was replaced. Default true. Telling keeps memory, for as long as views of it may be held,
    * that would else be used again.
@@ -94,6 +96,8 @@ export interface RangePageBounds {
   readonly bytesMax: number;
   /** Only if the range has few keys, or all keys are in order anyway. Default false. */
   readonly isFew?: boolean | undefined;
+  /** A record with a large value is given with an empty one, and must not be stored. Default false. */
+  readonly omitValues?: boolean | undefined;
 }
 
 /** The first records of a range, or the last ones if it is gone through in reverse. */
@@ -225,6 +229,7 @@ export interface StorageEngine {
   backup(directory: string): Promise<void>;
   /** Of the newest records of all keys: what a copy of everything takes. */
   readonly liveBytes: number;
+  headroom(): Headroom;
   stats(): EngineStats;
   /**
    * Makes everything durable, gives the directory free. A second call joins the first.
@@ -233,6 +238,15 @@ export interface StorageEngine {
    * was taken in, and `internal` if the disk failed.
    */
   close(): Promise<void>;
+}
+
+/** How much more a replica can take, in bytes of records. The other owners of its partitions go by it (protocol rule 48). */
+export interface Headroom {
+  /** Until it refuses puts. */
+  readonly putBytes: number;
+  /** That the others may store, with or without it, and that its memory reserve can still make up for. */
+  readonly missedBytes: number;
+  readonly isDiskFull: boolean;
 }
 
 export interface EngineStats {
