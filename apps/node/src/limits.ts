@@ -142,7 +142,7 @@ export const connectAttemptMs = 5_000;
 
 /** Pauses between attempts to connect to a peer, or to open a stream that it ended, double from the first to the last. */
 export const reconnectMsFirst = 100;
-export const reconnectMsMax = 1_000;
+export const reconnectMsMax = 500;
 
 /** A peer that says nothing is asked after so long, and must answer within so long: else its connection is given up. */
 export const keepAliveMs = 5_000;

@@ -109,9 +109,11 @@ export class Lead {
   /** Whenever something was heard, and now and then. */
   look(sight: ClockSight): void {
     this.#isInForce ||= this.#options.isKnownToAll();
-    if (!this.#isInForce) return;
-    if (!sight.isJumped) this.#raise(sight);
-    this.#takeOver(sight);
+    // The agreed time is noted before leads are in force, too: the clocks may be put right in the very moment in which that begins.
+    if (this.#isInForce) {
+      if (!sight.isJumped) this.#raise(sight);
+      this.#takeOver(sight);
+    }
     const timeMs = sight.monotonicMs + sight.offsetMs + this.#ms;
     this.#isVouchedFor ||= this.#decisions.isVouchedFor(this.#votes(sight, this.#ms));
     if (this.#isVouchedFor) this.#agreedMs = Math.max(this.#agreedMs, timeMs);

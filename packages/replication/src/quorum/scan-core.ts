@@ -212,7 +212,8 @@ class PageScan implements Core<ScanInput, ScanEffect> {
     this.#concluded = true;
     const answers = [...this.#answers.values()];
     const owners = this.#options.owners.length;
-    const received = this.#pages().size;
+    // Of a range many members may have answered, and yet too few owners of some partition.
+    const received = Math.min(this.#pages().size, this.#required - 1);
     const failure = judgeFailure({ why, owners, required: this.#required, received, answers });
     return [{ kind: 'failed', failure }];
   }
