@@ -3,7 +3,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 
 import type { ExitCode } from './exit-code.js';
 import type { CliClient, CliIo } from './io.js';
-import type { Output } from './output.js';
+import { escapedLines, type Output } from './output.js';
 
 /** Options that every command takes. */
 export interface GlobalOptions {
@@ -49,6 +49,9 @@ interface ParsedGlobals {
 }
 
 export function addGlobalOptions(program: Command): void {
+  // Commander quotes the arguments that it refuses, and a script may have taken them from a file.
+  const output = { ...program.configureOutput() };
+  program.configureOutput({ writeErr: (text) => output.writeErr?.(escapedLines(text)) });
   program
     .option(
       '--endpoints <list>',

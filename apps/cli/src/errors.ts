@@ -1,4 +1,4 @@
-import { isKvError, type KvError } from '@kv/errors';
+import { escapeControls, isKvError, type KvError } from '@kv/errors';
 import { isNativeError } from 'node:util/types';
 
 import { type ExitCode, exitCodes } from './exit-code.js';
@@ -48,5 +48,6 @@ function factsOf({ outcome, required, received }: KvError): string[] {
 
 /** What happened, without the code: for where it says no more. */
 export function messageOf(error: unknown): string {
-  return isNativeError(error) ? error.message : String(error);
+  // A line feed in the name of a file would begin a line that looks like another message.
+  return escapeControls(isNativeError(error) ? error.message : String(error));
 }

@@ -1,12 +1,21 @@
 import { once } from 'node:events';
 import type { Writable } from 'node:stream';
 
+import { escapeControls } from '@kv/errors';
+
+import { printable, textOf } from './bytes.js';
 import { BrokenPipeError } from './errors.js';
 
-/** Writes as fast as the reader reads, and no faster: an export may be larger than memory. */
+/**
+ * Writes as fast as the reader reads, and no faster: an export may be larger than memory. Text may come from keys, files and nodes,
+ * so its control characters are escaped here, for all commands. JSON keeps its meaning.
+ */
 export interface Output {
+  /** Text is escaped. Bytes are data: a file or a pipe gets them as they are, a terminal as escaped text or base64. */
   write(chunk: string | Uint8Array): Promise<void>;
   line(text: string): Promise<void>;
+  /** Erases the line of the cursor, or the screen. Does nothing unless the stream is a terminal. */
+  erase(what: keyof typeof erasures): Promise<void>;
   /** Resolves once everything written has left; rejects if it could not. */
   flushed(): Promise<void>;
   /** Rejects with the first error of the stream; never unhandled. */
@@ -14,7 +23,10 @@ export interface Output {
   readonly failure: Error | undefined;
 }
 
-export function createOutput(stream: Writable): Output {
+const erasures = { line: '\r\u001b[K', screen: '\u001b[H\u001b[J' } as const;
+
+export function createOutput(stream: Writable & { readonly isTTY?: boolean }): Output {
+  const isTerminal = stream.isTTY === true;
   const state: { failure?: Error } = {};
   const broken = new Promise<never>((_, reject) => {
     stream.on('error', (error: NodeJS.ErrnoException) => {
@@ -24,7 +36,7 @@ export function createOutput(stream: Writable): Output {
   });
   broken.catch(() => undefined);
 
-  async function write(chunk: string | Uint8Array): Promise<void> {
+  async function send(chunk: string | Uint8Array): Promise<void> {
     if (state.failure !== undefined) throw state.failure;
     if (stream.write(chunk)) return;
     const controller = new AbortController();
@@ -36,8 +48,12 @@ export function createOutput(stream: Writable): Output {
   }
 
   return {
-    write,
-    line: (text) => write(`${text}\n`),
+    write(chunk) {
+      if (typeof chunk === 'string') return send(escapedLines(chunk));
+      return send(isTerminal ? escapedLines(textOf(chunk) ?? `${printable(chunk)}\n`) : chunk);
+    },
+    line: (text) => send(`${escapedLines(text)}\n`),
+    erase: (what) => (isTerminal ? send(erasures[what]) : Promise.resolve()),
     async flushed() {
       if (state.failure !== undefined) throw state.failure;
       if (stream.writableLength === 0) return;
@@ -48,4 +64,9 @@ export function createOutput(stream: Writable): Output {
       return state.failure;
     },
   };
+}
+
+/** Escapes control characters, but for the line feeds and tabs that lay the output out. */
+export function escapedLines(text: string): string {
+  return text.replaceAll(/[^\n\t]+/g, escapeControls);
 }

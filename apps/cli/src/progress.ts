@@ -35,7 +35,10 @@ export function createProgress(
       bar.update(Math.min(done, bytes ?? 1), { text });
     },
     // The bar stands in the line: clear it, it draws itself again below.
-    report: (line) => err.write(`\r\u001b[K${line}\n`),
+    report: async (line) => {
+      // Not one after the other: the bar could draw itself in between.
+      await Promise.all([err.erase('line'), err.line(line)]);
+    },
     stop: () => bar.stop(),
   };
 }

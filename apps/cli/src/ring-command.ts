@@ -1,9 +1,9 @@
 import type { ClusterDescription } from '@kv/client';
 import type { Command } from 'commander';
 
-import { printable } from './bytes.js';
 import type { Act } from './command.js';
 import { exitCodes } from './exit-code.js';
+import { shown } from './format.js';
 import { formatTable } from './table.js';
 
 export function addRingCommand(program: Command, act: Act): void {
@@ -39,8 +39,4 @@ function rowsOf({ members, partitions }: ClusterDescription): (string | number)[
     partitions.filter((owners) => owners.includes(number)).length,
     partitions.filter(([primary]) => primary === number).length,
   ]);
-}
-
-function shown(text: string): string {
-  return printable(Buffer.from(text));
 }

@@ -35,11 +35,13 @@ export function addStatusCommand(program: Command, act: Act): void {
 /** A terminal shows the latest table; a pipe gets one after the other. */
 async function watch(intervalMs: number, context: CommandContext): Promise<ExitCode> {
   const { io, out, global, signal } = context;
-  const clearScreen = io.stdout.isTTY === true ? '\x1b[H\x1b[J' : '';
   for (;;) {
     const answers = await askAll(context);
     if (signal.aborted) return exitCodes.ok;
-    if (!global.json) await out.line(clearScreen + formatTime(io.nowMs()));
+    if (!global.json) {
+      await out.erase('screen');
+      await out.line(formatTime(io.nowMs()));
+    }
     await print(answers, context);
     await io.sleep(intervalMs, signal).catch(() => undefined);
   }

@@ -1,6 +1,6 @@
 import { isBoxedPrimitive, isDate, isMap, isNativeError, isSet } from 'node:util/types';
 
-import { KvError } from '@kv/errors';
+import { escapeControls, KvError } from '@kv/errors';
 
 import { decodeText, type Subject } from './bytes.js';
 
@@ -24,7 +24,9 @@ export function parseJson(bytes: Uint8Array, start: number, end: number, subject
   const text = decodeText(bytes, start, end, subject);
   try {
     return JSON.parse(text);
-  } catch (cause) {
+  } catch (error) {
+    // The parser's message quotes the stored text, and Node prints causes, too.
+    const cause = new SyntaxError(escapeControls((error as Error).message));
     throw new KvError('invalid-argument', `the stored ${subject} is not JSON; read it as 'utf8'`, { cause });
   }
 }

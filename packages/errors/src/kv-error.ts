@@ -1,4 +1,5 @@
 import type { ErrorCode } from './error-code.js';
+import { escapeControls } from './escape-controls.js';
 
 /**
  * What may have happened to a write that failed:
@@ -27,10 +28,11 @@ export class KvError extends Error {
   readonly retryAfterMs: number | undefined;
 
   /**
-   * @param message a sentence for a person: what is wrong, and what to do about it
+   * @param message a sentence for a person: what is wrong, and what to do about it. It may quote keys, files and other
+   *   nodes, so its control characters are escaped.
    */
   constructor(code: ErrorCode, message: string, facts: KvErrorFacts = {}) {
-    super(message, facts.cause === undefined ? undefined : { cause: facts.cause });
+    super(escapeControls(message), facts.cause === undefined ? undefined : { cause: facts.cause });
     this.name = 'KvError';
     this.code = code;
     this.outcome = facts.outcome;
