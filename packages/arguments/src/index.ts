@@ -10,5 +10,6 @@ export {
 } from './encodings.js';
 export { refuseSeconds } from './expiry.js';
 export { checkNames, namesOf } from './option-names.js';
+export { checkOptionsObject } from './options-object.js';
 export { type AnyStore, type Lifetime, lifetimeOf, lifetimeUntil, PrefixedStore } from './prefixed-store.js';
 export { savedText } from './saved-text.js';

@@ -1,3 +1,5 @@
+import { runInNewContext } from 'node:vm';
+
 import { describe, expect, it } from '@jest/globals';
 
 import { checkNames } from './option-names.js';
@@ -41,5 +43,28 @@ describe('the names of options', () => {
 
   it.each([null, 5, 'ttlMs', undefined])('are looked for in an object, not in %p', (options) => {
     expect(() => checkNames(options as never, names)).toThrow(TypeError);
+  });
+
+  it.each([
+    [/^tmp:/, 'this RegExp'],
+    [[], 'this Array'],
+    [new Set(['a']), 'this Set'],
+    [new Map([['ttlMs', 1]]), 'this Map'],
+    [new Date(0), 'this Date'],
+    [new Uint8Array(0), 'this Uint8Array'],
+    [new AbortController().signal, 'this AbortSignal'],
+    [runInNewContext('/a/') as object, 'this RegExp'],
+    [Promise.resolve({}), 'a promise'],
+    [new Set().values(), 'this Set Iterator'],
+  ])('are not taken to be absent from %p', (options, kind) => {
+    expect(() => checkNames(options, names)).toThrow(`an object is needed, not ${kind}`);
+  });
+
+  it('may come in any object that an application makes for them', () => {
+    class Own {
+      declare readonly ttlMs?: number;
+    }
+    const all = [Object.create(null), runInNewContext('({})'), new Own(), new AbortController()] as object[];
+    for (const options of all) expect(checkNames(options, new Set(['ttlMs', 'signal']))).toBe(options);
   });
 });

@@ -1,6 +1,6 @@
 import { KvError } from '@kv/errors';
 
-import { nameOfType } from './bytes.js';
+import { checkOptionsObject } from './options-object.js';
 
 /** A record of all of them: one that is added to the type and not here does not compile. */
 export function namesOf<Options>(names: Record<keyof Required<Options>, true>): ReadonlySet<string> {
@@ -11,12 +11,11 @@ export function namesOf<Options>(names: Record<keyof Required<Options>, true>): 
  * A misspelt option is an error, and not a default.
  *
  * @returns the options
- * @throws KvError `invalid-argument` that names the option, and the one that was probably meant; TypeError for what is no object
+ * @throws KvError `invalid-argument` that names the option, and the one that was probably meant; TypeError for what is no object of
+ *   options
  */
 export function checkNames<Options extends object>(options: Options, names: ReadonlySet<string>): Options {
-  if (typeof options !== 'object' || (options as object | null) === null) {
-    throw new TypeError(`options: an object is needed, not ${nameOfType(options)}`);
-  }
+  checkOptionsObject(options, names);
   for (const name of Object.keys(options)) if (!names.has(name)) refuseName(name, names);
   return options;
 }

@@ -6,6 +6,7 @@ import {
   type AbstractValueIteratorOptions,
 } from 'abstract-level';
 
+import { checkRanges } from './checked-ranges.js';
 import type { CursorOptions } from './cursor.js';
 import { inLevelTerms, LevelError } from './errors.js';
 import { KvIterator, KvKeyIterator, KvValueIterator } from './iterators.js';
@@ -61,6 +62,7 @@ export class KvLevel<Key = string, Value = string> extends AbstractLevel<Buffer,
       withJson(options),
     );
     useJson(this);
+    checkRanges(this);
     this.location = location;
     this.#isDirectory = isDirectory;
     this.#ports = { ...ports, fileSystem: ports.fileSystem ?? nodeFileSystem() };
