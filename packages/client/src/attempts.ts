@@ -8,7 +8,8 @@ import { KvError } from '@kv/errors';
 
 import type { BusyPoll } from './batching/busy-poll.js';
 import { channels, type OperationEvent, type RetryEvent } from './diagnostics.js';
-import type { Contact, Endpoints } from './endpoints.js';
+import type { Endpoints } from './discovery/endpoints.js';
+import type { Contact } from './discovery/member.js';
 import { attemptsMax, closedError, failedAt } from './failure.js';
 import {
   attemptMsMin,
@@ -74,6 +75,7 @@ export class Attempts {
     this.#bytes += operation.bytes;
     this.#schedule.add(operation);
     this.ports.busyPoll.expect(nowMs);
+    this.ports.endpoints.watch(nowMs);
     const { signal } = operation.bounds;
     if (signal !== undefined) {
       operation.onAbort = () => this.#giveUp(operation, () => signal.reason);
@@ -132,7 +134,13 @@ export class Attempts {
     }
     if (contact !== undefined && failuresMax > 1) endpoints.blame(contact);
     if (code === 'unavailable' || code === 'wrong-epoch') router.doubt();
-    if (!operation.isRetried || operation.failures >= failuresMax || nowMs >= operation.endsAtMs) {
+    const isInOutage = operation.needs !== 'patience' && endpoints.outage.covers(operation.beganAtMs);
+    if (
+      !operation.isRetried ||
+      isInOutage ||
+      operation.failures >= failuresMax ||
+      nowMs >= operation.endsAtMs
+    ) {
       this.#conclude(operation, nowMs);
       return;
     }
@@ -198,12 +206,15 @@ export class Attempts {
     operation.contact = undefined;
     this.#schedule.set(operation, operation.endsAtMs, nowMs);
     const { endpoints, clock } = this.ports;
-    endpoints.acquire().then(
+    endpoints.acquire(operation.bounds.timeoutMs).then(
       (contact) => {
         if (operation.state === 'seeking') this.send(operation, contact, clock.monotonicMs());
       },
       (error: unknown) => {
-        if (operation.state === 'seeking') this.failed(operation, error as KvError, clock.monotonicMs());
+        if (operation.state !== 'seeking') return;
+        const contact = operation.needs === 'any-cluster' ? endpoints.ofAnyCluster : undefined;
+        if (contact === undefined) this.failed(operation, error as KvError, clock.monotonicMs());
+        else this.send(operation, contact, clock.monotonicMs());
       },
     );
   }

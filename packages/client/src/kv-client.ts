@@ -11,9 +11,9 @@ import type {
 import { Attempts } from './attempts.js';
 import { BusyPoll } from './batching/busy-poll.js';
 import { keyBytes, prefixBytes } from './bounded-bytes.js';
+import { Endpoints } from './discovery/endpoints.js';
 import type { AnyEncoding, Decoded, Encodable } from './encoding.js';
 import { checkedEndpoint, parseEndpoints } from './endpoint.js';
-import { Endpoints } from './endpoints.js';
 import { Hedges } from './hedges.js';
 import { scanTimeoutMsDefault } from './limits.js';
 import { Call, type CallRequest } from './operations/call.js';
@@ -108,7 +108,10 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     const { routing, hedging, coordinating, busyPollMs } = this.#options;
     const shared = { clock, timers, random };
     const timestamps = new TimestampBounds();
-    const endpoints = new Endpoints(parsed, { ...shared, transport, timestamps });
+    const endpoints = new Endpoints(
+      { endpoints: parsed, usesMembers: routing },
+      { ...shared, transport, timestamps },
+    );
     const router = new Router({ isOn: routing }, { ...shared, endpoints });
     const twoOwners = new TwoOwners({ isOn: coordinating && hedging }, { router });
     const busyPoll = new BusyPoll({ pollMs: busyPollMs }, shared);
@@ -137,7 +140,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
       const { serving: isServing } = await connection.status({}, call);
       if (!isServing) throw new KvError('unavailable', `${endpoint} answers, and does not serve yet`);
     };
-    await this.#call('ready', options, { send }).catch((error: unknown) => {
+    await this.#call('ready', options, { send, needs: 'patience' }).catch((error: unknown) => {
       if (!isKvError(error) || error.code !== 'unavailable') throw error;
       throw new KvError('timeout', `the cluster is not ready: ${error.message}`, { cause: error });
     });
@@ -186,8 +189,8 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    * @returns whether there is a value
    */
   async touch(key: Encodable<K>, options: TouchOptions = {}): Promise<boolean> {
-    const { signal, timeoutMs } = options;
     const request = this.#operations.touch(key, options);
+    const { signal, timeoutMs } = options;
     if (request === undefined) return (await this.delete(key, { signal, timeoutMs })).previous !== undefined;
     const send: Send<TouchResponse> = ({ connection }, call) =>
       offered(connection.touch?.(request, call), noTouch);
@@ -230,14 +233,12 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    * may be deleted, too.
    */
   async clear(options: ClearOptions<K> = {}): Promise<number> {
-    const {
-      consistency = this.#options.consistency,
-      signal,
-      timeoutMs,
-    } = checkNames(options, clearOptionNames);
+    // Each by its name: a spread would drop the bounds that are getters of a class, and every key would be deleted.
+    const { prefix, gt, gte, lt, lte, signal, timeoutMs } = checkNames(options, clearOptionNames);
+    const { consistency = this.#options.consistency } = options;
     // Keys are looked for as in a scan.
     const level = consistency === 'linearizable' ? 'quorum' : consistency;
-    const keys = this.#ranges.storedKeys({ ...options, consistency: level });
+    const keys = this.#ranges.storedKeys({ prefix, gt, gte, lt, lte, signal, timeoutMs, consistency: level });
     const deletion = { consistency, signal, timeoutMs, previous: false };
     return clear(keys, (some) => this.#runMany(some, (key) => this.#operations.deleteStored(key, deletion)));
   }
@@ -285,17 +286,17 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     return this.#ranges.values(options);
   }
 
-  /** Members, partitions and their owners. */
+  /** Members, partitions and their owners. If the endpoints belong to different clusters, it describes the largest. */
   async describe(options: CallerOptions = {}): Promise<ClusterDescription> {
     checkNames(options, callerOptionNames);
     const send: Send<DescribeResponse> = ({ connection }, call) => connection.describe({}, call);
-    return clusterDescriptionOf(await this.#call('describe', options, { send }));
+    return clusterDescriptionOf(await this.#call('describe', options, { send, needs: 'any-cluster' }));
   }
 
   /** Figures of the node behind this very endpoint, which need not be in the list. No other is asked, and nothing is retried. */
   async status(endpoint: string, options: CallerOptions = {}): Promise<NodeStatus> {
     checkNames(options, callerOptionNames);
-    const first = this.#endpoints.contactAt(checkedEndpoint(endpoint));
+    const first = this.#endpoints.member(checkedEndpoint(endpoint)).base;
     const send: Send<StatusResponse> = ({ connection }, call) => connection.status({}, call);
     return nodeStatusOf(await this.#call('status', options, { send, first, isRetried: false }));
   }
@@ -303,7 +304,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
   /** What the node behind this very endpoint has measured, and how it is secured. Asked like `status`. */
   async vitals(endpoint: string, options: CallerOptions = {}): Promise<NodeVitals> {
     checkNames(options, callerOptionNames);
-    const first = this.#endpoints.contactAt(checkedEndpoint(endpoint));
+    const first = this.#endpoints.member(checkedEndpoint(endpoint)).base;
     const send: Send<NodeVitals> = ({ connection }, call) =>
       offered(connection.vitals?.({}, call), 'vitals needs a newer release of the node');
     return this.#call('vitals', options, { send, first, isRetried: false });

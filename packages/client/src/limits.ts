@@ -169,11 +169,26 @@ export const keepAliveTimeoutMs = 5_000;
 /** Before an endpoint is used, one call has to be answered within this time: a machine that vanished answers nothing. */
 export const contactTimeoutMs = 1_000;
 
-/** While no node is known to answer one after the other is asked, the next one after this or once one has failed. */
+/**
+ * After the first endpoint has answered, a new client waits this long for the others, to see that all belong to one cluster. An
+ * endpoint that hangs delays the first operation by this much.
+ */
+export const otherEndpointsWaitMs = 250;
+
+/**
+ * While no node is known to answer, the preferred one is asked first, and the others after this. A node that has let a health check
+ * time out before is not waited for longer either.
+ */
 export const searchStaggerMs = 100;
 
-/** If none answers, they are asked again after this, however many operations wait. */
+/** If no node answers, all are asked again after this, however many operations wait. */
 export const searchPauseMs = 50;
+
+/** Once no node could be reached for this long, new operations fail at once. Earlier ones wait until their deadline. */
+export const outageMs = 1_000;
+
+/** The same for a client that reaches a cluster of several nodes through one address only: that one node may just be restarting. */
+export const loneEndpointOutageMs = 4_000;
 
 /** Once an endpoint failed, another that was not heard of for so long has to answer again before it is given an operation. */
 export const contactDoubtedMs = 1_000;

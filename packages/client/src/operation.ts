@@ -13,7 +13,7 @@ import { kvErrorFromMessage, type OperationResult } from '@kv/proto';
 
 import type { Attempts } from './attempts.js';
 import { QueuedRequest } from './batching/request.js';
-import type { Contact } from './endpoints.js';
+import type { Contact } from './discovery/member.js';
 import { outcomeOf } from './failure.js';
 import { operationOverheadBytes, twoOwnersTimeoutMs } from './limits.js';
 import type { Routed } from './routing/router.js';
@@ -33,6 +33,12 @@ export interface Bounds {
 
 /** `seeking`: no node is known to answer. `pausing`: before the next attempt. */
 export type OperationState = 'seeking' | 'sent' | 'pausing' | 'over';
+
+/**
+ * How an operation differs while no node can be used. `patience`: it waits until its deadline, even in a known outage. `any-cluster`: it
+ * asks an endpoint of whichever cluster, since tools have to describe what they find.
+ */
+export type Needs = 'patience' | 'any-cluster';
 
 /** @typeParam T what its caller gets @typeParam R what a node answers */
 export abstract class Operation<T = unknown, R = unknown>
@@ -95,6 +101,10 @@ export abstract class Operation<T = unknown, R = unknown>
 
   get isRetried(): boolean {
     return true;
+  }
+
+  get needs(): Needs | undefined {
+    return undefined;
   }
 
   /** Fills in what its message says. @returns how long it has to wait before it can leave, in milliseconds */

@@ -17,7 +17,7 @@ import {
 
 import { type Divided, Part, type PartMessage } from './batching/part.js';
 import { CircuitBreaker } from './circuit-breaker.js';
-import type { Contact } from './endpoints.js';
+import type { Contact } from './discovery/member.js';
 import { outcomeOf } from './failure.js';
 import { twoOwnersBytesMax, twoOwnersOperationsMax } from './limits.js';
 import type { Routed, Router } from './routing/router.js';

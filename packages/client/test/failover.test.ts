@@ -48,19 +48,21 @@ describe('failover', () => {
     await client.close();
   });
 
-  it('asks an endpoint for its status first, then stays with it', async () => {
+  it('asks the endpoints for their status first, then stays with one', async () => {
     const cluster = createFakeCluster();
     const client = clientOf(cluster);
     for (let i = 0; i < 5; i += 1) await cluster.settle(client.put('k', String(i)));
-    expect(cluster.calls.map(({ method }) => method)).toEqual(['status', 'put', 'put', 'put', 'put', 'put']);
-    expect(new Set(cluster.calls.map(({ endpoint }) => endpoint)).size).toBe(1);
+    expect(cluster.calls.map(({ method }) => method).join(' ')).toBe(
+      'status status status put put put put put',
+    );
+    expect(new Set(sentTo(cluster, 'put')).size).toBe(1);
   });
 
   it('shares the first contact between operations that start together', async () => {
     const cluster = createFakeCluster();
     const client = clientOf(cluster);
     await cluster.settle(Promise.all(['a', 'b', 'c'].map((key) => client.get(key))));
-    expect(sentTo(cluster, 'status')).toHaveLength(1);
+    expect(sentTo(cluster, 'status').sort()).toEqual(endpoints);
   });
 
   it('begins at different endpoints in different clients', async () => {
@@ -68,7 +70,7 @@ describe('failover', () => {
     for (let seed = 1; seed <= 20; seed += 1) {
       const cluster = createFakeCluster(seed);
       await cluster.settle(clientOf(cluster).get('k'));
-      first.add(cluster.calls[0]!.endpoint);
+      first.add(sentTo(cluster, 'get')[0]!);
     }
     expect(first).toEqual(new Set(endpoints));
   });
@@ -107,7 +109,7 @@ describe('failover', () => {
     await cluster.settle(Promise.all(Array.from({ length: 10 }, () => client.get('k'))));
     const second = endpoints[(endpoints.indexOf(first!) + 1) % 3]!;
     expect(new Set(sentTo(cluster, 'get').slice(11))).toEqual(new Set([second]));
-    expect(sentTo(cluster, 'status')).toHaveLength(2);
+    expect(sentTo(cluster, 'status').slice(endpoints.length)).toEqual([second]);
   });
 
   it('takes no time from a node that waits for its clock', async () => {
@@ -231,7 +233,7 @@ describe('retries', () => {
         code,
         outcome: 'not-applied',
       });
-      expect(cluster.calls.map(({ method }) => method)).toEqual(['status', 'get', 'put']);
+      expect(cluster.calls.slice(endpoints.length).map(({ method }) => method)).toEqual(['get', 'put']);
     },
   );
 

@@ -70,6 +70,10 @@ export type Fault =
 export interface FakeNode {
   up: boolean;
   serving: boolean;
+  /** How many it says that it holds. */
+  keys: number;
+  /** Tells all clients that their connection to it is lost. */
+  disconnect(): void;
   /** How far its clock is off, in milliseconds. */
   skewMs: number;
   /** Of its local replica; `member` is in all that it shows. Default: of the one map, as by a member of its own. */
@@ -121,6 +125,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
   const newest = new Map<string, number>();
   let reserved = 0;
   const closed: string[] = [];
+  const disconnectListeners: [endpoint: string, listener: () => void][] = [];
   let writesTogether = 0;
   let writesTogetherMax = 0;
 
@@ -141,7 +146,19 @@ export function createFakeCluster(seed = 1): FakeCluster {
       ...storeAlone(request),
       reserved: request.leads ? reserve(endpoint) : undefined,
     });
-    const made: FakeNode = { up: true, serving: true, skewMs: 0, shows, stores, faults: noFaults() };
+    const disconnect = (): void => {
+      for (const [at, listener] of disconnectListeners) if (at === endpoint) listener();
+    };
+    const made: FakeNode = {
+      up: true,
+      serving: true,
+      keys: 0,
+      disconnect,
+      skewMs: 0,
+      shows,
+      stores,
+      faults: noFaults(),
+    };
     nodes.set(endpoint, made);
     return made;
   }
@@ -299,6 +316,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
           StatusResponse.fromPartial({
             id: endpoint,
             serving: node(endpoint).serving,
+            keys: node(endpoint).keys,
             serverTime: serverTime(endpoint),
           }),
         ),
@@ -314,6 +332,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
           yield ScanResponse.fromPartial(answer);
         }
       },
+      onDisconnect: (listener) => void disconnectListeners.push([endpoint, listener]),
       close: () => void closed.push(endpoint),
     };
   }

@@ -7,7 +7,7 @@ import { createFakeCluster, type FakeCluster } from './fake-cluster.js';
 export const members = ['a:1', 'b:1', 'c:1', 'd:1', 'e:1'];
 
 /** Everything belongs to the first so many. */
-function ringOf(replicationFactor: number): DescribeResponse {
+export function ringOf(replicationFactor: number): DescribeResponse {
   const numbers = members.slice(0, replicationFactor).map((_, index) => index + 1);
   return {
     epoch: 1,

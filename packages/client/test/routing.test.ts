@@ -313,6 +313,7 @@ describe('routing', () => {
   it('can be turned off', async () => {
     const { cluster } = await routed({ options: { routing: false } });
     expect(askedFor(cluster, 'get')).toEqual(new Set(['a:1']));
-    expect(cluster.described).toEqual([]);
+    // Once, to learn its cluster.
+    expect(cluster.described).toEqual(['a:1']);
   });
 });

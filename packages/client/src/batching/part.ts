@@ -1,7 +1,7 @@
 import type { KvError } from '@kv/errors';
 import { kvErrorFromMessage, type OperationResult } from '@kv/proto';
 
-import type { Contact } from '../endpoints.js';
+import type { Contact } from '../discovery/member.js';
 import { QueuedRequest } from './request.js';
 
 /** The operation of which it is a part. */

@@ -1,7 +1,7 @@
 import { toKvError } from '@kv/errors';
 
-import type { Contact } from '../endpoints.js';
-import { type AttemptEnd, type Bounds, Operation } from '../operation.js';
+import type { Contact } from '../discovery/member.js';
+import { type AttemptEnd, type Bounds, type Needs, Operation } from '../operation.js';
 import type { CallOptions } from '../transport/transport.js';
 
 const noKey = Buffer.alloc(0);
@@ -11,6 +11,7 @@ export interface CallRequest<R> {
   /** Whom to ask at first. */
   readonly first?: Contact | undefined;
   readonly isRetried?: boolean;
+  readonly needs?: Needs;
 }
 
 /** What travels by itself, and not in a batch: retried like a read, at any node. */
@@ -19,18 +20,24 @@ export class Call<R> extends Operation<R, R> {
   readonly kind = 'read';
   readonly #send: CallRequest<R>['send'];
   readonly #isRetried: boolean;
+  readonly #needs: Needs | undefined;
   #controller: AbortController | undefined;
 
-  constructor(name: string, { send, first, isRetried = true }: CallRequest<R>, bounds: Bounds) {
+  constructor(name: string, { send, first, isRetried = true, needs }: CallRequest<R>, bounds: Bounds) {
     super(noKey, 0, bounds);
     this.name = name;
     this.#send = send;
     this.first = first;
     this.#isRetried = isRetried;
+    this.#needs = needs;
   }
 
   override get isRetried(): boolean {
     return this.#isRetried;
+  }
+
+  override get needs(): Needs | undefined {
+    return this.#needs;
   }
 
   override start(contact: Contact): void {

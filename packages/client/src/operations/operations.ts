@@ -18,7 +18,7 @@ import {
   touchOptionNames,
   writeOptionNames,
 } from '../option-names.js';
-import { checkedLifetimeMs } from '../lifetime.js';
+import { checkedLifetimeMs, type Lifetime } from '../lifetime.js';
 import {
   type CallerOptions,
   checkedSignal,
@@ -93,7 +93,7 @@ export class Operations<K extends AnyEncoding, V extends AnyEncoding> {
 
   put(key: Encodable<K>, value: Encodable<V>, options: PutOptions): Write<WriteResult<Decoded<V>>> {
     try {
-      return this.#put(key, value, options);
+      return this.#put(key, value, options, options);
     } catch (error) {
       throw notApplied(error);
     }
@@ -109,7 +109,7 @@ export class Operations<K extends AnyEncoding, V extends AnyEncoding> {
     try {
       const { key, value, ttlMs, expiresAtMs } = checkNames(entry, putEntryNames);
       const isOwn = ttlMs !== undefined || expiresAtMs !== undefined;
-      return this.#put(key, value, isOwn ? { ...options, ttlMs, expiresAtMs } : options);
+      return this.#put(key, value, options, isOwn ? { ttlMs, expiresAtMs } : options);
     } catch (error) {
       throw notApplied(error);
     }
@@ -138,12 +138,17 @@ export class Operations<K extends AnyEncoding, V extends AnyEncoding> {
 
   // Object by object and field by field, without a spread or a closure: every operation pays for what happens here.
 
-  #put(key: Encodable<K>, value: Encodable<V>, options: PutOptions): Write<WriteResult<Decoded<V>>> {
+  #put(
+    key: Encodable<K>,
+    value: Encodable<V>,
+    options: PutOptions,
+    lifetime: Lifetime,
+  ): Write<WriteResult<Decoded<V>>> {
     if (options !== defaultOptions) checkNames(options, putOptionNames);
     const keyPut = keyBytes(this.#keys, key);
     const valuePut = valueBytes(this.#values, value);
     const level = this.#levelOf(options);
-    const ttlMs = checkedLifetimeMs(options, this.#nowMs);
+    const ttlMs = checkedLifetimeMs(lifetime, this.#nowMs);
     const omits = omitsPrevious(options);
     const id = this.#nextOperationId();
     // What has expired already is not there, and nor is what it replaces.

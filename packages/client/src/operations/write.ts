@@ -8,7 +8,7 @@ import {
   type PutResponse,
 } from '@kv/proto';
 
-import type { Contact } from '../endpoints.js';
+import type { Contact } from '../discovery/member.js';
 import { type Bounds, Operation } from '../operation.js';
 import type { Router } from '../routing/router.js';
 import { roomInMs, type TimestampBounds } from '../timestamp-bounds.js';

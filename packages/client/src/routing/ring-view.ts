@@ -3,7 +3,6 @@ import { sharedLists } from '@kv/ring/shared-lists';
 
 /** Who owns what, as a node told. Members are named by their places in `addresses`. */
 export interface RingView {
-  readonly clusterId: string;
   readonly epoch: number;
   /** So many owners are a majority of a key's. */
   readonly quorum: number;
@@ -17,7 +16,7 @@ export interface RingView {
 
 /** Undefined if this client cannot tell a key's partition from it. */
 export function ringViewOf(response: DescribeResponse): RingView | undefined {
-  const { clusterId, epoch, members, partitions, keyHash, replicationFactor } = response;
+  const { epoch, members, partitions, keyHash, replicationFactor } = response;
   if (keyHash?.algorithm !== 'xxh32' || keyHash.seed !== 0) return undefined;
   if (members.length === 0 || partitions.length === 0) return undefined;
   const { shift } = keyHash;
@@ -33,7 +32,6 @@ export function ringViewOf(response: DescribeResponse): RingView | undefined {
     ),
   );
   return {
-    clusterId,
     epoch,
     quorum: Math.floor(replicationFactor / 2) + 1,
     addresses: members.map(({ address }) => address),

@@ -5,7 +5,8 @@
  */
 import { xxh32 } from '@kv/ring/xxh32';
 
-import type { Contact, Endpoints, Member } from '../endpoints.js';
+import type { Endpoints } from '../discovery/endpoints.js';
+import type { Contact, Member } from '../discovery/member.js';
 import { preferredOperations, ringAgeMsMax, ringLookOperations, ringRefreshMs } from '../limits.js';
 import type { SystemPorts } from '../ports.js';
 import { PreferredNode, shareOf } from './preferred-node.js';
@@ -46,6 +47,7 @@ export class Router {
   constructor({ isOn }: { readonly isOn: boolean }, ports: RouterPorts) {
     this.#isOn = isOn;
     this.#ports = ports;
+    ports.endpoints.onClusterLeft = () => this.#forgetRoutes();
   }
 
   /** Whether there is more than one node to ask. */
@@ -145,6 +147,12 @@ export class Router {
     this.#isOutdated = true;
   }
 
+  #forgetRoutes(): void {
+    this.#routes = undefined;
+    this.#askAgainAtMs = -Infinity;
+    this.doubt();
+  }
+
   #lookAtAge(): void {
     this.#untilLook = ringLookOperations;
     if (this.#ports.clock.monotonicMs() > this.#askAgainAtMs + ringAgeMsMax) this.doubt();
@@ -155,13 +163,12 @@ export class Router {
     const nowMs = clock.monotonicMs();
     if (this.#isFetching || nowMs < this.#askAgainAtMs) return;
     // All listed endpoints may have been replaced since.
-    const { connection } =
-      endpoints.known ?? this.#routes?.members.find(({ contact }) => contact !== undefined)?.contact ?? {};
-    if (connection === undefined) return;
+    const contact = endpoints.reachable();
+    if (contact === undefined) return;
     this.#isFetching = true;
     this.#askAgainAtMs = nowMs + ringRefreshMs;
     endpoints
-      .ask((options) => connection.describe({}, options))
+      .describe(contact)
       .then(
         (response) => this.#learn(ringViewOf(response)),
         () => undefined, // Asked again, with the next operation after a while.
@@ -177,7 +184,7 @@ export class Router {
     // An older one comes from a node that has not heard of the change.
     if (ring === undefined || (this.#routes !== undefined && ring.epoch < this.#routes.ring.epoch)) return;
     const { endpoints, random, timers } = this.#ports;
-    const members = ring.addresses.map((address) => endpoints.member(address, ring.clusterId));
+    const members = ring.addresses.map((address) => endpoints.member(address));
     // Met now, so that they can be asked once they are needed.
     for (const member of members) endpoints.reach(member);
     // Many clients begin at many places.

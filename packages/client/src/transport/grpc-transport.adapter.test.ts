@@ -58,12 +58,13 @@ interface ServedSession {
 type MaybePromise<T> = T | Promise<T>;
 
 interface Methods {
+  readonly clusterId?: string;
   readonly answer?: Answer;
   readonly range?: KVServiceImplementation['range'];
   readonly scan?: KVServiceImplementation['scan'];
 }
 
-async function serve({ answer, range, scan }: Methods, port = 0): Promise<Served> {
+async function serve({ clusterId = 'c', answer, range, scan }: Methods, port = 0): Promise<Served> {
   const unimplemented = (): never => {
     throw new ServerError(Status.UNIMPLEMENTED, 'not in this test');
   };
@@ -80,7 +81,7 @@ async function serve({ answer, range, scan }: Methods, port = 0): Promise<Served
   });
   server.add(askedOfEveryNode, {
     status: () => Promise.resolve(status),
-    describe: () => Promise.resolve(DescribeResponse.fromPartial({ clusterId: 'c' })),
+    describe: () => Promise.resolve(DescribeResponse.fromPartial({ clusterId })),
   });
   const bound = await server.listen(`127.0.0.1:${port}`);
   cleanups.push(() => server.forceShutdown());
@@ -476,6 +477,20 @@ describe('a client over gRPC', () => {
     expect(output).toBe('v\n');
     expect(performance.now() - beganMs).toBeLessThan(4_000);
   }, 60_000);
+
+  it('does not reconnect unawares to another cluster that took over an address', async () => {
+    const own = (name: string): Methods => ({ answer: () => found(name) });
+    const nodes = [await serve(own('0')), await serve(own('1'))];
+    const client = new KvClient(nodes.map(({ endpoint }) => endpoint));
+    cleanups.push(() => client.close());
+    const used = Number(await client.get('k'));
+    const { server, endpoint } = nodes[used]!;
+    server.forceShutdown();
+    await serve({ ...own('stray'), clusterId: 'another' }, Number(endpoint.split(':')[1]));
+    // Until the client has a new connection there.
+    while (!(await client.status(endpoint).catch(() => false)));
+    expect(await client.get('k')).toBe(String(1 - used));
+  });
 
   it('fails over to a node that is up, and finds one again that restarted', async () => {
     const answering = (name: string): Methods => ({ answer: () => found(name) });

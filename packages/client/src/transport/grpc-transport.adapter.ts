@@ -3,6 +3,8 @@
  *
  * It speaks HTTP/2 itself: at a few microseconds an operation, a gRPC library would be most of the cost.
  */
+import type { ClientHttp2Session } from 'node:http2';
+
 import { KvError } from '@kv/errors';
 import {
   ChangeRequest,
@@ -81,6 +83,9 @@ type Method<Request, Response> = readonly [
 class GrpcConnection implements ClientConnection {
   readonly #connection: Connection;
   readonly #session: GrpcSession;
+  #onDisconnect: (() => void) | undefined;
+  /** The HTTP/2 session of the latest call. */
+  #watched: ClientHttp2Session | undefined;
 
   constructor(endpoint: string, credentials: Credentials) {
     const timers = systemTimers({ keepAlive: false });
@@ -124,6 +129,10 @@ class GrpcConnection implements ClientConnection {
     return this.#unary(methods.explain, request, options);
   }
 
+  onDisconnect(listener: () => void): void {
+    this.#onDisconnect = listener;
+  }
+
   unref(): void {
     this.#connection.unref();
   }
@@ -131,6 +140,17 @@ class GrpcConnection implements ClientConnection {
   close(): void {
     this.#connection.close();
     this.#session.close();
+  }
+
+  /** Calls alone need to watch: the client makes a health check before it sends a batch. */
+  #watch(session: ClientHttp2Session): void {
+    if (session === this.#watched) return;
+    if (this.#watched !== undefined) this.#onDisconnect?.();
+    this.#watched = session;
+    const lost = (): void => {
+      if (this.#watched === session) this.#onDisconnect?.();
+    };
+    session.once('goaway', lost).once('close', lost);
   }
 
   async #unary<Request, Response>(
@@ -153,6 +173,7 @@ class GrpcConnection implements ClientConnection {
     { signal, timeoutMs }: CallOptions,
   ): AsyncGenerator<Response, void, undefined> {
     const session = await this.#connection.connected({ timeoutMs: connectSoftTimeoutMs });
+    this.#watch(session);
     const headers = timeoutMs === undefined ? undefined : { 'kv-timeout-ms': String(Math.ceil(timeoutMs)) };
     const answers = call(this.#connection, session, {
       path,

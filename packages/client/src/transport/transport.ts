@@ -69,6 +69,11 @@ export interface ClientConnection {
   scan(request: ScanRequest, options: CallOptions): AsyncIterable<ScanResponse>;
   describe(request: DescribeRequest, options: CallOptions): Promise<DescribeResponse>;
   status(request: StatusRequest, options: CallOptions): Promise<StatusResponse>;
+  /**
+   * Sets the listener for a lost connection. A transport that reconnects by itself should call it, so that the client checks which
+   * cluster answers at the address now.
+   */
+  onDisconnect?(listener: () => void): void;
   /** From now on it does not keep the process alive. */
   unref?(): void;
   /** Frees the connection once the calls under way have ended; whoever closes it gives those up. */

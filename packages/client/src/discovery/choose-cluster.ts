@@ -1,0 +1,69 @@
+/**
+ * Decides which cluster a client belongs to. A stray node with an empty directory answers every read with "not found", so a client
+ * uses one cluster only, and refuses to guess between two.
+ *
+ * 1. A new client takes the cluster of its endpoints. If they name several, it takes none.
+ * 2. It keeps its cluster as long as one node of it answers, and skips addresses that another cluster has taken over.
+ * 3. It starts again at 1 if an endpoint that it never reached before turns out to hold another cluster's data.
+ * 4. It follows when a new cluster has replaced all its endpoints, as when a developer wipes the local cluster.
+ */
+import { KvError } from '@kv/errors';
+
+import type { Cluster } from './health.js';
+import type { Member } from './member.js';
+
+export interface Sightings {
+  /** The endpoints that the application gave. */
+  readonly listed: readonly Member[];
+  /** The members of the client's cluster. */
+  readonly named: readonly Member[];
+}
+
+/** The cluster to use after all nodes were asked. Undefined: the client has none yet. */
+export function chooseCluster(current: Cluster | undefined, sightings: Sightings): Cluster | undefined {
+  const [found, ...others] = clustersOf(sightings.listed);
+  if (found === undefined || others.length > 0) return current;
+  return current === undefined || replaces(found, current, sightings) ? found : current;
+}
+
+/** Rule 3, for an endpoint of another cluster. A node without keys hides nothing, and must not stop a running application. */
+export function castsDoubt({ health, wasOfCluster }: Member): boolean {
+  return !wasOfCluster && health?.isEmpty === false;
+}
+
+/** The error of rule 1, if the endpoints name several clusters. */
+export function conflictOf(listed: readonly Member[]): KvError | undefined {
+  const parts = clustersOf(listed).map(({ id }) => {
+    const endpoints = listed
+      .filter(({ health }) => health?.cluster.id === id)
+      .map(({ base }) => base.endpoint);
+    return `cluster ${id} at ${endpoints.join(', ')}`;
+  });
+  if (parts.length < 2) return undefined;
+  const advice =
+    'list the nodes of one cluster only, or stop the stray node; `kv doctor` shows what each holds';
+  const message = `the endpoints belong to different clusters: ${parts.join('; ')}. To go on, ${advice}`;
+  return new KvError('invalid-argument', message, { outcome: 'not-applied' });
+}
+
+/** Why a node that answers is not used. */
+export function foreignError(found: Cluster, own: Cluster): KvError {
+  const message = `another cluster answers there (${found.id}, and this client uses ${own.id})`;
+  return new KvError('unavailable', message, { outcome: 'not-applied' });
+}
+
+function clustersOf(members: readonly Member[]): Cluster[] {
+  const clusters = members.flatMap(({ health }) => health?.cluster ?? []);
+  return [...new Map(clusters.map((cluster) => [cluster.id, cluster])).values()];
+}
+
+/** Rule 4. Nodes of the current cluster that are only restarting must not look replaced. */
+function replaces(found: Cluster, current: Cluster, { listed, named }: Sightings): boolean {
+  if ([...listed, ...named].some(({ health }) => health?.cluster.id === current.id)) return false;
+  const isTakenOver = ({ health, base }: Member): boolean =>
+    health?.cluster.id === found.id || found.addresses.includes(base.endpoint);
+  // A lone node at an address that the cluster has left is a removed member that was started again.
+  const reached = named.filter(({ wasOfCluster }) => wasOfCluster);
+  if (found.addresses.length === 1 && reached.length > 0 && !reached.some(isTakenOver)) return false;
+  return listed.every((member) => !member.wasOfCluster || isTakenOver(member));
+}

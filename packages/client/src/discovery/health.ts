@@ -1,0 +1,56 @@
+/**
+ * A node is asked for its status and its cluster before anything else is sent to it, at first and after each failure. That gives the
+ * server time that bounds of timestamps are made from. It also finds a dead node before a write was handed to it, so that the write's
+ * outcome stays certain, and a node of another cluster before it has answered a read.
+ */
+import { toKvError } from '@kv/errors';
+import type { DescribeResponse } from '@kv/proto';
+
+import { attemptsMax } from '../failure.js';
+import type { Clock } from '../ports.js';
+import type { CallOptions, ClientConnection } from '../transport/transport.js';
+
+export interface Health {
+  readonly isServing: boolean;
+  /** The node holds no key. */
+  readonly isEmpty: boolean;
+  readonly serverTime: number;
+  /** When the server time was told, by the monotonic clock. */
+  readonly toldAtMs: number;
+  readonly cluster: Cluster;
+}
+
+/** A cluster as one of its nodes describes it. */
+export interface Cluster {
+  readonly id: string;
+  readonly epoch: number;
+  /** Of its members. They are the cluster's word, and may mean other machines here. */
+  readonly addresses: readonly string[];
+}
+
+export async function healthOf(
+  connection: ClientConnection,
+  call: CallOptions,
+  clock: Clock,
+): Promise<Health> {
+  const [status, cluster] = await Promise.all([
+    connection.status({}, call).then((response) => ({ ...response, toldAtMs: clock.monotonicMs() })),
+    clusterAt(connection, call),
+  ]);
+  const { serving: isServing, keys, serverTime, toldAtMs } = status;
+  return { isServing, isEmpty: keys === 0, serverTime, toldAtMs, cluster };
+}
+
+export function clusterOf({ clusterId, epoch, members }: DescribeResponse): Cluster {
+  return { id: clusterId, epoch, addresses: members.map(({ address }) => address) };
+}
+
+async function clusterAt(connection: ClientConnection, call: CallOptions): Promise<Cluster> {
+  try {
+    return clusterOf(await connection.describe({}, call));
+  } catch (error) {
+    if (attemptsMax(toKvError(error)) === Infinity) throw error;
+    // Every node describes itself, but the transport of an application's test may not.
+    return { id: '', epoch: 0, addresses: [] };
+  }
+}

@@ -1,0 +1,33 @@
+import type { KvError } from '@kv/errors';
+
+import type { RequestQueue } from '../batching/request-queue.js';
+import type { ClientConnection } from '../transport/transport.js';
+import type { Health } from './health.js';
+
+/** A node that answered, and may be asked. */
+export interface Contact {
+  readonly endpoint: string;
+  readonly connection: ClientConnection;
+  readonly queue: RequestQueue;
+}
+
+/** An address at which a node may be reached. */
+export interface Member {
+  /** Made once: what is under way after a failure is under way still. */
+  readonly base: Contact;
+  /** Set while it is known to serve the client's cluster; another object after each failure. */
+  contact?: Contact | undefined;
+  /** The health check in flight, shared by all that wait for it. It never rejects. */
+  healthCheck?: Promise<void> | undefined;
+  /** The answer to its last health check, unless it failed since. */
+  health?: Health | undefined;
+  /** Why its last health check failed. */
+  failure?: KvError | undefined;
+  /** A health check waited in vain for it, and none was answered since. */
+  isSilent: boolean;
+  /** It has answered as a node of the client's cluster at some time. */
+  wasOfCluster: boolean;
+  /** In the background it is not asked before, after so many failures in a row. */
+  retryAtMs: number;
+  failures: number;
+}

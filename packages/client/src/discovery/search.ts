@@ -1,0 +1,91 @@
+/** Asks all nodes while none is known to answer. However many operations wait, they share one search. */
+import { otherEndpointsWaitMs, searchPauseMs, searchStaggerMs } from '../limits.js';
+import type { TimePorts } from '../ports.js';
+import type { Contact, Member } from './member.js';
+
+export interface SearchPorts extends TimePorts {
+  /** In the order of preference. */
+  readonly candidates: () => readonly Member[];
+  readonly check: (member: Member) => Promise<void>;
+  /** Called when no further answer is waited for. @throws KvError if no node can be used */
+  readonly conclude: (beganAtMs: number) => Contact;
+}
+
+export interface SearchTerms {
+  /** The client has no cluster yet, so the first answer has to be compared with those of the other endpoints. */
+  readonly compares: boolean;
+  /** Of the operation that waits. */
+  readonly timeoutMs: number;
+}
+
+export class Search {
+  readonly #ports: SearchPorts;
+  readonly #cancels: (() => void)[] = [];
+  #running: Promise<Contact> | undefined;
+  #nextAtMs = -Infinity;
+
+  constructor(ports: SearchPorts) {
+    this.#ports = ports;
+  }
+
+  /** Joins the search in flight, or begins one. An earlier result is never used again, so nodes that are back are found. */
+  find(terms: SearchTerms): Promise<Contact> {
+    this.#running ??= this.#run(terms).finally(() => {
+      this.#running = undefined;
+    });
+    return this.#running;
+  }
+
+  /** Cancels the timers. */
+  rest(): void {
+    for (const cancel of this.#cancels.splice(0)) cancel();
+  }
+
+  async #run(terms: SearchTerms): Promise<Contact> {
+    const { clock, candidates, conclude } = this.#ports;
+    const pauseMs = this.#nextAtMs - clock.monotonicMs();
+    if (pauseMs > 0) await this.#sleep(pauseMs);
+    const beganAtMs = clock.monotonicMs();
+    const members = candidates();
+    await (terms.compares ? this.#askAll(members, terms) : this.#askPreferredFirst(members, terms));
+    this.rest();
+    try {
+      return conclude(beganAtMs);
+    } finally {
+      const isFound = members.some(({ contact }) => contact !== undefined);
+      this.#nextAtMs = isFound ? -Infinity : clock.monotonicMs() + searchPauseMs;
+    }
+  }
+
+  /** Without this head start the node that has just failed an operation might answer first, again and again. */
+  async #askPreferredFirst(members: readonly Member[], terms: SearchTerms): Promise<void> {
+    const preferred = members[0]!;
+    if (!preferred.isSilent) await Promise.race([this.#ports.check(preferred), this.#sleep(searchStaggerMs)]);
+    // One that has failed is not asked twice.
+    const isOver = !preferred.isSilent && preferred.healthCheck === undefined;
+    if (preferred.contact === undefined) await this.#askAll(isOver ? members.slice(1) : members, terms);
+  }
+
+  /** Resolves once a node can be used, or the wait for the others is not worth it. Their checks go on. */
+  async #askAll(members: readonly Member[], { compares, timeoutMs }: SearchTerms): Promise<void> {
+    const checks = members.map((member) => {
+      // One may have answered a check in the background meanwhile.
+      const check = member.contact === undefined ? this.#ports.check(member) : Promise.resolve();
+      return member.isSilent ? Promise.race([check, this.#sleep(searchStaggerMs)]) : check;
+    });
+    const all = Promise.all(checks);
+    const firstUsable = new Promise<void>((resolve) => {
+      for (const [index, member] of members.entries()) {
+        void checks[index]!.then(() => {
+          if (compares ? member.health?.isServing === true : member.contact !== undefined) resolve();
+        });
+      }
+    });
+    await Promise.race([all, firstUsable]);
+    if (compares) await Promise.race([all, this.#sleep(Math.min(otherEndpointsWaitMs, timeoutMs / 4))]);
+  }
+
+  #sleep(delayMs: number): Promise<void> {
+    return new Promise((resolve) => this.#cancels.push(this.#ports.timers.after(delayMs, resolve)));
+  }
+}

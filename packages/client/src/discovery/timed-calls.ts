@@ -1,0 +1,38 @@
+import { KvError } from '@kv/errors';
+
+import { closedError } from '../failure.js';
+import { contactTimeoutMs } from '../limits.js';
+import type { Timers } from '../ports.js';
+import type { CallOptions } from '../transport/transport.js';
+
+/** Calls that the client makes for itself. They must be answered soon, and end when the client is closed. */
+export class TimedCalls {
+  readonly #timers: Timers;
+  readonly #controllers = new Set<AbortController>();
+
+  constructor(timers: Timers) {
+    this.#timers = timers;
+  }
+
+  async run<T>(call: (options: CallOptions) => Promise<T>): Promise<T> {
+    const controller = new AbortController();
+    const { signal } = controller;
+    this.#controllers.add(controller);
+    const cancel = this.#timers.after(contactTimeoutMs, () =>
+      controller.abort(new KvError('timeout', `no answer within ${contactTimeoutMs} ms`)),
+    );
+    try {
+      return await new Promise((resolve, reject) => {
+        signal.addEventListener('abort', () => reject(signal.reason as Error));
+        call({ signal, timeoutMs: contactTimeoutMs }).then(resolve, reject);
+      });
+    } finally {
+      cancel();
+      this.#controllers.delete(controller);
+    }
+  }
+
+  close(): void {
+    for (const controller of this.#controllers) controller.abort(closedError());
+  }
+}

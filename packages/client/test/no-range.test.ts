@@ -1,0 +1,64 @@
+import { runInNewContext } from 'node:vm';
+
+import { describe, expect, it } from '@jest/globals';
+import { ConsistencyLevel } from '@kv/proto';
+
+import { KvClient } from '../src/index.js';
+import { createFakeCluster } from './fake-cluster.js';
+
+function filled() {
+  const cluster = createFakeCluster();
+  for (const key of ['order:1', 'tmp:1']) cluster.stored.set(key, Buffer.from('v'));
+  return { cluster, client: new KvClient('a:1', {}, cluster.ports) };
+}
+
+class Temporary {
+  readonly #prefix = 'tmp:';
+  get prefix(): string {
+    return this.#prefix;
+  }
+}
+
+describe('clear', () => {
+  it.each([[/^tmp:/], [[]], [new Set(['tmp:1'])], [Promise.resolve({ prefix: 'tmp:' })]])(
+    'refuses %p, as the other methods do',
+    async (given) => {
+      const { cluster, client } = filled();
+      await expect(client.clear(given as never)).rejects.toThrow(TypeError);
+      await expect(client.put('k', 'v', given as never)).rejects.toThrow(TypeError);
+      expect(() => client.keys(given as never)).toThrow(TypeError);
+      expect(() => client.scan(given as never)).toThrow(TypeError);
+      expect(cluster.calls).toEqual([]);
+    },
+  );
+
+  it('refuses the keys of a range in place of the range', async () => {
+    const { client } = filled();
+    await expect(client.clear(client.keys({ prefix: 'tmp:' }) as never)).rejects.toThrow('not an iterable');
+  });
+
+  it.each([
+    ['a getter of a class', new Temporary()],
+    ['a prototype', Object.create({ prefix: 'tmp:' }) as object],
+    ['another realm', runInNewContext('({ prefix: "tmp:" })') as object],
+  ])('keeps to a bound that comes from %s', async (_, range) => {
+    const { cluster, client } = filled();
+    await cluster.settle(client.clear(range));
+    expect([...cluster.stored.keys()]).toEqual(['order:1']);
+  });
+
+  it.each([undefined, {}, { prefix: undefined, gt: undefined }])(
+    'deletes every key for %p',
+    async (range) => {
+      const { cluster, client } = filled();
+      expect(await cluster.settle(client.clear(range))).toBe(2);
+    },
+  );
+});
+
+it('putMany keeps inherited options for an entry with its own expiry', async () => {
+  const { cluster, client } = filled();
+  const options = Object.create({ consistency: 'all' }) as object;
+  await cluster.settle(client.putMany([{ key: 'k', value: 'v', ttlMs: 5 }], options));
+  expect(cluster.calls.at(-1)!.request).toMatchObject({ consistency: ConsistencyLevel.ALL, ttlMs: 5 });
+});
