@@ -1,6 +1,9 @@
 import { Buffer } from 'node:buffer';
 
+import { hasCode } from '@kv/errors';
+
 import { isBytes, nameOfType } from './bytes.js';
+import { hashedKey, isHashed, isLong, packEntry, unpackEntry } from './long-keys.js';
 
 export interface Lifetime {
   readonly ttlMs?: number | undefined;
@@ -19,7 +22,7 @@ export interface AnyStore {
   clear(range: { readonly prefix: string }): Promise<unknown>;
 }
 
-/** The part of a store whose keys begin with a prefix, which is added and taken away here. */
+/** The part of a store whose keys begin with a prefix, which is added and taken away here. Keys may have any length. */
 export class PrefixedStore {
   readonly #store: AnyStore;
   readonly #prefix: string;
@@ -37,44 +40,80 @@ export class PrefixedStore {
     this.#prefix = prefix;
   }
 
-  async get(key: string): Promise<string | undefined> {
-    return textOf(await this.#store.get(this.#prefix + key));
+  get(key: string): Promise<string | undefined> {
+    return this.#at(key, async (stored) => {
+      const value = textOf(await this.#store.get(stored));
+      return value !== undefined && isHashed(stored) ? unpackEntry(value)[1] : value;
+    });
   }
 
-  async has(key: string): Promise<boolean> {
-    return this.#store.has(this.#prefix + key);
+  has(key: string): Promise<boolean> {
+    return this.#at(key, (stored) => this.#store.has(stored));
   }
 
   async put(key: string, value: string, lifetime: Lifetime): Promise<void> {
-    await this.#store.put(this.#prefix + key, value, lifetime);
+    await this.#at(key, (stored) =>
+      this.#store.put(stored, isHashed(stored) ? packEntry(key, value) : value, lifetime),
+    );
   }
 
   async delete(key: string): Promise<void> {
-    await this.#store.delete(this.#prefix + key);
+    await this.#at(key, (stored) => this.#store.delete(stored));
   }
 
   async touch(key: string, lifetime: Lifetime): Promise<void> {
-    await this.#store.touch(this.#prefix + key, lifetime);
+    await this.#at(key, (stored) => this.#store.touch(stored, lifetime));
   }
 
   async keys(base = ''): Promise<string[]> {
     const keys = [];
-    for await (const key of this.#store.keys({ prefix: this.#prefix + base })) keys.push(this.#keyOf(key));
+    for await (const key of this.eachKey(base)) keys.push(key);
     return keys;
   }
 
+  /** Reads no values, but for those that hold a long key. */
+  async *eachKey(base = ''): AsyncGenerator<string, void, undefined> {
+    for await (const key of this.#store.keys(this.#rangeOf(base))) {
+      const stored = textOf(key)!;
+      if (!isHashed(stored)) yield stored.slice(this.#prefix.length);
+      else {
+        const packed = textOf(await this.#store.get(stored));
+        if (packed !== undefined) yield unpackEntry(packed)[0];
+      }
+    }
+  }
+
   async *entries(base = ''): AsyncGenerator<[key: string, value: string], void, undefined> {
-    for await (const [key, value] of this.#store.entries({ prefix: this.#prefix + base })) {
-      yield [this.#keyOf(key), textOf(value)!];
+    for await (const [key, value] of this.#store.entries(this.#rangeOf(base))) {
+      const stored = textOf(key)!;
+      yield isHashed(stored)
+        ? unpackEntry(textOf(value)!)
+        : [stored.slice(this.#prefix.length), textOf(value)!];
     }
   }
 
   async clear(base = ''): Promise<void> {
-    await this.#store.clear({ prefix: this.#prefix + base });
+    await this.#store.clear(this.#rangeOf(base));
   }
 
-  #keyOf(stored: unknown): string {
-    return textOf(stored)!.slice(this.#prefix.length);
+  /** Calls the store with the name under which it keeps the key. */
+  async #at<Result>(key: string, call: (stored: string) => Result | Promise<Result>): Promise<Result> {
+    const whole = this.#prefix + key;
+    // A key that only looks hashed is hashed, too: it must not reach the entry of a long key.
+    if (isHashed(whole)) return call(hashedKey(whole));
+    try {
+      return await call(whole);
+    } catch (error) {
+      // The store decides, since an embedded one may allow longer keys, and hold some already.
+      if (!isLong(whole) || !hasCode(error, 'invalid-argument')) throw error;
+      return call(hashedKey(whole));
+    }
+  }
+
+  #rangeOf(base: string): { readonly prefix: string } {
+    // An empty array would be taken for the empty text, which means all keys.
+    if (typeof base !== 'string') throw new TypeError(`base: a string is needed, not ${nameOfType(base)}`);
+    return { prefix: this.#prefix + base };
   }
 }
 

@@ -1,1 +1,1 @@
-export { KvKeyv, type KvKeyvOptions } from './kv-keyv.js';
+export { KvKeyv, type KvKeyvEntry, type KvKeyvOptions } from './kv-keyv.js';

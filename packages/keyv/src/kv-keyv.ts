@@ -2,62 +2,141 @@ import { EventEmitter } from 'node:events';
 
 import { type AnyStore, checkNames, lifetimeOf, namesOf, PrefixedStore } from '@kv/arguments';
 
+import { AttachedKeyvs } from './attached-keyvs.js';
+import { inChunks } from './in-chunks.js';
+
 export interface KvKeyvOptions {
   /** Stands before every key, so that `clear()` deletes nothing else. Default `cache:`. */
   readonly prefix?: string;
 }
 
+export interface KvKeyvEntry {
+  readonly key: string;
+  readonly value: unknown;
+  /** Milliseconds. */
+  readonly ttl?: number | undefined;
+}
+
+type Listener = (...given: unknown[]) => void;
+
 const optionNames = namesOf<KvKeyvOptions>({ prefix: true });
 
-/** What Keyv needs of a store: `new Keyv({ store: new KvKeyv(client) })`. Each Keyv takes one of its own. */
+/**
+ * What Keyv needs of a store: `new Keyv({ store: new KvKeyv(client) })`. Each Keyv takes one of its own.
+ *
+ * Values are the text that Keyv has serialized. The type parameter `Value` is there because Keyv's types ask for it.
+ */
 export class KvKeyv extends EventEmitter {
-  /** Keyv 5 sets it, and puts it before each key with a colon; Keyv 6 does that without telling. */
-  declare namespace?: string;
   /** Keyv 5 goes only through stores of the dialects that it knows. */
   readonly opts = { dialect: 'redis' };
-  readonly #store: PrefixedStore;
+  // Node's types say `Function` here, which those of Keyv 6 do not accept.
+  declare listeners: (event: string | symbol) => Listener[];
+  declare rawListeners: (event: string | symbol) => Listener[];
+  readonly #keyvs: AttachedKeyvs;
+  #errorListeners = 0;
 
   constructor(store: AnyStore, options: KvKeyvOptions = {}) {
     super();
     const { prefix = 'cache:' } = checkNames(options, optionNames);
-    this.#store = new PrefixedStore(store, prefix);
+    this.#keyvs = new AttachedKeyvs(new PrefixedStore(store, prefix));
+    // Only Keyv 6 reads this, once for each instance. Without capabilities it gives times to live, as Keyv 5 does.
+    Object.defineProperty(this, 'capabilities', { get: () => void this.#keyvs.attach({ isKeyv6: true }) });
   }
 
-  async get(key: string): Promise<string | undefined> {
+  /** Keyv sets it. */
+  get namespace(): string | undefined {
+    return this.#keyvs.name;
+  }
+
+  set namespace(name: string | undefined) {
+    // A new Keyv 5 subscribes to errors first; one that changes its namespace does not.
+    const listeners = this.listenerCount('error');
+    if (!this.#keyvs.isKeyv6 && listeners > this.#errorListeners) this.#attachKeyv5();
+    this.#errorListeners = listeners;
+    this.#keyvs.rename(name);
+  }
+
+  async get<Value = string>(key: string): Promise<Value | undefined> {
     try {
-      return await this.#store.get(key);
+      return (await this.#keyvs.of(key).get(key)) as Value | undefined;
     } catch (error) {
       // Keyv 5 takes it for an absent key otherwise, and tells nobody.
-      this.emit('error', error);
+      if (!this.#keyvs.isKeyv6) this.emit('error', error);
       throw error;
     }
   }
 
-  async set(key: string, value: string, ttlMs?: number): Promise<boolean> {
-    await this.#store.put(key, value, lifetimeOf(ttlMs));
+  /** A key that cannot be read gives `undefined` and the event `error`. */
+  async getMany<Value = string>(keys: readonly string[]): Promise<(Value | undefined)[]> {
+    const get = async (key: string) => (await this.#keyvs.of(key).get(key)) as Value | undefined;
+    return inChunks(keys, this.#reporting(get, undefined));
+  }
+
+  async has(key: string): Promise<boolean> {
+    return this.#keyvs.of(key).has(key);
+  }
+
+  async hasMany(keys: readonly string[]): Promise<boolean[]> {
+    return inChunks(keys, (key) => this.has(key));
+  }
+
+  async set(key: string, value: unknown, ttlMs?: number): Promise<boolean> {
+    await this.#keyvs.of(key).set(key, value as string, lifetimeOf(ttlMs));
     return true;
+  }
+
+  /** An entry that cannot be stored gives `false` and the event `error`. */
+  setMany(entries: readonly KvKeyvEntry[]): Promise<boolean[]>;
+  /** As Keyv 5 declares it. */
+  setMany(entries: KvKeyvEntry[]): Promise<void>;
+  async setMany(entries: readonly KvKeyvEntry[]): Promise<unknown> {
+    const set = ({ key, value, ttl }: KvKeyvEntry) => this.set(key, value, ttl);
+    return inChunks(entries, this.#reporting(set, false), ({ value }) =>
+      typeof value === 'string' ? value.length : 0,
+    );
   }
 
   /** @returns whether it was there */
   async delete(key: string): Promise<boolean> {
-    const existed = await this.#store.has(key);
-    await this.#store.delete(key);
-    return existed;
+    return this.#keyvs.of(key).delete(key);
   }
 
-  async has(key: string): Promise<boolean> {
-    return this.#store.has(key);
+  /** A key that cannot be deleted gives `false` and the event `error`. */
+  deleteMany(keys: readonly string[]): Promise<boolean[]>;
+  /** As Keyv 5 declares it. */
+  deleteMany(keys: string[]): Promise<boolean>;
+  async deleteMany(keys: readonly string[]): Promise<unknown> {
+    return inChunks(
+      keys,
+      this.#reporting((key) => this.delete(key), false),
+    );
   }
 
   async clear(): Promise<void> {
-    await this.#store.clear(this.#base());
+    await this.#keyvs.of().clear();
   }
 
-  iterator(): AsyncGenerator<[key: string, value: string], void, undefined> {
-    return this.#store.entries(this.#base());
+  async *iterator(): AsyncGenerator<[key: string, value: string], void, undefined> {
+    yield* this.#keyvs.of().entries();
   }
 
-  #base(): string {
-    return this.namespace === undefined ? '' : `${this.namespace}:`;
+  #attachKeyv5(): void {
+    const ownNamespace = this.#keyvs.attach({ isKeyv6: false });
+    // Keyv 5 keeps the function that it finds here now, so each instance goes through its own namespace.
+    this.iterator = () => ownNamespace().entries();
+    // Without these two Keyv 5 issues the single calls together, which is as fast. With them it would skip its hooks.
+    Object.assign(this, { setMany: undefined, deleteMany: undefined });
+  }
+
+  /** One failure must not hide what became of the other keys of a bulk call. */
+  #reporting<Item, Result>(
+    call: (item: Item) => Promise<Result>,
+    failed: Result,
+  ): (item: Item) => Promise<Result> {
+    return (item) =>
+      call(item).catch((error: unknown) => {
+        this.emit('error', error);
+        return failed;
+      });
   }
 }

@@ -33,6 +33,14 @@ describe.each([
     expect([...(await storage.getItemRaw<Uint8Array>('raw'))!]).toEqual([0, 255]);
   });
 
+  it('keeps keys over 1 KiB, and lists them below their base', async () => {
+    const keys = ['1', '2'].map((end) => `pages:${'é'.repeat(600)}${end}`);
+    for (const [index, key] of keys.entries()) await storage.setItem(key, index);
+    expect((await storage.getKeys('pages')).sort()).toEqual(keys);
+    await storage.removeItem(keys[0]!);
+    expect([await storage.hasItem(keys[0]!), await storage.getItem(keys[1]!)]).toEqual([false, 1]);
+  });
+
   it('lists, removes and clears, and leaves alone what others put', async () => {
     await store.put('other', 'mine');
     await storage.clear();
@@ -57,4 +65,15 @@ it('a time to live is given in seconds, as to other drivers', async () => {
   expect((await storage.getKeys()).sort()).toEqual(['ever', 'long']);
   clock.advance(9_500);
   expect(await storage.getKeys()).toEqual(['ever']);
+});
+
+it('the driver clears nothing for a base that is no text', async () => {
+  await expect(kvDriver(embedded).clear([] as never)).rejects.toThrow('base: a string is needed');
+});
+
+it('a long key stays where it is in a store that allows it', async () => {
+  const store = await open(':memory:', { keyBytesMax: 4_096 });
+  const key = 'k'.repeat(2_000);
+  await store.put(`storage:${key}`, '1');
+  expect(await createStorage({ driver: kvDriver(store) }).getItem(key)).toBe(1);
 });
