@@ -147,14 +147,26 @@ describe.each([true, false])('with routing: %p', (routing) => {
   );
 });
 
+it('a client does not take a node that it has seen stray for the successor of its cluster', async () => {
+  const network = createFakeCluster();
+  start(network, 'real', ['a:1', 'b:1']);
+  const client = new KvClient('a:1', {}, network.ports);
+  await readFrom(network, client);
+  start(network, 'stray', ['a:1']);
+  expect(await readFrom(network, client)).toEqual(['b:1']);
+  stop(network, 'b:1');
+  await expect(readFrom(network, client)).rejects.toMatchObject({ code: 'unavailable' });
+});
+
 it('a client whose only endpoint was removed stays with the members, also while they restart', async () => {
   const network = createFakeCluster();
   start(network, 'real', ['a:1', 'b:1']);
   const client = new KvClient('a:1', {}, network.ports);
   await readFrom(network, client);
   start(network, 'real', ['b:1'], { epoch: 2 });
-  start(network, 'stray', ['a:1']);
+  stop(network, 'a:1');
   expect(await readFrom(network, client)).toEqual(['b:1']);
   stop(network, 'b:1');
+  start(network, 'stray', ['a:1']);
   await expect(readFrom(network, client)).rejects.toMatchObject({ code: 'unavailable' });
 });

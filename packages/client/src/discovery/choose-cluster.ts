@@ -62,8 +62,10 @@ function replaces(found: Cluster, current: Cluster, { listed, named }: Sightings
   if ([...listed, ...named].some(({ health }) => health?.cluster.id === current.id)) return false;
   const isTakenOver = ({ health, base }: Member): boolean =>
     health?.cluster.id === found.id || found.addresses.includes(base.endpoint);
-  // A lone node at an address that the cluster has left is a removed member that was started again.
+  // A lone node is a stray if it ran beside the cluster, or stands at an address that the cluster has left.
   const reached = named.filter(({ wasOfCluster }) => wasOfCluster);
-  if (found.addresses.length === 1 && reached.length > 0 && !reached.some(isTakenOver)) return false;
+  const ranBeside = listed.some(({ strayClusterId }) => strayClusterId === found.id);
+  const isOutside = reached.length > 0 && !reached.some(isTakenOver);
+  if (found.addresses.length === 1 && (ranBeside || isOutside)) return false;
   return listed.every((member) => !member.wasOfCluster || isTakenOver(member));
 }

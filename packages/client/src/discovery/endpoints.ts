@@ -247,6 +247,8 @@ export class Endpoints {
     const { health } = member;
     if (health === undefined || this.#cluster === undefined) return;
     if (!this.#learn(health.cluster)) {
+      if (this.#candidates.some(({ contact }) => contact !== undefined))
+        member.strayClusterId = health.cluster.id;
       this.#refuse(member, foreignError(health.cluster, this.#cluster));
       if (this.#listed.includes(member) && castsDoubt(member)) this.#use(undefined);
       return;

@@ -27,6 +27,8 @@ export interface Member {
   isSilent: boolean;
   /** It has answered as a node of the client's cluster at some time. */
   wasOfCluster: boolean;
+  /** The id of another cluster that answered here while the client's own was running. */
+  strayClusterId?: string | undefined;
   /** In the background it is not asked before, after so many failures in a row. */
   retryAtMs: number;
   failures: number;

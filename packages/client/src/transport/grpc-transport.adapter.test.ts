@@ -1,134 +1,31 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
-import { timestampOf } from '@kv/hlc';
 import {
-  ClusterDefinition,
   ConsistencyLevel,
-  DescribeResponse,
-  errorTrailerKey,
   GetRequest,
   GetResponse,
-  KVDefinition,
-  type KVServiceImplementation,
-  kvErrorToMessage,
-  kvErrorToTrailer,
   type Operation,
   type OperationResult,
   PreviousState,
   PutResponse,
-  type SessionRequest,
-  type SessionResponse,
-  StatusResponse,
 } from '@kv/proto';
-import { type CallContext, createServer, type Server, ServerError, Status } from 'nice-grpc';
+import { createServer, type Server, ServerError, Status } from 'nice-grpc';
 
+import {
+  askedOfEveryNode,
+  cleanups,
+  failWith,
+  type Methods,
+  now,
+  serve,
+  status,
+} from '../../test/grpc-node.js';
 import { grpcTransport } from './grpc-transport.adapter.js';
 import { KvClient } from '../index.js';
 import type { ClientConnection, Exchange } from './transport.js';
-
-const askedOfEveryNode = {
-  ...ClusterDefinition,
-  methods: { status: ClusterDefinition.methods.status, describe: ClusterDefinition.methods.describe },
-};
-
-const cleanups: (() => Promise<void> | void)[] = [];
-
-afterEach(async () => {
-  for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
-});
-
-const now = timestampOf(Date.UTC(2026, 0, 1));
-const status = StatusResponse.fromPartial({ id: 'node1', serving: true, serverTime: now });
-
-interface Served {
-  readonly endpoint: string;
-  readonly server: Server;
-}
-
-type Answer = (operation: Operation, session: ServedSession) => MaybePromise<Omit<OperationResult, 'id'>>;
-
-interface ServedSession {
-  readonly context: CallContext;
-  readonly cancelled: () => Promise<void>;
-}
-
-type MaybePromise<T> = T | Promise<T>;
-
-interface Methods {
-  readonly clusterId?: string;
-  readonly answer?: Answer;
-  readonly range?: KVServiceImplementation['range'];
-  readonly scan?: KVServiceImplementation['scan'];
-}
-
-async function serve({ clusterId = 'c', answer, range, scan }: Methods, port = 0): Promise<Served> {
-  const unimplemented = (): never => {
-    throw new ServerError(Status.UNIMPLEMENTED, 'not in this test');
-  };
-  const server = createServer();
-  server.add(KVDefinition, {
-    get: unimplemented,
-    put: unimplemented,
-    delete: unimplemented,
-    ticket: unimplemented,
-    touch: unimplemented,
-    range: range ?? unimplemented,
-    scan: scan ?? unimplemented,
-    session: (requests, context) => serveSession(requests, context, answer ?? unimplemented),
-  });
-  server.add(askedOfEveryNode, {
-    status: () => Promise.resolve(status),
-    describe: () => Promise.resolve(DescribeResponse.fromPartial({ clusterId })),
-  });
-  const bound = await server.listen(`127.0.0.1:${port}`);
-  cleanups.push(() => server.forceShutdown());
-  return { endpoint: `127.0.0.1:${bound}`, server };
-}
-
-/** As simple as a session can be: one message for each result, when it comes. */
-async function* serveSession(
-  requests: AsyncIterable<SessionRequest>,
-  context: CallContext,
-  answer: Answer,
-): AsyncGenerator<SessionResponse, void> {
-  const results: OperationResult[] = [];
-  const cancelled = new Map<number, () => void>();
-  let wake = (): void => undefined;
-  let failure: Error | undefined;
-  const begin = async (operation: Operation): Promise<void> => {
-    const { id } = operation;
-    const told = new Promise<void>((resolve) => cancelled.set(id, resolve));
-    try {
-      results.push({ id, ...(await answer(operation, { context, cancelled: () => told })) });
-    } catch (error) {
-      if (error instanceof KvError) results.push({ id, error: kvErrorToMessage(error) });
-      else failure = error as Error;
-    }
-    wake();
-  };
-  void (async () => {
-    for await (const request of requests) {
-      for (const id of request.cancelled) cancelled.get(id)?.();
-      for (const operation of request.operations) void begin(operation);
-    }
-  })().catch(() => undefined);
-  for (;;) {
-    await new Promise<void>((resolve) => {
-      wake = resolve;
-      if (results.length > 0) resolve();
-    });
-    if (failure !== undefined) throw failure;
-    while (results.length > 0) yield { results: results.splice(0, 1) };
-  }
-}
-
-function failWith(error: KvError, context: CallContext): never {
-  context.trailer.set(errorTrailerKey, kvErrorToTrailer(error));
-  throw new ServerError(Status.UNKNOWN, error.message);
-}
 
 function connect(endpoint: string) {
   const connection = grpcTransport().connect(endpoint);
