@@ -27,7 +27,12 @@ export function toVotes(message: wire.Votes | undefined): Votes {
 }
 
 export function fromHeartbeat(heartbeat: Heartbeat): wire.Heartbeat {
-  return { ...heartbeat, suspects: bitsOf(heartbeat.suspects), votes: fromVotes(heartbeat.votes) };
+  return {
+    ...heartbeat,
+    headroom: heartbeat.headroom,
+    suspects: bitsOf(heartbeat.suspects),
+    votes: fromVotes(heartbeat.votes),
+  };
 }
 
 export function toHeartbeat(message: wire.Heartbeat, partitions: number): Heartbeat {

@@ -34,6 +34,7 @@ export function ownHeartbeat(
     // A directory that never counted holds nothing that was acknowledged.
     hasLostDisk: (views.state.hasLostDisk && isRebuilding) || !membership.wasAdmitted(),
     hasFilledUp: fillWatch.hasFilledUp(),
+    headroom: engine.headroom(),
     progress: epochs.counters.rebuild.bytesMerged + partitionsDone,
     bytes: engine.liveBytes,
     votes: views.state.votes,
