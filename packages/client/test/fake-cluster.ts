@@ -378,12 +378,22 @@ function copyOf<M extends object>(message: M): M {
 const unroutable: DescribeResponse = {
   epoch: 1,
   isChanging: false,
+  isRecovery: false,
   clusterId: 'c',
   replicationFactor: 3,
   members: [
-    { id: 'node1', number: 1, address: 'a:1', zone: '', role: '', partitionsLeft: 0, state: MemberState.UP },
+    {
+      id: 'node1',
+      number: 1,
+      address: 'a:1',
+      zone: '',
+      role: '',
+      partitionsLeft: 0,
+      isVoter: true,
+      state: MemberState.UP,
+    },
   ],
-  partitions: [{ members: [1], leaving: [] }],
+  partitions: [{ members: [1], leaving: [], joining: [] }],
   keyHash: { algorithm: 'none', seed: 0, shift: 32 },
 };
 

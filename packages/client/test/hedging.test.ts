@@ -11,6 +11,7 @@ const members = ['a:1', 'b:1', 'c:1'];
 const ring: DescribeResponse = {
   epoch: 1,
   isChanging: false,
+  isRecovery: false,
   clusterId: 'c',
   replicationFactor: 3,
   members: members.map((address, index) => ({
@@ -21,10 +22,11 @@ const ring: DescribeResponse = {
       zone: '',
       role: '',
       partitionsLeft: 0,
+      isVoter: true,
       state: MemberState.UP,
     },
   })),
-  partitions: [{ members: [1, 2, 3], leaving: [] }],
+  partitions: [{ members: [1, 2, 3], leaving: [], joining: [] }],
   keyHash: { algorithm: 'xxh32', seed: 0, shift: 32 },
 };
 

@@ -10,7 +10,7 @@ import { ringOf } from './routed-client.js';
 function clusterOf(clusterId: string, addresses: readonly string[], epoch = 1): DescribeResponse {
   const ring = ringOf(3);
   const members = addresses.map((address, index) => ({ ...ring.members[0]!, address, number: index + 1 }));
-  const partitions = [{ members: members.map(({ number }) => number), leaving: [] }];
+  const partitions = [{ members: members.map(({ number }) => number), leaving: [], joining: [] }];
   return { ...ring, clusterId, epoch, members, partitions, replicationFactor: members.length };
 }
 

@@ -12,13 +12,23 @@ export function ringOf(replicationFactor: number): DescribeResponse {
   return {
     epoch: 1,
     isChanging: false,
+    isRecovery: false,
     clusterId: 'c',
     replicationFactor,
     members: numbers.map((number) => {
       const address = members[number - 1]!;
-      return { id: address, number, address, zone: '', role: '', partitionsLeft: 0, state: MemberState.UP };
+      return {
+        id: address,
+        number,
+        address,
+        zone: '',
+        role: '',
+        partitionsLeft: 0,
+        isVoter: true,
+        state: MemberState.UP,
+      };
     }),
-    partitions: [{ members: numbers, leaving: [] }],
+    partitions: [{ members: numbers, leaving: [], joining: [] }],
     keyHash: { algorithm: 'xxh32', seed: 0, shift: 32 },
   };
 }

@@ -17,6 +17,7 @@ const owners = [
 const ring: DescribeResponse = {
   epoch: 1,
   isChanging: false,
+  isRecovery: false,
   clusterId: 'c',
   replicationFactor: 3,
   members: members.map((address, index) => ({
@@ -26,9 +27,10 @@ const ring: DescribeResponse = {
     zone: '',
     role: '',
     partitionsLeft: 0,
+    isVoter: true,
     state: MemberState.UP,
   })),
-  partitions: owners.map((list) => ({ members: list, leaving: [] })),
+  partitions: owners.map((list) => ({ members: list, leaving: [], joining: [] })),
   keyHash: { algorithm: 'xxh32', seed: 0, shift: 30 },
 };
 
@@ -42,7 +44,7 @@ const keys = Array.from({ length: 40 }, (_, index) => `key${index}`);
 const everythingEverywhere: DescribeResponse = {
   ...ring,
   replicationFactor: 4,
-  partitions: owners.map(() => ({ members: [1, 2, 3, 4], leaving: [] })),
+  partitions: owners.map(() => ({ members: [1, 2, 3, 4], leaving: [], joining: [] })),
 };
 
 interface Setting {
@@ -224,7 +226,7 @@ describe('routing', () => {
     const describe = {
       ...ring,
       replicationFactor: 2,
-      partitions: owners.map(() => ({ members: [1, 2], leaving: [] })),
+      partitions: owners.map(() => ({ members: [1, 2], leaving: [], joining: [] })),
     };
     const { cluster, client } = await routed({ describe, options: { hedging: false } });
     const from = cluster.calls.length;
@@ -236,7 +238,7 @@ describe('routing', () => {
     const describe = {
       ...ring,
       replicationFactor: 1,
-      partitions: owners.map(() => ({ members: [2], leaving: [] })),
+      partitions: owners.map(() => ({ members: [2], leaving: [], joining: [] })),
     };
     const { cluster, client } = await routed({ describe, options: { hedging: false, timeoutMs: 1_000 } });
     const from = cluster.calls.length;
@@ -300,7 +302,7 @@ describe('routing', () => {
     cluster.describeResponse = {
       ...ring,
       epoch: 2,
-      partitions: owners.map(() => ({ members: [4], leaving: [] })),
+      partitions: owners.map(() => ({ members: [4], leaving: [], joining: [] })),
     };
     await cluster.timers.advanceAsync(2_000);
     cluster.faults.get.push({ fail: new KvError('wrong-epoch', 'old') });
