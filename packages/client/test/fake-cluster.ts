@@ -389,7 +389,7 @@ const unroutable: DescribeResponse = {
       zone: '',
       role: '',
       partitionsLeft: 0,
-      isVoter: true,
+      isVoter: false,
       state: MemberState.UP,
     },
   ],
