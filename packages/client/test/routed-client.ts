@@ -7,18 +7,28 @@ import { createFakeCluster, type FakeCluster } from './fake-cluster.js';
 export const members = ['a:1', 'b:1', 'c:1', 'd:1', 'e:1'];
 
 /** Everything belongs to the first so many. */
-function ringOf(replicationFactor: number): DescribeResponse {
+export function ringOf(replicationFactor: number): DescribeResponse {
   const numbers = members.slice(0, replicationFactor).map((_, index) => index + 1);
   return {
     epoch: 1,
     isChanging: false,
+    isRecovery: false,
     clusterId: 'c',
     replicationFactor,
     members: numbers.map((number) => {
       const address = members[number - 1]!;
-      return { id: address, number, address, zone: '', role: '', partitionsLeft: 0, state: MemberState.UP };
+      return {
+        id: address,
+        number,
+        address,
+        zone: '',
+        role: '',
+        partitionsLeft: 0,
+        isVoter: true,
+        state: MemberState.UP,
+      };
     }),
-    partitions: [{ members: numbers, leaving: [] }],
+    partitions: [{ members: numbers, leaving: [], joining: [] }],
     keyHash: { algorithm: 'xxh32', seed: 0, shift: 32 },
   };
 }
