@@ -76,7 +76,10 @@ async function runMany(command: Command, { workers, own }: Surroundings): Promis
     isEnough: (report) => bug !== undefined && catches(report, bug),
   });
   progress.end();
-  const first = reports.filter(({ violations }) => violations.length > 0).sort((a, b) => a.seed - b.seed)[0];
+  // A seed without events has cost a worker its life, and would do the same to this process.
+  const first = reports
+    .filter(({ violations, events }) => violations.length > 0 && events > 0)
+    .sort((a, b) => a.seed - b.seed)[0];
   if (first !== undefined) own.stdout.write(`${await explainSeed(first, command)}\n`);
   const summary = summarise(reports, { seconds: elapsedMs() / 1_000 });
   const caught = bug === undefined ? undefined : reports.find((report) => catches(report, bug));

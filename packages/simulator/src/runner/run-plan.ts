@@ -5,13 +5,14 @@ import type { FaultKind } from '../faults/fault-kinds.js';
 import { createSimulatedCluster } from '../machines/simulated-cluster.js';
 import type { Plan } from '../plan/plan.js';
 import type { TraceLine } from '../world/trace.js';
+import { EndlessRun, type RunBounds } from '../world/watchdog.js';
 import { World } from '../world/world.js';
 import { judgeLosses } from './available.js';
 import { Bursts } from './bursts.js';
 import { runFaults } from './run-faults.js';
 import { runLiveness } from './liveness.js';
 import { runClients } from './run-clients.js';
-import { type RunViolation, violationsOf } from './run-violation.js';
+import { type RunViolation, violationOf, violationsOf } from './run-violation.js';
 import { startCluster, stopCluster } from './start-and-stop.js';
 
 export interface RunOptions {
@@ -41,6 +42,9 @@ export interface RunResult {
 /** By which two runs of one plan are compared. */
 export type RunTrace = Pick<RunResult, 'traceHash' | 'events'>;
 
+/** Each is many times what the longest of the sound runs needs. */
+const bounds: RunBounds = { eventsMax: 3_000_000, timeMsMax: 600_000, eventsAtOnceMax: 100_000 };
+
 /** Runs a plan from the first node's start to the verdict. The same plan gives the same result, whatever the machine. */
 export async function runPlan(plan: Plan, options: RunOptions = {}): Promise<RunResult> {
   const { world, cluster, problems, faultsByKind, history } = await perform(plan, options);
@@ -68,19 +72,14 @@ export async function retrace(plan: Plan, options: RunOptions = {}): Promise<Run
 }
 
 async function perform(plan: Plan, options: RunOptions) {
-  const world = new World({ readable: options.readable });
+  const world = new World({ readable: options.readable, ...bounds });
   const cluster = createSimulatedCluster(plan, { world, bug: options.bug });
   const problems: RunViolation[] = [];
   const faultsByKind: Partial<Record<FaultKind, number>> = {};
-  await world.run(async () => {
+  const main = async (): Promise<void> => {
     const started = await startCluster(cluster.machines, world);
     if (!started) {
-      problems.push({
-        checker: 'liveness',
-        message: 'the cluster did not start',
-        key: undefined,
-        operations: [],
-      });
+      problems.push(violationOf('liveness', 'the cluster did not start'));
       return;
     }
     const startedMs = world.nowMs;
@@ -96,6 +95,10 @@ async function perform(plan: Plan, options: RunOptions) {
     problems.push(...(await runLiveness(plan, { ...cluster, world })));
     problems.push(...judgeLosses(cluster.machines));
     problems.push(...(await stopCluster(cluster, world)));
+  };
+  await world.run(main).catch((error: unknown) => {
+    if (!(error instanceof EndlessRun)) throw error;
+    problems.push(violationOf('watchdog', error.message));
   });
   cluster.evidence.settle();
   cluster.recorder.expiresWithin(cluster.evidence.expiryToleranceMs);

@@ -3,7 +3,7 @@ import type { FaultKind } from '../faults/fault-kinds.js';
 import { type DrawOptions, drawPlan } from '../plan/draw-plan.js';
 import type { ProfileName } from '../plan/profiles.js';
 import { retrace, type RunTrace, runPlan } from './run-plan.js';
-import type { RunCheckerName, RunViolation } from './run-violation.js';
+import { type RunCheckerName, type RunViolation, violationOf } from './run-violation.js';
 
 export interface SeedOptions extends DrawOptions {
   readonly bug?: DeliberateBug | undefined;
@@ -74,10 +74,23 @@ export async function runSeed(seed: number, options: SeedOptions): Promise<SeedR
   };
 }
 
+/** Of a seed whose process was lost with all that it had counted. */
+export function reportOfLostSeed(seed: number, options: DrawOptions, message: string): SeedReport {
+  const { profile, cluster } = drawPlan(seed, options);
+  return {
+    ...{ seed, profile, nodes: cluster.nodes },
+    ...{ operations: 0, checkedReads: 0, concurrentPairs: 0, scannedEntries: 0 },
+    ...{ deletes: 0, purged: 0, changes: 0, faultsByKind: {}, traceHash: '', events: 0, simulatedMs: 0 },
+    ...{ linearizableClusters: 0, quorumClusters: 0, quorumClustersViolating: 0 },
+    violationsByChecker: { watchdog: 1 },
+    violations: [violationOf('watchdog', message)],
+  };
+}
+
 function differenceOf(first: RunTrace, second: RunTrace | undefined): RunViolation[] {
   if (second === undefined || second.traceHash === first.traceHash) return [];
   const message = `the second run differs: ${first.traceHash} after ${first.events} events, then ${second.traceHash} after ${second.events}`;
-  return [{ checker: 'deterministic', message, key: undefined, operations: [] }];
+  return [violationOf('deterministic', message)];
 }
 
 function countByChecker(violations: readonly RunViolation[]): Partial<Record<RunCheckerName, number>> {

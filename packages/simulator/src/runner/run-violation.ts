@@ -4,10 +4,10 @@ import type { Defect } from '../world/world.js';
 
 /**
  * What judges beside the checkers of histories: nothing throws or leaks in, nothing fails while a majority is well,
- * everything becomes well again in time, and the same seed gives the same run.
+ * everything becomes well again in time, the run ends, and the same seed gives the same run.
  */
 export type RunCheckerName =
-  CheckerName | EvidenceCheckerName | 'defect' | 'available' | 'liveness' | 'deterministic';
+  CheckerName | EvidenceCheckerName | 'defect' | 'available' | 'liveness' | 'watchdog' | 'deterministic';
 
 /**
  * What is judged while a run goes on:
@@ -26,6 +26,11 @@ export interface RunViolation {
   readonly message: string;
   readonly key: string | undefined;
   readonly operations: readonly number[];
+}
+
+/** A violation that concerns no key and no operation. */
+export function violationOf(checker: RunCheckerName, message: string): RunViolation {
+  return { checker, message, key: undefined, operations: [] };
 }
 
 export function violationsOf(

@@ -11,8 +11,12 @@ export interface SeedTask {
 
 export type WorkerMessage =
   | { readonly kind: 'ready' }
+  | { readonly kind: 'alive' }
   | { readonly kind: 'done'; readonly report: SeedReport }
   | { readonly kind: 'failed'; readonly seed: number; readonly reason: string };
+
+/** A simulation gives the event loop a turn every few hundred events, so only code that spins misses heartbeats. */
+export const heartbeatMs = 1_000;
 
 /** Runs in the child process, for as long as its parent lives. */
 export function runWorker(own: NodeJS.Process): void {
@@ -26,6 +30,7 @@ export function runWorker(own: NodeJS.Process): void {
       (error: unknown) => send({ kind: 'failed', seed, reason: textOf(error) }),
     );
   });
+  setInterval(() => send({ kind: 'alive' }), heartbeatMs);
   send({ kind: 'ready' });
 }
 

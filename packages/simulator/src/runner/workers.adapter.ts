@@ -1,8 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
 
-import type { SeedReport } from './run-seed.js';
-import type { SeedTask, WorkerMessage } from './worker.adapter.js';
+import { reportOfLostSeed, type SeedReport } from './run-seed.js';
+import { heartbeatMs, type SeedTask, type WorkerMessage } from './worker.adapter.js';
 
 /** The word by which the command knows that it is to be a worker. */
 export const workerWord = '--worker';
@@ -19,41 +18,73 @@ export interface Workers {
   close(): void;
 }
 
+export interface WorkersOptions {
+  /** The program of a worker. */
+  readonly main?: URL;
+  /** A worker that misses so many in a row is killed. They are counted, so that a suspended machine kills none. */
+  readonly missedHeartbeatsMax?: number;
+}
+
 interface Waiting {
   readonly task: SeedTask;
   readonly resolve: (report: SeedReport) => void;
   readonly reject: (error: Error) => void;
+  missedHeartbeats: number;
 }
 
-/** A simulation fills one core, and traps what a process has only one of: hence processes. */
-export function startWorkers(count: number): Workers {
+/**
+ * A simulation fills one core, and traps what a process has only one of: hence processes. A worker that spins or dies is
+ * replaced, and its seed fails.
+ */
+export function startWorkers(count: number, options: WorkersOptions = {}): Workers {
+  const { main = new URL('../main.js', import.meta.url), missedHeartbeatsMax = 60 } = options;
   const queue: Waiting[] = [];
+  const children = new Set<ChildProcess>();
   const idle = new Set<ChildProcess>();
   const busy = new Map<ChildProcess, Waiting>();
-  const children = Array.from({ length: count }, () => start());
+  const watchdog = setInterval(countMissedHeartbeats, heartbeatMs);
+  while (children.size < count) start();
 
-  function start(): ChildProcess {
-    const main = fileURLToPath(new URL('../main.js', import.meta.url));
-    const child = fork(main, [workerWord], {
-      execArgv,
-      stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
-    });
+  function start(): void {
+    const child = fork(main, [workerWord], { execArgv, stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
+    children.add(child);
     child.on('message', (message: WorkerMessage) => onMessage(child, message));
-    child.on('exit', (code) => {
+    child.on('exit', (code, signal) => {
       idle.delete(child);
-      busy.get(child)?.reject(new Error(`a worker ended with code ${String(code)} in the midst of a seed`));
-      busy.delete(child);
+      replace(child, `its process ended with ${signal ?? `code ${String(code)}`}`);
     });
-    return child;
   }
 
   function onMessage(child: ChildProcess, message: WorkerMessage): void {
     const waiting = busy.get(child);
+    if (waiting !== undefined) waiting.missedHeartbeats = 0;
+    if (message.kind === 'alive' || !children.has(child)) return;
     busy.delete(child);
     idle.add(child);
     if (message.kind === 'done') waiting?.resolve(message.report);
     if (message.kind === 'failed') waiting?.reject(new Error(`seed ${message.seed}: ${message.reason}`));
     next();
+  }
+
+  function countMissedHeartbeats(): void {
+    for (const [child, waiting] of busy) {
+      waiting.missedHeartbeats += 1;
+      if (waiting.missedHeartbeats <= missedHeartbeatsMax) continue;
+      replace(
+        child,
+        `its process spins: one event has lasted ${(missedHeartbeatsMax * heartbeatMs) / 1_000} s`,
+      );
+    }
+  }
+
+  function replace(child: ChildProcess, reason: string): void {
+    const waiting = busy.get(child);
+    if (waiting === undefined) return;
+    busy.delete(child);
+    children.delete(child);
+    child.kill('SIGKILL');
+    start();
+    waiting.resolve(reportOfLostSeed(waiting.task.seed, waiting.task, reason));
   }
 
   function next(): void {
@@ -69,11 +100,14 @@ export function startWorkers(count: number): Workers {
   return {
     run: (task) =>
       new Promise((resolve, reject) => {
-        queue.push({ task, resolve, reject });
+        queue.push({ task, resolve, reject, missedHeartbeats: 0 });
         next();
       }),
     close: () => {
-      for (const child of children) child.disconnect();
+      clearInterval(watchdog);
+      busy.clear();
+      // A worker that spins would not notice that its channel has closed.
+      for (const child of children) child.kill('SIGKILL');
     },
   };
 }

@@ -11,15 +11,14 @@ import type { SimulatedProcess } from './simulated-process.js';
 import { Trace } from './trace.js';
 import { onUnhandledRejection, runSteps } from './turns.adapter.js';
 import { setTraps } from './traps.adapter.js';
+import { EndlessRun, type RunBounds, Watchdog } from './watchdog.js';
 
 /** Kinds of events, for the trace's hash. */
 export const labels = { timer: 1, turn: 2, packet: 3, disk: 4, fault: 5, client: 6, world: 7 } as const;
 
-export interface WorldOptions {
+export interface WorldOptions extends Partial<RunBounds> {
   /** Keep the trace as text too. */
   readonly readable?: boolean | undefined;
-  /** More events than this are a loop without end. */
-  readonly eventsMax?: number | undefined;
 }
 
 /** Something that must not happen in any run, whatever the guarantees say. */
@@ -34,20 +33,17 @@ export interface EventOf {
   readonly label: number;
 }
 
-const eventsMaxDefault = 20_000_000;
-
 export class World {
   readonly trace: Trace;
   readonly defects: Defect[] = [];
   readonly #queue = new EventQueue();
-  readonly #eventsMax: number;
+  readonly #watchdog: Watchdog;
   #nowMs = 0;
   #order = 0;
-  #events = 0;
 
-  constructor({ readable = false, eventsMax = eventsMaxDefault }: WorldOptions = {}) {
+  constructor({ readable = false, ...bounds }: WorldOptions = {}) {
     this.trace = new Trace({ readable });
-    this.#eventsMax = eventsMax;
+    this.#watchdog = new Watchdog(bounds);
   }
 
   /** Virtual milliseconds since the beginning. */
@@ -57,7 +53,7 @@ export class World {
 
   /** How many events have happened. */
   get events(): number {
-    return this.#events;
+    return this.#watchdog.events;
   }
 
   /** Returns what cancels it. */
@@ -92,7 +88,7 @@ export class World {
     });
   }
 
-  /** Lets time pass until `main` is done. Rejects with what it rejects with, or when nothing is left that could happen. */
+  /** Lets time pass until `main` is done. Rejects with what it rejects with, or with `EndlessRun`. */
   async run<Result>(main: () => Promise<Result>): Promise<Result> {
     let state: { readonly result: Result } | { readonly error: unknown } | undefined;
     const removeTraps = setTraps((what) => this.#defect('trap', what));
@@ -122,10 +118,9 @@ export class World {
 
   #step(): void {
     const event = this.#next();
-    if (event === undefined) throw new Error('nothing is left to happen: something waits for ever');
+    if (event === undefined) throw new EndlessRun('nothing is left to happen: something waits for ever');
     this.#nowMs = Math.max(this.#nowMs, event.atMs);
-    this.#events += 1;
-    if (this.#events > this.#eventsMax) throw new Error(`more than ${this.#eventsMax} events`);
+    this.#watchdog.count(this.#nowMs, event.process?.name);
     this.trace.number(event.atMs);
     this.trace.word(event.label);
     const { callback } = event;
