@@ -785,6 +785,9 @@ importers:
 
   packages/simulator:
     dependencies:
+      '@kv/cli':
+        specifier: workspace:*
+        version: link:../../apps/cli
       '@kv/client':
         specifier: workspace:*
         version: link:../client

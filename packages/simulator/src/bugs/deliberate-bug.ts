@@ -1,5 +1,7 @@
+import type { Finding } from '@kv/cli/doctor';
 import type { NodeComposition } from '@kv/node';
 
+import type { Announcement } from '../history/loss-watch.js';
 import type { ProfileName } from '../plan/profiles.js';
 import type { RunCheckerName } from '../runner/run-violation.js';
 
@@ -18,4 +20,8 @@ export interface DeliberateBug {
   readonly composition: () => NodeComposition;
   /** Every disk says that it synced, and did not. */
   readonly disksLie?: boolean;
+  /** What `kv doctor` says instead. */
+  readonly finding?: (finding: Finding) => Finding;
+  /** What `kv recover` says instead. */
+  readonly announcement?: (announcement: Announcement) => Announcement;
 }

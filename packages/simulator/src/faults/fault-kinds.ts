@@ -66,6 +66,18 @@ export const faultKinds = {
   'staged-clocks-in-turn': { weight: 0, durationMsMax: 0 },
   'staged-clocks-while-down': { weight: 0, durationMsMax: 0 },
   'staged-clock-at-start': { weight: 0, durationMsMax: 0 },
+  // Losses for good, after which the operator is called.
+  'staged-machines-gone': { weight: 0, durationMsMax: 0 },
+  'staged-disks-lost': { weight: 0, durationMsMax: 0 },
+  'staged-gone-and-lost': { weight: 0, durationMsMax: 0 },
+  'staged-missed-join': { weight: 0, durationMsMax: 0 },
+  // Where memory limits are low.
+  'staged-full-memory': { weight: 0, durationMsMax: 0 },
+  'staged-small-newcomer': { weight: 0, durationMsMax: 0 },
+  // An operator's ordinary work, where nothing else goes wrong.
+  'staged-factor-down-and-up': { weight: 0, durationMsMax: 0 },
+  'staged-move': { weight: 0, durationMsMax: 0 },
+  'staged-removed-first': { weight: 0, durationMsMax: 0 },
 } as const satisfies Record<string, { readonly weight: number; readonly durationMsMax: number }>;
 
 export type FaultKind = keyof typeof faultKinds;

@@ -9,9 +9,10 @@ import type { HistoryRecorder, RecordedWrite, Version } from '@kv/testing/checke
 import { hex, latin1, type FoundRecord } from '../disk/record-scan.js';
 import type { Machine } from '../machines/machine.js';
 import type { Answered } from '../network/serve.js';
-import type { EvidenceCheckerName, RunViolation } from '../runner/run-violation.js';
+import type { RunCheckerName, RunViolation } from '../runner/run-violation.js';
 import { epochMs } from '../world/simulated-clock.js';
 import type { World } from '../world/world.js';
+import { LossWatch } from './loss-watch.js';
 import { PurgeWatch } from './purge-watch.js';
 import { ViewWatch } from './view-watch.js';
 
@@ -26,6 +27,8 @@ export interface EvidenceOptions {
 interface TracedWrite {
   readonly write: RecordedWrite;
   readonly timestamps: Version[];
+  /** When its first request left. */
+  readonly sentMs: number;
 }
 
 /** A timestamp of an attempt of which its caller was told that it was not applied. */
@@ -65,8 +68,9 @@ export class EvidenceCollector {
   #aheadMsMax = aheadMsMax;
   /** All of them. */
   machines: readonly Machine[] = [];
-  readonly purges: PurgeWatch = new PurgeWatch(this);
-  readonly views: ViewWatch = new ViewWatch(this, this.purges);
+  readonly losses: LossWatch;
+  readonly purges: PurgeWatch;
+  readonly views: ViewWatch;
 
   constructor(
     options: EvidenceOptions,
@@ -75,6 +79,9 @@ export class EvidenceCollector {
     this.#options = options;
     this.#recorder = recorder;
     this.#world = world;
+    this.losses = new LossWatch(this, world);
+    this.purges = new PurgeWatch(this, this.losses);
+    this.views = new ViewWatch(this, this);
   }
 
   /** What was seen that no history shows. */
@@ -90,7 +97,8 @@ export class EvidenceCollector {
   /** A client sent a request of this operation. */
   requested(operationId: Uint8Array, write: RecordedWrite): void {
     const known = this.#writes.get(hex(operationId));
-    if (known === undefined) this.#writes.set(hex(operationId), { write, timestamps: [] });
+    if (known === undefined)
+      this.#writes.set(hex(operationId), { write, timestamps: [], sentMs: this.#world.nowMs });
   }
 
   /** A coordinator made a timestamp for an operation. */
@@ -162,11 +170,12 @@ export class EvidenceCollector {
     { key, operationId, consistency }: Pick<PutRequest, 'key' | 'operationId' | 'consistency'>,
     { version }: Pick<PutResponse, 'version'>,
   ): void {
-    const write = this.#writes.get(hex(operationId))?.write;
-    if (write === undefined || version === undefined) return;
+    const traced = this.#writes.get(hex(operationId));
+    if (traced === undefined || version === undefined) return;
+    const { write, sentMs } = traced;
     write.stamped(version);
-    if (!this.#options.judgesDurability) return;
     const name = latin1(key);
+    if (!this.#options.judgesDurability || this.losses.covers(name, sentMs)) return;
     if (consistency !== ConsistencyLevel.ONE) this.views.acknowledged(name, version as StoredVersion);
     const partition = partitionOfHash(hashKey(key), this.#options.partitions);
     // An answer may be later than the purge after which disks have forgotten it.
@@ -186,7 +195,7 @@ export class EvidenceCollector {
     return aheadMs + behindMs + stampAheadMsMax;
   }
 
-  object(checker: EvidenceCheckerName, key: string | undefined, message: string): void {
+  object(checker: RunCheckerName, key: string | undefined, message: string): void {
     const { nowMs } = this.#world;
     if (this.#problems.length >= problemsMax) return;
     this.#problems.push({ checker, key, message: `${message} (at ${nowMs.toFixed(1)} ms)`, operations: [] });

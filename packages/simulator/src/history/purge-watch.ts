@@ -5,6 +5,8 @@ import { hashesOfPartition, partitionOfHash, type RecordView, type StorageEngine
 import { latin1 } from '../disk/record-scan.js';
 import type { Machine } from '../machines/machine.js';
 import type { EvidenceCheckerName } from '../runner/run-violation.js';
+import { epochMs } from '../world/simulated-clock.js';
+import type { LossWatch } from './loss-watch.js';
 
 interface Held {
   readonly partition: number;
@@ -19,6 +21,9 @@ export interface WatchPorts {
   object(checker: EvidenceCheckerName, key: string | undefined, message: string): void;
 }
 
+/** By which a timestamp may be ahead of true time. */
+const skewMsMax = 500;
+
 /**
  * Judges purging from above, by the records themselves. Clients seldom read the one key at the one replica where a broken rule
  * shows, so this does not wait for them.
@@ -27,6 +32,7 @@ export class PurgeWatch {
   /** Deletes and expired puts that were proved to be free to go. */
   purged = 0;
   readonly #ports: WatchPorts;
+  readonly #losses: LossWatch;
   /** By `member@floor`: what it held below the floor when it entered, which it does again if it failed or lost its disk. */
   readonly #entries = new Map<string, (readonly Held[])[]>();
   /** By member: the highest floor at which a proof relied on it. */
@@ -34,7 +40,8 @@ export class PurgeWatch {
   /** By key: the newest version that was purged. */
   readonly #gone = new Map<string, Version>();
 
-  constructor(ports: WatchPorts) {
+  constructor(ports: WatchPorts, losses: LossWatch) {
+    this.#losses = losses;
     this.#ports = ports;
   }
 
@@ -113,6 +120,8 @@ export class PurgeWatch {
       compareVersions(record.version, gone) >= 0
     )
       return;
+    // The delete may be among the latest writes that were given up.
+    if (this.#losses.covers(key, physicalMs(gone.timestamp) - epochMs - skewMsMax)) return;
     if (machine.isServing && !machine.isDoubtful)
       this.#ports.object('resurrection', key, `${machine.id} holds a value whose delete was purged`);
   }

@@ -37,6 +37,8 @@ export interface SimulatedClientPorts {
 
 /** Why an operation failed. */
 export interface Failure {
+  /** Of the error; undefined if the application gave the operation up. */
+  readonly code: string | undefined;
   readonly message: string;
   /** As the history numbers them; none for a scan. */
   readonly operations: readonly number[];
@@ -198,7 +200,7 @@ export class SimulatedClient {
     const { code, outcome, message } = error as { code?: string; outcome?: string; message: string };
     this.#ports.world.trace.text(code ?? 'aborted');
     this.#note(id, () => `failed: ${code ?? ''} ${outcome ?? ''} ${message}`);
-    return { message: `${code ?? 'aborted'}: ${message}`, operations };
+    return { code, message: `${code ?? 'aborted'}: ${message}`, operations };
   }
 
   #note(id: number, what: () => string): void {

@@ -1,8 +1,9 @@
 import { compareVersions, type Version } from '@kv/hlc';
 import { ownerLists, type View } from '@kv/membership';
-import { hashKey, partitionOfHash } from '@kv/storage';
 
 import type { Machine } from '../machines/machine.js';
+import type { AllowedLoss, LossWatch } from './loss-watch.js';
+import { partitionOf } from './partition-of.js';
 import type { PurgeWatch, WatchPorts } from './purge-watch.js';
 
 /** Judges changes of members from above: the views that members adopt, and what the owners of the newest one have on their disks. */
@@ -15,6 +16,7 @@ export class ViewWatch {
   copiesLeast = Infinity;
   readonly #ports: WatchPorts;
   readonly #purges: PurgeWatch;
+  readonly #losses: LossWatch;
   readonly #texts = new Map<number, string>();
   /** By member number. */
   readonly #epochs = new Map<number, number>();
@@ -22,7 +24,11 @@ export class ViewWatch {
   /** By key: the newest that a quorum acknowledged. */
   readonly #acknowledged = new Map<string, Version>();
 
-  constructor(ports: WatchPorts, purges: PurgeWatch) {
+  constructor(
+    ports: WatchPorts,
+    { purges, losses }: { readonly purges: PurgeWatch; readonly losses: LossWatch },
+  ) {
+    this.#losses = losses;
     this.#ports = ports;
     this.#purges = purges;
   }
@@ -41,27 +47,43 @@ export class ViewWatch {
   acknowledged(key: string, version: Version): void {
     const before = this.#acknowledged.get(key);
     if (before === undefined || compareVersions(version, before) > 0) this.#acknowledged.set(key, version);
-    if (this.changes > 0) this.#judgeHolders(key, version);
+    if (this.changes > 0) this.#judgeHolders(key, version, 'transfer');
+  }
+
+  /** Machines were given empty disks. */
+  disksLost(): void {
+    this.#forget(this.#losses.disksLost(this.newest!));
   }
 
   #advance(view: View): void {
     const before = this.newest ?? view;
     this.newest = view;
-    this.copiesLeast = Math.min(this.copiesLeast, view.layout.copies);
+    this.copiesLeast = Math.min(this.copiesLeast, (view.isRecovery ? view.next! : view.layout).copies);
+    if (view.isRecovery) this.#forget(this.#losses.recovers(before));
     const numbers = view.members.map(({ number }) => number);
     if (numbers.some((number) => this.#numbersGone.has(number))) this.#object('a number is given twice');
     for (const { number } of before.members) if (!numbers.includes(number)) this.#numbersGone.add(number);
-    if (before.next !== undefined && view.next !== undefined) this.#object('a change begins within another');
+    if (before.next !== undefined && view.next !== undefined && !view.isRecovery)
+      this.#object('a change begins within another');
     if (view.layout.owners.join() === before.layout.owners.join()) return;
     this.changes += 1;
-    for (const [key, version] of this.#acknowledged) this.#judgeHolders(key, version);
+    const checker = before.isRecovery || view.isRecovery ? 'way-out' : 'transfer';
+    for (const [key, version] of this.#acknowledged) this.#judgeHolders(key, version, checker);
+  }
+
+  /** A write that may be lost is still demanded if a surviving owner holds it. */
+  #forget(loss: AllowedLoss): void {
+    for (const [key, version] of this.#acknowledged) {
+      const holds = ({ disk }: Machine): boolean => disk.durable.holds(key, version, { isDoubtful: false });
+      if (loss.includes(key) && !loss.survivorsOf(key).some(holds)) this.#acknowledged.delete(key);
+    }
   }
 
   /** Every read quorum of the owners meets one that holds it, or one that abstains. */
-  #judgeHolders(key: string, version: Version): void {
+  #judgeHolders(key: string, version: Version, checker: 'transfer' | 'way-out'): void {
     if (this.#purges.isGone(key, version)) return;
     const lists = ownerLists(this.newest!.layout);
-    const partition = partitionOfHash(hashKey(Buffer.from(key, 'latin1')), lists.length);
+    const partition = partitionOf(key, lists.length);
     const owners = lists[partition]!;
     const lacking = this.#ports.machines.filter(
       (machine) =>
@@ -69,9 +91,9 @@ export class ViewWatch {
         !machine.isDoubtfulIn(partition) &&
         !machine.disk.durable.holds(key, version, { isDoubtful: false }),
     );
-    if (2 * lacking.length <= owners.length) return;
+    if (owners.length > 0 && 2 * lacking.length <= owners.length) return;
     this.#ports.object(
-      'transfer',
+      checker,
       key,
       `a majority of its owners lacks an acknowledged write: ${lacking.map(({ id }) => id).join(', ')}`,
     );

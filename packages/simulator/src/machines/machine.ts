@@ -23,13 +23,13 @@ import { labels, type World } from '../world/world.js';
 import { textOfAnswer } from './text-of-answer.js';
 import { createTraceLogger } from './trace-logger.js';
 
+export type MachineFlags = NodeOptions & { readonly port: number; readonly memoryBytesMax: number };
+
 export interface MachineOptions {
   readonly id: string;
-  /** `host:port` */
-  readonly host: string;
-  readonly node: NodeOptions;
+  readonly node: MachineFlags;
   /** Where it looks for the cluster if it is no founder, or none any more. */
-  readonly others?: NodeOptions['peers'];
+  readonly others: () => NodeOptions['peers'];
   readonly clock: ClockSetting;
 }
 
@@ -56,7 +56,6 @@ export interface Backup {
 /** A machine with its clocks and its disk, and the node that runs on it. */
 export class Machine {
   readonly id: string;
-  readonly host: string;
   readonly clock: SimulatedClock;
   readonly disk: SimulatedDisk;
   /** Why starts failed, for the reader of a trace. */
@@ -68,7 +67,12 @@ export class Machine {
   view: View | undefined;
   /** It is no member, and is not started before `join`. */
   isSpare: boolean;
-  #nodeOptions: NodeOptions;
+  /** It never runs again, and nobody hears that it has stopped. */
+  isGone = false;
+  /** It is spare, and runs as a cluster of its own. Nothing observes that one. */
+  #isStray = false;
+  #hasLostDisk = false;
+  #nodeOptions: MachineFlags;
   readonly #options: MachineOptions;
   readonly #ports: MachinePorts;
   #process: SimulatedProcess | undefined;
@@ -93,9 +97,21 @@ export class Machine {
     this.id = options.id;
     this.#nodeOptions = options.node;
     this.isSpare = options.node.peers?.some(({ id }) => id === options.id) === false;
-    this.host = options.host;
     this.clock = new SimulatedClock(ports.world, options.clock);
     this.disk = new SimulatedDisk(ports);
+  }
+
+  /** `host:port` */
+  get host(): string {
+    return `${this.id}:${this.port}`;
+  }
+
+  get port(): number {
+    return this.#nodeOptions.port;
+  }
+
+  get memoryBytesMax(): number {
+    return this.#nodeOptions.memoryBytesMax;
   }
 
   /** The node, once it is started and while it runs. */
@@ -151,6 +167,11 @@ export class Machine {
     return this.#everLostData;
   }
 
+  /** Since `loseDisk`, until it is rebuilt. */
+  get hasLostDisk(): boolean {
+    return (this.#hasLostDisk &&= this.isDoubtful);
+  }
+
   /** Whether it may lack data that it acknowledged, as far as anybody knows. */
   get isDoubtful(): boolean {
     const engine = this.engine;
@@ -184,7 +205,7 @@ export class Machine {
 
   start(): void {
     this.#isHeldDown = false;
-    if (this.process !== undefined || this.isSpare) return;
+    if (this.process !== undefined || this.isGone || (this.isSpare && !this.#isStray)) return;
     const { world, network } = this.#ports;
     this.#runs += 1;
     network.setPower(this.host, true);
@@ -207,13 +228,68 @@ export class Machine {
   }
 
   /** A spare machine is started with an empty disk, and asks the others to let it in. */
-  join(): void {
-    this.#nodeOptions = { ...this.#options.node, peers: this.#options.others, replicationFactor: undefined };
+  join(flags: Partial<MachineFlags> = {}): void {
+    this.#nodeOptions = { ...this.#nodeOptions, ...this.#joiningFlags(), ...flags };
     this.isSpare = false;
     // It is of a member that was removed, and would rightly never serve again.
     this.#backup = undefined;
     this.disk.wipe();
     this.start();
+  }
+
+  /**
+   * A spare machine is started with an empty disk, as the first server of a cluster is.
+   *
+   * @param isListed `--peers` names it alone; else there is no list
+   */
+  startStray({ isListed }: { readonly isListed: boolean }): void {
+    const peers = isListed ? [{ id: this.id, address: this.host }] : undefined;
+    this.#nodeOptions = {
+      ...this.#nodeOptions,
+      peers,
+      replicationFactor: this.#options.node.replicationFactor,
+    };
+    this.#isStray = true;
+    this.disk.wipe();
+    this.start();
+  }
+
+  stopStray(): Promise<void> {
+    this.#isStray = false;
+    return this.stop();
+  }
+
+  async restartWith(flags: Partial<MachineFlags>): Promise<void> {
+    this.holdDown();
+    await this.stop();
+    this.#nodeOptions = { ...this.#nodeOptions, ...flags };
+    this.start();
+  }
+
+  /** The machine is destroyed. Checkers can still see what its disk held. */
+  async vanish(): Promise<void> {
+    this.isGone = true;
+    await this.powerLoss({ keptShare: 0 });
+  }
+
+  /** A new spare machine gets the name and the address of one that is gone, and no member any more. */
+  renew(): void {
+    this.isGone = false;
+    this.#becomeSpare();
+  }
+
+  /**
+   * It gets an empty disk, and is down until `start`.
+   *
+   * @param hasSameFlags false: its list of peers is brought up to date
+   */
+  async loseDisk({ hasSameFlags }: { readonly hasSameFlags: boolean }): Promise<void> {
+    this.becomesDoubtful();
+    this.holdDown();
+    await this.kill();
+    this.disk.wipe();
+    this.#hasLostDisk = true;
+    if (!hasSameFlags) this.#nodeOptions = { ...this.#nodeOptions, ...this.#joiningFlags() };
   }
 
   /** The process dies at once (kill -9). */
@@ -269,9 +345,18 @@ export class Machine {
 
   #retire(process: SimulatedProcess): void {
     if (!process.isAlive) return;
+    this.#becomeSpare();
+    void this.kill();
+  }
+
+  #becomeSpare(): void {
     this.isSpare = true;
     this.#doubtfulSince = undefined;
-    void this.kill();
+    this.#nodeOptions = { ...this.#nodeOptions, memoryBytesMax: this.#options.node.memoryBytesMax };
+  }
+
+  #joiningFlags(): Partial<MachineFlags> {
+    return { peers: this.#options.others(), replicationFactor: undefined };
   }
 
   #startFailed(process: SimulatedProcess, error: unknown): void {
@@ -304,6 +389,7 @@ export class Machine {
   }
 
   #composition(process: SimulatedProcess): NodeComposition {
+    if (this.#isStray) return {};
     const composition = this.#ports.composition(this);
     return {
       ...composition,

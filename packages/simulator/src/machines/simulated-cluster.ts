@@ -1,14 +1,16 @@
-import type { NodeComposition, NodeOptions } from '@kv/node';
+import type { NodeComposition } from '@kv/node';
 import { createSeededRandom, type SeededRandom } from '@kv/testing';
 import { createHistoryRecorder, type HistoryRecorder } from '@kv/testing/checkers';
 
 import type { DeliberateBug } from '../bugs/deliberate-bug.js';
 import { EvidenceCollector } from '../history/evidence.js';
+import { Probes } from '../history/probes.js';
 import { SimulatedClient } from '../history/simulated-client.js';
 import { Network } from '../network/network.js';
+import { Operator } from '../operator/operator.js';
 import type { ClientPlan, Plan } from '../plan/plan.js';
 import type { World } from '../world/world.js';
-import { Machine } from './machine.js';
+import { Machine, type MachineFlags } from './machine.js';
 
 /** Of a node in a simulation; fills no disk, and is never reached by accident. */
 const memoryBytesMax = 64 * 1024 * 1024;
@@ -24,6 +26,10 @@ export interface SimulatedCluster {
   readonly network: Network;
   readonly machines: readonly Machine[];
   readonly clients: readonly SimulatedClient[];
+  /** One more, for a while: whoever asks for it closes it. With a single endpoint it asks no other node. */
+  readonly createClient: (endpoints: readonly string[]) => SimulatedClient;
+  readonly probes: Probes;
+  readonly operator: Operator;
   readonly recorder: HistoryRecorder;
   readonly evidence: EvidenceCollector;
   /** For faults. */
@@ -46,17 +52,65 @@ export function createSimulatedCluster(
     { ...cluster, judgesDurability: cluster.durability === 'always' },
     { recorder, world },
   );
-  const peers = Array.from({ length: cluster.nodes }, (_, index) => {
-    const id = String.fromCharCode(97 + index);
-    return { id, address: `${id}:1` };
+  const machines = createMachines(plan, { world, network, evidence, bug, randomOf });
+  evidence.machines = machines;
+  let clientCount = 0;
+  const createClient = (
+    endpoints: readonly string[],
+    clientPlan = plainClient(endpoints),
+  ): SimulatedClient => {
+    const number = clientCount;
+    clientCount += 1;
+    return new SimulatedClient(
+      { number, plan: clientPlan, endpoints },
+      { world, network, recorder, evidence, random: randomOf(200 + number) },
+    );
+  };
+  const hosts = machines.map(({ host }) => host);
+  const clients = plan.clients.map((client) => createClient(endpointsOf(client, hosts), client));
+  const probes = new Probes(clients);
+  const operator = new Operator({
+    ...{ world, network, machines, evidence, probes, bug },
+    partitions: cluster.partitions,
+    random: randomOf(3),
   });
-  const machines = peers.map(
-    ({ id, address }, index) =>
+  return {
+    network,
+    machines,
+    clients,
+    createClient,
+    probes,
+    operator,
+    recorder,
+    evidence,
+    random: randomOf(2),
+  };
+}
+
+function plainClient(endpoints: readonly string[]): ClientPlan {
+  return { skewMs: 0, rate: 1, sequences: 1, endpoint: endpoints.length === 1 ? 0 : undefined };
+}
+
+interface MachinesPorts extends Pick<SimulatedCluster, 'network' | 'evidence'> {
+  readonly world: World;
+  readonly bug: DeliberateBug | undefined;
+  readonly randomOf: (stream: number) => SeededRandom;
+}
+
+function createMachines(plan: Plan, { world, network, evidence, bug, randomOf }: MachinesPorts): Machine[] {
+  const { cluster } = plan;
+  const ids = Array.from({ length: cluster.nodes }, (_, index) => String.fromCharCode(97 + index));
+  const founders = ids.slice(0, cluster.founders).map((id) => ({ id, address: `${id}:1` }));
+  const machines: Machine[] = ids.map(
+    (id, index) =>
       new Machine(
         {
-          ...{ id, host: address },
-          node: nodeOptions(plan, id, peers.slice(0, cluster.founders)),
-          others: peers.filter((peer) => peer.id !== id),
+          id,
+          node: nodeOptions(plan, id, founders),
+          others: () =>
+            machines
+              .filter((other) => other.id !== id)
+              .map((other) => ({ id: other.id, address: other.host })),
           clock: { skewMs: cluster.skewsMs[index]!, rate: cluster.rates[index]! },
         },
         {
@@ -77,16 +131,7 @@ export function createSimulatedCluster(
         },
       ),
   );
-  evidence.machines = machines;
-  const endpoints = peers.map(({ address }) => address);
-  const clients = plan.clients.map(
-    (client, number) =>
-      new SimulatedClient(
-        { number, plan: client, endpoints: endpointsOf(client, endpoints) },
-        { world, network, recorder, evidence, random: randomOf(200 + number) },
-      ),
-  );
-  return { network, machines, clients, recorder, evidence, random: randomOf(2) };
+  return machines;
 }
 
 function endpointsOf({ endpoint }: ClientPlan, all: readonly string[]): readonly string[] {
@@ -97,7 +142,7 @@ function nodeOptions(
   { cluster }: Plan,
   id: string,
   peers: readonly { readonly id: string; readonly address: string }[],
-): NodeOptions {
+): MachineFlags {
   return {
     id,
     peers,
@@ -109,7 +154,7 @@ function nodeOptions(
     durability: cluster.durability,
     snapshotIntervalMs: cluster.snapshotIntervalMs,
     requestTimeoutMs: cluster.requestTimeoutMs,
-    memoryBytesMax,
+    memoryBytesMax: cluster.memoryBytesMax ?? memoryBytesMax,
     antiEntropyIntervalMs,
     changeNoQuorumMs: 2_000,
     changeNoProgressMs: 4_000,

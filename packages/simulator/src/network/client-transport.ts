@@ -36,6 +36,8 @@ export function createClientTransport(host: string, ports: ClientTransportPorts)
         ['kv', 'scan'],
         ['cluster', 'describe'],
         ['cluster', 'status'],
+        ['cluster', 'vitals'],
+        ['cluster', 'change'],
       ] as const) {
         const method = serviceMethods[service][key]!;
         const call: SimulatedCall = { ...ways, method, path: pathOf(service, key) };

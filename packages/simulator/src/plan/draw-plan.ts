@@ -29,11 +29,15 @@ const fixedProfiles: Readonly<Partial<Record<number, ProfileName>>> = {
   13: 'late-for-purge',
   15: 'growth',
   16: 'majority-clocks',
+  17: 'full',
   19: 'members',
   20: 'purging',
+  21: 'lost-majority',
   22: 'newcomers',
   24: 'available',
+  28: 'lost-majority',
   29: 'late-for-purge',
+  30: 'upkeep',
 };
 const drawnProfiles = profileNames.filter((name) => !Object.values(fixedProfiles).includes(name));
 
@@ -79,10 +83,12 @@ function drawCluster(
   const each = <Item>(draw: () => Item): Item[] => Array.from({ length: nodes }, draw);
   const isWide = random.float() < 0.15;
   const skewsMs = profile.hasWideSkews === true ? [100, 240, 240] : [10, 100, 240];
+  const founders = profile.spares === undefined ? profile.founders : Math.max(1, nodes - profile.spares);
   return {
     nodes,
-    founders: profile.founders,
-    replicationFactor: (profile.founders ?? nodes) >= 5 && random.float() < 0.25 ? 5 : Math.min(3, nodes),
+    founders,
+    memoryBytesMax: profile.memoryBytesMax,
+    replicationFactor: (founders ?? nodes) >= 5 && random.float() < 0.25 ? 5 : Math.min(3, nodes),
     partitions: 16,
     durability: random.pick(profile.durabilities ?? ['always']),
     snapshotIntervalMs: random.float() < 0.7 ? 2_000 + random.below(15_000) : 0,

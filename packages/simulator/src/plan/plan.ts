@@ -20,6 +20,8 @@ export interface ClusterPlan {
   readonly nodes: number;
   /** So many of them create the cluster, the others are spare. Default: all. */
   readonly founders?: number | undefined;
+  /** Of each node. Default: a limit that is never reached. */
+  readonly memoryBytesMax?: number | undefined;
   readonly replicationFactor: number;
   readonly partitions: number;
   readonly durability: Durability;

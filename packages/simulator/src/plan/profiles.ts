@@ -31,6 +31,12 @@ export interface Profile {
   readonly nodes?: readonly number[];
   /** Instead of all of them. */
   readonly founders?: number;
+  /** Instead of `founders`: so many of the nodes are none. */
+  readonly spares?: number;
+  /** What is staged loses all data that may be lost, so no other fault loses any. */
+  readonly losesMajorities?: boolean;
+  /** Instead of one that is never reached. */
+  readonly memoryBytesMax?: number;
   /** Each client asks one node only, and each node has its clients. */
   readonly isBound?: boolean;
   /** Operations that a client runs side by side, at least. */
@@ -219,6 +225,43 @@ export const profiles = {
     ],
     abandonShare: 0.08,
     keysMax: 4,
+  },
+  'lost-majority': {
+    faults: {},
+    nodes: [6, 6, 7, 8],
+    spares: 3,
+    losesMajorities: true,
+    coldShare: 0.25,
+    scanShare: 0.02,
+    stagesLong: true,
+    staged: [
+      'staged-machines-gone',
+      'staged-machines-gone',
+      'staged-gone-and-lost',
+      'staged-disks-lost',
+      'staged-missed-join',
+    ],
+  },
+  full: {
+    faults: {},
+    nodes: [5],
+    founders: 3,
+    memoryBytesMax: 512 * 1024,
+    isAvailable: true,
+    waitsLong: true,
+    scanShare: 0.002,
+    stagesLong: true,
+    staged: ['staged-full-memory', 'staged-full-memory', 'staged-small-newcomer'],
+  },
+  upkeep: {
+    faults: {},
+    nodes: [5, 7],
+    spares: 4,
+    isAvailable: true,
+    waitsLong: true,
+    coldShare: 0.25,
+    stagesLong: true,
+    staged: ['staged-factor-down-and-up', 'staged-move', 'staged-removed-first'],
   },
 } as const satisfies Record<string, Profile>;
 

@@ -7,17 +7,21 @@ import type { RunViolation } from './run-violation.js';
 
 /**
  * While a majority of a key's owners is up, connected and on time, every operation with default settings succeeds. The
- * plans of some profiles see to the former at any time; of the others only the liveness phase asks for success.
+ * plans of some profiles see to the former at any time; of the others only the liveness phase asks for success. Where
+ * memory runs out, puts may be refused for that reason, and nothing else may fail.
  */
 export function judgeFailure(
   plan: Plan,
   { kind, key, level, timeoutMs, abandonMs }: PlannedOperation,
-  { message, operations }: Failure,
+  { code, message, operations }: Failure,
 ): RunViolation[] {
   const isDefault = level === 'quorum' && timeoutMs >= timeoutMsDefault && abandonMs === 0;
   if (!isAvailable(plan) || !isDefault) return [];
+  const hasLimit = plan.cluster.memoryBytesMax !== undefined;
+  if (hasLimit && kind === 'put' && code === 'memory-full') return [];
+  const checker = hasLimit ? 'full' : 'available';
   const what = `${kind} failed while a majority of the owners was well: ${message}`;
-  return [{ checker: 'available', message: what, key: kind === 'scan' ? undefined : key, operations }];
+  return [{ checker, message: what, key: kind === 'scan' ? undefined : key, operations }];
 }
 
 /** A node whose disk never lost anything and that begins another incarnation was taken for one that did. */

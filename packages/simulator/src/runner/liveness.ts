@@ -62,7 +62,7 @@ export async function runLiveness(plan: Plan, run: LivenessRun): Promise<RunViol
 }
 
 /** Every change has come to its end, and all know of it. */
-function isSettled({ machines, evidence }: LivenessRun): boolean {
+export function isSettled({ machines, evidence }: Pick<LivenessRun, 'machines' | 'evidence'>): boolean {
   const newest = evidence.views.newest!;
   return (
     newest.next === undefined &&

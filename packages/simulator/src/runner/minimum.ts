@@ -11,6 +11,8 @@ export const minimum = {
   deletes: 100_000,
   /** Of members or factor. */
   changes: 300,
+  /** By `kv recover`. */
+  recoveries: 30,
   faults: 14_000,
   faultKinds: 20,
 } as const;

@@ -1,4 +1,11 @@
-import { type History, type HistoryFigures, measureHistory, check, type Verdict } from '@kv/testing/checkers';
+import {
+  type History,
+  type HistoryFigures,
+  measureHistory,
+  check,
+  erasOf,
+  type Verdict,
+} from '@kv/testing/checkers';
 
 import type { DeliberateBug } from '../bugs/deliberate-bug.js';
 import type { FaultKind } from '../faults/fault-kinds.js';
@@ -32,6 +39,8 @@ export interface RunResult {
   readonly purged: number;
   /** Of members or factor, that moved partitions. */
   readonly changes: number;
+  /** By `kv recover`. */
+  readonly recoveries: number;
   readonly faultsByKind: Readonly<Partial<Record<FaultKind, number>>>;
   readonly traceHash: string;
   readonly events: number;
@@ -48,15 +57,16 @@ const bounds: RunBounds = { eventsMax: 3_000_000, timeMsMax: 600_000, eventsAtOn
 /** Runs a plan from the first node's start to the verdict. The same plan gives the same result, whatever the machine. */
 export async function runPlan(plan: Plan, options: RunOptions = {}): Promise<RunResult> {
   const { world, cluster, problems, faultsByKind, history } = await perform(plan, options);
-  const verdict = check(history);
+  const verdicts = erasOf(history, cluster.evidence.losses.losses).map((era) => check(era));
   return {
     seed: plan.seed,
-    violations: violationsOf(world.defects, [...problems, ...cluster.evidence.problems], verdict),
-    verdict,
+    violations: violationsOf(world.defects, [...problems, ...cluster.evidence.problems], verdicts),
+    verdict: verdicts.at(-1)!,
     history,
     figures: measureHistory(history),
     purged: cluster.evidence.purges.purged,
     changes: cluster.evidence.views.changes,
+    recoveries: cluster.evidence.losses.recoveries,
     faultsByKind,
     traceHash: world.trace.hash,
     events: world.events,
@@ -92,6 +102,7 @@ async function perform(plan: Plan, options: RunOptions) {
     problems.push(...failures);
     await world.sleep(startedMs + plan.safetyMs - world.nowMs);
     await faults.stop();
+    await cluster.operator.finish();
     problems.push(...(await runLiveness(plan, { ...cluster, world })));
     problems.push(...judgeLosses(cluster.machines));
     problems.push(...(await stopCluster(cluster, world)));

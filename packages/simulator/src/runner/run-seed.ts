@@ -26,6 +26,8 @@ export interface SeedReport {
   readonly purged: number;
   /** Of members or factor, that moved partitions. */
   readonly changes: number;
+  /** By `kv recover`. */
+  readonly recoveries: number;
   readonly faultsByKind: Readonly<Partial<Record<FaultKind, number>>>;
   readonly violationsByChecker: Readonly<Partial<Record<RunCheckerName, number>>>;
   /** The first few. */
@@ -62,6 +64,7 @@ export async function runSeed(seed: number, options: SeedOptions): Promise<SeedR
         : 0,
     purged: result.purged,
     changes: result.changes,
+    recoveries: result.recoveries,
     faultsByKind: result.faultsByKind,
     violationsByChecker: countByChecker(violations),
     violations: firstOfEach(violations),
@@ -80,7 +83,8 @@ export function reportOfLostSeed(seed: number, options: DrawOptions, message: st
   return {
     ...{ seed, profile, nodes: cluster.nodes },
     ...{ operations: 0, checkedReads: 0, concurrentPairs: 0, scannedEntries: 0 },
-    ...{ deletes: 0, purged: 0, changes: 0, faultsByKind: {}, traceHash: '', events: 0, simulatedMs: 0 },
+    ...{ deletes: 0, purged: 0, changes: 0, recoveries: 0 },
+    ...{ faultsByKind: {}, traceHash: '', events: 0, simulatedMs: 0 },
     ...{ linearizableClusters: 0, quorumClusters: 0, quorumClustersViolating: 0 },
     violationsByChecker: { watchdog: 1 },
     violations: [violationOf('watchdog', message)],

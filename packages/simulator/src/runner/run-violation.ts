@@ -18,8 +18,11 @@ export type RunCheckerName =
  * - `resurrection`: no replica that counts holds a value whose delete was purged
  * - `views`: one view for each epoch, one change at a time, no number twice, no member back in an older epoch
  * - `transfer`: after a change no majority of a key's owners lacks an acknowledged write
+ * - `full`: at the memory limit reads, deletes and growing work, and no newcomer is given more than it can hold
+ * - `way-out`: the advice of `kv doctor` leads back to full service, and loses only what `kv recover` announced
  */
-export type EvidenceCheckerName = 'rounds' | 'drift' | 'purge-proof' | 'resurrection' | 'views' | 'transfer';
+export type EvidenceCheckerName =
+  'rounds' | 'drift' | 'purge-proof' | 'resurrection' | 'views' | 'transfer' | 'full' | 'way-out';
 
 export interface RunViolation {
   readonly checker: RunCheckerName;
@@ -36,7 +39,7 @@ export function violationOf(checker: RunCheckerName, message: string): RunViolat
 export function violationsOf(
   defects: readonly Defect[],
   problems: readonly RunViolation[],
-  verdict: Verdict,
+  verdicts: readonly Verdict[],
 ): RunViolation[] {
   return [
     ...defects.map(({ kind, message, atMs }): RunViolation => ({
@@ -46,6 +49,13 @@ export function violationsOf(
       operations: [],
     })),
     ...problems,
-    ...verdict.violations,
+    ...distinct(verdicts.flatMap(({ violations }) => violations)),
+  ];
+}
+
+/** The eras of a history overlap. */
+function distinct(violations: readonly RunViolation[]): RunViolation[] {
+  return [
+    ...new Map(violations.map((violation) => [violation.checker + violation.message, violation])).values(),
   ];
 }

@@ -20,6 +20,8 @@ export interface Summary {
   readonly purged: number;
   /** Of members or factor, that moved partitions. */
   readonly changes: number;
+  /** By `kv recover`. */
+  readonly recoveries: number;
   readonly faults: number;
   readonly faultKinds: number;
   readonly faultsByKind: Readonly<Partial<Record<FaultKind, number>>>;
@@ -70,6 +72,7 @@ export function summarise(
     deletes: sum(({ deletes }) => deletes),
     purged: sum(({ purged }) => purged),
     changes: sum(({ changes }) => changes),
+    recoveries: sum(({ recoveries }) => recoveries),
     faults: total(faultsByKind),
     faultKinds: Object.keys(faultsByKind).length,
     faultsByKind,

@@ -72,7 +72,7 @@ export async function simulate<Result>(options: SimulateOptions<Result>): Promis
   );
   const plan: Plan = {
     ...drawn,
-    cluster: { ...drawn.cluster, founders: undefined },
+    cluster: { ...drawn.cluster, founders: undefined, memoryBytesMax: undefined },
     operations: [],
     clients: [],
     faults: faults ? kept : [],

@@ -41,6 +41,7 @@ export {
   type Verdict,
   type Violation,
 } from './verdict.js';
+export { erasOf, type Loss } from './eras.js';
 export { type HistoryFigures, measureHistory } from './measure.js';
 export { describeOperation } from './describe-operation.js';
 

@@ -85,15 +85,16 @@ async function underWrites(stage: Stage, begin?: () => Promise<unknown>): Promis
   return stage.end;
 }
 
-function askToRemove(stage: Stage): Promise<void> {
+function askToRemove(stage: Stage): Promise<boolean> {
   return ask(stage, { remove: [stage.pick(stage.view.members)!.id] });
 }
 
-async function ask(stage: Stage, request: Partial<ChangeRequest>): Promise<void> {
+/** Resolves with whether some member took the request. */
+export async function ask(stage: Stage, request: Partial<ChangeRequest>): Promise<boolean> {
   const node = stage.pick(stage.machines.filter(({ isServing }) => isServing))?.node;
-  await node?.change(ChangeRequest.create(request)).catch(() => undefined);
+  return (await node?.change(ChangeRequest.create(request)).catch(() => undefined)) !== undefined;
 }
 
-function spares({ cast }: Stage): Machine[] {
+export function spares({ cast }: Stage): Machine[] {
   return cast.filter(({ isSpare }) => isSpare);
 }

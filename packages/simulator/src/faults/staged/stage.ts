@@ -1,8 +1,12 @@
-import type { View } from '@kv/membership';
+import { memberNamed, type View } from '@kv/membership';
 
+import type { Probes } from '../../history/probes.js';
+import type { SimulatedClient } from '../../history/simulated-client.js';
 import type { Machine } from '../../machines/machine.js';
+import type { Operator } from '../../operator/operator.js';
 import type { PlannedFault } from '../../plan/plan.js';
 import type { BurstCall } from '../../runner/bursts.js';
+import type { RunCheckerName } from '../../runner/run-violation.js';
 import type { FaultSurroundings, Undo } from '../fault.js';
 
 /** Cuts of staged faults are numbered apart from those of plain ones, whose numbers are their ids. */
@@ -41,6 +45,28 @@ export class Stage {
     return this.#surroundings.machines;
   }
 
+  /** Those of the cast that the newest view names. */
+  get members(): readonly Machine[] {
+    return this.cast.filter(({ id, isSpare }) => !isSpare && memberNamed(this.view, id) !== undefined);
+  }
+
+  get operator(): Operator {
+    return this.#surroundings.operator;
+  }
+
+  get probes(): Probes {
+    return this.#surroundings.probes;
+  }
+
+  createClient(endpoints: readonly string[]): SimulatedClient {
+    return this.#surroundings.createClient(endpoints);
+  }
+
+  /** What had to come of this play did not. */
+  object(checker: RunCheckerName, message: string): void {
+    this.#surroundings.evidence.object(checker, undefined, message);
+  }
+
   /** The newest that any member has adopted. */
   get view(): View {
     return this.#surroundings.evidence.views.newest!;
@@ -53,6 +79,10 @@ export class Stage {
 
   pick<Item>(items: readonly Item[]): Item | undefined {
     return items.length === 0 ? undefined : this.#surroundings.random.pick(items);
+  }
+
+  chance(probability: number): boolean {
+    return this.#surroundings.random.float() < probability;
   }
 
   /** Between two bounds, as badly as the fault is. */
@@ -74,10 +104,11 @@ export class Stage {
     this.#surroundings.burst(forMs, { ...call, node });
   }
 
-  /** Resolves once it is so, or the time is over. */
-  async until(isSo: () => boolean, withinMs: number): Promise<void> {
+  /** Resolves once it is so, or with false when the time is over. */
+  async until(isSo: () => boolean, withinMs: number): Promise<boolean> {
     const endMs = this.nowMs + withinMs;
     while (!isSo() && this.nowMs < endMs) await this.sleep(lookEveryMs);
+    return isSo();
   }
 
   /** No node of the first group hears one of the second, nor the other way round. Clients are spared. */
@@ -99,6 +130,13 @@ export class Stage {
     link.slowMs += byMs;
     return this.#lasts(() => {
       link.slowMs = Math.max(0, link.slowMs - byMs);
+    });
+  }
+
+  slowDisk({ disk: { trouble } }: Machine, factor: number): Undo {
+    trouble.slowFactor *= factor;
+    return this.#lasts(() => {
+      trouble.slowFactor = Math.max(1, trouble.slowFactor / factor);
     });
   }
 
@@ -127,6 +165,11 @@ export class Stage {
       machine.disk.wipe();
     } else await machine.powerLoss({ keptShare: 0 });
     machine.start();
+  }
+
+  /** After `Machine.loseDisk`: tells the checkers, which allow what the guarantees do not cover then. */
+  disksLost(): void {
+    this.#surroundings.evidence.views.disksLost();
   }
 
   async restart(machine: Machine): Promise<void> {

@@ -1,5 +1,7 @@
-import { type Inflict, nothingToUndo, type Undo } from '../fault.js';
+import { type FaultSurroundings, type Inflict, nothingToUndo, type Undo } from '../fault.js';
 import type { FaultKind } from '../fault-kinds.js';
+import { fillMemory, joinTooSmall } from './full-memory.js';
+import { loseMajority, missJoin } from './lost-majority.js';
 import { changeFactor, compete, join, leave, loseNewcomers, replace } from './member-faults.js';
 import { delayLink, restartInTurn, stopAndGoOn } from './minority-faults.js';
 import {
@@ -10,6 +12,7 @@ import {
 } from './majority-clocks.js';
 import { delayRequests, delayWriteBack, stayAway } from './purge-faults.js';
 import { Stage } from './stage.js';
+import { lowerAndRaiseFactor, moveMember, restartRemovedFirst } from './upkeep.js';
 
 type StagedFault = Extract<FaultKind, `staged-${string}`>;
 
@@ -47,6 +50,15 @@ export const stagedFaults: Record<StagedFault, Inflict> = {
   'staged-factor': staged(changeFactor),
   'staged-two-operators': staged(compete),
   'staged-lost-newcomers': staged(loseNewcomers),
+  'staged-machines-gone': alone((stage) => loseMajority(stage, ['gone'])),
+  'staged-disks-lost': alone((stage) => loseMajority(stage, ['emptied'])),
+  'staged-gone-and-lost': alone((stage) => loseMajority(stage, ['gone', 'emptied'])),
+  'staged-missed-join': alone(missJoin),
+  'staged-full-memory': alone(fillMemory),
+  'staged-small-newcomer': alone(joinTooSmall),
+  'staged-factor-down-and-up': alone(lowerAndRaiseFactor),
+  'staged-move': alone(moveMember),
+  'staged-removed-first': alone(restartRemovedFirst),
   'staged-long-absence': staged(stayAway),
   'staged-late-requests': staged(delayRequests),
   'staged-late-write-back': staged(delayWriteBack),
@@ -66,6 +78,21 @@ export const stagedFaults: Record<StagedFault, Inflict> = {
 
 function staged(play: Play): Inflict {
   return (fault, surroundings) => play(new Stage(fault, surroundings));
+}
+
+const playingAlone = new WeakSet<FaultSurroundings>();
+
+/** For plays of which nobody knows how long they take: none begins before the cluster is through with the one before. */
+function alone(play: Play): Inflict {
+  return async (fault, surroundings) => {
+    if (playingAlone.has(surroundings) || surroundings.operator.isAtWork) return undefined;
+    playingAlone.add(surroundings);
+    try {
+      return await play(new Stage(fault, surroundings));
+    } finally {
+      playingAlone.delete(surroundings);
+    }
+  };
 }
 
 const outageMs = 1_500;

@@ -1,0 +1,124 @@
+/** Memory limits are reached. Puts are refused then; the checker `full` demands that reads, deletes and growing go on. */
+import type { Probe } from '../../history/probes.js';
+import type { SimulatedClient } from '../../history/simulated-client.js';
+import type { Machine } from '../../machines/machine.js';
+import type { Undo } from '../fault.js';
+import { ask, spares } from './member-faults.js';
+import type { Stage } from './stage.js';
+
+const ballastKeys = Array.from({ length: 48 }, (_, index) => `ballast${index}`);
+
+/** For a newcomer to get its share. */
+const growthMsMax = 12_000;
+
+/** More arrives at all nodes at once than there is room for, so the last values reach only some of their owners. */
+export async function fillMemory(stage: Stage): Promise<Undo> {
+  await stage.probes.run(ballast('put'));
+  if ((await putBallast(stage, { share: 1.6 })) === 0)
+    stage.object('full', 'no put was refused above the limit');
+  await stage.sleep(stage.between(0, 2_000));
+  // Another coordinator might ask just the owners that agree, and need no write-back.
+  await withClientOfEach(stage, async (clients) => {
+    for (const client of clients)
+      await expectSuccess(stage, [...ballast('get'), { kind: 'scan', key: 'ballast' }], [client]);
+  });
+  const [newcomer] = spares(stage);
+  const way = stage.pick(['delete', 'grow', 'ask doctor'] as const);
+  if (way === 'grow' && newcomer !== undefined) {
+    newcomer.join();
+    if (!(await stage.until(() => hasShare(stage, newcomer), growthMsMax)))
+      stage.object('full', `a full cluster has not given ${newcomer.id} its share in ${growthMsMax} ms`);
+  } else if (way === 'ask doctor') {
+    stage.operator.call({ hasMemory: stage.chance(0.5) });
+    await stage.operator.finish();
+  }
+  return dropBallast(stage);
+}
+
+/** A newcomer's limit is below its share from the start, or the cluster fills up while the newcomer merges. */
+export async function joinTooSmall(stage: Stage): Promise<Undo | undefined> {
+  const [newcomer] = spares(stage);
+  if (newcomer === undefined) return fillMemory(stage);
+  const fillsMeanwhile = stage.chance(0.5);
+  if (!fillsMeanwhile) await putBallast(stage, { share: 0.6 });
+  newcomer.join({ memoryBytesMax: Math.floor(newcomer.memoryBytesMax / 4) });
+  if (fillsMeanwhile) {
+    const repairs = stage.members.map((member) => stage.slow(member, newcomer, 150));
+    await stage.until(() => stage.view.next !== undefined, 4_000);
+    await putBallast(stage, { share: 0.6 });
+    for (const repair of repairs) await repair();
+  }
+  await stage.sleep(7_000);
+  // One that filled up meanwhile may have made it just in time.
+  if (stage.view.layout.members.includes(newcomer.member) && !(fillsMeanwhile && hasShare(stage, newcomer)))
+    stage.object('full', `${newcomer.id} cannot hold its share, and was made an owner`);
+  // Doctor does not know of a newcomer that was refused at its start, but its log says what it needs.
+  if (!stage.members.includes(newcomer))
+    await newcomer.restartWith({ memoryBytesMax: stage.members[0]!.memoryBytesMax });
+  stage.operator.call();
+  await stage.operator.finish();
+  await dropBallast(stage);
+  return leaveAgain(stage, newcomer);
+}
+
+function hasShare(stage: Stage, newcomer: Machine): boolean {
+  return stage.view.layout.members.includes(newcomer.member) && newcomer.isServing && !newcomer.isDoubtful;
+}
+
+/** @returns how many puts were refused */
+async function putBallast(stage: Stage, { share }: { readonly share: number }): Promise<number> {
+  const limits = stage.members.filter(({ isOwner }) => isOwner).map(({ memoryBytesMax }) => memoryBytesMax);
+  const roomBytes = (Math.max(...limits) * limits.length) / stage.view.layout.copies / usedPerStoredByte;
+  const valueBytes = Math.floor((share * roomBytes) / ballastKeys.length);
+  const puts = ballast('put').map((probe) => ({ ...probe, valueBytes }));
+  return (await withClientOfEach(stage, (clients) => stage.probes.run(puts, clients))).length;
+}
+
+/** Each of these clients asks one owner only. */
+async function withClientOfEach<Result>(
+  stage: Stage,
+  use: (clients: readonly SimulatedClient[]) => Promise<Result>,
+): Promise<Result> {
+  const clients = stage.members
+    .filter(({ isOwner }) => isOwner)
+    .map(({ host }) => stage.createClient([host]));
+  const result = await use(clients);
+  for (const client of clients) await client.close();
+  return result;
+}
+
+/** Admission counts a record with the room that it takes between two cleanings. */
+const usedPerStoredByte = 1.4;
+
+/** Deletes get through, and make room for puts. */
+async function dropBallast(stage: Stage): Promise<Undo> {
+  await expectSuccess(stage, [...ballast('get'), ...ballast('delete')]);
+  await stage.sleep(500);
+  await expectSuccess(stage, ballast('put'));
+  return stage.end;
+}
+
+/** Keeps the cluster small, and so cheap to fill. */
+async function leaveAgain(stage: Stage, newcomer: Machine): Promise<Undo> {
+  await ask(stage, { remove: [newcomer.id] });
+  await stage.until(() => newcomer.isSpare, 3_000);
+  return stage.end;
+}
+
+async function expectSuccess(
+  stage: Stage,
+  probes: readonly Probe[],
+  clients?: readonly SimulatedClient[],
+): Promise<void> {
+  const failures = await stage.probes.run(probes, clients);
+  if (failures.length === 0) return;
+  const kinds = [...new Set(probes.map(({ kind }) => kind))].join(', ');
+  stage.object(
+    'full',
+    `${failures.length} of ${probes.length} operations (${kinds}) fail: ${failures[0]!.message}`,
+  );
+}
+
+function ballast(kind: Probe['kind']): Probe[] {
+  return ballastKeys.map((key) => ({ kind, key }));
+}

@@ -1,0 +1,82 @@
+/** More is lost than the cluster can do without, and for good. The operator is called, and has to find the way out. */
+import { ownerLists } from '@kv/membership';
+
+import type { Machine } from '../../machines/machine.js';
+import type { Undo } from '../fault.js';
+import { ask, join, spares } from './member-faults.js';
+import type { Stage } from './stage.js';
+
+type Fate = 'gone' | 'emptied';
+
+/**
+ * The owners of a partition lose their quorum. Often members are changing meanwhile, and the survivors missed the latest writes.
+ *
+ * @param fates of the victims, in turn
+ */
+export async function loseMajority(stage: Stage, fates: readonly Fate[]): Promise<Undo | undefined> {
+  if (stage.members.length < 3) return join(stage);
+  if (stage.chance(0.5)) await beginChange(stage);
+  const victims = drawVictims(stage);
+  if (stage.members.length + spares(stage).length - victims.length < 3) return undefined;
+  const survivors = stage.members.filter((machine) => !victims.includes(machine));
+  const mend = stage.cut(stage.chance(0.7) ? survivors : [], victims);
+  stage.burst(40);
+  await stage.sleep(stage.pick([20, 80, 300])!);
+  for (const [index, victim] of victims.entries()) {
+    // One that was removed meanwhile has stopped.
+    if (victim.isSpare) continue;
+    if (fates[index % fates.length] === 'gone') await victim.vanish();
+    else await victim.loseDisk({ hasSameFlags: stage.view.epoch === 1 });
+  }
+  stage.disksLost();
+  await mend();
+  // A supervisor starts them before anybody asks doctor.
+  if (stage.chance(0.5)) for (const victim of victims) victim.start();
+  await stage.sleep(stage.between(3_000, 100));
+  stage.operator.call({ onRecover: () => stage.burst(300, { paceMs: 30 }) });
+  return stage.end;
+}
+
+/**
+ * Rule 20: a member is down during a join, and comes back with its disk while another one is gone for good. Only one machine is
+ * lost, so the way out must not need `kv recover`.
+ */
+export async function missJoin(stage: Stage): Promise<Undo | undefined> {
+  const [newcomer] = spares(stage);
+  const [absent, dying] = stage.members;
+  if (stage.view.layout.copies < 3) return join(stage);
+  if (newcomer === undefined) return undefined;
+  absent!.holdDown();
+  await absent!.kill();
+  newcomer.join();
+  const hasEntered = (): boolean => newcomer.isOwner && stage.view.layout.members.includes(newcomer.member);
+  if (await stage.until(hasEntered, 12_000)) {
+    stage.burst(40);
+    await stage.sleep(stage.between(50, 1_500));
+    await dying!.vanish();
+  }
+  absent!.start();
+  stage.operator.call({ mayRecover: false });
+  return stage.end;
+}
+
+async function beginChange(stage: Stage): Promise<void> {
+  const { members, copies } = stage.view.layout;
+  const [newcomer] = spares(stage);
+  const replicationFactor = stage.pick(stage.factors.filter((factor) => factor !== copies))!;
+  if (stage.chance(0.3)) void ask(stage, { replicationFactor });
+  else if (members.length > copies && stage.chance(0.5)) void ask(stage, { remove: [stage.members[0]!.id] });
+  else newcomer?.join();
+  await stage.until(() => stage.view.next !== undefined, 2_000);
+  await stage.sleep(stage.pick([0, 10, 60, 150])!);
+}
+
+/** Half of a partition's old or new owners or more, at times all of them. One old owner of some partition is spared. */
+function drawVictims(stage: Stage): Machine[] {
+  const { layout, next = layout } = stage.view;
+  const owners = stage.pick(ownerLists(stage.pick([layout, next])!))!;
+  const count = stage.chance(0.2) ? owners.length : Math.ceil(owners.length / 2);
+  const spared = stage.members.findLast(({ member }) => layout.members.includes(member));
+  const candidates = stage.members.filter(({ member }) => owners.includes(member));
+  return candidates.filter((machine) => machine !== spared).slice(0, count);
+}

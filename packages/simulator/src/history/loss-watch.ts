@@ -1,0 +1,115 @@
+import { majorityOf, ownerLists, type View } from '@kv/membership';
+import type { Loss } from '@kv/testing/checkers';
+
+import type { Machine } from '../machines/machine.js';
+import { partitionOf } from './partition-of.js';
+import type { WatchPorts } from './purge-watch.js';
+
+/** What `kv recover` says before it asks. */
+export interface Announcement {
+  /** No copy is left. */
+  readonly lostPartitions: readonly number[];
+  /** The latest writes may be missing. */
+  readonly doubtfulPartitions: readonly number[];
+}
+
+/** A loss that the guarantees allow. */
+export interface AllowedLoss extends Loss {
+  /** The owners that kept their copy of the key's partition. What they hold must not be lost. */
+  survivorsOf(key: string): readonly Machine[];
+}
+
+const nothing: Announcement = { lostPartitions: [], doubtfulPartitions: [] };
+
+/** Knows which keys may have lost writes, and since when. Every other loss is a violation. */
+export class LossWatch {
+  readonly losses: AllowedLoss[] = [];
+  recoveries = 0;
+  readonly #ports: WatchPorts;
+  readonly #time: { readonly nowMs: number };
+  #announcement = nothing;
+
+  constructor(ports: WatchPorts, time: { readonly nowMs: number }) {
+    this.#ports = ports;
+    this.#time = time;
+  }
+
+  /** The operator agreed to this. It allows nothing before the recovery begins. */
+  announced(announcement: Announcement): void {
+    this.#announcement = announcement;
+  }
+
+  /** A recovery of this view begins. */
+  recovers(view: View): AllowedLoss {
+    const { lostPartitions, doubtfulPartitions } = this.#announcement;
+    this.recoveries += 1;
+    // Else a recovery that names every partition could lose anything.
+    const needless = [
+      ...lostPartitions.filter((partition) =>
+        this.#soundOwners(view, partition).some(([sound]) => sound > 0),
+      ),
+      ...doubtfulPartitions.filter((partition) =>
+        this.#soundOwners(view, partition).every(([sound, all]) => 2 * sound > all),
+      ),
+    ];
+    if (needless.length > 0) {
+      const message = `kv recover gives up more than was lost: partitions ${needless.join(', ')}`;
+      this.#ports.object('way-out', undefined, message);
+    }
+    return this.#allow(view, this.#announcement);
+  }
+
+  /**
+   * Owners that start again with empty disks rebuild a partition from the others without an operator (rule 14). If they are a
+   * write quorum, acknowledged writes may be lost (docs/GUARANTEES.md). With an owner gone, only `kv recover` may allow that.
+   */
+  disksLost(view: View): AllowedLoss {
+    const lists = [view.layout, view.next ?? view.layout].map(ownerLists);
+    const rebuildsItself = (owners: readonly number[]): boolean => {
+      const machines = this.#machinesOf(owners);
+      const emptied = machines.filter(({ hasLostDisk }) => hasLostDisk);
+      return (
+        owners.length > 1 && emptied.length >= majorityOf(owners) && !machines.some(({ isGone }) => isGone)
+      );
+    };
+    const doubtfulPartitions = [...lists[0]!.keys()].filter((partition) =>
+      lists.some((owners) => rebuildsItself(owners[partition]!)),
+    );
+    return this.#allow(view, { ...nothing, doubtfulPartitions });
+  }
+
+  /** Whether a write of this key that was sent at that time may be lost. */
+  covers(key: string, sentMs: number): boolean {
+    return this.losses.some((loss) => sentMs <= loss.atMs && loss.includes(key));
+  }
+
+  #allow(view: View, { lostPartitions, doubtfulPartitions }: Announcement): AllowedLoss {
+    const lists = ownerLists(view.layout);
+    const named = new Set([...lostPartitions, ...doubtfulPartitions]);
+    const loss: AllowedLoss = {
+      atMs: this.#time.nowMs,
+      includes: (key) => named.has(partitionOf(key, lists.length)),
+      survivorsOf: (key) =>
+        this.#machinesOf(lists[partitionOf(key, lists.length)]!).filter(
+          ({ isGone, hasLostDisk }) => !isGone && !hasLostDisk,
+        ),
+    };
+    if (named.size > 0) this.losses.push(loss);
+    return loss;
+  }
+
+  /** Of the old owners and of the new ones: how many have a copy that counts, and how many there are. */
+  #soundOwners({ layout, next = layout }: View, partition: number): (readonly [number, number])[] {
+    return [layout, next].map((each) => {
+      const owners = ownerLists(each)[partition]!;
+      const sound = this.#machinesOf(owners).filter(
+        (machine) => machine.isServing && machine.owns(partition) && !machine.isDoubtfulIn(partition),
+      );
+      return [sound.length, owners.length];
+    });
+  }
+
+  #machinesOf(members: readonly number[]): Machine[] {
+    return this.#ports.machines.filter(({ member }) => members.includes(member));
+  }
+}

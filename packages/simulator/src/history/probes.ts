@@ -1,0 +1,34 @@
+import { timeoutMsDefault } from '../plan/draw-operations.js';
+import type { PlannedOperation } from '../plan/plan.js';
+import type { Failure, SimulatedClient } from './simulated-client.js';
+
+export type Probe = Pick<PlannedOperation, 'kind' | 'key'> &
+  Partial<Pick<PlannedOperation, 'level' | 'valueBytes'>>;
+
+/** A value is unique by the id of its put, and no plan has so many operations. */
+const firstId = 1_000_000;
+
+/** Operations that no plan has drawn: a staged fault or the operator needs them. They are part of the history like all others. */
+export class Probes {
+  readonly #clients: readonly SimulatedClient[];
+  #id = firstId;
+
+  constructor(clients: readonly SimulatedClient[]) {
+    this.#clients = clients;
+  }
+
+  /** Runs them all at once, with default settings, each through the next client. Resolves with the failures. */
+  async run(probes: readonly Probe[], clients = this.#clients): Promise<Failure[]> {
+    const failures = await Promise.all(
+      probes.map((probe, index) => {
+        this.#id += 1;
+        return clients[index % clients.length]!.run({
+          ...{ id: this.#id, client: 0, sequence: 0, level: 'quorum', ttlMs: 0, valueBytes: 10 },
+          ...{ thinkMs: 0, timeoutMs: timeoutMsDefault, abandonMs: 0, wantPrevious: false },
+          ...probe,
+        });
+      }),
+    );
+    return failures.filter((failure) => failure !== undefined);
+  }
+}

@@ -1,0 +1,47 @@
+import type { EvidenceCollector } from '../history/evidence.js';
+import { partitionOf } from '../history/partition-of.js';
+import type { Probe, Probes } from '../history/probes.js';
+import type { Machine } from '../machines/machine.js';
+import { isSettled } from '../runner/liveness.js';
+
+export interface ServicePorts {
+  readonly machines: readonly Machine[];
+  readonly evidence: EvidenceCollector;
+  readonly probes: Probes;
+  readonly partitions: number;
+}
+
+/**
+ * Full service: no member is gone, all serve and have whole copies, no change is under way, and every owner of every partition
+ * takes a new key. This is seen from above, and believes no doctor.
+ *
+ * @returns what is lacking; undefined = nothing
+ */
+export async function lackOfService(
+  ports: ServicePorts,
+  { isProbed }: { readonly isProbed: boolean },
+): Promise<string | undefined> {
+  const { evidence, probes, partitions } = ports;
+  const { members } = evidence.views.newest!;
+  const machines = ports.machines.filter(
+    ({ id, isGone, isSpare }) => (!isGone && !isSpare) || members.some((member) => member.id === id),
+  );
+  const unwell = machines.filter(({ isServing, isDoubtful }) => !isServing || isDoubtful);
+  if (unwell.length > 0) return `not serving, or not rebuilt: ${unwell.map(({ id }) => id).join(', ')}`;
+  if (!isSettled({ machines, evidence })) return 'a change of members has not ended';
+  if (!isProbed) return undefined;
+  const keys = keyOfEachPartition(partitions);
+  for (const kind of ['put', 'get', 'delete'] as const) {
+    const [failure] = await probes.run(keys.map((key): Probe => ({ kind, key, level: 'all' })));
+    if (failure !== undefined) return `${kind} fails: ${failure.message}`;
+  }
+  return undefined;
+}
+
+function keyOfEachPartition(partitions: number): string[] {
+  const keys = new Map<number, string>();
+  for (let number = 0; keys.size < partitions; number += 1) {
+    keys.set(partitionOf(`probe${number}`, partitions), `probe${number}`);
+  }
+  return [...keys.values()];
+}

@@ -1,0 +1,98 @@
+import type { Remedy } from '@kv/cli/doctor';
+import type { KvClient } from '@kv/client';
+import { roleOf } from '@kv/membership';
+
+import type { DeliberateBug } from '../bugs/deliberate-bug.js';
+import type { EvidenceCollector } from '../history/evidence.js';
+import type { Machine } from '../machines/machine.js';
+import { waitUntil } from '../runner/start-and-stop.js';
+import type { World } from '../world/world.js';
+
+/** What differs from one call of the operator to the next. */
+export interface Means {
+  /** Default true. False where too little was lost for that. */
+  readonly mayRecover?: boolean;
+  /** Default true. False: machines get more memory only when there is no spare one left. */
+  readonly hasMemory?: boolean;
+  /** Told just before a recovery begins. */
+  readonly onRecover?: () => void;
+}
+
+export interface Site extends Means {
+  readonly world: World;
+  readonly client: KvClient;
+  readonly machines: readonly Machine[];
+  readonly evidence: EvidenceCollector;
+  readonly bug: DeliberateBug | undefined;
+}
+
+/** Rejects if the cluster refuses. */
+export type Deed = () => Promise<unknown> | void;
+
+/** How long the operator watches a node start, or a newcomer enter, before asking doctor again. */
+const patienceMs = 5_000;
+
+const memoryGrowth = 1.5;
+
+/** How the operator carries a remedy out; undefined = that is not possible. Only machines that are gone are given up. */
+export function deedFor(remedy: Remedy, site: Site): Deed | undefined {
+  const { client, machines, evidence, mayRecover = true, hasMemory = true } = site;
+  const machine = machines.find(({ id, isSpare }) => 'id' in remedy && id === remedy.id && !isSpare);
+  const spare = machines.find(({ id, isSpare }) => isSpare && !isListed(id, site));
+  switch (remedy.action) {
+    case 'start':
+      return machine?.isGone === false && machine.process === undefined ? () => machine.start() : undefined;
+    case 'remove':
+      return machine?.isGone === true ? () => client.changeMembers({ remove: [machine.id] }) : undefined;
+    case 'replace':
+      return machine?.isGone === true && spare !== undefined
+        ? () => replace(machine, spare, site)
+        : undefined;
+    case 'recover':
+      return mayRecover ? () => recover(site) : undefined;
+    case 'add-memory':
+      return machine?.isGone === false && (hasMemory || spare === undefined || !machine.isOwner)
+        ? () => addMemory(machine, site)
+        : undefined;
+    case 'add-node':
+      return spare !== undefined && evidence.views.newest!.next === undefined
+        ? () => enter(spare, site)
+        : undefined;
+    case 'wait':
+      return () => undefined;
+  }
+}
+
+function isListed(id: string, { evidence }: Site): boolean {
+  return evidence.views.newest!.members.some((member) => member.id === id);
+}
+
+async function replace(old: Machine, spare: Machine, site: Site): Promise<void> {
+  try {
+    await site.client.changeMembers({ add: { id: spare.id, address: spare.host }, remove: [old.id] });
+  } finally {
+    // The answer may be lost although the change was decided.
+    if (isListed(spare.id, site)) await enter(spare, site);
+  }
+}
+
+async function enter(spare: Machine, { world, evidence }: Site): Promise<void> {
+  spare.join();
+  const hasEntered = (): boolean => roleOf(evidence.views.newest!, spare.member) === 'active';
+  await waitUntil(hasEntered, { withinMs: patienceMs, world });
+}
+
+/** As `kv recover` does it: the plan of a dry run is what the operator reads and agrees to. */
+async function recover({ client, machines, evidence, bug, onRecover }: Site): Promise<void> {
+  const plan = await client.changeMembers({ recover: true, dryRun: true });
+  const alive = machines.find(({ id, isGone, isSpare }) => plan.lost.includes(id) && !isGone && !isSpare);
+  if (alive !== undefined) throw new Error(`it would give up ${alive.id}, which is not gone`);
+  evidence.losses.announced(bug?.announcement?.(plan) ?? plan);
+  onRecover?.();
+  await client.changeMembers({ recover: true, remove: plan.lost });
+}
+
+async function addMemory(machine: Machine, { world }: Site): Promise<void> {
+  await machine.restartWith({ memoryBytesMax: Math.ceil(machine.memoryBytesMax * memoryGrowth) });
+  await waitUntil(() => machine.isServing, { withinMs: patienceMs, world });
+}

@@ -1,0 +1,46 @@
+import type { History, Operation } from './history.js';
+
+/** From this moment on, a key may lack what was written or read before: an operator gave up a majority of its replicas. */
+export interface Loss {
+  readonly atMs: number;
+  includes(key: string): boolean;
+}
+
+/**
+ * Splits a history with losses into histories that `check` can judge: one up to each loss, and one up to the end. In each
+ * of them, an operation that began before a loss of its key counts as one at level ONE. So its value may be missing or come
+ * back, but it is no phantom. All other keys, and all operations after the loss, keep every guarantee.
+ */
+export function erasOf(history: History, losses: readonly Loss[]): History[] {
+  const ends = [...new Set(losses.map(({ atMs }) => atMs))].sort((a, b) => a - b);
+  const earlier = ends.map((endMs) =>
+    weakened(
+      cutAt(history, endMs),
+      losses.filter(({ atMs }) => atMs < endMs),
+    ),
+  );
+  return [...earlier, weakened(history, losses)];
+}
+
+function weakened(history: History, losses: readonly Loss[]): History {
+  const operations = history.operations.map((operation): Operation => {
+    const isLost = losses.some((loss) => operation.beganMs <= loss.atMs && loss.includes(operation.key));
+    return isLost ? { ...operation, level: 'one' } : operation;
+  });
+  return { ...history, operations };
+}
+
+/** What clients knew at that moment. The evidence is of the whole run, and is judged with the last era. */
+function cutAt(history: History, endMs: number): History {
+  const operations = history.operations
+    .filter(({ beganMs }) => beganMs <= endMs)
+    .map((operation) => (operation.endedMs < endMs ? operation : unanswered(operation)));
+  const scans = (history.scans ?? []).filter(({ endedMs }) => endedMs < endMs);
+  return { ...history, operations, scans, evidence: {} };
+}
+
+function unanswered(operation: Operation): Operation {
+  if (operation.kind === 'get') return { ...operation, endedMs: Infinity, answer: undefined };
+  const previous = { kind: 'not-asked' } as const;
+  return { ...operation, endedMs: Infinity, outcome: 'unknown', version: undefined, previous };
+}
