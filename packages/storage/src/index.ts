@@ -32,7 +32,7 @@ export type {
   StorageEngine,
   StoredRecord,
 } from './engine/engine.js';
-export { type DamageMode, type Durability, type EngineOptions } from './options.js';
+export { type DamageMode, type Durability, type EngineOptions, type Reserves } from './options.js';
 export { digestBuckets } from './memory/digests.js';
 export { hashesOfPartition, type HashRange } from './memory/hash-range.js';
 export type { Purging, RoundDigests } from './purge/purging.js';
@@ -85,4 +85,5 @@ export type {
 // The real surroundings.
 export { nodeFileSystem } from './system/node-file-system.adapter.js';
 export { systemBootId } from './system/boot-id.adapter.js';
+export { memoryBytesMaxDefault } from './system/machine-memory.adapter.js';
 export { systemClock, systemTimers, type SystemTimersOptions } from './system/system-ports.adapter.js';
