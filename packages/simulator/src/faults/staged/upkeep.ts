@@ -51,7 +51,7 @@ export async function moveMember(stage: Stage): Promise<Undo> {
   const port = machine.port + 1;
   await machine.restartWith({ port, advertise: `${machine.id}:${port}` });
   const hasMoved = (): boolean =>
-    machine.isServing && stage.view.members.some(({ address }) => address === machine.host);
+    machine.isServing && stage.members.every(({ node }) => node?.members().some(({ address }) => address === machine.host));
   if (await stage.until(hasMoved, 8_000)) return stage.end;
   const failure = machine.startFailures.at(-1) as Error | undefined;
   stage.object('way-out', `${machine.id} has not moved to ${machine.host}: ${failure?.message ?? 'it runs'}`);
