@@ -7,6 +7,7 @@ import { purgeBugs } from './purge-bugs.js';
 import { readBugs } from './read-bugs.js';
 import { rebuildBugs } from './rebuild-bugs.js';
 import { retryBugs } from './retry-bugs.js';
+import { wayOutBugs } from './way-out-bugs.js';
 import { writeBugs } from './write-bugs.js';
 
 /** All of them, by name. Each one that a checker misses is a hole in that checker, or in what the plans draw. */
@@ -20,6 +21,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...clockBugs,
   ...purgeBugs,
   ...memberBugs,
+  ...wayOutBugs,
 ];
 
 export function bugNamed(name: string): DeliberateBug | undefined {

@@ -74,7 +74,7 @@ export const faultKinds = {
   // Where memory limits are low.
   'staged-full-memory': { weight: 0, durationMsMax: 0 },
   'staged-small-newcomer': { weight: 0, durationMsMax: 0 },
-  // An operator's ordinary work, where nothing else goes wrong.
+  // An operator's ordinary work.
   'staged-factor-down-and-up': { weight: 0, durationMsMax: 0 },
   'staged-move': { weight: 0, durationMsMax: 0 },
   'staged-removed-first': { weight: 0, durationMsMax: 0 },

@@ -262,6 +262,8 @@ export class Machine {
   async restartWith(flags: Partial<MachineFlags>): Promise<void> {
     this.holdDown();
     await this.stop();
+    // A fault may have started it again meanwhile.
+    await this.kill();
     this.#nodeOptions = { ...this.#nodeOptions, ...flags };
     this.start();
   }

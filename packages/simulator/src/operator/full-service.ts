@@ -12,8 +12,8 @@ export interface ServicePorts {
 }
 
 /**
- * Full service: no member is gone, all serve and have whole copies, no change is under way, and every owner of every partition
- * takes a new key. This is seen from above, and believes no doctor.
+ * Full service: no member is gone, all serve and have whole copies, all know each other's addresses, no change is under
+ * way, and every owner of every partition takes a new key. This is seen from above, and believes no doctor.
  *
  * @returns what is lacking; undefined = nothing
  */
@@ -27,7 +27,10 @@ export async function lackOfService(
     ({ id, isGone, isSpare }) => (!isGone && !isSpare) || members.some((member) => member.id === id),
   );
   const unwell = machines.filter(({ isServing, isDoubtful }) => !isServing || isDoubtful);
-  if (unwell.length > 0) return `not serving, or not rebuilt: ${unwell.map(({ id }) => id).join(', ')}`;
+  if (unwell.length > 0) return `not serving, or not rebuilt: ${unwell.map(textOf).join(', ')}`;
+  const hosts = new Set(machines.map(({ host }) => host));
+  const astray = machines.find(({ node }) => node!.members().some(({ address }) => !hosts.has(address)));
+  if (astray !== undefined) return `${astray.id} looks for a member at an address where none is`;
   if (!isSettled({ machines, evidence })) return 'a change of members has not ended';
   if (!isProbed) return undefined;
   const keys = keyOfEachPartition(partitions);
@@ -36,6 +39,11 @@ export async function lackOfService(
     if (failure !== undefined) return `${kind} fails: ${failure.message}`;
   }
   return undefined;
+}
+
+function textOf({ id, node, startFailures }: Machine): string {
+  const failure = node === undefined ? (startFailures.at(-1) as Error | undefined) : undefined;
+  return failure === undefined ? id : `${id} (${failure.message})`;
 }
 
 function keyOfEachPartition(partitions: number): string[] {

@@ -240,6 +240,7 @@ export const profiles = {
       'staged-gone-and-lost',
       'staged-disks-lost',
       'staged-missed-join',
+      'staged-move',
     ],
   },
   full: {

@@ -39,18 +39,18 @@ export async function fillMemory(stage: Stage): Promise<Undo> {
 export async function joinTooSmall(stage: Stage): Promise<Undo | undefined> {
   const [newcomer] = spares(stage);
   if (newcomer === undefined) return fillMemory(stage);
-  const fillsMeanwhile = stage.chance(0.5);
-  if (!fillsMeanwhile) await putBallast(stage, { share: 0.6 });
-  newcomer.join({ memoryBytesMax: Math.floor(newcomer.memoryBytesMax / 4) });
-  if (fillsMeanwhile) {
-    const repairs = stage.members.map((member) => stage.slow(member, newcomer, 150));
-    await stage.until(() => stage.view.next !== undefined, 4_000);
+  const join = (): void => newcomer.join({ memoryBytesMax: Math.floor(newcomer.memoryBytesMax / 4) });
+  let isTooSmall = true;
+  if (stage.chance(0.5)) {
     await putBallast(stage, { share: 0.6 });
-    for (const repair of repairs) await repair();
+    join();
+  } else {
+    join();
+    isTooSmall = await fillWhileMerging(stage, newcomer);
   }
-  await stage.sleep(7_000);
-  // One that filled up meanwhile may have made it just in time.
-  if (stage.view.layout.members.includes(newcomer.member) && !(fillsMeanwhile && hasShare(stage, newcomer)))
+  // Longer than a change waits for new owners that make no progress.
+  await stage.sleep(6_000);
+  if (isTooSmall && stage.view.layout.members.includes(newcomer.member))
     stage.object('full', `${newcomer.id} cannot hold its share, and was made an owner`);
   // Doctor does not know of a newcomer that was refused at its start, but its log says what it needs.
   if (!stage.members.includes(newcomer))
@@ -59,6 +59,22 @@ export async function joinTooSmall(stage: Stage): Promise<Undo | undefined> {
   await stage.operator.finish();
   await dropBallast(stage);
   return leaveAgain(stage, newcomer);
+}
+
+/** Resolves with whether the newcomer reached its limit before it had merged everything. */
+async function fillWhileMerging(stage: Stage, newcomer: Machine): Promise<boolean> {
+  await stage.until(() => stage.view.next !== undefined, 4_000);
+  // Writes reach it at once, and its requests for pages take their time.
+  for (const member of stage.members) stage.slow(newcomer, member, 200);
+  await putBallast(stage, { share: 0.6 });
+  const isFull = (): boolean => (newcomer.engine?.stats().memoryUsedBytes ?? 0) >= newcomer.memoryBytesMax;
+  const isMerging = (): boolean =>
+    newcomer.node
+      ?.members()
+      .some(({ id, partitionsLeft = 0 }) => id === newcomer.id && partitionsLeft > 0) === true;
+  const hasFilledUp = (await stage.until(isFull, 1_000)) && isMerging();
+  await stage.end();
+  return hasFilledUp;
 }
 
 function hasShare(stage: Stage, newcomer: Machine): boolean {

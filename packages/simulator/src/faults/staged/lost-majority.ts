@@ -33,7 +33,13 @@ export async function loseMajority(stage: Stage, fates: readonly Fate[]): Promis
   // A supervisor starts them before anybody asks doctor.
   if (stage.chance(0.5)) for (const victim of victims) victim.start();
   await stage.sleep(stage.between(3_000, 100));
-  stage.operator.call({ onRecover: () => stage.burst(300, { paceMs: 30 }) });
+  const unlucky = stage.chance(0.4) ? survivors.slice(0, 1) : [];
+  stage.operator.call({
+    onRecover: () => {
+      stage.burst(300, { paceMs: 30 });
+      for (const machine of unlucky.splice(0)) void strikeInRecovery(stage, machine);
+    },
+  });
   return stage.end;
 }
 
@@ -58,6 +64,15 @@ export async function missJoin(stage: Stage): Promise<Undo | undefined> {
   absent!.start();
   stage.operator.call({ mayRecover: false });
   return stage.end;
+}
+
+/** A survivor restarts, or is gone too, before the recovery has ended. */
+async function strikeInRecovery(stage: Stage, machine: Machine): Promise<void> {
+  if (!(await stage.until(() => stage.view.isRecovery, 500))) return;
+  await stage.sleep(stage.pick([0, 5, 40])!);
+  const isLast = !stage.members.some((other) => other !== machine && !other.isGone && !other.everLostData);
+  if (isLast || stage.chance(0.4)) await stage.restart(machine);
+  else if (!machine.isSpare) await machine.vanish();
 }
 
 async function beginChange(stage: Stage): Promise<void> {

@@ -1,0 +1,84 @@
+import type { Remedy } from '@kv/cli/doctor';
+
+import type { DeliberateBug } from './deliberate-bug.js';
+import { deciding, storing } from './seams.js';
+
+const soundNodes = { composition: () => ({}) };
+
+function neverAdvising(...actions: readonly Remedy['action'][]): NonNullable<DeliberateBug['finding']> {
+  return ({ remedies = [], ...finding }) => ({
+    ...finding,
+    remedies: remedies.filter(({ action }) => !actions.includes(action)),
+  });
+}
+
+/** Mistakes that show only when memory is full or a majority is lost. */
+export const wayOutBugs: readonly DeliberateBug[] = [
+  {
+    name: 'recover-never-advised',
+    breaks: 'doctor tells the operator to start machines that are gone, and nothing else',
+    rule: '39',
+    checker: 'way-out',
+    profile: 'lost-majority',
+    ...soundNodes,
+    finding: neverAdvising('recover'),
+  },
+  {
+    name: 'room-never-advised',
+    breaks: 'doctor knows no remedy for a full memory',
+    rule: '20',
+    checker: 'way-out',
+    profile: 'full',
+    ...soundNodes,
+    finding: neverAdvising('add-memory', 'add-node'),
+  },
+  {
+    name: 'doubts-not-announced',
+    breaks: 'recover does not name the partitions that may lack their latest writes',
+    rule: '39',
+    checker: 'way-out',
+    profile: 'lost-majority',
+    ...soundNodes,
+    announcement: ({ lostPartitions }) => ({ lostPartitions, doubtfulPartitions: [] }),
+  },
+  {
+    name: 'too-much-announced',
+    breaks: 'recover gives up partitions of which a copy is left',
+    rule: '39',
+    checker: 'way-out',
+    profile: 'lost-majority',
+    ...soundNodes,
+    announcement: ({ lostPartitions, doubtfulPartitions }) => ({
+      lostPartitions: [...lostPartitions, ...doubtfulPartitions],
+      doubtfulPartitions: [],
+    }),
+  },
+  {
+    name: 'survivors-share-nothing',
+    breaks: 'no owner merges a partition, so a recovery loses what the survivors had',
+    rule: '20',
+    checker: 'way-out',
+    profile: 'lost-majority',
+    composition: deciding({ merges: () => false }),
+  },
+  {
+    name: 'no-room-for-repairs',
+    breaks: 'a full replica refuses write-backs and merges as it refuses puts',
+    rule: '8',
+    checker: 'full',
+    profile: 'full',
+    composition: storing((engine) => ({
+      apply: (records, options) => engine.apply(records, { ...options, isRepair: false }),
+    })),
+  },
+  {
+    name: 'memory-limit-not-told',
+    breaks: 'a newcomer is given its share whatever its memory limit is',
+    rule: '20',
+    checker: 'full',
+    profile: 'full',
+    composition: storing((engine) => ({
+      stats: () => ({ ...engine.stats(), memoryBytesMax: Number.MAX_SAFE_INTEGER }),
+    })),
+  },
+];
