@@ -23,6 +23,9 @@ import { labels, type World } from '../world/world.js';
 import { textOfAnswer } from './text-of-answer.js';
 import { createTraceLogger } from './trace-logger.js';
 
+/** A node listens on the first port. It moves to the second one, and back. */
+export const [firstPort, secondPort] = [1, 2];
+
 export type MachineFlags = NodeOptions & { readonly port: number; readonly memoryBytesMax: number };
 
 export interface MachineOptions {

@@ -10,7 +10,7 @@ import { Network } from '../network/network.js';
 import { Operator } from '../operator/operator.js';
 import type { ClientPlan, Plan } from '../plan/plan.js';
 import type { World } from '../world/world.js';
-import { Machine, type MachineFlags } from './machine.js';
+import { firstPort, Machine, type MachineFlags, secondPort } from './machine.js';
 
 /** Of a node in a simulation; fills no disk, and is never reached by accident. */
 const memoryBytesMax = 64 * 1024 * 1024;
@@ -66,7 +66,9 @@ export function createSimulatedCluster(
       { world, network, recorder, evidence, random: randomOf(200 + number) },
     );
   };
-  const hosts = machines.map(({ host }) => host);
+  // Where a member that has moved may be the only survivor, nobody is left to tell clients its address.
+  const ports = cluster.losesMajorities === true ? [firstPort, secondPort] : [firstPort];
+  const hosts = ports.flatMap((port) => machines.map(({ id }) => `${id}:${port}`));
   const clients = plan.clients.map((client) => createClient(endpointsOf(client, hosts), client));
   const probes = new Probes(clients);
   const operator = new Operator({
@@ -100,7 +102,7 @@ interface MachinesPorts extends Pick<SimulatedCluster, 'network' | 'evidence'> {
 function createMachines(plan: Plan, { world, network, evidence, bug, randomOf }: MachinesPorts): Machine[] {
   const { cluster } = plan;
   const ids = Array.from({ length: cluster.nodes }, (_, index) => String.fromCharCode(97 + index));
-  const founders = ids.slice(0, cluster.founders).map((id) => ({ id, address: `${id}:1` }));
+  const founders = ids.slice(0, cluster.founders).map((id) => ({ id, address: `${id}:${firstPort}` }));
   const machines: Machine[] = ids.map(
     (id, index) =>
       new Machine(
@@ -147,7 +149,7 @@ function nodeOptions(
     id,
     peers,
     host: id,
-    port: 1,
+    port: firstPort,
     dataDirectory: 'data',
     partitions: cluster.partitions,
     replicationFactor: cluster.replicationFactor,

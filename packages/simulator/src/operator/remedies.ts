@@ -10,8 +10,8 @@ import type { World } from '../world/world.js';
 
 /** What differs from one call of the operator to the next. */
 export interface Means {
-  /** Default true. False where too little was lost for that. */
-  readonly mayRecover?: boolean;
+  /** Default: always. False while too little is lost for that. */
+  readonly mayRecover?: () => boolean;
   /** Default true. False: machines get more memory only when there is no spare one left. */
   readonly hasMemory?: boolean;
   /** Told just before a recovery begins. */
@@ -36,7 +36,7 @@ const memoryGrowth = 1.5;
 
 /** How the operator carries a remedy out; undefined = that is not possible. Only machines that are gone are given up. */
 export function deedFor(remedy: Remedy, site: Site): Deed | undefined {
-  const { client, machines, evidence, mayRecover = true, hasMemory = true } = site;
+  const { client, machines, evidence, mayRecover = () => true, hasMemory = true } = site;
   const machine = machines.find(({ id, isSpare }) => 'id' in remedy && id === remedy.id && !isSpare);
   const spare = machines.find(({ id, isSpare }) => isSpare && !isListed(id, site));
   switch (remedy.action) {
@@ -49,7 +49,7 @@ export function deedFor(remedy: Remedy, site: Site): Deed | undefined {
         ? () => replace(machine, spare, site)
         : undefined;
     case 'recover':
-      return mayRecover ? () => recover(site) : undefined;
+      return mayRecover() ? () => recover(site) : undefined;
     case 'add-memory':
       return machine?.isGone === false && (hasMemory || spare === undefined || !machine.isOwner)
         ? () => addMemory(machine, site)

@@ -88,6 +88,7 @@ function drawCluster(
     nodes,
     founders,
     memoryBytesMax: profile.memoryBytesMax,
+    losesMajorities: profile.losesMajorities,
     replicationFactor: (founders ?? nodes) >= 5 && random.float() < 0.25 ? 5 : Math.min(3, nodes),
     partitions: 16,
     durability: random.pick(profile.durabilities ?? ['always']),

@@ -22,6 +22,8 @@ export interface ClusterPlan {
   readonly founders?: number | undefined;
   /** Of each node. Default: a limit that is never reached. */
   readonly memoryBytesMax?: number | undefined;
+  /** Staged faults lose more than the guarantees cover, so no other fault loses any data. */
+  readonly losesMajorities?: boolean | undefined;
   readonly replicationFactor: number;
   readonly partitions: number;
   readonly durability: Durability;

@@ -33,8 +33,7 @@ export interface Profile {
   readonly founders?: number;
   /** Instead of `founders`: so many of the nodes are none. */
   readonly spares?: number;
-  /** What is staged loses all data that may be lost, so no other fault loses any. */
-  readonly losesMajorities?: boolean;
+  readonly losesMajorities?: ClusterPlan['losesMajorities'];
   /** Instead of one that is never reached. */
   readonly memoryBytesMax?: number;
   /** Each client asks one node only, and each node has its clients. */

@@ -3,7 +3,6 @@ import { type FaultSurroundings, targetOf, type Undo } from '../faults/fault.js'
 import { inflict } from '../faults/inflict.js';
 import type { SimulatedCluster } from '../machines/simulated-cluster.js';
 import type { Plan, PlannedFault } from '../plan/plan.js';
-import { type Profile, profiles } from '../plan/profiles.js';
 import { labels, type World } from '../world/world.js';
 import type { Bursts } from './bursts.js';
 
@@ -17,8 +16,7 @@ export interface FaultsRun extends SimulatedCluster {
 /** Inflicts the faults of a plan in their time, counted from now. `stop` ends all that still last. */
 export function runFaults(plan: Plan, run: FaultsRun): { stop(): Promise<void> } {
   const { world, faultsByKind, machines, bursts } = run;
-  const { losesMajorities = false }: Profile = profiles[plan.profile];
-  const hasSingleCopies = plan.cluster.founders === 1 || losesMajorities;
+  const hasSingleCopies = plan.cluster.founders === 1 || plan.cluster.losesMajorities === true;
   const surroundings: FaultSurroundings = {
     ...run,
     hasSingleCopies,

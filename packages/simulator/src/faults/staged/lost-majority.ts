@@ -62,7 +62,8 @@ export async function missJoin(stage: Stage): Promise<Undo | undefined> {
     await dying!.vanish();
   }
   absent!.start();
-  stage.operator.call({ mayRecover: false });
+  // Rule 35: a member that purging went on without needs both other owners.
+  stage.operator.call({ mayRecover: () => absent!.wasLeftOut });
   return stage.end;
 }
 

@@ -2,7 +2,7 @@
 import { majorityOf, ownerLists } from '@kv/membership';
 
 import type { Probe } from '../../history/probes.js';
-import type { Machine } from '../../machines/machine.js';
+import { firstPort, type Machine, secondPort } from '../../machines/machine.js';
 import type { Undo } from '../fault.js';
 import { ask, spares } from './member-faults.js';
 import type { Stage } from './stage.js';
@@ -48,9 +48,9 @@ export async function moveMember(stage: Stage): Promise<Undo> {
     spares(stage)[0]?.join();
     await stage.until(() => stage.view.next !== undefined, 2_000);
   }
-  const port = machine.port + 1;
+  const port = machine.port === firstPort ? secondPort : firstPort;
   await machine.restartWith({ port, advertise: `${machine.id}:${port}` });
-  stage.operator.call({ mayRecover: false });
+  stage.operator.call({ mayRecover: () => false });
   return stage.end;
 }
 
