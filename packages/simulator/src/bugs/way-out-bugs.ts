@@ -72,13 +72,13 @@ export const wayOutBugs: readonly DeliberateBug[] = [
     })),
   },
   {
-    name: 'memory-limit-not-told',
-    breaks: 'a newcomer is given its share whatever its memory limit is',
+    name: 'filling-up-not-noticed',
+    breaks: 'a newcomer that reaches its memory limit while it merges becomes an owner',
     rule: '20',
     checker: 'full',
     profile: 'full',
     composition: storing((engine) => ({
-      stats: () => ({ ...engine.stats(), memoryBytesMax: Number.MAX_SAFE_INTEGER }),
+      stats: () => ({ ...engine.stats(), memoryUsedBytes: 0 }),
     })),
   },
 ];

@@ -26,8 +26,8 @@ export interface Site extends Means {
   readonly bug: DeliberateBug | undefined;
 }
 
-/** Rejects if the cluster refuses. */
-export type Deed = () => Promise<unknown> | void;
+/** May return a promise, which rejects if the cluster refuses. */
+export type Deed = () => unknown;
 
 /** How long the operator watches a node start, or a newcomer enter, before asking doctor again. */
 const patienceMs = 5_000;

@@ -67,7 +67,7 @@ async function fillWhileMerging(stage: Stage, newcomer: Machine): Promise<boolea
   // Writes reach it at once, and its requests for pages take their time.
   for (const member of stage.members) stage.slow(newcomer, member, 200);
   await putBallast(stage, { share: 0.6 });
-  const isFull = (): boolean => (newcomer.engine?.stats().memoryUsedBytes ?? 0) >= newcomer.memoryBytesMax;
+  const isFull = (): boolean => (newcomer.engine?.liveBytes ?? 0) >= newcomer.memoryBytesMax;
   const isMerging = (): boolean =>
     newcomer.node
       ?.members()
