@@ -11,7 +11,7 @@ import {
   settled,
   start,
 } from './changing-cluster.js';
-import { until } from './in-memory-cluster.js';
+import { createInMemoryCluster, until } from './in-memory-cluster.js';
 
 afterEach(() => cluster.stop());
 
@@ -57,6 +57,22 @@ describe('a member that is started with a new --advertise', () => {
     await start('b', { ...at('x'), join: 'a:1' });
     await settled(['a', 'b', 'c'], 3);
     expect(addressesAt('a')).toBe('a:1,c:1,x:1');
+  });
+
+  it('lets a founder that loses its disk afterwards start again and again with its usual flags', async () => {
+    const founded = createInMemoryCluster(3);
+    try {
+      const founders = await Promise.all(['a', 'b', 'c'].map((id) => founded.start(id)));
+      await Promise.all(founders.map((node) => node.serving()));
+      await founded.node('b').stop();
+      await (await founded.start('b', at('x'))).serving();
+      await founded.node('c').stop();
+      founded.putDisk('c');
+      await (await founded.start('c')).stop();
+      await expect(founded.start('c')).resolves.toMatchObject({ clusterId: founders[0]!.clusterId });
+    } finally {
+      await founded.stop();
+    }
   });
 
   it("is refused another member's address", async () => {

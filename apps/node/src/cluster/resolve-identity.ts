@@ -90,7 +90,8 @@ function foundersState(
 /** Once the members have changed, list and factor on an old command line say nothing any more. */
 function checked(options: NodeOptions, resolved: Resolved, source: KnownFrom): Resolved {
   const { identity, state } = resolved;
-  const isFirstView = state.view.epoch === 1;
+  // A move changes no epoch. A directory that was filled after one has joined, and knows no list of founders.
+  const isFirstView = state.view.epoch === 1 && identity.peers.length > 0;
   const isListed = ({ id }: Peer): boolean => options.peers?.some((peer) => peer.id === id) === true;
   const others =
     identity.peers.length === 1 ? identity.peers : identity.peers.filter(({ id }) => id !== identity.id);
