@@ -73,12 +73,12 @@ export const wayOutBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'filling-up-not-noticed',
-    breaks: 'a newcomer that reaches its memory limit while it merges becomes an owner',
+    breaks: 'members tell that they use next to no memory, so a newcomer that cannot hold its share becomes an owner',
     rule: '20',
     checker: 'full',
     profile: 'full',
     composition: storing((engine) => ({
-      stats: () => ({ ...engine.stats(), memoryUsedBytes: 0 }),
+      stats: () => ({ ...engine.stats(), memoryUsedBytes: 1 }),
     })),
   },
 ];
