@@ -449,3 +449,8 @@ export class Machine {
 export function inUse(machines: readonly Machine[]): Machine[] {
   return machines.filter(({ isSpare }) => !isSpare);
 }
+
+/** A newcomer with this memory limit is as large as any member. */
+export function largestLimitOf(machines: readonly Machine[]): number {
+  return Math.max(...inUse(machines).map(({ memoryBytesMax }) => memoryBytesMax));
+}

@@ -4,7 +4,7 @@ import { roleOf } from '@kv/membership';
 
 import type { DeliberateBug } from '../bugs/deliberate-bug.js';
 import type { EvidenceCollector } from '../history/evidence.js';
-import type { Machine } from '../machines/machine.js';
+import { largestLimitOf, type Machine } from '../machines/machine.js';
 import { waitUntil } from '../runner/start-and-stop.js';
 import type { World } from '../world/world.js';
 
@@ -76,8 +76,8 @@ async function replace(old: Machine, spare: Machine, site: Site): Promise<void> 
   }
 }
 
-async function enter(spare: Machine, { world, evidence }: Site): Promise<void> {
-  spare.join();
+async function enter(spare: Machine, { world, machines, evidence }: Site): Promise<void> {
+  spare.join({ memoryBytesMax: largestLimitOf(machines) });
   const hasEntered = (): boolean => roleOf(evidence.views.newest!, spare.member) === 'active';
   await waitUntil(hasEntered, { withinMs: patienceMs, world });
 }

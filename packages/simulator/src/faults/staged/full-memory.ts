@@ -1,7 +1,7 @@
 /** Memory limits are reached. Puts are refused then; the checker `full` demands that reads, deletes and growing go on. */
 import type { Probe } from '../../history/probes.js';
 import type { SimulatedClient } from '../../history/simulated-client.js';
-import type { Machine } from '../../machines/machine.js';
+import { largestLimitOf, type Machine } from '../../machines/machine.js';
 import type { Undo } from '../fault.js';
 import { ask, spares } from './member-faults.js';
 import type { Stage } from './stage.js';
@@ -25,7 +25,7 @@ export async function fillMemory(stage: Stage): Promise<Undo> {
   const [newcomer] = spares(stage);
   const way = stage.pick(['delete', 'grow', 'ask doctor'] as const);
   if (way === 'grow' && newcomer !== undefined) {
-    newcomer.join();
+    newcomer.join({ memoryBytesMax: largestLimitOf(stage.members) });
     if (!(await stage.until(() => hasShare(stage, newcomer), growthMsMax)))
       stage.object('full', `a full cluster has not given ${newcomer.id} its share in ${growthMsMax} ms`);
   } else if (way === 'ask doctor') {
@@ -54,7 +54,7 @@ export async function joinTooSmall(stage: Stage): Promise<Undo | undefined> {
     stage.object('full', `${newcomer.id} cannot hold its share, and was made an owner`);
   // Doctor does not know of a newcomer that was refused at its start, but its log says what it needs.
   if (!stage.members.includes(newcomer))
-    await newcomer.restartWith({ memoryBytesMax: stage.members[0]!.memoryBytesMax });
+    await newcomer.restartWith({ memoryBytesMax: largestLimitOf(stage.members) });
   stage.operator.call();
   await stage.operator.finish();
   await dropBallast(stage);
@@ -83,8 +83,8 @@ function hasShare(stage: Stage, newcomer: Machine): boolean {
 
 /** @returns how many puts were refused */
 async function putBallast(stage: Stage, { share }: { readonly share: number }): Promise<number> {
-  const limits = stage.members.filter(({ isOwner }) => isOwner).map(({ memoryBytesMax }) => memoryBytesMax);
-  const roomBytes = (Math.max(...limits) * limits.length) / stage.view.layout.copies / usedPerStoredByte;
+  const { members, copies } = stage.view.layout;
+  const roomBytes = (largestLimitOf(stage.members) * members.length) / copies / usedPerStoredByte;
   const valueBytes = Math.floor((share * roomBytes) / ballastKeys.length);
   const puts = ballast('put').map((probe) => ({ ...probe, valueBytes }));
   return (await withClientOfEach(stage, (clients) => stage.probes.run(puts, clients))).length;
