@@ -28,6 +28,7 @@ export function createClientTransport(host: string, ports: ClientTransportPorts)
       const ways = { connection, onRequest, onResponse };
       const calls: Record<string, unknown> = {
         exchange: sessionBatches(ways),
+        onDisconnect: (listener: () => void) => (connection.onDisconnect = listener),
         close: () => connection.close(),
       };
       for (const [service, key] of [

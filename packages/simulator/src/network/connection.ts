@@ -38,6 +38,8 @@ export class Connection {
   readonly from: string;
   readonly to: string;
   readonly owner: SimulatedProcess;
+  /** Told when an established connection is lost, whether or not a call is under way. */
+  onDisconnect: (() => void) | undefined;
   readonly #network: Network;
   /** To the server, and from it. */
   readonly #there: Link;
@@ -90,6 +92,7 @@ export class Connection {
 
   close(): void {
     this.#network.closed(this);
+    this.onDisconnect = undefined;
     this.break('closed');
     this.#state = 'closed';
     this.#failWaiting('closed');
@@ -106,6 +109,7 @@ export class Connection {
       this.#tellServer(call, reason);
       call.fail({ kind: 'lost', reason });
     }
+    this.onDisconnect?.();
   }
 
   /** The process that opened it is no more: the server hears of that. */
