@@ -29,12 +29,16 @@ const shown = {
     memoryShareDefault: '`memoryBytesMax`',
     memoryReserveShare: '',
     memoryReserveBytesMin: '',
+    missedReserveShare: '',
+    diskReserveBytesMax: '',
     durabilityIntervalMsDefault: '`durabilityIntervalMs`',
     snapshotIntervalMsDefault: '`snapshotIntervalMs`',
   },
   'apps/node': {
     publicRequestBytesMax: '',
     admittedBytesMax: '',
+    clientBytesMax: '',
+    operationsPerTurnMax: '',
     clientRequestsMaxDefault: '`--max-client-requests`',
     connectionsMaxDefault: '`--max-connections`',
     handshakeTimeoutMsDefault: '`--handshake-timeout-ms`',
@@ -47,7 +51,8 @@ const shown = {
     drainMs: '',
     stopMs: '',
   },
-  'packages/hlc': { maxDriftMsDefault: '' },
+  'packages/replication': { pagesMax: '', clientPagesMax: '', readAheadBytesMax: '' },
+  'packages/hlc': { maxDriftMsDefault: '', followedMsMax: '' },
   'packages/ring': { partitionsDefault: '`--partitions`', partitionsMax: '' },
 };
 

@@ -16,6 +16,9 @@ export interface Heartbeat extends Standing {
   readonly memoryBytesMax: number;
   /** It has recently had no room for records that it merged. */
   readonly hasFilledUp: boolean;
+  /** How much more it can take (rule 48). A member of an earlier release does not say. */
+  readonly headroom?:
+    { readonly putBytes: number; readonly missedBytes: number; readonly isDiskFull: boolean } | undefined;
   /** As it was started; empty and 0 = as the view has them. */
   readonly zone: string;
   readonly weight: number;

@@ -45,13 +45,20 @@ export class LocalGuard {
   }
 
   /**
-   * Merges the time of a new version. What the log holds must not lie far above the time that it names, or nobody can
+   * Checks the time of a new version. A client may have chosen it, so it moves the clock by little at most (rule 17).
+   *
+   * What the log holds must not lie far above the time that it names, or nobody can
    * write above it after all clocks were put back (rule 38): so the time goes to the disk with the version.
    */
   admit(time: Timestamp): ErrorCode | undefined {
-    const refusal = this.merge(time);
-    if (refusal === undefined && time - this.#remembered > rememberedEvery) this.#remember(time);
-    return refusal;
+    try {
+      this.#ports.hlc.witness(time);
+    } catch (error) {
+      if (hasCode(error, 'clock-drift')) return 'clock-drift';
+      throw error;
+    }
+    if (time - this.#remembered > rememberedEvery) this.#remember(time);
+    return undefined;
   }
 
   #remember(time: Timestamp): void {

@@ -68,6 +68,17 @@ export interface Heartbeat {
   memoryBytes: number;
   memoryBytesMax: number;
   hasFilledUp: boolean;
+  /** Absent from older releases. */
+  headroom: Headroom | undefined;
+}
+
+/** How much more a member can take, in bytes of records. */
+export interface Headroom {
+  /** Until it refuses puts. */
+  putBytes: number;
+  /** That other owners may store, and that its memory reserve can still make up for. */
+  missedBytes: number;
+  isDiskFull: boolean;
 }
 
 class ViewFields implements View {
@@ -625,6 +636,7 @@ class HeartbeatFields implements Heartbeat {
   memoryBytes: Heartbeat["memoryBytes"] = 0;
   memoryBytesMax: Heartbeat["memoryBytesMax"] = 0;
   hasFilledUp: Heartbeat["hasFilledUp"] = false;
+  headroom: Heartbeat["headroom"] = undefined;
 }
 
 function createBaseHeartbeat(): Heartbeat {
@@ -677,6 +689,9 @@ export const Heartbeat = {
     }
     if (message.hasFilledUp !== false) {
       writer.uint32(120).bool(message.hasFilledUp);
+    }
+    if (message.headroom !== undefined) {
+      Headroom.encode(message.headroom, writer.uint32(162).fork()).ldelim();
     }
     return writer;
   },
@@ -793,6 +808,13 @@ export const Heartbeat = {
 
           message.hasFilledUp = reader.bool();
           continue;
+        case 20:
+          if (tag !== 162) {
+            break;
+          }
+
+          message.headroom = Headroom.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -822,6 +844,82 @@ export const Heartbeat = {
     message.memoryBytes = object.memoryBytes ?? 0;
     message.memoryBytesMax = object.memoryBytesMax ?? 0;
     message.hasFilledUp = object.hasFilledUp ?? false;
+    message.headroom = (object.headroom !== undefined && object.headroom !== null)
+      ? Headroom.fromPartial(object.headroom)
+      : undefined;
+    return message;
+  },
+};
+
+class HeadroomFields implements Headroom {
+  putBytes: Headroom["putBytes"] = 0;
+  missedBytes: Headroom["missedBytes"] = 0;
+  isDiskFull: Headroom["isDiskFull"] = false;
+}
+
+function createBaseHeadroom(): Headroom {
+  return new HeadroomFields();
+}
+
+export const Headroom = {
+  encode(message: Headroom, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.putBytes !== 0) {
+      writer.uint32(8).uint64(message.putBytes);
+    }
+    if (message.missedBytes !== 0) {
+      writer.uint32(16).uint64(message.missedBytes);
+    }
+    if (message.isDiskFull !== false) {
+      writer.uint32(24).bool(message.isDiskFull);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): Headroom {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseHeadroom();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 8) {
+            break;
+          }
+
+          message.putBytes = longToNumber(reader.uint64() as Long);
+          continue;
+        case 2:
+          if (tag !== 16) {
+            break;
+          }
+
+          message.missedBytes = longToNumber(reader.uint64() as Long);
+          continue;
+        case 3:
+          if (tag !== 24) {
+            break;
+          }
+
+          message.isDiskFull = reader.bool();
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<Headroom>): Headroom {
+    return Headroom.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Headroom>): Headroom {
+    const message = createBaseHeadroom();
+    message.putBytes = object.putBytes ?? 0;
+    message.missedBytes = object.missedBytes ?? 0;
+    message.isDiskFull = object.isDiskFull ?? false;
     return message;
   },
 };
