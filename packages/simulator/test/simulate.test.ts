@@ -29,6 +29,15 @@ describe('a simulation', () => {
     expect({ traceHash, result }).toEqual({ traceHash: first.traceHash, result: first.result });
   }, 60_000);
 
+  it('has faults also with a seed whose profile only changes members', async () => {
+    const { faultsByKind } = await simulate({
+      seed: 30,
+      faults: true,
+      scenario: ({ sleep }) => sleep(15_000),
+    });
+    expect(faultsByKind).not.toEqual({});
+  }, 60_000);
+
   it('lets a scenario hurt the cluster', async () => {
     const { result } = await simulate({
       ...options,

@@ -47,8 +47,8 @@ export interface Summary {
 const operationsLeast = 200;
 const faultsLeast = 5;
 const pairsLeast = 10;
-/** A single seed may have no key that is used at LINEARIZABLE alone; so many must. */
-const seedsForRegisters = 10;
+/** A single seed may have a few staged faults only, and no key that is used at LINEARIZABLE alone. So many seeds may not. */
+const seedsForAverages = 10;
 
 export function summarise(
   reports: readonly SeedReport[],
@@ -96,8 +96,8 @@ function whyNothing(figures: Omit<Summary, 'provesNothing'>): string | undefined
   if (seeds === 0) return 'no seed was run';
   if (operations < seeds * operationsLeast) return `only ${operations} operations`;
   if (checkedReads === 0) return 'no read was answered';
-  if (faults < seeds * faultsLeast) return `only ${faults} faults`;
-  if (seeds >= seedsForRegisters && linearizableClusters === 0) return 'no register was judged';
+  if (faults < seeds * (seeds >= seedsForAverages ? faultsLeast : 1)) return `only ${faults} faults`;
+  if (seeds >= seedsForAverages && linearizableClusters === 0) return 'no register was judged';
   if (concurrentPairs < seeds * pairsLeast) return `only ${concurrentPairs} concurrent pairs`;
   return undefined;
 }

@@ -4,7 +4,7 @@ import { createSeededRandom, type SeededRandom } from '@kv/testing';
 import type { FaultKind } from '../faults/fault-kinds.js';
 import { createSimulatedCluster, type SimulatedCluster } from '../machines/simulated-cluster.js';
 import { createClientTransport } from '../network/client-transport.js';
-import { drawPlan } from '../plan/draw-plan.js';
+import { type DrawOptions, drawPlan } from '../plan/draw-plan.js';
 import type { Plan } from '../plan/plan.js';
 import type { ProfileName } from '../plan/profiles.js';
 import { Bursts } from '../runner/bursts.js';
@@ -65,18 +65,8 @@ export interface SimulationResult<Result> {
  */
 export async function simulate<Result>(options: SimulateOptions<Result>): Promise<SimulationResult<Result>> {
   const { nodes = 3, seed, faults = false, profile, readable = false, scenario } = options;
-  const drawn = drawPlan(seed, { nodes, profile });
-  // A scenario counts on its nodes: all of them are members, and stay so.
-  const kept = drawn.faults.filter(
-    ({ kind }) => drawn.cluster.founders === undefined || !kind.startsWith('staged-'),
-  );
-  const plan: Plan = {
-    ...drawn,
-    cluster: { ...drawn.cluster, founders: undefined, memoryBytesMax: undefined },
-    operations: [],
-    clients: [],
-    faults: faults ? kept : [],
-  };
+  const drawn = planOf(seed, { nodes, profile });
+  const plan = faults ? drawn : { ...drawn, faults: [] };
   const world = new World({ readable });
   const cluster = createSimulatedCluster(plan, { world, bug: undefined });
   const faultsByKind: Partial<Record<FaultKind, number>> = {};
@@ -101,6 +91,24 @@ export async function simulate<Result>(options: SimulateOptions<Result>): Promis
     simulatedMs: nowMs,
     trace: trace.lines,
   };
+}
+
+/** A scenario counts on its nodes: all of them are members, stay so, and have room. */
+function planOf(seed: number, options: DrawOptions): Plan {
+  const drawn = drawPlan(seed, options);
+  const faults = drawn.faults.filter(
+    ({ kind }) => drawn.cluster.founders === undefined || !kind.startsWith('staged-'),
+  );
+  // Some profiles do nothing but change the members.
+  if (faults.length === 0 && options.profile === undefined)
+    return planOf(seed, { ...options, profile: 'mixed' });
+  const cluster = {
+    ...drawn.cluster,
+    founders: undefined,
+    memoryBytesMax: undefined,
+    losesMajorities: false,
+  };
+  return { ...drawn, cluster, operations: [], clients: [], faults };
 }
 
 function surroundingsOf(

@@ -58,7 +58,8 @@ export async function moveMember(stage: Stage): Promise<Undo> {
  * The oldest member is removed, and is started with an empty directory as a first server is. It founds a cluster of its own at an
  * address that applications still list. They must not see an empty store, and doctor must tell.
  */
-export async function restartRemovedFirst(stage: Stage): Promise<Undo> {
+export async function restartRemovedFirst(stage: Stage): Promise<Undo | undefined> {
+  if (stage.machines.length < 4) return undefined;
   await growTo(stage, 4);
   const first = stage.members.find(({ id }) => id === stage.view.members[0]!.id)!;
   const probes = Array.from({ length: 4 }, (_, index): Probe => ({ kind: 'put', key: `order${index}` }));
