@@ -28,6 +28,7 @@ export function createClientTransport(host: string, ports: ClientTransportPorts)
       const ways = { connection, onRequest, onResponse };
       const calls: Record<string, unknown> = {
         exchange: sessionBatches(ways),
+        onDisconnect: (listener: () => void) => (connection.onDisconnect = listener),
         close: () => connection.close(),
       };
       for (const [service, key] of [
@@ -36,6 +37,8 @@ export function createClientTransport(host: string, ports: ClientTransportPorts)
         ['kv', 'scan'],
         ['cluster', 'describe'],
         ['cluster', 'status'],
+        ['cluster', 'vitals'],
+        ['cluster', 'change'],
       ] as const) {
         const method = serviceMethods[service][key]!;
         const call: SimulatedCall = { ...ways, method, path: pathOf(service, key) };

@@ -20,6 +20,10 @@ export interface ClusterPlan {
   readonly nodes: number;
   /** So many of them create the cluster, the others are spare. Default: all. */
   readonly founders?: number | undefined;
+  /** Of each node. Default: a limit that is never reached. */
+  readonly memoryBytesMax?: number | undefined;
+  /** Staged faults lose more than the guarantees cover, so no other fault loses any data. */
+  readonly losesMajorities?: boolean | undefined;
   readonly replicationFactor: number;
   readonly partitions: number;
   readonly durability: Durability;

@@ -16,7 +16,7 @@ export interface FaultsRun extends SimulatedCluster {
 /** Inflicts the faults of a plan in their time, counted from now. `stop` ends all that still last. */
 export function runFaults(plan: Plan, run: FaultsRun): { stop(): Promise<void> } {
   const { world, faultsByKind, machines, bursts } = run;
-  const hasSingleCopies = plan.cluster.founders === 1;
+  const hasSingleCopies = plan.cluster.founders === 1 || plan.cluster.losesMajorities === true;
   const surroundings: FaultSurroundings = {
     ...run,
     hasSingleCopies,
