@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { KvError } from '@kv/errors';
+import { escapeControls, KvError } from '@kv/errors';
 import { createChannel, createClient } from 'nice-grpc';
 import { HealthDefinition } from 'nice-grpc-server-health';
 
@@ -34,7 +34,11 @@ export async function waitUntilServing({ id, address, exit, ...wait }: ServingWa
   const channel = createChannel(address, undefined, channelOptions);
   const health = createClient(HealthDefinition, channel);
   const ended = new AbortController();
-  void exit.then((how) => ended.abort(new KvError('unavailable', describeExit(id, how))));
+  void exit.then((how) => {
+    // The lines of the log stay lines, which the constructor would escape.
+    const message = describeExit(id, how).split('\n').map(escapeControls).join('\n');
+    ended.abort(Object.assign(new KvError('unavailable', message), { message }));
+  });
   const deadline = AbortSignal.timeout(timeoutMs);
   const stop = AbortSignal.any([ended.signal, deadline, ...(signal === undefined ? [] : [signal])]);
   try {

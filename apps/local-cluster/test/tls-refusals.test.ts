@@ -80,7 +80,7 @@ describe('the cluster secret', () => {
   }
   const adding = (address: string) => ({ add: { id: 'b', address } });
 
-  it('is not sent to an address that a caller adds, and neither is the token of kv doctor', async () => {
+  it('is not sent to an address that a caller adds, and neither is the token of kv doctor or a client', async () => {
     const [node, { address, callsOf }] = await Promise.all([
       serving({ ...secret, ...users }),
       startListener(),
@@ -89,9 +89,13 @@ describe('the cluster secret', () => {
     await client.changeMembers(adding(address));
     writeFileSync(ours.path('token'), ours.token);
     await runKv(['--endpoints', node.address, '--token-file', ours.path('token'), 'doctor']);
+    await stage.client([node.address], { token: ours.token, routing: true }).putMany([
+      ['a', '1'],
+      ['b', '2'],
+    ]);
     expect(callsOf('Describe')).not.toEqual([]);
     expect(JSON.stringify(callsOf(''))).not.toContain('kv-cluster-secret');
-    expect(JSON.stringify(callsOf('Vitals'))).not.toContain('authorization');
+    expect(JSON.stringify(callsOf(''))).not.toContain('authorization');
   });
 
   it('is not needed to notice a secured node of another cluster there', async () => {

@@ -53,7 +53,9 @@ describe('a node answers gRPC', () => {
     const { clusterId, members, partitions, keyHash, replicationFactor } = await cluster.describe({});
     expect(clusterId).toBe(started.node.clusterId);
     expect(members).toMatchObject([{ id: 'node1', number: 1, address: started.node.address }]);
-    expect(partitions).toEqual(Array.from({ length: 16 }, () => ({ members: [1], leaving: [], joining: [] })));
+    expect(partitions).toEqual(
+      Array.from({ length: 16 }, () => ({ members: [1], leaving: [], joining: [] })),
+    );
     expect(keyHash).toEqual({ algorithm: 'xxh32', seed: 0, shift: 28 });
     expect(replicationFactor).toBe(1);
     expect(await cluster.status({})).toMatchObject({

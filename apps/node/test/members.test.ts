@@ -1,6 +1,17 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 
-import { change, cluster, emptyCluster, foundAt, get, grown, keys, put, settled, start } from './changing-cluster.js';
+import {
+  change,
+  cluster,
+  emptyCluster,
+  foundAt,
+  get,
+  grown,
+  keys,
+  put,
+  settled,
+  start,
+} from './changing-cluster.js';
 import { until } from './in-memory-cluster.js';
 
 afterEach(() => cluster.stop());
@@ -69,7 +80,11 @@ describe('a first server that lost its disk, and is started as always', () => {
 
 describe('an operator', () => {
   it('adds a member as soon as the first one serves', async () => {
-    await emptyCluster().start('a', { peers: undefined, probeIntervalMs: 150, probeIntervalAtStartMs: 60_000 });
+    await emptyCluster().start('a', {
+      peers: undefined,
+      probeIntervalMs: 150,
+      probeIntervalAtStartMs: 60_000,
+    });
     await cluster.node('a').serving();
     await change('a', { add: { id: 'b', address: 'b:1', zone: '', weight: 0 } });
     expect(cluster.node('a').members()).toHaveLength(2);

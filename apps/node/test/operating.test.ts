@@ -75,7 +75,7 @@ it('clocks that were all ahead are put right: the status tells the lead, and a t
   for (const id of ids) cluster.setClock(id, hourMs);
   await start(ids);
   await put('before');
-    for (const id of ids) cluster.setClock(id, 0);
+  for (const id of ids) cluster.setClock(id, 0);
   await until(() => succeeds(put('long', 600_000)));
   const minutes = (ms: number): number => Math.round(ms / 600_000) * 10;
   expect(minutes((await cluster.status('a')).leadMs)).toBe(60);

@@ -68,6 +68,16 @@ describe.each([true, false])('with routing: %p', (routing) => {
     },
   );
 
+  it.each([1, 2, 3, 4])(
+    'a first server that created the same cluster id again gets no operation (%i)',
+    async (seed) => {
+      const { network, client } = afterRemoval(seed);
+      start(network, 'real', ['a:1'], { keys: seed % 2 });
+      network.node('b:1').faults.status.push({ slowMs: 150 });
+      expect(await readFrom(network, client)).not.toContain('a:1');
+    },
+  );
+
   it('tools can still look at endpoints of two clusters', async () => {
     const { network, client } = afterRemoval();
     start(network, 'stray', ['a:1']);

@@ -123,7 +123,9 @@ export function canBegin(view: View, heartbeats: Heartbeats): boolean {
   if (view.next === undefined) return true;
   const { partitions, voters } = judgeQuorums(replicaSetsOf(view), heartbeats);
   const isAdmitted = (member: number): boolean => heartbeats.get(member)?.isAdmitted === true;
-  return partitions.every((state) => state === 'present') && voters !== 'lost' && hasQuorums(view.next, isAdmitted);
+  return (
+    partitions.every((state) => state === 'present') && voters !== 'lost' && hasQuorums(view.next, isAdmitted)
+  );
 }
 
 /** Whether the change can begin once members have dropped the partitions that they gave away before, and now get back. */

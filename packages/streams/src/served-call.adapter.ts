@@ -7,7 +7,7 @@ import { type CallFailure, errorTrailerKey, framed } from '@kv/proto';
 import type { Accepted } from './acceptor.adapter.js';
 import type { FairTurns, Step } from './fair-turns.js';
 import { UnreadableFrame } from './frame-reader.js';
-import { bytesPerCost, Inbox, type InboxOptions } from './inbox.js';
+import { bytesPerCost, Inbox } from './inbox.js';
 import type { CallHandler, ServedCall, ServedMethod } from './served-method.js';
 import { internalStatus } from './status.js';
 

@@ -11,7 +11,8 @@ export function* memberFindings(
 ): Generator<Finding> {
   const quorums = quorumsOf(cluster, nodes);
   // Voters that heal do so within a probe.
-  if (quorums.voters === 'lost' || quorums.partitions.some((state) => state !== 'present')) yield quorumFinding(quorums, silent);
+  if (quorums.voters === 'lost' || quorums.partitions.some((state) => state !== 'present'))
+    yield quorumFinding(quorums, silent);
   for (const { id, reason } of silent) {
     const what = `${id} does not answer: ${reason}`;
     if (nodes.some(({ vitals }) => vitals?.membersDown.includes(id) === false)) {

@@ -29,6 +29,8 @@ describe('an address that means all addresses of a machine', () => {
     const shape = { peers, replicationFactor: 2, partitions: 16 };
     const stored = { ...shape, id: 'a', directoryId: '0'.repeat(32), clusterId: '0'.repeat(32) };
     const options = { id: 'a', dataDirectory: 'data', peers };
-    expect((await confirmIdentity(options, { identity: stored, stored: undefined }, ports)).identity).toBe(stored);
+    expect((await confirmIdentity(options, { identity: stored, stored: undefined }, ports)).identity).toBe(
+      stored,
+    );
   });
 });

@@ -26,9 +26,19 @@ export function chooseCluster(current: Cluster | undefined, sightings: Sightings
   return current === undefined || replaces(found, current, sightings) ? found : current;
 }
 
+/**
+ * Whether a node that describes `found` belongs to the client's cluster. A first server whose `--peers` names only itself creates the
+ * same cluster id again when it is started empty after its removal. It is known by being alone in epoch 1, outside of a later view.
+ */
+export function belongsTo(found: Cluster, own: Cluster | undefined): boolean {
+  if (found.id !== own?.id) return false;
+  const isAlone = found.epoch === 1 && found.addresses.length === 1;
+  return !isAlone || own.epoch <= 1 || own.addresses.includes(found.addresses[0]!);
+}
+
 /** Rule 3, for an endpoint of another cluster. A node without keys hides nothing, and must not stop a running application. */
-export function castsDoubt({ health, wasOfCluster }: Member): boolean {
-  return !wasOfCluster && health?.isEmpty === false;
+export function castsDoubt({ health, wasOfCluster }: Member, own: Cluster): boolean {
+  return !wasOfCluster && health?.isEmpty === false && health.cluster.id !== own.id;
 }
 
 /** The error of rule 1, if the endpoints name several clusters. */
@@ -48,13 +58,20 @@ export function conflictOf(listed: readonly Member[]): KvError | undefined {
 
 /** Why a node that answers is not used. */
 export function foreignError(found: Cluster, own: Cluster): KvError {
-  const message = `another cluster answers there (${found.id}, and this client uses ${own.id})`;
+  const which =
+    found.id === own.id
+      ? 'a former member has created it anew'
+      : `${found.id}, and this client uses ${own.id}`;
+  const message = `another cluster answers there (${which})`;
   return new KvError('unavailable', message, { outcome: 'not-applied' });
 }
 
+/** The newest description of each. */
 function clustersOf(members: readonly Member[]): Cluster[] {
-  const clusters = members.flatMap(({ health }) => health?.cluster ?? []);
-  return [...new Map(clusters.map((cluster) => [cluster.id, cluster])).values()];
+  const newest = new Map<string, Cluster>();
+  for (const cluster of members.flatMap(({ health }) => health?.cluster ?? []))
+    if (cluster.epoch >= (newest.get(cluster.id)?.epoch ?? 0)) newest.set(cluster.id, cluster);
+  return [...newest.values()];
 }
 
 /** Rule 4. Nodes of the current cluster that are only restarting must not look replaced. */

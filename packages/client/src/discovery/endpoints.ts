@@ -13,7 +13,7 @@ import { contactDoubtedMs, contactTimeoutMs, memberRetryMsFirst, memberRetryMsMa
 import type { SystemPorts } from '../ports.js';
 import type { TimestampBounds } from '../timestamp-bounds.js';
 import type { ClientTransport } from '../transport/transport.js';
-import { castsDoubt, chooseCluster, conflictOf, foreignError } from './choose-cluster.js';
+import { belongsTo, castsDoubt, chooseCluster, conflictOf, foreignError } from './choose-cluster.js';
 import { type Cluster, clusterOf, healthOf } from './health.js';
 import type { Contact, Member } from './member.js';
 import { Outage } from './outage.js';
@@ -181,7 +181,7 @@ export class Endpoints {
     this.#use(chooseCluster(this.#cluster, { listed: this.#listed, named: this.#named }));
     const candidates = this.#candidates;
     const own = candidates.find(
-      ({ health }) => health !== undefined && health.cluster.id === this.#cluster?.id,
+      ({ health }) => health !== undefined && belongsTo(health.cluster, this.#cluster),
     );
     // A node that does not serve can describe itself, and tells what it waits for.
     const contact = this.reachable() ?? own?.base;
@@ -212,8 +212,11 @@ export class Endpoints {
 
   /** @returns whether it is the client's cluster */
   #learn(cluster: Cluster): boolean {
-    if (cluster.id !== this.#cluster?.id) return false;
-    if (cluster.epoch >= this.#cluster.epoch) this.#cluster = cluster;
+    if (!belongsTo(cluster, this.#cluster)) return false;
+    if (cluster.epoch < this.#cluster!.epoch) return true;
+    this.#cluster = cluster;
+    for (const member of this.#members.values())
+      if (member.contact && member.health && !belongsTo(member.health.cluster, cluster)) this.#lose(member);
     return true;
   }
 
@@ -250,7 +253,7 @@ export class Endpoints {
       if (this.#candidates.some(({ contact }) => contact !== undefined))
         member.strayClusterId = health.cluster.id;
       this.#refuse(member, foreignError(health.cluster, this.#cluster));
-      if (this.#listed.includes(member) && castsDoubt(member)) this.#use(undefined);
+      if (this.#listed.includes(member) && castsDoubt(member, this.#cluster)) this.#use(undefined);
       return;
     }
     member.wasOfCluster = true;

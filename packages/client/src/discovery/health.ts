@@ -4,7 +4,7 @@
  * outcome stays certain, and a node of another cluster before it has answered a read.
  */
 import { toKvError } from '@kv/errors';
-import type { DescribeResponse } from '@kv/proto';
+import type { DescribeResponse, Member } from '@kv/proto';
 
 import { attemptsMax } from '../failure.js';
 import type { Clock } from '../ports.js';
@@ -42,7 +42,12 @@ export async function healthOf(
 }
 
 export function clusterOf({ clusterId, epoch, members }: DescribeResponse): Cluster {
-  return { id: clusterId, epoch, addresses: members.map(({ address }) => address) };
+  return { id: clusterId, epoch, addresses: members.filter(mayBeCalled).map(({ address }) => address) };
+}
+
+/** Calls carry the token, and a newcomer that owns nothing yet may be only an address that somebody gave to `kv node add`. */
+export function mayBeCalled({ role }: Member): boolean {
+  return role !== 'waiting' && role !== 'standby';
 }
 
 async function clusterAt(connection: ClientConnection, call: CallOptions): Promise<Cluster> {

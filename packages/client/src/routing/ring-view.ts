@@ -1,12 +1,14 @@
 import type { DescribeResponse, PartitionOwners } from '@kv/proto';
 import { sharedLists } from '@kv/ring/shared-lists';
 
+import { mayBeCalled } from '../discovery/health.js';
+
 /** Who owns what, as a node told. Members are named by their places in `addresses`. */
 export interface RingView {
   readonly epoch: number;
   /** So many owners are a majority of a key's. */
   readonly quorum: number;
-  /** Of all members. */
+  /** Of all members but those that wait for their first partitions. */
   readonly addresses: readonly string[];
   /** Number of the member at this address; 0 = of none that is known. */
   memberAt(address: string): number;
@@ -16,7 +18,8 @@ export interface RingView {
 
 /** Undefined if this client cannot tell a key's partition from it. */
 export function ringViewOf(response: DescribeResponse): RingView | undefined {
-  const { epoch, members, partitions, keyHash, replicationFactor } = response;
+  const { epoch, partitions, keyHash, replicationFactor } = response;
+  const members = response.members.filter(mayBeCalled);
   if (keyHash?.algorithm !== 'xxh32' || keyHash.seed !== 0) return undefined;
   if (members.length === 0 || partitions.length === 0) return undefined;
   const { shift } = keyHash;
