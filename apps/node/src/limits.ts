@@ -140,6 +140,10 @@ export const joinTimeoutMs = 30_000;
 /** An attempt to connect is given up after this; nobody waits for it that long. */
 export const connectAttemptMs = 5_000;
 
+/** How long a change waits for members that answer and are still storing the newest view, and how often it asks them. */
+export const adoptionMsMax = 1_000;
+export const adoptionLookMs = 50;
+
 /** Pauses between attempts to connect to a peer, or to open a stream that it ended, double from the first to the last. */
 export const reconnectMsFirst = 100;
 export const reconnectMsMax = 500;

@@ -46,6 +46,7 @@ export function createServices(options: NodeOptions, ports: NodePorts, sources: 
     ...parts,
     decisions: parts.viewDecisions,
     transport: ports.transport,
+    timers,
     address: sources.address,
   });
   const { requestTimeoutMs = defaults.requestTimeoutMs, clientRequestsMax = defaults.clientRequestsMax } =

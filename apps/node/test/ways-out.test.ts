@@ -50,7 +50,16 @@ describe('with one member gone for good', () => {
     await settled(['b', 'c', 'd'], 3);
   });
 
-  it('a member that lost its disk does not, and remove leads to recover', async () => {
+  it('three members become two, with two copies', async () => {
+    await grown('b', 'c');
+    await cluster.node('a').stop();
+    await expect(change('b', { remove: ['a'] })).rejects.toThrow('--factor');
+    await expect(change('b', { replicationFactor: 2 })).rejects.toThrow('--factor');
+    await change('b', { remove: ['a'], replicationFactor: 2 });
+    await settled(['b', 'c'], 2);
+  });
+
+  it('a member that lost its disk cannot be rebuilt, and remove leads to recover', async () => {
     await grown('b', 'c', 'd');
     await cluster.node('a').stop();
     await cluster.node('b').stop();
@@ -86,7 +95,8 @@ it('a factor that is lowered and raised at once waits until the old copies are d
     await node.serving();
   }
   await changeOnceReady('a', { replicationFactor: 1 });
-  await changeOnceReady('a', { replicationFactor: 3 });
+  await until(() => memberAt('a', 'a')!.partitionsLeft === undefined);
+  await change('a', { replicationFactor: 3 });
   expect(await foundAt('b')).toBe(100);
   await expect(change('a', { replicationFactor: 2 })).rejects.toThrow('another change is under way');
   letDrop();

@@ -60,23 +60,27 @@ export function withFactor(
   return withOwners(view, ready, replicationFactor);
 }
 
-export function without(view: View, ids: readonly string[]): View {
+/** @param lowered a replication factor to go to in the same step, since a member that is gone cannot take part in a step of its own */
+export function without(view: View, ids: readonly string[], lowered?: number): View {
   const { layout } = view;
+  const copies = lowered ?? layout.copies;
+  if (copies > layout.copies)
+    throw refusal(`a removal can only lower the replication factor, which is ${layout.copies}`);
   const leaving = ids.map((id) => knownMember(view, id));
   const staying = ownersWith(view, []).filter((member) => !leaving.includes(member));
-  if (staying.length < layout.copies) {
+  if (staying.length < copies) {
     throw refusal(
-      `too few members would be left for the copies of a key, ${staying.length} for ${layout.copies}: replace it, or lower the replication factor first`,
+      `too few members would be left for the copies of a key, ${staying.length} for ${copies}: replace it, or keep fewer copies with kv node remove --factor N`,
     );
   }
   // Those that own nothing go at once.
   const members = view.members.filter(
     (member) => !leaving.includes(member) || layout.members.includes(member.number),
   );
-  const isSame = staying.length === layout.members.length;
+  const isSame = staying.length === layout.members.length && copies === layout.copies;
   return following(view, {
     members,
-    next: isSame ? undefined : nextLayout(layout, staying, layout.replicationFactor),
+    next: isSame ? undefined : nextLayout(layout, staying, lowered ?? layout.replicationFactor),
   });
 }
 

@@ -12,6 +12,7 @@ import { followChange } from './follow-change.js';
 interface ChangeOptions {
   readonly zone?: string;
   readonly weight?: number;
+  readonly factor?: number;
   readonly wait?: boolean;
 }
 
@@ -45,7 +46,13 @@ function addChanges(parent: Command, act: Act, { dryRun }: { readonly dryRun: bo
   );
   command('remove', 'move the partitions of members to the others, be they up or gone')
     .argument('<ID...>')
-    .action(act<ChangeOptions>((context, ...ids) => run(context, { dryRun, remove: ids.flat() })));
+    .option('--factor <N>', 'lower the replication factor in the same step', wholeNumber({ min: 1, max: 9 }))
+    .action(
+      act<ChangeOptions>((context, ...ids) => {
+        const { factor } = context.options;
+        return run(context, { dryRun, remove: ids.flat(), ...(factor && { replicationFactor: factor }) });
+      }),
+    );
   withNewcomer(command('replace', 'remove OLD and add another, in one move').argument('<OLD>')).action(
     act<ChangeOptions>((context, old, added) =>
       run(context, { dryRun, remove: [old], add: newcomerOf(added, context) }),

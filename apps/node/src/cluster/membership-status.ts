@@ -106,7 +106,7 @@ export class MembershipStatus {
   /** The voters may be others. */
   reconsider(): void {
     void this.#execute(this.#core.step({ kind: 'start' }));
-    void this.#agreeOnRules();
+    void this.agreeOnRules();
   }
 
   /** Version node of this process. */
@@ -150,7 +150,7 @@ export class MembershipStatus {
     const { self } = this.#options;
     const { verdict, confirmed, rules = 0 } = answer;
     if (rules >= rulesKnown) this.#sharingRules.add(by);
-    await this.#agreeOnRules();
+    await this.agreeOnRules();
     const own = answer.remembered.find(({ member }) => member === self);
     // Before the answer counts: whoever is believed to know the members must know what its witnesses knew.
     await this.#ports.memory.merge(
@@ -215,7 +215,8 @@ export class MembershipStatus {
     return known?.id === '' && known.incarnation % 2 === 0;
   }
 
-  async #agreeOnRules(): Promise<void> {
+  /** Notes durably that every member knows the rules of this release, if all have said so (rule 36). */
+  async agreeOnRules(): Promise<void> {
     if (this.areRulesShared() || this.#sharingRules.size < this.#options.view().members.length - 1) return;
     // Else the next answer tries again.
     await this.#ports.memory.agreeOn(rulesKnown).catch(() => undefined);

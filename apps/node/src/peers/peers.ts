@@ -97,9 +97,13 @@ export class Peers {
     return this.#answering.has(member);
   }
 
-  /** Probes all of them now. */
-  async refresh(): Promise<void> {
-    await Promise.allSettled(this.probed().map((peer) => peer.ping()));
+  /** Probes them now, by default all. */
+  async refresh(isChosen: (peer: ProbedPeer) => boolean = () => true): Promise<void> {
+    await Promise.allSettled(
+      this.probed()
+        .filter(isChosen)
+        .map((peer) => peer.ping()),
+    );
   }
 
   /** The ways to their replicas, for requests of this epoch. */

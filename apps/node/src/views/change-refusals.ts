@@ -11,7 +11,7 @@ export function notNow(message: string): KvError {
 
 const withoutQuorum: Readonly<Record<QuorumState, string>> = {
   present:
-    'some partitions would have no quorum among their new owners: bring back the members that are down, or remove them all in one command',
+    'some partitions would have no quorum among their new owners: bring back the members that are down, or remove them all in one command, with --factor if too few are left',
   healing:
     'some partitions have no quorum until their owners are rebuilt: ask again when kv doctor finds none',
   lost: 'some partitions have no quorum: bring back the members that are down, or run kv recover if they are gone for good',

@@ -18,6 +18,7 @@ import {
   shortagesOf,
   type View,
   type ViewDecisions,
+  type ViewMember,
   withFactor,
   withNewcomer,
   without,
@@ -28,8 +29,9 @@ import type { JoinRequest } from '@kv/proto/internal';
 
 import { occupantAt } from '../cluster/find-cluster.js';
 import type { MembershipStatus } from '../cluster/membership-status.js';
-import { replicationFactorMax } from '../limits.js';
+import { adoptionLookMs, adoptionMsMax, replicationFactorMax } from '../limits.js';
 import type { Peers } from '../peers/peers.js';
+import type { Timers } from '../ports.js';
 import type { NodeTransport } from '../transport.js';
 import { noQuorum, notNow, shortageMessage } from './change-refusals.js';
 import { checkedNewcomer } from './check-newcomer.js';
@@ -42,6 +44,7 @@ export interface ChangePorts {
   readonly peers: Peers;
   readonly membership: MembershipStatus;
   readonly transport: NodeTransport;
+  readonly timers: Timers;
   readonly decisions: ViewDecisions;
   /** Under which others reach this node. */
   address(): string;
@@ -78,8 +81,10 @@ export class ChangeRequests {
 
   /** @throws as `join` */
   async change(request: ChangeRequest): Promise<ChangeResponse> {
-    const { peers, changer, transport } = this.#ports;
-    await peers.refresh();
+    const { changer, membership, transport } = this.#ports;
+    await this.#hearMembers();
+    // Right after a first start that may not be durable yet.
+    await membership.agreeOnRules();
     if (request.recover) return this.#recover(request);
     const view = this.#stableView();
     const heartbeats = changer.heartbeats();
@@ -101,15 +106,35 @@ export class ChangeRequests {
     return ChangeResponse.create({ epoch, ...forecast(view, joint, heartbeats) });
   }
 
+  /** Right after a change some members are still adopting its view, and would be taken for members that are down. */
+  async #hearMembers(): Promise<void> {
+    const { peers, timers } = this.#ports;
+    await peers.refresh();
+    for (
+      let waitedMs = 0;
+      waitedMs < adoptionMsMax && this.#lagging() !== undefined;
+      waitedMs += adoptionLookMs
+    ) {
+      await new Promise<void>((resolve) => timers.after(adoptionLookMs, resolve));
+      await peers.refresh(({ number }) => peers.answers(number));
+    }
+  }
+
+  /** A member that answers, but not in this view. */
+  #lagging(): ViewMember | undefined {
+    const { views, peers } = this.#ports;
+    return views.view.members.find(({ number }) => peers.answers(number) && !peers.heartbeats.has(number));
+  }
+
   #successor(view: View, { add, remove, replicationFactor }: ChangeRequest, heartbeats: Heartbeats): View {
-    const changesMembers = add !== undefined || remove.length > 0;
-    if (changesMembers === replicationFactor > 0 || (add !== undefined && remove.length > 1)) {
+    const isEmpty = add === undefined && remove.length === 0 && replicationFactor === 0;
+    if (isEmpty || (add !== undefined && (remove.length > 1 || replicationFactor > 0))) {
       throw refusal(
         'expected one change: add a member, remove some, replace one, or set the replication factor',
       );
     }
     if (add !== undefined) return this.#withNewcomer(view, add, remove[0]);
-    if (changesMembers) return without(view, remove);
+    if (remove.length > 0) return without(view, remove, replicationFactor || undefined);
     if (replicationFactor > replicationFactorMax)
       throw refusal(`expected a replication factor from 1 to ${replicationFactorMax}`);
     return withFactor(view, replicationFactor, readinessOf(heartbeats));
@@ -127,12 +152,12 @@ export class ChangeRequests {
   }
 
   async #recover({ remove, dryRun }: ChangeRequest): Promise<ChangeResponse> {
-    const { views, changer, peers } = this.#ports;
+    const { views, changer } = this.#ports;
     const { view } = views;
     const heartbeats = changer.heartbeats();
-    const silent = view.members.find(({ number }) => peers.answers(number) && !heartbeats.has(number));
-    if (silent !== undefined || !views.isMember)
-      throw notNow(`${silent?.id ?? 'this node'} is of an older release or view`);
+    const lagging = views.isMember ? this.#lagging()?.id : 'this node';
+    if (lagging !== undefined)
+      throw notNow(`${lagging} is of an older release or view: upgrade it, give its disk room, or stop it`);
     const { overall } = judgeQuorums(replicaSetsOf(view), heartbeats);
     if (overall !== 'lost' && !view.isRecovery) {
       const meanwhile =

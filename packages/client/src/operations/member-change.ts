@@ -1,7 +1,7 @@
 import { KvError } from '@kv/errors';
 import { ChangeRequest, type ChangeResponse } from '@kv/proto';
 
-/** One of: `add`; `remove`; both, which replaces one member; `replicationFactor`; `recover`. */
+/** One of: `add`; `remove`; both, which replaces one member; `replicationFactor`, a lower one also beside `remove`; `recover`. */
 export interface MemberChange {
   /** It gets its partitions once a node with an empty directory runs under that id and address. */
   readonly add?: {
