@@ -18,7 +18,7 @@ describe('a hard day', () => {
   );
 
   it('has an operator who recovers, as doctor advises', async () => {
-    const drawn = drawPlan(1, { profile: 'lost-majority', nodes: 6 });
+    const drawn = drawPlan(2, { profile: 'lost-majority', nodes: 6 });
     const gone = { id: 0, atMs: 3_000, durationMs: 0, target: 0, other: 0, amount: 0.5 };
     const faults = [{ ...gone, kind: 'staged-machines-gone' } as const];
     const { violations, recoveries, trace } = await runPlan(

@@ -49,7 +49,12 @@ export async function moveMember(stage: Stage): Promise<Undo> {
     await stage.until(() => stage.view.next !== undefined, 2_000);
   }
   const port = machine.port === firstPort ? secondPort : firstPort;
-  await machine.restartWith({ port, advertise: `${machine.id}:${port}` });
+  // Beside its old address the founders' list would say that all members have moved back (rule 46).
+  const others = stage.members
+    .filter((other) => other !== machine)
+    .map(({ id, host }) => ({ id, address: host }));
+  const list = port === firstPort ? { peers: others } : {};
+  await machine.restartWith({ port, advertise: `${machine.id}:${port}`, ...list });
   stage.operator.call({ mayRecover: () => false });
   return stage.end;
 }
