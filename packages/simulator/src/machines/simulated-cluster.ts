@@ -123,6 +123,7 @@ function createMachines(plan: Plan, { world, network, evidence, bug, randomOf }:
           composition: (machine): NodeComposition => ({
             ...bug?.composition(),
             remainderBytesMax: cluster.purging === 'without-absent' ? 0 : undefined,
+            diskReserveBytesMax: cluster.lacksDiskReserve === true ? 0 : undefined,
             observer: {
               ...evidence.purges.observerOf(machine),
               adopted: (view) => evidence.views.adopted(machine, view),

@@ -88,6 +88,7 @@ function drawCluster(
     nodes,
     founders,
     memoryBytesMax: profile.memoryBytesMax,
+    lacksDiskReserve: profile.lacksDiskReserve,
     losesMajorities: profile.losesMajorities,
     replicationFactor: (founders ?? nodes) >= 5 && random.float() < 0.25 ? 5 : Math.min(3, nodes),
     partitions: 16,

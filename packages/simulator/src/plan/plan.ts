@@ -24,6 +24,8 @@ export interface ClusterPlan {
   readonly memoryBytesMax?: number | undefined;
   /** Staged faults lose more than the guarantees cover, so no other fault loses any data. */
   readonly losesMajorities?: boolean | undefined;
+  /** A full disk then refuses repairs and deletes too. */
+  readonly lacksDiskReserve?: boolean | undefined;
   readonly replicationFactor: number;
   readonly partitions: number;
   readonly durability: Durability;

@@ -36,6 +36,8 @@ export interface Profile {
   readonly losesMajorities?: ClusterPlan['losesMajorities'];
   /** Instead of one that is never reached. */
   readonly memoryBytesMax?: number;
+  /** Where staged faults fill a disk so that a replica misses writes: a reserve would let repairs through. */
+  readonly lacksDiskReserve?: boolean;
   /** Each client asks one node only, and each node has its clients. */
   readonly isBound?: boolean;
   /** Operations that a client runs side by side, at least. */
@@ -79,6 +81,7 @@ export const profiles = {
     staged: ['staged-expiry'],
   },
   deletes: {
+    lacksDiskReserve: true,
     faults: { network: 3, process: 2 },
     deleteShare: 0.4,
     coldShare: 0.15,
@@ -87,6 +90,7 @@ export const profiles = {
   },
   /** What was not synced is lost, and what was synced on too few replicas is read. */
   durability: {
+    lacksDiskReserve: true,
     faults: { power: 4, process: 2 },
     getShare: 0.6,
     keysMax: 5,
@@ -95,6 +99,7 @@ export const profiles = {
   },
   /** Disks are lost while other replicas are behind. */
   'lost-disks': {
+    lacksDiskReserve: true,
     faults: { disk: 2 },
     getShare: 0.5,
     keysMax: 12,
@@ -134,6 +139,7 @@ export const profiles = {
   },
   /** Answers do not wait for the disk: a process that dies loses nothing, a machine that does is suspect. */
   relaxed: {
+    lacksDiskReserve: true,
     faults: { process: 4, 'power-loss': 12, network: 2 },
     durabilities: ['interval', 'os'],
     getShare: 0.55,
@@ -179,6 +185,7 @@ export const profiles = {
   },
   /** Operations begin before a purge and end after it. */
   'late-for-purge': {
+    lacksDiskReserve: true,
     faults: {},
     purging: 'with-all',
     nodes: [4],
