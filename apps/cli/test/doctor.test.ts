@@ -112,7 +112,7 @@ describe('kv doctor', () => {
     const store = clusterWith({});
     store.statuses['b:1'] = new KvError('unavailable', 'refused');
     const { stdout } = await runCli(store, ['doctor', '--json', '--endpoints', 'a:1']);
-    expect(JSON.parse(stdout)[0]).toMatchObject({
+    expect((JSON.parse(stdout) as unknown[])[0]).toMatchObject({
       advice: expect.stringContaining('kv recover'),
       remedies: [{ action: 'start', id: 'node2' }, { action: 'recover' }],
     });

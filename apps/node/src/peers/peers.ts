@@ -233,7 +233,10 @@ export class Peers {
     };
     const response = await connection.ping(request, { timeoutMs });
     const { epoch, purgeFloor } = openReplyHeader(response.header, member);
-    if (response.rivalAddress !== '') return this.#ports.onRival(response.rivalAddress);
+    if (response.rivalAddress !== '') {
+      this.#ports.onRival(response.rivalAddress);
+      return;
+    }
     this.#rivals.probed(member, response.openingId);
     await views.learnAddresses(response.addresses);
     // The clock of one that owns nothing must not fence a single owner.

@@ -8,7 +8,7 @@
 import Long from "long";
 import _m0 from "protobufjs/minimal.js";
 
-/** One of: `add`; `remove`; both, which replaces one member; `replication_factor`; `recover`. */
+/** One of: `add`; `remove`; both, which replaces one member; `replication_factor`, a lower one also beside `remove`; `recover`. */
 export interface ChangeRequest {
   add:
     | Newcomer
