@@ -20,8 +20,8 @@ export async function movedView(
   { view, id, clusterId }: { readonly view: View; readonly id: string; readonly clusterId: string },
   { describeAt }: MovePorts,
 ): Promise<View> {
-  const before = memberNamed(view, id)?.address ?? '';
-  if (advertise === undefined || before === '' || advertise === before) return view;
+  const own = memberNamed(view, id);
+  if (own === undefined || advertise === undefined || [advertise, ''].includes(own.address)) return view;
   refuseWildcard('--advertise', advertise);
   // A list that has the old address is the one from before the move, and says nothing new.
   const list = peers.some((peer) => peer.id === id && peer.address === advertise) ? peers : [];
@@ -35,7 +35,9 @@ export async function movedView(
     list.length > 0 && list.every((peer) => memberNamed(view, peer.id)?.address !== peer.address);
   // The original of a copied cluster may still run at the old addresses, and the two must never meet.
   if (movesAll) refuseUnlisted(view, moved);
-  else refuseRunning({ id, clusterId, address: before }, await describeAt(before));
+  // The call carries the cluster secret, and the address of a member that waits may be one that `kv node add` only named.
+  else if (roleOf(view, own.number) !== 'waiting')
+    refuseRunning({ id, clusterId, address: own.address }, await describeAt(own.address));
   return moved;
 }
 

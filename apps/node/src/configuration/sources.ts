@@ -1,5 +1,6 @@
 /** Where settings come from: a flag wins over a variable, and a variable over the configuration file. */
-import { printable } from '../process/printable.js';
+import { escapeControls } from '@kv/errors';
+
 import { readConfigurationFile } from './configuration-file.js';
 import { mayBeSecret } from './may-be-secret.js';
 import { environmentName, type Setting, settings } from './settings.js';
@@ -42,7 +43,7 @@ export function formatSources(lookUp: LookUp, readFile: Sources['readFile']): st
       placeholder === 'FILE' && mayBeSecret(`--${flag}`, given.text) && !canRead(given.text, readFile);
     // The line stays a setting: as a comment it would make a file with which a node starts unprotected.
     const text = isHidden ? '(not shown: it names no file that can be read)' : given.text;
-    return `${printable(`${`${flag}: ${JSON.stringify(text)}`.padEnd(48)} # from ${given.source}`)}\n`;
+    return `${escapeControls(`${`${flag}: ${JSON.stringify(text)}`.padEnd(48)} # from ${given.source}`)}\n`;
   });
   return `# For id, peers, replication-factor and partitions, an existing data directory wins over the default.\n${lines.join('')}`;
 }

@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 
+import { escapeControls } from '@kv/errors';
 import { type Logger, pino, stdTimeFunctions } from 'pino';
 
 import { type NodeConfiguration, readCommandLine } from '../configuration/command-line.js';
@@ -16,7 +17,6 @@ import { softwareVersion } from '../version.js';
 import { type ExitCode, exitCodes } from './exit-codes.js';
 import { LogOutput, standardOutputSink } from './log-output.adapter.js';
 import { watchParent } from './parent-watch.js';
-import { printable } from './printable.js';
 
 const exitCodeOf: Readonly<Record<StartFailureReason, ExitCode>> = {
   usage: exitCodes.usage,
@@ -70,7 +70,7 @@ async function runNode(process: NodeJS.Process, { options, logLevel }: NodeConfi
 }
 
 function tell({ stderr }: NodeJS.Process, sentence: string): void {
-  stderr.write(`kv-node: ${printable(sentence)}\n`);
+  stderr.write(`kv-node: ${escapeControls(sentence)}\n`);
 }
 
 function createLogger(process: NodeJS.Process, level: LogLevel): Logger {
@@ -79,7 +79,7 @@ function createLogger(process: NodeJS.Process, level: LogLevel): Logger {
   });
   process.once('exit', () => output.flushSync());
   // JSON escapes only the control characters of ASCII.
-  const write = (line: string): void => output.write(`${printable(line.trimEnd())}\n`);
+  const write = (line: string): void => output.write(`${escapeControls(line.trimEnd())}\n`);
   const logger = pino({ level, timestamp: stdTimeFunctions.isoTime }, { write });
   return logger;
 }
