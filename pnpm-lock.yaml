@@ -722,6 +722,9 @@ importers:
 
   packages/replication:
     dependencies:
+      '@kv/arguments':
+        specifier: workspace:*
+        version: link:../arguments
       '@kv/errors':
         specifier: workspace:*
         version: link:../errors

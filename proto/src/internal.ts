@@ -13,6 +13,7 @@ export {
   Directory,
   DirectoryVerdict,
   Incarnation,
+  OpenPromises,
   PartitionDigest,
   JoinRequest,
   JoinResponse,
@@ -36,6 +37,7 @@ export {
   WriteResults,
   WriteStatus,
 } from './gen/kv/internal/v1/replica.js';
+export { KeyState, UpdateKind, UpdateRequest, UpdateResponse } from './gen/kv/internal/v1/update.js';
 
 export { replicaMethods } from './replica-methods.js';
 export type { Heartbeat, View, Votes } from './gen/kv/internal/v1/view.js';

@@ -22,6 +22,7 @@ import {
   WriteRequest,
   WriteResponse,
 } from './gen/kv/internal/v1/replica.js';
+import { UpdateRequest, UpdateResponse } from './gen/kv/internal/v1/update.js';
 
 /**
  * The calls that a link carries, each under the name of its field in LinkRequest and LinkResponse, in the shape that
@@ -39,6 +40,7 @@ export const replicaMethods = {
   round: method('Round', RoundRequest, RoundResponse),
   vote: method('Vote', VoteRequest, VoteResponse),
   join: method('Join', JoinRequest, JoinResponse),
+  update: method('Update', UpdateRequest, UpdateResponse),
 } as const;
 
 function method<RequestType, ResponseType>(

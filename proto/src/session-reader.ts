@@ -10,7 +10,8 @@ import { noBytes, WireReader } from './wire-reader.js';
 export interface OperationFields {
   readonly id: number;
   readonly timeoutMs: number;
-  readonly request: 'get' | 'put' | 'delete' | 'ticket' | 'replicaRead' | 'replicaWrite' | undefined;
+  readonly request:
+    'get' | 'put' | 'delete' | 'ticket' | 'replicaRead' | 'replicaWrite' | UpdateName | undefined;
   /** A view, as are all bytes here. */
   readonly key: Uint8Array;
   readonly value: Uint8Array;
@@ -27,7 +28,19 @@ export interface OperationFields {
   readonly stampAbove: number;
   readonly stampNotAfter: number;
   /** The version that it shall be stored as. */
-  readonly ticket: { readonly timestamp: number; readonly node: number } | undefined;
+  readonly ticket: VersionFields | undefined;
+  readonly ifAbsent: boolean;
+  readonly ifVersion: VersionFields | undefined;
+  readonly keepTtl: boolean;
+  /** The bytes of its text. */
+  readonly by: Uint8Array;
+}
+
+type UpdateName = 'putIf' | 'deleteIf' | 'increment' | 'set';
+
+interface VersionFields {
+  readonly timestamp: number;
+  readonly node: number;
 }
 
 /**
@@ -75,7 +88,11 @@ class OperationReader implements OperationFields {
   operationId = noBytes;
   stampAbove = 0;
   stampNotAfter = 0;
-  ticket: OperationFields['ticket'];
+  ticket: VersionFields | undefined;
+  ifAbsent = false;
+  ifVersion: VersionFields | undefined;
+  keepTtl = false;
+  by = noBytes;
   readonly #wire: WireReader;
 
   constructor(wire: WireReader) {
@@ -115,6 +132,18 @@ class OperationReader implements OperationFields {
         case 66:
           this.#readReplicaWrite();
           break;
+        case 74:
+          this.#readUpdate('putIf');
+          break;
+        case 82:
+          this.#readUpdate('deleteIf');
+          break;
+        case 90:
+          this.#readUpdate('increment');
+          break;
+        case 98:
+          this.#readUpdate('set');
+          break;
         default:
           wire.skip(tag);
       }
@@ -140,6 +169,10 @@ class OperationReader implements OperationFields {
     this.stampAbove = 0;
     this.stampNotAfter = 0;
     this.ticket = undefined;
+    this.ifAbsent = false;
+    this.ifVersion = undefined;
+    this.keepTtl = false;
+    this.by = noBytes;
   }
 
   #readGet(): void {
@@ -197,7 +230,7 @@ class OperationReader implements OperationFields {
           this.stampNotAfter = wire.fixed64();
           break;
         case 74:
-          this.#readVersion();
+          this.ticket = this.#readVersion(this.ticket);
           break;
         case 80:
           this.reserve = wire.bool();
@@ -235,7 +268,7 @@ class OperationReader implements OperationFields {
           this.stampNotAfter = wire.fixed64();
           break;
         case 58:
-          this.#readVersion();
+          this.ticket = this.#readVersion(this.ticket);
           break;
         case 64:
           this.reserve = wire.bool();
@@ -307,7 +340,7 @@ class OperationReader implements OperationFields {
           this.tombstone = wire.bool();
           break;
         case 34:
-          this.#readVersion();
+          this.ticket = this.#readVersion(this.ticket);
           break;
         case 40:
           this.omitPrevious = wire.bool();
@@ -328,10 +361,35 @@ class OperationReader implements OperationFields {
     wire.leave(end);
   }
 
-  #readVersion(): void {
+  /** The requests of updates share their field numbers. */
+  #readUpdate(name: UpdateName): void {
     const wire = this.#wire;
     const end = wire.enter();
-    let { timestamp, node } = this.ticket ?? noVersion;
+    this.#begin(name);
+    while (wire.hasMore()) {
+      const tag = wire.uint32();
+      if (!updateTags[name].includes(tag)) wire.skip(tag);
+      else if (tag === 10) this.key = wire.bytes();
+      else if (tag === 18) this.value = wire.bytes();
+      else if (tag === 24) this.ttlMs = wire.int64();
+      else if (tag === 32) this.omitPrevious = wire.bool();
+      else if (tag === 41) this.stampAbove = wire.fixed64();
+      else if (tag === 49) this.stampNotAfter = wire.fixed64();
+      else if (tag === 56) this.ifAbsent = wire.bool();
+      else if (tag === 66) this.ifVersion = this.#readVersion(this.ifVersion);
+      else if (tag === 72) this.keepTtl = wire.bool();
+      else if (tag === 82) this.by = wire.bytes();
+      else if (tag === 88) this.tombstone = wire.bool();
+      else this.operationId = wire.bytes();
+    }
+    wire.leave(end);
+  }
+
+  /** @param before what an earlier part of the message said */
+  #readVersion(before: VersionFields | undefined): VersionFields {
+    const wire = this.#wire;
+    const end = wire.enter();
+    let { timestamp, node } = before ?? noVersion;
     while (wire.hasMore()) {
       const tag = wire.uint32();
       switch (tag) {
@@ -345,10 +403,17 @@ class OperationReader implements OperationFields {
           wire.skip(tag);
       }
     }
-    this.ticket = { timestamp, node };
     wire.leave(end);
+    return { timestamp, node };
   }
 }
+
+const updateTags: Readonly<Record<UpdateName, readonly number[]>> = {
+  putIf: [10, 18, 24, 32, 41, 49, 56, 66, 72],
+  deleteIf: [10, 32, 41, 49, 66],
+  increment: [10, 24, 41, 49, 82],
+  set: [10, 18, 24, 32, 41, 49, 88, 98],
+};
 
 const noVersion = { timestamp: 0, node: 0 };
 

@@ -73,7 +73,7 @@ const mayImport = {
   'packages/unstorage': ['arguments'],
   'packages/session': ['arguments'],
   'packages/membership': ['errors', 'ring'],
-  'packages/replication': ['errors', 'hlc', 'storage'],
+  'packages/replication': ['arguments', 'errors', 'hlc', 'storage'],
   proto: ['errors'],
   'packages/streams': ['errors', 'proto'],
   'packages/client': ['arguments', 'errors', 'hlc', 'proto', 'ring', 'streams'],

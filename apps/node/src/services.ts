@@ -76,6 +76,7 @@ export function createServices(options: NodeOptions, ports: NodePorts, sources: 
     cluster,
     replica: {
       ...createReplicaService(header, { ...parts, clock }),
+      update: () => Promise.reject(new Error('updates are not served')),
       ...createMemberService(parts, { changes, clock }),
     },
   };

@@ -11,7 +11,7 @@ export type Identity =
 /** The organizational unit (OU) in the subject of a member's certificate. */
 export const memberUnit = 'kv-member';
 
-/** What each action needs: nothing, any proven identity, that of a member, or a right on the key. */
+/** What each action needs: nothing, any proven identity, that of a member, a right on the key, or both `read` and `write`. */
 export const actions = {
   health: 'nothing',
   describe: 'identity',
@@ -31,9 +31,14 @@ export const actions = {
   touch: 'write',
   ticket: 'write',
   replicaWrite: 'write',
+  set: 'write',
+  // A conflict or a sum shows the value.
+  putIf: 'read-write',
+  deleteIf: 'read-write',
+  increment: 'read-write',
   explain: 'admin',
   change: 'admin',
-} as const satisfies Record<string, Right | 'nothing' | 'identity' | 'membership'>;
+} as const satisfies Record<string, Right | 'read-write' | 'nothing' | 'identity' | 'membership'>;
 
 export type Action = keyof typeof actions;
 
@@ -59,6 +64,7 @@ export function refusalOf(who: Identity, action: Action, key?: Uint8Array): Refu
     const message = `only members make this call: it needs the cluster secret, or a certificate with OU=${memberUnit}`;
     return { code: 'permission-denied', message };
   }
+  if (need === 'read-write') return refusalOf(who, 'put', key) ?? refusalOf(who, 'get', key);
   if (key === undefined ? who.grants.prefixes(need).length > 0 : who.grants.covers(need, key))
     return undefined;
   const keys =

@@ -13,3 +13,4 @@ export { checkNames, namesOf } from './option-names.js';
 export { checkOptionsObject } from './options-object.js';
 export { type AnyStore, type Lifetime, lifetimeOf, lifetimeUntil, PrefixedStore } from './prefixed-store.js';
 export { savedText } from './saved-text.js';
+export { addToCounter, counterMax, counterMin, parseCounter } from './counters.js';

@@ -39,6 +39,8 @@ export function connectGrpc(
   const client = link();
   const repair = link();
   const cluster = link();
+  // An update waits for calls in the other direction. On a shared link two members could fill it for each other.
+  const updates = link();
 
   function callOn<Name extends ReplicaCall>(
     on: Link,
@@ -66,6 +68,7 @@ export function connectGrpc(
     round: callOn(cluster, 'round'),
     vote: callOn(cluster, 'vote'),
     join: callOn(cluster, 'join'),
+    update: callOn(updates, 'update'),
     describe: publicCall(ClusterDefinition.methods.describe, { connection, address }),
     status: publicCall(ClusterDefinition.methods.status, { connection, address }),
     vitals: publicCall(ClusterDefinition.methods.vitals, { connection, address }),

@@ -41,7 +41,7 @@ export interface ReplicaServicePorts extends HeaderPorts {
 export function createReplicaService(
   options: HeaderOptions,
   ports: ReplicaServicePorts,
-): Omit<ReplicaService, keyof MemberService> {
+): Omit<ReplicaService, keyof MemberService | 'update'> {
   const { open, noteIncarnation, ofOneIncarnation, reply } = stepsOf(options, ports);
   return {
     write: async ({ header, records, wantPrevious, expected: column }) => {

@@ -92,7 +92,7 @@ interface Kind {
   result(result: never, operation: Submitted): OperationResult;
 }
 
-const kinds: Readonly<Record<OperationName, Kind>> = {
+const kinds: Readonly<Partial<Record<OperationName, Kind>>> = {
   get: {
     isRead: true,
     valueBytes: (result: GetResult) => (result.found ? result.value.length : 0),

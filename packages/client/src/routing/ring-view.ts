@@ -14,6 +14,8 @@ export interface RingView {
   memberAt(address: string): number;
   /** Places of the owners of a key's partition, ascending. @param hash xxh32 of the key, seed 0 */
   ownersOf(hash: number): readonly number[];
+  /** The same in order of preference, with those that leave. The first that answers keeps the key's queue of updates. */
+  preferenceListOf(hash: number): readonly number[];
 }
 
 /** Undefined if this client cannot tell a key's partition from it. */
@@ -34,12 +36,19 @@ export function ringViewOf(response: DescribeResponse): RingView | undefined {
         .sort((a, b) => a - b),
     ),
   );
+  const preferenceLists = sharedLists(
+    partitions.map(({ members = [] }: Partial<PartitionOwners>) =>
+      members.flatMap((number) => placeOf.get(number) ?? []),
+    ),
+  );
+  const partitionOf = (hash: number): number => (shift === 32 ? 0 : hash >>> shift);
   return {
     epoch,
     quorum: Math.floor(replicationFactor / 2) + 1,
     addresses: members.map(({ address }) => address),
     memberAt: (address) => numbers.get(address) ?? 0,
-    ownersOf: (hash) => owners[shift === 32 ? 0 : hash >>> shift]!,
+    ownersOf: (hash) => owners[partitionOf(hash)]!,
+    preferenceListOf: (hash) => preferenceLists[partitionOf(hash)]!,
   };
 }
 

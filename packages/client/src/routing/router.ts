@@ -21,6 +21,8 @@ export interface RouterPorts extends SystemPorts {
 export interface Routed {
   readonly key: Buffer;
   readonly isWrite: boolean;
+  /** Any other node would forward it to the key's first owner (protocol rule 26). Default false. */
+  readonly isUpdate?: boolean;
   /** Of its key among the hot ones; negative while it is not counted. */
   slot: number;
 }
@@ -71,9 +73,12 @@ export class Router {
     const hash = xxh32(operation.key);
     const slot = slotOf(hash);
     const owners = ring.ownersOf(hash);
-    const contact = this.#hotKeys.goesHome(slot)
-      ? this.#ownerFrom(homeOf(hash, owners), owners, Infinity, failed)
-      : this.#ownerFrom(preferred.next(this.#underWay), owners, this.#loadMax, failed);
+    let contact: Contact | undefined;
+    if (operation.isUpdate === true)
+      contact = this.#ownerFrom(0, ring.preferenceListOf(hash), Infinity, failed);
+    else if (this.#hotKeys.goesHome(slot))
+      contact = this.#ownerFrom(homeOf(hash, owners), owners, Infinity, failed);
+    else contact = this.#ownerFrom(preferred.next(this.#underWay), owners, this.#loadMax, failed);
     if (contact === undefined) return known;
     operation.slot = slot;
     this.#underWay += 1;

@@ -134,6 +134,109 @@ export interface TicketResponse {
   /** For one operation: two with the same ticket would be taken for one. */
   ticket: Version | undefined;
   serverTime: number;
+  /** The key was updated within the last second, so the ticket would probably expire. A SetRequest does better. */
+  contended?: boolean | undefined;
+}
+
+/** What an update found under its key. */
+export interface Entry {
+  value: Buffer;
+  version:
+    | Version
+    | undefined;
+  /** Unix milliseconds; 0 = never. */
+  expiresAtMs: number;
+}
+
+/** A field has the same number in all requests of updates, so that one reader serves them. */
+export interface PutIfRequest {
+  key: Buffer;
+  value: Buffer;
+  /** Milliseconds from now after which the value is gone; 0 = never. */
+  ttlMs: number;
+  /** The replaced entry is not needed. An entry that is in the way is always reported. */
+  omitPrevious: boolean;
+  /** As in PutRequest. */
+  stampAbove: number;
+  stampNotAfter: number;
+  /** The condition: exactly one of these two. A key that was deleted or has expired is absent. */
+  ifAbsent: boolean;
+  ifVersion:
+    | Version
+    | undefined;
+  /** The new value expires exactly when the replaced one would have. Goes with if_version, and without ttl_ms. */
+  keepTtl: boolean;
+}
+
+export interface PutIfResponse {
+  /** False: the condition did not hold, and nothing has changed. */
+  applied: boolean;
+  /** Of the new value, if applied. */
+  version:
+    | Version
+    | undefined;
+  /** The entry that was replaced, or that was in the way. Absent if the key had none. */
+  found: Entry | undefined;
+  serverTime: number;
+}
+
+export interface DeleteIfRequest {
+  key: Buffer;
+  /** As in PutIfRequest. */
+  omitPrevious: boolean;
+  stampAbove: number;
+  stampNotAfter: number;
+  ifVersion: Version | undefined;
+}
+
+/** As PutIfResponse. */
+export interface DeleteIfResponse {
+  applied: boolean;
+  version: Version | undefined;
+  found: Entry | undefined;
+  serverTime: number;
+}
+
+/**
+ * A counter is a value of decimal text, from -2^63 to 2^63 - 1. Another value, or a sum outside of that range, fails with
+ * INVALID_ARGUMENT and changes nothing.
+ */
+export interface IncrementRequest {
+  key: Buffer;
+  /** Applies only if this call creates the key; an existing key keeps its expiry. 0 = never. */
+  ttlMs: number;
+  /** As in PutRequest. */
+  stampAbove: number;
+  stampNotAfter: number;
+  /** Decimal text like a counter's, perhaps negative. Empty = 1. */
+  by: string;
+}
+
+export interface IncrementResponse {
+  /** Decimal text. */
+  sum: string;
+  version:
+    | Version
+    | undefined;
+  /** Unix milliseconds; 0 = never. */
+  expiresAtMs: number;
+  serverTime: number;
+}
+
+/**
+ * A put or delete at LINEARIZABLE that queues with the updates of its key, for a client whose ticket was `contended`. Like them it
+ * may be sent again only after the outcome NOT_APPLIED. The fields are as in PutRequest.
+ */
+export interface SetRequest {
+  key: Buffer;
+  value: Buffer;
+  ttlMs: number;
+  omitPrevious: boolean;
+  stampAbove: number;
+  stampNotAfter: number;
+  /** A delete; the value is empty. */
+  tombstone: boolean;
+  operationId: Buffer;
 }
 
 /**
@@ -191,9 +294,9 @@ export interface ReplicaWriteRequest {
 }
 
 export interface ReplicaWriteResponse {
-  /** False: it met a newer version, or may have lost records of the key's partition. It may be stored nevertheless. */
+  /** False: it met a newer version or the promise to an update, or may have lost records of the key's partition. It may be stored nevertheless. */
   stored: boolean;
-  /** Of what was replaced in this copy, with its version; that is absent where there was nothing, or the state is UNKNOWN. */
+  /** Of what was replaced in this copy, with the stamp that orders it among copies; that is absent where there was nothing, or the state is UNKNOWN. */
   previous: PreviousState;
   previousValue: Buffer;
   previousVersion:
@@ -245,11 +348,17 @@ export interface TouchRequest {
   key: Buffer;
   /** Milliseconds from now after which the value is gone; 0 = never. */
   ttlMs: number;
+  /** As in PutRequest. Nodes that do not offer updates ignore them. */
+  stampAbove?: number | undefined;
+  stampNotAfter?: number | undefined;
 }
 
 export interface TouchResponse {
   /** The key has a value. */
   found: boolean;
+  /** Its new version. Absent from nodes that do not offer updates. */
+  version?: Version | undefined;
+  serverTime?: number | undefined;
 }
 
 export interface RangeRequest {
@@ -291,6 +400,10 @@ export interface Operation {
   /** Of an owner of the key; others refuse them. */
   replicaRead?: ReplicaReadRequest | undefined;
   replicaWrite?: ReplicaWriteRequest | undefined;
+  putIf?: PutIfRequest | undefined;
+  deleteIf?: DeleteIfRequest | undefined;
+  increment?: IncrementRequest | undefined;
+  set?: SetRequest | undefined;
 }
 
 /** A node takes a message of more than 1,024 operations and cancellations as several, in the order of its bytes. */
@@ -313,6 +426,10 @@ export interface OperationResult {
   error?: Error | undefined;
   replicaRead?: ReplicaReadResponse | undefined;
   replicaWrite?: ReplicaWriteResponse | undefined;
+  putIf?: PutIfResponse | undefined;
+  deleteIf?: DeleteIfResponse | undefined;
+  increment?: IncrementResponse | undefined;
+  set?: PutResponse | undefined;
 }
 
 export interface SessionResponse {
@@ -1125,6 +1242,7 @@ export const TicketRequest = {
 class TicketResponseFields implements TicketResponse {
   ticket: TicketResponse["ticket"] = undefined;
   serverTime: TicketResponse["serverTime"] = 0;
+  contended: TicketResponse["contended"] = undefined;
 }
 
 function createBaseTicketResponse(): TicketResponse {
@@ -1138,6 +1256,9 @@ export const TicketResponse = {
     }
     if (message.serverTime !== 0) {
       writer.uint32(17).fixed64(message.serverTime);
+    }
+    if (message.contended !== undefined) {
+      writer.uint32(24).bool(message.contended);
     }
     return writer;
   },
@@ -1163,6 +1284,13 @@ export const TicketResponse = {
 
           message.serverTime = longToNumber(reader.fixed64() as Long);
           continue;
+        case 3:
+          if (tag !== 24) {
+            break;
+          }
+
+          message.contended = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1181,6 +1309,819 @@ export const TicketResponse = {
       ? Version.fromPartial(object.ticket)
       : undefined;
     message.serverTime = object.serverTime ?? 0;
+    message.contended = object.contended ?? undefined;
+    return message;
+  },
+};
+
+class EntryFields implements Entry {
+  value: Entry["value"] = noBytes;
+  version: Entry["version"] = undefined;
+  expiresAtMs: Entry["expiresAtMs"] = 0;
+}
+
+function createBaseEntry(): Entry {
+  return new EntryFields();
+}
+
+export const Entry = {
+  encode(message: Entry, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.value.length !== 0) {
+      writer.uint32(10).bytes(message.value);
+    }
+    if (message.version !== undefined) {
+      Version.encode(message.version, writer.uint32(18).fork()).ldelim();
+    }
+    if (message.expiresAtMs !== 0) {
+      writer.uint32(24).int64(message.expiresAtMs);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): Entry {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseEntry();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.value = reader.bytes() as Buffer;
+          continue;
+        case 2:
+          if (tag !== 18) {
+            break;
+          }
+
+          message.version = Version.decode(reader, reader.uint32());
+          continue;
+        case 3:
+          if (tag !== 24) {
+            break;
+          }
+
+          message.expiresAtMs = longToNumber(reader.int64() as Long);
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<Entry>): Entry {
+    return Entry.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Entry>): Entry {
+    const message = createBaseEntry();
+    message.value = object.value ?? noBytes;
+    message.version = (object.version !== undefined && object.version !== null)
+      ? Version.fromPartial(object.version)
+      : undefined;
+    message.expiresAtMs = object.expiresAtMs ?? 0;
+    return message;
+  },
+};
+
+class PutIfRequestFields implements PutIfRequest {
+  key: PutIfRequest["key"] = noBytes;
+  value: PutIfRequest["value"] = noBytes;
+  ttlMs: PutIfRequest["ttlMs"] = 0;
+  omitPrevious: PutIfRequest["omitPrevious"] = false;
+  stampAbove: PutIfRequest["stampAbove"] = 0;
+  stampNotAfter: PutIfRequest["stampNotAfter"] = 0;
+  ifAbsent: PutIfRequest["ifAbsent"] = false;
+  ifVersion: PutIfRequest["ifVersion"] = undefined;
+  keepTtl: PutIfRequest["keepTtl"] = false;
+}
+
+function createBasePutIfRequest(): PutIfRequest {
+  return new PutIfRequestFields();
+}
+
+export const PutIfRequest = {
+  encode(message: PutIfRequest, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.key.length !== 0) {
+      writer.uint32(10).bytes(message.key);
+    }
+    if (message.value.length !== 0) {
+      writer.uint32(18).bytes(message.value);
+    }
+    if (message.ttlMs !== 0) {
+      writer.uint32(24).int64(message.ttlMs);
+    }
+    if (message.omitPrevious !== false) {
+      writer.uint32(32).bool(message.omitPrevious);
+    }
+    if (message.stampAbove !== 0) {
+      writer.uint32(41).fixed64(message.stampAbove);
+    }
+    if (message.stampNotAfter !== 0) {
+      writer.uint32(49).fixed64(message.stampNotAfter);
+    }
+    if (message.ifAbsent !== false) {
+      writer.uint32(56).bool(message.ifAbsent);
+    }
+    if (message.ifVersion !== undefined) {
+      Version.encode(message.ifVersion, writer.uint32(66).fork()).ldelim();
+    }
+    if (message.keepTtl !== false) {
+      writer.uint32(72).bool(message.keepTtl);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): PutIfRequest {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBasePutIfRequest();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.key = reader.bytes() as Buffer;
+          continue;
+        case 2:
+          if (tag !== 18) {
+            break;
+          }
+
+          message.value = reader.bytes() as Buffer;
+          continue;
+        case 3:
+          if (tag !== 24) {
+            break;
+          }
+
+          message.ttlMs = longToNumber(reader.int64() as Long);
+          continue;
+        case 4:
+          if (tag !== 32) {
+            break;
+          }
+
+          message.omitPrevious = reader.bool();
+          continue;
+        case 5:
+          if (tag !== 41) {
+            break;
+          }
+
+          message.stampAbove = longToNumber(reader.fixed64() as Long);
+          continue;
+        case 6:
+          if (tag !== 49) {
+            break;
+          }
+
+          message.stampNotAfter = longToNumber(reader.fixed64() as Long);
+          continue;
+        case 7:
+          if (tag !== 56) {
+            break;
+          }
+
+          message.ifAbsent = reader.bool();
+          continue;
+        case 8:
+          if (tag !== 66) {
+            break;
+          }
+
+          message.ifVersion = Version.decode(reader, reader.uint32());
+          continue;
+        case 9:
+          if (tag !== 72) {
+            break;
+          }
+
+          message.keepTtl = reader.bool();
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<PutIfRequest>): PutIfRequest {
+    return PutIfRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<PutIfRequest>): PutIfRequest {
+    const message = createBasePutIfRequest();
+    message.key = object.key ?? noBytes;
+    message.value = object.value ?? noBytes;
+    message.ttlMs = object.ttlMs ?? 0;
+    message.omitPrevious = object.omitPrevious ?? false;
+    message.stampAbove = object.stampAbove ?? 0;
+    message.stampNotAfter = object.stampNotAfter ?? 0;
+    message.ifAbsent = object.ifAbsent ?? false;
+    message.ifVersion = (object.ifVersion !== undefined && object.ifVersion !== null)
+      ? Version.fromPartial(object.ifVersion)
+      : undefined;
+    message.keepTtl = object.keepTtl ?? false;
+    return message;
+  },
+};
+
+class PutIfResponseFields implements PutIfResponse {
+  applied: PutIfResponse["applied"] = false;
+  version: PutIfResponse["version"] = undefined;
+  found: PutIfResponse["found"] = undefined;
+  serverTime: PutIfResponse["serverTime"] = 0;
+}
+
+function createBasePutIfResponse(): PutIfResponse {
+  return new PutIfResponseFields();
+}
+
+export const PutIfResponse = {
+  encode(message: PutIfResponse, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.applied !== false) {
+      writer.uint32(8).bool(message.applied);
+    }
+    if (message.version !== undefined) {
+      Version.encode(message.version, writer.uint32(18).fork()).ldelim();
+    }
+    if (message.found !== undefined) {
+      Entry.encode(message.found, writer.uint32(26).fork()).ldelim();
+    }
+    if (message.serverTime !== 0) {
+      writer.uint32(33).fixed64(message.serverTime);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): PutIfResponse {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBasePutIfResponse();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 8) {
+            break;
+          }
+
+          message.applied = reader.bool();
+          continue;
+        case 2:
+          if (tag !== 18) {
+            break;
+          }
+
+          message.version = Version.decode(reader, reader.uint32());
+          continue;
+        case 3:
+          if (tag !== 26) {
+            break;
+          }
+
+          message.found = Entry.decode(reader, reader.uint32());
+          continue;
+        case 4:
+          if (tag !== 33) {
+            break;
+          }
+
+          message.serverTime = longToNumber(reader.fixed64() as Long);
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<PutIfResponse>): PutIfResponse {
+    return PutIfResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<PutIfResponse>): PutIfResponse {
+    const message = createBasePutIfResponse();
+    message.applied = object.applied ?? false;
+    message.version = (object.version !== undefined && object.version !== null)
+      ? Version.fromPartial(object.version)
+      : undefined;
+    message.found = (object.found !== undefined && object.found !== null) ? Entry.fromPartial(object.found) : undefined;
+    message.serverTime = object.serverTime ?? 0;
+    return message;
+  },
+};
+
+class DeleteIfRequestFields implements DeleteIfRequest {
+  key: DeleteIfRequest["key"] = noBytes;
+  omitPrevious: DeleteIfRequest["omitPrevious"] = false;
+  stampAbove: DeleteIfRequest["stampAbove"] = 0;
+  stampNotAfter: DeleteIfRequest["stampNotAfter"] = 0;
+  ifVersion: DeleteIfRequest["ifVersion"] = undefined;
+}
+
+function createBaseDeleteIfRequest(): DeleteIfRequest {
+  return new DeleteIfRequestFields();
+}
+
+export const DeleteIfRequest = {
+  encode(message: DeleteIfRequest, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.key.length !== 0) {
+      writer.uint32(10).bytes(message.key);
+    }
+    if (message.omitPrevious !== false) {
+      writer.uint32(32).bool(message.omitPrevious);
+    }
+    if (message.stampAbove !== 0) {
+      writer.uint32(41).fixed64(message.stampAbove);
+    }
+    if (message.stampNotAfter !== 0) {
+      writer.uint32(49).fixed64(message.stampNotAfter);
+    }
+    if (message.ifVersion !== undefined) {
+      Version.encode(message.ifVersion, writer.uint32(66).fork()).ldelim();
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): DeleteIfRequest {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseDeleteIfRequest();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.key = reader.bytes() as Buffer;
+          continue;
+        case 4:
+          if (tag !== 32) {
+            break;
+          }
+
+          message.omitPrevious = reader.bool();
+          continue;
+        case 5:
+          if (tag !== 41) {
+            break;
+          }
+
+          message.stampAbove = longToNumber(reader.fixed64() as Long);
+          continue;
+        case 6:
+          if (tag !== 49) {
+            break;
+          }
+
+          message.stampNotAfter = longToNumber(reader.fixed64() as Long);
+          continue;
+        case 8:
+          if (tag !== 66) {
+            break;
+          }
+
+          message.ifVersion = Version.decode(reader, reader.uint32());
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<DeleteIfRequest>): DeleteIfRequest {
+    return DeleteIfRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<DeleteIfRequest>): DeleteIfRequest {
+    const message = createBaseDeleteIfRequest();
+    message.key = object.key ?? noBytes;
+    message.omitPrevious = object.omitPrevious ?? false;
+    message.stampAbove = object.stampAbove ?? 0;
+    message.stampNotAfter = object.stampNotAfter ?? 0;
+    message.ifVersion = (object.ifVersion !== undefined && object.ifVersion !== null)
+      ? Version.fromPartial(object.ifVersion)
+      : undefined;
+    return message;
+  },
+};
+
+class DeleteIfResponseFields implements DeleteIfResponse {
+  applied: DeleteIfResponse["applied"] = false;
+  version: DeleteIfResponse["version"] = undefined;
+  found: DeleteIfResponse["found"] = undefined;
+  serverTime: DeleteIfResponse["serverTime"] = 0;
+}
+
+function createBaseDeleteIfResponse(): DeleteIfResponse {
+  return new DeleteIfResponseFields();
+}
+
+export const DeleteIfResponse = {
+  encode(message: DeleteIfResponse, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.applied !== false) {
+      writer.uint32(8).bool(message.applied);
+    }
+    if (message.version !== undefined) {
+      Version.encode(message.version, writer.uint32(18).fork()).ldelim();
+    }
+    if (message.found !== undefined) {
+      Entry.encode(message.found, writer.uint32(26).fork()).ldelim();
+    }
+    if (message.serverTime !== 0) {
+      writer.uint32(33).fixed64(message.serverTime);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): DeleteIfResponse {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseDeleteIfResponse();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 8) {
+            break;
+          }
+
+          message.applied = reader.bool();
+          continue;
+        case 2:
+          if (tag !== 18) {
+            break;
+          }
+
+          message.version = Version.decode(reader, reader.uint32());
+          continue;
+        case 3:
+          if (tag !== 26) {
+            break;
+          }
+
+          message.found = Entry.decode(reader, reader.uint32());
+          continue;
+        case 4:
+          if (tag !== 33) {
+            break;
+          }
+
+          message.serverTime = longToNumber(reader.fixed64() as Long);
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<DeleteIfResponse>): DeleteIfResponse {
+    return DeleteIfResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<DeleteIfResponse>): DeleteIfResponse {
+    const message = createBaseDeleteIfResponse();
+    message.applied = object.applied ?? false;
+    message.version = (object.version !== undefined && object.version !== null)
+      ? Version.fromPartial(object.version)
+      : undefined;
+    message.found = (object.found !== undefined && object.found !== null) ? Entry.fromPartial(object.found) : undefined;
+    message.serverTime = object.serverTime ?? 0;
+    return message;
+  },
+};
+
+class IncrementRequestFields implements IncrementRequest {
+  key: IncrementRequest["key"] = noBytes;
+  ttlMs: IncrementRequest["ttlMs"] = 0;
+  stampAbove: IncrementRequest["stampAbove"] = 0;
+  stampNotAfter: IncrementRequest["stampNotAfter"] = 0;
+  by: IncrementRequest["by"] = "";
+}
+
+function createBaseIncrementRequest(): IncrementRequest {
+  return new IncrementRequestFields();
+}
+
+export const IncrementRequest = {
+  encode(message: IncrementRequest, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.key.length !== 0) {
+      writer.uint32(10).bytes(message.key);
+    }
+    if (message.ttlMs !== 0) {
+      writer.uint32(24).int64(message.ttlMs);
+    }
+    if (message.stampAbove !== 0) {
+      writer.uint32(41).fixed64(message.stampAbove);
+    }
+    if (message.stampNotAfter !== 0) {
+      writer.uint32(49).fixed64(message.stampNotAfter);
+    }
+    if (message.by !== "") {
+      writer.uint32(82).string(message.by);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): IncrementRequest {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseIncrementRequest();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.key = reader.bytes() as Buffer;
+          continue;
+        case 3:
+          if (tag !== 24) {
+            break;
+          }
+
+          message.ttlMs = longToNumber(reader.int64() as Long);
+          continue;
+        case 5:
+          if (tag !== 41) {
+            break;
+          }
+
+          message.stampAbove = longToNumber(reader.fixed64() as Long);
+          continue;
+        case 6:
+          if (tag !== 49) {
+            break;
+          }
+
+          message.stampNotAfter = longToNumber(reader.fixed64() as Long);
+          continue;
+        case 10:
+          if (tag !== 82) {
+            break;
+          }
+
+          message.by = reader.string();
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<IncrementRequest>): IncrementRequest {
+    return IncrementRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<IncrementRequest>): IncrementRequest {
+    const message = createBaseIncrementRequest();
+    message.key = object.key ?? noBytes;
+    message.ttlMs = object.ttlMs ?? 0;
+    message.stampAbove = object.stampAbove ?? 0;
+    message.stampNotAfter = object.stampNotAfter ?? 0;
+    message.by = object.by ?? "";
+    return message;
+  },
+};
+
+class IncrementResponseFields implements IncrementResponse {
+  sum: IncrementResponse["sum"] = "";
+  version: IncrementResponse["version"] = undefined;
+  expiresAtMs: IncrementResponse["expiresAtMs"] = 0;
+  serverTime: IncrementResponse["serverTime"] = 0;
+}
+
+function createBaseIncrementResponse(): IncrementResponse {
+  return new IncrementResponseFields();
+}
+
+export const IncrementResponse = {
+  encode(message: IncrementResponse, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.sum !== "") {
+      writer.uint32(10).string(message.sum);
+    }
+    if (message.version !== undefined) {
+      Version.encode(message.version, writer.uint32(18).fork()).ldelim();
+    }
+    if (message.expiresAtMs !== 0) {
+      writer.uint32(24).int64(message.expiresAtMs);
+    }
+    if (message.serverTime !== 0) {
+      writer.uint32(33).fixed64(message.serverTime);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): IncrementResponse {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseIncrementResponse();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.sum = reader.string();
+          continue;
+        case 2:
+          if (tag !== 18) {
+            break;
+          }
+
+          message.version = Version.decode(reader, reader.uint32());
+          continue;
+        case 3:
+          if (tag !== 24) {
+            break;
+          }
+
+          message.expiresAtMs = longToNumber(reader.int64() as Long);
+          continue;
+        case 4:
+          if (tag !== 33) {
+            break;
+          }
+
+          message.serverTime = longToNumber(reader.fixed64() as Long);
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<IncrementResponse>): IncrementResponse {
+    return IncrementResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<IncrementResponse>): IncrementResponse {
+    const message = createBaseIncrementResponse();
+    message.sum = object.sum ?? "";
+    message.version = (object.version !== undefined && object.version !== null)
+      ? Version.fromPartial(object.version)
+      : undefined;
+    message.expiresAtMs = object.expiresAtMs ?? 0;
+    message.serverTime = object.serverTime ?? 0;
+    return message;
+  },
+};
+
+class SetRequestFields implements SetRequest {
+  key: SetRequest["key"] = noBytes;
+  value: SetRequest["value"] = noBytes;
+  ttlMs: SetRequest["ttlMs"] = 0;
+  omitPrevious: SetRequest["omitPrevious"] = false;
+  stampAbove: SetRequest["stampAbove"] = 0;
+  stampNotAfter: SetRequest["stampNotAfter"] = 0;
+  tombstone: SetRequest["tombstone"] = false;
+  operationId: SetRequest["operationId"] = noBytes;
+}
+
+function createBaseSetRequest(): SetRequest {
+  return new SetRequestFields();
+}
+
+export const SetRequest = {
+  encode(message: SetRequest, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.key.length !== 0) {
+      writer.uint32(10).bytes(message.key);
+    }
+    if (message.value.length !== 0) {
+      writer.uint32(18).bytes(message.value);
+    }
+    if (message.ttlMs !== 0) {
+      writer.uint32(24).int64(message.ttlMs);
+    }
+    if (message.omitPrevious !== false) {
+      writer.uint32(32).bool(message.omitPrevious);
+    }
+    if (message.stampAbove !== 0) {
+      writer.uint32(41).fixed64(message.stampAbove);
+    }
+    if (message.stampNotAfter !== 0) {
+      writer.uint32(49).fixed64(message.stampNotAfter);
+    }
+    if (message.tombstone !== false) {
+      writer.uint32(88).bool(message.tombstone);
+    }
+    if (message.operationId.length !== 0) {
+      writer.uint32(98).bytes(message.operationId);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): SetRequest {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseSetRequest();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.key = reader.bytes() as Buffer;
+          continue;
+        case 2:
+          if (tag !== 18) {
+            break;
+          }
+
+          message.value = reader.bytes() as Buffer;
+          continue;
+        case 3:
+          if (tag !== 24) {
+            break;
+          }
+
+          message.ttlMs = longToNumber(reader.int64() as Long);
+          continue;
+        case 4:
+          if (tag !== 32) {
+            break;
+          }
+
+          message.omitPrevious = reader.bool();
+          continue;
+        case 5:
+          if (tag !== 41) {
+            break;
+          }
+
+          message.stampAbove = longToNumber(reader.fixed64() as Long);
+          continue;
+        case 6:
+          if (tag !== 49) {
+            break;
+          }
+
+          message.stampNotAfter = longToNumber(reader.fixed64() as Long);
+          continue;
+        case 11:
+          if (tag !== 88) {
+            break;
+          }
+
+          message.tombstone = reader.bool();
+          continue;
+        case 12:
+          if (tag !== 98) {
+            break;
+          }
+
+          message.operationId = reader.bytes() as Buffer;
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<SetRequest>): SetRequest {
+    return SetRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SetRequest>): SetRequest {
+    const message = createBaseSetRequest();
+    message.key = object.key ?? noBytes;
+    message.value = object.value ?? noBytes;
+    message.ttlMs = object.ttlMs ?? 0;
+    message.omitPrevious = object.omitPrevious ?? false;
+    message.stampAbove = object.stampAbove ?? 0;
+    message.stampNotAfter = object.stampNotAfter ?? 0;
+    message.tombstone = object.tombstone ?? false;
+    message.operationId = object.operationId ?? noBytes;
     return message;
   },
 };
@@ -1950,6 +2891,8 @@ export const ScanResponse = {
 class TouchRequestFields implements TouchRequest {
   key: TouchRequest["key"] = noBytes;
   ttlMs: TouchRequest["ttlMs"] = 0;
+  stampAbove: TouchRequest["stampAbove"] = undefined;
+  stampNotAfter: TouchRequest["stampNotAfter"] = undefined;
 }
 
 function createBaseTouchRequest(): TouchRequest {
@@ -1963,6 +2906,12 @@ export const TouchRequest = {
     }
     if (message.ttlMs !== 0) {
       writer.uint32(16).int64(message.ttlMs);
+    }
+    if (message.stampAbove !== undefined) {
+      writer.uint32(25).fixed64(message.stampAbove);
+    }
+    if (message.stampNotAfter !== undefined) {
+      writer.uint32(33).fixed64(message.stampNotAfter);
     }
     return writer;
   },
@@ -1988,6 +2937,20 @@ export const TouchRequest = {
 
           message.ttlMs = longToNumber(reader.int64() as Long);
           continue;
+        case 3:
+          if (tag !== 25) {
+            break;
+          }
+
+          message.stampAbove = longToNumber(reader.fixed64() as Long);
+          continue;
+        case 4:
+          if (tag !== 33) {
+            break;
+          }
+
+          message.stampNotAfter = longToNumber(reader.fixed64() as Long);
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2004,12 +2967,16 @@ export const TouchRequest = {
     const message = createBaseTouchRequest();
     message.key = object.key ?? noBytes;
     message.ttlMs = object.ttlMs ?? 0;
+    message.stampAbove = object.stampAbove ?? undefined;
+    message.stampNotAfter = object.stampNotAfter ?? undefined;
     return message;
   },
 };
 
 class TouchResponseFields implements TouchResponse {
   found: TouchResponse["found"] = false;
+  version: TouchResponse["version"] = undefined;
+  serverTime: TouchResponse["serverTime"] = undefined;
 }
 
 function createBaseTouchResponse(): TouchResponse {
@@ -2020,6 +2987,12 @@ export const TouchResponse = {
   encode(message: TouchResponse, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
     if (message.found !== false) {
       writer.uint32(8).bool(message.found);
+    }
+    if (message.version !== undefined) {
+      Version.encode(message.version, writer.uint32(18).fork()).ldelim();
+    }
+    if (message.serverTime !== undefined) {
+      writer.uint32(25).fixed64(message.serverTime);
     }
     return writer;
   },
@@ -2038,6 +3011,20 @@ export const TouchResponse = {
 
           message.found = reader.bool();
           continue;
+        case 2:
+          if (tag !== 18) {
+            break;
+          }
+
+          message.version = Version.decode(reader, reader.uint32());
+          continue;
+        case 3:
+          if (tag !== 25) {
+            break;
+          }
+
+          message.serverTime = longToNumber(reader.fixed64() as Long);
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2053,6 +3040,10 @@ export const TouchResponse = {
   fromPartial(object: DeepPartial<TouchResponse>): TouchResponse {
     const message = createBaseTouchResponse();
     message.found = object.found ?? false;
+    message.version = (object.version !== undefined && object.version !== null)
+      ? Version.fromPartial(object.version)
+      : undefined;
+    message.serverTime = object.serverTime ?? undefined;
     return message;
   },
 };
@@ -2236,6 +3227,10 @@ class OperationFields implements Operation {
   ticket: Operation["ticket"] = undefined;
   replicaRead: Operation["replicaRead"] = undefined;
   replicaWrite: Operation["replicaWrite"] = undefined;
+  putIf: Operation["putIf"] = undefined;
+  deleteIf: Operation["deleteIf"] = undefined;
+  increment: Operation["increment"] = undefined;
+  set: Operation["set"] = undefined;
 }
 
 function createBaseOperation(): Operation {
@@ -2267,6 +3262,18 @@ export const Operation = {
     }
     if (message.replicaWrite !== undefined) {
       ReplicaWriteRequest.encode(message.replicaWrite, writer.uint32(66).fork()).ldelim();
+    }
+    if (message.putIf !== undefined) {
+      PutIfRequest.encode(message.putIf, writer.uint32(74).fork()).ldelim();
+    }
+    if (message.deleteIf !== undefined) {
+      DeleteIfRequest.encode(message.deleteIf, writer.uint32(82).fork()).ldelim();
+    }
+    if (message.increment !== undefined) {
+      IncrementRequest.encode(message.increment, writer.uint32(90).fork()).ldelim();
+    }
+    if (message.set !== undefined) {
+      SetRequest.encode(message.set, writer.uint32(98).fork()).ldelim();
     }
     return writer;
   },
@@ -2334,6 +3341,34 @@ export const Operation = {
 
           message.replicaWrite = ReplicaWriteRequest.decode(reader, reader.uint32());
           continue;
+        case 9:
+          if (tag !== 74) {
+            break;
+          }
+
+          message.putIf = PutIfRequest.decode(reader, reader.uint32());
+          continue;
+        case 10:
+          if (tag !== 82) {
+            break;
+          }
+
+          message.deleteIf = DeleteIfRequest.decode(reader, reader.uint32());
+          continue;
+        case 11:
+          if (tag !== 90) {
+            break;
+          }
+
+          message.increment = IncrementRequest.decode(reader, reader.uint32());
+          continue;
+        case 12:
+          if (tag !== 98) {
+            break;
+          }
+
+          message.set = SetRequest.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2364,6 +3399,16 @@ export const Operation = {
     message.replicaWrite = (object.replicaWrite !== undefined && object.replicaWrite !== null)
       ? ReplicaWriteRequest.fromPartial(object.replicaWrite)
       : undefined;
+    message.putIf = (object.putIf !== undefined && object.putIf !== null)
+      ? PutIfRequest.fromPartial(object.putIf)
+      : undefined;
+    message.deleteIf = (object.deleteIf !== undefined && object.deleteIf !== null)
+      ? DeleteIfRequest.fromPartial(object.deleteIf)
+      : undefined;
+    message.increment = (object.increment !== undefined && object.increment !== null)
+      ? IncrementRequest.fromPartial(object.increment)
+      : undefined;
+    message.set = (object.set !== undefined && object.set !== null) ? SetRequest.fromPartial(object.set) : undefined;
     return message;
   },
 };
@@ -2450,6 +3495,10 @@ class OperationResultFields implements OperationResult {
   error: OperationResult["error"] = undefined;
   replicaRead: OperationResult["replicaRead"] = undefined;
   replicaWrite: OperationResult["replicaWrite"] = undefined;
+  putIf: OperationResult["putIf"] = undefined;
+  deleteIf: OperationResult["deleteIf"] = undefined;
+  increment: OperationResult["increment"] = undefined;
+  set: OperationResult["set"] = undefined;
 }
 
 function createBaseOperationResult(): OperationResult {
@@ -2481,6 +3530,18 @@ export const OperationResult = {
     }
     if (message.replicaWrite !== undefined) {
       ReplicaWriteResponse.encode(message.replicaWrite, writer.uint32(66).fork()).ldelim();
+    }
+    if (message.putIf !== undefined) {
+      PutIfResponse.encode(message.putIf, writer.uint32(74).fork()).ldelim();
+    }
+    if (message.deleteIf !== undefined) {
+      DeleteIfResponse.encode(message.deleteIf, writer.uint32(82).fork()).ldelim();
+    }
+    if (message.increment !== undefined) {
+      IncrementResponse.encode(message.increment, writer.uint32(90).fork()).ldelim();
+    }
+    if (message.set !== undefined) {
+      PutResponse.encode(message.set, writer.uint32(98).fork()).ldelim();
     }
     return writer;
   },
@@ -2548,6 +3609,34 @@ export const OperationResult = {
 
           message.replicaWrite = ReplicaWriteResponse.decode(reader, reader.uint32());
           continue;
+        case 9:
+          if (tag !== 74) {
+            break;
+          }
+
+          message.putIf = PutIfResponse.decode(reader, reader.uint32());
+          continue;
+        case 10:
+          if (tag !== 82) {
+            break;
+          }
+
+          message.deleteIf = DeleteIfResponse.decode(reader, reader.uint32());
+          continue;
+        case 11:
+          if (tag !== 90) {
+            break;
+          }
+
+          message.increment = IncrementResponse.decode(reader, reader.uint32());
+          continue;
+        case 12:
+          if (tag !== 98) {
+            break;
+          }
+
+          message.set = PutResponse.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2578,6 +3667,16 @@ export const OperationResult = {
     message.replicaWrite = (object.replicaWrite !== undefined && object.replicaWrite !== null)
       ? ReplicaWriteResponse.fromPartial(object.replicaWrite)
       : undefined;
+    message.putIf = (object.putIf !== undefined && object.putIf !== null)
+      ? PutIfResponse.fromPartial(object.putIf)
+      : undefined;
+    message.deleteIf = (object.deleteIf !== undefined && object.deleteIf !== null)
+      ? DeleteIfResponse.fromPartial(object.deleteIf)
+      : undefined;
+    message.increment = (object.increment !== undefined && object.increment !== null)
+      ? IncrementResponse.fromPartial(object.increment)
+      : undefined;
+    message.set = (object.set !== undefined && object.set !== null) ? PutResponse.fromPartial(object.set) : undefined;
     return message;
   },
 };
@@ -2665,6 +3764,36 @@ export const KVDefinition = {
       options: {},
     },
     /**
+     * Compare-and-set: puts only if the key is absent, or has a given version. This call and the next two are updates. They are
+     * linearizable, need the rights to read and to write, and may be sent again only after the outcome NOT_APPLIED.
+     */
+    putIf: {
+      name: "PutIf",
+      requestType: PutIfRequest,
+      requestStream: false,
+      responseType: PutIfResponse,
+      responseStream: false,
+      options: {},
+    },
+    /** Deletes only if the key has a given version. */
+    deleteIf: {
+      name: "DeleteIf",
+      requestType: DeleteIfRequest,
+      requestStream: false,
+      responseType: DeleteIfResponse,
+      responseStream: false,
+      options: {},
+    },
+    /** Adds to a counter, and reports the sum. An absent key counts as 0. */
+    increment: {
+      name: "Increment",
+      requestType: IncrementRequest,
+      requestStream: false,
+      responseType: IncrementResponse,
+      responseStream: false,
+      options: {},
+    },
+    /**
      * The first round of a write at LINEARIZABLE: asks a quorum for the key and answers with a version above all it met.
      * Writes nothing, so it can be repeated, and a ticket that is not used does no harm.
      */
@@ -2688,10 +3817,7 @@ export const KVDefinition = {
       responseStream: true,
       options: {},
     },
-    /**
-     * Gives a value another time to live. The value stays as it is, and where it stands among writes: whatever is put or deleted
-     * meanwhile wins.
-     */
+    /** Sets a new expiry without resending the value, which gets a new version. It never undoes a put or a delete. */
     touch: {
       name: "Touch",
       requestType: TouchRequest,
@@ -2736,6 +3862,15 @@ export interface KVServiceImplementation<CallContextExt = {}> {
   /** Removes the key and reports its last value. Deleting an absent key is no error. */
   delete(request: DeleteRequest, context: CallContext & CallContextExt): Promise<DeepPartial<DeleteResponse>>;
   /**
+   * Compare-and-set: puts only if the key is absent, or has a given version. This call and the next two are updates. They are
+   * linearizable, need the rights to read and to write, and may be sent again only after the outcome NOT_APPLIED.
+   */
+  putIf(request: PutIfRequest, context: CallContext & CallContextExt): Promise<DeepPartial<PutIfResponse>>;
+  /** Deletes only if the key has a given version. */
+  deleteIf(request: DeleteIfRequest, context: CallContext & CallContextExt): Promise<DeepPartial<DeleteIfResponse>>;
+  /** Adds to a counter, and reports the sum. An absent key counts as 0. */
+  increment(request: IncrementRequest, context: CallContext & CallContextExt): Promise<DeepPartial<IncrementResponse>>;
+  /**
    * The first round of a write at LINEARIZABLE: asks a quorum for the key and answers with a version above all it met.
    * Writes nothing, so it can be repeated, and a ticket that is not used does no harm.
    */
@@ -2748,10 +3883,7 @@ export interface KVServiceImplementation<CallContextExt = {}> {
     request: ScanRequest,
     context: CallContext & CallContextExt,
   ): ServerStreamingMethodResult<DeepPartial<ScanResponse>>;
-  /**
-   * Gives a value another time to live. The value stays as it is, and where it stands among writes: whatever is put or deleted
-   * meanwhile wins.
-   */
+  /** Sets a new expiry without resending the value, which gets a new version. It never undoes a put or a delete. */
   touch(request: TouchRequest, context: CallContext & CallContextExt): Promise<DeepPartial<TouchResponse>>;
   /**
    * Keys of a range in the order of their bytes, as many as fit into one answer, which tells where the next one begins. Every key
@@ -2777,6 +3909,15 @@ export interface KVClient<CallOptionsExt = {}> {
   /** Removes the key and reports its last value. Deleting an absent key is no error. */
   delete(request: DeepPartial<DeleteRequest>, options?: CallOptions & CallOptionsExt): Promise<DeleteResponse>;
   /**
+   * Compare-and-set: puts only if the key is absent, or has a given version. This call and the next two are updates. They are
+   * linearizable, need the rights to read and to write, and may be sent again only after the outcome NOT_APPLIED.
+   */
+  putIf(request: DeepPartial<PutIfRequest>, options?: CallOptions & CallOptionsExt): Promise<PutIfResponse>;
+  /** Deletes only if the key has a given version. */
+  deleteIf(request: DeepPartial<DeleteIfRequest>, options?: CallOptions & CallOptionsExt): Promise<DeleteIfResponse>;
+  /** Adds to a counter, and reports the sum. An absent key counts as 0. */
+  increment(request: DeepPartial<IncrementRequest>, options?: CallOptions & CallOptionsExt): Promise<IncrementResponse>;
+  /**
    * The first round of a write at LINEARIZABLE: asks a quorum for the key and answers with a version above all it met.
    * Writes nothing, so it can be repeated, and a ticket that is not used does no harm.
    */
@@ -2786,10 +3927,7 @@ export interface KVClient<CallOptionsExt = {}> {
    * LINEARIZABLE.
    */
   scan(request: DeepPartial<ScanRequest>, options?: CallOptions & CallOptionsExt): AsyncIterable<ScanResponse>;
-  /**
-   * Gives a value another time to live. The value stays as it is, and where it stands among writes: whatever is put or deleted
-   * meanwhile wins.
-   */
+  /** Sets a new expiry without resending the value, which gets a new version. It never undoes a put or a delete. */
   touch(request: DeepPartial<TouchRequest>, options?: CallOptions & CallOptionsExt): Promise<TouchResponse>;
   /**
    * Keys of a range in the order of their bytes, as many as fit into one answer, which tells where the next one begins. Every key

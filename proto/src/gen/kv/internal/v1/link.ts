@@ -32,6 +32,7 @@ import {
   WriteRequest,
   WriteResponse,
 } from "./replica.js";
+import { UpdateRequest, UpdateResponse } from "./update.js";
 
 export interface LinkRequest {
   /** The caller's choice; no two calls of a stream that are not answered yet may have the same. */
@@ -44,7 +45,7 @@ export interface LinkRequest {
   repair?:
     | RepairRequest
     | undefined;
-  /** The newest durable record of each key, tombstones and expired ones included. */
+  /** The newest durable record of each key, tombstones and expired ones included; with ballots, after promising them. */
   read?:
     | ReadRequest
     | undefined;
@@ -80,6 +81,10 @@ export interface LinkRequest {
   join?:
     | JoinRequest
     | undefined;
+  /** An update for the receiver's queue of its key. It is not forwarded again. */
+  update?:
+    | UpdateRequest
+    | undefined;
   /**
    * How long the caller still waits, in milliseconds: what cannot be done by then is not begun. 0 = no bound.
    * Fixed in size, and the last field: a message that waited in line is told anew without being encoded anew.
@@ -102,6 +107,7 @@ export interface LinkResponse {
   round?: RoundResponse | undefined;
   vote?: VoteResponse | undefined;
   join?: JoinResponse | undefined;
+  update?: UpdateResponse | undefined;
 }
 
 class LinkRequestFields implements LinkRequest {
@@ -117,6 +123,7 @@ class LinkRequestFields implements LinkRequest {
   round: LinkRequest["round"] = undefined;
   vote: LinkRequest["vote"] = undefined;
   join: LinkRequest["join"] = undefined;
+  update: LinkRequest["update"] = undefined;
   deadlineMs: LinkRequest["deadlineMs"] = 0;
 }
 
@@ -161,6 +168,9 @@ export const LinkRequest = {
     }
     if (message.join !== undefined) {
       JoinRequest.encode(message.join, writer.uint32(98).fork()).ldelim();
+    }
+    if (message.update !== undefined) {
+      UpdateRequest.encode(message.update, writer.uint32(106).fork()).ldelim();
     }
     if (message.deadlineMs !== 0) {
       writer.uint32(125).fixed32(message.deadlineMs);
@@ -259,6 +269,13 @@ export const LinkRequest = {
 
           message.join = JoinRequest.decode(reader, reader.uint32());
           continue;
+        case 13:
+          if (tag !== 106) {
+            break;
+          }
+
+          message.update = UpdateRequest.decode(reader, reader.uint32());
+          continue;
         case 15:
           if (tag !== 125) {
             break;
@@ -314,6 +331,9 @@ export const LinkRequest = {
     message.join = (object.join !== undefined && object.join !== null)
       ? JoinRequest.fromPartial(object.join)
       : undefined;
+    message.update = (object.update !== undefined && object.update !== null)
+      ? UpdateRequest.fromPartial(object.update)
+      : undefined;
     message.deadlineMs = object.deadlineMs ?? 0;
     return message;
   },
@@ -333,6 +353,7 @@ class LinkResponseFields implements LinkResponse {
   round: LinkResponse["round"] = undefined;
   vote: LinkResponse["vote"] = undefined;
   join: LinkResponse["join"] = undefined;
+  update: LinkResponse["update"] = undefined;
 }
 
 function createBaseLinkResponse(): LinkResponse {
@@ -379,6 +400,9 @@ export const LinkResponse = {
     }
     if (message.join !== undefined) {
       JoinResponse.encode(message.join, writer.uint32(106).fork()).ldelim();
+    }
+    if (message.update !== undefined) {
+      UpdateResponse.encode(message.update, writer.uint32(114).fork()).ldelim();
     }
     return writer;
   },
@@ -481,6 +505,13 @@ export const LinkResponse = {
 
           message.join = JoinResponse.decode(reader, reader.uint32());
           continue;
+        case 14:
+          if (tag !== 114) {
+            break;
+          }
+
+          message.update = UpdateResponse.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -529,6 +560,9 @@ export const LinkResponse = {
       : undefined;
     message.join = (object.join !== undefined && object.join !== null)
       ? JoinResponse.fromPartial(object.join)
+      : undefined;
+    message.update = (object.update !== undefined && object.update !== null)
+      ? UpdateResponse.fromPartial(object.update)
       : undefined;
     return message;
   },

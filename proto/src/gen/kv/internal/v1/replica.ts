@@ -25,6 +25,8 @@ export enum WriteStatus {
   BELOW_FLOOR = 5,
   /** ABSTAINED - Taken in by a replica that may have lost records: counts for nothing. */
   ABSTAINED = 6,
+  /** PROMISED - Taken in, but below the promise of its key: counts for nothing. */
+  PROMISED = 7,
 }
 
 export enum ReadStatus {
@@ -84,7 +86,7 @@ export interface WriteResults {
   statuses: Buffer;
   /** The records that were met, end to end, for those with 16: replaced (STORED) or newer (NEWER). */
   records: Buffer;
-  /** For each NEWER, in order, the version that stands in the way: timestamp (8 bytes, little-endian), node (4 bytes). */
+  /** For each NEWER and PROMISED, in order, the stamp or promise that stands in the way: timestamp (8 bytes, little-endian), node (4 bytes). */
   newerVersions: Buffer;
   /** For each REFUSED, in order: an error code of kv.v1.Error. */
   refusals: string[];
@@ -130,6 +132,11 @@ export interface ReadRequest {
   keys: Buffer;
   /** One bit per key, least significant first: the record itself is wanted, not only its head. Missing bits are 0. */
   wantValue: Buffer;
+  /**
+   * One for each key, as in WriteResults.newer_versions: the receiver promises it first, if it may. A reply that tells this very
+   * ballot as the key's promise has granted it.
+   */
+  ballots?: Buffer | undefined;
 }
 
 export interface ReadResponse {
@@ -146,6 +153,11 @@ export interface ReadResponse {
   refusals: string[];
   /** Always empty: see ReplyHeader. */
   purgeFloors: number[];
+  /**
+   * One for each key, as in WriteResults.newer_versions; zeros: none. Told are promises that are above their record or younger than
+   * a second, and all where ballots were sent.
+   */
+  promises?: Buffer | undefined;
 }
 
 export interface ScanPartitionRequest {
@@ -158,6 +170,8 @@ export interface ScanPartitionRequest {
   bytesMax: number;
   /** For merging into another copy: a suspect replica answers too. */
   rebuild: boolean;
+  /** The page holds the partition's promises in place of its records. */
+  ofPromises?: boolean | undefined;
 }
 
 export interface ScanPartitionResponse {
@@ -170,6 +184,15 @@ export interface ScanPartitionResponse {
   refusal: string;
   /** The sender may have lost records of this partition; told where `rebuild` was asked. */
   suspect: boolean;
+  openPromises?: OpenPromises | undefined;
+}
+
+/** The keys of a page, absent ones included, whose promise is above their record. They are in the order of the page. */
+export interface OpenPromises {
+  /** As in ReadRequest. */
+  keys: Buffer;
+  /** There were too many: the page says nothing of promises behind the last one. */
+  more: boolean;
 }
 
 export interface ReadRangeRequest {
@@ -201,6 +224,7 @@ export interface ReadRangeResponse {
   /** The sender may have lost records of these: what it shows of them counts for nothing. */
   suspectPartitions: number[];
   refusal: string;
+  openPromises?: OpenPromises | undefined;
 }
 
 /** One data directory of a member: what its peers remember of it, so that a wiped disk or a restored one is noticed. */
@@ -276,6 +300,8 @@ export interface PartitionDigest {
   purgeFloor: number;
   /** Refused: an error code of kv.v1.Error; empty otherwise. */
   refusal: string;
+  /** The sender keeps promises of the partition. They are no part of the words. */
+  hasPromises?: boolean | undefined;
 }
 
 export interface DigestResponse {
@@ -1061,6 +1087,7 @@ class ReadRequestFields implements ReadRequest {
   header: ReadRequest["header"] = undefined;
   keys: ReadRequest["keys"] = noBytes;
   wantValue: ReadRequest["wantValue"] = noBytes;
+  ballots: ReadRequest["ballots"] = undefined;
 }
 
 function createBaseReadRequest(): ReadRequest {
@@ -1077,6 +1104,9 @@ export const ReadRequest = {
     }
     if (message.wantValue.length !== 0) {
       writer.uint32(26).bytes(message.wantValue);
+    }
+    if (message.ballots !== undefined) {
+      writer.uint32(34).bytes(message.ballots);
     }
     return writer;
   },
@@ -1109,6 +1139,13 @@ export const ReadRequest = {
 
           message.wantValue = reader.bytes() as Buffer;
           continue;
+        case 4:
+          if (tag !== 34) {
+            break;
+          }
+
+          message.ballots = reader.bytes() as Buffer;
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1128,6 +1165,7 @@ export const ReadRequest = {
       : undefined;
     message.keys = object.keys ?? noBytes;
     message.wantValue = object.wantValue ?? noBytes;
+    message.ballots = object.ballots ?? undefined;
     return message;
   },
 };
@@ -1139,6 +1177,7 @@ class ReadResponseFields implements ReadResponse {
   heads: ReadResponse["heads"] = noBytes;
   refusals: ReadResponse["refusals"] = [];
   purgeFloors: ReadResponse["purgeFloors"] = [];
+  promises: ReadResponse["promises"] = undefined;
 }
 
 function createBaseReadResponse(): ReadResponse {
@@ -1167,6 +1206,9 @@ export const ReadResponse = {
       writer.fixed64(v);
     }
     writer.ldelim();
+    if (message.promises !== undefined) {
+      writer.uint32(58).bytes(message.promises);
+    }
     return writer;
   },
 
@@ -1229,6 +1271,13 @@ export const ReadResponse = {
           }
 
           break;
+        case 7:
+          if (tag !== 58) {
+            break;
+          }
+
+          message.promises = reader.bytes() as Buffer;
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1251,6 +1300,7 @@ export const ReadResponse = {
     message.heads = object.heads ?? noBytes;
     message.refusals = object.refusals?.map((e) => e) || [];
     message.purgeFloors = object.purgeFloors?.map((e) => e) || [];
+    message.promises = object.promises ?? undefined;
     return message;
   },
 };
@@ -1263,6 +1313,7 @@ class ScanPartitionRequestFields implements ScanPartitionRequest {
   limit: ScanPartitionRequest["limit"] = 0;
   bytesMax: ScanPartitionRequest["bytesMax"] = 0;
   rebuild: ScanPartitionRequest["rebuild"] = false;
+  ofPromises: ScanPartitionRequest["ofPromises"] = undefined;
 }
 
 function createBaseScanPartitionRequest(): ScanPartitionRequest {
@@ -1291,6 +1342,9 @@ export const ScanPartitionRequest = {
     }
     if (message.rebuild !== false) {
       writer.uint32(56).bool(message.rebuild);
+    }
+    if (message.ofPromises !== undefined) {
+      writer.uint32(64).bool(message.ofPromises);
     }
     return writer;
   },
@@ -1351,6 +1405,13 @@ export const ScanPartitionRequest = {
 
           message.rebuild = reader.bool();
           continue;
+        case 8:
+          if (tag !== 64) {
+            break;
+          }
+
+          message.ofPromises = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1374,6 +1435,7 @@ export const ScanPartitionRequest = {
     message.limit = object.limit ?? 0;
     message.bytesMax = object.bytesMax ?? 0;
     message.rebuild = object.rebuild ?? false;
+    message.ofPromises = object.ofPromises ?? undefined;
     return message;
   },
 };
@@ -1385,6 +1447,7 @@ class ScanPartitionResponseFields implements ScanPartitionResponse {
   purgeFloor: ScanPartitionResponse["purgeFloor"] = 0;
   refusal: ScanPartitionResponse["refusal"] = "";
   suspect: ScanPartitionResponse["suspect"] = false;
+  openPromises: ScanPartitionResponse["openPromises"] = undefined;
 }
 
 function createBaseScanPartitionResponse(): ScanPartitionResponse {
@@ -1410,6 +1473,9 @@ export const ScanPartitionResponse = {
     }
     if (message.suspect !== false) {
       writer.uint32(48).bool(message.suspect);
+    }
+    if (message.openPromises !== undefined) {
+      OpenPromises.encode(message.openPromises, writer.uint32(58).fork()).ldelim();
     }
     return writer;
   },
@@ -1463,6 +1529,13 @@ export const ScanPartitionResponse = {
 
           message.suspect = reader.bool();
           continue;
+        case 7:
+          if (tag !== 58) {
+            break;
+          }
+
+          message.openPromises = OpenPromises.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1485,6 +1558,70 @@ export const ScanPartitionResponse = {
     message.purgeFloor = object.purgeFloor ?? 0;
     message.refusal = object.refusal ?? "";
     message.suspect = object.suspect ?? false;
+    message.openPromises = (object.openPromises !== undefined && object.openPromises !== null)
+      ? OpenPromises.fromPartial(object.openPromises)
+      : undefined;
+    return message;
+  },
+};
+
+class OpenPromisesFields implements OpenPromises {
+  keys: OpenPromises["keys"] = noBytes;
+  more: OpenPromises["more"] = false;
+}
+
+function createBaseOpenPromises(): OpenPromises {
+  return new OpenPromisesFields();
+}
+
+export const OpenPromises = {
+  encode(message: OpenPromises, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.keys.length !== 0) {
+      writer.uint32(10).bytes(message.keys);
+    }
+    if (message.more !== false) {
+      writer.uint32(16).bool(message.more);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): OpenPromises {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseOpenPromises();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.keys = reader.bytes() as Buffer;
+          continue;
+        case 2:
+          if (tag !== 16) {
+            break;
+          }
+
+          message.more = reader.bool();
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<OpenPromises>): OpenPromises {
+    return OpenPromises.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<OpenPromises>): OpenPromises {
+    const message = createBaseOpenPromises();
+    message.keys = object.keys ?? noBytes;
+    message.more = object.more ?? false;
     return message;
   },
 };
@@ -1630,6 +1767,7 @@ class ReadRangeResponseFields implements ReadRangeResponse {
   more: ReadRangeResponse["more"] = false;
   suspectPartitions: ReadRangeResponse["suspectPartitions"] = [];
   refusal: ReadRangeResponse["refusal"] = "";
+  openPromises: ReadRangeResponse["openPromises"] = undefined;
 }
 
 function createBaseReadRangeResponse(): ReadRangeResponse {
@@ -1654,6 +1792,9 @@ export const ReadRangeResponse = {
     writer.ldelim();
     if (message.refusal !== "") {
       writer.uint32(42).string(message.refusal);
+    }
+    if (message.openPromises !== undefined) {
+      OpenPromises.encode(message.openPromises, writer.uint32(50).fork()).ldelim();
     }
     return writer;
   },
@@ -1710,6 +1851,13 @@ export const ReadRangeResponse = {
 
           message.refusal = reader.string();
           continue;
+        case 6:
+          if (tag !== 50) {
+            break;
+          }
+
+          message.openPromises = OpenPromises.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1731,6 +1879,9 @@ export const ReadRangeResponse = {
     message.more = object.more ?? false;
     message.suspectPartitions = object.suspectPartitions?.map((e) => e) || [];
     message.refusal = object.refusal ?? "";
+    message.openPromises = (object.openPromises !== undefined && object.openPromises !== null)
+      ? OpenPromises.fromPartial(object.openPromises)
+      : undefined;
     return message;
   },
 };
@@ -2210,6 +2361,7 @@ class PartitionDigestFields implements PartitionDigest {
   suspect: PartitionDigest["suspect"] = false;
   purgeFloor: PartitionDigest["purgeFloor"] = 0;
   refusal: PartitionDigest["refusal"] = "";
+  hasPromises: PartitionDigest["hasPromises"] = undefined;
 }
 
 function createBasePartitionDigest(): PartitionDigest {
@@ -2229,6 +2381,9 @@ export const PartitionDigest = {
     }
     if (message.refusal !== "") {
       writer.uint32(34).string(message.refusal);
+    }
+    if (message.hasPromises !== undefined) {
+      writer.uint32(40).bool(message.hasPromises);
     }
     return writer;
   },
@@ -2268,6 +2423,13 @@ export const PartitionDigest = {
 
           message.refusal = reader.string();
           continue;
+        case 5:
+          if (tag !== 40) {
+            break;
+          }
+
+          message.hasPromises = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2286,6 +2448,7 @@ export const PartitionDigest = {
     message.suspect = object.suspect ?? false;
     message.purgeFloor = object.purgeFloor ?? 0;
     message.refusal = object.refusal ?? "";
+    message.hasPromises = object.hasPromises ?? undefined;
     return message;
   },
 };
