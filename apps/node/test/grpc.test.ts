@@ -212,7 +212,15 @@ describe('a node answers gRPC', () => {
   it('refuses a damaged message of its own cluster whole', async () => {
     const peer = peerOf(started.node);
     const clusterId = Buffer.from(started.node.clusterId, 'hex');
-    const header = { clusterId, epoch: 1, from: 65_537, hlcTime: 1, wallTimeMs: 0, deadlineMs: 100 };
+    const header = {
+      clusterId,
+      epoch: 1,
+      from: 65_537,
+      hlcTime: 1,
+      wallTimeMs: 0,
+      deadlineMs: 100,
+      rules: 2,
+    };
     const request = {
       header,
       records: bytes('garbage'),

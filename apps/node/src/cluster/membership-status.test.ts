@@ -9,7 +9,7 @@ import {
 } from '@kv/testing';
 
 import { openMemberMemory } from './member-memory.js';
-import { type JudgedAnswer, MembershipStatus, rulesKnown } from './membership-status.js';
+import { type JudgedAnswer, MembershipStatus } from './membership-status.js';
 import { sealJson } from './sealed-json.js';
 import { writeWholeFile } from './whole-file.js';
 
@@ -27,6 +27,7 @@ async function setUp(fileSystem = createMemoryFileSystem()) {
   const engine = {
     incarnation: 1,
     logSequence: 5,
+    areUpdatesAllowed: false,
     suspectPartitions: new Set<number>(),
     markSuspect: () => Promise.resolve(),
     beginIncarnation: (incarnation: number) => Promise.resolve(void (engine.incarnation = incarnation)),
@@ -71,17 +72,6 @@ describe('how a node stands with its peers', () => {
     expect(second.membership.isAdmitted()).toBe(false);
     await second.hear(3);
     expect(second.membership.isAdmitted()).toBe(true);
-  });
-
-  it('rule 36: what is new waits until every member has said that it knows it, and goes on after a restart', async () => {
-    const first = await setUp();
-    await first.hear(2, { ...accepted, rules: rulesKnown });
-    await first.hear(3);
-    expect(first.membership.areRulesShared()).toBe(false);
-    await first.hear(3, { ...accepted, rules: rulesKnown });
-    expect(first.membership.areRulesShared()).toBe(true);
-    const second = await setUp(first.fileSystem.crash());
-    expect(second.membership.areRulesShared()).toBe(true);
   });
 
   it('rule 15: a loss that the storage notices while it runs is one: it counts again only when peers know', async () => {

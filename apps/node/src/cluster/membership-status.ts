@@ -1,3 +1,4 @@
+import type { KvError } from '@kv/errors';
 import { versionNode } from '@kv/hlc';
 import type { View } from '@kv/membership';
 import {
@@ -13,6 +14,7 @@ import type { StorageEngine } from '@kv/storage';
 
 import type { Logger } from '../ports.js';
 import type { MemberMemory } from './member-memory.js';
+import { SharedRules } from './shared-rules.js';
 
 export interface MembershipEvents {
   /** It counts from now on. */
@@ -32,12 +34,7 @@ export interface Judgement {
 export interface JudgedAnswer extends Omit<Judgement, 'verdict'> {
   /** Undefined: it could not tell. */
   readonly verdict: 'accepted' | 'outdated' | undefined;
-  /** What it knows beyond the first release; that release tells nothing. */
-  readonly rules?: number;
 }
-
-/** 1: remainders of expired records, purging, comparisons by leaves, views, leads. */
-export const rulesKnown = 1;
 
 export interface MembershipOptions {
   readonly self: number;
@@ -58,6 +55,7 @@ export interface MembershipPorts {
  * decisions are those of the admission core.
  */
 export class MembershipStatus {
+  readonly rules: SharedRules;
   readonly #options: MembershipOptions;
   readonly #ports: MembershipPorts;
   readonly #core: AdmissionCore;
@@ -68,8 +66,6 @@ export class MembershipStatus {
   #beginning = false;
   /** The newest incarnation that began with all partitions suspect. */
   #begun = 1;
-  /** Peers that know this release's rules. */
-  readonly #sharingRules = new Set<number>();
   /** Undefined = it does not count. */
   #admitted: number | undefined;
   #known: {
@@ -82,6 +78,7 @@ export class MembershipStatus {
     const { engine, memory } = ports;
     this.#options = options;
     this.#ports = ports;
+    this.rules = new SharedRules(options, ports);
     this.#known = { of: [], own: 1, list: [] };
     this.#openedSequence = engine.logSequence;
     this.#judged = engine.incarnation;
@@ -127,9 +124,24 @@ export class MembershipStatus {
     return this.#admitted === this.#ports.engine.incarnation;
   }
 
-  /** Every member knows the rules of this release, durably: what they add may be stored and sent (rule 36). */
+  /** The first level of rule 36 is reached. */
   areRulesShared(): boolean {
-    return this.#options.view().epoch > 1 || this.#ports.memory.rules >= rulesKnown;
+    return this.rules.areViewsAllowed();
+  }
+
+  /** The second level is reached: every member runs a release that knows updates, and no older one can return. */
+  areUpdatesAllowed(): boolean {
+    return this.#ports.engine.areUpdatesAllowed;
+  }
+
+  /** Why updates are refused, if they are. */
+  updatesRefusal(): KvError | undefined {
+    return this.rules.updatesRefusal();
+  }
+
+  /** A peer's ballot or forwarded update proves that the second level was reached. Resolves once that is durable here. */
+  allowUpdates(): Promise<void> {
+    return this.#ports.engine.allowUpdates();
   }
 
   /** Of members that ever lost data, this one included, newest known. */
@@ -148,9 +160,7 @@ export class MembershipStatus {
   /** A peer answered a probe that showed `shown`. */
   async judged(by: number, shown: Directory, answer: JudgedAnswer): Promise<void> {
     const { self } = this.#options;
-    const { verdict, confirmed, rules = 0 } = answer;
-    if (rules >= rulesKnown) this.#sharingRules.add(by);
-    await this.agreeOnRules();
+    const { verdict, confirmed } = answer;
     const own = answer.remembered.find(({ member }) => member === self);
     // Before the answer counts: whoever is believed to know the members must know what its witnesses knew.
     await this.#ports.memory.merge(
@@ -200,7 +210,7 @@ export class MembershipStatus {
   }
 
   knowsRules(member: number): boolean {
-    return this.areRulesShared() || this.#sharingRules.has(member);
+    return this.rules.knowsViews(member);
   }
 
   /** Rule 35: gives a peer the next even incarnation. What it shows from now on is outdated, so it begins the odd one above. */
@@ -215,11 +225,8 @@ export class MembershipStatus {
     return known?.id === '' && known.incarnation % 2 === 0;
   }
 
-  /** Notes durably that every member knows the rules of this release, if all have said so (rule 36). */
-  async agreeOnRules(): Promise<void> {
-    if (this.areRulesShared() || this.#sharingRules.size < this.#options.view().members.length - 1) return;
-    // Else the next answer tries again.
-    await this.#ports.memory.agreeOn(rulesKnown).catch(() => undefined);
+  agreeOnRules(): Promise<void> {
+    return this.rules.agree();
   }
 
   async #execute(effects: readonly AdmissionEffect[]): Promise<void> {
@@ -273,6 +280,8 @@ export class MembershipStatus {
       // Damage to a few partitions began it, perhaps above the number by which peers left all of them out (rule 35).
       await engine.markSuspect(Array.from({ length: engine.partitions }, (_, partition) => partition));
     }
+    // A node without peers must also take updates as soon as it serves.
+    await this.agreeOnRules();
     await memory.admit(incarnation);
     if (engine.incarnation !== incarnation) return;
     this.#admitted = incarnation;

@@ -2,7 +2,8 @@
 import { type Directory as DirectoryMessage, DirectoryVerdict, type PingResponse } from '@kv/proto/internal';
 import type { Directory } from '@kv/replication';
 
-import { type JudgedAnswer, type Judgement, rulesKnown } from '../cluster/membership-status.js';
+import type { JudgedAnswer, Judgement } from '../cluster/membership-status.js';
+import { rulesKnown } from '../cluster/shared-rules.js';
 
 export function fromDirectory(directory: Directory): DirectoryMessage {
   return { ...directory, id: Buffer.from(directory.id, 'hex') };
@@ -32,8 +33,8 @@ export function fromJudgement(
   };
 }
 
-export function toJudgedAnswer({ verdict, remembered, confirmed, rules }: PingResponse): JudgedAnswer {
-  return { verdict: toVerdict(verdict), remembered: remembered.map(toDirectory), confirmed, rules };
+export function toJudgedAnswer({ verdict, remembered, confirmed }: PingResponse): JudgedAnswer {
+  return { verdict: toVerdict(verdict), remembered: remembered.map(toDirectory), confirmed };
 }
 
 function toVerdict(verdict: DirectoryVerdict): JudgedAnswer['verdict'] {

@@ -3,6 +3,7 @@ import { type HybridLogicalClock, isTimestamp, memberOf, type Timestamp } from '
 import type { ReplyHeader, RequestHeader } from '@kv/proto/internal';
 import { type Incarnation, type ReplyFacts, ReplicaUnreachable } from '@kv/replication';
 
+import { knowsUpdates, rulesKnown } from '../cluster/shared-rules.js';
 import type { Clock } from '../ports.js';
 
 export interface HeaderOptions {
@@ -14,6 +15,8 @@ export interface HeaderOptions {
   incarnations(): readonly Incarnation[];
   /** Of the newest purge round that was durably entered. */
   purgeFloor(): Timestamp;
+  /** Is asked about a member that knows no updates. By default such members are accepted. */
+  readonly olderMemberRefusal?: ((member: number) => KvError | undefined) | undefined;
 }
 
 export interface HeaderPorts {
@@ -34,6 +37,7 @@ export function requestHeader(
     hlcTime: at ?? hlc.current(),
     wallTimeMs: Math.floor(clock.nowMs()),
     deadlineMs: Math.min(Math.ceil(deadlineMs), 0xffff_ffff),
+    rules: rulesKnown,
   };
 }
 
@@ -44,11 +48,11 @@ export interface CheckedHeader extends Pick<RequestHeader, 'epoch' | 'from' | 'd
 
 /**
  * Refuses a message of another cluster before anything is done with it: it would store keys where nobody looks.
- * @throws KvError `wrong-epoch`, not applied
+ * @throws KvError `wrong-epoch`, or `unimplemented` for a member that is too old (rule 33); not applied
  */
 export function checkedHeader(
   header: RequestHeader | undefined,
-  { clusterId }: Pick<HeaderOptions, 'clusterId'>,
+  { clusterId, olderMemberRefusal }: Pick<HeaderOptions, 'clusterId' | 'olderMemberRefusal'>,
 ): CheckedHeader {
   if (header === undefined || !isTimestamp(header.hlcTime)) {
     throw new KvError('invalid-argument', 'the message has no valid header', { outcome: 'not-applied' });
@@ -61,6 +65,8 @@ export function checkedHeader(
     );
   }
   const { epoch, from, deadlineMs, hlcTime: at } = header;
+  const refusal = knowsUpdates(header) ? undefined : olderMemberRefusal?.(memberOf(from));
+  if (refusal !== undefined) throw refusal;
   return { epoch, from, deadlineMs, at };
 }
 
@@ -76,19 +82,26 @@ export function replyHeader(
     wallTimeMs: Math.floor(clock.nowMs()),
     incarnations: [...options.incarnations()],
     purgeFloor,
+    rules: rulesKnown,
   };
 }
 
 /**
  * What a reply tells beside its answer.
- * @throws ReplicaUnreachable, sent, if somebody else than the member asked replied: whatever happened there counts for
- * nothing, and is no refusal either
+ * @throws ReplicaUnreachable, sent, if somebody else than the member asked replied, or a member that is too old (rule 33): whatever
+ * happened there counts for nothing, and is no refusal either
  */
-export function openReplyHeader(header: ReplyHeader | undefined, member: number): ReplyFacts {
+export function openReplyHeader(
+  header: ReplyHeader | undefined,
+  member: number,
+  { olderMemberRefusal }: Pick<HeaderOptions, 'olderMemberRefusal'> = {},
+): ReplyFacts {
   if (header === undefined || !isTimestamp(header.hlcTime) || memberOf(header.from) !== member) {
     const who = header === undefined ? 'nobody known' : `member ${memberOf(header.from)}`;
     throw new ReplicaUnreachable(`${who} replied in the place of member ${member}`, { sent: true });
   }
+  const refusal = knowsUpdates(header) ? undefined : olderMemberRefusal?.(member);
+  if (refusal !== undefined) throw new ReplicaUnreachable(refusal.message, { sent: true });
   const { epoch, hlcTime, incarnations } = header;
   return { epoch, hlcTime, incarnations, purgeFloor: checkedTimestamp(header.purgeFloor) };
 }

@@ -110,12 +110,12 @@ export class Peers {
   channels(epoch: number): Map<number, ReplicaChannel> {
     const ports = this.#ports;
     const { hlc, clock } = ports;
-    const { clusterId, self } = this.#options;
+    const { clusterId, self, olderMemberRefusal } = this.#options;
     const channels = new Map<number, ReplicaChannel>();
     for (const [member, { connection }] of this.#connections) {
       const catchUp = (): Promise<void> => this.catchUp(member, epoch + 1);
       const replica = createRemoteReplica(
-        { clusterId, self, epoch: () => epoch, member },
+        { clusterId, self, olderMemberRefusal, epoch: () => epoch, member },
         { hlc, clock, connection, catchUp },
       );
       channels.set(member, createMemberChannel({ member }, replica, ports));
@@ -164,7 +164,7 @@ export class Peers {
     const header = requestHeader(this.#options, this.#ports, { deadlineMs: timeoutMs });
     const request = { header, floor, incarnations: [...incarnations] };
     const response = await this.#connectionTo(member).round(request, { timeoutMs });
-    openReplyHeader(response.header, member);
+    openReplyHeader(response.header, member, this.#options);
     return toReport(response);
   }
 
@@ -175,7 +175,7 @@ export class Peers {
       { header, ballot, value: fromView(value) },
       { timeoutMs },
     );
-    const { incarnations } = openReplyHeader(response.header, member);
+    const { incarnations } = openReplyHeader(response.header, member, this.#options);
     return { isGranted: response.isGranted, votes: toVotes(response.votes), incarnations };
   }
 
@@ -230,9 +230,10 @@ export class Peers {
       ...this.#own,
       calledId: memberNumbered(views.view, member)?.id ?? '',
       wasAdmitted: membership.wasAdmitted(),
+      areUpdatesAllowed: membership.areUpdatesAllowed(),
     };
     const response = await connection.ping(request, { timeoutMs });
-    const { epoch, purgeFloor } = openReplyHeader(response.header, member);
+    const { epoch, purgeFloor } = openReplyHeader(response.header, member, this.#options);
     if (response.rivalAddress !== '') {
       this.#ports.onRival(response.rivalAddress);
       return;
@@ -244,6 +245,9 @@ export class Peers {
       const peer = { member, peerWallMs: response.header?.wallTimeMs ?? 0, peerLeadMs: response.leadMs };
       fence.observePeer({ ...peer, sentAtMonotonicMs, receivedAtMonotonicMs: clock.monotonicMs() });
     }
+    // Before this member is admitted, so that it takes updates as soon as it serves.
+    const { rules, areUpdatesAllowed } = response;
+    await membership.rules.hear(member, { epoch, rules, areUpdatesAllowed });
     const answer = toJudgedAnswer(response);
     await membership.judged(member, shown, answer);
     if (response.view !== undefined) await views.adopt(toView(response.view));
@@ -259,7 +263,7 @@ export class Peers {
     const { timeoutMs } = this.#options;
     const header = requestHeader(this.#options, this.#ports, { deadlineMs: timeoutMs });
     const response = await this.#connectionTo(member).ping(PingRequest.create({ header }), { timeoutMs });
-    openReplyHeader(response.header, member);
+    openReplyHeader(response.header, member, this.#options);
     return response.openingId;
   }
 

@@ -22,7 +22,10 @@ import {
 import { asBuffer, noBytes } from '../messages/wire-bytes.js';
 import { toWriteAnswers } from '../messages/write-results.js';
 
-export interface RemoteReplicaOptions extends Pick<HeaderOptions, 'clusterId' | 'epoch' | 'self'> {
+export interface RemoteReplicaOptions extends Pick<
+  HeaderOptions,
+  'clusterId' | 'epoch' | 'self' | 'olderMemberRefusal'
+> {
   /** Number of the member that is asked. */
   readonly member: number;
 }
@@ -39,7 +42,7 @@ export function createRemoteReplica(options: RemoteReplicaOptions, ports: Remote
   const header = (operation: { readonly deadlineMs: number; readonly at?: number }) =>
     requestHeader(options, ports, operation);
   const facts = (response: { readonly header: ReplyHeader | undefined }) =>
-    openReplyHeader(response.header, options.member);
+    openReplyHeader(response.header, options.member, options);
   const failed = async (error: unknown): Promise<never> => {
     if (hasCode(error, 'wrong-epoch')) await ports.catchUp();
     throw error;

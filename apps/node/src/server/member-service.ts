@@ -5,6 +5,7 @@ import { movedAddresses } from '@kv/membership';
 import type { PingRequest, ReplyHeader } from '@kv/proto/internal';
 
 import type { Judgement } from '../cluster/membership-status.js';
+import { knowsUpdates } from '../cluster/shared-rules.js';
 import { fromJudgement, toDirectory } from '../messages/directory-messages.js';
 import { checkedHeader, checkedTimestamp, replyHeader } from '../messages/message-header.js';
 import { fromReport } from '../messages/reply-messages.js';
@@ -34,6 +35,8 @@ export function createMemberService(
     const rivalAddress = await peers.calledBy(shown, told);
     if (rivalAddress !== undefined) return { rivalAddress };
     if (header.epoch > views.epoch) void peers.catchUp(shown.member, header.epoch, told.address);
+    const { epoch, rules } = header;
+    await membership.rules.hear(shown.member, { epoch, rules, areUpdatesAllowed: told.areUpdatesAllowed });
     return { judgement: await membership.judge(shown) };
   }
 
@@ -52,6 +55,7 @@ export function createMemberService(
         addresses: movedAddresses(views.view),
         openingId: membership.directory().openingId,
         rivalAddress,
+        areUpdatesAllowed: membership.areUpdatesAllowed(),
       };
     },
     round: async ({ header, floor, incarnations }) => {
@@ -67,6 +71,8 @@ export function createMemberService(
       return { header: reply(), isGranted, votes: fromVotes(votes) };
     },
     join: async (request) => {
+      const refusal = knowsUpdates(request) ? undefined : membership.rules.olderNodeRefusal(request.id);
+      if (refusal !== undefined) throw refusal;
       const { view, hasLostDisk } = await changes.join(request);
       return { clusterId: identity.clusterId, view: fromView(view), hasLostDisk };
     },

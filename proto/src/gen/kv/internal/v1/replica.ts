@@ -59,6 +59,8 @@ export interface RequestHeader {
   wallTimeMs: number;
   /** Time left for the work, in milliseconds; 0 = no bound. */
   deadlineMs: number;
+  /** As in PingResponse. Absent from releases that know no updates. */
+  rules?: number | undefined;
 }
 
 export interface Incarnation {
@@ -75,6 +77,8 @@ export interface ReplyHeader {
   incarnations: Incarnation[];
   /** Of the newest purge round that the sender had durably entered before it looked at its records. */
   purgeFloor: number;
+  /** As in RequestHeader. */
+  rules?: number | undefined;
 }
 
 /** What became of the records of a request, column by column: a message holds up to a thousand of them. */
@@ -257,6 +261,8 @@ export interface PingRequest {
   wasAdmitted: boolean;
   /** How often the sender's address has changed. */
   moves: number;
+  /** As in PingResponse. */
+  areUpdatesAllowed?: boolean | undefined;
 }
 
 export interface PingResponse {
@@ -267,8 +273,8 @@ export interface PingResponse {
   /** The receiver's memory is complete: its own directory has been confirmed by its peers. */
   confirmed: boolean;
   /**
-   * What the receiver knows beyond the first release. 1: remainders of expired records, purging, comparisons, views and leads. Nothing of it is stored or sent before all
-   * members have said that they know it.
+   * What the receiver knows beyond the first release. 1: remainders of expired records, purging, comparisons, views and leads.
+   * 2: updates. Nothing of it is stored or sent before all members have said that they know it.
    */
   rules: number;
   /** By how much the receiver's time is ahead of its wall clock, in milliseconds. */
@@ -284,6 +290,8 @@ export interface PingResponse {
   openingId: number;
   /** Another process answers as the sender's member at this address. The sender's directory was not judged, and it has to stop. */
   rivalAddress: string;
+  /** Every member has said that it knows updates. Members of older releases are refused from then on. */
+  areUpdatesAllowed?: boolean | undefined;
 }
 
 export interface DigestRequest {
@@ -379,6 +387,8 @@ export interface JoinRequest {
   weight: number;
   replicationFactor: number;
   memoryBytesMax: number;
+  /** As in RequestHeader. */
+  rules?: number | undefined;
 }
 
 export interface JoinResponse {
@@ -398,6 +408,7 @@ class RequestHeaderFields implements RequestHeader {
   hlcTime: RequestHeader["hlcTime"] = 0;
   wallTimeMs: RequestHeader["wallTimeMs"] = 0;
   deadlineMs: RequestHeader["deadlineMs"] = 0;
+  rules: RequestHeader["rules"] = undefined;
 }
 
 function createBaseRequestHeader(): RequestHeader {
@@ -423,6 +434,9 @@ export const RequestHeader = {
     }
     if (message.deadlineMs !== 0) {
       writer.uint32(48).uint32(message.deadlineMs);
+    }
+    if (message.rules !== undefined) {
+      writer.uint32(56).uint32(message.rules);
     }
     return writer;
   },
@@ -476,6 +490,13 @@ export const RequestHeader = {
 
           message.deadlineMs = reader.uint32();
           continue;
+        case 7:
+          if (tag !== 56) {
+            break;
+          }
+
+          message.rules = reader.uint32();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -496,6 +517,7 @@ export const RequestHeader = {
     message.hlcTime = object.hlcTime ?? 0;
     message.wallTimeMs = object.wallTimeMs ?? 0;
     message.deadlineMs = object.deadlineMs ?? 0;
+    message.rules = object.rules ?? undefined;
     return message;
   },
 };
@@ -568,6 +590,7 @@ class ReplyHeaderFields implements ReplyHeader {
   wallTimeMs: ReplyHeader["wallTimeMs"] = 0;
   incarnations: ReplyHeader["incarnations"] = [];
   purgeFloor: ReplyHeader["purgeFloor"] = 0;
+  rules: ReplyHeader["rules"] = undefined;
 }
 
 function createBaseReplyHeader(): ReplyHeader {
@@ -593,6 +616,9 @@ export const ReplyHeader = {
     }
     if (message.purgeFloor !== 0) {
       writer.uint32(49).fixed64(message.purgeFloor);
+    }
+    if (message.rules !== undefined) {
+      writer.uint32(56).uint32(message.rules);
     }
     return writer;
   },
@@ -646,6 +672,13 @@ export const ReplyHeader = {
 
           message.purgeFloor = longToNumber(reader.fixed64() as Long);
           continue;
+        case 7:
+          if (tag !== 56) {
+            break;
+          }
+
+          message.rules = reader.uint32();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -666,6 +699,7 @@ export const ReplyHeader = {
     message.wallTimeMs = object.wallTimeMs ?? 0;
     message.incarnations = object.incarnations?.map((e) => Incarnation.fromPartial(e)) || [];
     message.purgeFloor = object.purgeFloor ?? 0;
+    message.rules = object.rules ?? undefined;
     return message;
   },
 };
@@ -2002,6 +2036,7 @@ class PingRequestFields implements PingRequest {
   calledId: PingRequest["calledId"] = "";
   wasAdmitted: PingRequest["wasAdmitted"] = false;
   moves: PingRequest["moves"] = 0;
+  areUpdatesAllowed: PingRequest["areUpdatesAllowed"] = undefined;
 }
 
 function createBasePingRequest(): PingRequest {
@@ -2027,6 +2062,9 @@ export const PingRequest = {
     }
     if (message.moves !== 0) {
       writer.uint32(48).uint32(message.moves);
+    }
+    if (message.areUpdatesAllowed !== undefined) {
+      writer.uint32(56).bool(message.areUpdatesAllowed);
     }
     return writer;
   },
@@ -2080,6 +2118,13 @@ export const PingRequest = {
 
           message.moves = reader.uint32();
           continue;
+        case 7:
+          if (tag !== 56) {
+            break;
+          }
+
+          message.areUpdatesAllowed = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2104,6 +2149,7 @@ export const PingRequest = {
     message.calledId = object.calledId ?? "";
     message.wasAdmitted = object.wasAdmitted ?? false;
     message.moves = object.moves ?? 0;
+    message.areUpdatesAllowed = object.areUpdatesAllowed ?? undefined;
     return message;
   },
 };
@@ -2120,6 +2166,7 @@ class PingResponseFields implements PingResponse {
   addresses: PingResponse["addresses"] = [];
   openingId: PingResponse["openingId"] = 0;
   rivalAddress: PingResponse["rivalAddress"] = "";
+  areUpdatesAllowed: PingResponse["areUpdatesAllowed"] = undefined;
 }
 
 function createBasePingResponse(): PingResponse {
@@ -2160,6 +2207,9 @@ export const PingResponse = {
     }
     if (message.rivalAddress !== "") {
       writer.uint32(90).string(message.rivalAddress);
+    }
+    if (message.areUpdatesAllowed !== undefined) {
+      writer.uint32(104).bool(message.areUpdatesAllowed);
     }
     return writer;
   },
@@ -2248,6 +2298,13 @@ export const PingResponse = {
 
           message.rivalAddress = reader.string();
           continue;
+        case 13:
+          if (tag !== 104) {
+            break;
+          }
+
+          message.areUpdatesAllowed = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2277,6 +2334,7 @@ export const PingResponse = {
     message.addresses = object.addresses?.map((e) => MemberAddress.fromPartial(e)) || [];
     message.openingId = object.openingId ?? 0;
     message.rivalAddress = object.rivalAddress ?? "";
+    message.areUpdatesAllowed = object.areUpdatesAllowed ?? undefined;
     return message;
   },
 };
@@ -3081,6 +3139,7 @@ class JoinRequestFields implements JoinRequest {
   weight: JoinRequest["weight"] = 0;
   replicationFactor: JoinRequest["replicationFactor"] = 0;
   memoryBytesMax: JoinRequest["memoryBytesMax"] = 0;
+  rules: JoinRequest["rules"] = undefined;
 }
 
 function createBaseJoinRequest(): JoinRequest {
@@ -3106,6 +3165,9 @@ export const JoinRequest = {
     }
     if (message.memoryBytesMax !== 0) {
       writer.uint32(48).uint64(message.memoryBytesMax);
+    }
+    if (message.rules !== undefined) {
+      writer.uint32(56).uint32(message.rules);
     }
     return writer;
   },
@@ -3159,6 +3221,13 @@ export const JoinRequest = {
 
           message.memoryBytesMax = longToNumber(reader.uint64() as Long);
           continue;
+        case 7:
+          if (tag !== 56) {
+            break;
+          }
+
+          message.rules = reader.uint32();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -3179,6 +3248,7 @@ export const JoinRequest = {
     message.weight = object.weight ?? 0;
     message.replicationFactor = object.replicationFactor ?? 0;
     message.memoryBytesMax = object.memoryBytesMax ?? 0;
+    message.rules = object.rules ?? undefined;
     return message;
   },
 };

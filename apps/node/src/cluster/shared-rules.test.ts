@@ -1,0 +1,118 @@
+import { describe, expect, it } from '@jest/globals';
+import { firstView } from '@kv/membership';
+import {
+  createManualClock,
+  createManualTimers,
+  createMemoryFileSystem,
+  createRecordingLogger,
+} from '@kv/testing';
+
+import { openMemberMemory } from './member-memory.js';
+import { rulesKnown, SharedRules } from './shared-rules.js';
+
+const current = { epoch: 1, rules: rulesKnown };
+const withoutUpdates = { epoch: 1, rules: 1 };
+const firstRelease = { epoch: 1, rules: 0 };
+
+const viewOf = (ids: readonly string[], epoch = 1) => ({
+  ...firstView(
+    ids.map((id) => ({ id, address: id })),
+    { partitions: 1, replicationFactor: 3 },
+  ),
+  epoch,
+});
+
+/** Member a of a, b and c. */
+async function setUp(fileSystem = createMemoryFileSystem()) {
+  await fileSystem.makeDirectory('data');
+  const state = { view: viewOf(['a', 'b', 'c']), isDiskFull: false };
+  const engine = {
+    areUpdatesAllowed: false,
+    allowUpdates: () =>
+      state.isDiskFull
+        ? Promise.reject(new Error('the disk is full'))
+        : Promise.resolve(void (engine.areUpdatesAllowed = true)),
+  };
+  const timers = createManualTimers(createManualClock({ nowMs: 0 }));
+  const memory = await openMemberMemory('data', { fileSystem, timers });
+  const logger = createRecordingLogger();
+  const rules = new SharedRules({ self: 1, view: () => state.view }, { engine, memory, logger });
+  return { rules, state, fileSystem };
+}
+
+const refused = (code: string, ending: string) => ({
+  code,
+  outcome: 'not-applied',
+  message: expect.stringMatching(new RegExp(`${ending}$`)),
+});
+
+describe('what a node allows during an upgrade', () => {
+  it('rule 36: views wait until every member has said that it knows them, and stay allowed after a restart', async () => {
+    const { rules, fileSystem } = await setUp();
+    await rules.hear(2, withoutUpdates);
+    await rules.hear(3, firstRelease);
+    expect(rules.areViewsAllowed()).toBe(false);
+    await rules.hear(3, withoutUpdates);
+    expect(rules.areViewsAllowed()).toBe(true);
+    const again = await setUp(fileSystem.crash());
+    expect(again.rules.areViewsAllowed()).toBe(true);
+    expect(again.rules.updatesRefusal()).toBeDefined();
+  });
+
+  it('rule 33: updates wait for every member, also after a change of members, and the refusal names who is missing', async () => {
+    const { rules, state } = await setUp();
+    state.view = viewOf(['a', 'b', 'c'], 3);
+    expect(rules.updatesRefusal()).toMatchObject(refused('unavailable', 'start or remove b, c'));
+    await rules.hear(2, withoutUpdates);
+    expect(rules.updatesRefusal()).toMatchObject(refused('unimplemented', 'an older release runs on b'));
+    await rules.hear(2, current);
+    expect(rules.updatesRefusal()).toMatchObject(refused('unavailable', 'start or remove c'));
+    await rules.hear(3, current);
+    expect(rules.updatesRefusal()).toBeUndefined();
+  });
+
+  it('a member that was rolled back holds updates up again', async () => {
+    const { rules } = await setUp();
+    await rules.hear(2, current);
+    await rules.hear(2, { epoch: 1 });
+    await rules.hear(3, current);
+    expect(rules.updatesRefusal()).toMatchObject(refused('unimplemented', 'runs on b'));
+    expect(rules.olderMemberRefusal(2)).toBeUndefined();
+  });
+
+  it('a node that missed a change does not shut out an older member that joined meanwhile', async () => {
+    const { rules, state } = await setUp();
+    for (const member of [2, 3]) await rules.hear(member, { ...current, epoch: 3 });
+    state.view = viewOf(['a', 'b', 'c', 'd'], 3);
+    await rules.hear(4, withoutUpdates);
+    expect(rules.updatesRefusal()).toMatchObject(refused('unimplemented', 'runs on d'));
+  });
+
+  it('removing the last older member allows updates', async () => {
+    const { rules, state } = await setUp();
+    await rules.hear(2, current);
+    await rules.hear(3, withoutUpdates);
+    state.view = viewOf(['a', 'b'], 3);
+    await rules.agree();
+    expect(rules.updatesRefusal()).toBeUndefined();
+  });
+
+  it('a member that lost its disk takes the word of one peer, and refuses older members from then on', async () => {
+    const { rules } = await setUp();
+    await rules.hear(2, { ...current, areUpdatesAllowed: true });
+    expect(rules.updatesRefusal()).toBeUndefined();
+    expect(rules.olderMemberRefusal(3)).toMatchObject(refused('unimplemented', 'upgrade c'));
+    expect(rules.olderNodeRefusal('d')).toMatchObject(refused('unimplemented', 'upgrade d'));
+  });
+
+  it('updates wait while the disk is full, and are allowed once it has room', async () => {
+    const { rules, state } = await setUp();
+    state.isDiskFull = true;
+    for (const member of [2, 3]) await rules.hear(member, current);
+    expect(rules.updatesRefusal()).toMatchObject(refused('unavailable', 'format of its data directory'));
+    state.isDiskFull = false;
+    rules.updatesRefusal();
+    await Promise.resolve();
+    expect(rules.updatesRefusal()).toBeUndefined();
+  });
+});
