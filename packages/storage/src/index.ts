@@ -38,6 +38,7 @@ export { digestBuckets } from './memory/digests.js';
 export { hashesOfPartition, type HashRange } from './memory/hash-range.js';
 export { DiskReserve, type DiskReserveOptions } from './reserve/disk-reserve.js';
 export { drawingOnReserve } from './reserve/drawing-on-reserve.js';
+export type { Promises, StoredPromise } from './promises/promises.js';
 export type { Purging, RoundDigests } from './purge/purging.js';
 export { nextIncarnation } from './recovery/suspect-marks.js';
 export type {
@@ -52,7 +53,7 @@ export type {
 } from './ports.js';
 
 // The record format.
-export { encodeRecord, recordBytesOf, type RecordFields } from './record/encode-record.js';
+export { encodePromise, encodeRecord, recordBytesOf, type RecordFields } from './record/encode-record.js';
 export { encodeRecordsInto } from './memory/encode-records.js';
 export {
   compareRecords,

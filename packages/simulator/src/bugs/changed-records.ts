@@ -69,6 +69,7 @@ function resultsOf(results: readonly ApplyResult[]): ApplyResults {
     position: Math.max(nowhere, ...positions) as LogPosition,
     kindAt: (index) => results[index]!.kind,
     replacedExpected: () => false,
+    promiseAt: () => undefined,
     at: (index) => results.at(index),
     [Symbol.iterator]: () => results[Symbol.iterator](),
   };

@@ -23,6 +23,7 @@ function taskOf(
   const { log, suspects } = files;
   return {
     ...{ fileSystem, timers: systemTimers(), directory: target, memory, log, suspects },
+    updates: { areAllowed: false },
     retainTombstones: true,
     beforeSlice: () => undefined,
     ...change,

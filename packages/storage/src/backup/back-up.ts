@@ -8,6 +8,7 @@ import { joinPath, logName, checkpointName } from '../recovery/file-names.js';
 import { createManifestFile, firstManifest } from '../recovery/manifest.js';
 import type { SuspectMarks } from '../recovery/suspect-marks.js';
 import { naming } from '../recovery/take-directory.js';
+import type { UpdatesMark } from '../recovery/updates-mark.js';
 import { writeCheckpoint } from '../checkpoint/checkpoint-writer.js';
 
 export interface BackupTask {
@@ -18,6 +19,7 @@ export interface BackupTask {
   readonly memory: RecordMemory;
   readonly log: WriteAheadLog;
   readonly suspects: Pick<SuspectMarks, 'partitions' | 'incarnation'>;
+  readonly updates: Pick<UpdatesMark, 'areAllowed'>;
   readonly retainTombstones: boolean;
   /** Throws to give up. */
   readonly beforeSlice: () => void;
@@ -77,6 +79,7 @@ async function writeFiles(task: BackupTask, place: FilePlace): Promise<number> {
       ...{ place, timers, sequence, ceiling, beforeSlice },
       cursor: memory.liveRecords(),
       keys: memory.entries,
+      promises: memory.promises.size,
       liveBytes: memory.liveBytes,
       beforeNaming: async () => {
         beforeSlice();
@@ -102,7 +105,7 @@ async function writeManifest(
     lastBatch,
   }: { readonly place: FilePlace; readonly lastBatch: number },
 ): Promise<void> {
-  const { memory, log, suspects, retainTombstones } = task;
+  const { memory, log, suspects, updates, retainTombstones } = task;
   const manifest = createManifestFile(fileSystem, directory, firstManifest({ partitions, retainTombstones }));
   await manifest.update({
     snapshot: sequence,
@@ -113,5 +116,6 @@ async function writeManifest(
     newestTimestamp: memory.newestTimestamp,
     incarnation: suspects.incarnation,
     suspect: [...suspects.partitions].sort((a, b) => a - b),
+    updates: updates.areAllowed ? true : undefined,
   });
 }

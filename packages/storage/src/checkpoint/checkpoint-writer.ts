@@ -15,8 +15,9 @@ export interface CheckpointTask {
   readonly timers: Pick<Timers, 'nextTurn'>;
   readonly sequence: number;
   readonly cursor: LiveCursor;
-  /** What there is now, about: the records' number and bytes. */
+  /** What there is now, about: the numbers of records and promises, and their bytes. */
   readonly keys: number;
+  readonly promises: number;
   readonly liveBytes: number;
   readonly ceiling: Timestamp;
   /** Throws to give up. */
@@ -54,7 +55,7 @@ async function writeRecords(
   file: WritableFile,
   task: CheckpointTask,
 ): Promise<{ readonly bytes: number; readonly records: number }> {
-  const { place, sequence, cursor, keys, liveBytes, ceiling, timers } = task;
+  const { place, sequence, cursor, keys, promises, liveBytes, ceiling, timers } = task;
   const { partitions } = place;
   const into = new Uint8Array(Math.min(checkpointSliceBytes, Math.max(liveBytes, 4096)));
   const header = {
@@ -62,7 +63,7 @@ async function writeRecords(
     partitions,
     sequence,
     firstBatch: 1,
-    continuesAfter: 0,
+    continuesAfter: promises,
     extent: keys,
   } as const;
   let bytes = 0;

@@ -112,6 +112,7 @@ async function replaceChain(
       ...{ place, timers, sequence, beforeSlice },
       cursor: memory.liveRecords(),
       keys: memory.entries,
+      promises: memory.promises.size,
       liveBytes: memory.liveBytes,
       ceiling: log.ceiling,
       beforeNaming: () => log.sync(),

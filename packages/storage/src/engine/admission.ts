@@ -107,6 +107,11 @@ export class Admission {
     return this.#credit >= 0 || this.#renewCredit(bytes);
   }
 
+  /** So many bytes were appended without asking. */
+  taken(bytes: number): void {
+    this.#credit -= bytes;
+  }
+
   /** Whether the records fit. May clean first. */
   fits(needs: Needs, { isRepair = false }: ApplyOptions = {}): boolean {
     if (this.isRoomyFor(needs.bytes)) return true;

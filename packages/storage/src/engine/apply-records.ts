@@ -1,25 +1,28 @@
-import { KvError } from '@kv/errors';
+import { type ErrorCode, KvError } from '@kv/errors';
 
 import type { Admission, Needs } from './admission.js';
 import { ResultColumns } from './apply-results.js';
-import type { ApplyOptions, ApplyResults, RefusalCode } from './engine.js';
+import type { ApplyOptions, ApplyResults } from './engine.js';
 import { FactsCursor } from './facts-cursor.js';
 import { atomicBatchBytesMax, stagedBytesMax } from '../limits.js';
 import { lengthAt } from '../memory/record-words.js';
 import { type Segment, wordOf } from '../memory/segment.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { Logger } from '../ports.js';
+import { promiseFlag, renewedFlag } from '../record/record-layout.js';
 import { compareRecords, partitionOfHash, readRecords, type RecordView } from '../record/record.js';
+import type { UpdatesMark } from '../recovery/updates-mark.js';
 
 export interface ApplyParts {
   readonly memory: SegmentedMemory;
   readonly admission: Admission;
   readonly refused: ReadonlySet<number>;
+  readonly updates: Pick<UpdatesMark, 'areAllowed'>;
   readonly logger: Logger | undefined;
 }
 
 /**
- * Takes records in, newest version wins, and says of each what became of it.
+ * Takes records in, the newest stamp wins, and says of each what became of it.
  *
  * Bytes as they were received are copied to where they are to lie, verified there, and then decided upon one by one: what
  * is new stays, what is not is written over by the next. Views, and what is longer than fits, go one record at a time.
@@ -50,12 +53,14 @@ export class RecordApplier {
   }
 
   #applyBytes(input: Uint8Array, options: ApplyOptions): ApplyResults {
-    const { memory, admission } = this.#parts;
+    const { memory, admission, updates } = this.#parts;
     // Else by views: a refusal of some must not be one of all.
     const isOpen = this.#parts.refused.size === 0 && admission.stateRefusal() === undefined;
     if (!isOpen || !this.#isRoomyFor(input.length, options))
       return this.apply(readRecords(input.slice()), options);
-    const { segment, start, end, records } = memory.stage(input);
+    const { segment, start, end, records, flags } = memory.stage(input);
+    const refusedFlags = updates.areAllowed ? promiseFlag : promiseFlag | renewedFlag;
+    if ((flags & refusedFlags) !== 0) return this.apply(readRecords(input.slice()), options);
     const results = new ResultColumns(records, options);
     const { gate } = options;
     let fetched = start;
@@ -90,6 +95,9 @@ export class RecordApplier {
   #offer(segment: Segment, offset: number, results: ResultColumns): void {
     const { memory } = this.#parts;
     const length = lengthAt(segment.words, offset >>> 2);
+    const ballot =
+      memory.promises.size === 0 ? undefined : memory.promises.ballotAbove(segment.words, offset >>> 2);
+    if (ballot !== undefined) results.notePromise(ballot);
     const { offer, present, isClash } = memory.offer(segment, offset);
     if (isClash) this.#reportClash(present);
     const position = offer === 'stored' ? memory.appended - (length >>> 3) + 1 : memory.positionAt(present);
@@ -99,25 +107,27 @@ export class RecordApplier {
 
   #reportClash(location: number): void {
     const { memory, logger } = this.#parts;
-    const { version, keyHash } = memory.viewAt(location);
+    const { stamp, keyHash } = memory.viewAt(location);
     logger?.error(
-      { version, partition: partitionOfHash(keyHash, memory.partitions) },
+      { version: stamp, partition: partitionOfHash(keyHash, memory.partitions) },
       'two different records have the same version: a data directory was copied, or its node number given twice',
     );
   }
 
   /** Decides for a whole atomic batch before any of it is applied. */
-  #refusalOf(group: readonly RecordView[], options: ApplyOptions): RefusalCode | undefined {
-    const { memory, admission, refused } = this.#parts;
+  #refusalOf(group: readonly RecordView[], options: ApplyOptions): ErrorCode | undefined {
+    const { memory, admission, refused, updates } = this.#parts;
     const state = admission.stateRefusal();
     if (state === 'closed' || state === 'internal') return state;
-    for (const { keyHash } of group) {
+    for (const { keyHash, isPromise, isRenewed } of group) {
+      if (isPromise) return 'invalid-argument';
+      if (isRenewed && !updates.areAllowed) return 'unavailable';
       if (refused.has(partitionOfHash(keyHash, memory.partitions))) return 'corrupt';
     }
     if (state !== undefined) return state;
-    // Deletes must get through: they are how memory is freed.
-    if (group.every(({ tombstone }) => tombstone)) return undefined;
     if (this.#isRoomyFor(bytesOf(group), options)) return undefined;
+    // Deletes must get through: they are how memory is freed. So must renewals, or a full store could not be read.
+    if (group.every(({ tombstone, isRenewed }) => tombstone || isRenewed)) return undefined;
     const needs = this.#needsOf(group);
     if (needs.bytes === 0) return undefined;
     if (!admission.hasDiskFor(options)) return 'disk-full';

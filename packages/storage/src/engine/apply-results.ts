@@ -1,4 +1,5 @@
 import type { ErrorCode } from '@kv/errors';
+import type { Version } from '@kv/hlc';
 
 import { timestampOffset, versionBytes } from '../record/record-layout.js';
 import type { Segment } from '../memory/segment.js';
@@ -17,6 +18,8 @@ export class ResultColumns implements ApplyResults {
   readonly #positions: number[];
   /** The records that were here before, of those of whom that is told. */
   #present: (RecordView | undefined)[] | undefined;
+  /** The promises that records were below. */
+  #promises: (Version | undefined)[] | undefined;
   readonly #tellsPrevious: boolean;
   readonly #expected: Uint8Array | undefined;
   /** Of each, whether it replaced what was expected. */
@@ -53,6 +56,12 @@ export class ResultColumns implements ApplyResults {
     if (position > this.#position) this.#position = position;
   }
 
+  /** The record that is added next is below this promise. */
+  notePromise(ballot: Version): void {
+    this.#promises ??= new Array<Version | undefined>(this.length);
+    this.#promises[this.#filled] = ballot;
+  }
+
   refuse(code: RefusalCode | ErrorCode): void {
     this.#outcomes[this.#filled] = code;
     this.#filled += 1;
@@ -81,6 +90,10 @@ export class ResultColumns implements ApplyResults {
     }
   }
 
+  promiseAt(index: number): Version | undefined {
+    return this.#promises?.[index];
+  }
+
   replacedExpected(index: number): boolean {
     return this.#asExpected?.[index] === true;
   }
@@ -93,24 +106,19 @@ export class ResultColumns implements ApplyResults {
   #isTold(index: number, outcome: Outcome, segment: Segment | undefined, offset: number): boolean {
     if (outcome !== 'stored') return outcome === 'newer';
     if (this.#asExpected === undefined) return this.#tellsPrevious;
-    const isAsExpected = isOfVersion(segment, offset, this.#expected!, index * versionBytes);
+    const isAsExpected = hasStamp(segment, offset, this.#expected!, index * versionBytes);
     this.#asExpected[index] = isAsExpected;
     return this.#tellsPrevious && !isAsExpected;
   }
 }
 
-/** Whether the record at `offset` is of the version at `at`; no segment: whether that version is none. */
-function isOfVersion(
-  segment: Segment | undefined,
-  offset: number,
-  versions: Uint8Array,
-  at: number,
-): boolean {
-  if (at + versionBytes > versions.length) return false;
+/** Whether the record at `offset` has the stamp at `at`; no segment: whether that stamp is none. */
+function hasStamp(segment: Segment | undefined, offset: number, stamps: Uint8Array, at: number): boolean {
+  if (at + versionBytes > stamps.length) return false;
   const start = offset + timestampOffset;
   for (let byte = 0; byte < versionBytes; byte += 1) {
     const present = segment === undefined ? 0 : segment.bytes[start + byte];
-    if (versions[at + byte] !== present) return false;
+    if (stamps[at + byte] !== present) return false;
   }
   return true;
 }

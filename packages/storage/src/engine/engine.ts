@@ -1,7 +1,8 @@
 import type { ErrorCode } from '@kv/errors';
-import type { Timestamp } from '@kv/hlc';
+import type { Timestamp, Version } from '@kv/hlc';
 
 import type { HashRange } from '../memory/hash-range.js';
+import type { Promises } from '../promises/promises.js';
 import type { Purging } from '../purge/purging.js';
 import type { RecordView } from '../record/record.js';
 
@@ -39,7 +40,7 @@ export interface ApplyOptions {
    */
   readonly tellsPrevious?: boolean | undefined;
   /**
-   * The versions that are expected to be replaced: 12 bytes a record, as in records; all zero = none. Where that is what was
+   * The stamps that are expected to be replaced: 12 bytes a record, as in records; all zero = none. Where that is what was
    * here, the results say so, and tell no more of it.
    */
   readonly expected?: Uint8Array | undefined;
@@ -55,8 +56,10 @@ export interface ApplyResults extends Iterable<ApplyResult> {
   readonly position: LogPosition;
   /** As `at(index).kind`, without making anything. */
   kindAt(index: number): ApplyResult['kind'];
-  /** It was stored, and the record that it replaced was of the version expected. */
+  /** It was stored, and the record that it replaced had the stamp expected. */
   replacedExpected(index: number): boolean;
+  /** The key's promise at the moment of applying, if the record's stamp is below it. Never of a record that was refused. */
+  promiseAt(index: number): Version | undefined;
   /** As of an array: negative numbers count from the end, and beyond it there is nothing. */
   at(index: number): ApplyResult | undefined;
 }
@@ -119,15 +122,18 @@ export interface HashPage {
 }
 
 /**
- * An ordered-by-version set of records, cut into partitions by the top bits of the key's hash. It decides nothing about
+ * A set of records, ordered by their stamps, cut into partitions by the top bits of the key's hash. It decides nothing about
  * time: expired records and tombstones are given out as they are.
  */
 export interface StorageEngine {
   readonly partitions: number;
   /**
-   * Takes records in, in memory at once and into the log's next batch. The newest version of a key wins, whatever the
+   * Takes records in, in memory at once and into the log's next batch. The newest stamp of a key wins, whatever the
    * order of arrival. Records joined by `batchContinues` are accepted or refused together, and survive a crash together;
    * the end of the input ends a batch.
+   *
+   * Deletes and renewed records pass the memory limit, a full disk and the `growthGate`. Before `allowUpdates` a renewed record
+   * is refused with `unavailable`. A promise is refused with `invalid-argument`: it goes to `promises.keep`.
    *
    * The bytes are copied. Views must come from `readRecord` and be unchanged since.
    *
@@ -178,6 +184,16 @@ export interface StorageEngine {
   /** For comparing copies, which needs no order of keys. More than `recordsMax` only where the last ones have one hash. */
   readHashes(range: HashRange, recordsMax: number): HashPage;
   readonly purging: Purging;
+  readonly promises: Promises;
+  /** Whether promises and renewed records are taken. It outlives restarts, goes with backups, and never ends. */
+  readonly areUpdatesAllowed: boolean;
+  /**
+   * Raises the format version of the directory, so that releases without updates refuse to open it (protocol rule 33). Durable
+   * when it resolves. A second call joins the first.
+   *
+   * @throws KvError `invalid-argument` without `retainTombstones`; `disk-full`; `closed`
+   */
+  allowUpdates(): Promise<void>;
   /** When a record expires next whose value is here, or earlier. Unix milliseconds; Infinity = never. */
   readonly nextExpiryMs: number;
   /**
@@ -216,7 +232,7 @@ export interface StorageEngine {
   readonly ceiling: Timestamp;
   /** Resolves once the ceiling is durable; rejects like `durable`. A lower one than before changes nothing. */
   persistCeiling(ceiling: Timestamp): Promise<void>;
-  /** The largest timestamp of any record ever applied. */
+  /** The largest timestamp of any record or promise ever taken in. */
   readonly newestTimestamp: Timestamp;
   /** Writes all records to a new checkpoint and lets the log before it go. One at a time: a second call joins the first. */
   snapshot(): Promise<void>;
@@ -227,7 +243,7 @@ export interface StorageEngine {
    * @throws KvError `invalid-argument` if there is something in the directory, or it may not be written; `disk-full`; `closed`
    */
   backup(directory: string): Promise<void>;
-  /** Of the newest records of all keys: what a copy of everything takes. */
+  /** Of the newest records and promises of all keys: what a copy of everything takes. */
   readonly liveBytes: number;
   headroom(): Headroom;
   stats(): EngineStats;
@@ -253,6 +269,8 @@ export interface EngineStats {
   readonly keys: number;
   /** What stays of deleted and expired records. */
   readonly tombstones: number;
+  /** Keys that have a promise. They count neither as keys nor as tombstones. */
+  readonly promises: number;
   /** How many may have lost records. */
   readonly suspectPartitions: number;
   /** Records in memory with their bookkeeping, and superseded ones that still wait for the log. */
@@ -273,7 +291,7 @@ export interface EngineStats {
   readonly snapshotBytes: number;
   /** Unix milliseconds; 0 if this run took none. */
   readonly lastSnapshotAtMs: number;
-  /** Records appended by this run. */
+  /** Records and promises appended by this run. */
   readonly appended: number;
   /** Of these, durable. */
   readonly durable: number;

@@ -36,6 +36,7 @@ import { wordOf } from '../memory/segment.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { ResolvedEngineOptions } from '../options.js';
 import type { Clock, Logger, Timers } from '../ports.js';
+import { LocalPromises } from '../promises/local-promises.js';
 import { LocalPurging } from '../purge/local-purging.js';
 import type { RecordView } from '../record/record.js';
 import { partitionOfHash } from '../record/record.js';
@@ -66,6 +67,7 @@ export class LocalEngine implements StorageEngine {
   readonly partitions: number;
   readonly memory: SegmentedMemory;
   readonly purging: LocalPurging;
+  readonly promises: LocalPromises;
   readonly #files: LocalEngineFiles;
   readonly #log: WriteAheadLog;
   readonly #orders: KeyOrders;
@@ -82,7 +84,7 @@ export class LocalEngine implements StorageEngine {
 
   constructor(options: LocalEngineOptions, { memory, files }: LocalEngineParts, ports: LocalEnginePorts) {
     const { memoryBytesMax, snapshotIntervalMs, damage } = options;
-    const { log, checkpoints, suspects } = files;
+    const { log, checkpoints, suspects, updates } = files;
     this.partitions = memory.partitions;
     this.memory = memory;
     this.#files = files;
@@ -113,7 +115,23 @@ export class LocalEngine implements StorageEngine {
       clock: ports.clock,
     });
     const { logger } = ports;
-    this.#applier = new RecordApplier({ memory, admission: this.#admission, refused: this.#refused, logger });
+    this.#applier = new RecordApplier({
+      memory,
+      admission: this.#admission,
+      refused: this.#refused,
+      updates,
+      logger,
+    });
+    this.promises = new LocalPromises({
+      ...{ memory, updates, purging: this.purging },
+      refusalOf: (keyHash) => this.refusalOf(keyHash),
+      throwUnlessServed: (partition) => this.#check(partition),
+      onAppended: (bytes) => {
+        this.#admission.taken(bytes);
+        log.kick();
+        this.#maintenance.appended();
+      },
+    });
     this.#reserveKeeper = reserve && new ReserveKeeper({ reserve, memory, log, checkpoints, ...ports });
     this.#maintenance = new Maintenance({
       ...{ memory, cleaner, sweep, log, checkpoints, snapshotIntervalMs },
@@ -178,6 +196,21 @@ export class LocalEngine implements StorageEngine {
 
   get logSequence(): number {
     return this.#log.sequence;
+  }
+
+  get areUpdatesAllowed(): boolean {
+    return this.#files.updates.areAllowed;
+  }
+
+  async allowUpdates(): Promise<void> {
+    this.throwIfClosed();
+    if (!this.memory.retainTombstones) {
+      throw new KvError(
+        'invalid-argument',
+        'promises and renewed records are kept with retainTombstones only',
+      );
+    }
+    await this.#files.updates.allow();
   }
 
   // --- reading
@@ -339,8 +372,9 @@ export class LocalEngine implements StorageEngine {
     return {
       keys: memory.keys,
       tombstones: memory.tombstones,
+      promises: memory.promises.size,
       suspectPartitions: this.suspectPartitions.size,
-      memoryBytes: memory.bytes + this.#orders.bytes + this.#snapshots.bytes,
+      memoryBytes: memory.bytes + this.#orders.bytes + memory.promises.orders.bytes + this.#snapshots.bytes,
       ...this.#admission.stats(),
       refusedRepairs: this.#applier.refusedRepairs,
       snapshotBytes: checkpoints.bytes,
@@ -372,7 +406,7 @@ export class LocalEngine implements StorageEngine {
       await this.#log.close();
       synced = this.#log.state.kind === 'closed';
     } finally {
-      await this.purging.idle();
+      await Promise.all([this.purging.idle(), this.#files.updates.idle()]);
       await this.#files.release({ synced });
     }
   }

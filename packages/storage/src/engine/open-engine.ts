@@ -12,6 +12,7 @@ import type { EnginePorts } from '../ports.js';
 import { viewRecord } from '../record/record.js';
 import { type EngineFiles, openFiles } from '../recovery/open-files.js';
 import { createSuspectMarks } from '../recovery/suspect-marks.js';
+import { UpdatesMark } from '../recovery/updates-mark.js';
 import { createNoCheckpoints } from '../checkpoint/checkpoints.js';
 import { memoryBytesMaxDefault } from '../system/machine-memory.adapter.js';
 
@@ -73,10 +74,7 @@ function filesOf(
     memory,
     // What was read is durable; what was appended meanwhile has a position.
     tidy: (bytesMax) => cleaner.clean({ durableUpTo: 0 as LogPosition, nowMs, bytesMax }),
-    append(segment, offset, length) {
-      const staged = memory.stageVerified(viewRecord(segment.bytes, offset, length));
-      memory.offer(staged.segment, staged.start);
-    },
+    append: (segment, offset, length) => memory.appendAgain(viewRecord(segment.bytes, offset, length)),
   });
 }
 
@@ -87,14 +85,26 @@ function noFiles(
 ): Omit<EngineFiles, 'manifest'> {
   const log = createVolatileLog(memory);
   const suspects = createSuspectMarks(options);
+  const updates = new UpdatesMark();
   const { retainTombstones } = options;
   return {
     log,
     checkpoints: createNoCheckpoints(),
     suspects,
+    updates,
     floors: { store: () => Promise.resolve() },
     backup: (directory, beforeSlice) =>
-      backUp({ fileSystem, timers, directory, memory, log, suspects, retainTombstones, beforeSlice }),
+      backUp({
+        fileSystem,
+        timers,
+        directory,
+        memory,
+        log,
+        suspects,
+        updates,
+        retainTombstones,
+        beforeSlice,
+      }),
     recovery: { records: 0, cutBytes: 0, damage: [] },
     damaged: false,
     release: () => Promise.resolve(),

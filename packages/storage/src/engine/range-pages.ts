@@ -143,8 +143,8 @@ class PageBuilder {
 
   /** @returns the length of the record without its value */
   #empty(location: number): number {
-    const { key, version, expiresAtMs } = this.#memory.viewAt(location);
-    const record = encodeRecord({ key, value: noBytes, version, expiresAtMs });
+    const { key, version, stamp, expiresAtMs } = this.#memory.viewAt(location);
+    const record = encodeRecord({ key, value: noBytes, version, stamp, expiresAtMs });
     this.#emptied.set(location, record);
     return record.length;
   }

@@ -1,11 +1,11 @@
 import type { StoredRecord } from './engine.js';
 import type { KeyOrder } from '../memory/key-order.js';
 import type { KeyRange } from '../memory/key-range.js';
-import type { SegmentedMemory } from '../memory/segmented-memory.js';
+import type { ReadableMemory } from '../memory/readable-memory.js';
 
 /** Records of the keys of an order that are in the range, each read when its turn comes; writes may go on meanwhile. */
 export function* scanKeys(
-  memory: SegmentedMemory,
+  memory: ReadableMemory,
   orderOf: () => KeyOrder,
   range: KeyRange,
 ): Generator<StoredRecord, void> {

@@ -37,6 +37,7 @@ export async function inspectDirectory(directory: string, ports: InspectPorts): 
       files,
       recovery: forecast?.recovery,
       entries: () => (forecast?.memory === undefined ? [] : liveRecords(forecast.memory)),
+      promises: () => (forecast?.memory === undefined ? [] : liveRecords(forecast.memory.promises)),
       records: () => loggedRecords(directory, { manifest }, ports),
     };
   });
@@ -74,8 +75,7 @@ async function forecastOf(
   const memory = new SegmentedMemory({ partitions, retainTombstones, logged: false });
   memory.raiseNewest(manifest.newestTimestamp);
   const append = (segment: { readonly bytes: Uint8Array }, offset: number, length: number): void => {
-    const staged = memory.stageVerified(viewRecord(segment.bytes, offset, length));
-    memory.offer(staged.segment, staged.start);
+    memory.appendAgain(viewRecord(segment.bytes, offset, length));
   };
   try {
     const found = await replay({ fileSystem, timers, directory, manifest, memory, append });
@@ -93,6 +93,7 @@ function recoveryOf(manifest: Manifest, memory: SegmentedMemory, found: Replayed
     records,
     keys: memory.keys,
     tombstones: memory.tombstones,
+    promises: memory.promises.size,
     liveBytes: memory.liveBytes,
     cutBytes,
     damage: damage.reasons,
@@ -108,6 +109,7 @@ function summaryOf({ suspect, running, ...manifest }: Manifest): ManifestInspect
   const { partitions, retainTombstones, incarnation, snapshot, logFirst, logLast, ceiling } = manifest;
   return {
     ...{ partitions, retainTombstones, incarnation, snapshot, logFirst, logLast, ceiling },
+    areUpdatesAllowed: manifest.updates === true,
     suspectPartitions: suspect,
     openAt: running?.durability,
   };

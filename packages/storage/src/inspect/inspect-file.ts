@@ -1,6 +1,6 @@
 import type { RecoverySegment } from '../memory/record-memory.js';
 import { fileErrorCode } from '../system/file-errors.js';
-import { flagsOffset, tombstoneFlag } from '../record/record-layout.js';
+import { flagsOffset, promiseFlag, tombstoneFlag } from '../record/record-layout.js';
 import { dataFileOf, joinPath, manifestName } from '../recovery/file-names.js';
 import { FileWalk } from '../recovery/file-walk.js';
 import { logEndOf } from '../recovery/find-log-end.js';
@@ -101,6 +101,7 @@ class Look {
   #last = 0;
   #records = 0;
   #tombstones = 0;
+  #promises = 0;
   #bytes = 0;
 
   header(): boolean {
@@ -116,7 +117,9 @@ class Look {
   record(segment: RecoverySegment, offset: number, length: number): void {
     this.#records += 1;
     this.#bytes += length;
-    if ((segment.bytes[offset + flagsOffset]! & tombstoneFlag) !== 0) this.#tombstones += 1;
+    const flags = segment.bytes[offset + flagsOffset]!;
+    if ((flags & tombstoneFlag) !== 0) this.#tombstones += 1;
+    if ((flags & promiseFlag) !== 0) this.#promises += 1;
   }
 
   damage({ reason }: { readonly reason: string }): void {
@@ -130,6 +133,7 @@ class Look {
       lastBatch: this.#last,
       records: this.#records,
       tombstones: this.#tombstones,
+      promises: this.#promises,
       recordBytes: this.#bytes,
       end: end === 'other-format' ? 'damaged' : end,
       cutBytes,

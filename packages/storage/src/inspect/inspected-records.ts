@@ -1,4 +1,5 @@
-import type { RecordMemory } from '../memory/record-memory.js';
+import { HashOrderCursor } from '../memory/hash-order-cursor.js';
+import type { ReadableMemory } from '../memory/readable-memory.js';
 import { readRecord, readRecords, type RecordView } from '../record/record.js';
 import { joinPath, logName, checkpointName } from '../recovery/file-names.js';
 import type { FileVisitor } from '../recovery/file-visitor.js';
@@ -13,8 +14,8 @@ import type { InspectPorts } from './inspect-directory.js';
 
 const sliceBytes = 256 * 1024;
 
-export function* liveRecords(memory: RecordMemory): Generator<RecordView> {
-  for (const cursor = memory.liveRecords(); !cursor.done;) {
+export function* liveRecords(memory: ReadableMemory): Generator<RecordView> {
+  for (const cursor = new HashOrderCursor(memory); !cursor.done;) {
     const into = new Uint8Array(sliceBytes);
     const { bytes, views } = cursor.next(into);
     yield* readRecords(into.subarray(0, bytes));

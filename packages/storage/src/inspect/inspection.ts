@@ -17,7 +17,9 @@ export interface DirectoryInspection {
   readonly recovery: RecoveryForecast | undefined;
   /** The newest record of each key, tombstones and expired ones included, in no particular order. Iterate as often as you like. */
   entries(): Iterable<RecordView>;
-  /** Every intact record of checkpoint and logs in the order of the files, those that were replaced included. */
+  /** The highest promise of each key, in no particular order. `stamp` is its ballot. */
+  promises(): Iterable<RecordView>;
+  /** Every intact record and promise of checkpoint and logs in the order of the files, those that were replaced included. */
   records(): AsyncIterable<InspectedRecord>;
 }
 
@@ -25,6 +27,8 @@ export interface ManifestInspection {
   readonly partitions: number;
   /** Kept for replication; false: an embedded store. */
   readonly retainTombstones: boolean;
+  /** The files may hold promises and renewed records, and releases without updates refuse the directory. */
+  readonly areUpdatesAllowed: boolean;
   readonly incarnation: number;
   /** Partitions marked as having lost records. */
   readonly suspectPartitions: readonly number[];
@@ -64,9 +68,10 @@ export interface FileContent {
   /** Sequences; 0 without a batch. */
   readonly firstBatch: number;
   readonly lastBatch: number;
-  /** Intact records. */
+  /** Intact records, tombstones and promises included. */
   readonly records: number;
   readonly tombstones: number;
+  readonly promises: number;
   /** Bytes of intact records. */
   readonly recordBytes: number;
   /** `short`: it ends within a batch that was never synced. */
@@ -83,7 +88,9 @@ export interface RecoveryForecast {
   /** Entries that would be there: keys with a value, expired ones included, and tombstones. */
   readonly keys: number;
   readonly tombstones: number;
-  /** Bytes of their records. */
+  /** Keys that would have a promise. */
+  readonly promises: number;
+  /** Bytes of all these. */
   readonly liveBytes: number;
   /** Bytes of a last batch that a crash left incomplete: would be cut off, was never acknowledged. */
   readonly cutBytes: number;

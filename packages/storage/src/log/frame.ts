@@ -42,7 +42,7 @@ export interface FileHeader {
   readonly partitions: number;
   readonly sequence: number;
   readonly firstBatch: number;
-  /** Batches of older files count up to this one. */
+  /** Of a log: batches of older files count up to this one. Of a checkpoint: about how many promises it has. */
   readonly continuesAfter: number;
   /** Of a log: batches up to this one were on stable storage when it got its name. Of a checkpoint: about how many records it has. */
   readonly extent: number;

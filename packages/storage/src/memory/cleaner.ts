@@ -1,7 +1,7 @@
 import type { LogPosition } from '../engine/engine.js';
 import { tombstoneFlag } from '../record/record-layout.js';
 import { fetchedAhead } from './fetch-ahead.js';
-import { expiryAt, flagsAt, keyHashWord, lengthAt } from './record-words.js';
+import { expiryAt, flagsAt, isPromiseAt, keyHashWord, lengthAt } from './record-words.js';
 import { locationOf, type Segment } from './segment.js';
 import { segmentBytesMin } from './segment-space.js';
 import type { SegmentedMemory } from './segmented-memory.js';
@@ -133,7 +133,8 @@ export class Cleaner {
     const at = to.usedBytes;
     // If it is not what the index points at, what was copied is written over by the next.
     copyWords(words, record, to.words, at >>> 2, length);
-    if (!this.#memory.index.move(words[record + keyHashWord]!, location, locationOf(to, at))) return;
+    const index = isPromiseAt(words, record) ? this.#memory.promises : this.#memory.index;
+    if (!index.move(words[record + keyHashWord]!, location, locationOf(to, at))) return;
     this.#memory.space.receive(to, length);
     to.noteExpiry(at);
     victim.liveBytes -= length;

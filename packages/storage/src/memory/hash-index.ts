@@ -1,3 +1,4 @@
+import type { HashRange } from './hash-range.js';
 import { capacityMax, HashTable } from './hash-table.js';
 
 /**
@@ -25,6 +26,11 @@ export class HashIndex {
   /** Memory of all tables. */
   get bytes(): number {
     return this.#bytes + this.#directory.length * 8;
+  }
+
+  /** The same without the directory, which an empty index has too. */
+  get tableBytes(): number {
+    return this.#bytes;
   }
 
   get entries(): number {
@@ -76,6 +82,19 @@ export class HashIndex {
     this.#entries -= 1;
   }
 
+  /**
+   * Frees the room of entries that were removed from a range. `remove` does not: entries go in the order of their hashes, and
+   * those that are left would crowd the end of a smaller table.
+   */
+  shrink({ first, last }: HashRange): void {
+    this.#firstSlots = 0;
+    for (let hash = first; hash <= last;) {
+      const table = this.tableOf(hash | 0);
+      if (table.isSparse) this.#put(hash | 0, table, [table.shrunk()]);
+      hash = table.hashBehind(hash);
+    }
+  }
+
   /** The table with the first hash that is not below, and those above it, in order. For walking all entries. */
   *tablesFrom(hash: number): Generator<HashTable, void> {
     const first = this.#bits === 0 ? 0 : hash >>> (32 - this.#bits);
@@ -118,7 +137,7 @@ export class HashIndex {
     for (let place = 0; place < span; place += 1)
       this.#directory[first + place] = by[Math.floor(place / each)]!;
     if (table.capacity > 0) this.#bytes -= table.bytes;
-    for (const next of by) this.#bytes += next.bytes;
+    for (const next of by) if (next.capacity > 0) this.#bytes += next.bytes;
   }
 }
 

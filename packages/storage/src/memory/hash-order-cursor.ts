@@ -2,20 +2,22 @@ import type { HashTable } from './hash-table.js';
 import type { LiveCursor, LiveSlice } from './record-memory.js';
 import { lengthAt } from './record-words.js';
 import { wordOf } from './segment.js';
-import type { SegmentedMemory } from './segmented-memory.js';
+import type { ReadableMemory } from './readable-memory.js';
 
 /**
  * A walk of all records in the order of their hashes. Where it stands is a hash, so nothing that happens to the tables or
  * segments between two steps matters to it. Records of one hash are given out in one step.
  */
 export class HashOrderCursor implements LiveCursor {
-  readonly #memory: SegmentedMemory;
+  readonly #memory: ReadableMemory;
   /** Signed, as hashes are in the index: code that meets both kinds is slower. */
   #hash = 0;
   #isDone = false;
 
-  constructor(memory: SegmentedMemory) {
+  constructor(memory: ReadableMemory) {
     this.#memory = memory;
+    // No key is present throughout.
+    this.#isDone = memory.index.entries === 0;
   }
 
   get done(): boolean {
@@ -52,6 +54,15 @@ export class HashOrderCursor implements LiveCursor {
   }
 }
 
+export function oneAfterTheOther(first: LiveCursor, second: LiveCursor): LiveCursor {
+  return {
+    get done() {
+      return first.done && second.done;
+    },
+    next: (into) => (first.done ? second : first).next(into),
+  };
+}
+
 const greatestHash = -1;
 
 /** The slot behind those with the same hash. */
@@ -65,10 +76,10 @@ class Slice implements LiveSlice {
   bytes = 0;
   records = 0;
   views: LiveSlice['views'] = [];
-  readonly #memory: SegmentedMemory;
+  readonly #memory: ReadableMemory;
   readonly #into: Uint8Array;
 
-  constructor(memory: SegmentedMemory, into: Uint8Array) {
+  constructor(memory: ReadableMemory, into: Uint8Array) {
     this.#memory = memory;
     this.#into = into;
   }

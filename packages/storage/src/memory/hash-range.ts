@@ -35,7 +35,7 @@ function lookUp(index: HashIndex, { first, last }: HashRange, countMax: number):
   for (let from = first; from <= last;) {
     const table = index.tableOf(from | 0);
     const { words } = table;
-    for (let slot = table.firstOf(from | 0); 2 * slot < words.length; slot += 1) {
+    for (let slot = table.firstOf(from | 0); table.entries > 0 && 2 * slot < words.length; slot += 1) {
       if (words[2 * slot + 1] === 0) continue;
       const hash = words[2 * slot]! >>> 0;
       if (hash > last) break;
@@ -44,8 +44,7 @@ function lookUp(index: HashIndex, { first, last }: HashRange, countMax: number):
       locations.push(words[2 * slot + 1]!);
       previous = hash;
     }
-    const span = 2 ** (32 - table.depth);
-    from += span - (from % span);
+    from = table.hashBehind(from);
   }
   return { locations, rest: { first: last + 1, last } };
 }

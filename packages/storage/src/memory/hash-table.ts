@@ -64,6 +64,12 @@ export class HashTable {
     return slot;
   }
 
+  /** Where the next table begins, given a hash of this one. Both are unsigned. */
+  hashBehind(hash: number): number {
+    const span = 2 ** (32 - this.depth);
+    return hash + span - (hash % span);
+  }
+
   /** Has the memory around the place of this hash loaded. @returns anything */
   touch(hash: number): number {
     return this.words[this.capacity === 0 ? 0 : 2 * ((hash << this.depth) >>> this.#shift)]!;
@@ -117,6 +123,19 @@ export class HashTable {
     }
   }
 
+  /** A smaller table would do. */
+  get isSparse(): boolean {
+    const isSmallest = this.#entries > 0 && this.capacity === 1 << capacityBitsMin;
+    return !isSmallest && this.#entries < this.capacity >>> 2;
+  }
+
+  /** A copy that is at most half full, and no larger than that takes. */
+  shrunk(): HashTable {
+    if (this.#entries === 0) return HashTable.without(this.depth);
+    const bits = Math.max(capacityBitsMin, 32 - Math.clz32(2 * this.#entries - 1));
+    return this.#copy({ bits, depth: this.depth }, 0, this.words.length);
+  }
+
   /** Two copies, each with half of the hashes. */
   halves(): [HashTable, HashTable] {
     const bit = 31 - this.depth;
@@ -125,12 +144,17 @@ export class HashTable {
     for (let word = 0; word < this.words.length; word += 2) {
       if (this.words[word + 1] !== 0 && ((this.words[word]! >>> bit) & 1) === 0) middle = word + 2;
     }
-    return [this.#half(0, middle), this.#half(middle, this.words.length)];
+    const half = { bits: 32 - this.#shift, depth: this.depth + 1 };
+    return [this.#copy(half, 0, middle), this.#copy(half, middle, this.words.length)];
   }
 
-  #half(from: number, to: number): HashTable {
+  #copy(
+    { bits, depth }: { readonly bits: number; readonly depth: number },
+    from: number,
+    to: number,
+  ): HashTable {
     for (let spare = spareMin; ; spare *= 2) {
-      const table = new HashTable(32 - this.#shift, this.depth + 1, spare);
+      const table = new HashTable(bits, depth, spare);
       if (table.#fill(this.words, from, to)) return table;
     }
   }

@@ -3,7 +3,7 @@ import { OrderedKeys } from './ordered-keys.js';
 import { keyAt } from './record-words.js';
 import { wordOf } from './segment.js';
 import type { KeyObserver } from './key-observers.js';
-import type { SegmentedMemory } from './segmented-memory.js';
+import type { ReadableMemory } from './readable-memory.js';
 import { sortKeys } from './sort-keys.js';
 
 /**
@@ -14,7 +14,7 @@ import { sortKeys } from './sort-keys.js';
  * done again.
  */
 export class KeyOrder implements KeyObserver {
-  readonly #memory: SegmentedMemory;
+  readonly #memory: ReadableMemory;
   /** Both inclusive. */
   readonly #hashes: { readonly first: number; readonly last: number };
   /** Of the runs. They are copied once more as they are merged, so that what is read in order lies in order. */
@@ -27,7 +27,7 @@ export class KeyOrder implements KeyObserver {
   #missed: Missed[] = [];
   #changesUnused = 0;
 
-  constructor(memory: SegmentedMemory, hashes: { readonly first: number; readonly last: number }) {
+  constructor(memory: ReadableMemory, hashes: { readonly first: number; readonly last: number }) {
     this.#memory = memory;
     this.#hashes = hashes;
     this.#nextHash = hashes.first;

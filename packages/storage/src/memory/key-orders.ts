@@ -1,18 +1,18 @@
 import { allHashes, hashesOfPartition } from './hash-range.js';
 import { KeyOrder } from './key-order.js';
 import type { KeyObserver } from './key-observers.js';
-import type { SegmentedMemory } from './segmented-memory.js';
+import type { ReadableMemory } from './readable-memory.js';
 import { keyHashWord } from './record-words.js';
 import { wordOf } from './segment.js';
 
 /** The orders of keys that somebody asked for: of everything, or of single partitions. */
 export class KeyOrders implements KeyObserver {
-  readonly #memory: SegmentedMemory;
+  readonly #memory: ReadableMemory;
   #whole: KeyOrder | undefined;
   readonly #partitions = new Map<number, KeyOrder>();
   readonly #shift: number;
 
-  constructor(memory: SegmentedMemory) {
+  constructor(memory: ReadableMemory) {
     this.#memory = memory;
     this.#shift = Math.clz32(memory.partitions) + 1;
   }
@@ -38,6 +38,11 @@ export class KeyOrders implements KeyObserver {
     return order;
   }
 
+  /** Frees the partition's order. It is made again when somebody asks. */
+  release(partition: number): void {
+    if (this.#partitions.delete(partition)) this.#stopObservingIfUnused();
+  }
+
   changed(previous: number, next: number): void {
     if (previous !== 0 && next !== 0) return;
     if (this.#whole !== undefined) {
@@ -45,6 +50,10 @@ export class KeyOrders implements KeyObserver {
       if (this.#whole.forsaken) this.#whole = undefined;
     }
     if (this.#partitions.size > 0) this.#changedInPartition(previous, next);
+    this.#stopObservingIfUnused();
+  }
+
+  #stopObservingIfUnused(): void {
     if (this.#whole === undefined && this.#partitions.size === 0) this.#memory.observers.remove(this);
   }
 

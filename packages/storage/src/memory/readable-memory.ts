@@ -5,7 +5,9 @@ import { identityAt } from '../record/remainder.js';
 import type { Digests } from './digests.js';
 import { FetchAhead } from './fetch-ahead.js';
 import { HashIndex } from './hash-index.js';
+import { hashesOfPartition } from './hash-range.js';
 import type { HashTable } from './hash-table.js';
+import { KeyObservers } from './key-observers.js';
 import { KeyWords } from './key-words.js';
 import {
   expiryAt,
@@ -22,12 +24,13 @@ import {
   valueLengthWord,
 } from './record-words.js';
 import { type Segment, slotOf, wordOf } from './segment.js';
-import { SegmentSpace } from './segment-space.js';
+import type { SegmentSpace } from './segment-space.js';
 
 export interface ReadableMemoryOptions {
-  readonly logged: boolean;
+  /** Several indexes may point into one space. */
+  readonly space: SegmentSpace;
   /** Kept by whoever writes. */
-  readonly digests: Digests | undefined;
+  readonly digests?: Digests | undefined;
 }
 
 /** The half of the memory that finds and reads; `segmented-memory.ts` says what it promises, and why it is made so. */
@@ -37,6 +40,7 @@ export class ReadableMemory {
   readonly space: SegmentSpace;
   readonly index: HashIndex;
   readonly ahead: FetchAhead;
+  readonly observers = new KeyObservers();
   /** The key that was laid out last, for `findLoaded` and `putLoaded`. */
   readonly key = new KeyWords();
   protected readonly segments: readonly (Segment | undefined)[];
@@ -44,9 +48,9 @@ export class ReadableMemory {
   protected foundTable: HashTable | undefined;
   protected foundSlot = 0;
 
-  constructor(partitions: number, { logged, digests }: ReadableMemoryOptions) {
+  constructor(partitions: number, { space, digests }: ReadableMemoryOptions) {
     this.partitions = partitions;
-    this.space = new SegmentSpace({ logged });
+    this.space = space;
     this.segments = this.space.segments;
     this.index = new HashIndex(partitions);
     this.ahead = new FetchAhead(this.index, this.segments, digests);
@@ -140,6 +144,18 @@ export class ReadableMemory {
     return undefined;
   }
 
+  /** Takes the record at a location out of the index. @returns false if the index does not point at it */
+  unlist(location: number): boolean {
+    const entry = this.entryOf(this.wordsAt(location)[wordOf(location) + keyHashWord]!, location);
+    if (entry !== undefined) this.index.remove(entry.table, entry.slot);
+    return entry !== undefined;
+  }
+
+  /** Frees the room that the index has for what went from a partition. */
+  shrink(partition: number): void {
+    this.index.shrink(hashesOfPartition(partition, this.partitions));
+  }
+
   protected search(hash: number, key: Int32Array, keyStart: number, keyBytes: number): number {
     const table = this.index.tableOf(hash);
     const entries = table.words;
@@ -161,12 +177,12 @@ export class ReadableMemory {
     }
   }
 
-  /** Negative if the record loses to the one present. Of equal versions the larger bytes win. */
+  /** Negative if the record loses to the one present. Of equal stamps the larger bytes win. */
   protected compare(words: Int32Array, record: number, present: number): number {
-    return this.compareVersions(words, record, present) || this.compareBytes(words, record, present);
+    return this.compareStamps(words, record, present) || this.compareBytes(words, record, present);
   }
 
-  protected compareVersions(words: Int32Array, record: number, present: number): number {
+  protected compareStamps(words: Int32Array, record: number, present: number): number {
     const other = this.wordsAt(present);
     const at = wordOf(present);
     return (

@@ -21,8 +21,8 @@ export interface RecordMemory {
 
   // --- recovery
 
-  /** So many entries are coming, about, in the order of their hashes. Only a hint: makes room for them at once. */
-  expect(entries: number): void;
+  /** So many entries and promises are coming, about, in the order of their hashes. Only a hint: makes room for them at once. */
+  expect(entries: number, promises?: number): void;
   /**
    * Memory for at least so many bytes of a file, to be read into straight away. All of `segment.bytes` may be filled, with
    * whatever lies between the records, as long as records begin at multiples of 8 bytes, below `recordStartsBelow`.
@@ -33,7 +33,7 @@ export interface RecordMemory {
    * of them. Only a hint. @returns the end of those
    */
   fetchAhead(segment: RecoverySegment, offset: number, end: number): number;
-  /** Newest version wins, as in apply. The record must have been verified (`verify` or `inspectRecord`). */
+  /** The newest stamp wins, as in apply. The record must have been verified (`verify` or `inspectRecord`). */
   adopt(segment: RecoverySegment, offset: number): void;
   /** No more will be adopted from it: from now on it may be cleaned, or is dropped if none of its records was kept. */
   seal(segment: RecoverySegment): void;
@@ -56,13 +56,15 @@ export interface RecordMemory {
   // --- checkpoints
 
   /**
-   * All records, in the order of their keys' hashes, read as the walk goes: a key present throughout comes once, whatever
+   * All records, then all promises, in the order of their keys' hashes, read as the walk goes: a key present throughout comes once, whatever
    * is written, cleaned or grown between two steps. Of a key that changes meanwhile some version comes, or none.
    */
   liveRecords(): LiveCursor;
   /** Keys that have a record, tombstones included: what a checkpoint holds … */
   readonly entries: number;
-  /** … and the bytes of these records. */
+  /** … beside the promises, … */
+  readonly promises: { readonly size: number };
+  /** … and the bytes of both. */
   readonly liveBytes: number;
 }
 

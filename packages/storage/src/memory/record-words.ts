@@ -1,10 +1,14 @@
+import type { Timestamp, Version } from '@kv/hlc';
+
 import {
   expiryFlag,
   fixedBytes,
   knownFlags,
   operationIdFlag,
+  promiseFlag,
   recordFormatVersion,
   remainderFlag,
+  renewedFlag,
   tombstoneFlag,
 } from '../record/record-layout.js';
 import { PiecewiseXxh32, xxh32Words } from './xxh32-words.js';
@@ -57,10 +61,23 @@ export function expiryAt(words: Int32Array, record: number): number {
 
 /**
  * Words before the key. The bits of expiry and operation id happen to be what their fields take: 2 words, and 4; that of a
- * remainder is 8 times as much.
+ * remainder is 8 times as much. A version takes 3 words.
  */
 export function headerWords(flags: number): number {
-  return (fixedBytes >>> 2) + (flags & (expiryFlag | operationIdFlag)) + ((flags & remainderFlag) >>> 3);
+  return (
+    (fixedBytes >>> 2) +
+    (flags & (expiryFlag | operationIdFlag)) +
+    ((flags & remainderFlag) >>> 3) +
+    3 * ((flags & renewedFlag) >>> 5)
+  );
+}
+
+export function stampAt(words: Int32Array, record: number): Version {
+  return { timestamp: timestampAt(words, record) as Timestamp, node: words[record + nodeWord]! >>> 0 };
+}
+
+export function isPromiseAt(words: Int32Array, record: number): boolean {
+  return (flagsAt(words, record) & promiseFlag) !== 0;
 }
 
 /** The checksum that the record had before its value was dropped, if it was. */
@@ -155,6 +172,10 @@ function fieldsAreRight(words: Int32Array, record: number): boolean {
   ) {
     return false;
   }
+  if ((flags & promiseFlag) !== 0 && (words[record + valueLengthWord] !== 0 || flags !== promiseFlag))
+    return false;
+  // The version's words are the last before the key: two of the timestamp, then the node.
+  if ((flags & renewedFlag) !== 0 && words[record + headerWords(flags) - 2]! >>> 0 > 0x1f_ffff) return false;
   if ((flags & expiryFlag) !== 0) {
     const high = words[record + expiryWord + 1]! >>> 0;
     if (high > 0x1f_ffff || (high === 0 && words[record + expiryWord] === 0)) return false;

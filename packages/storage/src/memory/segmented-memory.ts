@@ -1,17 +1,27 @@
 import { KvError } from '@kv/errors';
-import { type Timestamp, zeroTimestamp } from '@kv/hlc';
+import { type Timestamp, type Version, zeroTimestamp } from '@kv/hlc';
 
 import type { LogPosition } from '../engine/engine.js';
-import { expiryFlag, tombstoneFlag } from '../record/record-layout.js';
+import { expiryFlag, flagsOffset, promiseFlag, recordBytes, tombstoneFlag } from '../record/record-layout.js';
 import { readRecords, type RecordView } from '../record/record.js';
 import { Digests } from './digests.js';
-import { KeyObservers } from './key-observers.js';
-import { HashOrderCursor } from './hash-order-cursor.js';
+import { HashOrderCursor, oneAfterTheOther } from './hash-order-cursor.js';
 import { LiveTally } from './live-tally.js';
+import { PromiseMemory } from './promise-memory.js';
 import { ReadableMemory } from './readable-memory.js';
 import type { AppendedBatch, LiveCursor, RecordMemory } from './record-memory.js';
-import { flagsAt, headerWords, keyHashWord, lengthAt, timestampAt, verifyAt } from './record-words.js';
+import {
+  flagsAt,
+  headerWords,
+  isPromiseAt,
+  keyHashWord,
+  lengthAt,
+  nodeWord,
+  timestampAt,
+  verifyAt,
+} from './record-words.js';
 import { locationOf, type Segment, segmentBytesMax, slotOf, wordOf } from './segment.js';
+import { SegmentSpace } from './segment-space.js';
 import type { Offered, Staged } from './staged.js';
 import { sealRecord, writeRecord } from './write-record.js';
 import { remainderBytesOf, writeRemainder } from './write-remainder.js';
@@ -46,7 +56,7 @@ export interface RecordMemoryOptions {
  *
  * 1. The index points at exactly one record of each key it knows, the newest taken in, and at nothing else.
  * 2. Below `usedBytes`, a segment is records and marked gaps, without a byte between.
- * 3. `liveBytes` of a segment are those of its records that the index points at.
+ * 3. `liveBytes` of a segment are those of its records that the index points at, and of its promises that theirs does.
  * 4. A record that was written is never changed. Memory is reused only of segments that are not held, whose records nobody
  *    outside was given a view of: so views stay right.
  * 5. Only what the log has written is moved or dropped by cleaning, so the log never needs what is gone.
@@ -57,7 +67,7 @@ export interface RecordMemoryOptions {
  */
 export class SegmentedMemory extends ReadableMemory implements RecordMemory {
   readonly retainTombstones: boolean;
-  readonly observers = new KeyObservers();
+  readonly promises: PromiseMemory;
   readonly #live: LiveTally;
   #appendedRecords = 0;
   #newest: number = zeroTimestamp;
@@ -65,10 +75,11 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
 
   constructor({ partitions, retainTombstones, logged = true }: RecordMemoryOptions) {
     const digests = retainTombstones ? new Digests(partitions) : undefined;
-    super(partitions, { logged, digests });
+    super(partitions, { space: new SegmentSpace({ logged }), digests });
     assertLittleEndian();
     this.retainTombstones = retainTombstones;
     this.#live = new LiveTally(digests);
+    this.promises = new PromiseMemory(this);
   }
 
   get digests(): Digests | undefined {
@@ -98,14 +109,15 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
   }
 
   get liveBytes(): number {
-    return this.#live.bytes;
+    return this.#live.bytes + this.promises.liveBytes;
   }
 
   /** All of it: records, those that are superseded and not yet cleaned away, index. */
   get bytes(): number {
     // The marks of what is dead are a bit for each 8 bytes.
     const { usedBytes } = this.space;
-    return usedBytes + Math.floor(usedBytes / 64) + this.index.bytes + (this.digests?.bytes ?? 0);
+    const indexBytes = this.index.bytes + this.promises.indexBytes;
+    return usedBytes + Math.floor(usedBytes / 64) + indexBytes + (this.digests?.bytes ?? 0);
   }
 
   get appended(): LogPosition {
@@ -140,7 +152,8 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
   }
 
   liveRecords(): LiveCursor {
-    return new HashOrderCursor(this);
+    // Records first: then recovery finds few promises open.
+    return oneAfterTheOther(new HashOrderCursor(this), new HashOrderCursor(this.promises));
   }
 
   // --- writing what a caller of this process gives, encoded where it will lie
@@ -175,6 +188,17 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     this.#publish(segment, offset, this.search(keyWords.hash, keyWords.words, 0, keyWords.bytes));
   }
 
+  /** Appends a promise of the key loaded last, unless that has one as high. @returns the bytes appended */
+  promiseLoaded({ timestamp, node }: Version): number {
+    const length = recordBytes(promiseFlag, this.key.bytes, 0);
+    const segment = this.space.roomFor(length);
+    const record = segment.usedBytes >>> 2;
+    writeRecord(segment, this.key, noBytes, length, promiseFlag, timestamp, 0);
+    segment.words[record + nodeWord] = node;
+    sealRecord(segment.words, record, length);
+    return this.#offerPromise(segment) ? length : 0;
+  }
+
   // --- taking in records as they came
 
   /**
@@ -188,6 +212,7 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     const start = segment.usedBytes;
     const end = start + bytes.length;
     let records = 0;
+    let flags = 0;
     segment.bytes.set(bytes, start);
     for (let offset = start; offset < end;) {
       const length = verifyAt(segment.words, offset >>> 2, end);
@@ -196,10 +221,11 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
         readRecords(bytes);
         throw new KvError('internal', 'two verifications of the same records disagree');
       }
+      flags |= flagsAt(segment.words, offset >>> 2);
       offset += length;
       records += 1;
     }
-    return { segment, start, end, records };
+    return { segment, start, end, records, flags };
   }
 
   /** Like `stage`, of one record that was verified before. */
@@ -208,38 +234,43 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     const segment = this.space.roomFor(bytes.length);
     const start = segment.usedBytes;
     segment.bytes.set(bytes, start);
-    return { segment, start, end: start + bytes.length, records: 1 };
+    return { segment, start, end: start + bytes.length, records: 1, flags: bytes[flagsOffset]! };
   }
 
-  /** Takes the staged record at `offset` in, if it is newer than the one here. */
+  /** Takes the staged record at `offset` in, if it is newer than the one here. It must be no promise. */
   offer(segment: Segment, offset: number): Offered {
     const { words } = segment;
     const record = offset >>> 2;
     const present = this.findSame(words, record);
-    const byVersion = present === 0 ? 1 : this.compareVersions(words, record, present);
-    const order = byVersion === 0 ? this.compareBytes(words, record, present) : byVersion;
+    const byStamp = present === 0 ? 1 : this.compareStamps(words, record, present);
+    const order = byStamp === 0 ? this.compareBytes(words, record, present) : byStamp;
     const offered = this.#offered;
     offered.present = present;
-    offered.isClash = byVersion === 0 && order !== 0;
+    offered.isClash = byStamp === 0 && order !== 0;
     offered.offer = order > 0 ? 'stored' : order === 0 ? 'already' : 'newer';
     if (order <= 0) return offered;
     const length = lengthAt(words, record);
     const to = segment.usedBytes;
     // What was refused before it leaves no hole.
     if (to !== offset) segment.bytes.copyWithin(to, offset, offset + length);
-    const timestamp = timestampAt(words, to >>> 2);
-    if (timestamp > this.#newest) this.#newest = timestamp;
     segment.noteExpiry(to);
-    this.space.append(segment, length);
-    this.#appendedRecords += 1;
+    this.#append(segment, length);
     this.#publish(segment, to, present);
     return offered;
   }
 
   // --- recovery
 
-  expect(entries: number): void {
+  expect(entries: number, promises = 0): void {
     this.index.expect(entries);
+    this.promises.index.expect(promises);
+  }
+
+  /** Takes a verified record or promise in, and leaves it to the log once more. */
+  appendAgain(record: RecordView): void {
+    const { segment, start } = this.stageVerified(record);
+    if (record.isPromise) this.#offerPromise(segment);
+    else this.offer(segment, start);
   }
 
   reserve(bytes: number): Segment {
@@ -261,6 +292,10 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     segment.usedBytes = offset + length;
     const timestamp = timestampAt(words, record);
     if (timestamp > this.#newest) this.#newest = timestamp;
+    if (isPromiseAt(words, record)) {
+      if (!this.promises.raise(segment, offset)) segment.markDead(offset);
+      return;
+    }
     const present = this.findSame(words, record);
     if (present !== 0 && this.compare(words, record, present) <= 0) {
       segment.markDead(offset);
@@ -278,12 +313,8 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
 
   /** Forgets a key without a trace. Only where no other copy can bring an older record back. */
   forget(location: number): void {
-    const words = this.wordsAt(location);
-    const record = wordOf(location);
-    const slot = this.entryOf(words[record + keyHashWord]!, location);
-    if (slot === undefined) return;
+    if (!this.unlist(location)) return;
     this.#live.remove(this.segments[slotOf(location)]!, wordOf(location) << 2);
-    this.index.remove(slot.table, slot.slot);
     this.observers.tell(location, 0);
   }
 
@@ -303,6 +334,22 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     this.space.receive(to, length);
     this.#live.remove(segment, record << 2);
     this.#live.add(to, offset);
+  }
+
+  /** Of the promise that lies behind the segment's last record. @returns whether it was taken in */
+  #offerPromise(segment: Segment): boolean {
+    const offset = segment.usedBytes;
+    if (!this.promises.raise(segment, offset)) return false;
+    this.#append(segment, lengthAt(segment.words, offset >>> 2));
+    return true;
+  }
+
+  /** Leaves what lies behind the segment's last record to the log. */
+  #append(segment: Segment, length: number): void {
+    const timestamp = timestampAt(segment.words, segment.usedBytes >>> 2);
+    if (timestamp > this.#newest) this.#newest = timestamp;
+    this.space.append(segment, length);
+    this.#appendedRecords += 1;
   }
 
   /** Lets the index point at a record, in place of `present`, which the last search found, or nothing. */
@@ -325,5 +372,7 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     this.observers.tell(present, location);
   }
 }
+
+const noBytes = new Uint8Array(0);
 
 type Mutable<Fields> = { -readonly [Name in keyof Fields]: Fields[Name] };

@@ -6,6 +6,8 @@ export interface Staged {
   readonly start: number;
   readonly end: number;
   readonly records: number;
+  /** Every flag that one of them has. */
+  readonly flags: number;
 }
 
 /** What became of the record that was offered last. One object serves all: it is not to be kept. */
@@ -13,6 +15,6 @@ export interface Offered {
   readonly offer: 'stored' | 'already' | 'newer';
   /** Location of the record of this key that was here, 0 if there was none. */
   readonly present: number;
-  /** That one had the same version and other bytes: must never be. */
+  /** That one had the same stamp and other bytes: must never be. */
   readonly isClash: boolean;
 }

@@ -1,4 +1,4 @@
-import { operationIdFlag, remainderFlag } from '../record/record-layout.js';
+import { expiryFlag, remainderFlag } from '../record/record-layout.js';
 import {
   checksumWord,
   expiryWord,
@@ -35,7 +35,7 @@ export function writeRemainder(
   to[last] = 0;
   to[last - 1] = 0;
   to[at + lengthWord] = length;
-  // Version, node.
+  // The stamp.
   for (let word = timestampLowWord; word < shapeWord; word += 1) to[at + word] = words[record + word]!;
   to[at + shapeWord] = shapeOf(flags | remainderFlag, keyBytes);
   to[at + valueLengthWord] = 0;
@@ -46,9 +46,9 @@ export function writeRemainder(
   to[at + wholeValueLengthWord] = words[record + valueLengthWord]!;
   const key = record + headerWords(flags);
   const keyTo = at + headerWords(flags | remainderFlag);
-  if ((flags & operationIdFlag) !== 0) {
-    for (let word = 1; word <= operationIdWords; word += 1) to[keyTo - word] = words[key - word]!;
-  }
+  // Operation id and version lie between the expiry and the key, if there are any.
+  const between = headerWords(flags) - headerWords(expiryFlag);
+  for (let word = 1; word <= between; word += 1) to[keyTo - word] = words[key - word]!;
   const whole = keyBytes >>> 2;
   for (let word = 0; word < whole; word += 1) to[keyTo + word] = words[key + word]!;
   // What lies in the last word behind the key belongs to the value.
@@ -56,5 +56,3 @@ export function writeRemainder(
   if (over !== 0) to[keyTo + whole] = words[key + whole]! & ((1 << (over << 3)) - 1);
   sealRecord(to, at, length);
 }
-
-const operationIdWords = 4;

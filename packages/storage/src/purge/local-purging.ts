@@ -4,6 +4,8 @@ import { purgeSliceRecords, purgeStepRecords } from '../limits.js';
 import { OneAtATime } from '../log/one-at-a-time.js';
 import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import { hashesOfPartition, locationsIn } from '../memory/hash-range.js';
+import type { ReadableMemory } from '../memory/readable-memory.js';
+import { timestampAt } from '../memory/record-words.js';
 import { wordOf } from '../memory/segment.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { PurgeFloors } from '../recovery/manifest.js';
@@ -26,6 +28,9 @@ export interface PurgingParts {
   readonly betweenSlices: () => Promise<void>;
   readonly onFreed: () => void;
 }
+
+/** The records, or the promises. */
+type Kept = ReadableMemory & { forget(location: number): void };
 
 /** Purged records stay in the files until the next checkpoint. The floors say which they are, so opening frees them again. */
 export class LocalPurging implements Purging {
@@ -53,7 +58,8 @@ export class LocalPurging implements Purging {
   }
 
   get remainderBytes(): number {
-    return this.#parts.memory.tombstoneBytes;
+    const { memory } = this.#parts;
+    return memory.tombstoneBytes + memory.promises.liveBytes;
   }
 
   /** Frees what recovery has read again. */
@@ -81,16 +87,18 @@ export class LocalPurging implements Purging {
 
   discard(key: Uint8Array): void {
     const location = this.#parts.memory.find(key);
-    if (location !== 0) this.#discard(location);
+    if (location !== 0) this.#discard(this.#parts.memory, location);
   }
 
   drop(partition: number, isWanted: () => boolean): Promise<void> {
     return this.#writes.run(async () => {
       if (!isWanted()) return;
       this.#purgedBelow[partition] = zeroTimestamp;
-      await this.#walk(partition, (location) => {
-        if (isWanted()) this.#discard(location);
-      });
+      for (const kept of [this.#parts.memory.promises, this.#parts.memory]) {
+        await this.#walk(kept, partition, (location) => {
+          if (isWanted()) this.#discard(kept, location);
+        });
+      }
     });
   }
 
@@ -129,15 +137,23 @@ export class LocalPurging implements Purging {
   }
 
   async #free(isChosen: (partition: number) => boolean): Promise<void> {
+    const { memory } = this.#parts;
+    const { promises } = memory;
     for (const [partition, below] of this.#flushed.entries()) {
-      if (isChosen(partition)) await this.#walk(partition, (location) => this.#freeIfPurged(location, below));
+      if (!isChosen(partition)) continue;
+      // Promises go first: one whose record went before it would count as open meanwhile.
+      await this.#walk(promises, partition, (location) => {
+        if (timestampAt(promises.wordsAt(location), wordOf(location)) < below) promises.forget(location);
+      });
+      await this.#walk(memory, partition, (location) => this.#freeIfPurged(location, below));
     }
   }
 
-  async #walk(partition: number, visit: (location: number) => void): Promise<void> {
-    const { memory, betweenSlices } = this.#parts;
-    for (let range = hashesOfPartition(partition, memory.partitions); range.first <= range.last;) {
-      const { locations, rest } = locationsIn(memory, range, purgeStepRecords);
+  /** Visits the partition's records or promises, then frees the index's room for those that went. */
+  async #walk(kept: Kept, partition: number, visit: (location: number) => void): Promise<void> {
+    const { betweenSlices } = this.#parts;
+    for (let range = hashesOfPartition(partition, kept.partitions); range.first <= range.last;) {
+      const { locations, rest } = locationsIn(kept, range, purgeStepRecords);
       for (const location of locations) visit(location);
       range = rest;
       this.#visited += locations.length;
@@ -145,10 +161,11 @@ export class LocalPurging implements Purging {
       this.#visited = 0;
       await betweenSlices();
     }
+    kept.shrink(partition);
   }
 
-  #discard(location: number): void {
-    this.#parts.memory.forget(location);
+  #discard(kept: Kept, location: number): void {
+    kept.forget(location);
     this.#discards += 1;
   }
 

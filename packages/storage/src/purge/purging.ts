@@ -16,15 +16,15 @@ export interface Purging {
   enter(floor: Timestamp): Promise<RoundDigests>;
   /** What was deleted, or had expired, before this time may be missing from the partition. */
   purgedBelow(partition: number): Timestamp;
-  /** Raises `purgedBelow` at once; `flush` carries it out. */
+  /** Raises `purgedBelow` at once; `flush` carries it out. The promises below that time go too. */
   purge(partition: number, below: Timestamp): void;
-  /** Removes a key's record, whatever it is, because a copy that purged further does not have it. Durable after `flush`. */
+  /** Removes a key's record, whatever it is, because a copy that purged further does not have it. Its promise stays. Durable after `flush`. */
   discard(key: Uint8Array): void;
-  /** Discards all records of a partition that is owned no longer, and how far it was purged. Durable after `flush`. */
+  /** Discards all records and promises of a partition that is owned no longer, and how far it was purged. Durable after `flush`. */
   drop(partition: number, isWanted: () => boolean): Promise<void>;
   /** Makes what `purge` and `discard` did durable, then frees what was purged. */
   flush(): Promise<void>;
-  /** Bytes of tombstones and of the remainders of expired records. */
+  /** Bytes of tombstones, of the remainders of expired records, and of promises. */
   readonly remainderBytes: number;
   /** Records freed by this run. */
   readonly purgedRecords: number;

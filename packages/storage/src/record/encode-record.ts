@@ -1,5 +1,5 @@
 import { KvError } from '@kv/errors';
-import { isTimestamp, type Version } from '@kv/hlc';
+import { compareVersions, isTimestamp, type Version } from '@kv/hlc';
 
 import { writeU16, writeU32, writeU64 } from './little-endian.js';
 import { keyBytesFormatMax, recordBytesMax } from '../limits.js';
@@ -16,12 +16,15 @@ import {
   nodeOffset,
   operationIdBytes,
   operationIdFlag,
+  promiseFlag,
   recordBytes,
   recordFormatVersion,
+  renewedFlag,
   timestampOffset,
   tombstoneFlag,
   totalLengthOffset,
   valueLengthOffset,
+  versionOffset,
 } from './record-layout.js';
 import { xxh32 } from './xxh32.js';
 
@@ -30,7 +33,10 @@ export interface RecordFields {
   readonly key: Uint8Array;
   /** Empty for a tombstone. */
   readonly value: Uint8Array;
+  /** What clients see. */
   readonly version: Version;
+  /** Orders the copies of the key. Default `version`. If it is another one, the record is renewed. */
+  readonly stamp?: Version | undefined;
   /** The key is deleted as of this version. */
   readonly tombstone?: boolean | undefined;
   /** Unix milliseconds; 0 or absent = never. */
@@ -47,9 +53,29 @@ export interface RecordFields {
  * @throws KvError `invalid-argument` if a field is outside of what the format can carry
  */
 export function encodeRecord(fields: RecordFields): Uint8Array {
+  return encode(fields, flagsOf(fields));
+}
+
+/**
+ * Encodes a promise as it lies in logs and travels between owners.
+ *
+ * @throws like `encodeRecord`
+ */
+export function encodePromise({
+  key,
+  ballot,
+}: {
+  readonly key: Uint8Array;
+  readonly ballot: Version;
+}): Uint8Array {
+  return encode({ key, value: new Uint8Array(0), version: ballot }, promiseFlag);
+}
+
+function encode(fields: RecordFields, flags: number): Uint8Array {
   const record = new Uint8Array(recordBytesOf(fields));
   writeFields(record, 0, fields);
-  const keyStart = keyOffset(record[flagsOffset]!);
+  record[flagsOffset] = flags;
+  const keyStart = keyOffset(flags);
   writeU32(record, keyHashOffset, xxh32(record, keyStart, keyStart + fields.key.length));
   writeU32(record, checksumOffset, xxh32(record, totalLengthOffset));
   return record;
@@ -73,39 +99,44 @@ export function recordBytesOf(fields: RecordFields): number {
  * @returns where it ends
  */
 export function writeFields(target: Uint8Array, start: number, fields: RecordFields): number {
-  const { key, value, version, expiresAtMs = 0, operationId } = fields;
+  const { key, value, version, stamp = version, expiresAtMs = 0, operationId } = fields;
   const flags = flagsOf(fields);
   const end = start + recordBytes(flags, key.length, value.length);
   const keyStart = start + keyOffset(flags);
   writeU32(target, start + totalLengthOffset, end - start);
-  writeU64(target, start + timestampOffset, version.timestamp);
-  writeU32(target, start + nodeOffset, version.node);
+  writeU64(target, start + timestampOffset, stamp.timestamp);
+  writeU32(target, start + nodeOffset, stamp.node);
   target[start + formatOffset] = recordFormatVersion;
   target[start + flagsOffset] = flags;
   writeU16(target, start + keyLengthOffset, key.length);
   writeU32(target, start + valueLengthOffset, value.length);
   if (expiresAtMs !== 0) writeU64(target, start + fixedBytes, expiresAtMs);
-  if (operationId !== undefined) target.set(operationId, keyStart - operationIdBytes);
+  if (operationId !== undefined) target.set(operationId, start + versionOffset(flags) - operationIdBytes);
+  if ((flags & renewedFlag) !== 0) {
+    writeU64(target, start + versionOffset(flags), version.timestamp);
+    writeU32(target, keyStart - 4, version.node);
+  }
   target.set(key, keyStart);
   target.set(value, keyStart + key.length);
   return end;
 }
 
 function flagsOf(fields: RecordFields): number {
-  const { expiresAtMs = 0 } = fields;
+  const { version, stamp, expiresAtMs = 0 } = fields;
   return (
     (fields.tombstone === true ? tombstoneFlag : 0) |
     (expiresAtMs === 0 ? 0 : expiryFlag) |
     (fields.operationId === undefined ? 0 : operationIdFlag) |
-    (fields.batchContinues === true ? batchContinuesFlag : 0)
+    (fields.batchContinues === true ? batchContinuesFlag : 0) |
+    (stamp === undefined || compareVersions(stamp, version) === 0 ? 0 : renewedFlag)
   );
 }
 
 function refuseOutOfRange(fields: RecordFields): void {
-  const { key, value, version, expiresAtMs = 0, operationId } = fields;
+  const { key, value, version, stamp, expiresAtMs = 0, operationId } = fields;
   if (key.length > keyBytesFormatMax) refuse(`a key of ${key.length} bytes exceeds ${keyBytesFormatMax}`);
-  if (!isTimestamp(version.timestamp)) refuse(`${version.timestamp as number} is no timestamp`);
-  if (version.node !== version.node >>> 0) refuse(`node ${version.node} is no unsigned 32-bit integer`);
+  refuseVersionOutOfRange(version);
+  if (stamp !== undefined) refuseVersionOutOfRange(stamp);
   if (!Number.isSafeInteger(expiresAtMs) || expiresAtMs < 0) {
     refuse(`expiresAtMs ${expiresAtMs} is no whole number of milliseconds`);
   }
@@ -115,6 +146,11 @@ function refuseOutOfRange(fields: RecordFields): void {
   if (fields.tombstone === true && (value.length !== 0 || expiresAtMs !== 0)) {
     refuse('a tombstone has neither value nor expiry');
   }
+}
+
+function refuseVersionOutOfRange({ timestamp, node }: Version): void {
+  if (!isTimestamp(timestamp)) refuse(`${timestamp as number} is no timestamp`);
+  if (node !== node >>> 0) refuse(`node ${node} is no unsigned 32-bit integer`);
 }
 
 function refuse(reason: string): never {

@@ -7,19 +7,26 @@
  *     offset  bytes  field
  *          0      4  checksum        XXH32, seed 0, of everything after it: bytes 4 up to the total length
  *          4      4  total length    of the whole record, checksum and padding included
- *          8      8  timestamp       of the version: a hybrid logical clock reading, at most 2^53 - 1
- *         16      4  node            of the version: 16 bits of member number, 16 bits of incarnation
+ *          8      8  timestamp       of the stamp: a hybrid logical clock reading, at most 2^53 - 1
+ *         16      4  node            of the stamp: 16 bits of member number, 16 bits of incarnation
  *         20      1  format version  1
- *         21      1  flags           1 tombstone, 2 expiry, 4 operation id, 8 batch continues, 16 remainder
+ *         21      1  flags           1 tombstone, 2 expiry, 4 operation id, 8 batch continues, 16 remainder,
+ *                                    32 renewed, 64 promise
  *         22      2  key length      0 to 65,535
- *         24      4  value length    0 for a tombstone and a remainder
+ *         24      4  value length    0 for a tombstone, a remainder and a promise
  *         28      4  key hash        XXH32, seed 0, of the key; its top bits are the partition
  *         32     [8] expiry          if flag 2: Unix milliseconds, 1 to 2^53 - 1
  *          …     [8] whole record    if flag 16: its checksum and its value length
  *          …    [16] operation id    if flag 4
+ *          …    [12] version         if flag 32: timestamp and node
  *          …         key
  *          …         value
  *          …         padding         zeros, to a multiple of 8
+ *
+ * The *stamp* orders the copies of a key. The *version* is what clients see. They are the same unless the record is *renewed*:
+ * written again under a newer stamp, with the version that it had.
+ *
+ * A *promise* is a key and a stamp, the ballot, and has no other flag. It lies among the records, but is no copy of its key.
  *
  * A *remainder* is what stays of a record that expired, once its value was dropped. It tells the first 40 bytes of the whole
  * record, by which copies are compared: so one that dropped the value and one that did not yet are equal.
@@ -56,7 +63,16 @@ export const expiryFlag = 2;
 export const operationIdFlag = 4;
 export const batchContinuesFlag = 8;
 export const remainderFlag = 16;
-export const knownFlags = tombstoneFlag | expiryFlag | operationIdFlag | batchContinuesFlag | remainderFlag;
+export const renewedFlag = 32;
+export const promiseFlag = 64;
+export const knownFlags =
+  tombstoneFlag |
+  expiryFlag |
+  operationIdFlag |
+  batchContinuesFlag |
+  remainderFlag |
+  renewedFlag |
+  promiseFlag;
 
 /** Length of a record of these parts, padding included. */
 export function recordBytes(flags: number, keyBytes: number, valueBytes: number): number {
@@ -65,6 +81,11 @@ export function recordBytes(flags: number, keyBytes: number, valueBytes: number)
 
 /** Where the key begins. */
 export function keyOffset(flags: number): number {
+  return versionOffset(flags) + ((flags & renewedFlag) === 0 ? 0 : versionBytes);
+}
+
+/** Where the version of a renewed record begins. The operation id ends there. */
+export function versionOffset(flags: number): number {
   return (
     fixedBytes +
     ((flags & expiryFlag) === 0 ? 0 : expiryBytes) +

@@ -14,28 +14,35 @@ import {
   keyLengthOffset,
   keyOffset,
   knownFlags,
-  nodeOffset,
   operationIdBytes,
   operationIdFlag,
+  promiseFlag,
   recordBytes,
   recordFormatVersion,
   remainderFlag,
+  renewedFlag,
   timestampOffset,
   tombstoneFlag,
   totalLengthOffset,
   valueLengthOffset,
+  versionOffset,
 } from './record-layout.js';
 import { copyHeadAt, identityAt, recordHeadBytes } from './remainder.js';
 import { xxh32 } from './xxh32.js';
 
 /**
- * What identifies a record, and says whether it is alive, without its value: version, lengths, and a checksum of all the
+ * What identifies a record, and says whether it is alive, without its value: stamp, lengths, and a checksum of all the
  * rest. Records whose heads are equal are equal.
  */
 export interface RecordHead {
   /** The record itself, or its first `recordHeadBytes`. */
   readonly bytes: Uint8Array;
+  /** Orders the copies of a key. Of a promise it is the ballot. */
+  readonly stamp: Version;
+  /** @deprecated A head cannot tell the version of a renewed record, and gives its stamp. Use `stamp`. */
   readonly version: Version;
+  /** The record was written again under a newer stamp, and has kept its version. */
+  readonly isRenewed: boolean;
   readonly tombstone: boolean;
   /** Unix milliseconds; 0 = never. */
   readonly expiresAtMs: number;
@@ -51,6 +58,10 @@ export interface RecordHead {
 export interface RecordView extends RecordHead {
   /** Exactly this record. */
   readonly bytes: Uint8Array;
+  /** What clients see. It is the stamp, unless the record is renewed. */
+  readonly version: Version;
+  /** It is a key's promise, and no copy of the key: it has only `key` and `stamp`. */
+  readonly isPromise: boolean;
   readonly key: Uint8Array;
   /** Empty for a tombstone and a remainder. */
   readonly value: Uint8Array;
@@ -89,9 +100,22 @@ class LazyRecord implements RecordView {
     return this.#view(keyOffset(this.#flags) + this.#keyLength, length);
   }
 
+  get stamp(): Version {
+    return this.#versionAt(timestampOffset);
+  }
+
   get version(): Version {
-    const timestamp = readU64(this.#within, this.#start + timestampOffset) as Version['timestamp'];
-    return { timestamp, node: readU32(this.#within, this.#start + nodeOffset) };
+    // A head ends before the version.
+    const hasOwn = this.isRenewed && this.#length >= keyOffset(this.#flags);
+    return this.#versionAt(hasOwn ? versionOffset(this.#flags) : timestampOffset);
+  }
+
+  get isRenewed(): boolean {
+    return (this.#flags & renewedFlag) !== 0;
+  }
+
+  get isPromise(): boolean {
+    return (this.#flags & promiseFlag) !== 0;
   }
 
   get tombstone(): boolean {
@@ -109,7 +133,7 @@ class LazyRecord implements RecordView {
   get operationId(): Uint8Array | undefined {
     const flags = this.#flags;
     if ((flags & operationIdFlag) === 0) return undefined;
-    return this.#view(keyOffset(flags) - operationIdBytes, operationIdBytes);
+    return this.#view(versionOffset(flags) - operationIdBytes, operationIdBytes);
   }
 
   get keyHash(): number {
@@ -139,6 +163,11 @@ class LazyRecord implements RecordView {
 
   copyHead(target: Uint8Array, offset: number): void {
     copyHeadAt(this.#within, this.#start, target, offset);
+  }
+
+  #versionAt(offset: number): Version {
+    const timestamp = readU64(this.#within, this.#start + offset) as Version['timestamp'];
+    return { timestamp, node: readU32(this.#within, this.#start + offset + 8) };
   }
 
   /** Always a plain Uint8Array, also of a Buffer, whose slice() would share memory where ours copies. */
@@ -276,14 +305,14 @@ export function isExpired(record: RecordHead, atUnixMs: number): boolean {
 }
 
 /**
- * Orders two records of one key: negative if `a` loses to `b`. The newer version wins. Equal versions with different
+ * Orders two records of one key: negative if `a` loses to `b`. The newer stamp wins. Equal stamps with different
  * bytes must never happen; the larger bytes win then, so that replicas still agree. A remainder is equal to its whole record.
  */
 export function compareRecords(a: RecordHead, b: RecordHead): number {
   const byTimestamp = readU64(a.bytes, timestampOffset) - readU64(b.bytes, timestampOffset);
   if (byTimestamp !== 0) return byTimestamp;
-  const byVersion = compareVersions(a.version, b.version);
-  if (byVersion !== 0) return byVersion;
+  const byStamp = compareVersions(a.stamp, b.stamp);
+  if (byStamp !== 0) return byStamp;
   if (!a.isRemainder && !b.isRemainder) return compareBytes(a.bytes, b.bytes);
   return compareBytes(identityAt(a.bytes, 0), identityAt(b.bytes, 0));
 }
@@ -319,6 +348,12 @@ function faultOf(bytes: Uint8Array, start: number, length: number): string | und
   }
   if ((flags & remainderFlag) !== 0 && (valueLength !== 0 || (flags & expiryFlag) === 0)) {
     return 'a remainder has an expiry, and no value';
+  }
+  if ((flags & promiseFlag) !== 0 && (valueLength !== 0 || flags !== promiseFlag)) {
+    return 'a promise has neither a value nor other flags';
+  }
+  if ((flags & renewedFlag) !== 0 && !isTimestamp(readU64(bytes, start + versionOffset(flags)))) {
+    return 'its version is out of range';
   }
   const keyStart = start + keyOffset(flags);
   const keyEnd = keyStart + readU16(bytes, start + keyLengthOffset);

@@ -45,6 +45,8 @@ export interface Manifest extends PurgeFloors {
   readonly running: Run | null;
   /** Where the newest log ended when a run closed in order. Of another log than `logLast` it says nothing. */
   readonly closed?: ClosedLog | undefined;
+  /** The files may hold promises and renewed records. It raises the format version, so that older programs stay away. */
+  readonly updates?: true | undefined;
 }
 
 /** Of a replica (protocol rule 18). Absent = 0. */
@@ -71,7 +73,7 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
 const formatName = 'kv-storage';
-const formatVersion = 3;
+const formatVersions = { plain: 3, withUpdates: 4 };
 const manifestBytesMax = 16 * 1024 * 1024;
 
 export function firstManifest({
@@ -128,10 +130,11 @@ export function parseManifest(text: string, path: string): Manifest {
   if (!/^[1-9]\d{0,8}$/.test(version)) {
     throw new KvError('corrupt', `${path} is damaged: its format version is no number`);
   }
-  if (Number(version) !== formatVersion) {
+  const known = Object.values(formatVersions);
+  if (!known.includes(Number(version))) {
     throw new KvError(
       'corrupt',
-      `${path} has format version ${version}, this program knows ${formatVersion}: use the program that wrote it`,
+      `${path} has format version ${version}, this program knows ${known.join(' and ')}: use the program that wrote it`,
     );
   }
   if (checksumOf(second) !== checksum || rest.join('') !== '') {
@@ -139,12 +142,19 @@ export function parseManifest(text: string, path: string): Manifest {
   }
   const manifest: unknown = JSON.parse(second);
   if (!isManifest(manifest)) throw new KvError('corrupt', `${path} has fields out of range`);
+  if (Number(version) !== formatVersionOf(manifest)) {
+    throw new KvError('corrupt', `${path} is damaged: format version ${version} does not match its fields`);
+  }
   return manifest;
 }
 
 export function formatManifest(manifest: Manifest): string {
   const json = JSON.stringify(manifest);
-  return `${formatName} ${formatVersion} ${checksumOf(json)}\n${json}\n`;
+  return `${formatName} ${formatVersionOf(manifest)} ${checksumOf(json)}\n${json}\n`;
+}
+
+function formatVersionOf({ updates }: Manifest): number {
+  return updates === true ? formatVersions.withUpdates : formatVersions.plain;
 }
 
 /** Whether the records depend on the file. */
@@ -248,6 +258,7 @@ function isManifest(value: unknown): value is Manifest {
     suspect.every((partition) => isCount(partition) && partition < partitions) &&
     Array.isArray(manifest.quarantine) &&
     manifest.quarantine.every((name) => typeof name === 'string' && dataFileOf(name) !== undefined) &&
+    (manifest.updates === undefined || manifest.updates === true) &&
     (running === null || isRun(running)) &&
     (closed === undefined || isClosedLog(closed))
   );

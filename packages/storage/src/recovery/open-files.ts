@@ -21,6 +21,7 @@ import type { Tidy } from './record-walk.js';
 import { replay, type Replayed } from './replay.js';
 import { createSuspectMarks, nextIncarnation, type SuspectMarks } from './suspect-marks.js';
 import { naming, takeDirectory, unlessFull } from './take-directory.js';
+import { UpdatesMark } from './updates-mark.js';
 
 /** The part of an engine that is on the disk. */
 export interface EngineFiles {
@@ -28,6 +29,7 @@ export interface EngineFiles {
   readonly checkpoints: Checkpoints;
   readonly suspects: SuspectMarks;
   readonly floors: StoredFloors;
+  readonly updates: UpdatesMark;
   readonly recovery: RecoveryReport;
   /** Files with damage are still part of what the next opening reads: a checkpoint takes their place. */
   readonly damaged: boolean;
@@ -86,8 +88,10 @@ export async function openFiles(
       opened = true;
       return { ...files, floors: { ...floors, store: (change: PurgeFloors) => manifest.update(change) } };
     });
+    const updates = new UpdatesMark(manifest);
     return {
       ...files,
+      updates,
       get damaged() {
         return manifest.current.quarantine.some((name) => inChain(manifest.current, name));
       },
@@ -95,7 +99,12 @@ export async function openFiles(
       backup: (to, beforeSlice) =>
         backUp({
           ...{ fileSystem, directory: to, timers: ports.timers, beforeSlice, memory: into.memory },
-          ...{ log: files.log, suspects: files.suspects, retainTombstones: options.retainTombstones },
+          ...{
+            log: files.log,
+            suspects: files.suspects,
+            updates,
+            retainTombstones: options.retainTombstones,
+          },
         }),
       async release({ synced }) {
         try {

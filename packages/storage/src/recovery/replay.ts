@@ -95,7 +95,8 @@ class Replay {
     const walked = await this.#read(name, unknownEnd, {
       header: (header, fileBytes) => {
         if (!this.#belongs(header, 'snapshot', sequence)) return false;
-        memory.expect(Math.min(header.extent, fileBytes / fixedBytes));
+        const recordsMax = fileBytes / fixedBytes;
+        memory.expect(Math.min(header.extent, recordsMax), Math.min(header.continuesAfter, recordsMax));
         return true;
       },
       batch: (header) => this.#raiseCeiling(header),

@@ -75,16 +75,16 @@ function refuseOtherOptions(
   manifest: Manifest,
   { directory, partitions, retainTombstones }: DirectoryOptions,
 ): void {
-  if (manifest.partitions !== partitions) {
-    throw new KvError(
-      'invalid-argument',
-      `partitions: ${directory} was created with ${manifest.partitions}, not ${partitions}`,
-    );
-  }
   if (manifest.retainTombstones !== retainTombstones) {
     throw new KvError(
       'invalid-argument',
       `${directory} was created ${manifest.retainTombstones ? 'for replication' : 'as an embedded store'}: open it as such`,
+    );
+  }
+  if (manifest.partitions !== partitions) {
+    throw new KvError(
+      'invalid-argument',
+      `partitions: ${directory} was created with ${manifest.partitions}, not ${partitions}`,
     );
   }
 }
