@@ -54,6 +54,7 @@ export async function openNodeParts(
     self: () => membership.node(),
     incarnations: () => membership.incarnations(),
     purgeFloor: () => engine.purging.durableFloor,
+    olderMemberRefusal: (member) => membership.rules.olderMemberRefusal(member),
   };
   const shared = { ...ports, ...stores, ...clocks };
   const peers: Peers = new Peers(

@@ -15,6 +15,7 @@ import type { ConnectOptions, NodeTransport } from '../transport.js';
 import { clusterIdOf, type ClusterShape } from './cluster-identity.js';
 import { listenFor } from './lobby.js';
 import { checkOwnAddress } from './own-address.js';
+import { rulesKnown } from './shared-rules.js';
 
 export type FoundCluster =
   /** A list that names this node founded it, and its members have not changed. They may be of the first release. */
@@ -155,7 +156,7 @@ async function enter(told: Told, { address: asked, cluster }: Answer, ports: Por
   const connection = ports.transport.connect(asked);
   try {
     const joined = await connection.join(
-      { id, address, zone, weight, replicationFactor, memoryBytesMax },
+      { id, address, zone, weight, replicationFactor, memoryBytesMax, rules: rulesKnown },
       { timeoutMs: defaults.requestTimeoutMs },
     );
     return { kind: 'joined', ...joined, view: toView(joined.view) };

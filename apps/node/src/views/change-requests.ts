@@ -89,7 +89,9 @@ export class ChangeRequests {
     const view = this.#stableView();
     const heartbeats = changer.heartbeats();
     const successor = this.#successor(view, request, heartbeats);
-    const first = beginning(view, successor, heartbeats);
+    // A member of an older release would not begin a change that was postponed.
+    const mayPostpone = membership.rules.olderMembers().length === 0;
+    const first = beginning(view, successor, { heartbeats, mayPostpone });
     this.#refuseShortage(successor);
     if (!request.dryRun) {
       const occupant = request.add && (await occupantAt(request.add.address, transport));
@@ -218,13 +220,15 @@ export class ChangeRequests {
 }
 
 /** The successor as it can be decided now. @throws KvError `unavailable` if waiting would not help */
-function beginning(view: View, successor: View, heartbeats: Heartbeats): View {
+function beginning(
+  view: View,
+  successor: View,
+  { heartbeats, mayPostpone }: { readonly heartbeats: Heartbeats; readonly mayPostpone: boolean },
+): View {
   if (canBegin(successor, heartbeats)) return successor;
-  // A member of an earlier release, which tells no memory limit, would not begin a change that was postponed.
-  const areAllUpgraded = [...heartbeats.values()].every(({ memoryBytesMax }) => memoryBytesMax > 0);
   if (!canBeginAfterDrops(successor, heartbeats))
     throw noQuorum(judgeQuorums(replicaSetsOf(view), heartbeats).overall);
-  if (areAllUpgraded) return postponed(successor);
+  if (mayPostpone) return postponed(successor);
   throw notNow(
     'members still drop the partitions that this change gives back to them: ask again in a minute',
   );
