@@ -80,6 +80,9 @@ export async function openNodeParts(
     { node: () => membership.node(), replicationFactor, partitions: identity.partitions, requestTimeoutMs },
     {
       ...{ ...coordinated, clock, timers, hlc, decisions, observer },
+      random: ports.random,
+      forwarder: peers,
+      updatesRefusal: () => membership.updatesRefusal(),
       peek: (key) => engine.peek(key),
       purgeFloor: () => engine.purging.floor,
       timestamps: createTimestampIssuer({

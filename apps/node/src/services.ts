@@ -14,6 +14,7 @@ import { createClusterService } from './server/cluster-service.js';
 import { createKvService } from './server/kv-service.js';
 import { createMemberService } from './server/member-service.js';
 import { createReplicaService } from './server/replica-service.js';
+import { createUpdateService } from './server/update-service.js';
 import type { ClusterService, NodeServices } from './transport.js';
 import { softwareVersion } from './version.js';
 import { ChangeRequests } from './views/change-requests.js';
@@ -76,7 +77,7 @@ export function createServices(options: NodeOptions, ports: NodePorts, sources: 
     cluster,
     replica: {
       ...createReplicaService(header, { ...parts, clock }),
-      update: () => Promise.reject(new Error('updates are not served')),
+      ...createUpdateService(parts, { clock }),
       ...createMemberService(parts, { changes, clock }),
     },
   };

@@ -1,6 +1,7 @@
 import { KvError, type Outcome, toKvError } from '@kv/errors';
 
 import { codeOfRefusal, type Failure, type TimestampRefusal } from './quorum/failure.js';
+import type { UpdateRequest } from './updates/update.js';
 
 /** @param cause why the caller gave up, if it did */
 export function quorumError(failure: Failure, cause: unknown): KvError {
@@ -74,4 +75,13 @@ export function thrownError(thrown: unknown, outcome: Outcome, what?: (message: 
 /** The failure of a write of which an earlier try may have left a trace. */
 export function uncertainError(thrown: unknown): KvError {
   return thrownError(thrown, 'unknown', (message) => message.replace(fates['not-applied'], fates.unknown));
+}
+
+/** The failure of an update, with its own outcome in place of whatever the error said. That of a read has none. */
+export function updateError(thrown: unknown, { update }: UpdateRequest, outcome: Outcome): KvError {
+  const { code, message, required, received, retryAfterMs, cause } = toKvError(thrown);
+  const reason = message.replace(`; ${fates['not-applied']}`, '').replace(`; ${fates.unknown}`, '');
+  const facts = { required, received, retryAfterMs, cause };
+  if (update.kind === 'read') return new KvError(code, reason, facts);
+  return new KvError(code, `${reason}; ${fates[outcome]}`, { ...facts, outcome });
 }

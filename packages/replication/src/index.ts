@@ -2,7 +2,7 @@
 export { createCoordinator, type CoordinatedView, type Coordinator } from './coordinator/coordinator.js';
 export type { Caller, RunningOperation } from './coordinator/caller.js';
 export type { Submissions } from './coordinator/submissions.js';
-export type { CoordinatorObserver, SendingEvent } from './coordinator/observer.js';
+export type { CoordinatorObserver, SendingEvent, TryingEvent } from './coordinator/observer.js';
 export type { CoordinatorOptions } from './options.js';
 export type { JointOwners, Placement } from './ports.js';
 export type {
@@ -23,8 +23,12 @@ export type {
   ScanEntry,
   ScanPage,
   ScanRequest,
+  SetRequest,
+  TouchResult,
   WriteResult,
 } from './coordinator/requests.js';
+export type { Forwarder } from './updates/forwarding.js';
+export type { KeyState, Update, UpdateRequest, UpdateResult } from './updates/update.js';
 export { type ConsistencyLevel, quorumOf } from './quorum/consistency-level.js';
 
 // For whoever carries operations to replicas: the node's transport adapter and internal service.
@@ -42,6 +46,7 @@ export {
   type DigestReply,
   type Incarnation,
   notSent,
+  type OpenPromises,
   type PartitionDigest,
   perhapsSent,
   type ReadAnswer,
@@ -67,7 +72,7 @@ export {
   unreachableBy,
   type WriteRequest,
 } from './messages/channel.js';
-export { type VersionColumn, versionBytes } from './messages/version-column.js';
+export { type VersionColumn, versionBytes, writeVersion } from './messages/version-column.js';
 export { createLocalReplica } from './replica/local-replica.js';
 export { OwnersHeadroom } from './replica/owners-headroom.js';
 export { replicaOfEpoch } from './replica/of-epoch.js';

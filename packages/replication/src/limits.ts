@@ -146,3 +146,21 @@ export const recordsReturnedMax = 64;
 
 /** By so much the time of a read may be behind its coordinator's wall clock: half of the drift bound. */
 export const staleTimeMsMax = 250;
+
+/**
+ * After a promise an owner refuses the ballots of other members for so long, unless its record arrives. It covers a slow sync; and
+ * for so long a key waits after its coordinator died in the midst of a ballot.
+ */
+export const ballotLeaseMs = 500;
+
+/** Of the random pause between two ballots of a batch, which begins at a millisecond and doubles. */
+export const ballotPauseMsMax = 64;
+
+/** A promise of this age tells a ticket that its key is being updated (rule 30). */
+export const recentPromiseMs = 1_000;
+
+/** A read waits so long for the queue of another owner, before it asks the next one. */
+export const forwardedReadMs = 250;
+
+/** Keys with open promises that one page names; the page ends at the last of them. */
+export const pagePromisesMax = 256;

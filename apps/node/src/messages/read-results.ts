@@ -1,4 +1,5 @@
 /** What a message of reads found: replies of a replica inside, columns on the wire. */
+import type { Version } from '@kv/hlc';
 import { type ReadResponse, ReadStatus, type ReplyHeader } from '@kv/proto/internal';
 import {
   bitAt,
@@ -19,6 +20,7 @@ import {
 } from '@kv/storage';
 
 import { refusal } from './refusal.js';
+import { fromVersions, toVersions } from './version-column.js';
 import { noBytes } from './wire-bytes.js';
 
 /** An answer that is none has no status. */
@@ -35,7 +37,10 @@ export function fromReadAnswers(
   const heads = Buffer.allocUnsafe(count * recordHeadBytes);
   let headsEnd = 0;
   const refusals: string[] = [];
+  let promises: (Version | undefined)[] | undefined;
   for (let index = 0; index < count; index += 1) {
+    const promise = answers.promiseAt?.(index);
+    if (promise !== undefined) (promises ??= new Array<Version | undefined>(count))[index] = promise;
     const record = answers.recordAt(index);
     if (record !== undefined && bitAt(wantValue, index)) {
       statuses[index] = ReadStatus.FOUND;
@@ -62,10 +67,11 @@ export function fromReadAnswers(
     heads: heads.subarray(0, headsEnd),
     refusals,
     purgeFloors: [],
+    promises: promises && fromVersions(promises),
   };
 }
 
-/** Answers that cannot be read are none. */
+/** Answers that cannot be read are none. @throws if their promises cannot be: without these they would mislead */
 export function toReadAnswers(response: ReadResponse, facts: ReplyFacts): ReadAnswers {
   return new RemoteReadAnswers(response, facts);
 }
@@ -77,6 +83,7 @@ class RemoteReadAnswers implements ReadAnswers {
   readonly #facts: ReplyFacts;
   /** Where the head of each operation begins, if it has one. */
   readonly #headAt: Int32Array;
+  readonly #promises: readonly (Version | undefined)[] | undefined;
   /** Made of the columns once somebody asks for more than heads. */
   #replies: readonly (ReadReply | undefined)[] | undefined;
 
@@ -85,6 +92,11 @@ class RemoteReadAnswers implements ReadAnswers {
     this.#response = response;
     this.#facts = facts;
     this.#headAt = headOffsets(response.statuses);
+    this.#promises =
+      response.promises &&
+      toVersions(response.promises, response.statuses.length).map((each) =>
+        each.node === 0 ? undefined : each,
+      );
   }
 
   get hlcTime(): ReplyFacts['hlcTime'] {
@@ -107,8 +119,12 @@ class RemoteReadAnswers implements ReadAnswers {
     return whole !== undefined && headMatches(record, whole.bytes, 0);
   }
 
+  promiseAt(index: number): Version | undefined {
+    return this.#promises?.[index];
+  }
+
   answerAt(index: number): ReadAnswer {
-    this.#replies ??= readReplies(this.#response, this.#facts);
+    this.#replies ??= readReplies(this.#response, this.#facts, this.#promises);
     return this.#replies[index] ?? perhapsSent;
   }
 }
@@ -127,16 +143,17 @@ function headOffsets(statuses: Uint8Array): Int32Array {
 function readReplies(
   { statuses, records, heads, refusals }: ReadResponse,
   facts: ReplyFacts,
+  promises: readonly (Version | undefined)[] | undefined,
 ): readonly (ReadReply | undefined)[] {
   let recordsAt = 0;
   let headsAt = 0;
   let refusalsAt = 0;
-  const read = (status: ReadStatus): ReadReply | undefined => {
+  const read = (status: ReadStatus, promise: Version | undefined): ReadReply | undefined => {
     switch (status) {
       case ReadStatus.FOUND: {
         const record = readRecord(records, recordsAt);
         recordsAt += record.bytes.length;
-        return { kind: 'found', record, ...facts };
+        return { kind: 'found', record, promise, ...facts };
       }
       case ReadStatus.HEAD:
         headsAt += recordHeadBytes;
@@ -144,10 +161,11 @@ function readReplies(
         return {
           kind: 'head',
           head: readRecordHead(heads.subarray(headsAt - recordHeadBytes, headsAt)),
+          promise,
           ...facts,
         };
       case ReadStatus.ABSENT:
-        return { kind: 'absent', ...facts };
+        return { kind: 'absent', promise, ...facts };
       case ReadStatus.REFUSED:
         return { ...refusal(refusals[refusalsAt++]), ...facts };
       default:
@@ -156,8 +174,10 @@ function readReplies(
   };
   try {
     const replies = [];
-    // eslint-disable-next-line @typescript-eslint/no-unsafe-enum-assignment -- whatever is no status has no answer
-    for (let index = 0; index < statuses.length; index += 1) replies.push(read(statuses[index]!));
+    for (let index = 0; index < statuses.length; index += 1) {
+      // eslint-disable-next-line @typescript-eslint/no-unsafe-enum-assignment -- whatever is no status has no answer
+      replies.push(read(statuses[index]!, promises?.[index]));
+    }
     return replies;
   } catch {
     return [];

@@ -4,6 +4,7 @@ import { zeroTimestamp } from '@kv/hlc';
 import type {
   CompareResponse,
   DigestResponse,
+  OpenPromises as OpenPromisesMessage,
   ReadRangeResponse,
   ReplyHeader,
   RoundResponse,
@@ -12,6 +13,7 @@ import type {
 import {
   type CompareReply,
   type DigestReply,
+  type OpenPromises,
   PageOfBytes,
   type PartitionDigest,
   type ReplyFacts,
@@ -36,6 +38,7 @@ export function fromScanReply(reply: ScanReply, header: ReplyHeader): ScanPartit
         purgeFloor: reply.purgedBelow ?? zeroTimestamp,
         refusal: '',
         suspect: reply.suspect ?? false,
+        openPromises: fromOpenPromises(reply),
       };
     }
     case 'refused':
@@ -54,14 +57,30 @@ export function toScanReply(response: ScanPartitionResponse, facts: ReplyFacts):
   if (response.refusal !== '') return { ...facts, ...refusal(response.refusal) };
   const { more, suspect } = response;
   const purgedBelow = checkedTimestamp(response.purgeFloor);
-  return { ...facts, kind: 'page', records: readRecords(response.records), more, suspect, purgedBelow };
+  const records = readRecords(response.records);
+  return {
+    ...facts,
+    kind: 'page',
+    records,
+    more,
+    suspect,
+    purgedBelow,
+    openPromises: toOpenPromises(response),
+  };
 }
 
 export function fromRangeReply(reply: ScanReply, header: ReplyHeader): ReadRangeResponse {
   switch (reply.kind) {
     case 'page': {
       const { bytes = noBytes, more, suspects = [] } = reply;
-      return { header, records: asBuffer(bytes), more, suspectPartitions: [...suspects], refusal: '' };
+      return {
+        header,
+        records: asBuffer(bytes),
+        more,
+        suspectPartitions: [...suspects],
+        refusal: '',
+        openPromises: fromOpenPromises(reply),
+      };
     }
     case 'refused':
       return { header, records: noBytes, more: false, suspectPartitions: [], refusal: reply.code };
@@ -71,7 +90,19 @@ export function fromRangeReply(reply: ScanReply, header: ReplyHeader): ReadRange
 export function toRangeReply(response: ReadRangeResponse, facts: ReplyFacts): ScanReply {
   if (response.refusal !== '') return { ...facts, ...refusal(response.refusal) };
   const { records, more, suspectPartitions: suspects } = response;
-  return new PageOfBytes(records, { more, suspects }, facts);
+  return new PageOfBytes(records, { more, suspects, openPromises: toOpenPromises(response) }, facts);
+}
+
+function fromOpenPromises({
+  openPromises,
+}: ScanReply & { readonly kind: 'page' }): OpenPromisesMessage | undefined {
+  return openPromises && { keys: fromKeys(openPromises.keys), more: openPromises.more };
+}
+
+function toOpenPromises({
+  openPromises,
+}: ScanPartitionResponse | ReadRangeResponse): OpenPromises | undefined {
+  return openPromises && { keys: toKeys(openPromises.keys), more: openPromises.more };
 }
 
 export function fromDigestReply(reply: DigestReply, header: ReplyHeader): DigestResponse {
@@ -86,6 +117,7 @@ export function fromDigestReply(reply: DigestReply, header: ReplyHeader): Digest
           suspect: digest.suspect,
           purgeFloor: digest.purgedBelow,
           refusal: '',
+          hasPromises: digest.hasPromises === true || undefined,
         },
   );
   return { header, digests };
@@ -95,7 +127,8 @@ export function toDigestReply(response: DigestResponse, facts: ReplyFacts): Dige
   const digests = response.digests.map((digest): PartitionDigest => {
     if (digest.refusal !== '') return refusal(digest.refusal);
     const purgedBelow = checkedTimestamp(digest.purgeFloor);
-    return { kind: 'digest', words: toWords(digest.words), suspect: digest.suspect, purgedBelow };
+    const { suspect, hasPromises } = digest;
+    return { kind: 'digest', words: toWords(digest.words), suspect, purgedBelow, hasPromises };
   });
   return { ...facts, kind: 'digests', digests };
 }

@@ -1,4 +1,5 @@
 /** What became of the records of a message: replies of a replica inside, columns on the wire. */
+import type { Version } from '@kv/hlc';
 import { type WriteResults, WriteStatus } from '@kv/proto/internal';
 import {
   perhapsSent,
@@ -11,20 +12,19 @@ import {
 import { readRecord, type RecordView } from '@kv/storage';
 
 import { recordBytesReturnedMax } from '../limits.js';
-import { checkedTimestamp } from './message-header.js';
 import { refusal } from './refusal.js';
+import { fromVersions, versionAt } from './version-column.js';
 import { noBytes } from './wire-bytes.js';
 
 const hasRecord = 16;
 const asExpected = 32;
-const newerBytes = 12;
 
 /** An answer that is none: the write was begun, and whether it will be durable is not known. */
 export function fromWriteAnswers(answers: WriteAnswers, count: number): WriteResults {
   // Of the pool, which `alloc` is not: memory of its own would cost more than all that is written to it.
   const statuses = Buffer.allocUnsafe(count).fill(0);
   const records: Uint8Array[] = [];
-  const newer: Buffer[] = [];
+  const newer: Version[] = [];
   const refusals: string[] = [];
   let recordBytes = 0;
   for (let index = 0; index < count; index += 1) {
@@ -43,8 +43,11 @@ export function fromWriteAnswers(answers: WriteAnswers, count: number): WriteRes
       case 'stored':
         break;
       case 'newer':
-        newer.push(fromVersion(reply.version));
+        newer.push(reply.version);
         break;
+      case 'promised':
+        newer.push(reply.version);
+        continue;
       case 'refused':
         refusals.push(reply.code);
         continue;
@@ -66,7 +69,7 @@ export function fromWriteAnswers(answers: WriteAnswers, count: number): WriteRes
   return {
     statuses,
     records: records.length === 0 ? noBytes : Buffer.concat(records),
-    newerVersions: newer.length === 0 ? noBytes : Buffer.concat(newer),
+    newerVersions: newer.length === 0 ? noBytes : fromVersions(newer),
     refusals,
     purgeFloors: [],
   };
@@ -111,7 +114,7 @@ function readReplies(
   facts: ReplyFacts,
 ): readonly (WriteReply | undefined)[] {
   let recordsAt = 0;
-  let newerAt = -newerBytes;
+  let newerAt = 0;
   let refusalsAt = 0;
   const nextRecord = (): RecordView => {
     const record = readRecord(records, recordsAt);
@@ -123,7 +126,9 @@ function readReplies(
     const kind = kindOf[status & ~(hasRecord | asExpected)];
     switch (kind) {
       case 'newer':
-        return { kind, version: toVersion(newerVersions, (newerAt += newerBytes)), previous, ...facts };
+        return { kind, version: versionAt(newerVersions, newerAt++), previous, ...facts };
+      case 'promised':
+        return { kind, version: versionAt(newerVersions, newerAt++), ...facts };
       case 'stored':
         return { kind, previous, ...facts };
       case 'refused':
@@ -141,25 +146,11 @@ function readReplies(
   }
 }
 
-/** @throws RangeError if it is cut short; ReplicaUnreachable */
-function toVersion(bytes: Buffer, offset: number) {
-  const low = bytes.readUInt32LE(offset);
-  const timestamp = checkedTimestamp(bytes.readUInt32LE(offset + 4) * 0x1_0000_0000 + low);
-  return { timestamp, node: bytes.readUInt32LE(offset + 8) };
-}
-
-function fromVersion({ timestamp, node }: { readonly timestamp: number; readonly node: number }): Buffer {
-  const bytes = Buffer.allocUnsafe(newerBytes);
-  bytes.writeUInt32LE(timestamp % 0x1_0000_0000, 0);
-  bytes.writeUInt32LE(Math.floor(timestamp / 0x1_0000_0000), 4);
-  bytes.writeUInt32LE(node, 8);
-  return bytes;
-}
-
 const statusOf: Readonly<Record<WriteReply['kind'], WriteStatus>> = {
   stored: WriteStatus.STORED,
   already: WriteStatus.ALREADY,
   newer: WriteStatus.NEWER,
+  promised: WriteStatus.PROMISED,
   refused: WriteStatus.REFUSED,
   'below-floor': WriteStatus.BELOW_FLOOR,
   abstained: WriteStatus.ABSTAINED,

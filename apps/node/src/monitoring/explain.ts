@@ -8,7 +8,7 @@ import { hashKey, partitionOfHash } from '@kv/storage';
 import { surveyTimeoutMs } from '../limits.js';
 import type { NodeParts } from '../node-parts.js';
 import type { NodePorts } from '../ports.js';
-import { judgeCopies } from './verdict.js';
+import { type Copy, judgeCopies } from './verdict.js';
 
 export function createExplainer(
   parts: NodeParts,
@@ -17,10 +17,10 @@ export function createExplainer(
   const { identity, views, epochs, hlc, coordinator } = parts;
   const idOf = (member: number): string => memberNumbered(views.view, member)?.id ?? `member ${member}`;
 
-  const ask = (member: number, key: Uint8Array): Promise<ReadAnswer> =>
+  const ask = (member: number, key: Uint8Array, wantValues: boolean): Promise<ReadAnswer> =>
     new Promise((resolve) => {
       const deadlineAtMs = ports.clock.monotonicMs() + surveyTimeoutMs;
-      const request = { keys: [key], at: hlc.current(), wantValues: false, deadlineAtMs, isAlone: true };
+      const request = { keys: [key], at: hlc.current(), wantValues, deadlineAtMs, isAlone: true };
       const cancel = ports.timers.after(surveyTimeoutMs, () => resolve({ kind: 'unreachable' }));
       epochs.current.coordinated.replica(member)?.read(request, {
         onAnswers: (_, answers, first) => {
@@ -30,13 +30,18 @@ export function createExplainer(
       });
     });
 
+  /** The head of a renewed record does not tell its version. */
+  const copyOf = async (member: number, key: Uint8Array): Promise<Copy> => {
+    const answer = await ask(member, key, false);
+    const isRenewed = answer.kind === 'head' && answer.head.isRenewed;
+    return { member, answer: isRenewed ? await ask(member, key, true) : answer };
+  };
+
   return async (key) => {
     coordinator.check.key(key);
     const partition = partitionOfHash(hashKey(key), identity.partitions);
     const copies = await Promise.all(
-      epochs.current.placement
-        .owners(partition)
-        .map(async (member) => ({ member, answer: await ask(member, key) })),
+      epochs.current.placement.owners(partition).map((member) => copyOf(member, key)),
     );
     return { partition, ...judgeCopies(copies, { idOf, nowMs: physicalMs(hlc.current()) }) };
   };

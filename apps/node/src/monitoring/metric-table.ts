@@ -50,6 +50,7 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
 
   kv_keys: ['Keys held, without tombstones.', (f) => f.status.keys],
   kv_tombstones: ['Deleted and expired records that wait to be purged.', (f) => f.status.tombstones],
+  kv_promises: ['Promises to updates that wait to be purged.', (f) => f.engine.promises],
   kv_memory_bytes: ['Memory that counts against the limit.', (f) => f.engine.memoryUsedBytes],
   kv_memory_limit_bytes: ['At this limit puts are refused.', (f) => f.engine.memoryBytesMax],
   kv_memory_reserve_bytes: ['Repairs may exceed the limit by this.', (f) => f.engine.memoryReserveBytes],
@@ -64,6 +65,17 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
   kv_write_conflicts_total: ['Writes that needed a second timestamp.', (f) => f.coordinator.conflicts],
   kv_version_clashes_total: ['Equal versions with different bytes.', (f) => f.coordinator.versionClashes],
   kv_read_write_backs_total: ['Reads that repaired before they answered.', (f) => f.coordinator.writeBacks],
+  kv_ballots_total: ['Ballots begun, each for the waiting updates of one key.', (f) => f.coordinator.ballots],
+  kv_ballots_failed_total: ['Ballots that were not accepted.', (f) => f.coordinator.failedBallots],
+  kv_updates_forwarded_total: [
+    'Updates sent on to the first owner of their key.',
+    (f) => f.coordinator.forwardedUpdates,
+  ],
+  kv_queued_behind_updates_total: [
+    'Plain operations that met an update and queued with it.',
+    ({ coordinator: c }) => ({ read: c.queuedReads, write: c.queuedWrites }),
+    'kind',
+  ],
   kv_read_repairs_total: [
     'Repairs that reads left to the background.',
     ({ coordinator: c }) => ({ done: c.repairsDone, failed: c.repairsFailed, dropped: c.repairsDropped }),
@@ -79,7 +91,7 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
   kv_rebuild_bytes_total: ['Fetched from other owners to rebuild them.', (f) => f.rebuild.bytesMerged],
 
   kv_purge_remainder_bytes: [
-    'Memory of deleted and expired records.',
+    'Memory of deleted and expired records, and of promises.',
     (f) => f.status.purging?.remainderBytes,
   ],
   kv_purged_records_total: [

@@ -1,5 +1,5 @@
 /** Which copy of a key wins, by the rule that reads use, and why, in words. */
-import { physicalMs } from '@kv/hlc';
+import { compareVersions, physicalMs } from '@kv/hlc';
 import { ExplainedReplica, type ExplainResponse } from '@kv/proto';
 import { newestRecord, quorumOf, type ReadAnswer } from '@kv/replication';
 import { compareRecords, headOf, isExpired, type RecordHead } from '@kv/storage';
@@ -29,7 +29,8 @@ export function judgeCopies(
       const state = answer.kind === 'refused' ? `refused: ${answer.code}` : answer.kind;
       return ExplainedReplica.create({ member: idOf(member), state });
     }
-    const { version, expiresAtMs } = record;
+    const { expiresAtMs } = record;
+    const version = answer.kind === 'found' ? answer.record.version : record.stamp;
     return {
       member: idOf(member),
       state: stateOf(record, nowMs),
@@ -53,9 +54,16 @@ export function judgeCopies(
     );
     if (holders < shown.length) sentences.push('The copies will become equal by themselves.');
   }
+  if (copies.some(({ answer }) => hasPromiseAbove(answer, winner)))
+    sentences.push('An update of the key has begun and not ended; the next read settles it.');
   if (shown.length < quorumOf(copies.length))
     sentences.push('No majority answered, so a newer version may exist.');
   return { replicas, verdict: sentences.join(' ') };
+}
+
+function hasPromiseAbove(answer: ReadAnswer, winner: RecordHead | undefined): boolean {
+  const promise = 'promise' in answer ? answer.promise : undefined;
+  return promise !== undefined && (winner === undefined || compareVersions(promise, winner.stamp) > 0);
 }
 
 /** Only heads are compared: a megabyte from each owner would tell no more. */
@@ -76,9 +84,9 @@ function stateOf(record: RecordHead, nowMs: number): keyof typeof nouns {
   return isExpired(record, nowMs) ? 'expired' : 'value';
 }
 
-function reasonOf({ version }: RecordHead, runnerUp: RecordHead | undefined): string {
+function reasonOf({ stamp: version }: RecordHead, runnerUp: RecordHead | undefined): string {
   if (runnerUp === undefined) return 'no owner shows another version';
-  const { timestamp, node } = runnerUp.version;
+  const { timestamp, node } = runnerUp.stamp;
   const laterMs = physicalMs(version.timestamp) - physicalMs(timestamp);
   if (laterMs > 0) return `its timestamp is ${laterMs} ms later than the next`;
   if (version.timestamp > timestamp) return 'its timestamp is later within the same millisecond';

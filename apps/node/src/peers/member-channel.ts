@@ -78,6 +78,8 @@ export function createMemberChannel(
     );
   const writes = queueOf(writeSize, sendWrites);
   const reads = queueOf(readSize, sendReads);
+  // Promises wait for a sync, and reads must not wait with them.
+  const ballots = queueOf(readSize, sendReads);
   const repairs = queueOf(writeSize, sendRepairs);
   const backgroundRepairs = queueOf(writeSize, sendRepairs, {
     budget: new ByteBudget(memberBytesMax),
@@ -85,7 +87,7 @@ export function createMemberChannel(
   });
   return {
     write: (request, receiver) => writes.add(request, receiver),
-    read: (request, receiver) => reads.add(request, receiver),
+    read: (request, receiver) => (request.ballots === undefined ? reads : ballots).add(request, receiver),
     repair: ({ record, evidence, timeoutMs, isBackground }) =>
       repair(isBackground ? backgroundRepairs : repairs, {
         records: record,
@@ -126,6 +128,7 @@ function sendReads(replica: Replica, batch: readonly ReadRequest[], deadlineMs: 
     keys: keysOf(batch),
     wantValue: bitsOf(batch.map(({ keys, wantValues }) => ({ count: keys.length, isSet: wantValues }))),
     at: latest(batch),
+    ballots: batch[0]!.ballots && batch.flatMap(({ ballots = [] }) => ballots),
     deadlineMs,
   });
 }

@@ -16,6 +16,8 @@ import {
   ReplicaUnreachable,
   type Report,
   type ReportRequest,
+  type UpdateRequest,
+  type UpdateResult,
 } from '@kv/replication';
 
 import type { MembershipStatus } from '../cluster/membership-status.js';
@@ -28,8 +30,10 @@ import {
   requestHeader,
 } from '../messages/message-header.js';
 import { toReport } from '../messages/reply-messages.js';
+import { fromUpdateRequest, toUpdateResult } from '../messages/update-messages.js';
 import { fromView, toHeartbeat, toView, toVotes } from '../messages/view-messages.js';
 import type { Clock, Timers } from '../ports.js';
+import { answerWithinMs } from '../server/call-options.js';
 import type { NodeTransport, PeerConnection } from '../transport.js';
 import type { ViewKeeper } from '../views/view-keeper.js';
 import { createMemberChannel } from './member-channel.js';
@@ -166,6 +170,16 @@ export class Peers {
     const response = await this.#connectionTo(member).round(request, { timeoutMs });
     openReplyHeader(response.header, member, this.#options);
     return toReport(response);
+  }
+
+  /** Hands an update to the queue of a peer. Rejects as the calls of its connection do. */
+  async forward(member: number, update: UpdateRequest, timeoutMs: number): Promise<UpdateResult> {
+    const header = requestHeader(this.#options, this.#ports, { deadlineMs: answerWithinMs(timeoutMs) });
+    const response = await this.#connectionTo(member).update(fromUpdateRequest(update, header), {
+      timeoutMs,
+    });
+    openReplyHeader(response.header, member, this.#options);
+    return toUpdateResult(response);
   }
 
   async askForVote(member: number, epoch: number, { ballot, value }: Ballot): Promise<VoteReply> {

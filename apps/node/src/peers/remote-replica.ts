@@ -19,6 +19,7 @@ import {
   toRangeReply,
   toScanReply,
 } from '../messages/reply-messages.js';
+import { fromVersions } from '../messages/version-column.js';
 import { asBuffer, noBytes } from '../messages/wire-bytes.js';
 import { toWriteAnswers } from '../messages/write-results.js';
 
@@ -67,15 +68,20 @@ export function createRemoteReplica(options: RemoteReplicaOptions, ports: Remote
       return toWriteAnswers(response.results, facts(response));
     },
     readBatch: async (operation) => {
-      const { keys, wantValue } = operation;
-      const request = { header: header(operation), keys: fromKeys(keys), wantValue: asBuffer(wantValue) };
+      const { keys, wantValue, ballots } = operation;
+      const request = {
+        header: header(operation),
+        keys: fromKeys(keys),
+        wantValue: asBuffer(wantValue),
+        ballots: ballots && fromVersions(ballots),
+      };
       const response = await connection.read(request, giveUpAfter(operation)).catch(failed);
       return toReadAnswers(response, facts(response));
     },
     scanPartition: async (operation) => {
-      const { partition, prefix, after, limit, bytesMax, rebuild = false } = operation;
+      const { partition, prefix, after, limit, bytesMax, rebuild = false, ofPromises } = operation;
       const page = { partition, prefix: asBuffer(prefix), after: asBuffer(after), limit, bytesMax, rebuild };
-      const request = { header: header(operation), ...page };
+      const request = { header: header(operation), ...page, ofPromises };
       const response = await connection.scanPartition(request, giveUpAfter(operation)).catch(failed);
       return toScanReply(response, facts(response));
     },

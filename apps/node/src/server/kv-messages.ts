@@ -1,10 +1,13 @@
 /** Wire messages of single operations, to and from the coordinator's words. */
 import type { Version } from '@kv/hlc';
 import {
+  type DeleteIfResponse,
   type DeleteResponse,
   type GetResponse,
+  type IncrementResponse,
   type MemberIncarnation,
   PreviousState,
+  type PutIfResponse,
   type PutResponse,
   type ReplicaReadResponse,
   type ReplicaWriteResponse,
@@ -15,10 +18,11 @@ import type {
   PreviousValue,
   ReplicaReadResult,
   ReplicaWriteResult,
+  UpdateResult,
   WriteResult,
 } from '@kv/replication';
 
-import { forEncoding, noBytes } from '../messages/wire-bytes.js';
+import { asBuffer, forEncoding, noBytes } from '../messages/wire-bytes.js';
 
 export function fromGetResult(result: GetResult, omitsValue: boolean): GetResponse {
   const { serverTime, version } = result;
@@ -62,6 +66,21 @@ export function fromWriteResult(
     serverTime,
     reserved,
   };
+}
+
+export function fromConditionalResult(
+  { before: { value, version, expiresAtMs }, after }: UpdateResult,
+  { wantPrevious, serverTime }: { readonly wantPrevious: boolean; readonly serverTime: number },
+): PutIfResponse & DeleteIfResponse {
+  const applied = after !== undefined;
+  const isTold = value !== undefined && (wantPrevious || !applied);
+  const found = isTold ? { value: forEncoding(value), version, expiresAtMs } : undefined;
+  return { applied, version: after?.version, found, serverTime };
+}
+
+export function fromIncrementResult({ after }: UpdateResult, serverTime: number): IncrementResponse {
+  const { value, version, expiresAtMs } = after!;
+  return { sum: asBuffer(value!).toString('latin1'), version, expiresAtMs, serverTime };
 }
 
 export function fromReplicaWriteResult(result: ReplicaWriteResult): ReplicaWriteResponse {

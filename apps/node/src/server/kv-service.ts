@@ -17,7 +17,7 @@ export function createKvService(
   const { coordinator, admission } = ports;
   return {
     session: createSessionService(options, ports),
-    touch: async ({ key, ttlMs }, context) => {
+    touch: async ({ key, ttlMs, stampAbove: lowerBound, stampNotAfter: upperBound }, context) => {
       const { principal = localPrincipal } = context;
       authorize(principal.identity(), 'touch', key);
       let taken = 0;
@@ -31,7 +31,10 @@ export function createKvService(
       };
       admit(0);
       try {
-        return { found: await coordinator.touch({ key, ttlMs, admit }, scanOptions(context)) };
+        return await coordinator.touchEntry(
+          { key, ttlMs, lowerBound, upperBound, admit },
+          scanOptions(context),
+        );
       } finally {
         if (taken > 0) admission.give(taken, principal.client);
       }

@@ -27,6 +27,7 @@ import {
   fromScanReply,
   toWords,
 } from '../messages/reply-messages.js';
+import { toVersions } from '../messages/version-column.js';
 import { fromWriteAnswers } from '../messages/write-results.js';
 import type { Peers } from '../peers/peers.js';
 import type { ReplicaService } from '../transport.js';
@@ -35,7 +36,7 @@ import type { MemberService } from './member-service.js';
 export interface ReplicaServicePorts extends HeaderPorts {
   readonly epochs: { replicaOf(epoch: number): Replica };
   readonly peers: Pick<Peers, 'catchUp'>;
-  readonly membership: Pick<MembershipStatus, 'note'>;
+  readonly membership: Pick<MembershipStatus, 'note' | 'areUpdatesAllowed' | 'allowUpdates'>;
 }
 
 export function createReplicaService(
@@ -64,13 +65,16 @@ export function createReplicaService(
       );
       return { header: reply(), results: fromWriteAnswers(answers, count) };
     },
-    read: async ({ header, keys: column, wantValue }, { signal }) => {
-      const { replica, deadlineMs, at } = await open(header);
+    read: async ({ header, keys: column, wantValue, ballots: asked }, { signal }) => {
+      const { replica, deadlineMs, at } = await open(header, { hasBallots: asked !== undefined });
       const keys = toKeys(column);
+      const ballots = asked && toVersions(asked, keys.length);
       checkCounts(keys.length, wantValue);
       // Rule 9: the floor from before the look.
       const purgeFloor = options.purgeFloor();
-      const answers = await ofOneIncarnation(replica.readBatch({ keys, wantValue, at, deadlineMs, signal }));
+      const answers = await ofOneIncarnation(
+        replica.readBatch({ keys, wantValue, ballots, at, deadlineMs, signal }),
+      );
       return fromReadAnswers(answers, { count: keys.length, wantValue, header: reply(purgeFloor) });
     },
     scanPartition: async ({ header, ...page }, { signal }) => {
@@ -120,9 +124,12 @@ function stepsOf(options: HeaderOptions, ports: ReplicaServicePorts) {
   /** Rule 21: a replica that is behind learns first. */
   async function open(
     header: RequestHeader | undefined,
+    { hasBallots } = { hasBallots: false },
   ): Promise<CheckedHeader & { readonly replica: Replica }> {
     const { epoch, from, at, deadlineMs } = checkedHeader(header, options);
     if (epoch > options.epoch()) await peers.catchUp(memberOf(from), epoch);
+    // Rule 33: only a member that knows that all are upgraded sends ballots.
+    if (hasBallots && !membership.areUpdatesAllowed()) await membership.allowUpdates();
     return { epoch, from, at, deadlineMs, replica: epochs.replicaOf(epoch) };
   }
 

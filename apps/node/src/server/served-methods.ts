@@ -20,7 +20,7 @@ import { guarded, type NodeMethod } from './guarded-method.js';
 import { LinkSession } from './link-session.js';
 import { reflectionMethods } from './reflection.js';
 import type { ServedMethod } from '@kv/streams';
-import { method, singleOperation } from './single-call.js';
+import { method, singleOperation, singleOperations } from './single-call.js';
 import { streamedSession } from './streamed-session.js';
 
 /** Every method of the node, by path, such as `/kv.v1.KV/Session`. */
@@ -28,7 +28,7 @@ export function servedMethods(
   { kv, cluster, replica }: NodeServices,
   { healthState, logger, gate }: { healthState: HealthState; logger: Logger; gate?: Gate | undefined },
 ): ReadonlyMap<string, ServedMethod> {
-  const { get, put, delete: remove, ticket, touch, range, scan, session } = KVDefinition.methods;
+  const { touch, range, scan, session } = KVDefinition.methods;
   const { describe, status, vitals, explain, change } = ClusterDefinition.methods;
   const { check, watch } = HealthDefinition.methods;
   const health = HealthServiceImpl(healthState);
@@ -44,10 +44,9 @@ export function servedMethods(
   const partsOf = (message: Buffer) => partsOfSessionRequest(message, sessionPartOperationsMax);
   const small = { requestBytesMax: healthRequestBytesMax };
   const methods: readonly (readonly [path: string, Action, NodeMethod])[] = [
-    [pathOf(KVDefinition, get), 'get', singleOperation(kv, 'get')],
-    [pathOf(KVDefinition, put), 'put', singleOperation(kv, 'put')],
-    [pathOf(KVDefinition, remove), 'delete', singleOperation(kv, 'delete')],
-    [pathOf(KVDefinition, ticket), 'ticket', singleOperation(kv, 'ticket')],
+    ...singleOperations.map(
+      (name) => [pathOf(KVDefinition, KVDefinition.methods[name]), name, singleOperation(kv, name)] as const,
+    ),
     [pathOf(KVDefinition, touch), 'touch', method(touch, kv.touch)],
     [pathOf(KVDefinition, range), 'range', method(range, kv.range)],
     [pathOf(KVDefinition, scan), 'scan', method(scan, kv.scan)],

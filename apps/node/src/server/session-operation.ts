@@ -1,7 +1,7 @@
 import { refusalOf } from '@kv/access';
 import { KvError } from '@kv/errors';
 import { type Version, zeroTimestamp } from '@kv/hlc';
-import type { OperationFields, OperationResult } from '@kv/proto';
+import type { OperationFields, OperationResult, PutIfResponse } from '@kv/proto';
 import type {
   Caller,
   CallOptions,
@@ -13,16 +13,21 @@ import type {
   ReservationResult,
   RunningOperation,
   Submissions,
+  Update,
+  UpdateResult,
   WriteResult,
 } from '@kv/replication';
 
 import { requestOverheadBytes } from '../limits.js';
+import { updateOf } from '../messages/update-messages.js';
 import type { MeteredCall } from '../monitoring/call-meter.js';
 import { authorize, type Principal } from '../security/principal.js';
 import type { Admission } from './admission.js';
 import { answerWithinMs, toConsistency, toVersion } from './call-options.js';
 import {
+  fromConditionalResult,
   fromGetResult,
+  fromIncrementResult,
   fromReplicaReadResult,
   fromReplicaWriteResult,
   fromWriteResult,
@@ -92,7 +97,13 @@ interface Kind {
   result(result: never, operation: Submitted): OperationResult;
 }
 
-const kinds: Readonly<Partial<Record<OperationName, Kind>>> = {
+/** A conflict answers with a value, as a read does. A write that was applied cannot be refused any more. */
+const conditional: Omit<Kind, 'result'> = {
+  valueBytes: ({ before, after }: UpdateResult) => (after === undefined ? (before.value?.length ?? 0) : 0),
+  submit: submitUpdate,
+};
+
+const kinds: Readonly<Record<OperationName, Kind>> = {
   get: {
     isRead: true,
     valueBytes: (result: GetResult) => (result.found ? result.value.length : 0),
@@ -115,10 +126,47 @@ const kinds: Readonly<Partial<Record<OperationName, Kind>>> = {
   },
   ticket: {
     submit: (operation, submit) => submit.reserve(operation, operation, operation),
-    result: ({ version, serverTime }: ReservationResult, { id }) => ({
+    result: ({ version, serverTime, isContended }: ReservationResult, { id }) => ({
       id,
-      ticket: { ticket: version, serverTime },
+      ticket: { ticket: version, serverTime, contended: isContended },
     }),
+  },
+  putIf: {
+    ...conditional,
+    result: (result: UpdateResult, operation) => ({
+      id: operation.id,
+      putIf: conditionalResponse(result, operation),
+    }),
+  },
+  deleteIf: {
+    ...conditional,
+    result: (result: UpdateResult, operation) => ({
+      id: operation.id,
+      deleteIf: conditionalResponse(result, operation),
+    }),
+  },
+  increment: {
+    submit: submitUpdate,
+    result: (result: UpdateResult, operation) => ({
+      id: operation.id,
+      increment: fromIncrementResult(result, operation.serverTime()),
+    }),
+  },
+  set: {
+    submit: (operation, submit) => {
+      const { key, ttlMs, wantPrevious, operationId, lowerBound, upperBound } = operation;
+      const request = {
+        key,
+        value: valueOf(operation),
+        ttlMs,
+        wantPrevious,
+        operationId,
+        lowerBound,
+        upperBound,
+      };
+      return submit.set(request, operation, operation);
+    },
+    result: (result: WriteResult, { id }) => ({ id, set: fromWriteResult(result, undefined) }),
   },
   replicaRead: {
     isRead: true,
@@ -131,18 +179,35 @@ const kinds: Readonly<Partial<Record<OperationName, Kind>>> = {
   },
   replicaWrite: {
     submit: (operation, submit) => {
-      const { key, isTombstone, reserved: version = noVersion, operationId } = operation;
+      const { key, reserved: version = noVersion, operationId } = operation;
       const { wantPrevious, leads, secondReplica } = operation;
-      if (isTombstone && operation.value.length > 0) {
-        throw new KvError('invalid-argument', 'a tombstone has no value', { outcome: 'not-applied' });
-      }
-      const value = isTombstone ? undefined : operation.value;
+      const value = valueOf(operation);
       const request = { key, value, version, operationId, wantPrevious, leads, secondReplica };
       return submit.replicaWrite(request, operation, operation);
     },
     result: (result: ReplicaWriteResult, { id }) => ({ id, replicaWrite: fromReplicaWriteResult(result) }),
   },
 };
+
+function submitUpdate(operation: Submitted, submit: Submissions): RunningOperation {
+  const { key, update, lowerBound, upperBound, wantPrevious } = operation;
+  const request = { key, update: update!, lowerBound, upperBound, omitPrevious: !wantPrevious };
+  return submit.update(request, operation, operation);
+}
+
+function conditionalResponse(result: UpdateResult, operation: Submitted): PutIfResponse {
+  return fromConditionalResult(result, {
+    wantPrevious: operation.wantPrevious,
+    serverTime: operation.serverTime(),
+  });
+}
+
+/** Undefined = a tombstone. */
+function valueOf({ isTombstone, value }: Submitted): Uint8Array | undefined {
+  if (!isTombstone) return value;
+  if (value.length === 0) return undefined;
+  throw new KvError('invalid-argument', 'a tombstone has no value', { outcome: 'not-applied' });
+}
 
 export const operationNames = Object.keys(kinds) as readonly OperationName[];
 
@@ -172,6 +237,7 @@ class Submitted implements SessionOperation, PutRequest, CallOptions, Caller<unk
   readonly reserved: Version | undefined;
   readonly leads: boolean;
   readonly secondReplica: number;
+  readonly update: Update | undefined;
   readonly #reserves: boolean;
   readonly #kind: Kind;
   readonly #host: OperationHost;
@@ -206,6 +272,7 @@ class Submitted implements SessionOperation, PutRequest, CallOptions, Caller<unk
     this.reserved = toVersion(fields.ticket, this.name === 'replicaWrite' ? 'version' : 'ticket');
     this.leads = fields.leads;
     this.secondReplica = fields.twin;
+    this.update = updateOf(fields);
     this.#reserves = fields.reserve;
     this.#kind = kind;
     this.#host = host;
@@ -245,6 +312,10 @@ class Submitted implements SessionOperation, PutRequest, CallOptions, Caller<unk
   /** A version for another write of the client, if it wants to give that one to two owners. */
   reserveAhead(): Version | undefined {
     return this.#reserves ? this.#host.submit.reserveAhead() : undefined;
+  }
+
+  serverTime(): number {
+    return this.#host.submit.serverTime();
   }
 
   #giveBack(): void {

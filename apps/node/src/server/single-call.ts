@@ -23,7 +23,10 @@ interface Method {
   readonly responseType: object;
 }
 
-type OperationName = 'get' | 'put' | 'delete' | 'ticket';
+/** The operations of a session that are calls of their own, too. */
+export const singleOperations = ['get', 'put', 'delete', 'ticket', 'putIf', 'deleteIf', 'increment'] as const;
+
+type OperationName = (typeof singleOperations)[number];
 
 export function singleOperation(kv: Pick<KvService, 'session'>, name: OperationName): NodeMethod {
   return method(KVDefinition.methods[name], (request, context) => runOperation(kv, name, request, context));

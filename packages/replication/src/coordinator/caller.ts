@@ -26,3 +26,10 @@ export function promised<Result>(
   else signal.addEventListener('abort', abandon, { once: true });
   return result.finally(() => signal.removeEventListener('abort', abandon));
 }
+
+export function started<Operation extends RunningOperation & { start(): void }>(
+  operation: Operation,
+): Operation {
+  operation.start();
+  return operation;
+}

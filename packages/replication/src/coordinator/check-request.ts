@@ -3,6 +3,7 @@ import { isTimestamp, type Timestamp, type Version } from '@kv/hlc';
 
 import type { ConsistencyLevel } from '../quorum/consistency-level.js';
 import { keyBytesMax, operationIdBytes, ttlMsMax, valueBytesMax } from '../limits.js';
+import type { UpdateRequest } from '../updates/update.js';
 import type { CheckedRange } from './range.js';
 import type {
   DeleteRequest,
@@ -41,6 +42,19 @@ export function checkPut(request: PutRequest): CheckedWrite {
 export function checkTouch({ key, ttlMs }: TouchRequest): void {
   checkKey(key);
   checkTtl(ttlMs);
+}
+
+/** @throws as `checkPut` */
+export function checkUpdate(request: UpdateRequest): UpdateRequest {
+  const { update, omitPrevious, waitsForAll } = request;
+  const { key, lowerBound, upperBound } = checkReservation(request);
+  if (update.kind !== 'read' && update.ttlMs !== 'keep') checkTtl(update.ttlMs);
+  if (update.kind === 'write') {
+    if (update.value !== undefined) checkValue(update.value);
+    if (typeof update.condition === 'object') checkVersion(update.condition, 'expected version');
+    checkedOperationId(update.operationId);
+  }
+  return { key, update, lowerBound, upperBound, omitPrevious, waitsForAll };
 }
 
 /** @throws KvError `invalid-argument`, and `unimplemented` for the level `linearizable` */
@@ -126,7 +140,7 @@ export function checkLevel(level: ConsistencyLevel, outcome?: 'not-applied'): Co
 }
 
 /**
- * A scan waits for no write-back, so a value that it showed may be gone in the next one: no linearizable read of anything.
+ * A scan reads its keys at different moments, so it is no linearizable read of its range.
  *
  * @throws KvError `unimplemented` for `linearizable`
  */

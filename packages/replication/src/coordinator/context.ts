@@ -1,14 +1,16 @@
-import { toKvError } from '@kv/errors';
+import { type KvError, toKvError } from '@kv/errors';
 import type { HybridLogicalClock, Timestamp, Version } from '@kv/hlc';
 import { hashKey, partitionOfHash, type RecordView } from '@kv/storage';
 
 import type { ReplicaChannel } from '../messages/channel.js';
 import type { ReadyOptions } from '../options.js';
-import type { Clock, Placement, Timers } from '../ports.js';
+import type { Clock, Placement, Random, Timers } from '../ports.js';
 import { type ConsistencyLevel, quorumOf, replicasRequired } from '../quorum/consistency-level.js';
 import type { Decisions } from '../quorum/decisions.js';
 import type { Ownership } from '../quorum/ownership.js';
 import type { ReadRepair } from '../repair/read-repair.js';
+import type { Forwarder } from '../updates/forwarding.js';
+import type { Updates } from '../updates/updates.js';
 import type { Counters } from './counters.js';
 import type { DeferredReplication } from './deferred-replication.js';
 import type { CoordinatorObserver } from './observer.js';
@@ -17,6 +19,7 @@ import type { PageQueue } from './page-queue.js';
 import type { RecordArena } from './record-arena.js';
 import type { CallOptions } from './requests.js';
 import type { SoftTimeouts } from './soft-timeouts.js';
+import type { Promises } from './submissions.js';
 import type { TimestampIssuer, TimestampResult } from './timestamp-issuer.js';
 
 export interface CoordinatorPorts {
@@ -30,6 +33,12 @@ export interface CoordinatorPorts {
   readonly peek?: ((key: Uint8Array) => RecordView | undefined) | undefined;
   /** Of the newest purge round that this member entered. Default: there was none. */
   readonly purgeFloor?: (() => Timestamp) | undefined;
+  /** Why updates are not offered yet, if they are not (rule 33). Default: they never are. */
+  readonly updatesRefusal?: (() => KvError | undefined) | undefined;
+  /** Default: this member keeps the queues of all its updates itself. */
+  readonly forwarder?: Forwarder | undefined;
+  /** For the pauses between ballots. Default: they are not random. */
+  readonly random?: Random | undefined;
   readonly timestamps: TimestampIssuer;
   readonly hlc: HybridLogicalClock;
   readonly clock: Clock;
@@ -45,6 +54,9 @@ export interface Lasting {
   readonly pages: PageQueue;
   /** Of all scans. */
   readonly readAhead: { bytes: number };
+  readonly updates: Updates;
+  /** In the newest view. */
+  readonly get: Promises['get'];
 }
 
 /** What all operations of one coordinator share. */
@@ -75,6 +87,20 @@ export function partitionOfKey({ options }: Pick<Context, 'options'>, key: Uint8
 
 export function ownersOf({ placement }: Context, partition: number) {
   return { owners: placement.owners(partition), joint: placement.joint?.(partition) };
+}
+
+/** What the local replica holds, if that is known. One that throws here refuses the operation, too. */
+export function ownCopy({ peek }: Context, key: Uint8Array): RecordView | undefined {
+  try {
+    return peek?.(key);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Every member knows promises (rule 33). */
+export function offersUpdates({ updatesRefusal }: Context): boolean {
+  return updatesRefusal !== undefined && updatesRefusal() === undefined;
 }
 
 export function requiredFor({ options }: Pick<Context, 'options'>, level: ConsistencyLevel): number {

@@ -3,6 +3,7 @@ import { type CoordinatorOptions, readyOptions } from '../options.js';
 import { soundDecisions } from '../quorum/decisions.js';
 import { Ownership } from '../quorum/ownership.js';
 import { ReadRepair } from '../repair/read-repair.js';
+import { Updates } from '../updates/updates.js';
 import { rangeAcrossEpochs, scanAcrossEpochs } from './across-epochs.js';
 import { Batcher } from './batcher.js';
 import { checkKey, checkRange, checkScan } from './check-request.js';
@@ -24,7 +25,7 @@ import type {
 } from './requests.js';
 import { SoftTimeouts } from './soft-timeouts.js';
 import { createSubmissions, type Promises, promisesOf, type Submissions } from './submissions.js';
-import { createTouch } from './touch.js';
+import { createTouch, type Touch } from './touch.js';
 
 /**
  * Any node coordinates any key, whether it holds it or not. Every failure is a `KvError`: that of a write carries
@@ -50,10 +51,10 @@ export interface Coordinator extends Promises {
    * the first answer to the last comes once. Fails as `scan`, wherever in the range the keys are.
    */
   range(request: RangeRequest, options?: CallOptions): Promise<RangeResult>;
-  /**
-   * Gives a value another time to live, at `quorum`; tells whether there is one. Rejects as `put`. What is written meanwhile wins.
-   */
+  /** Sets a new expiry, and tells whether the key has a value. Rejects as `put`. */
   touch(request: TouchRequest, options?: CallOptions): Promise<boolean>;
+  /** The same, with what a client needs for the bounds of its next write. */
+  readonly touchEntry: Touch;
   /** Goes on in another view. Operations that replicas refuse for their epoch begin again in it. */
   enter(view: CoordinatedView): void;
   /** Running totals, as of now. */
@@ -69,16 +70,22 @@ export type CoordinatedView = Pick<CoordinatorPorts, 'placement' | 'replica'> &
 /** @throws KvError `invalid-argument` for options out of range */
 export function createCoordinator(options: CoordinatorOptions, ports: CoordinatorPorts): Coordinator {
   const counters = createCounters();
-  const lasting = { counters, pages: new PageQueue(ports), readAhead: { bytes: 0 } };
-  let current = openEpoch(createContext(options, ports, lasting));
   const submit = createSubmissions(() => current.batcher);
-  const newest = (): Context => current.batcher.context;
   const promises = promisesOf(submit);
+  const lasting: Lasting = {
+    ...{ counters, pages: new PageQueue(ports), readAhead: { bytes: 0 } },
+    updates: new Updates(() => current.batcher),
+    get: (request, call) => promises.get(request, call),
+  };
+  let current = openEpoch(createContext(options, ports, lasting));
+  const newest = (): Context => current.batcher.context;
+  const touchEntry = createTouch(newest(), promises);
   return {
     submit,
     check: { key: checkKey, scan: checkScan, range: checkRange },
     ...promises,
-    touch: createTouch(newest(), promises),
+    touch: async (request, call) => (await touchEntry(request, call)).found,
+    touchEntry,
     async *scan(request, call = {}) {
       yield* scanAcrossEpochs(newest, checkScan(request), call);
     },
@@ -100,7 +107,7 @@ export function createCoordinator(options: CoordinatorOptions, ports: Coordinato
 function openEpoch(context: Context) {
   const comparisons = new Comparisons(context, (key, timeoutMs) => {
     const nobody = { resolve: () => undefined, reject: () => undefined };
-    new Read(batcher, { key, level: 'all' }, { timeoutMs }, nobody).start();
+    new Read(batcher, { key, level: 'all', onPromise: 'ignore' }, { timeoutMs }, nobody).start();
   });
   const batcher = new Batcher(context, comparisons);
   return {
@@ -118,7 +125,7 @@ function openEpoch(context: Context) {
 function createContext(
   coordinatorOptions: CoordinatorOptions,
   ports: CoordinatorPorts,
-  { counters, pages, readAhead }: Lasting,
+  { counters, pages, readAhead, updates, get }: Lasting,
 ): Context {
   const options = readyOptions(coordinatorOptions);
   const { placement, replica, clock, timers } = ports;
@@ -132,12 +139,17 @@ function createContext(
     counters,
     pages,
     readAhead,
+    updates,
+    get,
     ownerOrder,
     clock,
     timers,
     hlc: ports.hlc,
     timestamps: ports.timestamps,
     purgeFloor: ports.purgeFloor,
+    updatesRefusal: ports.updatesRefusal,
+    forwarder: ports.forwarder,
+    random: ports.random,
     observer: ports.observer,
     peek: ports.peek?.bind(ports),
     ownership: new Ownership(placement, options.partitions),

@@ -20,6 +20,14 @@ const zeros = {
   comparisons: 0,
   /** Records of equal version and different bytes (rule 17): two processes issued versions as one, or bytes rotted. Alarm! */
   versionClashes: 0,
+  /** Ballots that were begun, each for a batch of updates of one key; and those of them that were not accepted (rule 26). */
+  ballots: 0,
+  failedBallots: 0,
+  /** Updates that went to the queue of another member. */
+  forwardedUpdates: 0,
+  /** Reads and plain writes that joined the queue of their key (rules 29, 30). */
+  queuedReads: 0,
+  queuedWrites: 0,
 };
 
 /** While they are counted. */

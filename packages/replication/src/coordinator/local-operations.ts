@@ -11,6 +11,7 @@ import type { ReplicaChannel } from '../messages/channel.js';
 import { type Incarnation, notSent, perhapsSent, type WriteAnswer } from '../messages/replies.js';
 import { quorumOf } from '../quorum/consistency-level.js';
 import { type Failure, judgeFailure } from '../quorum/failure.js';
+import { isAbove } from '../quorum/newest-record.js';
 import { previousRecord } from '../quorum/previous-record.js';
 import type { Caller, RunningOperation } from './caller.js';
 import { checkKey, checkReplicaWrite } from './check-request.js';
@@ -102,6 +103,12 @@ export function readLocally(
           const record = answers.recordAt(first);
           if (record === undefined && !answers.isAbsent(first)) {
             operation.fail('no-quorum', answers.answerAt(first) as WriteAnswer);
+            return;
+          }
+          const promise = answers.promiseAt?.(first);
+          if (promise !== undefined && isAbove(promise, record)) {
+            // Rule 29: a client cannot join the queue by itself. It asks a coordinator.
+            operation.fail('no-quorum');
             return;
           }
           const expires = record !== undefined && record.expiresAtMs > physicalMs(at);
@@ -199,6 +206,6 @@ function previousOf(
   const isGone = previous.kind === 'value' && isExpired(previous.record, physicalMs(latestTime(context)));
   return {
     previous: isGone ? { kind: 'none' } : previousValue(previous),
-    previousVersion: isTold ? answer.previous?.version : undefined,
+    previousVersion: isTold ? answer.previous?.stamp : undefined,
   };
 }

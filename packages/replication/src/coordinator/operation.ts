@@ -24,7 +24,7 @@ export abstract class Operation<Input, Effect, Result> implements RunningOperati
   #caller: Caller<Result> | undefined;
   #core: Core<Input, Effect> | undefined = undefined;
   #cancelTimer: (() => void) | undefined = undefined;
-  /** The same operation in a later epoch. */
+  /** What it was handed over to. */
   #successor: RunningOperation | undefined = undefined;
 
   constructor(context: Context, options: CallOptions, caller: Caller<Result>) {
@@ -91,16 +91,11 @@ export abstract class Operation<Input, Effect, Result> implements RunningOperati
     }
   }
 
-  /** Rule 21: replies of two epochs do not count together. So it begins again in the next, with its caller and the time that is left. */
-  protected handOver(
-    create: (options: CallOptions, caller: Caller<Result>) => RunningOperation & { start(): void },
-  ): void {
+  /** Another operation goes on with its caller and the time that is left: in the next epoch (rule 21), or in the queue of its key. */
+  protected handOver(begin: (options: CallOptions, caller: Caller<Result>) => RunningOperation): void {
     const options = { timeoutMs: this.timeLeftMs() };
     const caller = this.#take();
-    if (caller === undefined) return;
-    const successor = create(options, caller);
-    this.#successor = successor;
-    successor.start();
+    if (caller !== undefined) this.#successor = begin(options, caller);
   }
 
   /** Whatever went wrong must reach the caller, not the process. */

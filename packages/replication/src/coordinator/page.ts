@@ -10,7 +10,8 @@ import type { ConsistencyLevel } from '../quorum/consistency-level.js';
 import type { Ownership } from '../quorum/ownership.js';
 import { createScanCore, type ScanAnswer, type ScanEffect, type ScanInput } from '../quorum/scan-core.js';
 import { type Caller, promised } from './caller.js';
-import { boundedTimeoutMs, type Context, readTime, requiredFor } from './context.js';
+import { confirmPage, type UnconfirmedPage } from './confirm-page.js';
+import { boundedTimeoutMs, type Context, offersUpdates, readTime, requiredFor } from './context.js';
 import { Operation } from './operation.js';
 import type { CallOptions, ScanEntry } from './requests.js';
 import { isOutlived, staleTimeError } from './stale-time.js';
@@ -43,9 +44,15 @@ export function fetchPage(context: Context, request: PageRequest, options: CallO
   const { clock, pages } = context;
   const { signal, client = request, timeoutMs = Infinity } = options;
   const endsAtMs = clock.monotonicMs() + timeoutMs;
-  return pages.run(client, { timeoutMs: boundedTimeoutMs(context, options), signal }, () => {
-    const left = { timeoutMs: endsAtMs - clock.monotonicMs() };
-    return promised<MergedPage>((caller) => new PageScan(context, request, left, caller).start(), signal);
+  const left = (): CallOptions => ({ timeoutMs: endsAtMs - clock.monotonicMs() });
+  return pages.run(client, { timeoutMs: boundedTimeoutMs(context, options), signal }, async () => {
+    const page = await promised<UnconfirmedPage>(
+      (caller) => new PageScan(context, request, left(), caller).start(),
+      signal,
+    );
+    // Members of older releases show other pages of the same records, so these would all be read.
+    const confirms = page.doubtful.length > 0 && request.level !== 'one' && offersUpdates(context);
+    return confirms ? confirmPage(context, page, request, left) : page;
   });
 }
 
@@ -53,10 +60,10 @@ export function entryOf({ key, value, version, expiresAtMs }: RecordView): ScanE
   return { key, value, version, expiresAtMs };
 }
 
-class PageScan extends Operation<ScanInput, ScanEffect, MergedPage> {
+class PageScan extends Operation<ScanInput, ScanEffect, UnconfirmedPage> {
   readonly #request: PageRequest;
 
-  constructor(context: Context, request: PageRequest, options: CallOptions, caller: Caller<MergedPage>) {
+  constructor(context: Context, request: PageRequest, options: CallOptions, caller: Caller<UnconfirmedPage>) {
     super(context, options, caller);
     this.#request = request;
   }

@@ -4,6 +4,7 @@ import { isExpired, type RecordView } from '@kv/storage';
 import { type ReadAnswers, sameAnswer } from '../messages/answers.js';
 import type { ReadRequest, ReplicaChannel } from '../messages/channel.js';
 import { notSent, type ReadAnswer } from '../messages/replies.js';
+import { isAbove } from '../quorum/newest-record.js';
 import { Batch, type BatchVerdict, type Heard } from './batch.js';
 import type { ReplicaSet } from './batcher.js';
 import type { Comparisons } from './comparisons.js';
@@ -12,7 +13,7 @@ import type { Read } from './read.js';
 
 /**
  * Reads that are over once enough owners show the same living record, one of them whole, or none. The others show heads. A record
- * that is dead, or has expired by anybody's time, is left to a core.
+ * that is dead, has expired by anybody's time, or lies below a promise, is left to a core.
  */
 export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
   readonly #comparisons: Comparisons;
@@ -65,7 +66,7 @@ export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
     return this.#whole.answers.isNone ? 'go-on' : 'done';
   }
 
-  protected isAgreed(_read: Read, index: number): boolean {
+  protected isAgreed(read: Read, index: number): boolean {
     const whole = this.#whole;
     if (whole === undefined || whole.answers.isNone) return true;
     const record = whole.answers.recordAt(whole.first + index);
@@ -73,6 +74,8 @@ export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
       return false;
     const { isShownToo } = this.context.decisions;
     for (const heard of this.heard) {
+      const promise = heard.answers.promiseAt?.(heard.first + index);
+      if (promise !== undefined && (read.wantsVersion || isAbove(promise, record))) return false;
       if (heard === whole || heard.answers.isNone) continue;
       if (!isShownToo(shows(heard, index, record))) return false;
     }
@@ -96,7 +99,8 @@ export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
     if (record === undefined && read.wantsVersion) return false;
     if (record === undefined) read.resolve({ serverTime: this.#time, found: false, version: undefined });
     else {
-      const { value, version, expiresAtMs } = record;
+      const { value, expiresAtMs } = record;
+      const version = read.wantsVersion ? record.stamp : record.version;
       read.resolve({ serverTime: this.#time, found: true, value, version, expiresAtMs });
     }
     return true;

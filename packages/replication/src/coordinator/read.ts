@@ -4,9 +4,10 @@
  * 1. validate: `check-request.ts`, before it comes here
  * 2. execute: its batch asks a quorum of the owners, one for its record, the others for what identifies theirs (`read-batch.ts`)
  * 3. wait: until they show the same. Whatever else they show is for its core to judge: the newest record is written back first, so
- *    that no later read finds an older one (rule 8)
+ *    that no later read finds an older one (rule 8). Below a promise only the queue of the key can answer (rule 29)
  * 4. finish: its caller is told. Owners that were not needed are compared later (`comparisons.ts`)
  */
+import { KvError } from '@kv/errors';
 import type { Timestamp } from '@kv/hlc';
 
 import { quorumError } from '../errors.js';
@@ -14,8 +15,9 @@ import { answerOf } from '../messages/channel.js';
 import { isOfEndedEpoch, notSent, type ReadAnswer, type WriteAnswer } from '../messages/replies.js';
 import type { ConsistencyLevel } from '../quorum/consistency-level.js';
 import { createReadCore, type ReadEffect, type ReadInput } from '../quorum/read-core.js';
+import { queueRead, versionShown } from '../updates/plain-operations.js';
 import type { Batcher } from './batcher.js';
-import type { Caller } from './caller.js';
+import { type Caller, started } from './caller.js';
 import { holdersFor, ownersOf, partitionOfKey, requiredFor, serverTime } from './context.js';
 import { Operation } from './operation.js';
 import type { CallOptions, GetResult } from './requests.js';
@@ -26,6 +28,8 @@ export interface CheckedRead {
   readonly level: ConsistencyLevel;
   /** The newest version is enough: its value is not looked for, nor written back. Default false. */
   readonly wantsVersion?: boolean;
+  /** What a strong read does if a promise is in its way (rule 29). Default: it joins the queue of its key. */
+  readonly onPromise?: 'ignore' | 'fail';
 }
 
 export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
@@ -33,6 +37,7 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
   /** So many owners have to answer. */
   readonly required: number;
   readonly wantsVersion: boolean;
+  readonly heedsPromises: boolean;
   readonly #batcher: Batcher;
   readonly #read: CheckedRead;
 
@@ -42,6 +47,7 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
     this.#read = read;
     this.key = read.key;
     this.wantsVersion = read.wantsVersion ?? false;
+    this.heedsPromises = read.level !== 'one' && read.onPromise !== 'ignore';
     this.required = this.context.decisions.readReplies(requiredFor(this.context, read.level));
   }
 
@@ -65,6 +71,7 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
       at,
       valueFrom,
       wantsVersion: this.wantsVersion,
+      heedsPromises: this.heedsPromises,
       decisions: context.decisions,
     });
     this.runBy(core, { kind: 'start' });
@@ -77,7 +84,7 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
   #hear(input: ReadInput & { kind: 'answer' | 'write-back-answer' }): void {
     const { successor } = this.#batcher;
     if (successor === undefined || !isOfEndedEpoch(input.answer)) this.input(input);
-    else this.handOver((options, caller) => new Read(successor, this.#read, options, caller));
+    else this.handOver((options, caller) => started(new Read(successor, this.#read, options, caller)));
   }
 
   protected execute(effect: ReadEffect): void {
@@ -100,6 +107,9 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
         return;
       case 'answered':
         this.#answer(effect);
+        return;
+      case 'promised':
+        this.#joinQueue();
         return;
       case 'failed':
         this.reject(quorumError(effect.failure, this.cause));
@@ -130,12 +140,30 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
     }
   }
 
+  #joinQueue(): void {
+    if (this.#read.onPromise === 'fail') this.reject(new KvError('unavailable', 'the key is being updated'));
+    else this.handOver((options, caller) => queueRead(this.context, this.key, options, caller));
+  }
+
   // Finish
 
   #answer({ result }: ReadEffect & { kind: 'answered' }): void {
     const time = serverTime(this.context);
-    if (result.kind !== 'found') {
-      this.resolve({ serverTime: time, found: false, version: result.version });
+    if (result.kind === 'version') {
+      this.resolve({
+        serverTime: time,
+        found: false,
+        version: result.version,
+        isContended: result.isContended,
+      });
+      return;
+    }
+    if (result.kind === 'not-found') {
+      this.resolve({
+        serverTime: time,
+        found: false,
+        version: result.version && versionShown(result.version),
+      });
       return;
     }
     const { value, version, expiresAtMs } = result.record;

@@ -31,7 +31,12 @@ export type GetResult = { readonly serverTime: Timestamp } & (
       readonly expiresAtMs: number;
     }
   /** `version`: of the tombstone or expired record that hides the key; undefined where no replica asked knows it. */
-  | { readonly found: false; readonly version: Version | undefined }
+  | {
+      readonly found: false;
+      readonly version: Version | undefined;
+      /** As in `ReservationResult`; only the query of a reservation tells it. */
+      readonly isContended?: true | undefined;
+    }
 );
 
 export interface ReplicaReadRequest {
@@ -72,7 +77,7 @@ export interface ReplicaWriteResult {
   readonly stored: boolean;
   /** Of this copy (rule 13). */
   readonly previous: PreviousValue;
-  /** Of the value, or of the tombstone or expired record in its place. Undefined: there was nothing, or it is unknown. */
+  /** The stamp of the value, or of the tombstone or expired record in its place. Undefined: there was nothing, or it is unknown. */
   readonly previousVersion: Version | undefined;
   readonly member: number;
   readonly incarnations: readonly Incarnation[];
@@ -111,10 +116,17 @@ export interface PutRequest extends DeleteRequest {
   readonly ttlMs?: number | undefined;
 }
 
+export interface SetRequest extends Omit<PutRequest, 'value' | 'consistency' | 'reserved'> {
+  /** Undefined = a delete. */
+  readonly value: Uint8Array | undefined;
+}
+
 export interface ReservationResult {
   /** For one operation: two that used it would be taken for one. */
   readonly version: Version;
   readonly serverTime: Timestamp;
+  /** The key is being updated, so the version would probably expire: `set` does better (rule 30). */
+  readonly isContended?: true | undefined;
 }
 
 export interface WriteResult {
@@ -133,13 +145,18 @@ export type PreviousValue =
   | { readonly kind: 'none' }
   | { readonly kind: 'value'; readonly value: Uint8Array };
 
-export interface TouchRequest {
-  /** 1 byte to 1 KiB. */
-  readonly key: Uint8Array;
+export interface TouchRequest extends ReservationRequest {
   /** Milliseconds from now after which the value is gone; 0 = never. */
   readonly ttlMs: number;
   /** Is told the size of the value before it is stored again, and may refuse that by throwing. */
   readonly admit?: ((valueBytes: number) => void) | undefined;
+}
+
+export interface TouchResult {
+  readonly found: boolean;
+  /** The new one. Undefined as long as updates are not offered. */
+  readonly version: Version | undefined;
+  readonly serverTime: Timestamp;
 }
 
 export interface ScanRequest {

@@ -26,6 +26,7 @@ export class Reservation extends Operation<never, never, ReservationResult> {
   readonly #request: CheckedReservation;
   /** Undefined once it has answered. */
   #query: Read | undefined;
+  #isContended: true | undefined = undefined;
 
   constructor(
     batcher: Batcher,
@@ -37,9 +38,10 @@ export class Reservation extends Operation<never, never, ReservationResult> {
     this.#request = request;
     const query = { key: request.key, level: 'linearizable', wantsVersion: true } as const;
     this.#query = new Read(batcher, query, options, {
-      resolve: ({ version }) => {
+      resolve: (read) => {
         this.#query = undefined;
-        this.#issue(this.context.decisions.reservesAbove(version?.timestamp));
+        if (!read.found) this.#isContended = read.isContended;
+        this.#issue(this.context.decisions.reservesAbove(read.version?.timestamp));
       },
       reject: (error) =>
         this.reject(
@@ -83,6 +85,7 @@ export class Reservation extends Operation<never, never, ReservationResult> {
       return;
     }
     context.counters.reservations += 1;
-    this.resolve({ version: versionOf(context, result.timestamp), serverTime: serverTime(context) });
+    const version = versionOf(context, result.timestamp);
+    this.resolve({ version, serverTime: serverTime(context), isContended: this.#isContended });
   }
 }

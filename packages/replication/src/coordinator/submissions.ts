@@ -1,17 +1,20 @@
-import { toKvError } from '@kv/errors';
-import type { Version } from '@kv/hlc';
+import { KvError, toKvError } from '@kv/errors';
+import type { Timestamp, Version } from '@kv/hlc';
 
+import { queueWrite } from '../updates/plain-operations.js';
+import type { UpdateRequest, UpdateResult } from '../updates/update.js';
 import type { Batcher } from './batcher.js';
-import { type Caller, promised, type RunningOperation } from './caller.js';
+import { type Caller, promised, type RunningOperation, started } from './caller.js';
 import {
   type CheckedWrite,
   checkKey,
   checkLevel,
   checkPut,
   checkReservation,
+  checkUpdate,
   checkWrite,
 } from './check-request.js';
-import { reserveAhead } from './context.js';
+import { type Context, reserveAhead, serverTime } from './context.js';
 import { readLocally, writeLocally } from './local-operations.js';
 import { Read } from './read.js';
 import type {
@@ -26,6 +29,7 @@ import type {
   ReplicaWriteResult,
   ReservationRequest,
   ReservationResult,
+  SetRequest,
   WriteResult,
 } from './requests.js';
 import { Reservation } from './reservation.js';
@@ -44,12 +48,19 @@ export interface Submissions {
   readonly put: Submit<PutRequest, WriteResult>;
   readonly delete: Submit<DeleteRequest, WriteResult>;
   readonly reserve: Submit<ReservationRequest, ReservationResult>;
+  readonly update: Submit<UpdateRequest, UpdateResult>;
+  /** A put, or without a value a delete, as an update. It takes effect once or never, and must not be repeated (rule 30). */
+  readonly set: Submit<SetRequest, WriteResult>;
+  /** An update that another member has forwarded: it joins the queue here, whoever owns its key. */
+  readonly forwarded: Submit<UpdateRequest, UpdateResult>;
   /** What the local replica shows. Rejects as `get` at ONE would if there were no other owner. */
   readonly replicaRead: Submit<ReplicaReadRequest, ReplicaReadResult>;
   /** Stores it in the local replica. Rejects as `put` at ONE would if there were no other owner. */
   readonly replicaWrite: Submit<ReplicaWriteRequest, ReplicaWriteResult>;
   /** A version for a later `replicaWrite`; undefined if none can be issued at once. */
   reserveAhead(): Version | undefined;
+  /** From which clients make the bounds of their timestamps (rule 11). */
+  serverTime(): Timestamp;
 }
 
 /** @param current of the newest view */
@@ -67,6 +78,18 @@ export function createSubmissions(current: () => Batcher): Submissions {
     reserve: checked((request, options, caller) =>
       started(new Reservation(current(), checkReservation(request), options, caller)),
     ),
+    update: checked((request, options, caller) => {
+      const checked = checkUpdate(request);
+      return offering(current().context).updates.submit(checked, options, caller);
+    }),
+    set: checked(({ value, ...rest }, options, caller) => {
+      const request = { ...rest, consistency: 'quorum' } as const;
+      const checked = value === undefined ? checkWrite(request) : checkPut({ ...request, value });
+      return queueWrite(offering(current().context), { write: checked, sent: [] }, options, caller);
+    }),
+    forwarded: checked((request, options, caller) =>
+      current().context.updates.queue(checkUpdate(request), options, caller),
+    ),
     replicaRead: checked((request, options, caller) =>
       readLocally(current().context, request, options, caller),
     ),
@@ -74,7 +97,17 @@ export function createSubmissions(current: () => Batcher): Submissions {
       writeLocally(current().context, request, options, caller),
     ),
     reserveAhead: () => reserveAhead(current().context),
+    serverTime: () => serverTime(current().context),
   };
+}
+
+/** @throws KvError, not applied, unless all members know updates (rule 33) */
+function offering(context: Context): Context {
+  if (context.updatesRefusal === undefined)
+    throw new KvError('unimplemented', 'this coordinator offers no updates', { outcome: 'not-applied' });
+  const refusal = context.updatesRefusal();
+  if (refusal !== undefined) throw refusal;
+  return context;
 }
 
 /** The same operations as promises. */
@@ -90,6 +123,11 @@ export interface Promises {
    * Rejects as `get`, with outcome `not-applied`.
    */
   reserve(request: ReservationRequest, options?: CallOptions): Promise<ReservationResult>;
+  /**
+   * A conditional write, an increment or a touch, linearizable with the strong reads of its key (rules 26 to 31). Rejects as `put`,
+   * and with `unimplemented` while a member runs an older release. It may be repeated only after the outcome `not-applied`.
+   */
+  update(request: UpdateRequest, options?: CallOptions): Promise<UpdateResult>;
 }
 
 export function promisesOf(submit: Submissions): Promises {
@@ -102,12 +140,8 @@ export function promisesOf(submit: Submissions): Promises {
     put: promising(submit.put),
     delete: promising(submit.delete),
     reserve: promising(submit.reserve),
+    update: promising(submit.update),
   };
-}
-
-function started<Operation extends RunningOperation & { start(): void }>(operation: Operation): Operation {
-  operation.start();
-  return operation;
 }
 
 /** What a check throws is told to the caller like any other failure. */

@@ -1,27 +1,44 @@
 /**
- * Gives a value another time to live without its client sending it: a node reads it and stores it again.
+ * Sets a new expiry without the client resending the value. That is an update, with a new version (rule 30).
  *
- * As a version of its own that would be a lost update, for whatever was put between the two would be beaten. So it is stored as a
- * version just above the one that was read (rule 10 has the store of a version that was not issued for it): a few counters of its
- * timestamp further, by an incarnation that no member has. Every write that came later is newer, and stays.
- * A value below the purge floor is stored just above the floor instead, since replicas take no write below it (rule 18).
+ * While a member of an older release is in the cluster there are no updates. The node then reads the value and stores it again, a few
+ * counters above the version that it read, by an incarnation that no member has (rule 10). A value below the purge floor is stored
+ * just above the floor instead, since replicas take no write below it (rule 18).
  */
 import { incarnationOf, physicalMs, type Timestamp, type Version } from '@kv/hlc';
 
 import { thrownError } from '../errors.js';
 import { ttlMsMax } from '../limits.js';
 import { checkTouch } from './check-request.js';
-import { type Context, serverTime } from './context.js';
-import type { CallOptions, TouchRequest } from './requests.js';
+import { type Context, offersUpdates, ownCopy, serverTime } from './context.js';
+import type { CallOptions, TouchRequest, TouchResult } from './requests.js';
 import type { Promises } from './submissions.js';
 
-export type Touch = (request: TouchRequest, options?: CallOptions) => Promise<boolean>;
+export type Touch = (request: TouchRequest, options?: CallOptions) => Promise<TouchResult>;
 
-export function createTouch(context: Context, { get, put }: Pick<Promises, 'get' | 'put'>): Touch {
-  let touches = 0;
+export function createTouch(context: Context, operations: Promises): Touch {
+  const storeAgain = createStoreAgain(context, operations);
   return async (request, options = {}) => {
     checkTouch(request);
-    const { key, ttlMs, admit } = request;
+    const { key, ttlMs, lowerBound, upperBound, admit } = request;
+    if (!offersUpdates(context)) {
+      const found = await storeAgain(request, options);
+      return { found, version: undefined, serverTime: serverTime(context) };
+    }
+    admit?.(ownCopy(context, key)?.value.length ?? 0);
+    const update = { kind: 'touch', ttlMs } as const;
+    const { after } = await operations.update(
+      { key, update, lowerBound, upperBound, omitPrevious: true },
+      options,
+    );
+    return { found: after !== undefined, version: after?.version, serverTime: serverTime(context) };
+  };
+}
+
+/** What it returns tells whether the key has a value. */
+function createStoreAgain(context: Context, { get, put }: Promises) {
+  let touches = 0;
+  return async ({ key, ttlMs, admit }: TouchRequest, options: CallOptions): Promise<boolean> => {
     const { clock } = context;
     const endsAtMs = clock.monotonicMs() + (options.timeoutMs ?? Infinity);
     const floor = context.purgeFloor?.() ?? 0;

@@ -1,5 +1,4 @@
 import { zeroTimestamp } from '@kv/hlc';
-import type { RecordView } from '@kv/storage';
 
 import { fewBytes, fewOperations } from '../limits.js';
 import { sameAnswer, type WriteAnswers } from '../messages/answers.js';
@@ -9,7 +8,7 @@ import { type VersionColumn, versionBytes, writeVersion } from '../messages/vers
 import { previousRecord } from '../quorum/previous-record.js';
 import { Batch, type BatchVerdict } from './batch.js';
 import type { ReplicaSet } from './batcher.js';
-import { type Context, serverTime } from './context.js';
+import { type Context, ownCopy, serverTime } from './context.js';
 import type { PreviousValue, WriteResult } from './requests.js';
 import { previousValue, recordOf, type Write } from './write.js';
 
@@ -131,18 +130,10 @@ export class WriteBatch extends Batch<Write, WriteAnswer, WriteAnswers> {
     const column = new Uint8Array(operations.length * versionBytes);
     for (let index = 0; index < operations.length; index += 1) {
       const write = operations[index]!;
-      write.expected = this.#held(write.request.key);
-      if (write.expected !== undefined) writeVersion(column, index, write.expected.version);
+      write.expected = ownCopy(this.context, write.request.key);
+      if (write.expected !== undefined) writeVersion(column, index, write.expected.stamp);
     }
     return column;
-  }
-
-  #held(key: Uint8Array): RecordView | undefined {
-    try {
-      return this.context.peek?.(key);
-    } catch {
-      return undefined; // The local replica will refuse the write, too.
-    }
   }
 }
 

@@ -4,9 +4,11 @@
  * 1. validate: `check-request.ts`, before it comes here
  * 2. prepare: it gets a version, which may need a query of a quorum first (rule 10)
  * 3. execute: its batch gives it to the owners (`write-batch.ts`)
- * 4. wait: for a quorum that stored it. Whatever else owners say is for its core to judge, which may want a second round (rule 2)
+ * 4. wait: for a quorum that stored it. Whatever else owners say is for its core to judge, which may want a second round (rule 2),
+ *    or send it to the queue of its key (rule 30)
  * 5. finish: its caller is told what became of it (rule 12)
  */
+import { KvError } from '@kv/errors';
 import { physicalMs, type Timestamp, type Version } from '@kv/hlc';
 import type { RecordFields, RecordView } from '@kv/storage';
 
@@ -14,8 +16,9 @@ import { quorumError, thrownError, uncertainError, untimedError } from '../error
 import { isOfEndedEpoch, notSent, type WriteAnswer } from '../messages/replies.js';
 import type { PreviousRecord } from '../quorum/previous-record.js';
 import { createWriteCore, type WriteEffect, type WriteInput } from '../quorum/write-core.js';
+import { queueWrite } from '../updates/plain-operations.js';
 import type { Batcher } from './batcher.js';
-import type { Caller } from './caller.js';
+import { type Caller, started } from './caller.js';
 import type { CheckedWrite } from './check-request.js';
 import { issueTimestamp, ownersOf, partitionOfKey, requiredFor, serverTime, versionOf } from './context.js';
 import { Operation } from './operation.js';
@@ -51,9 +54,10 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
   #reserve(): void {
     const call = { timeoutMs: this.timeLeftMs() };
     const caller: Caller<ReservationResult> = {
-      resolve: ({ version }) => {
+      resolve: ({ version, isContended }) => {
         this.#reservation = undefined;
         if (this.isLate()) this.onDeadline();
+        else if (isContended === true) this.#joinQueue([]);
         else this.#execute(version);
       },
       reject: (error) => this.reject(error),
@@ -124,8 +128,21 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
   onAnswer(from: number, round: number, answer: WriteAnswer): void {
     const { successor } = this.#batcher;
     if (successor === undefined || !isOfEndedEpoch(answer))
-      this.input({ kind: 'answer', from, round, answer });
-    else this.handOver((options, caller) => this.#again(successor, options, caller));
+      this.input({ kind: 'answer', from, round, answer: this.#asCounted(answer) });
+    else this.handOver((options, caller) => started(this.#again(successor, options, caller)));
+  }
+
+  /** Rule 30: the queue needs a majority, so at ONE a promise counts like a newer record. */
+  #asCounted(answer: WriteAnswer): WriteAnswer {
+    return answer.kind === 'promised' && this.request.consistency === 'one'
+      ? { ...answer, kind: 'newer' }
+      : answer;
+  }
+
+  #joinQueue(sent: readonly Version[]): void {
+    this.handOver((options, caller) =>
+      queueWrite(this.context, { write: this.request, sent }, options, caller),
+    );
   }
 
   /** As the same version, so that it takes effect once. Owners of the old epoch may hold it, whatever the new ones say. */
@@ -157,6 +174,10 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
           previous: previousValue(effect.previous),
           serverTime: serverTime(this.context),
         });
+        return;
+      case 'promised':
+        if (this.isLate()) this.reject(uncertainError(new KvError('timeout', 'the key is being updated')));
+        else this.#joinQueue(effect.sent);
         return;
       case 'failed':
         this.reject(quorumError(effect.failure, this.cause));

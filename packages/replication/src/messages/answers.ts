@@ -2,7 +2,7 @@
  * What a replica answered to a message of many operations. Nearly all answers of a message say the same, so they can be asked
  * for that without an object being made of each; those that say something else are read one at a time.
  */
-import { type Timestamp, zeroTimestamp } from '@kv/hlc';
+import { type Timestamp, type Version, zeroTimestamp } from '@kv/hlc';
 import type { RecordView } from '@kv/storage';
 
 import { compareHeld } from '../quorum/newest-record.js';
@@ -10,6 +10,7 @@ import {
   heldBy,
   type Incarnation,
   perhapsSent,
+  promiseOf,
   type ReadAnswer,
   type Refusal,
   type ReplyFacts,
@@ -44,6 +45,8 @@ export interface ReadAnswers extends Answers<ReadAnswer> {
   recordAt(index: number): RecordView | undefined;
   /** Whether this very record is shown, whole or by its head. */
   shows(index: number, record: RecordView): boolean;
+  /** As the answer tells it. Default: none tells one. */
+  promiseAt?(index: number): Version | undefined;
 }
 
 /** Is told once what became of a message. Those to its operations begin at `first`. */
@@ -79,6 +82,7 @@ export function readAnswersOf(replies: readonly (ReadAnswer | undefined)[]): Rea
       const head = heldBy(replies[index]);
       return head !== undefined && compareHeld(head, record) === 0;
     },
+    promiseAt: (index) => promiseOf(replies[index]),
     answerAt: (index) => replies[index] ?? perhapsSent,
   };
 }

@@ -1,4 +1,4 @@
-import type { Timestamp } from '@kv/hlc';
+import type { Timestamp, Version } from '@kv/hlc';
 
 import type { Evidence } from '../quorum/evidence.js';
 import type { AnswersReceiver, ReadAnswers, WriteAnswers } from './answers.js';
@@ -45,6 +45,8 @@ export interface ReadRequest extends Bounds {
   readonly at: Timestamp;
   /** False: what identifies the records is enough. */
   readonly wantValues: boolean;
+  /** As in `ReadBatch`. */
+  readonly ballots?: readonly Version[] | undefined;
 }
 
 export interface RepairRequest {

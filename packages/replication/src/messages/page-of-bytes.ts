@@ -1,7 +1,7 @@
 import type { Timestamp } from '@kv/hlc';
 import { readRecords, type RecordView } from '@kv/storage';
 
-import type { Incarnation, ReplyFacts } from './replies.js';
+import type { Incarnation, OpenPromises, ReplyFacts } from './replies.js';
 
 /** A page as it came. Mostly it is the same as another one, and nobody looks at its records one by one. */
 export class PageOfBytes implements ReplyFacts {
@@ -9,6 +9,7 @@ export class PageOfBytes implements ReplyFacts {
   readonly bytes: Uint8Array;
   readonly more: boolean;
   readonly suspects: readonly number[];
+  readonly openPromises: OpenPromises | undefined;
   readonly hlcTime: Timestamp;
   readonly purgeFloor: Timestamp;
   readonly epoch: number;
@@ -17,12 +18,17 @@ export class PageOfBytes implements ReplyFacts {
 
   constructor(
     bytes: Uint8Array,
-    { more, suspects }: { readonly more: boolean; readonly suspects: readonly number[] },
+    {
+      more,
+      suspects,
+      openPromises,
+    }: Pick<PageOfBytes, 'more' | 'suspects'> & Partial<Pick<PageOfBytes, 'openPromises'>>,
     facts: ReplyFacts,
   ) {
     this.bytes = bytes;
     this.more = more;
     this.suspects = suspects;
+    this.openPromises = openPromises;
     this.hlcTime = facts.hlcTime;
     this.purgeFloor = facts.purgeFloor;
     this.epoch = facts.epoch;

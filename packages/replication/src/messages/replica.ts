@@ -1,4 +1,4 @@
-import type { Timestamp } from '@kv/hlc';
+import type { Timestamp, Version } from '@kv/hlc';
 import type { HashRange } from '@kv/storage';
 
 import type { Evidence } from '../quorum/evidence.js';
@@ -63,6 +63,8 @@ export interface ReadBatch extends Bounds {
   readonly wantValue: Bits;
   /** The reading coordinator's time, which the replica merges into its own before it answers (rule 16). */
   readonly at: Timestamp;
+  /** One for each key, to be promised first (rule 26). An answer that tells this very ballot as the key's promise has granted it. */
+  readonly ballots?: readonly Version[] | undefined;
 }
 
 interface Bounds {
@@ -85,6 +87,8 @@ export interface ScanOperation extends Bounds {
   readonly at: Timestamp;
   /** For merging into another copy, which asks every owner: one that is suspect answers too, and says so (rule 14). */
   readonly rebuild?: boolean | undefined;
+  /** The page holds the partition's promises in place of its records (rule 32). Default false. */
+  readonly ofPromises?: boolean | undefined;
 }
 
 export interface RangeOperation extends Bounds, KeyBounds {

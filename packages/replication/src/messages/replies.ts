@@ -30,6 +30,7 @@ export interface Refusal {
  * - `stored`: durable, and nothing newer is here. `previous`: what it replaced, where that was wanted and there was any.
  * - `already`: this very version is here, durable.
  * - `newer`: a newer version is here, durable. `previous`: its record, where that was wanted.
+ * - `promised`: taken in, but below the key's promise, which is `version`: it counts for nothing (rule 28).
  * - `below-floor`: not stored, and no acknowledgement: too old a write, or a repair on old evidence (rules 9, 18).
  * - `abstained`: taken in, by a replica that may have lost records: it counts for nothing (rule 14).
  *
@@ -40,19 +41,31 @@ export type WriteReply = ReplyFacts &
     | { readonly kind: 'stored'; readonly previous?: RecordView | undefined }
     | { readonly kind: 'already' }
     | { readonly kind: 'newer'; readonly version: Version; readonly previous?: RecordView | undefined }
+    | { readonly kind: 'promised'; readonly version: Version }
     | { readonly kind: 'below-floor' }
     | { readonly kind: 'abstained' }
     | Refusal
   );
 
 /** `head`: in the place of `found`, where what identifies the record was enough. */
-export type ReadReply = ReplyFacts &
-  (
+export type ReadReply = ShownKey | (ReplyFacts & Refusal);
+
+export type ShownKey = ReplyFacts & {
+  /** Told if it is above the record, or recent, or if a ballot was sent (rules 26, 29 and 30). */
+  readonly promise?: Version | undefined;
+} & (
     | { readonly kind: 'found'; readonly record: RecordView }
     | { readonly kind: 'head'; readonly head: RecordHead }
     | { readonly kind: 'absent' }
-    | Refusal
   );
+
+/** The keys of a page, absent ones included, whose promise is above their record (rule 29). */
+export interface OpenPromises {
+  /** In the order of the page. */
+  readonly keys: readonly Uint8Array[];
+  /** There were too many: the page says nothing of promises behind the last one. */
+  readonly more: boolean;
+}
 
 export type ScanReply = ReplyFacts &
   (
@@ -70,6 +83,7 @@ export type ScanReply = ReplyFacts &
         readonly suspect?: boolean | undefined;
         /** Of one partition: how far it is purged there. */
         readonly purgedBelow?: Timestamp | undefined;
+        readonly openPromises?: OpenPromises | undefined;
       }
     | Refusal
   );
@@ -82,6 +96,8 @@ export type PartitionDigest =
       /** The replica may have lost records of the partition (rule 14). */
       readonly suspect: boolean;
       readonly purgedBelow: Timestamp;
+      /** They are no part of the words. Default false. */
+      readonly hasPromises?: boolean | undefined;
     }
   | Refusal;
 
@@ -121,6 +137,15 @@ export function heldBy(answer: ReadAnswer | undefined): RecordHead | undefined {
   return answer?.kind === 'head' ? answer.head : undefined;
 }
 
+/** The replica has said what it holds of the key, perhaps nothing. */
+export function isShown(answer: ReadAnswer | WriteAnswer | undefined): answer is ShownKey {
+  return answer?.kind === 'found' || answer?.kind === 'head' || answer?.kind === 'absent';
+}
+
+export function promiseOf(answer: ReadAnswer | undefined): Version | undefined {
+  return isShown(answer) ? answer.promise : undefined;
+}
+
 /** This very version is durable there, and nothing newer is. */
 export function isClean(answer: WriteAnswer): boolean {
   return answer.kind === 'stored' || answer.kind === 'already';
@@ -131,9 +156,10 @@ export function tellsVersion(answer: WriteAnswer): boolean {
   return isClean(answer) || answer.kind === 'newer';
 }
 
-/** Rule 10: the reserved version is too old, below the replica's floor, or too far ahead of its clock. */
+/** Rule 10: the reserved version is too old, below the replica's floor or promise, or too far ahead of its clock. */
 export function refusesReserved(answer: WriteAnswer): boolean {
-  return answer.kind === 'below-floor' || (answer.kind === 'refused' && answer.code === 'clock-drift');
+  if (answer.kind === 'refused') return answer.code === 'clock-drift';
+  return answer.kind === 'below-floor' || answer.kind === 'promised';
 }
 
 /** Refused before appending, or never handed to a transport. `newer` is no such refusal (rule 12). */

@@ -81,6 +81,25 @@ export interface Decisions {
   readonly versionReserved: (issued: Version) => Version;
   /** Rule 25: this answer of one owner counts for a client that hears two. */
   readonly countsForClient: (answer: WriteAnswer) => boolean;
+
+  /** Rule 26: the version of the entry that an update makes. */
+  readonly updateVersion: (stamps: { readonly version: Version; readonly ballot: Version }) => Version;
+  /** Rule 27: the timestamp of the tombstone that stands for no record. */
+  readonly absentBaseAt: (highestFloor: Timestamp) => Timestamp;
+  /** Rule 27: the base may have been deleted and purged since it was shown. */
+  readonly mayBePurged: (isBelowLaterFloor: boolean) => boolean;
+  /** Rule 27: the batch's first timestamp is above the base. */
+  readonly isAboveBase: (isAbove: boolean) => boolean;
+  /** Rule 27: the time by which the expiry of the base is judged. */
+  readonly expiryTime: (times: { readonly ballot: Timestamp; readonly replied: Timestamp }) => Timestamp;
+  /** Rule 27: the last state of a ballot is written. */
+  readonly writesState: (facts: { readonly isChanged: boolean }) => boolean;
+  /** Rule 29: a read may answer a batch. */
+  readonly readsFirst: (facts: { readonly hasTried: boolean }) => boolean;
+  /** Rule 31: the functions run on a base that is none of the batch's tries. */
+  readonly runsAgain: (facts: { readonly isInDoubt: boolean }) => boolean;
+  /** Rule 32: a merge takes over the promises of its source. */
+  readonly mergesPromises: (facts: { readonly areDigestsEqual: boolean }) => boolean;
 }
 
 /** Owners of one partition from which a suspect one has merged everything. */
@@ -140,4 +159,14 @@ export const soundDecisions: Decisions = {
   recordIdentity: (record) => headOf(record).bytes,
   versionReserved: (issued) => issued,
   countsForClient: isClean,
+
+  updateVersion: ({ version }) => version,
+  absentBaseAt: (highestFloor) => highestFloor,
+  mayBePurged: (isBelowLaterFloor) => isBelowLaterFloor,
+  isAboveBase: (isAbove) => isAbove,
+  expiryTime: ({ ballot, replied }) => (replied > ballot ? replied : ballot),
+  writesState: () => true,
+  readsFirst: ({ hasTried }) => !hasTried,
+  runsAgain: ({ isInDoubt }) => !isInDoubt,
+  mergesPromises: () => true,
 };

@@ -29,7 +29,8 @@ export interface MergeOptions {
 
 export function mergePages(pages: ReadonlyMap<number, PageReply>, options: MergeOptions): MergedPages {
   const same = samePage([...pages.values()]);
-  if (same === undefined) return mergeByKey(pages, options);
+  if (same === undefined || [...pages.values()].some(({ openPromises }) => openPromises?.more === true))
+    return mergeByKey(pages, options);
   const records = viewRecords(same.bytes);
   return { records, repairs: [], next: same.more ? records.at(-1)?.key : undefined };
 }
@@ -62,7 +63,10 @@ function mergeByKey(
     const { records } = page;
     return { member, page, records, index: 0, key: records[0]?.key };
   });
-  const lastKeys = cursors.map(({ page, records }) => (page.more ? records.at(-1)?.key : undefined));
+  const lastKeys = cursors.map(({ page: { more, openPromises }, records }) => {
+    if (openPromises?.more === true) return openPromises.keys.at(-1);
+    return more ? records.at(-1)?.key : undefined;
+  });
   const next = firstOf(lastKeys, sign);
   const merged: RecordView[] = [];
   const repairs: Repair[] = [];
@@ -103,6 +107,18 @@ function tellsOf({ member, page }: Cursor, keyHash: number, ownership: Ownership
 
 function isEqual(a: Uint8Array, b: Uint8Array): boolean {
   return Buffer.compare(a, b) === 0;
+}
+
+/** The keys up to `through`, each once, in the direction of the scan. */
+export function inOrder(
+  keys: readonly Uint8Array[],
+  { through, isReverse }: { readonly through: Uint8Array | undefined; readonly isReverse: boolean },
+): Uint8Array[] {
+  const sign = isReverse ? -1 : 1;
+  return keys
+    .filter((key) => through === undefined || sign * Buffer.compare(key, through) <= 0)
+    .sort((a, b) => sign * Buffer.compare(a, b))
+    .filter((key, index, sorted) => index === 0 || !isEqual(key, sorted[index - 1]!));
 }
 
 /** The one that comes first in the direction of the scan. */

@@ -1,4 +1,4 @@
-import { compareVersions } from '@kv/hlc';
+import { compareVersions, type Version } from '@kv/hlc';
 import { compareRecords, type RecordHead } from '@kv/storage';
 
 /** The newest among what replicas showed; tombstones and expired records take part like any other. Undefined = absent. */
@@ -28,7 +28,12 @@ function sameHeader(a: Uint8Array, b: Uint8Array): boolean {
 
 const headerBytes = 32;
 
+/** Whether a ballot or promise is above a record; any is above none. */
+export function isAbove(ballot: Version, record: RecordHead | undefined): boolean {
+  return record === undefined || compareVersions(ballot, record.stamp) > 0;
+}
+
 /** Rule 17: one version, two contents. Must never happen; the larger bytes win, and somebody should be told. */
 export function versionsClash(a: RecordHead, b: RecordHead): boolean {
-  return compareHeld(a, b) !== 0 && compareVersions(a.version, b.version) === 0;
+  return compareHeld(a, b) !== 0 && compareVersions(a.stamp, b.stamp) === 0;
 }

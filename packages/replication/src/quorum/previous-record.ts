@@ -60,7 +60,7 @@ class Search {
     if (record === undefined) {
       // `stored` over nothing is an answer; `newer` without its record is none.
       if (answer.kind === 'newer') this.#blind(sent);
-    } else if (compareVersions(record.version, this.#evidence.version) >= 0) {
+    } else if (compareVersions(record.stamp, this.#evidence.version) >= 0) {
       // It did not store this version; what it told of itself when it met the first one is all there is to learn.
       if (olderVersion !== undefined && earlier !== undefined && tellsVersion(earlier)) {
         this.lookAt(earlier, olderVersion);
@@ -68,20 +68,20 @@ class Search {
         this.#blind(this.#evidence.version);
       }
     } else if (!this.#evidence.decisions.isOwnRecord(this.#isOurs(record))) {
-      if (this.#newest === undefined || compareVersions(record.version, this.#newest.version) > 0) {
+      if (this.#newest === undefined || compareVersions(record.stamp, this.#newest.stamp) > 0) {
         this.#newest = record;
       }
-    } else if (olderVersion !== undefined && compareVersions(record.version, olderVersion) === 0) {
+    } else if (olderVersion !== undefined && compareVersions(record.stamp, olderVersion) === 0) {
       this.lookAt(earlier, olderVersion);
     } else {
-      this.#blind(record.version);
+      this.#blind(record.stamp);
     }
   }
 
   result(): PreviousRecord {
     const newest = this.#newest;
     const blind = this.#blindBelow;
-    if (blind !== undefined && (newest === undefined || compareVersions(newest.version, blind) < 0)) {
+    if (blind !== undefined && (newest === undefined || compareVersions(newest.stamp, blind) < 0)) {
       return { kind: 'unknown' };
     }
     if (newest === undefined || newest.tombstone) return { kind: 'none' };
@@ -102,7 +102,7 @@ class Search {
   }
 }
 
-function sameBytes(a: Uint8Array | undefined, b: Uint8Array): boolean {
+export function sameBytes(a: Uint8Array | undefined, b: Uint8Array): boolean {
   if (a?.length !== b.length) return false;
   return b.every((byte, index) => a[index] === byte);
 }

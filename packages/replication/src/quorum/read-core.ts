@@ -17,14 +17,14 @@ import { compareVersions, physicalMs, type Timestamp, type Version, zeroTimestam
 import { isExpired, type RecordHead, type RecordView } from '@kv/storage';
 
 import { readRoundsMax } from '../limits.js';
-import { heldBy, type ReadAnswer, type WriteAnswer } from '../messages/replies.js';
+import { heldBy, promiseOf, type ReadAnswer, type WriteAnswer } from '../messages/replies.js';
 import type { JointOwners } from '../ports.js';
 import { type Evidence, evidenceOf } from './evidence.js';
 import { countOwners } from './consistency-level.js';
 import type { Core, OperationEvent } from './core.js';
 import { type Decisions, soundDecisions } from './decisions.js';
 import { incarnationOf, Incarnations, type Telling } from './incarnations.js';
-import { compareHeld, newestRecord, versionsClash } from './newest-record.js';
+import { compareHeld, isAbove, newestRecord, versionsClash } from './newest-record.js';
 import { type Failure, judgeFailure } from './failure.js';
 import { holds, isSilent, type ReadOwner, replied, silentOwner } from './read-owner.js';
 
@@ -32,8 +32,8 @@ import { holds, isSilent, type ReadOwner, replied, silentOwner } from './read-ow
 export type ReadResult =
   | { readonly kind: 'found'; readonly record: RecordView }
   | { readonly kind: 'not-found'; readonly version: Version | undefined }
-  /** Where that was enough: not below any version that the quorum knows, or has purged. */
-  | { readonly kind: 'version'; readonly version: Version | undefined };
+  /** Where that was enough: not below any stamp or promise that the quorum knows, or has purged. Contended: a promise was told. */
+  | { readonly kind: 'version'; readonly version: Version | undefined; readonly isContended?: true };
 
 export interface ReadCoreOptions {
   /** Member numbers, in order of preference. */
@@ -50,6 +50,8 @@ export interface ReadCoreOptions {
   readonly valueFrom?: number | undefined;
   /** The newest version is enough (rule 10): it is neither shown whole nor written back. Default false. */
   readonly wantsVersion?: boolean | undefined;
+  /** A promise that is in the way ends the read with `promised` (rule 29). Default false. */
+  readonly heedsPromises?: boolean | undefined;
   /** Default: the sound ones. */
   readonly decisions?: Decisions | undefined;
 }
@@ -87,6 +89,8 @@ export type ReadEffect =
       readonly to: readonly number[];
     }
   | { readonly kind: 'answered'; readonly result: ReadResult }
+  /** An update may still replace what was shown by something older. Only the queue of the key can answer. */
+  | { readonly kind: 'promised' }
   /** Repair these replicas when there is room; nobody waits. */
   | {
       readonly kind: 'repair';
@@ -192,6 +196,8 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
       case 'below-floor':
         // It may have been deleted and purged since it was shown (rule 9).
         return this.#ask();
+      case 'promised':
+        return this.#options.heedsPromises === true ? this.#yield() : this.#judge();
       case 'abstained':
       case 'refused':
       case 'unreachable':
@@ -217,8 +223,9 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
     if (this.#count(replied) < required) {
       return this.#owners.some(isSilent) ? nothing : this.#fail('no-quorum');
     }
-    if (wantsVersion === true) return this.#answer({ kind: 'version', version: this.#largestVersion() });
+    if (wantsVersion === true) return this.#answerVersion();
     const held = this.#newest();
+    if (this.#isBelowPromise(held)) return this.#yield();
     if (held === undefined) return this.#answer({ kind: 'not-found', version: undefined });
     if (this.#expiredElsewhere(held)) return this.#ask();
     const newest = this.#shownWhole(held);
@@ -233,6 +240,25 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
       (owner) => holds(owner, newest) || owner.pending || owner.answer === undefined,
     );
     return hopeful < writeQuorum ? [...effects, ...this.#fail('no-quorum')] : effects;
+  }
+
+  #isBelowPromise(held: RecordHead | undefined): boolean {
+    if (this.#options.heedsPromises !== true) return false;
+    return this.#promises().some((promise) => isAbove(promise, held));
+  }
+
+  #promises(): readonly Version[] {
+    return this.#owners.flatMap(({ answer }) => promiseOf(answer) ?? []);
+  }
+
+  #yield(): readonly ReadEffect[] {
+    this.#isOver = true;
+    return [{ kind: 'promised' }];
+  }
+
+  #answerVersion(): readonly ReadEffect[] {
+    const result = { kind: 'version', version: this.#largestVersion() } as const;
+    return this.#answer(this.#promises().length > 0 ? { ...result, isContended: true } : result);
   }
 
   /** The record, if one of those who hold it showed it, or it was written back. */
@@ -283,13 +309,13 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
     return newestRecord(this.#owners.map(({ answer }) => heldBy(answer)));
   }
 
-  /** Of tombstones and expired records like any other, and of what was purged (rule 18). */
+  /** Of tombstones and expired records like any other, of promises (rule 30), and of what was purged (rule 18). */
   #largestVersion(): Version | undefined {
     let largest: Version = { timestamp: zeroTimestamp, node: 0 };
     for (const { answer } of this.#owners) {
       if (answer === undefined || answer.kind === 'unreachable' || answer.kind === 'refused') continue;
       const purged = { timestamp: answer.purgeFloor, node: 0 };
-      for (const version of [heldBy(answer)?.version ?? purged, purged]) {
+      for (const version of [heldBy(answer)?.stamp ?? purged, answer.promise ?? purged, purged]) {
         if (compareVersions(version, largest) > 0) largest = version;
       }
     }
@@ -332,7 +358,7 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
       const held = heldBy(answer);
       if (held !== undefined && versionsClash(held, newest)) this.#clashed = true;
     }
-    return this.#clashed ? [{ kind: 'clash', version: newest.version }] : nothing;
+    return this.#clashed ? [{ kind: 'clash', version: newest.stamp }] : nothing;
   }
 
   #fail(why: Failure['why']): readonly ReadEffect[] {

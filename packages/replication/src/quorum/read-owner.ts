@@ -1,6 +1,6 @@
 import type { RecordHead, RecordView } from '@kv/storage';
 
-import { heldBy, type ReadAnswer } from '../messages/replies.js';
+import { heldBy, isShown, type ReadAnswer } from '../messages/replies.js';
 import { compareHeld } from './newest-record.js';
 
 /** One owner in the current round. */
@@ -34,7 +34,7 @@ export function isSilent({ answer }: ReadOwner): boolean {
 }
 
 export function replied({ answer }: ReadOwner): boolean {
-  return answer?.kind === 'found' || answer?.kind === 'head' || answer?.kind === 'absent';
+  return isShown(answer);
 }
 
 /** Known to hold this version, or a newer one, durably. */

@@ -6,8 +6,8 @@
  * owner asked has told what it holds, so per key the newest version decides as in a read. Behind the horizon one owner is
  * silent: that is the next page, which begins behind the horizon, so a key present throughout comes once.
  *
- * Unlike a read a scan does not wait for write-backs: each entry is as new as every write acknowledged before the page,
- * but a later scan may show an older version of a write that was never acknowledged. Disagreement is repaired behind it.
+ * A page waits for no write-back: each entry is as new as every write acknowledged before the page, but one on which the owners
+ * differ, or that lies below a promise, may never take effect. These keys are told as doubtful, to be read one by one (rule 29).
  */
 import { physicalMs, type Timestamp } from '@kv/hlc';
 import { isExpired, type RecordView } from '@kv/storage';
@@ -20,7 +20,7 @@ import { countOwners } from './consistency-level.js';
 import type { Core, OperationEvent } from './core.js';
 import { type Decisions, soundDecisions } from './decisions.js';
 import { Incarnations } from './incarnations.js';
-import { type MergedPages, mergePages, type PageReply } from './merge-pages.js';
+import { inOrder, type MergedPages, mergePages, type PageReply } from './merge-pages.js';
 import type { Ownership, Suspects } from './ownership.js';
 import { type Failure, judgeFailure } from './failure.js';
 
@@ -61,6 +61,8 @@ export type ScanEffect =
       readonly records: readonly RecordView[];
       /** The next page begins behind this key; undefined = the partition is done. */
       readonly next: Uint8Array | undefined;
+      /** Keys up to there, in order, that are not confirmed. They need not be among the records. */
+      readonly doubtful: readonly Uint8Array[];
     }
   /** Repair these replicas when there is room; nobody waits. */
   | ({ readonly kind: 'repair' } & Repair)
@@ -185,8 +187,11 @@ class PageScan implements Core<ScanInput, ScanEffect> {
     this.#concluded = true;
     const atMs = physicalMs(this.#at);
     const live = records.filter((record) => !record.tombstone && !isExpired(record, atMs));
+    const differing = repairs.map(({ record }) => record.key);
+    const promised = [...pages.values()].flatMap(({ openPromises }) => openPromises?.keys ?? []);
+    const doubtful = inOrder([...differing, ...promised], { through: next, isReverse });
     return [
-      { kind: 'page', records: live, next },
+      { kind: 'page', records: live, next, doubtful },
       ...repairs.map((repair) => ({ kind: 'repair', ...repair }) as const),
     ];
   }
@@ -221,7 +226,7 @@ class PageScan implements Core<ScanInput, ScanEffect> {
 
 /** Rule 9: those who lack the record entered a later round than who showed it, in which its tombstone may have gone. */
 function mayBePurged({ record, evidence, to }: Repair, pages: ReadonlyMap<number, PageReply>): boolean {
-  const seenAt = Math.max(evidence.purgeFloor, record.version.timestamp);
+  const seenAt = Math.max(evidence.purgeFloor, record.stamp.timestamp);
   return to.some((member) => pages.get(member)!.purgeFloor > seenAt);
 }
 

@@ -24,7 +24,7 @@ import { isClean, refusesReserved, tellsVersion, type WriteAnswer } from '../mes
 import type { JointOwners } from '../ports.js';
 import { countOwners } from './consistency-level.js';
 import type { Core, OperationEvent } from './core.js';
-import { type Decisions, soundDecisions } from './decisions.js';
+import { type Decisions, soundDecisions, type WriteVerdict } from './decisions.js';
 import { Incarnations } from './incarnations.js';
 import { previousRecord, type PreviousRecord } from './previous-record.js';
 import { type Failure, judgeFailure, type TimestampRefusal } from './failure.js';
@@ -71,6 +71,8 @@ export type WriteEffect =
   /** Issue a timestamp above this one and answer `timestamp` or `no-timestamp`. */
   | { readonly kind: 'timestamp'; readonly above: Timestamp }
   | { readonly kind: 'acknowledged'; readonly version: Version; readonly previous: PreviousRecord }
+  /** A promise is in the way (rule 30): the write joins the queue of its key. It was sent as these versions. */
+  | { readonly kind: 'promised'; readonly sent: readonly Version[] }
   | { readonly kind: 'failed'; readonly failure: Failure };
 
 export function createWriteCore(options: WriteCoreOptions): Core<WriteInput, WriteEffect> {
@@ -172,6 +174,10 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
       outstanding: owners.length - this.#answers.size,
       isOverdue: this.#isOverdue,
     });
+    if (verdict !== 'acknowledged' && this.#isBlockedByPromise(verdict)) {
+      this.#phase = 'concluded';
+      return [{ kind: 'promised', sent: [this.#earlierVersion ?? [], this.#version].flat() }];
+    }
     switch (verdict) {
       case 'acknowledged':
         return this.#acknowledge(clean >= required ? isClean : tellsVersion);
@@ -183,6 +189,11 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
       case 'wait':
         return nothing;
     }
+  }
+
+  #isBlockedByPromise(verdict: WriteVerdict): boolean {
+    if (verdict === 'wait' && !this.#isOverdue) return false;
+    return [...this.#answers.values()].some(({ kind }) => kind === 'promised');
   }
 
   #judgeReserved(): readonly WriteEffect[] {

@@ -52,16 +52,20 @@ export class SourceMerge {
   }
 
   async run(): Promise<boolean> {
-    const { engine } = this.#background;
+    const { engine, decisions, isStandby } = this.#background;
     const { partition, member, digest, facts } = this.#source;
     const replica = this.#background.replica(member);
     if (replica === undefined) return false;
     this.#adoptTime(facts.hlcTime);
-    if (!sameWords(digest.words, engine.digest(partition))) {
-      // A suspect answers no reads.
-      const isRead = await (digest.suspect ? this.#byPages() : this.#byLeaves(replica));
-      if (!isRead || !(await this.#isAsItBegan())) return false;
-    }
+    const areDigestsEqual = sameWords(digest.words, engine.digest(partition));
+    // Nobody counts on a standby's copy, and its transfer will merge again.
+    const takesPromises =
+      digest.hasPromises === true && !isStandby && decisions.mergesPromises({ areDigestsEqual });
+    // A suspect answers no reads.
+    if (!areDigestsEqual && !(await (digest.suspect ? this.#byPages() : this.#byLeaves(replica))))
+      return false;
+    if (takesPromises && !(await this.#takePromises())) return false;
+    if ((!areDigestsEqual || takesPromises) && !(await this.#isAsItBegan())) return false;
     engine.purging.purge(partition, digest.purgedBelow);
     await this.#keepTime(facts.hlcTime);
     return true;
@@ -102,6 +106,22 @@ export class SourceMerge {
     return true;
   }
 
+  /** Rule 32: otherwise this copy could accept a ballot that the old quorum had promised to refuse. */
+  async #takePromises(): Promise<boolean> {
+    const { engine } = this.#background;
+    const { partition, member } = this.#source;
+    let after: Uint8Array | undefined;
+    do {
+      const place = { partition, member, after, rebuild: true, ofPromises: true };
+      const page = await fetchPage(this.#background, place, this.#options.isWanted);
+      if (page === undefined || !this.#counts(page)) return false;
+      for (const { key, stamp, keyHash } of page.records)
+        if (engine.promises.keep(key, stamp, keyHash) !== undefined) return false;
+      after = nextAfter(page);
+    } while (after !== undefined);
+    return true;
+  }
+
   /** If it purged, or lost records, meanwhile, what it has shown says nothing of it any more. */
   async #isAsItBegan(): Promise<boolean> {
     const { partition, member, digest: before } = this.#source;
@@ -130,13 +150,13 @@ export class SourceMerge {
     const { purgedBelow } = this.#source.digest;
     const keys = missing
       .map(({ key }) => key)
-      .filter((key) => (engine.peek(key)?.version.timestamp ?? Infinity) < purgedBelow);
+      .filter((key) => (engine.peek(key)?.stamp.timestamp ?? Infinity) < purgedBelow);
     for (const key of keys) engine.purging.discard(key);
     return keys;
   }
 
   #takeIn(records: readonly RecordView[], reply: ReplyFacts): boolean {
-    const counting = records.filter(({ version }) => version.timestamp >= this.#countsFrom);
+    const counting = records.filter(({ stamp }) => stamp.timestamp >= this.#countsFrom);
     if (!this.#counts(reply) || !takeIn(this.#background, counting, evidenceOf(this.#source.member, reply)))
       return false;
     this.#adoptTime(reply.hlcTime);

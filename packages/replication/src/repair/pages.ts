@@ -15,6 +15,8 @@ export interface PagePlace {
   readonly after: Uint8Array | undefined;
   /** Also from a copy that may have lost records. Default false. */
   readonly rebuild?: boolean;
+  /** As in `ScanOperation`. */
+  readonly ofPromises?: boolean;
 }
 
 /** At the background's pace. @returns undefined if the other member gave none, or it is wanted no longer */
@@ -32,10 +34,10 @@ export async function fetchPage(
 
 async function askForPage(
   background: Background,
-  { partition, member, after, rebuild }: PagePlace,
+  { partition, member, after, rebuild, ofPromises }: PagePlace,
 ): Promise<Page | undefined> {
   const reply = await background.replica(member)?.scanPartition({
-    ...{ partition, rebuild, prefix: noBytes, after: after ?? noBytes, at: anyTime },
+    ...{ partition, rebuild, ofPromises, prefix: noBytes, after: after ?? noBytes, at: anyTime },
     limit: scanPageRecordsMax,
     bytesMax: scanPageBytesMax,
     deadlineMs: background.timeoutMs,

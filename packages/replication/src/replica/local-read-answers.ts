@@ -1,4 +1,5 @@
 import type { ErrorCode } from '@kv/errors';
+import type { Version } from '@kv/hlc';
 import { headMatches, headOf, type LogPosition, type RecordView, type StoredRecord } from '@kv/storage';
 
 import type { ReadAnswers } from '../messages/answers.js';
@@ -12,6 +13,7 @@ export class ReadResults {
   readonly records: (RecordView | undefined)[];
   /** Where the newest of them stands in the log. */
   last: LogPosition | undefined;
+  #promises: (Version | undefined)[] | undefined;
   #refusals: (ErrorCode | undefined)[] | undefined;
 
   constructor(keyHashes: Uint32Array) {
@@ -21,18 +23,33 @@ export class ReadResults {
 
   see(index: number, { record, position }: StoredRecord): void {
     this.records[index] = record;
+    this.waitFor(position);
+  }
+
+  seePromise(index: number, ballot: Version): void {
+    this.#promises ??= new Array<Version | undefined>(this.records.length).fill(undefined);
+    this.#promises[index] = ballot;
+  }
+
+  /** Nothing is shown before the log is durable up to there. */
+  waitFor(position: LogPosition): void {
     if (this.last === undefined || position > this.last) this.last = position;
+  }
+
+  promiseAt(index: number): Version | undefined {
+    return this.#promises?.[index];
   }
 
   refuse(index: number, code: ErrorCode): void {
     this.#refusals ??= new Array<ErrorCode | undefined>(this.records.length).fill(undefined);
     this.#refusals[index] ??= code;
     this.records[index] = undefined;
+    if (this.#promises !== undefined) this.#promises[index] = undefined;
   }
 
   hideRecords(code: ErrorCode): void {
     for (let index = 0; index < this.records.length; index += 1) {
-      if (this.records[index] !== undefined) this.refuse(index, code);
+      if ((this.records[index] ?? this.promiseAt(index)) !== undefined) this.refuse(index, code);
     }
   }
 
@@ -78,17 +95,22 @@ export class LocalReadAnswers implements ReadAnswers {
     return held !== undefined && headMatches(record, held.bytes, 0);
   }
 
+  promiseAt(index: number): Version | undefined {
+    return this.#results.promiseAt(index);
+  }
+
   answerAt(index: number): ReadAnswer {
     const { hlcTime, purgeFloor, epoch, incarnations } = this.#facts;
     const code = this.#results.refusalAt(index);
     if (code !== undefined) return { kind: 'refused', code, hlcTime, purgeFloor, epoch, incarnations };
     const record = this.#results.records[index];
+    const promise = this.promiseAt(index);
     if (record === undefined) {
       if (index >= this.#results.records.length) return perhapsSent;
-      return { kind: 'absent', hlcTime, purgeFloor, epoch, incarnations };
+      return { kind: 'absent', promise, hlcTime, purgeFloor, epoch, incarnations };
     }
     return bitAt(this.#wantValue, index)
-      ? { kind: 'found', record, hlcTime, purgeFloor, epoch, incarnations }
-      : { kind: 'head', head: headOf(record), hlcTime, purgeFloor, epoch, incarnations };
+      ? { kind: 'found', record, promise, hlcTime, purgeFloor, epoch, incarnations }
+      : { kind: 'head', head: headOf(record), promise, hlcTime, purgeFloor, epoch, incarnations };
   }
 }

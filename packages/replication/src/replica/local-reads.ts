@@ -1,5 +1,5 @@
 import { type ErrorCode, isKvError, KvError } from '@kv/errors';
-import { physicalMs, plusMs, type Timestamp, timestampOf, zeroTimestamp } from '@kv/hlc';
+import { physicalMs, plusMs, type Timestamp, timestampOf, type Version, zeroTimestamp } from '@kv/hlc';
 import { hashKey, type RecordView, type StoredRecord, viewRecords } from '@kv/storage';
 
 import { comparedRecordsMax, expiryAheadMs } from '../limits.js';
@@ -16,7 +16,9 @@ import type { CompareReply, DigestReply, PartitionDigest, ScanReply } from '../m
 import { differencesFrom } from '../repair/leaves.js';
 import { type LocalGuard, startable } from './local-guard.js';
 import type { LocalReplicaPorts } from './local-ports.js';
+import { LocalPromises } from './local-promises.js';
 import { LocalReadAnswers, ReadResults } from './local-read-answers.js';
+import { openPromisesOfPartition, openPromisesOfRange } from './open-promises.js';
 
 /**
  * What a local copy shows. Every reply waits for the durability of what it shows (rule 7), so that a crash takes back
@@ -25,19 +27,21 @@ import { LocalReadAnswers, ReadResults } from './local-read-answers.js';
 export class LocalReads {
   readonly #ports: LocalReplicaPorts;
   readonly #guard: LocalGuard;
+  readonly #promises: LocalPromises;
 
   constructor(ports: LocalReplicaPorts, guard: LocalGuard) {
     this.#ports = ports;
     this.#guard = guard;
+    this.#promises = new LocalPromises(ports, guard);
   }
 
   async read(batch: ReadBatch): Promise<ReadAnswers> {
     startable(batch);
-    const { keys, at } = batch;
+    const { at } = batch;
     const refusal = this.#guard.merge(at);
     if (refusal !== undefined) return sameAnswer(this.#guard.refuse(refusal));
     const { purgeFloor } = this.#guard;
-    const results = this.#look(keys);
+    const results = this.#look(batch);
     // Only what was read before the wait is shown: a record that came in since may not be durable itself.
     const failure = await this.#shown(at, results);
     if (failure !== undefined) results.hideRecords(failure);
@@ -57,12 +61,13 @@ export class LocalReads {
       const { purgeFloor } = guard;
       const purgedBelow = this.#ports.engine.purging.purgedBelow(partition);
       const { page, more } = this.#collect(operation);
-      for (const { position } of page) await guard.shown(position);
       const records = page.map(({ record }) => record);
+      const openPromises = openPromisesOfPartition(this.#ports.engine, operation, { records, more });
+      for (const { position } of page) await guard.shown(position);
       await this.#keepMerged(operation.at, () => records);
       const suspect = guard.abstains(partition);
       if (rebuild !== true && suspect) return guard.refuse('unavailable');
-      return { kind: 'page', records, more, suspect, purgedBelow, ...guard.facts(purgeFloor) };
+      return { kind: 'page', records, more, suspect, purgedBelow, openPromises, ...guard.facts(purgeFloor) };
     } catch (error) {
       return guard.refuse(codeOf(error));
     }
@@ -80,9 +85,11 @@ export class LocalReads {
       const suspects = new Set(engine.suspectPartitions);
       const range = { from: boundOf(from), before: boundOf(before), reverse };
       const bounds = { recordsMax: limit, bytesMax, isFew, omitValues };
+      const promisesOf = openPromisesOfRange(engine, operation);
       const found = await engine.readRange(range, bounds);
       if (found === undefined) return guard.refuse('unavailable');
       const { records: bytes, more, position } = found;
+      const openPromises = promisesOf(found);
       await guard.shown(position);
       await this.#keepMerged(at, () => viewRecords(bytes));
       // A partition counts if it was certain all the time.
@@ -90,7 +97,7 @@ export class LocalReads {
       // The page took several turns: what it lacks may have been purged in a round that it does not name.
       if (view.isAdmitted?.() === false || guard.purgeFloor !== purgeFloor)
         return guard.refuse('unavailable');
-      return new PageOfBytes(bytes, { more, suspects: [...suspects] }, guard.facts());
+      return new PageOfBytes(bytes, { more, suspects: [...suspects], openPromises }, guard.facts());
     } catch (error) {
       return guard.refuse(codeOf(error));
     }
@@ -131,22 +138,23 @@ export class LocalReads {
       words: engine.digest(partition),
       purgedBelow,
       suspect: guard.abstains(partition),
+      hasPromises: engine.promises.sizeOf(partition) > 0,
     };
   }
 
-  #look(keys: readonly Uint8Array[]): ReadResults {
+  #look({ keys, ballots }: ReadBatch): ReadResults {
     const { engine } = this.#ports;
     const results = new ReadResults(hashesOf(keys));
     // One key waits no longer for itself than for a hint.
     let fetched = keys.length === 1 ? 1 : 0;
     for (let index = 0; index < keys.length; index += 1) {
       if (index === fetched) fetched = engine.fetchAhead(results.keyHashes, index);
-      this.#lookAt(keys[index]!, index, results);
+      this.#lookAt(keys[index]!, index, results, ballots?.[index]);
     }
     return results;
   }
 
-  #lookAt(key: Uint8Array, index: number, results: ReadResults): void {
+  #lookAt(key: Uint8Array, index: number, results: ReadResults, ballot: Version | undefined): void {
     const { engine } = this.#ports;
     const guard = this.#guard;
     const keyHash = results.keyHashes[index]!;
@@ -159,6 +167,8 @@ export class LocalReads {
     try {
       const stored = engine.get(key, keyHash);
       if (stored !== undefined) results.see(index, stored);
+      if (ballot !== undefined || engine.promises.size > 0)
+        this.#promises.look({ key, keyHash, record: stored?.record }, ballot, { results, index });
     } catch (error) {
       results.refuse(index, codeOf(error));
     }
@@ -217,7 +227,9 @@ export class LocalReads {
     const page: StoredRecord[] = [];
     let bytes = 0;
     const from = { prefix, after: after.length === 0 ? undefined : after };
-    for (const stored of this.#ports.engine.scanPartition(partition, from)) {
+    const { engine } = this.#ports;
+    const source = operation.ofPromises === true ? engine.promises : engine;
+    for (const stored of source.scanPartition(partition, from)) {
       bytes += stored.record.bytes.length;
       if (page.length > 0 && (page.length >= limit || bytes > bytesMax)) return { page, more: true };
       page.push(stored);

@@ -47,7 +47,8 @@ export class LocalWriteAnswers implements WriteAnswers {
   }
 
   #counts(index: number): boolean {
-    return this.#told.isDurable && this.#told.abstentions?.[index] !== true;
+    const { isDurable, abstentions, results } = this.#told;
+    return isDurable && abstentions?.[index] !== true && results.promiseAt(index) === undefined;
   }
 
   answerAt(index: number): WriteAnswer {
@@ -57,6 +58,8 @@ export class LocalWriteAnswers implements WriteAnswers {
     if (result.kind === 'refused') return replyTo(result, facts, false);
     if (!isDurable) return perhapsSent;
     if (abstentions?.[index] === true) return { kind: 'abstained', ...facts };
+    const promise = results.promiseAt(index);
+    if (promise !== undefined) return { kind: 'promised', version: promise, ...facts };
     return replyTo(result, facts, bitAt(wantPrevious, index));
   }
 }
@@ -73,7 +76,7 @@ function replyTo(result: ApplyResult, facts: ReplyFacts, wantPrevious: boolean):
       return { kind: 'already', hlcTime, purgeFloor, epoch, incarnations };
     case 'newer': {
       const previous = wantPrevious ? result.newer : undefined;
-      const { version } = result.newer;
+      const version = result.newer.stamp;
       return { kind: 'newer', version, previous, hlcTime, purgeFloor, epoch, incarnations };
     }
     case 'refused':

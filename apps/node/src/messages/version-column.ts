@@ -1,0 +1,28 @@
+/** Versions end to end: timestamp (8 bytes, little-endian), node (4 bytes). All zero: there is none. */
+import type { Version } from '@kv/hlc';
+import { versionBytes, writeVersion } from '@kv/replication';
+
+import { checkedTimestamp } from './message-header.js';
+
+export function fromVersions(versions: readonly (Version | undefined)[]): Buffer {
+  // Of the pool, which `alloc` is not.
+  const column = Buffer.allocUnsafe(versions.length * versionBytes).fill(0);
+  for (let index = 0; index < versions.length; index += 1) {
+    const version = versions[index];
+    if (version !== undefined) writeVersion(column, index, version);
+  }
+  return column;
+}
+
+/** @throws RangeError if it is cut short; ReplicaUnreachable if it holds no timestamp */
+export function versionAt(column: Buffer, index: number): Version {
+  const offset = index * versionBytes;
+  const low = column.readUInt32LE(offset);
+  const timestamp = checkedTimestamp(column.readUInt32LE(offset + 4) * 0x1_0000_0000 + low);
+  return { timestamp, node: column.readUInt32LE(offset + 8) };
+}
+
+/** @throws as `versionAt` */
+export function toVersions(column: Buffer, count: number): Version[] {
+  return Array.from({ length: count }, (_, index) => versionAt(column, index));
+}

@@ -1,0 +1,30 @@
+/** Updates that other members have forwarded to this one, because it is the first owner of their key that answers (rule 26). */
+import { memberOf } from '@kv/hlc';
+import type { UpdateResult } from '@kv/replication';
+
+import { checkedHeader, replyHeader } from '../messages/message-header.js';
+import { fromUpdateResult, toUpdateRequest } from '../messages/update-messages.js';
+import type { NodeParts } from '../node-parts.js';
+import type { Clock } from '../ports.js';
+import type { ReplicaService } from '../transport.js';
+
+export function createUpdateService(
+  { header: options, hlc, membership, peers, coordinator }: NodeParts,
+  { clock }: { readonly clock: Clock },
+): Pick<ReplicaService, 'update'> {
+  return {
+    update: async (message) => {
+      const { epoch, from, deadlineMs } = checkedHeader(message.header, options);
+      const request = toUpdateRequest(message);
+      if (epoch > options.epoch()) await peers.catchUp(memberOf(from), epoch);
+      // A member forwards only what all members know. If the mark cannot be stored, the other owners make the quorum.
+      if (!membership.areUpdatesAllowed()) await membership.allowUpdates().catch(() => undefined);
+      const call = { timeoutMs: deadlineMs === 0 ? undefined : deadlineMs };
+      const result = await new Promise<UpdateResult>((resolve, reject) => {
+        coordinator.submit.forwarded(request, call, { resolve, reject });
+      });
+      const header = replyHeader(options, { hlc, clock }, options.purgeFloor());
+      return { header, ...fromUpdateResult(result, request) };
+    },
+  };
+}

@@ -1,0 +1,105 @@
+/**
+ * An owner's side of a ballot (rule 26), and what it tells readers of its promises (rule 29).
+ *
+ * A promise comes with a lease: until its record has arrived, or for half a second, the ballots of other members are refused. Safety
+ * does not depend on it, since a refusal is no worse than a lost message. Without it two coordinators of one key, as in any restart,
+ * would interrupt each other's tries, and updates would end `unknown` although nothing has failed.
+ */
+import type { ErrorCode } from '@kv/errors';
+import { compareVersions, memberOf, physicalMs, type Version } from '@kv/hlc';
+import type { RecordView } from '@kv/storage';
+
+import { serverTime } from '../coordinator/context.js';
+import { ballotLeaseMs, recentPromiseMs } from '../limits.js';
+import { isAbove } from '../quorum/newest-record.js';
+import type { LocalGuard } from './local-guard.js';
+import type { LocalReplicaPorts } from './local-ports.js';
+import type { ReadResults } from './local-read-answers.js';
+
+/** A key as this copy holds it. */
+export interface HeldKey {
+  readonly key: Uint8Array;
+  readonly keyHash: number;
+  readonly record: RecordView | undefined;
+}
+
+export class LocalPromises {
+  readonly #ports: LocalReplicaPorts;
+  readonly #guard: LocalGuard;
+  /** When each lease began, by the hash of its key. Two generations, so that old ones are dropped without being looked at. */
+  #leases = new Map<number, number>();
+  #olderLeases = new Map<number, number>();
+  #generationAtMs = 0;
+
+  constructor(ports: LocalReplicaPorts, guard: LocalGuard) {
+    this.#ports = ports;
+    this.#guard = guard;
+  }
+
+  /** Promises the ballot if there is one and it may, and adds the key's promise to the result at that index. */
+  look(
+    held: HeldKey,
+    ballot: Version | undefined,
+    { results, index }: { readonly results: ReadResults; readonly index: number },
+  ): void {
+    const refusal = ballot && this.#consider(held, ballot);
+    if (refusal !== undefined) {
+      results.refuse(index, refusal);
+      return;
+    }
+    const promise = this.#ports.engine.promises.get(held.key, held.keyHash);
+    if (promise === undefined) return;
+    // A promise that is not durable yet only makes a reader more careful.
+    if (ballot !== undefined) results.waitFor(promise.position);
+    else if (!this.#concernsReaders(promise.ballot, held.record)) return;
+    results.seePromise(index, promise.ballot);
+  }
+
+  /** A ballot that is too low, or meets a lease, is no error: the answer shows what is in its way. */
+  #consider({ key, keyHash, record }: HeldKey, ballot: Version): ErrorCode | undefined {
+    const { promises, purging } = this.#ports.engine;
+    const promised = promises.get(key, keyHash)?.ballot;
+    if (promised !== undefined && isAbove(promised, record)) {
+      if (memberOf(promised.node) === memberOf(ballot.node)) this.#endLease(keyHash);
+      else if (this.#isLeased(keyHash)) return undefined;
+    }
+    const isHighest =
+      ballot.timestamp > purging.floor &&
+      isAbove(ballot, record) &&
+      (promised === undefined || compareVersions(ballot, promised) > 0);
+    if (!isHighest) return undefined;
+    const refusal = this.#guard.admit(ballot.timestamp) ?? promises.keep(key, ballot, keyHash);
+    if (refusal === undefined) this.#beginLease(keyHash);
+    return refusal;
+  }
+
+  /** A reader must know a promise that is above the record. A recent one tells a ticket that the key is being updated (rule 30). */
+  #concernsReaders(promise: Version, record: RecordView | undefined): boolean {
+    return isAbove(promise, record) || physicalMs(promise.timestamp) + recentPromiseMs > this.#nowMs();
+  }
+
+  #beginLease(keyHash: number): void {
+    const nowMs = this.#nowMs();
+    if (Math.abs(nowMs - this.#generationAtMs) >= ballotLeaseMs) {
+      this.#olderLeases = this.#leases;
+      this.#leases = new Map();
+      this.#generationAtMs = nowMs;
+    }
+    this.#leases.set(keyHash, nowMs);
+  }
+
+  #endLease(keyHash: number): void {
+    this.#leases.delete(keyHash);
+    this.#olderLeases.delete(keyHash);
+  }
+
+  /** A clock that was set, in either direction, ends the lease. */
+  #isLeased(keyHash: number): boolean {
+    const beganAtMs = this.#leases.get(keyHash) ?? this.#olderLeases.get(keyHash);
+    return beganAtMs !== undefined && Math.abs(this.#nowMs() - beganAtMs) < ballotLeaseMs;
+  }
+
+  #nowMs(): number {
+    return physicalMs(serverTime(this.#ports));
+  }
+}

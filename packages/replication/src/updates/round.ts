@@ -1,0 +1,114 @@
+/** One question to all owners of a key: for their promises, or to accept a record. */
+import { type Context, ownersOf, partitionOfKey, requiredFor } from '../coordinator/context.js';
+import type { Answers, AnswersReceiver } from '../messages/answers.js';
+import type { ReplicaChannel } from '../messages/channel.js';
+import { notSent, perhapsSent, type Unreachable } from '../messages/replies.js';
+import { countOwners } from '../quorum/consistency-level.js';
+import { type Failure, judgeFailure } from '../quorum/failure.js';
+import { Incarnations, type Telling } from '../quorum/incarnations.js';
+
+export interface Question<Answer> {
+  send(channel: ReplicaChannel, receiver: AnswersReceiver<Answers<Answer>>): void;
+  /** It counts towards the quorum. */
+  agrees(answer: Answer | Unreachable): boolean;
+  /** Something newer is in the way, so another ballot may do better. */
+  objects(answer: Answer | Unreachable): boolean;
+  /** After an objection, or once no quorum can agree, silent owners are awaited for so many milliseconds. */
+  readonly patienceMs: number;
+}
+
+export class Round<Answer extends Telling & { readonly kind: string }> implements AnswersReceiver<
+  Answers<Answer>
+> {
+  /** Whether a quorum has agreed. Never rejects. */
+  readonly isAgreed: Promise<boolean>;
+  readonly #context: Context;
+  readonly #question: Question<Answer>;
+  readonly #placed: ReturnType<typeof ownersOf>;
+  readonly #required: number;
+  readonly #answers = new Map<number, Answer | Unreachable>();
+  readonly #incarnations: Incarnations;
+  #decide: ((isAgreed: boolean) => void) | undefined;
+  #cancelTimer: (() => void) | undefined;
+  #onComplete: (() => void) | undefined;
+
+  constructor(context: Context, key: Uint8Array, question: Question<Answer>) {
+    this.#context = context;
+    this.#question = question;
+    this.#placed = ownersOf(context, partitionOfKey(context, key));
+    this.#required = requiredFor(context, 'quorum');
+    this.#incarnations = new Incarnations(context.decisions);
+    this.isAgreed = new Promise((resolve) => (this.#decide = resolve));
+    for (const member of this.#placed.owners) {
+      const channel = context.replica(member);
+      if (channel === undefined) this.#answers.set(member, notSent);
+      else question.send(channel, this);
+    }
+    if (this.isComplete) this.#end(false);
+  }
+
+  /** So far. More may come until the round is complete. */
+  get answers(): readonly (Answer | Unreachable)[] {
+    return [...this.#answers.values()];
+  }
+
+  get isComplete(): boolean {
+    return this.#answers.size === this.#placed.owners.length;
+  }
+
+  get isContended(): boolean {
+    return this.answers.some((answer) => this.#question.objects(answer));
+  }
+
+  /** Resolves once every owner has answered, or has failed to. */
+  complete(): Promise<void> {
+    return this.isComplete ? Promise.resolve() : new Promise((resolve) => (this.#onComplete = resolve));
+  }
+
+  /** Undefined if so many owners gave an answer that counts. By default that is a quorum that agrees. */
+  failure(
+    required = this.#required,
+    counts = (answer: Answer | Unreachable): boolean => this.#question.agrees(answer),
+  ): Failure | undefined {
+    const received = this.#count((answer) => answer !== undefined && counts(answer));
+    if (received >= required) return undefined;
+    const owners = this.#placed.owners.length;
+    return judgeFailure({ why: 'no-quorum', owners, required, received, answers: this.answers });
+  }
+
+  onAnswers(from: number, answers: Answers<Answer>, first: number): void {
+    const answer = answers.answerAt(first);
+    this.#answers.set(from, answer);
+    if (this.#incarnations.hear(answer)) this.#incarnations.sift(this.#answers, perhapsSent);
+    if (this.#decide !== undefined) this.#judge();
+    if (this.isComplete) this.#onComplete?.();
+  }
+
+  #judge(): void {
+    const question = this.#question;
+    if (this.#count((answer) => answer !== undefined && question.agrees(answer)) >= this.#required)
+      this.#end(true);
+    else if (this.isComplete) this.#end(false);
+    else if (this.#isInDoubt())
+      this.#cancelTimer ??= this.#context.timers.after(question.patienceMs, () => this.#end(false));
+  }
+
+  #isInDoubt(): boolean {
+    const hopeful = this.#count((answer) => answer === undefined || this.#question.agrees(answer));
+    return hopeful < this.#required || this.isContended;
+  }
+
+  #end(isAgreed: boolean): void {
+    this.#cancelTimer?.();
+    this.#decide?.(isAgreed);
+    this.#decide = undefined;
+  }
+
+  #count(counts: (answer: Answer | Unreachable | undefined) => boolean): number {
+    const { owners, joint } = this.#placed;
+    return countOwners(
+      owners.filter((member) => counts(this.#answers.get(member))),
+      joint,
+    );
+  }
+}

@@ -1,0 +1,57 @@
+/** Runs the functions of a batch in order, each on the state that the one before has left (rule 27). */
+import { type KvError, toKvError } from '@kv/errors';
+import type { Version } from '@kv/hlc';
+
+import { applyUpdate, type KeyState, type UpdateRequest, type UpdateResult } from './update.js';
+
+export interface Step<Caller> {
+  readonly caller: Caller;
+  /** Of the entry that its update makes, if it makes one. */
+  readonly version: Version;
+}
+
+export interface Run<Caller> {
+  /** The last state. */
+  readonly state: KeyState;
+  /** An update that fails has changed nothing. */
+  readonly results: ReadonlyMap<Caller, UpdateResult | KvError>;
+  /** The steps that changed the state, in order. */
+  readonly changes: readonly (Step<Caller> & { readonly after: KeyState })[];
+}
+
+export function runUpdates<Caller extends { readonly request: UpdateRequest }>(
+  base: KeyState,
+  steps: readonly Step<Caller>[],
+): Run<Caller> {
+  const results = new Map<Caller, UpdateResult | KvError>();
+  const changes = [];
+  let state = base;
+  for (const { caller, version } of steps) {
+    try {
+      const after = applyUpdate(caller.request.update, state, version);
+      results.set(caller, { before: state, after });
+      if (after === undefined) continue;
+      changes.push({ caller, version, after });
+      state = after;
+    } catch (error) {
+      results.set(caller, toKvError(error));
+    }
+  }
+  return { state, results, changes };
+}
+
+/**
+ * The same, with the ballot as the version of the last change. A record whose version is not its stamp is a renewal, and passes the
+ * memory limit. Otherwise new data could pass it too, behind any update that changes nothing.
+ */
+export function runUpdatesUpTo<Caller extends { readonly request: UpdateRequest }>(
+  ballot: Version,
+  base: KeyState,
+  steps: readonly Step<Caller>[],
+): Run<Caller> {
+  const run = runUpdates(base, steps);
+  const last = run.changes.at(-1);
+  if (last === undefined || last.version === ballot) return run;
+  const raised = steps.map((step) => (step.caller === last.caller ? { ...step, version: ballot } : step));
+  return runUpdates(base, raised);
+}

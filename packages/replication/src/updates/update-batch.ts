@@ -1,0 +1,258 @@
+/**
+ * The updates that waited for one key, decided together by single-decree Paxos on that key (rules 26, 27, 29 and 31):
+ *
+ * 1. read: if they would change nothing, a strong read answers them
+ * 2. timestamp: each gets its own, and the last is the ballot
+ * 3. promise: a quorum of the owners promises the ballot and shows its records (`ballot.ts`); the newest is the base (`base.ts`)
+ * 4. apply: the functions run on the base, in order (`run-updates.ts`)
+ * 5. accept: the last state is written, stamped with the ballot. A quorum that stores it releases all results
+ *
+ * The promise: updates and strong reads of a key are linearizable, and no update is applied twice.
+ *
+ * The simple version repeats a ballot that failed. It breaks because a record that one owner accepted may be the next ballot's base,
+ * and an increment would count twice. So the batch remembers what it sent (`tries.ts`), and looks for that in each later base. For the
+ * same reason a state is written even if nothing changed: an earlier try that lies on one owner must not take effect afterwards.
+ *
+ * After Rystsov, "CASPaxos: Replicated State Machines without logs", 2018.
+ */
+import { isKvError, KvError } from '@kv/errors';
+import { physicalMs, type Timestamp, type Version, zeroTimestamp } from '@kv/hlc';
+
+import { type Context, ownCopy, serverTime } from '../coordinator/context.js';
+import type { GetResult } from '../coordinator/requests.js';
+import { quorumError } from '../errors.js';
+import { ballotPauseMsMax } from '../limits.js';
+import { isShown, type ReadAnswer, tellsVersion, type WriteAnswer } from '../messages/replies.js';
+import { askForPromises, askToAccept, type Ballot, highestTold, isPromised, withdraw } from './ballot.js';
+import { chooseBase } from './base.js';
+import type { QueuedUpdate } from './queued-update.js';
+import type { Round } from './round.js';
+import { runUpdates, runUpdatesUpTo } from './run-updates.js';
+import { type Timestamps, timestampUpdates } from './timestamps.js';
+import { Tries, type Try } from './tries.js';
+import { type KeyState, stateOf, tombstoneOf } from './update.js';
+
+export interface BatchPorts {
+  /** Of the newest view. */
+  newest(): Context;
+  /** A strong read that fails where it would have to join the queue. */
+  read(key: Uint8Array, timeoutMs: number): Promise<GetResult>;
+  /** Another owner of the key comes before this member, and answers. */
+  hasBetterOwner(key: Uint8Array): boolean;
+  /** 0 <= x < 1. */
+  random(): number;
+}
+
+export class UpdateBatch {
+  readonly #key: Uint8Array;
+  readonly #ports: BatchPorts;
+  readonly #deadlineAtMs: number;
+  readonly #tries = new Tries();
+  #updates: readonly QueuedUpdate[];
+  /** The highest stamp, promise or floor that was met. */
+  #above: Timestamp = zeroTimestamp;
+  /** The own copy has turned out not to be the newest. */
+  #wantsValues = false;
+
+  constructor(updates: readonly QueuedUpdate[], ports: BatchPorts) {
+    const nowMs = ports.newest().clock.monotonicMs();
+    this.#key = updates[0]!.request.key;
+    this.#ports = ports;
+    this.#updates = updates;
+    this.#deadlineAtMs = Math.max(...updates.map((update) => update.deadlineAtMs(nowMs)));
+  }
+
+  /** Resolves once the key is free for the next batch. Never rejects. */
+  async run(): Promise<void> {
+    try {
+      for (let failures = 0; this.#isAwaited(); failures += 1) {
+        if (failures > 0) await this.#pause(failures);
+        if (await this.#answerByRead()) return;
+        if (await this.#tryBallot()) return;
+      }
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  // Read
+
+  /** Never after a try: the read could miss it, and it could take effect later. */
+  async #answerByRead(): Promise<boolean> {
+    const context = this.#ports.newest();
+    if (!context.decisions.readsFirst({ hasTried: !this.#tries.isEmpty })) return false;
+    const own = ownCopy(context, this.#key);
+    const guess = own === undefined ? nothingKnown : stateOf(own, physicalMs(serverTime(context)));
+    if (this.#dryRun(guess).changes.length > 0) return false;
+    const timeoutMs = this.#deadlineAtMs - context.clock.monotonicMs();
+    const read = await this.#ports.read(this.#key, timeoutMs).catch(() => undefined);
+    if (read === undefined) return false;
+    const run = this.#dryRun(read.found ? read : tombstoneOf(read.version ?? nothingKnown.version));
+    if (run.changes.length > 0) return false;
+    for (const update of this.#updates) this.#answer(update, run);
+    return true;
+  }
+
+  #dryRun(state: KeyState): Try {
+    const steps = this.#updates.map((caller) => ({ caller, version: nothingKnown.version }));
+    return runUpdates(state, steps);
+  }
+
+  // Timestamp, promise
+
+  /** @returns false if another ballot is needed */
+  async #tryBallot(): Promise<boolean> {
+    if (!this.#isAwaited()) return true;
+    this.#meet(ownCopy(this.#ports.newest(), this.#key)?.stamp.timestamp ?? zeroTimestamp);
+    const timestamps = await timestampUpdates(this.#ports.newest(), this.#updates, this.#above);
+    if (timestamps === undefined) return true;
+    const context = this.#ports.newest();
+    const ballot = { key: this.#key, stamp: timestamps.ballot, deadlineAtMs: this.#deadlineAtMs };
+    this.#meet(ballot.stamp.timestamp);
+    context.counters.ballots += 1;
+    const round = askForPromises(context, ballot, this.#wantsValues);
+    const base = (await round.isAgreed) ? this.#baseOf(round, ballot, timestamps) : undefined;
+    const run = base && this.#apply(base, timestamps);
+    if (run !== undefined && (await this.#accept(ballot, run))) return true;
+    const mayHaveLeases = !round.isComplete || round.answers.some((answer) => isPromised(ballot, answer));
+    if (run === undefined && mayHaveLeases) withdraw(context, ballot);
+    for (const answer of round.answers) this.#meet(highestTold(answer));
+    context.counters.failedBallots += 1;
+    if (base === undefined && context === this.#ports.newest()) this.#giveUpIfInVain(round);
+    return false;
+  }
+
+  #baseOf(round: Round<ReadAnswer>, ballot: Ballot, { first }: Timestamps): KeyState | undefined {
+    // An owner may have turned out to be outdated since the quorum was counted (rule 15).
+    if (round.failure() !== undefined) return undefined;
+    const context = this.#ports.newest();
+    const promises = round.answers.filter(isShown).filter((answer) => isPromised(ballot, answer));
+    const evidence = { promises, ballot: ballot.stamp, first, own: ownCopy(context, this.#key) };
+    const base = chooseBase(evidence, context.decisions);
+    if (base === 'unseen') this.#wantsValues = true;
+    return typeof base === 'string' ? undefined : base;
+  }
+
+  /** An update that is part of a try stays until its deadline: a later ballot may still tell what became of it. */
+  #giveUpIfInVain(round: Round<ReadAnswer>): void {
+    const failure = round.failure();
+    if (failure === undefined) return;
+    if (round.isContended && !this.#ports.hasBetterOwner(this.#key)) return;
+    const error = round.isContended
+      ? new KvError('unavailable', 'another node updates the key')
+      : quorumError(failure, undefined);
+    for (const update of this.#updates) if (update.tries === 0) update.fail(error);
+  }
+
+  // Apply
+
+  /** @returns what is to be written, and the results that this would release; undefined if nothing is */
+  #apply(base: KeyState, { steps, ballot }: Timestamps): Try | undefined {
+    const { decisions, observer } = this.#ports.newest();
+    const fate = this.#tries.fateBy(base.version);
+    if (typeof fate !== 'string') return { state: base, results: fate.results, changes: [] };
+    if (!decisions.runsAgain({ isInDoubt: fate === 'in-doubt' })) {
+      this.#giveUpTries();
+      return undefined;
+    }
+    const run = runUpdatesUpTo(
+      ballot,
+      base,
+      steps
+        .filter(({ caller }) => caller.isAwaited())
+        .map(({ caller, version }) => ({ caller, version: decisions.updateVersion({ version, ballot }) })),
+    );
+    if (run.changes.length === 0) return run;
+    this.#tries.add(run);
+    observer?.trying?.({
+      ...{ key: this.#key, ballot, base },
+      changes: run.changes.map(({ caller, after }) => ({ request: caller.request, after })),
+    });
+    return run;
+  }
+
+  /** The other updates have changed nothing in any try, so they can begin again. */
+  #giveUpTries(): void {
+    const error = new KvError('unavailable', 'another write of the key has overtaken this update');
+    for (const update of this.#updates) if (update.tries > 0) update.fail(error);
+    this.#tries.clear();
+  }
+
+  // Accept
+
+  async #accept(ballot: Ballot, run: Try): Promise<boolean> {
+    let context = this.#ports.newest();
+    if (!context.decisions.writesState({ isChanged: run.changes.length > 0 })) {
+      for (const update of this.#updates) this.#answer(update, run);
+      return true;
+    }
+    let isTraceless = true;
+    for (;;) {
+      const round = askToAccept(context, ballot, run.state);
+      if (await round.isAgreed) return this.#release(run, round, context);
+      for (const answer of round.answers) this.#meet(highestTold(answer));
+      isTraceless &&= round.isComplete && round.answers.every(context.decisions.leftNoTrace);
+      if (context === this.#ports.newest()) {
+        if (isTraceless) this.#tries.remove(run);
+        this.#dropRefused(run, round);
+        return false;
+      }
+      // Rule 21: like any write it begins again in the newer view, with the same stamp.
+      context = this.#ports.newest();
+    }
+  }
+
+  /** Updates that write a value leave if the owners have no room for it. Reads and deletes go on. */
+  #dropRefused({ changes }: Try, round: Round<WriteAnswer>): void {
+    const failure = round.failure();
+    if (failure?.code !== 'memory-full' && failure?.code !== 'disk-full') return;
+    const error = quorumError(failure, undefined);
+    for (const { caller, after } of changes) if (after.value !== undefined) caller.leave(error);
+  }
+
+  /** @returns whether all were answered */
+  #release(run: Try, round: Round<WriteAnswer>, { options }: Context): boolean {
+    const forAll = this.#updates.filter((update) => update.request.waitsForAll === true);
+    for (const update of this.#updates) if (update.request.waitsForAll !== true) this.#answer(update, run);
+    if (forAll.length === 0) return true;
+    // The next batch does not wait with them. An owner that has promised its ballot meanwhile holds the record all the same.
+    void round.complete().then(() => {
+      const holds = (answer: WriteAnswer): boolean => tellsVersion(answer) || answer.kind === 'promised';
+      const failure = round.failure(options.replicationFactor, holds);
+      for (const update of forAll) {
+        if (failure === undefined) this.#answer(update, run);
+        else update.fail(quorumError(failure, undefined));
+      }
+    });
+    return true;
+  }
+
+  #answer(update: QueuedUpdate, { results }: Try): void {
+    const result = results.get(update) ?? update.obstacle;
+    if (result === undefined || isKvError(result)) update.fail(result);
+    else update.resolve(result);
+  }
+
+  // Between ballots
+
+  #isAwaited(): boolean {
+    this.#updates = this.#updates.filter((update) => update.isAwaited());
+    return this.#updates.length > 0;
+  }
+
+  #meet(timestamp: Timestamp): void {
+    if (timestamp > this.#above) this.#above = timestamp;
+  }
+
+  /** Random, so that two coordinators do not spoil each other's ballots in step. */
+  #pause(failures: number): Promise<void> {
+    const pauseMs = this.#ports.random() * Math.min(2 ** (failures - 1), ballotPauseMsMax);
+    return new Promise((resolve) => this.#ports.newest().timers.after(pauseMs, resolve));
+  }
+
+  #fail(error: unknown): void {
+    for (const update of this.#updates) update.fail(error);
+  }
+}
+
+const nothingKnown = tombstoneOf({ timestamp: zeroTimestamp, node: 0 } satisfies Version);

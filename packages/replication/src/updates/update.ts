@@ -1,0 +1,93 @@
+/** The updates that are built into a node: pure functions from the state of a key to its next one (rule 27). */
+import { addToCounter } from '@kv/arguments';
+import { compareVersions, physicalMs, type Version } from '@kv/hlc';
+import { isExpired, type RecordView } from '@kv/storage';
+
+/** An entry, or the tombstone in its place. */
+export interface KeyState {
+  /** Undefined: the key is absent, deleted or expired. */
+  readonly value: Uint8Array | undefined;
+  /** Its node is 0 where no write of the key is known. */
+  readonly version: Version;
+  /** Unix milliseconds; 0 = never. */
+  readonly expiresAtMs: number;
+  readonly operationId?: Uint8Array | undefined;
+}
+
+/** A `ttlMs` of 0 means that the entry never expires. */
+export type Update =
+  | { readonly kind: 'read' }
+  | {
+      readonly kind: 'write';
+      /** Undefined = a delete. */
+      readonly value: Uint8Array | undefined;
+      readonly ttlMs: number | 'keep';
+      /** Without one this is the `set` of the protocol's rules. */
+      readonly condition?: 'absent' | Version | undefined;
+      readonly operationId?: Uint8Array | undefined;
+    }
+  /** The time to live applies only if the key is created. */
+  | { readonly kind: 'increment'; readonly by: bigint; readonly ttlMs: number }
+  | { readonly kind: 'touch'; readonly ttlMs: number };
+
+export interface UpdateRequest {
+  /** 1 byte to 1 KiB. */
+  readonly key: Uint8Array;
+  readonly update: Update;
+  /** Of its version (rule 11); 0 or undefined = no bound. */
+  readonly lowerBound?: number | undefined;
+  readonly upperBound?: number | undefined;
+  /** If the update changes the key, `before` may come with an empty value. Default false. */
+  readonly omitPrevious?: boolean | undefined;
+  /** The result waits until all owners hold it. Default false. */
+  readonly waitsForAll?: boolean | undefined;
+}
+
+export interface UpdateResult {
+  readonly before: KeyState;
+  /** Undefined: nothing has changed. Only after an increment is its value certain to be told. */
+  readonly after: KeyState | undefined;
+}
+
+/**
+ * @param version of the new state, if there is one
+ * @returns undefined if the update changes nothing
+ * @throws KvError `invalid-argument` if an increment meets no counter, or overflows
+ */
+export function applyUpdate(update: Update, state: KeyState, version: Version): KeyState | undefined {
+  const expiryIn = (ttlMs: number): number => (ttlMs === 0 ? 0 : physicalMs(version.timestamp) + ttlMs);
+  switch (update.kind) {
+    case 'read':
+      return undefined;
+    case 'write': {
+      const { value, ttlMs, condition, operationId } = update;
+      if (!holds(condition, state)) return undefined;
+      if (value === undefined) return { ...tombstoneOf(version), operationId };
+      const expiresAtMs = ttlMs === 'keep' ? state.expiresAtMs : expiryIn(ttlMs);
+      return { value, version, expiresAtMs, operationId };
+    }
+    case 'increment': {
+      const expiresAtMs = state.value === undefined ? expiryIn(update.ttlMs) : state.expiresAtMs;
+      return { value: addToCounter(state.value, update.by), version, expiresAtMs };
+    }
+    case 'touch':
+      return state.value && { value: state.value, version, expiresAtMs: expiryIn(update.ttlMs) };
+  }
+}
+
+/** An expired record becomes a tombstone of the same version, so that no renewal brings it back to life. */
+export function stateOf(record: RecordView, atMs: number): KeyState {
+  const { version, expiresAtMs, operationId } = record;
+  if (record.tombstone || isExpired(record, atMs)) return { ...tombstoneOf(version), operationId };
+  return { value: record.value, version, expiresAtMs, operationId };
+}
+
+export function tombstoneOf(version: Version): KeyState {
+  return { value: undefined, version, expiresAtMs: 0 };
+}
+
+function holds(condition: 'absent' | Version | undefined, { value, version }: KeyState): boolean {
+  if (condition === undefined) return true;
+  if (condition === 'absent') return value === undefined;
+  return value !== undefined && compareVersions(version, condition) === 0;
+}
