@@ -1,5 +1,7 @@
 /** Counters: values that are decimal text of a signed 64-bit integer. Nodes and the embedded store add to them alike. */
-import { KvError } from '@kv/errors';
+import { KvError, type Outcome } from '@kv/errors';
+
+import { nameOfType } from './bytes.js';
 
 export const counterMin = -(2n ** 63n);
 export const counterMax = 2n ** 63n - 1n;
@@ -25,6 +27,35 @@ export function addToCounter(value: Uint8Array | undefined, by: bigint): Uint8Ar
   if (sum < counterMin || sum > counterMax)
     throw refused(`adding ${by} would overflow the 64 bits of a counter`);
   return Buffer.from(sum.toString(), 'latin1');
+}
+
+/** The `by` of an increment. @throws TypeError, or KvError `invalid-argument` unless it is an exact integer of 64 bits */
+export function checkedBy(by: unknown): bigint {
+  if (typeof by === 'bigint') {
+    if (by >= counterMin && by <= counterMax) return by;
+    throw refused(`by is ${by}, which does not fit the 64 bits of a counter`);
+  }
+  if (typeof by !== 'number') {
+    const hint =
+      typeof by === 'object' && by !== null ? '; options come third: increment(key, 1, options)' : '';
+    throw new TypeError(`by: a number or a bigint is needed, not ${nameOfType(by)}${hint}`);
+  }
+  if (Number.isSafeInteger(by)) return BigInt(by);
+  const need = Number.isInteger(by) ? 'a bigint is needed beyond the safe integers' : 'an integer is needed';
+  throw refused(`by is ${by}, and ${need}`);
+}
+
+/**
+ * The sum for a caller whose `by` was a number.
+ *
+ * @param outcome `not-applied` if the sum is checked before it is written, else `unknown`
+ * @throws KvError `invalid-argument` if a number would round the sum
+ */
+export function sumAsNumber(sum: bigint, outcome: Outcome): number {
+  if (Number.isSafeInteger(Number(sum))) return Number(sum);
+  const reason = `a number cannot hold the sum ${sum} exactly, so pass a bigint as by`;
+  if (outcome === 'not-applied') throw refused(reason);
+  throw new KvError('invalid-argument', `increment: ${reason}; the sum was written`, { outcome });
 }
 
 const counterBytesMax = counterMin.toString().length;

@@ -13,4 +13,5 @@ export { checkNames, namesOf } from './option-names.js';
 export { checkOptionsObject } from './options-object.js';
 export { type AnyStore, type Lifetime, lifetimeOf, lifetimeUntil, PrefixedStore } from './prefixed-store.js';
 export { savedText } from './saved-text.js';
-export { addToCounter, counterMax, counterMin, parseCounter } from './counters.js';
+export { addToCounter, checkedBy, counterMax, counterMin, parseCounter, sumAsNumber } from './counters.js';
+export { type Condition, conditionOf, refuseConditions, type VersionFields } from './conditions.js';

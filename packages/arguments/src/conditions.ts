@@ -1,0 +1,84 @@
+/** The options of conditional writes. The client and the embedded store read them alike. */
+import { KvError } from '@kv/errors';
+
+import { nameOfType } from './bytes.js';
+
+/** A version as callers hand it in, also after a trip through JSON. */
+export interface VersionFields {
+  readonly timestamp: number;
+  readonly node: number;
+}
+
+/** A checked condition. */
+export interface Condition {
+  /** The version that the key must have; undefined: the key must be absent. */
+  readonly ifVersion: VersionFields | undefined;
+  /** The new value expires when the replaced one would have. */
+  readonly keepTtl: boolean;
+}
+
+interface ConditionOptions {
+  readonly ifAbsent?: unknown;
+  readonly ifVersion?: unknown;
+  readonly keepTtl?: unknown;
+  readonly ttlMs?: unknown;
+  readonly expiresAtMs?: unknown;
+}
+
+/**
+ * The condition in the options of a put or delete; undefined if the write is unconditional. An `ifVersion` that is present but
+ * undefined is refused: `{ ifVersion: entry?.version }` would otherwise overwrite whatever another writer has just created.
+ *
+ * @throws TypeError, or KvError `invalid-argument` for options that contradict each other
+ */
+export function conditionOf(options: object): Condition | undefined {
+  const { ifAbsent, ifVersion, keepTtl, ttlMs, expiresAtMs } = options as ConditionOptions;
+  const keepsTtl = isSet(keepTtl, 'keepTtl');
+  if (keepsTtl && (ttlMs !== undefined || expiresAtMs !== undefined)) {
+    throw refused(`keepTtl and ${ttlMs === undefined ? 'expiresAtMs' : 'ttlMs'}: give only one of them`);
+  }
+  const needsAbsence = isSet(ifAbsent, 'ifAbsent');
+  if (needsAbsence && ifVersion !== undefined) throw refused('ifAbsent and ifVersion: give only one of them');
+  if (!needsAbsence && 'ifVersion' in options) {
+    return { ifVersion: checkedVersion(ifVersion), keepTtl: keepsTtl };
+  }
+  if (keepsTtl) throw refused('keepTtl: it needs ifVersion, which names the entry whose expiry is kept');
+  return needsAbsence ? ifAbsentCondition : undefined;
+}
+
+/** For methods that write many keys. @throws KvError `invalid-argument` if the options name a condition */
+export function refuseConditions(options: unknown, method: string): void {
+  if (typeof options !== 'object' || options === null) return;
+  const name = ['ifAbsent', 'ifVersion', 'keepTtl'].find((option) => option in options);
+  if (name === undefined) return;
+  throw refused(`${name}: ${method} takes no conditions; call put or delete for each key`);
+}
+
+const ifAbsentCondition: Condition = { ifVersion: undefined, keepTtl: false };
+
+function isSet(flag: unknown, name: string): boolean {
+  if (flag === undefined || typeof flag === 'boolean') return flag === true;
+  throw new TypeError(`${name}: true or false is needed, not ${nameOfType(flag)}`);
+}
+
+/** A copy, since the caller may change its object while the write is in flight. */
+function checkedVersion(version: unknown): VersionFields {
+  if (version === undefined || version === null) {
+    throw new TypeError(
+      `ifVersion: a version is needed, not ${nameOfType(version)}; an absent key has none, so put it with ifAbsent: true`,
+    );
+  }
+  const { timestamp, node } = version as Partial<Record<keyof VersionFields, unknown>>;
+  if (typeof timestamp !== 'number' || typeof node !== 'number') {
+    const given = typeof version === 'object' ? 'another object' : nameOfType(version);
+    throw new TypeError(
+      `ifVersion: the version of an entry or of a write is needed, { timestamp, node } with two numbers, not ${given}`,
+    );
+  }
+  if (Number.isSafeInteger(timestamp) && timestamp >= 0 && node === node >>> 0) return { timestamp, node };
+  throw refused(`ifVersion: { timestamp: ${timestamp}, node: ${node} } is not a version that a store issues`);
+}
+
+function refused(message: string): KvError {
+  return new KvError('invalid-argument', message, { outcome: 'not-applied' });
+}
