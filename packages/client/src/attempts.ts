@@ -105,11 +105,15 @@ export class Attempts {
     this.#schedule.set(operation, Math.min(operation.dueAtMs, nowMs + afterMs), nowMs);
   }
 
-  /** The attempt may take half of the time that is left: a node that is silent must leave some for another. The last quarter at once. */
+  /**
+   * The attempt may take half of the time that is left: a node that is silent must leave some for another. The last quarter at once.
+   * An attempt that cannot be repeated gets all the time, since giving up on it would end the operation `unknown`.
+   */
   extend(operation: Operation, nowMs: number): void {
-    const { endsAtMs, isRetried, bounds } = operation;
+    const { endsAtMs, isRetried, isRepeatable, bounds } = operation;
     const leftMs = Math.max(0, endsAtMs - nowMs);
-    const isLast = !isRetried || !this.ports.router.hasAlternatives || leftMs <= bounds.timeoutMs / 4;
+    const isLast =
+      !isRetried || !isRepeatable || !this.ports.router.hasAlternatives || leftMs <= bounds.timeoutMs / 4;
     this.#schedule.set(operation, isLast ? endsAtMs : nowMs + leftMs / 2, nowMs);
   }
 
@@ -126,7 +130,8 @@ export class Attempts {
     this.#endAttempt(operation, error);
     const failure = contact === undefined ? error : failedAt(contact, error);
     const { code, required } = failure;
-    const failuresMax = attemptsMax(failure);
+    // Updates need all nodes upgraded, so no other node would do better.
+    const failuresMax = code === 'unimplemented' && !operation.isRepeatable ? 1 : attemptsMax(failure);
     operation.failures += 1;
     // An answer that counts replicas says more than the connection that was refused after it; but not than what no retry mends.
     if (operation.failure?.required === undefined || required !== undefined || failuresMax < Infinity) {
@@ -271,7 +276,7 @@ export class Attempts {
 }
 
 /** One signal for a thousand operations is ordinary use: node would warn of a leak from the eleventh on. */
-function listenToMany(signal: AbortSignal, listener: () => void): void {
+export function listenToMany(signal: AbortSignal, listener: () => void): void {
   if (signal instanceof EventTarget) setMaxListeners(Infinity, signal);
   signal.addEventListener('abort', listener, { once: true });
 }

@@ -36,6 +36,15 @@ export function notApplied(error: unknown): unknown {
   return new KvError(code, message, { outcome: 'not-applied', cause });
 }
 
+/** Runs a step that precedes a write, so that its errors say `not-applied`. */
+export function beforeWrite<T>(step: () => T): T {
+  try {
+    return step();
+  } catch (error) {
+    throw notApplied(error);
+  }
+}
+
 export function closedError(outcome?: Outcome): KvError {
   return new KvError('closed', 'the client was closed', { outcome });
 }

@@ -1,8 +1,10 @@
 // For applications.
 export { KvClient } from './kv-client.js';
 export {
+  type ConditionalResult,
   type KeyValueEntry,
   type PutEntry,
+  type RefusedWrite,
   type ValueEntry,
   versionDate,
   type WriteResult,
@@ -12,7 +14,11 @@ export {
   type ClearOptions,
   type ConsistencyLevel,
   consistencyLevels,
+  type DeleteIfOptions,
+  type IncrementOptions,
   type KvClientOptions,
+  type LockOptions,
+  type PutIfOptions,
   type PutOptions,
   type KeyRange,
   type RangeOptions,
@@ -21,8 +27,11 @@ export {
   type SecurityOptions,
   type TlsOptions,
   type TouchOptions,
+  type UpdateOptions,
   type WriteOptions,
 } from './options.js';
+export { type Lock } from './locks/held-lock.js';
+export { type Change } from './updates/updater.js';
 export { type AnyEncoding, type Decoded, type Encodable, type Encoding } from './encoding.js';
 export { type CustomEncoding, type DecodedTypes, type EncodableTypes } from '@kv/arguments';
 export { type Many } from './operations/many.js';

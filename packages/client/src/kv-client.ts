@@ -1,12 +1,6 @@
-import { checkNames } from '@kv/arguments';
+import { checkNames, refuseConditions } from '@kv/arguments';
 import { isKvError, KvError } from '@kv/errors';
-import type {
-  DescribeResponse,
-  ExplainResponse,
-  ScanRequest,
-  StatusResponse,
-  TouchResponse,
-} from '@kv/proto';
+import type { DescribeResponse, ExplainResponse, ScanRequest, StatusResponse } from '@kv/proto';
 
 import { Attempts } from './attempts.js';
 import { BusyPoll } from './batching/busy-poll.js';
@@ -16,6 +10,8 @@ import type { AnyEncoding, Decoded, Encodable } from './encoding.js';
 import { checkedEndpoint, parseEndpoints } from './endpoint.js';
 import { Hedges } from './hedges.js';
 import { scanTimeoutMsDefault } from './limits.js';
+import type { Lock } from './locks/held-lock.js';
+import { Locks } from './locks/locks.js';
 import { Call, type CallRequest } from './operations/call.js';
 import { clear } from './operations/clear.js';
 import {
@@ -26,6 +22,7 @@ import {
 } from './operations/cluster-description.js';
 import { type KeyExplanation, keyExplanationOf, type NodeVitals } from './operations/diagnosis.js';
 import {
+  type ConditionalResult,
   type KeyValueEntry,
   type PutEntry,
   type ValueEntry,
@@ -53,9 +50,13 @@ import {
   checkedScanLimit,
   checkedSignal,
   checkedTimeoutMs,
+  type DeleteIfOptions,
+  type IncrementOptions,
   type KvClientOptions,
   type KvClientPorts,
   levelMessageOf,
+  type LockOptions,
+  type PutIfOptions,
   type PutOptions,
   type RangeOptions,
   type ReadOptions,
@@ -63,14 +64,19 @@ import {
   resolveOptions,
   type ScanOptions,
   type TouchOptions,
+  type Unconditional,
+  type UpdateOptions,
   type WriteOptions,
 } from './options.js';
 import type { Operation } from './operation.js';
 import { Router } from './routing/router.js';
 import { TimestampBounds } from './timestamp-bounds.js';
 import { grpcTransport } from './transport/grpc-transport.adapter.js';
-import { systemClock, systemRandom, systemTimers } from './transport/system.adapter.js';
+import { backgroundTimers, systemClock, systemRandom, systemTimers } from './transport/system.adapter.js';
 import { TwoOwners } from './two-owners.js';
+import { StoredEntries } from './updates/stored-entries.js';
+import { type Change, Updater } from './updates/updater.js';
+import { Waits } from './updates/waits.js';
 
 /**
  * A client of one cluster, for as long as the application runs. The constructor only reads the files of `tls`; connections are made when they
@@ -84,6 +90,10 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
   readonly #attempts: Attempts;
   readonly #pace: Pace;
   readonly #ranges: Ranges<K, V>;
+  readonly #waits: Waits;
+  readonly #updater: Updater<K, V>;
+  readonly #locks: Locks<K>;
+  readonly #lockTimers = backgroundTimers();
 
   /**
    * @param addresses `host:port` of some nodes, as an array or a list with commas; any of them serves every key, more let it fail over
@@ -125,12 +135,13 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
       (request, bounds) => this.#begin(new Call('the next answer of a range', request, bounds)),
       timers,
     );
-    this.#operations = new Operations(this.#options, {
-      ...shared,
-      router,
-      timestamps,
-      hedges: new Hedges({ isOn: hedging }),
-    });
+    const hedges = new Hedges({ isOn: hedging });
+    this.#operations = new Operations(this.#options, { ...shared, router, timestamps, hedges });
+    this.#waits = new Waits(this.#options, shared);
+    const entries = new StoredEntries(this.#attempts, { timestamps, hedges });
+    const loopPorts = { ...shared, entries, waits: this.#waits };
+    this.#updater = new Updater(this.#options, loopPorts);
+    this.#locks = new Locks(this.#options, { ...loopPorts, timers: ports.timers ?? this.#lockTimers });
   }
 
   /** Resolves once an endpoint says that it serves; until then it asks again. */
@@ -171,37 +182,82 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     });
   }
 
+  /** Stores the value only if the key is absent, or has a given version. A refused condition is no error: look at `applied`. */
+  put(key: Encodable<K>, value: Encodable<V>, options: PutIfOptions): Promise<ConditionalResult<Decoded<V>>>;
   /** Stores the value and tells the one before it. */
   put(
     key: Encodable<K>,
     value: Encodable<V>,
+    options?: PutOptions & Unconditional,
+  ): Promise<WriteResult<Decoded<V>>>;
+  put(
+    key: Encodable<K>,
+    value: Encodable<V>,
     options: PutOptions = defaultOptions,
-  ): Promise<WriteResult<Decoded<V>>> {
+  ): Promise<ConditionalResult<Decoded<V>>> {
     return new Promise((resolve, reject) => {
       this.#attempts.begin(this.#operations.put(key, value, options), { resolve, reject });
     });
   }
 
   /**
-   * Gives a value another life, from now on, without sending it: without options it lives for ever. What is put or deleted meanwhile
-   * wins.
+   * Sets a new expiry without resending the value, which gets a new version. Without options the key never expires. It never undoes a
+   * put or a delete.
    *
    * @returns whether there is a value
    */
   async touch(key: Encodable<K>, options: TouchOptions = {}): Promise<boolean> {
-    const request = this.#operations.touch(key, options);
+    const touch = this.#operations.touch(key, options);
+    if (touch !== undefined) return this.#begin(touch);
     const { signal, timeoutMs } = options;
-    if (request === undefined) return (await this.delete(key, { signal, timeoutMs })).previous !== undefined;
-    const send: Send<TouchResponse> = ({ connection }, call) =>
-      offered(connection.touch?.(request, call), noTouch);
-    return (await this.#call('touch', { signal, timeoutMs }, { send })).found;
+    return (await this.delete(key, { signal, timeoutMs })).previous !== undefined;
   }
 
+  /** Removes the key only if it has a given version. A refused condition is no error: look at `applied`. */
+  delete(key: Encodable<K>, options: DeleteIfOptions): Promise<ConditionalResult<Decoded<V>>>;
   /** Removes the key and tells its last value. Deleting an absent key is no error. */
-  delete(key: Encodable<K>, options: WriteOptions = defaultOptions): Promise<WriteResult<Decoded<V>>> {
+  delete(key: Encodable<K>, options?: WriteOptions & Unconditional): Promise<WriteResult<Decoded<V>>>;
+  delete(key: Encodable<K>, options: WriteOptions = defaultOptions): Promise<ConditionalResult<Decoded<V>>> {
     return new Promise((resolve, reject) => {
       this.#attempts.begin(this.#operations.delete(key, options), { resolve, reject });
     });
+  }
+
+  /** Adds to a counter of 64 bits and gives the sum. An absent key counts as 0. */
+  increment(key: Encodable<K>, by: bigint, options?: IncrementOptions): Promise<bigint>;
+  /** With a number, a sum beyond the safe integers is stored, and the call rejects rather than round it. */
+  increment(key: Encodable<K>, by?: number, options?: IncrementOptions): Promise<number>;
+  increment(key: Encodable<K>, by: number | bigint, options?: IncrementOptions): Promise<number | bigint>;
+  async increment(
+    key: Encodable<K>,
+    by: number | bigint = 1,
+    options: IncrementOptions = {},
+  ): Promise<number | bigint> {
+    return this.#begin(this.#operations.increment(key, by, options));
+  }
+
+  /**
+   * Replaces the value by what the function makes of it, atomically, and gives the new value. The function is called again if another
+   * client has changed the key meanwhile. Returning `undefined` deletes the key.
+   */
+  update(
+    key: Encodable<K>,
+    change: Change<V, NonNullable<Encodable<V>>>,
+    options?: UpdateOptions,
+  ): Promise<Decoded<V>>;
+  update(key: Encodable<K>, change: Change<V>, options?: UpdateOptions): Promise<Decoded<V> | undefined>;
+  update(key: Encodable<K>, change: Change<V>, options: UpdateOptions = {}): Promise<Decoded<V> | undefined> {
+    return this.#updater.update(key, change, options);
+  }
+
+  /** Waits for the lock of this name, which is a key, and extends it until it is released. It is not re-entrant. */
+  lock(name: Encodable<K>, options: LockOptions = {}): Promise<Lock> {
+    return this.#locks.lock(name, options);
+  }
+
+  /** Like `lock`, but gives `undefined` if the lock is held. */
+  tryLock(name: Encodable<K>, options: LockOptions = {}): Promise<Lock | undefined> {
+    return this.#locks.tryLock(name, options);
   }
 
   /** The values of many keys, in their order: for each its value, `undefined` if it is absent, or the error. */
@@ -213,19 +269,21 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
   }
 
   /** Stores many: for each, in their order, what `put` gives, or the error. They are writes of their own, not a transaction. */
-  putMany(
+  async putMany(
     entries: Many<PutEntry<Encodable<K>, Encodable<V>>>,
     options: PutOptions = defaultOptions,
   ): Promise<(WriteResult<Decoded<V>> | KvError)[]> {
-    return this.#runMany(entries, (entry) => this.#operations.putEntry(entry, options));
+    refuseConditions(options, 'putMany');
+    return this.#runMany(entries, (entry) => this.#operations.putEntry(entry, options) as PlainWrite<V>);
   }
 
   /** Removes many: for each, in their order, what `delete` gives, or the error. */
-  deleteMany(
+  async deleteMany(
     keys: Many<Encodable<K>>,
     options: WriteOptions = defaultOptions,
   ): Promise<(WriteResult<Decoded<V>> | KvError)[]> {
-    return this.#runMany(keys, (key) => this.#operations.delete(key, options));
+    refuseConditions(options, 'deleteMany');
+    return this.#runMany(keys, (key) => this.#operations.delete(key, options) as PlainWrite<V>);
   }
 
   /**
@@ -233,6 +291,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    * may be deleted, too.
    */
   async clear(options: ClearOptions<K> = {}): Promise<number> {
+    refuseConditions(options, 'clear');
     // Each by its name: a spread would drop the bounds that are getters of a class, and every key would be deleted.
     const { prefix, gt, gte, lt, lte, signal, timeoutMs } = checkNames(options, clearOptionNames);
     const { consistency = this.#options.consistency } = options;
@@ -329,16 +388,19 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     return this.#call('changeMembers', options, { send, isRetried: false });
   }
 
-  /** From now on only operations under way keep the process alive, and no open connection. */
+  /** From now on only operations under way keep the process alive, and no open connection or held lock. */
   unref(): this {
     this.#endpoints.unref();
+    this.#lockTimers.unref();
     return this;
   }
 
-  /** Ends what is under way with the code `closed` and frees the connections. Calling it again does nothing. */
+  /** Ends what is under way with the code `closed`, aborts held locks and frees the connections. Calling it again does nothing. */
   close(): Promise<void> {
     this.#attempts.close();
+    this.#waits.close();
     this.#endpoints.close();
+    this.#locks.close();
     return Promise.resolve();
   }
 
@@ -378,13 +440,14 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     return this.#begin(new Call(name, request, bounds));
   }
 
-  #begin<R>(call: Call<R>): Promise<R> {
+  #begin<R>(operation: Operation<R>): Promise<R> {
     return new Promise((resolve, reject) => {
-      this.#attempts.begin(call, { resolve, reject });
+      this.#attempts.begin(operation, { resolve, reject });
     });
   }
 }
 
-const noTouch = 'touch needs a newer release of the nodes; a put of the same value works with all';
+/** A write without a condition is always applied. */
+type PlainWrite<V extends AnyEncoding> = Operation<WriteResult<Decoded<V>>>;
 
 type Send<R> = CallRequest<R>['send'];

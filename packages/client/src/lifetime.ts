@@ -3,6 +3,8 @@ import { KvError } from '@kv/errors';
 
 import { ttlMsMax } from './limits.js';
 import { checkedWhole } from './options.js';
+import type { Clock } from './ports.js';
+import { systemClock } from './transport/system.adapter.js';
 
 /** How long a value lives: for ever, unless one of these says otherwise. */
 export interface Lifetime {
@@ -25,6 +27,11 @@ export function checkedLifetimeMs({ ttlMs, expiresAtMs }: Lifetime, nowMs: () =>
   }
   const leftMs = Math.ceil(checkedExpiresAtMs(expiresAtMs) - nowMs());
   return leftMs > 0 ? leftMs : undefined;
+}
+
+/** Tells Unix milliseconds, by this clock if it can. */
+export function wallClockOf(clock: Clock): () => number {
+  return () => clock.nowMs?.() ?? systemClock().nowMs();
 }
 
 /** Unix milliseconds. What must be seconds is refused: the value would be gone at once. */

@@ -224,3 +224,27 @@ export const ringAgeMsMax = 2_000;
 
 /** It looks at the ring's age once in so many operations. */
 export const ringLookOperations = 256;
+
+/** `update` sends no write in this last share of its time: one that is cut off by the deadline would end `unknown`. */
+export const updateReserveShare = 0.1;
+
+/** How long a lock outlives a holder that has died, where the caller names no time. */
+export const lockTtlMsDefault = 10_000;
+
+/** A holder counts its lease shorter than the lock's time to live by this: twice the clocks' drift bound (protocol rule 34). */
+export const leaseMarginMs = 1_000;
+
+/** A shorter time to live would leave a lease that ends before a failed extension can be repeated. */
+export const lockTtlMsMin = 2 * leaseMarginMs;
+
+/** A lock is extended so often in each lease, which leaves two thirds of the lease for retries. */
+export const extensionsPerLease = 3;
+
+/** A waiter asks for a lock at least this often, so a lock that was released stays free no longer. */
+export const lockPollMsMax = 500;
+
+/** Requests in a row that may end `unknown` before acquiring or releasing a lock fails. */
+export const lockRequestsMax = 5;
+
+/** A request for a lock gets at least this time, even shortly before a deadline. With less it would probably end `unknown`. */
+export const lockRequestMsMin = 250;

@@ -99,6 +99,16 @@ export abstract class Operation<T = unknown, R = unknown>
     return false;
   }
 
+  get isUpdate(): boolean {
+    return false;
+  }
+
+  /** Whether another attempt may follow one whose outcome is unknown (protocol rule 31). */
+  get isRepeatable(): boolean {
+    return true;
+  }
+
+  /** Whether another attempt may follow those so far. */
   get isRetried(): boolean {
     return true;
   }

@@ -4,15 +4,17 @@ import type { MemberChange } from './operations/member-change.js';
 import type {
   ClearOptions,
   CallerOptions,
+  DeleteIfOptions,
   KvClientOptions,
   KvClientPorts,
-  PutOptions,
+  LockOptions,
+  PutIfAbsentOptions,
+  PutIfVersionOptions,
   RangeOptions,
   ReadOptions,
   ScanOptions,
   TlsOptions,
   TouchOptions,
-  WriteOptions,
 } from './options.js';
 
 /** Every option there is, so that a misspelt one is an error and not a default. */
@@ -50,10 +52,16 @@ const write = { ...read, previous: true } as const;
 
 export const callerOptionNames = namesOf<CallerOptions>(caller);
 export const readOptionNames = namesOf<ReadOptions>(read);
-export const writeOptionNames = namesOf<WriteOptions>(write);
+export const deleteOptionNames = namesOf<DeleteIfOptions>({ ...write, ifVersion: true });
 const lifetime = { ttlMs: true, expiresAtMs: true } as const;
-export const putOptionNames = namesOf<PutOptions>({ ...write, ...lifetime });
-export const touchOptionNames = namesOf<TouchOptions>({ ...caller, ...lifetime });
+export const putOptionNames = namesOf<PutIfAbsentOptions & PutIfVersionOptions>({
+  ...write,
+  ...lifetime,
+  ...{ ifAbsent: true, ifVersion: true, keepTtl: true },
+});
+/** Of touch, increment and update. */
+export const lifetimeOptionNames = namesOf<TouchOptions>({ ...caller, ...lifetime });
+export const lockOptionNames = namesOf<LockOptions>({ ...caller, ttlMs: true });
 export const putEntryNames = new Set(['key', 'value', 'version', ...Object.keys(lifetime)]);
 const range = { prefix: true, gt: true, gte: true, lt: true, lte: true } as const;
 export const clearOptionNames = namesOf<ClearOptions>({ ...read, ...range });

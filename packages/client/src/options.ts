@@ -1,5 +1,6 @@
 import { checkNames, type CustomEncoding, nameOfType } from '@kv/arguments';
 import { KvError } from '@kv/errors';
+import type { Version } from '@kv/hlc';
 import { ConsistencyLevel as LevelMessage } from '@kv/proto';
 
 import { type AnyEncoding, codecOf, type Encodable } from './encoding.js';
@@ -107,7 +108,50 @@ export interface WriteOptions extends CallerOptions {
 
 export interface PutOptions extends WriteOptions, Lifetime {}
 
+/** Keeps options that may hold a condition from the overloads whose result is always applied. */
+export interface Unconditional {
+  readonly ifAbsent?: never;
+  readonly ifVersion?: never;
+}
+
+export interface ConditionalOptions extends WriteOptions {
+  /** A conditional write is always linearizable, whatever the client's level. */
+  readonly consistency?: 'linearizable' | undefined;
+}
+
+export interface DeleteIfOptions extends ConditionalOptions {
+  /** Only if the key has this version. `undefined` is an error: an absent key has no version. */
+  readonly ifVersion: Version;
+}
+
+export interface PutIfVersionOptions extends DeleteIfOptions, Lifetime {
+  /** The new value expires exactly when the replaced one would have. Default false. */
+  readonly keepTtl?: boolean | undefined;
+}
+
+export interface PutIfAbsentOptions extends ConditionalOptions, Lifetime {
+  /** Only if the key is absent, deleted or expired. False is no condition. */
+  readonly ifAbsent: boolean;
+}
+
+export type PutIfOptions = PutIfAbsentOptions | PutIfVersionOptions;
+
 export interface TouchOptions extends CallerOptions, Lifetime {}
+
+/** The lifetime applies only if the increment creates the key. */
+export interface IncrementOptions extends CallerOptions, Lifetime {}
+
+/** Without a lifetime the key keeps its expiry; `ttlMs: 0` removes it. */
+export interface UpdateOptions extends CallerOptions, Lifetime {}
+
+export interface LockOptions {
+  /** How long the lock outlives a holder that has died, in milliseconds. Default 10,000; at least 2,000. */
+  readonly ttlMs?: number | undefined;
+  /** Gives up waiting. It has no effect on a lock that was acquired. */
+  readonly signal?: AbortSignal | undefined;
+  /** How long to wait for the lock, in milliseconds. Default: without limit. */
+  readonly timeoutMs?: number | undefined;
+}
 
 export interface ScanOptions<K extends AnyEncoding = 'utf8'> extends ReadOptions {
   /** Only keys that begin with it: text or bytes, whatever the key encoding. */

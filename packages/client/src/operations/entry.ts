@@ -26,11 +26,22 @@ export type PutEntry<K, V> =
   | (Lifetime & { readonly key: K; readonly value: V; readonly version?: Version });
 
 export interface WriteResult<V> {
+  /** The write took effect. Only a conditional write can be refused. */
+  readonly applied: true;
   /** Of the write; greater than that of every quorum write acknowledged before it began. */
   readonly version: Version;
   /** What it replaced: a value, `undefined` for none, the symbol `unknown`. */
   readonly previous: Previous<V>;
 }
+
+/** A conditional write whose condition did not hold. Nothing has changed. */
+export interface RefusedWrite<V> {
+  readonly applied: false;
+  /** The entry that was in the way; undefined if the key is absent. */
+  readonly current: ValueEntry<V> | undefined;
+}
+
+export type ConditionalResult<V> = WriteResult<V> | RefusedWrite<V>;
 
 interface EntryMessage {
   readonly value: Uint8Array;
@@ -81,6 +92,12 @@ export class WriteReceipt<V> implements WriteResult<V> {
     readonly version: Version,
     readonly previous: Previous<V>,
   ) {}
+
+  /** A getter, so that programs which print or compare the result of a plain write see only its version and previous value. */
+  // eslint-disable-next-line @typescript-eslint/class-literal-property-style
+  get applied(): true {
+    return true;
+  }
 }
 
 class AssignedVersion implements Version {
@@ -104,6 +121,8 @@ export function answered<R>(response: R | undefined): R {
   return response;
 }
 
-export function noAnswer(): KvError {
-  return new KvError('internal', 'the node answered something else than it was asked; is it a kv node?');
+export function noAnswer(outcome?: Outcome): KvError {
+  return new KvError('internal', 'the node answered something else than it was asked; is it a kv node?', {
+    outcome,
+  });
 }

@@ -10,6 +10,7 @@ import type {
   PutRequest,
   ReplicaReadRequest,
   ReplicaWriteRequest,
+  SetRequest,
   Version,
 } from '@kv/proto';
 
@@ -81,3 +82,24 @@ export class PutMessage extends WriteMessage implements PutRequest {
 }
 
 export class DeleteMessage extends WriteMessage implements DeleteRequest {}
+
+/** The same put or delete as an update. */
+export class SetMessage implements SetRequest {
+  readonly key: Buffer;
+  readonly value: Buffer;
+  readonly ttlMs: number;
+  readonly tombstone: boolean;
+  readonly omitPrevious: boolean;
+  readonly operationId: Buffer;
+  stampAbove = 0;
+  stampNotAfter = 0;
+
+  constructor({ key, value, ttlMs, omitPrevious, operationId }: DeleteRequest & Partial<PutRequest>) {
+    this.key = key;
+    this.value = value ?? noBytes;
+    this.ttlMs = ttlMs ?? 0;
+    this.tombstone = value === undefined;
+    this.omitPrevious = omitPrevious;
+    this.operationId = operationId;
+  }
+}

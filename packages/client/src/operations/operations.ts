@@ -1,28 +1,39 @@
-import { checkNames, nameOfType } from '@kv/arguments';
+import {
+  checkedBy,
+  checkNames,
+  type Condition,
+  conditionOf,
+  nameOfType,
+  parseCounter,
+  sumAsNumber,
+} from '@kv/arguments';
+import { KvError } from '@kv/errors';
 import type {
   ConsistencyLevel as LevelMessage,
   DeleteResponse,
   GetResponse,
+  IncrementResponse,
+  PutIfResponse,
   PutResponse,
-  TouchRequest,
 } from '@kv/proto';
 
-import { notApplied } from '../failure.js';
+import { beforeWrite, notApplied } from '../failure.js';
 import { createOperationIds } from './operation-id.js';
 import { keyBytes, valueBytes } from '../bounded-bytes.js';
 import type { AnyEncoding, Codec, Decoded, Encodable } from '../encoding.js';
 import {
+  deleteOptionNames,
+  lifetimeOptionNames,
   putEntryNames,
   putOptionNames,
   readOptionNames,
-  touchOptionNames,
-  writeOptionNames,
 } from '../option-names.js';
-import { checkedLifetimeMs, type Lifetime } from '../lifetime.js';
+import { checkedLifetimeMs, type Lifetime, wallClockOf } from '../lifetime.js';
 import {
   type CallerOptions,
   checkedSignal,
   checkedTimeoutMs,
+  type IncrementOptions,
   levelMessageOf,
   type PutOptions,
   type ReadOptions,
@@ -30,10 +41,13 @@ import {
   type TouchOptions,
   type WriteOptions,
 } from '../options.js';
-import type { Bounds } from '../operation.js';
+import type { Bounds, Operation } from '../operation.js';
 import type { Clock, Random } from '../ports.js';
-import { systemClock } from '../transport/system.adapter.js';
+import type { TimestampBounds } from '../timestamp-bounds.js';
+import { type ConditionalWrite, conditionalWrite, expiredTtlMs } from './conditional-write.js';
 import {
+  type ConditionalResult,
+  noAnswer,
   type PutEntry,
   type ValueEntry,
   valueEntryOf,
@@ -42,8 +56,10 @@ import {
   type WriteResult,
 } from './entry.js';
 import { DeleteMessage, GetMessage, PutMessage } from './messages.js';
-import { decodePrevious } from './previous.js';
+import { decodePrevious, decodeReplaced, unknown } from './previous.js';
 import { Read, type ReadContext } from './read.js';
+import { Touch } from './touch.js';
+import { Update } from './update.js';
 import { Write, type WriteContext } from './write.js';
 
 /** Of callers that give none: nothing of them needs to be checked. */
@@ -63,6 +79,7 @@ export class Operations<K extends AnyEncoding, V extends AnyEncoding> {
   readonly #entryContext: ReadContext<ValueEntry<Decoded<V>> | undefined>;
   readonly #presenceContext: ReadContext<boolean>;
   readonly #writeContext: WriteContext<WriteResult<Decoded<V>>>;
+  readonly #timestamps: TimestampBounds;
   readonly #nextOperationId: () => Buffer;
   readonly #nowMs: () => number;
 
@@ -76,7 +93,8 @@ export class Operations<K extends AnyEncoding, V extends AnyEncoding> {
     this.#presenceContext = { ports, decode: ({ found }) => found };
     this.#writeContext = { ports, decode: (response) => this.#decodeWrite(response) };
     this.#nextOperationId = createOperationIds(ports.random);
-    this.#nowMs = () => ports.clock.nowMs?.() ?? systemClock().nowMs();
+    this.#timestamps = ports.timestamps;
+    this.#nowMs = wallClockOf(ports.clock);
   }
 
   get(key: Encodable<K>, options: ReadOptions): Read<Decoded<V> | undefined> {
@@ -91,7 +109,7 @@ export class Operations<K extends AnyEncoding, V extends AnyEncoding> {
     return this.#read(key, options, this.#entryContext);
   }
 
-  put(key: Encodable<K>, value: Encodable<V>, options: PutOptions): Write<WriteResult<Decoded<V>>> {
+  put(key: Encodable<K>, value: Encodable<V>, options: PutOptions): Operation<ConditionalResult<Decoded<V>>> {
     try {
       return this.#put(key, value, options, options);
     } catch (error) {
@@ -100,7 +118,10 @@ export class Operations<K extends AnyEncoding, V extends AnyEncoding> {
   }
 
   /** One of many. */
-  putEntry(entry: PutEntry<Encodable<K>, Encodable<V>>, options: PutOptions): Write<WriteResult<Decoded<V>>> {
+  putEntry(
+    entry: PutEntry<Encodable<K>, Encodable<V>>,
+    options: PutOptions,
+  ): Operation<ConditionalResult<Decoded<V>>> {
     if (isPair(entry)) return this.put(entry[0], entry[1], options);
     if (typeof entry !== 'object' || (entry as object | null) === null || Array.isArray(entry)) {
       const what = Array.isArray(entry) ? `an array of ${entry.length}` : nameOfType(entry);
@@ -115,7 +136,7 @@ export class Operations<K extends AnyEncoding, V extends AnyEncoding> {
     }
   }
 
-  delete(key: Encodable<K>, options: WriteOptions): Write<WriteResult<Decoded<V>>> {
+  delete(key: Encodable<K>, options: WriteOptions): Operation<ConditionalResult<Decoded<V>>> {
     try {
       return this.#delete(keyBytes(this.#keys, key), options);
     } catch (error) {
@@ -124,15 +145,31 @@ export class Operations<K extends AnyEncoding, V extends AnyEncoding> {
   }
 
   /** Undefined: there is no life left. */
-  touch(key: Encodable<K>, options: TouchOptions): TouchRequest | undefined {
-    checkNames(options, touchOptionNames);
-    const ttlMs = checkedLifetimeMs(options, this.#nowMs);
-    const keyTouched = keyBytes(this.#keys, key);
-    return ttlMs === undefined ? undefined : { key: keyTouched, ttlMs };
+  touch(key: Encodable<K>, options: TouchOptions): Touch | undefined {
+    return beforeWrite(() => {
+      const ttlMs = checkedLifetimeMs(checkNames(options, lifetimeOptionNames), this.#nowMs);
+      const keyTouched = keyBytes(this.#keys, key);
+      if (ttlMs === undefined) return undefined;
+      return new Touch({ key: keyTouched, ttlMs }, this.#boundsOf(options), this.#timestamps);
+    });
+  }
+
+  increment(key: Encodable<K>, by: number | bigint, options: IncrementOptions): Operation<number | bigint> {
+    return beforeWrite(() => {
+      const request = {
+        key: keyBytes(this.#keys, key),
+        by: checkedBy(by).toString(),
+        ttlMs: checkedLifetimeMs(checkNames(options, lifetimeOptionNames), this.#nowMs) ?? expiredTtlMs,
+        stampAbove: 0,
+        stampNotAfter: 0,
+      };
+      const context = { timestamps: this.#timestamps, decode: typeof by === 'bigint' ? sumOf : numberOf };
+      return new Update<number | bigint, 'increment'>('increment', request, this.#boundsOf(options), context);
+    });
   }
 
   /** Of a key as it is stored. */
-  deleteStored(key: Buffer, options: WriteOptions): Write<WriteResult<Decoded<V>>> {
+  deleteStored(key: Buffer, options: WriteOptions): Operation<ConditionalResult<Decoded<V>>> {
     return this.#delete(key, options);
   }
 
@@ -143,12 +180,15 @@ export class Operations<K extends AnyEncoding, V extends AnyEncoding> {
     value: Encodable<V>,
     options: PutOptions,
     lifetime: Lifetime,
-  ): Write<WriteResult<Decoded<V>>> {
+  ): Operation<ConditionalResult<Decoded<V>>> {
     if (options !== defaultOptions) checkNames(options, putOptionNames);
     const keyPut = keyBytes(this.#keys, key);
     const valuePut = valueBytes(this.#values, value);
-    const level = this.#levelOf(options);
     const ttlMs = checkedLifetimeMs(lifetime, this.#nowMs);
+    const condition = options === defaultOptions ? undefined : conditionOf(options);
+    if (condition !== undefined)
+      return this.#writeIf({ key: keyPut, value: valuePut, ttlMs }, condition, options);
+    const level = this.#levelOf(options);
     const omits = omitsPrevious(options);
     const id = this.#nextOperationId();
     // What has expired already is not there, and nor is what it replaces.
@@ -159,8 +199,11 @@ export class Operations<K extends AnyEncoding, V extends AnyEncoding> {
     return new Write(request, this.#boundsOf(options), this.#writeContext);
   }
 
-  #delete(key: Buffer, options: WriteOptions): Write<WriteResult<Decoded<V>>> {
-    if (options !== defaultOptions) checkNames(options, writeOptionNames);
+  #delete(key: Buffer, options: WriteOptions): Operation<ConditionalResult<Decoded<V>>> {
+    const condition =
+      options === defaultOptions ? undefined : conditionOf(checkNames(options, deleteOptionNames));
+    if (condition !== undefined)
+      return this.#writeIf({ key, value: undefined, ttlMs: 0 }, condition, options);
     const request = new DeleteMessage(
       key,
       this.#levelOf(options),
@@ -168,6 +211,28 @@ export class Operations<K extends AnyEncoding, V extends AnyEncoding> {
       this.#nextOperationId(),
     );
     return new Write(request, this.#boundsOf(options), this.#writeContext);
+  }
+
+  #writeIf(
+    { key, value, ttlMs }: Pick<ConditionalWrite, 'key' | 'value' | 'ttlMs'>,
+    { ifVersion, keepTtl }: Condition,
+    options: WriteOptions,
+  ): Operation<ConditionalResult<Decoded<V>>> {
+    if ((options.consistency ?? 'linearizable') !== 'linearizable') {
+      throw new KvError(
+        'invalid-argument',
+        'consistency: a conditional write is always linearizable; leave the level out',
+      );
+    }
+    const omitPrevious = omitsPrevious(options);
+    return conditionalWrite(
+      { key, value, ttlMs, ifVersion, keepTtl, omitPrevious },
+      this.#boundsOf(options),
+      {
+        timestamps: this.#timestamps,
+        decode: (response) => this.#decodeConditional(response, omitPrevious),
+      },
+    );
   }
 
   #read<T>(
@@ -205,6 +270,25 @@ export class Operations<K extends AnyEncoding, V extends AnyEncoding> {
     const version = versionOf(response.version, 'unknown');
     return new WriteReceipt(version, decodePrevious(response, this.#values));
   }
+
+  #decodeConditional(
+    { applied, version, found }: PutIfResponse,
+    omitPrevious: boolean,
+  ): ConditionalResult<Decoded<V>> {
+    if (!applied) return { applied, current: found && beforeWrite(() => valueEntryOf(this.#values, found)) };
+    const previous = omitPrevious ? unknown : found && decodeReplaced(found.value, this.#values);
+    return { applied, version: versionOf(version, 'unknown'), previous };
+  }
+}
+
+function sumOf({ sum }: IncrementResponse): bigint {
+  const counter = parseCounter(Buffer.from(sum));
+  if (counter === undefined) throw noAnswer('unknown');
+  return counter;
+}
+
+function numberOf(response: IncrementResponse): number {
+  return sumAsNumber(sumOf(response), 'unknown');
 }
 
 const withValue = { omitValue: false };

@@ -18,8 +18,15 @@ export function decodePrevious<V extends AnyEncoding>(
 ): Previous<Decoded<V>> {
   if (previous === PreviousState.NONE) return undefined;
   if (previous !== PreviousState.VALUE) return unknown;
+  return decodeReplaced(previousValue, codec);
+}
+
+export function decodeReplaced<V extends AnyEncoding>(
+  value: Uint8Array,
+  codec: Codec<V>,
+): Previous<Decoded<V>> {
   try {
-    return codec.decode(previousValue, 'value');
+    return codec.decode(value, 'value');
   } catch (error) {
     // The write succeeded, and must not look as if it had failed because of what lay there before.
     if (isKvError(error)) return unknown;

@@ -1,4 +1,3 @@
-import type { Outcome } from '@kv/errors';
 import {
   ConsistencyLevel,
   type DeleteRequest,
@@ -6,15 +5,17 @@ import {
   type OperationResult,
   type PutRequest,
   type PutResponse,
+  type SetRequest,
 } from '@kv/proto';
 
 import type { Contact } from '../discovery/member.js';
-import { type Bounds, Operation } from '../operation.js';
+import type { Bounds } from '../operation.js';
 import type { Router } from '../routing/router.js';
-import { roomInMs, type TimestampBounds } from '../timestamp-bounds.js';
+import type { TimestampBounds } from '../timestamp-bounds.js';
 import { compareWrites, type Question } from '../two-owners.js';
+import { BoundedWrite } from './bounded-write.js';
 import { answered, versionOf } from './entry.js';
-import { ReplicaWriteMessage } from './messages.js';
+import { ReplicaWriteMessage, SetMessage } from './messages.js';
 
 /** Of a put or a delete: bounds of the timestamp, and the ticket, are filled in. */
 export type WriteRequest = PutRequest | DeleteRequest;
@@ -28,20 +29,18 @@ export interface WriteContext<T> {
 }
 
 /**
- * A put or a delete. Its attempts are fenced by the bounds of their timestamps, which are settled as each leaves. At `linearizable` it
- * has two rounds (protocol rule 10): at first a node reserves a version for it after asking a quorum for the key (a `ticket` on the wire);
+ * A put or a delete. At `linearizable` it has
+ * two rounds (protocol rule 10): at first a node reserves a version for it after asking a quorum for the key (a `ticket` on the wire);
  * that writes nothing. Then the write is stored as that version, through whichever node answers, as often as it takes: all
  * of these are one write. There is no second version: the first may still take effect, and then it would be two writes.
+ *
+ * On a key that is being updated the reserved version would probably expire. The write is then sent as the update `set` (rule 30).
  */
-export class Write<T> extends Operation<T, WriteResponse> {
+export class Write<T> extends BoundedWrite<T, WriteResponse> {
   readonly name: 'put' | 'delete';
+  set: SetRequest | undefined = undefined;
   readonly #request: WriteRequest;
   readonly #context: WriteContext<T>;
-  /** Some attempt may have taken effect, as a version up to the lower bound of the next one. */
-  #mayHaveEffect = false;
-  #lower = 0;
-  /** The latest version that the attempt under way may get. */
-  #upper = 0;
 
   constructor(request: WriteRequest, bounds: Bounds, context: WriteContext<T>) {
     const isPut = 'value' in request;
@@ -53,21 +52,26 @@ export class Write<T> extends Operation<T, WriteResponse> {
 
   get kind(): 'ticket' | 'write' {
     const { consistency, ticket } = this.#request;
-    return consistency === ConsistencyLevel.LINEARIZABLE && ticket === undefined ? 'ticket' : 'write';
+    if (consistency !== ConsistencyLevel.LINEARIZABLE) return 'write';
+    return ticket === undefined && this.set === undefined ? 'ticket' : 'write';
   }
 
-  override get isWrite(): boolean {
-    return true;
+  override get isUpdate(): boolean {
+    return this.set !== undefined;
   }
 
-  override get outcome(): Outcome {
-    return this.#mayHaveEffect ? 'unknown' : 'not-applied';
+  override get isRepeatable(): boolean {
+    return this.set === undefined;
+  }
+
+  protected get timestamps(): TimestampBounds {
+    return this.#context.ports.timestamps;
   }
 
   /** Not if it expires: its time would count from the reserved version. */
   protected override get isForTwo(): boolean {
     const ttlMs = 'ttlMs' in this.#request ? this.#request.ttlMs : 0;
-    return this.#request.consistency === ConsistencyLevel.QUORUM && ttlMs === 0 && !this.#mayHaveEffect;
+    return this.#request.consistency === ConsistencyLevel.QUORUM && ttlMs === 0 && !this.mayHaveEffect;
   }
 
   /** As a version that was reserved for it; without one, the node that coordinates reserves one for the next. */
@@ -76,7 +80,7 @@ export class Write<T> extends Operation<T, WriteResponse> {
     const version = timestamps.takeReserved(this.key, nowMs);
     this.#request.reserve = true;
     if (version === undefined) return undefined;
-    this.#upper = version.timestamp;
+    this.upper = version.timestamp;
     const value = 'value' in this.#request ? this.#request.value : undefined;
     // The first sends it on to the other owners, but for the second.
     const first = new ReplicaWriteMessage(this.#request, value, version, true, router.memberOf(second));
@@ -92,37 +96,34 @@ export class Write<T> extends Operation<T, WriteResponse> {
 
   protected prepare(nowMs: number): number {
     const request = this.#request;
-    if (request.ticket === undefined) {
-      const { timestamps } = this.#context.ports;
-      const lower = Math.max(this.#lower, timestamps.lower(this.key, nowMs));
-      const upper = timestamps.upper(this.endsAtMs - nowMs, nowMs);
-      const waitMs = roomInMs(lower, upper);
-      if (waitMs > 0) return waitMs;
-      if (this.kind === 'ticket') {
-        // One that comes too late is used by nobody, so it needs no latest time.
-        this.ticket = { key: this.key, stampAbove: lower, stampNotAfter: 0 };
-        return 0;
-      }
-      request.stampAbove = lower;
-      request.stampNotAfter = upper;
-      this.#upper = upper;
+    if (this.set !== undefined) return this.fillBounds(this.set, nowMs);
+    if (this.kind === 'ticket') {
+      this.ticket = { key: this.key, stampAbove: 0, stampNotAfter: 0 };
+      const waitMs = this.fillBounds(this.ticket, nowMs);
+      // One that comes too late is used by nobody, so it needs no latest time.
+      this.ticket.stampNotAfter = 0;
+      return waitMs;
     }
     if (this.name === 'put') this.put = request as PutRequest;
     else this.delete = request;
-    return 0;
+    return request.ticket === undefined ? this.fillBounds(request, nowMs) : 0;
   }
 
   protected take(result: OperationResult, nowMs: number): WriteResponse | undefined {
     const { timestamps } = this.#context.ports;
     if (this.kind === 'ticket') {
-      const { ticket, serverTime } = answered(result.ticket);
+      const { ticket, serverTime, contended } = answered(result.ticket);
       timestamps.observe(serverTime, nowMs);
-      this.#request.ticket = versionOf(ticket);
-      this.#upper = this.#request.ticket.timestamp;
+      if (contended === true) this.set = new SetMessage(this.#request);
+      else {
+        this.#request.ticket = versionOf(ticket);
+        this.upper = this.#request.ticket.timestamp;
+      }
       this.ticket = undefined;
       this.attempts!.send(this, this.contact!, nowMs);
       return undefined;
     }
+    if (this.set !== undefined) return answered(result.set);
     const response = answered(this.name === 'put' ? result.put : result.delete);
     timestamps.reserve(response.reserved, nowMs);
     return response;
@@ -145,10 +146,6 @@ export class Write<T> extends Operation<T, WriteResponse> {
   }
 
   protected override abandon(): void {
-    if (this.kind === 'ticket') return;
-    this.#mayHaveEffect = true;
-    this.#lower = Math.max(this.#lower, this.#upper);
-    const nowMs = this.attempts!.ports.clock.monotonicMs();
-    this.#context.ports.timestamps.abandon(this.key, this.#upper, nowMs);
+    if (this.kind !== 'ticket') super.abandon();
   }
 }

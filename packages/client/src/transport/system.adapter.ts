@@ -26,6 +26,33 @@ export function systemTimers({ keepAlive = true }: { readonly keepAlive?: boolea
   };
 }
 
+/** Timers that keep the process alive until `unref()`, which also frees those that are waiting. */
+export function backgroundTimers(): Timers & { unref(): void } {
+  const waiting = new Set<NodeJS.Timeout>();
+  let keepsAlive = true;
+  return {
+    ...systemTimers(),
+    after(delayMs, callback) {
+      const cancel = (): void => {
+        clearTimeout(timer);
+        waiting.delete(timer);
+      };
+      const fire = (): void => {
+        cancel();
+        callback();
+      };
+      const timer = setTimeout(fire, Math.min(delayMs, timeoutMsMax));
+      if (keepsAlive) waiting.add(timer);
+      else timer.unref();
+      return cancel;
+    },
+    unref() {
+      keepsAlive = false;
+      for (const timer of waiting) timer.unref();
+    },
+  };
+}
+
 export function systemRandom(): Random {
   const word = new Uint32Array(1);
   return {

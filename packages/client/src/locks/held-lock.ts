@@ -1,0 +1,153 @@
+import { isKvError, KvError, toKvError } from '@kv/errors';
+
+import { closedError } from '../failure.js';
+import { backoffMsFirst, extensionsPerLease, lockRequestMsMin, lockRequestsMax } from '../limits.js';
+import type { Timers } from '../ports.js';
+import { type Claim, mayHaveApplied } from './claim.js';
+
+/** A lock that this client holds, and extends until it is released or lost. */
+export interface Lock extends AsyncDisposable {
+  /** The fencing token. Each holder of a name has a greater one than all before it. */
+  readonly token: number;
+  /** Aborts when the lock is lost or the client is closed, with a KvError that says why. `release` does not abort it. */
+  readonly signal: AbortSignal;
+  /** Frees the lock. It can be repeated. If it rejects, the lock expires by itself. */
+  release(): Promise<void>;
+}
+
+export interface HeldLockPorts {
+  readonly timers: Timers;
+  /** Called once, when the lock was lost or its release has ended. */
+  readonly onEnd: (lock: HeldLock) => void;
+}
+
+export class HeldLock implements Lock {
+  readonly token: number;
+  readonly #claim: Claim;
+  readonly #timeoutMs: number;
+  readonly #ports: HeldLockPorts;
+  readonly #controller = new AbortController();
+  #state: 'held' | 'lost' | 'released' = 'held';
+  #released: Promise<void> | undefined;
+  /** Of the latest extension, if it failed. */
+  #failure: KvError | undefined;
+  #cancelExtension = (): void => undefined;
+  #cancelWatch = (): void => undefined;
+
+  /** @param timeoutMs of each request */
+  constructor(claim: Claim, timeoutMs: number, ports: HeldLockPorts) {
+    this.token = claim.version!.timestamp;
+    this.#claim = claim;
+    this.#timeoutMs = timeoutMs;
+    this.#ports = ports;
+    this.#watchLease();
+    this.#extendLater(0);
+  }
+
+  get signal(): AbortSignal {
+    // After a long synchronous task the lease may be over before its timer has fired.
+    this.#checkLease();
+    return this.#controller.signal;
+  }
+
+  /** Bound, so that it can be taken from the lock and passed on. */
+  readonly release = (): Promise<void> => (this.#released ??= this.#release());
+
+  /** A failed release is no reason to fail the work that was done under the lock: the lock expires by itself. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.release().catch(() => undefined);
+  }
+
+  /** The key is left to expire, since the holder may still be at work. */
+  close(): void {
+    this.#lose(closedError());
+  }
+
+  #watchLease(): void {
+    this.#cancelWatch = this.#ports.timers.after(Math.max(0, this.#claim.leaseLeftMs), () => {
+      this.#checkLease();
+      if (this.#state === 'held') this.#watchLease();
+    });
+  }
+
+  #checkLease(): void {
+    if (this.#state !== 'held' || this.#claim.leaseLeftMs > 0) return;
+    const cause = this.#failure;
+    const message = 'the lock was lost, because it could not be extended in time';
+    this.#lose(new KvError('timeout', cause ? `${message}: ${cause.message}` : message, { cause }));
+  }
+
+  #extendLater(pauseMsMin: number): void {
+    const { leaseMs, leaseLeftMs } = this.#claim;
+    const dueInMs = leaseLeftMs - leaseMs + leaseMs / extensionsPerLease;
+    this.#cancelExtension = this.#ports.timers.after(
+      Math.max(pauseMsMin, dueInMs),
+      () => void this.#extend(),
+    );
+  }
+
+  async #extend(): Promise<void> {
+    this.#checkLease();
+    if (this.#state !== 'held') return;
+    // A node that is silent must leave time to ask another.
+    const shareMs = Math.max(lockRequestMsMin, Math.ceil(this.#claim.leaseLeftMs / 2));
+    try {
+      const holder = await this.#claim.put({
+        timeoutMs: Math.min(this.#timeoutMs, shareMs),
+        signal: undefined,
+      });
+      this.#failure = undefined;
+      if (holder.is === 'other') {
+        this.#lose(
+          new KvError('unavailable', 'the lock was lost: its key has expired, or was deleted or overwritten'),
+        );
+      }
+    } catch (error) {
+      this.#failure = toKvError(error);
+    }
+    if (this.#isHeld()) this.#extendLater(this.#failure === undefined ? 0 : backoffMsFirst);
+  }
+
+  #isHeld(): boolean {
+    return this.#state === 'held';
+  }
+
+  #lose(reason: KvError): void {
+    if (this.#state !== 'held') return;
+    this.#stop('lost');
+    this.#ports.onEnd(this);
+    this.#controller.abort(reason);
+  }
+
+  async #release(): Promise<void> {
+    this.#checkLease();
+    if (this.#state === 'lost') {
+      // The key may outlive the lease. The holder has been told of the loss, so it need not wait for this or hear of a failure.
+      if (this.#claim.version !== undefined) this.#remove().catch(() => undefined);
+      return;
+    }
+    this.#stop('released');
+    try {
+      await this.#remove();
+    } finally {
+      this.#ports.onEnd(this);
+    }
+  }
+
+  async #remove(): Promise<void> {
+    for (let requests = 1; ; requests += 1) {
+      try {
+        await this.#claim.remove({ timeoutMs: this.#timeoutMs, signal: undefined });
+        return;
+      } catch (error) {
+        if (!isKvError(error) || !mayHaveApplied(error) || requests === lockRequestsMax) throw error;
+      }
+    }
+  }
+
+  #stop(state: 'lost' | 'released'): void {
+    this.#state = state;
+    this.#cancelExtension();
+    this.#cancelWatch();
+  }
+}

@@ -1,0 +1,180 @@
+/** `lock` and `tryLock`: how a lock is waited for and acquired. `held-lock.ts` keeps it from then on. */
+import { checkNames } from '@kv/arguments';
+import { isKvError, KvError } from '@kv/errors';
+
+import { keyBytes } from '../bounded-bytes.js';
+import type { AnyEncoding, Encodable } from '../encoding.js';
+import { attemptsMax, beforeWrite, closedError } from '../failure.js';
+import {
+  backoffMsFirst,
+  boundKeptMs,
+  leaseMarginMs,
+  lockPollMsMax,
+  lockRequestMsMin,
+  lockRequestsMax,
+  lockTtlMsDefault,
+  lockTtlMsMin,
+  timeoutMsMax,
+} from '../limits.js';
+import { lockOptionNames } from '../option-names.js';
+import {
+  checkedSignal,
+  checkedTimeoutMs,
+  checkedWhole,
+  type LockOptions,
+  type ResolvedOptions,
+} from '../options.js';
+import type { Timers } from '../ports.js';
+import { KeyQueues } from '../updates/key-queues.js';
+import { lateError, type WaitBounds, type Waits } from '../updates/waits.js';
+import { Claim, type ClaimPorts, type Holder, mayHaveApplied } from './claim.js';
+import { HeldLock, type Lock } from './held-lock.js';
+
+export interface LocksPorts extends ClaimPorts {
+  readonly waits: Waits;
+  /** For work that no caller waits for. After the client's `unref()` they do not keep the process alive. */
+  readonly timers: Timers;
+}
+
+export class Locks<K extends AnyEncoding> {
+  readonly #options: Pick<ResolvedOptions<K, AnyEncoding>, 'keys' | 'timeoutMs'>;
+  readonly #ports: LocksPorts;
+  readonly #queues: KeyQueues;
+  /** Held locks and clean-ups. */
+  readonly #open = new Set<{ close(): void }>();
+
+  constructor(options: Pick<ResolvedOptions<K, AnyEncoding>, 'keys' | 'timeoutMs'>, ports: LocksPorts) {
+    this.#options = options;
+    this.#ports = ports;
+    this.#queues = new KeyQueues(ports.waits);
+  }
+
+  /** Only the first of this client's callers asks the cluster. The others wait here until it has released the lock. */
+  async lock(key: Encodable<K>, options: LockOptions): Promise<Lock> {
+    const { claim, bounds } = beforeWrite(() => this.#callOf(key, options));
+    const name = claim.key.toString('latin1');
+    await this.#queues.enter(name, bounds);
+    try {
+      await this.#poll(claim, bounds);
+      return this.#hold(claim, () => this.#queues.leave(name));
+    } catch (error) {
+      this.#queues.leave(name);
+      this.#cleanUp(claim);
+      throw error;
+    }
+  }
+
+  async tryLock(key: Encodable<K>, options: LockOptions): Promise<Lock | undefined> {
+    const { claim, bounds } = beforeWrite(() => this.#callOf(key, options));
+    let lock: Lock | undefined;
+    try {
+      if ((await this.#ask(claim, bounds)).is === 'own') lock = this.#hold(claim);
+      return lock;
+    } finally {
+      if (lock === undefined) this.#cleanUp(claim);
+    }
+  }
+
+  close(): void {
+    for (const open of this.#open) open.close();
+  }
+
+  #callOf(key: Encodable<K>, options: LockOptions): { claim: Claim; bounds: WaitBounds } {
+    const { ttlMs = lockTtlMsDefault, timeoutMs, signal } = checkNames(options, lockOptionNames);
+    const claim = new Claim(keyBytes(this.#options.keys, key), checkedLockTtlMs(ttlMs), this.#ports);
+    const waitMs = timeoutMs === undefined ? Infinity : checkedTimeoutMs(timeoutMs);
+    const endsAtMs = this.#ports.clock.monotonicMs() + waitMs;
+    const lateness = (): string => `the lock could not be acquired within ${waitMs} ms`;
+    return { claim, bounds: { signal: checkedSignal(signal), endsAtMs: () => endsAtMs, lateness } };
+  }
+
+  /** The first request shows whether the cluster can be used at all. Later the caller is waiting anyway, and outlasts an outage. */
+  async #poll(claim: Claim, bounds: WaitBounds): Promise<void> {
+    let holder = await this.#ask(claim, bounds);
+    for (let polls = 0; holder.is === 'other'; polls += 1) {
+      // An entry expires by the clock of a node, so a poll at that very time may come too early.
+      const pauseMs = Math.min(this.#backoffMs(polls), Math.max(0, holder.expiresInMs) + 1);
+      await this.#ports.waits.pause(pauseMs, bounds);
+      holder = await this.#ask(claim, bounds).catch((error: unknown) => {
+        if (!isTransient(error)) throw error;
+        return { is: 'other', expiresInMs: Infinity } as const;
+      });
+    }
+  }
+
+  /** Finds out who has the lock, and takes it if nobody has. After `unknown` it asks again. */
+  async #ask(claim: Claim, bounds: WaitBounds): Promise<Holder> {
+    const { clock, waits } = this.#ports;
+    for (let requests = 1; ; requests += 1) {
+      const leftMs = Math.max(lockRequestMsMin, Math.ceil(bounds.endsAtMs() - clock.monotonicMs()));
+      const timeoutMs = Math.min(this.#options.timeoutMs, leftMs);
+      try {
+        const holder = await claim.put({ timeoutMs, signal: bounds.signal });
+        // A slow acquisition has used up much of its lease. The next request extends it before the caller gets the lock.
+        if (holder.is === 'other' || claim.leaseLeftMs > claim.leaseMs / 2) return holder;
+      } catch (error) {
+        if (!isTransient(error) || !mayHaveApplied(error) || requests === lockRequestsMax) throw error;
+      }
+      if (requests === lockRequestsMax)
+        throw lateError('the nodes answer too slowly for the ttlMs of this lock');
+      await waits.pause(this.#backoffMs(requests - 1), bounds);
+    }
+  }
+
+  /** Between half and all of a time that doubles, so that waiters do not ask in step. */
+  #backoffMs(round: number): number {
+    const longestMs = Math.min(lockPollMsMax, backoffMsFirst * 2 ** Math.min(round, 20));
+    return longestMs * (0.5 + this.#ports.random.float() / 2);
+  }
+
+  #hold(claim: Claim, onEnd?: () => void): Lock {
+    if (this.#ports.waits.isClosed) throw closedError('unknown');
+    const lock = new HeldLock(claim, this.#options.timeoutMs, {
+      timers: this.#ports.timers,
+      onEnd: (ended) => {
+        this.#open.delete(ended);
+        onEnd?.();
+      },
+    });
+    this.#open.add(lock);
+    return lock;
+  }
+
+  /**
+   * Frees a lock that its caller gave up, so that others need not wait for its expiry. A request that is still on its way may take the
+   * lock after the first look, so a second follows once no node accepts that request's timestamp any more.
+   */
+  #cleanUp(claim: Claim): void {
+    if (!claim.mayBeStored || this.#ports.waits.isClosed) return;
+    const remove = (): Promise<boolean> =>
+      claim.remove({ timeoutMs: this.#options.timeoutMs, signal: undefined }).catch(() => false);
+    const cancel = this.#ports.timers.after(boundKeptMs, () => {
+      cleanUp.close();
+      void remove();
+    });
+    const cleanUp = {
+      close: (): void => {
+        cancel();
+        this.#open.delete(cleanUp);
+      },
+    };
+    this.#open.add(cleanUp);
+    void remove();
+  }
+}
+
+function checkedLockTtlMs(ttlMs: number): number {
+  if (typeof ttlMs === 'number' && ttlMs < lockTtlMsMin) {
+    const reason = `its holder gives up ${leaseMarginMs} ms early, in case clocks differ`;
+    throw new KvError(
+      'invalid-argument',
+      `ttlMs: a lock needs at least ${lockTtlMsMin}, not ${ttlMs}: ${reason}`,
+    );
+  }
+  return checkedWhole(ttlMs, { name: 'ttlMs', min: lockTtlMsMin, max: timeoutMsMax });
+}
+
+/** If the caller's signal has aborted or the client was closed, the next pause says so. */
+function isTransient(error: unknown): boolean {
+  return isKvError(error) && attemptsMax(error) === Infinity;
+}

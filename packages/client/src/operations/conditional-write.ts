@@ -1,0 +1,50 @@
+import type { Condition } from '@kv/arguments';
+import type { PutIfResponse } from '@kv/proto';
+
+import type { Bounds, Operation } from '../operation.js';
+import { Update } from './update.js';
+import type { TimestampBounds } from '../timestamp-bounds.js';
+
+/** A conditional put or delete, checked and encoded. */
+export interface ConditionalWrite extends Condition {
+  readonly key: Buffer;
+  /** Undefined: a delete, which needs a version. */
+  readonly value: Buffer | undefined;
+  /** As `checkedLifetimeMs` gives it: 0 = for ever, undefined = its time has passed. */
+  readonly ttlMs: number | undefined;
+  readonly omitPrevious: boolean;
+}
+
+export interface ConditionalContext<T> {
+  readonly timestamps: TimestampBounds;
+  /** What the caller gets. @throws KvError */
+  readonly decode: (response: PutIfResponse) => T;
+}
+
+/** The time to live of a key that is created after its expiry: the shortest there is, since 0 means for ever. */
+export const expiredTtlMs = 1;
+
+export function conditionalWrite<T>(
+  { key, value, ttlMs, omitPrevious, ifVersion, keepTtl }: ConditionalWrite,
+  bounds: Bounds,
+  context: ConditionalContext<T>,
+): Operation<T> {
+  const ifAbsent = ifVersion === undefined;
+  // A value that has expired already only removes the one that it replaces.
+  if (value === undefined || (ttlMs === undefined && !ifAbsent)) {
+    const request = { key, omitPrevious, ifVersion, stampAbove: 0, stampNotAfter: 0 };
+    return new Update('deleteIf', request, bounds, context);
+  }
+  const request = {
+    key,
+    value,
+    ttlMs: ttlMs ?? expiredTtlMs,
+    omitPrevious,
+    ifAbsent,
+    ifVersion,
+    keepTtl,
+    stampAbove: 0,
+    stampNotAfter: 0,
+  };
+  return new Update('putIf', request, bounds, context);
+}

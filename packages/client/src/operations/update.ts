@@ -1,0 +1,88 @@
+import { KvError } from '@kv/errors';
+import type { DeleteIfRequest, IncrementRequest, OperationResult, PutIfRequest } from '@kv/proto';
+
+import type { Bounds } from '../operation.js';
+import type { TimestampBounds } from '../timestamp-bounds.js';
+import { BoundedWrite } from './bounded-write.js';
+import { answered } from './entry.js';
+
+/** By the names of their fields in a session's operation. */
+interface UpdateRequests {
+  putIf: PutIfRequest;
+  deleteIf: DeleteIfRequest;
+  increment: IncrementRequest;
+}
+
+export type UpdateName = keyof UpdateRequests;
+type UpdateResponse<Name extends UpdateName> = NonNullable<OperationResult[Name]>;
+
+export interface UpdateContext<T, Name extends UpdateName> {
+  readonly timestamps: TimestampBounds;
+  /** What the caller gets. @throws KvError */
+  readonly decode: (response: UpdateResponse<Name>) => T;
+}
+
+/**
+ * A conditional put or delete, or an increment. It is sent again only after `not-applied` (protocol rule 31): a second increment would
+ * count twice, and a second conditional put would report a conflict with the first.
+ */
+export class Update<T, Name extends UpdateName> extends BoundedWrite<T, UpdateResponse<Name>> {
+  readonly name: Name;
+  readonly kind = 'write';
+  putIf: PutIfRequest | undefined = undefined;
+  deleteIf: DeleteIfRequest | undefined = undefined;
+  increment: IncrementRequest | undefined = undefined;
+  readonly #request: UpdateRequests[Name];
+  readonly #context: UpdateContext<T, Name>;
+
+  constructor(name: Name, request: UpdateRequests[Name], bounds: Bounds, context: UpdateContext<T, Name>) {
+    super(request.key, 'value' in request ? request.value.length : 0, bounds);
+    this.name = name;
+    (this as Partial<UpdateRequests>)[name] = request;
+    this.#request = request;
+    this.#context = context;
+  }
+
+  override get isUpdate(): boolean {
+    return true;
+  }
+
+  override get isRepeatable(): boolean {
+    return false;
+  }
+
+  protected get timestamps(): TimestampBounds {
+    return this.#context.timestamps;
+  }
+
+  protected prepare(nowMs: number): number {
+    return this.fillBounds(this.#request, nowMs);
+  }
+
+  protected take(result: OperationResult, nowMs: number): UpdateResponse<Name> {
+    const response = answered(result[this.name]) as UpdateResponse<Name>;
+    const { serverTime, version } = response;
+    this.timestamps.observe(serverTime, nowMs);
+    if (version !== undefined) this.timestamps.acknowledge(this.key, version.timestamp);
+    return response;
+  }
+
+  override lost(error: KvError, nowMs: number): void {
+    super.lost(isUnknownToNode(error) ? needsUpgrade(error) : error, nowMs);
+  }
+
+  protected decode(response: UpdateResponse<Name>): T {
+    return this.#context.decode(response);
+  }
+}
+
+/** Released nodes have no code of its own for an operation that they do not know, so only the message tells. */
+function isUnknownToNode({ code, message }: KvError): boolean {
+  return code === 'invalid-argument' && message.includes('asks for nothing this node knows');
+}
+
+function needsUpgrade(cause: KvError): KvError {
+  const message =
+    'this node runs an older release; upgrade all nodes before you use conditional writes, counters or locks';
+  return new KvError('unimplemented', message, { outcome: 'not-applied', cause });
+}

@@ -1,0 +1,60 @@
+import type { Version } from '@kv/hlc';
+import { ConsistencyLevel, type Entry, type GetResponse, type PutIfResponse } from '@kv/proto';
+
+import type { Attempts } from '../attempts.js';
+import type { Bounds, Operation } from '../operation.js';
+import {
+  type ConditionalContext,
+  type ConditionalWrite,
+  conditionalWrite,
+} from '../operations/conditional-write.js';
+import { versionOf } from '../operations/entry.js';
+import { GetMessage } from '../operations/messages.js';
+import { Read, type ReadContext } from '../operations/read.js';
+
+/** An entry whose value is not decoded. */
+export interface StoredEntry {
+  readonly value: Buffer;
+  readonly version: Version;
+  /** Unix milliseconds; 0 = never. */
+  readonly expiresAtMs: number;
+}
+
+export type StoredResult =
+  | { readonly applied: true; readonly version: Version }
+  | { readonly applied: false; readonly current: StoredEntry | undefined; readonly serverTime: number };
+
+/** Strong reads and conditional writes of plain bytes, whatever the client's encodings and level. `update` and locks are made of these. */
+export class StoredEntries {
+  readonly #attempts: Attempts;
+  readonly #readContext: ReadContext<StoredEntry | undefined>;
+  readonly #writeContext: ConditionalContext<StoredResult>;
+
+  constructor(attempts: Attempts, ports: ReadContext<never>['ports']) {
+    this.#attempts = attempts;
+    this.#readContext = { ports, decode: (response) => (response.found ? entryOf(response) : undefined) };
+    this.#writeContext = { timestamps: ports.timestamps, decode: resultOf };
+  }
+
+  read(key: Buffer, bounds: Bounds): Promise<StoredEntry | undefined> {
+    const request = new GetMessage(key, ConsistencyLevel.LINEARIZABLE, false);
+    return this.#run(new Read(request, bounds, this.#readContext));
+  }
+
+  write(write: Omit<ConditionalWrite, 'omitPrevious'>, bounds: Bounds): Promise<StoredResult> {
+    return this.#run(conditionalWrite({ ...write, omitPrevious: true }, bounds, this.#writeContext));
+  }
+
+  #run<T>(operation: Operation<T>): Promise<T> {
+    return new Promise((resolve, reject) => this.#attempts.begin(operation, { resolve, reject }));
+  }
+}
+
+function resultOf({ applied, version, found, serverTime }: PutIfResponse): StoredResult {
+  if (applied) return { applied, version: versionOf(version, 'unknown') };
+  return { applied, current: found && entryOf(found), serverTime };
+}
+
+function entryOf({ value, version, expiresAtMs }: Entry | GetResponse): StoredEntry {
+  return { value, version: versionOf(version), expiresAtMs };
+}

@@ -1,0 +1,163 @@
+/** `update`: reads a key, calls the application's function, and writes its result on condition that the key has not changed. */
+import { checkNames, nameOfType } from '@kv/arguments';
+import { KvError } from '@kv/errors';
+
+import { keyBytes, valueBytes } from '../bounded-bytes.js';
+import type { AnyEncoding, Decoded, Encodable } from '../encoding.js';
+import { beforeWrite, notApplied } from '../failure.js';
+import { checkedLifetimeMs, type Lifetime, wallClockOf } from '../lifetime.js';
+import { updateReserveShare } from '../limits.js';
+import type { Bounds } from '../operation.js';
+import { lifetimeOptionNames } from '../option-names.js';
+import { checkedSignal, checkedTimeoutMs, type ResolvedOptions, type UpdateOptions } from '../options.js';
+import type { Clock } from '../ports.js';
+import { KeyQueues } from './key-queues.js';
+import type { StoredEntries, StoredEntry } from './stored-entries.js';
+import { lateError, type WaitBounds, type Waits } from './waits.js';
+
+/** Computes a key's next value. `undefined` stands for an absent key, both ways. It may be called several times. */
+export type Change<V extends AnyEncoding, Next = Encodable<V> | undefined> = (
+  current: Decoded<V> | undefined,
+) => Next | PromiseLike<Next>;
+
+export interface UpdaterPorts {
+  readonly entries: StoredEntries;
+  readonly waits: Waits;
+  readonly clock: Clock;
+}
+
+/** One call of `update`, checked. */
+interface UpdateCall<V extends AnyEncoding> {
+  readonly key: Buffer;
+  /** The key as a string, for maps. */
+  readonly name: string;
+  readonly change: Change<V>;
+  /** Undefined: the key keeps its expiry. */
+  readonly lifetime: Lifetime | undefined;
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal | undefined;
+  readonly endsAtMs: () => number;
+}
+
+export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
+  readonly #options: ResolvedOptions<K, V>;
+  readonly #ports: UpdaterPorts;
+  readonly #queues: KeyQueues;
+  /** When a call last succeeded, for the keys that have a queue. */
+  readonly #advancedAtMs = new Map<string, number>();
+  /** The key whose function is on the stack. */
+  #changing: string | undefined;
+
+  constructor(options: ResolvedOptions<K, V>, ports: UpdaterPorts) {
+    this.#options = options;
+    this.#ports = ports;
+    this.#queues = new KeyQueues(ports.waits);
+  }
+
+  async update(
+    key: Encodable<K>,
+    change: Change<V>,
+    options: UpdateOptions,
+  ): Promise<Decoded<V> | undefined> {
+    const call = beforeWrite(() => this.#callOf(key, change, options));
+    const { name } = call;
+    await this.#queues.enter(name, waitBoundsOf(call, `waited for an earlier update of the key; ${nested}`));
+    try {
+      const value = await this.#loop(call);
+      this.#advancedAtMs.set(name, this.#ports.clock.monotonicMs());
+      return value;
+    } finally {
+      this.#queues.leave(name);
+      if (!this.#queues.has(name)) this.#advancedAtMs.delete(name);
+    }
+  }
+
+  #callOf(given: Encodable<K>, change: Change<V>, options: UpdateOptions): UpdateCall<V> {
+    const key = keyBytes(this.#options.keys, given);
+    if (typeof change !== 'function') {
+      throw new TypeError(`update: a function of the current value is needed, not ${nameOfType(change)}`);
+    }
+    const { ttlMs, expiresAtMs, signal, timeoutMs: ownTimeoutMs } = checkNames(options, lifetimeOptionNames);
+    const lifetime = ttlMs === undefined && expiresAtMs === undefined ? undefined : { ttlMs, expiresAtMs };
+    this.#ttlMsOf(lifetime);
+    const name = key.toString('latin1');
+    if (name === this.#changing) throw new KvError('invalid-argument', `update: ${nested}`);
+    const timeoutMs = ownTimeoutMs === undefined ? this.#options.timeoutMs : checkedTimeoutMs(ownTimeoutMs);
+    const calledAtMs = this.#ports.clock.monotonicMs();
+    // The default time-out does not run while the queue advances, or the last of a thousand calls at once would fail on a healthy cluster.
+    const endsAtMs = (): number => {
+      const advancedAtMs = ownTimeoutMs === undefined ? this.#advancedAtMs.get(name) : undefined;
+      return Math.max(calledAtMs, advancedAtMs ?? calledAtMs) + timeoutMs;
+    };
+    return { key, name, change, lifetime, timeoutMs, signal: checkedSignal(signal), endsAtMs };
+  }
+
+  /** A failed write ends it: after `unknown` the function's result may be stored already. */
+  async #loop(call: UpdateCall<V>): Promise<Decoded<V> | undefined> {
+    const { key, lifetime, signal } = call;
+    const { entries } = this.#ports;
+    const { values } = this.#options;
+    let current = await entries.read(key, this.#boundsOf(call, 0)).catch((error: unknown) => {
+      throw error === signal?.reason ? error : notApplied(error);
+    });
+    for (let conflicts = 0; ; conflicts += 1) {
+      const next = await this.#next(call, current);
+      if (next === undefined && current === undefined) return undefined;
+      const value = next === undefined ? undefined : beforeWrite(() => valueBytes(values, next));
+      const decoded = value && beforeWrite(() => values.decode(value, 'value'));
+      const ifVersion = current?.version;
+      const keepTtl = lifetime === undefined && current !== undefined;
+      const write = { key, value, ifVersion, keepTtl, ttlMs: this.#ttlMsOf(lifetime) };
+      const result = await entries.write(write, this.#boundsOf(call, conflicts));
+      if (result.applied) return decoded;
+      // No pause follows: the entry of a conflict is the freshest that this client can have.
+      current = result.current;
+    }
+  }
+
+  /** Calls the function. What it throws reaches the caller unchanged. */
+  #next(call: UpdateCall<V>, current: StoredEntry | undefined): ReturnType<Change<V>> {
+    const { name, change } = call;
+    const value = current && beforeWrite(() => this.#options.values.decode(current.value, 'value'));
+    let next: ReturnType<Change<V>>;
+    this.#changing = name;
+    try {
+      next = change(value);
+    } finally {
+      this.#changing = undefined;
+    }
+    if (typeof (next as Partial<PromiseLike<unknown>> | null | undefined)?.then !== 'function') return next;
+    const pending = Promise.resolve(next);
+    // It may fail after the call has ended.
+    pending.catch(() => undefined);
+    return this.#ports.waits.until<Encodable<V> | undefined>(
+      (done, fail) => {
+        pending.then(done, fail);
+        return () => undefined;
+      },
+      waitBoundsOf(call, `waited for its function to return; ${nested}`),
+    );
+  }
+
+  #ttlMsOf(lifetime: Lifetime | undefined): number | undefined {
+    return lifetime === undefined ? 0 : checkedLifetimeMs(lifetime, wallClockOf(this.#ports.clock));
+  }
+
+  /** @throws KvError `timeout` if so little time is left that a write would probably end `unknown` */
+  #boundsOf({ endsAtMs, timeoutMs, signal }: UpdateCall<V>, conflicts: number): Bounds {
+    const leftMs = endsAtMs() - this.#ports.clock.monotonicMs();
+    if (leftMs > timeoutMs * updateReserveShare) return { timeoutMs: Math.ceil(leftMs), signal };
+    const cause =
+      conflicts === 0 ? '' : `: the key changed ${conflicts} times between its read and its write`;
+    throw lateError(`update did not succeed within ${timeoutMs} ms${cause}`);
+  }
+}
+
+const nested = 'the function of an update must not update the same key, because it would wait for itself';
+
+function waitBoundsOf<V extends AnyEncoding>(
+  { signal, endsAtMs, timeoutMs }: UpdateCall<V>,
+  activity: string,
+): WaitBounds {
+  return { signal, endsAtMs, lateness: () => `update timed out after ${timeoutMs} ms while it ${activity}` };
+}

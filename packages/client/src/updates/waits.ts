@@ -1,0 +1,93 @@
+/** The waiting that `update` and `lock` do between their operations. A caller's signal, a deadline or `close()` ends it. */
+import { KvError } from '@kv/errors';
+
+import { listenToMany } from '../attempts.js';
+import { closedError } from '../failure.js';
+import { overloadedRetryMs } from '../limits.js';
+import type { TimePorts } from '../ports.js';
+
+export interface WaitBounds {
+  readonly signal: AbortSignal | undefined;
+  /** By the monotonic clock; `Infinity`: never. It is asked again at that time, so it may move. */
+  readonly endsAtMs: () => number;
+  /** The message of the time-out. */
+  readonly lateness: () => string;
+}
+
+/** Starts to wait, and calls `done` or `fail` later. @returns what takes the wait back */
+export type Waitable<T> = (done: (value: T) => void, fail: (reason: unknown) => void) => () => void;
+
+export class Waits {
+  readonly #waitsMax: number;
+  readonly #ports: TimePorts;
+  /** What ends each wait. */
+  readonly #open = new Set<(reason: unknown) => void>();
+  #isClosed = false;
+
+  constructor({ operationsMax }: { readonly operationsMax: number }, ports: TimePorts) {
+    this.#waitsMax = operationsMax;
+    this.#ports = ports;
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** Rejects with the signal's reason, or with a KvError that is `not-applied`. */
+  until<T>(waitable: Waitable<T>, { signal, endsAtMs, lateness }: WaitBounds): Promise<T> {
+    const { clock, timers } = this.#ports;
+    return new Promise((resolve, reject) => {
+      this.#refuse(signal);
+      let cancelTimer: (() => void) | undefined;
+      const end = (): void => {
+        this.#open.delete(fail);
+        signal?.removeEventListener('abort', onAbort);
+        cancelTimer?.();
+      };
+      const fail = (reason: unknown): void => {
+        end();
+        takeBack();
+        // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- A signal's reason may be anything.
+        reject(reason);
+      };
+      const onAbort = (): void => fail(signal!.reason);
+      const watchDeadline = (): void => {
+        const leftMs = endsAtMs() - clock.monotonicMs();
+        if (leftMs <= 0) fail(lateError(lateness()));
+        else if (leftMs < Infinity) cancelTimer = timers.after(leftMs, watchDeadline);
+      };
+      const takeBack = waitable((value) => {
+        end();
+        resolve(value);
+      }, fail);
+      this.#open.add(fail);
+      if (signal !== undefined) listenToMany(signal, onAbort);
+      watchDeadline();
+    });
+  }
+
+  pause(pauseMs: number, bounds: WaitBounds): Promise<void> {
+    return this.until((done) => this.#ports.timers.after(pauseMs, done), bounds);
+  }
+
+  /** @throws KvError `overloaded` if as many calls wait as operations may be under way. Only new calls ask. */
+  admit(): void {
+    if (this.#open.size < this.#waitsMax) return;
+    const message = `${this.#open.size} calls of update or lock are waiting in this client already`;
+    throw new KvError('overloaded', message, { outcome: 'not-applied', retryAfterMs: overloadedRetryMs });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const fail of this.#open) fail(closedError('not-applied'));
+  }
+
+  #refuse(signal: AbortSignal | undefined): void {
+    if (this.#isClosed) throw closedError('not-applied');
+    if (signal?.aborted === true) throw signal.reason;
+  }
+}
+
+export function lateError(message: string): KvError {
+  return new KvError('timeout', message, { outcome: 'not-applied' });
+}
