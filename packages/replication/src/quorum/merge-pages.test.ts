@@ -50,7 +50,9 @@ describe('a page of all partitions', () => {
     const scan = started();
     answer(scan, 3, page(heldBy(3)));
     answer(scan, 4, page(heldBy(4)));
-    expect(answer(scan, 1, page(heldBy(1)))).toEqual([{ kind: 'page', records: all, next: undefined }]);
+    expect(answer(scan, 1, page(heldBy(1)))).toEqual([
+      { kind: 'page', records: all, next: undefined, doubtful: [] },
+    ]);
   });
 
   it('goes down to the first last key, in reverse', () => {
@@ -72,7 +74,7 @@ describe('a page of all partitions', () => {
     answer(scan, 4, page(heldBy(4)));
     answer(scan, 1, page(heldBy(1)));
     const [merged, ...repairs] = answer(scan, 2, page(heldBy(2)));
-    expect(merged).toEqual({ kind: 'page', records: all, next: undefined });
+    expect(merged).toEqual({ kind: 'page', records: all, next: undefined, doubtful: [] });
     expect(repairs).toEqual([]);
   });
 

@@ -59,7 +59,9 @@ describe('a page of a scan', () => {
     const core = started();
     const gone = [recordAt(5, { key: 'a', tombstone: true }), recordAt(5, { key: 'b', expiresAtTick: 50 })];
     answer(core, 1, page(gone, true));
-    expect(answer(core, 2, page(gone, true))).toEqual([{ kind: 'page', records: [], next: record('b').key }]);
+    expect(answer(core, 2, page(gone, true))).toEqual([
+      { kind: 'page', records: [], next: record('b').key, doubtful: [] },
+    ]);
   });
 
   it.each([

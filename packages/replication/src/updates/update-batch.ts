@@ -21,7 +21,7 @@ import { physicalMs, type Timestamp, type Version, zeroTimestamp } from '@kv/hlc
 import { type Context, ownCopy, serverTime } from '../coordinator/context.js';
 import type { GetResult } from '../coordinator/requests.js';
 import { quorumError } from '../errors.js';
-import { ballotPauseMsMax } from '../limits.js';
+import { ballotLeaseMs, ballotPauseMsMax } from '../limits.js';
 import { isShown, type ReadAnswer, tellsVersion, type WriteAnswer } from '../messages/replies.js';
 import { askForPromises, askToAccept, type Ballot, highestTold, isPromised, withdraw } from './ballot.js';
 import { chooseBase } from './base.js';
@@ -46,6 +46,7 @@ export interface BatchPorts {
 export class UpdateBatch {
   readonly #key: Uint8Array;
   readonly #ports: BatchPorts;
+  readonly #beganAtMs: number;
   readonly #deadlineAtMs: number;
   readonly #tries = new Tries();
   #updates: readonly QueuedUpdate[];
@@ -59,6 +60,7 @@ export class UpdateBatch {
     this.#key = updates[0]!.request.key;
     this.#ports = ports;
     this.#updates = updates;
+    this.#beganAtMs = nowMs;
     this.#deadlineAtMs = Math.max(...updates.map((update) => update.deadlineAtMs(nowMs)));
   }
 
@@ -137,11 +139,17 @@ export class UpdateBatch {
   #giveUpIfInVain(round: Round<ReadAnswer>): void {
     const failure = round.failure();
     if (failure === undefined) return;
-    if (round.isContended && !this.#ports.hasBetterOwner(this.#key)) return;
+    if (round.isContended && !this.#isDisplaced()) return;
     const error = round.isContended
       ? new KvError('unavailable', 'another node updates the key')
       : quorumError(failure, undefined);
     for (const update of this.#updates) if (update.tries === 0) update.fail(error);
+  }
+
+  /** A better owner that runs one batch after the other leaves no gap for this one. The lease of one that died would be over by now. */
+  #isDisplaced(): boolean {
+    const waitedMs = this.#ports.newest().clock.monotonicMs() - this.#beganAtMs;
+    return waitedMs > ballotLeaseMs && this.#ports.hasBetterOwner(this.#key);
   }
 
   // Apply

@@ -1,6 +1,12 @@
 import { createHybridLogicalClock, type HybridLogicalClock, versionNode } from '@kv/hlc';
 import { openEngine, type StorageEngine } from '@kv/storage';
-import { createManualClock, createManualTimers, type ManualClock, type ManualTimers } from '@kv/testing';
+import {
+  createManualClock,
+  createManualTimers,
+  createSeededRandom,
+  type ManualClock,
+  type ManualTimers,
+} from '@kv/testing';
 
 import {
   type Coordinator,
@@ -8,6 +14,7 @@ import {
   createCoordinator,
   createLocalReplica,
   createTimestampIssuer,
+  type Forwarder,
   type Replica,
   ReplicaUnreachable,
 } from '../../src/index.js';
@@ -25,6 +32,8 @@ export interface Member {
   /** What it answers with, whatever the state of its link. */
   readonly replica: Replica;
   link: LinkState;
+  /** In place of `link`, for writes alone. */
+  writeLink?: LinkState | undefined;
   /** Operations that arrived, by kind. */
   readonly arrived: { write: number; repair: number; read: number; scanPartition: number; readRange: number };
 }
@@ -45,6 +54,9 @@ export interface ClusterOptions extends Partial<CoordinatorOptions> {
   readonly skewsMs?: readonly number[];
   /** Instead of the engine, to keep the clocks' ceilings. */
   readonly ceilings?: Pick<StorageEngine, 'persistCeiling'>;
+  /** `forwarded`: to the first owner whose link is not down. `competing`: each member keeps its own queues. Default: none. */
+  readonly updates?: 'forwarded' | 'competing';
+  readonly memoryBytesMax?: number;
 }
 
 /** Real engines, clocks, replicas and coordinators in one process; only the links between them are made up. */
@@ -55,17 +67,19 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
   const owners = options.owners ?? numbers.slice(0, 3);
   const partitions = options.partitions ?? 4;
   const members: Member[] = [];
+  const random = createSeededRandom(1);
   for (const number of numbers) {
     const skewMs = options.skewsMs?.[number - 1] ?? 0;
     const wall = { nowMs: () => clock.nowMs() + skewMs };
     const engine = await openEngine(
-      { directory: ':memory:', partitions, snapshotIntervalMs: 0 },
+      { directory: ':memory:', partitions, snapshotIntervalMs: 0, memoryBytesMax: options.memoryBytesMax },
       {
         fileSystem: undefined as never,
         clock: { ...wall, monotonicMs: () => clock.monotonicMs() },
         timers,
       },
     );
+    if (options.updates !== undefined) await engine.allowUpdates();
     const hlc = createHybridLogicalClock({}, { clock: wall });
     const view = { epoch: () => 1, owns: () => owners.includes(number), incarnations: () => [] };
     const coordinator = createCoordinator(
@@ -86,6 +100,8 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
         hlc,
         clock,
         timers,
+        ...(options.updates && { updatesRefusal: () => undefined, peek: (key) => engine.peek(key), random }),
+        forwarder: options.updates === 'forwarded' ? forwarderTo(members) : undefined,
       },
     );
     const replica = createLocalReplica({ engine, hlc, view });
@@ -95,14 +111,27 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
   return { clock, timers, members, settle: () => timers.advanceAsync(0) };
 }
 
+function forwarderTo(members: readonly Member[]): Forwarder {
+  return {
+    answers: (member) => members[member - 1]!.link !== 'down',
+    forward: (member, request, timeoutMs) =>
+      new Promise((resolve, reject) => {
+        const { coordinator, link } = members[member - 1]!;
+        if (link === 'lost') reject(new ReplicaUnreachable('lost', { sent: true }));
+        coordinator.submit.forwarded(request, { timeoutMs }, { resolve, reject });
+      }),
+  };
+}
+
 function linkTo(member: Member): Replica {
   const { replica, arrived } = member;
   const pass = async <Reply>(kind: keyof Member['arrived'], ask: () => Promise<Reply>): Promise<Reply> => {
-    if (member.link === 'down') throw new ReplicaUnreachable('down', { sent: false });
+    const link = (kind === 'write' ? member.writeLink : undefined) ?? member.link;
+    if (link === 'down') throw new ReplicaUnreachable('down', { sent: false });
     arrived[kind] += 1;
     const reply = ask();
-    if (member.link === 'hangs') return new Promise<never>(() => undefined);
-    if (member.link === 'lost') throw new ReplicaUnreachable('lost', { sent: true });
+    if (link === 'hangs') return new Promise<never>(() => undefined);
+    if (link === 'lost') throw new ReplicaUnreachable('lost', { sent: true });
     return reply;
   };
   return {

@@ -19,8 +19,8 @@ export function channelTo(
       const batch = { records, wantPrevious: ofAll(wantPrevious, count), expected };
       tell(member, replica.writeBatch({ ...batch, deadlineMs: leftMs(deadlineAtMs) }), receiver);
     },
-    read: ({ keys, at, wantValues, deadlineAtMs }, receiver) => {
-      const batch = { keys, at, wantValue: ofAll(wantValues, keys.length) };
+    read: ({ keys, at, ballots, wantValues, deadlineAtMs }, receiver) => {
+      const batch = { keys, at, ballots, wantValue: ofAll(wantValues, keys.length) };
       tell(member, replica.readBatch({ ...batch, deadlineMs: leftMs(deadlineAtMs) }), receiver);
     },
     repair: async ({ record, evidence, timeoutMs }) => {

@@ -1,0 +1,339 @@
+import { describe, expect, it } from '@jest/globals';
+import { compareVersions, physicalMs, plusMs, type Version, versionNode } from '@kv/hlc';
+
+import type { Update, UpdateRequest, UpdateResult } from '../src/index.js';
+import { ballotLeaseMs, pagePromisesMax } from '../src/limits.js';
+import {
+  bytes,
+  type Cluster,
+  type ClusterOptions,
+  createCluster,
+  type Member,
+  textOf,
+} from './model/cluster.js';
+
+const key = bytes('k');
+const increment: Update = { kind: 'increment', by: 1n, ttlMs: 0 };
+
+async function start(options: ClusterOptions = {}) {
+  const cluster = await createCluster({ updates: 'forwarded', ...options });
+  const [a, b, c] = cluster.members as [Member, Member, Member];
+  return { cluster, a, b, c };
+}
+
+function putIf(value: string, condition: 'absent' | Version, ttlMs: number | 'keep' = 0): Update {
+  return { kind: 'write', value: bytes(value), ttlMs, condition };
+}
+
+function update(member: Member, what: Update, more: Partial<UpdateRequest> = {}) {
+  return member.coordinator.update({ key, update: what, ...more });
+}
+
+function put(member: Member, value: string, more = {}) {
+  const request = { key, value: bytes(value), consistency: 'quorum', wantPrevious: true, ...more } as const;
+  return member.coordinator.put(request);
+}
+
+async function get(member: Member, of = key) {
+  const result = await member.coordinator.get({ key: of, consistency: 'quorum' });
+  return result.found ? textOf(result.value) : undefined;
+}
+
+const sumOf = ({ after }: UpdateResult) => Number(textOf(after!.value!));
+
+/** Lets time pass until it has settled. */
+async function inTime<T>({ timers }: Cluster, promise: Promise<T>): Promise<T> {
+  let isSettled = false;
+  const settle = () => (isSettled = true);
+  promise.then(settle, settle);
+  while (!isSettled) await timers.advanceAsync(10);
+  return promise;
+}
+
+/** What a coordinator leaves that dies between its promises and its record. Its clock was ahead, so that puts lie below. */
+async function abandonBallot(members: readonly Member[], { keys = [key] } = {}) {
+  const at = members[0]!.hlc.current();
+  const ballot = { timestamp: plusMs(at, 100), node: versionNode({ member: 9, incarnation: 1 }) };
+  const request = { keys, ballots: keys.map(() => ballot), at, wantValue: new Uint8Array(0), deadlineMs: 0 };
+  for (const { replica } of members) await replica.readBatch(request);
+  return ballot;
+}
+
+describe('rule 26: one queue, one ballot', () => {
+  it('rule 26: increments through all members count once each, and share ballots at the first owner', async () => {
+    const { cluster, a, b, c } = await start();
+    const results = await Promise.all(
+      cluster.members.flatMap((m) => [1, 2, 3, 4].map(() => update(m, increment))),
+    );
+    expect(results.map(sumOf).sort((x, y) => x - y)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]);
+    expect(new Set(results.map(({ after }) => after!.version.timestamp)).size).toBe(12);
+    expect([a, b, c].map(({ coordinator }) => coordinator.counters().ballots)).toEqual([1, 0, 0]);
+  });
+
+  it('rule 26: the next owner keeps the queue while the first is down', async () => {
+    const { a, b, c } = await start();
+    await update(c, increment);
+    a.link = 'down';
+    expect(sumOf(await update(c, increment))).toBe(2);
+    expect(b.coordinator.counters().ballots).toBe(1);
+  });
+
+  it('rule 26: coordinators that compete for a key leave no update unknown', async () => {
+    const { cluster, a } = await start({ updates: 'competing' });
+    const count = async (member: Member) => {
+      for (let times = 0; times < 20; times += 1) await update(member, increment);
+    };
+    await inTime(cluster, Promise.all(cluster.members.map(count)));
+    expect(await get(a)).toBe('60');
+  });
+
+  it('rule 26: the ballot of a coordinator that died holds its key up for the lease, and no longer', async () => {
+    const { cluster, a } = await start();
+    await abandonBallot(cluster.members);
+    const beganAtMs = cluster.clock.monotonicMs();
+    expect(sumOf(await inTime(cluster, update(a, increment)))).toBe(1);
+    expect(Math.round((cluster.clock.monotonicMs() - beganAtMs) / ballotLeaseMs)).toBe(1);
+  });
+
+  it('rule 26: an update whose bounds allow no timestamp leaves its batch, which goes on', async () => {
+    const { a } = await start();
+    const now = a.hlc.current();
+    const [late, ahead, plain] = await Promise.allSettled([
+      update(a, increment, { upperBound: plusMs(now, -1) }),
+      update(a, increment, { lowerBound: plusMs(now, 60_000) }),
+      update(a, increment),
+    ]);
+    expect(late).toMatchObject({ reason: { code: 'timeout', outcome: 'not-applied' } });
+    expect(ahead).toMatchObject({ reason: { code: 'clock-drift', outcome: 'not-applied' } });
+    expect(plain.status).toBe('fulfilled');
+    expect(await get(a)).toBe('1');
+  });
+
+  it('rule 26: without a quorum nothing is applied, and the failure says so', async () => {
+    const { a, b, c } = await start();
+    b.link = c.link = 'down';
+    await expect(update(a, increment)).rejects.toMatchObject({
+      code: 'unavailable',
+      outcome: 'not-applied',
+      required: 2,
+    });
+    expect(a.engine.get(key)).toBeUndefined();
+  });
+});
+
+describe('rule 27: apply and accept', () => {
+  it('rule 27: of concurrent puts if absent one is applied, and the others find its entry', async () => {
+    const { a, b, c } = await start();
+    const results = await Promise.all([a, b, c].map((m) => update(m, putIf(`of ${m.number}`, 'absent'))));
+    const [won, ...lost] = results;
+    expect(lost.map(({ after, before }) => [after, before.version])).toEqual(
+      lost.map(() => [undefined, won!.after!.version]),
+    );
+    expect(await get(b)).toBe('of 1');
+  });
+
+  it('rule 27: a first owner that has missed the newest record builds on it all the same', async () => {
+    const { cluster, a, b } = await start();
+    a.link = 'down';
+    await put(b, '41');
+    await cluster.timers.advanceAsync(50);
+    a.link = 'up';
+    expect(sumOf(await inTime(cluster, update(a, increment)))).toBe(42);
+  });
+
+  it('rule 27: an update that fails changes nothing, and spoils no other of its batch', async () => {
+    const { a } = await start();
+    const [, overflow, last] = await Promise.allSettled([
+      update(a, increment),
+      update(a, { kind: 'increment', by: 2n ** 63n - 1n, ttlMs: 0 }),
+      update(a, increment),
+    ]);
+    expect(overflow).toMatchObject({ reason: { code: 'invalid-argument', outcome: 'not-applied' } });
+    expect(last.status).toBe('fulfilled');
+    expect(await get(a)).toBe('2');
+  });
+
+  it('rule 27: the expiry is kept exactly, a counter gets one only when it is created, and an expired key is absent', async () => {
+    const { cluster, a } = await start();
+    const { after: created } = await update(a, { ...increment, ttlMs: 1_000 });
+    expect(created!.expiresAtMs).toBe(physicalMs(created!.version.timestamp) + 1_000);
+    await cluster.timers.advanceAsync(300);
+    const { after: added } = await update(a, { ...increment, ttlMs: 9_000 });
+    const { after: kept } = await update(a, putIf('7', added!.version, 'keep'));
+    expect([added!.expiresAtMs, kept!.expiresAtMs]).toEqual([created!.expiresAtMs, created!.expiresAtMs]);
+    await cluster.timers.advanceAsync(700);
+    expect((await update(a, putIf('late', kept!.version))).after).toBeUndefined();
+    expect(sumOf(await update(a, increment))).toBe(1);
+  });
+
+  it('rule 27: a renewal keeps the version, so a read does not spoil a compare-and-set', async () => {
+    const { cluster, a, b } = await start();
+    const { version } = await put(a, 'v');
+    await cluster.timers.advanceAsync(50);
+    const ballot = await abandonBallot(cluster.members);
+    expect(await inTime(cluster, get(b))).toBe('v');
+    const { record } = b.engine.get(key)!;
+    expect([record.version, compareVersions(record.stamp, ballot) > 0]).toEqual([version, true]);
+    expect((await update(b, putIf('w', version))).after).toBeDefined();
+  });
+});
+
+describe('rules 28 to 30: plain operations beside updates', () => {
+  it('rule 29: a conflict is answered by a read, without a ballot', async () => {
+    const { a } = await start();
+    await put(a, 'taken');
+    expect(textOf((await update(a, putIf('mine', 'absent'))).before.value!)).toBe('taken');
+    expect(a.coordinator.counters().ballots).toBe(0);
+  });
+
+  it('rule 29: an owner refuses a client that asks it alone below a promise, and a read at ONE answers', async () => {
+    const { cluster, a } = await start();
+    await put(a, 'v');
+    await abandonBallot(cluster.members);
+    const asked = new Promise((resolve, reject) =>
+      a.coordinator.submit.replicaRead({ key }, {}, { resolve, reject }),
+    );
+    await expect(asked).rejects.toMatchObject({ code: 'unavailable' });
+    expect(await a.coordinator.get({ key, consistency: 'one' })).toMatchObject({ found: true });
+    expect(a.coordinator.counters().queuedReads).toBe(0);
+  });
+
+  it('rule 29: ranges and scans settle every key below a promise, however many they are, and list each entry once', async () => {
+    const { cluster, a, b } = await start({ partitions: 1 });
+    const keys = Array.from({ length: pagePromisesMax + 50 }, (_, index) => bytes(`k${1000 + index}`));
+    const present = keys.filter((_, index) => index % 2 === 0);
+    await Promise.all(present.map((each) => put(a, 'v', { key: each })));
+    const none = new Uint8Array(0);
+    const byRanges = async (reverse: boolean) => {
+      const listed = [];
+      for (let rest = { from: none, before: none, reverse } as never; rest !== undefined;) {
+        const page = await b.coordinator.range({
+          ...(rest as object),
+          limit: 0,
+          consistency: 'quorum',
+        } as never);
+        listed.push(...page.entries);
+        rest = page.rest as never;
+      }
+      return reverse ? listed.reverse() : listed;
+    };
+    const byScan = async () => {
+      const listed = [];
+      for await (const { entries } of b.coordinator.scan({ consistency: 'quorum', limit: 200 }))
+        listed.push(...entries);
+      return listed;
+    };
+    for (const list of [() => byRanges(false), () => byRanges(true), byScan]) {
+      await cluster.timers.advanceAsync(200);
+      await abandonBallot(cluster.members, { keys });
+      expect((await inTime(cluster, list())).map((entry) => textOf(entry.key))).toEqual(present.map(textOf));
+      expect([...b.engine.promises.open()]).toEqual([]);
+    }
+  });
+
+  it.each(['quorum', 'all', 'linearizable'])(
+    'rule 30: a put at %s below a promise goes through the queue',
+    async (consistency) => {
+      const { cluster, a, b } = await start();
+      await put(a, 'before');
+      await cluster.timers.advanceAsync(50);
+      const ballot = await abandonBallot(cluster.members);
+      const { version } = await inTime(cluster, put(b, 'mine', { consistency }));
+      expect(compareVersions(version, ballot)).toBeGreaterThan(0);
+      expect(b.coordinator.counters().queuedWrites).toBe(1);
+      expect(await get(a)).toBe('mine');
+    },
+  );
+
+  it('rule 30: at ALL a queued put fails if an owner lacks it, and at ONE a promise needs no majority', async () => {
+    const { cluster, a, b, c } = await start();
+    await abandonBallot(cluster.members);
+    c.link = 'down';
+    await expect(inTime(cluster, put(a, 'all', { consistency: 'all' }))).rejects.toMatchObject({
+      outcome: 'unknown',
+      required: 3,
+    });
+    const ballot = await abandonBallot([a]);
+    b.link = 'down';
+    const { version } = await inTime(cluster, put(a, 'one', { consistency: 'one' }));
+    expect(compareVersions(version, ballot)).toBeGreaterThan(0);
+  });
+
+  it('rule 30: a ticket tells of a recent update, and one that a later ballot overtakes has expired', async () => {
+    const { cluster, a, b } = await start();
+    await update(a, increment);
+    expect(await b.coordinator.reserve({ key })).toMatchObject({ isContended: true });
+    await cluster.timers.advanceAsync(1_100);
+    const { version: reserved, isContended } = await b.coordinator.reserve({ key });
+    expect(isContended).toBeUndefined();
+    await cluster.timers.advanceAsync(5);
+    await update(a, increment);
+    await expect(put(b, 'late', { consistency: 'linearizable', reserved })).rejects.toMatchObject({
+      outcome: 'unknown',
+    });
+    expect(await get(a)).toBe('2');
+  });
+});
+
+describe('rule 31: repetition', () => {
+  it('rule 31: a try whose acknowledgements were lost is found again, and counts once', async () => {
+    const { cluster, a, b, c } = await start();
+    b.writeLink = c.writeLink = 'lost';
+    const result = update(a, increment);
+    await cluster.timers.advanceAsync(20);
+    b.writeLink = c.writeLink = undefined;
+    expect(sumOf(await inTime(cluster, result))).toBe(1);
+    expect(await get(b)).toBe('1');
+  });
+
+  it('rule 31: a try that another write has overtaken is unknown, and the reads of its batch begin again', async () => {
+    const { cluster, a, b, c } = await start();
+    a.writeLink = b.writeLink = c.writeLink = 'lost';
+    const results = Promise.allSettled([update(a, increment), update(a, { kind: 'read' })]);
+    await cluster.settle();
+    a.writeLink = b.writeLink = c.writeLink = undefined;
+    await put(b, '50');
+    const [counted, read] = await inTime(cluster, results);
+    expect(counted).toMatchObject({ reason: { outcome: 'unknown' } });
+    expect(read.status === 'fulfilled' && textOf(read.value.before.value!)).toBe('50');
+  });
+
+  it('rule 31: an update whose forwarding has no answer is not sent to another owner', async () => {
+    const { cluster, a, b, c } = await start();
+    a.link = 'lost';
+    await expect(update(c, increment)).rejects.toMatchObject({ outcome: 'unknown' });
+    await cluster.settle();
+    expect(b.coordinator.counters().ballots).toBe(0);
+  });
+});
+
+describe('rule 32: a full store', () => {
+  it('rule 32: takes no new value behind an update that changes nothing, and still reads and deletes', async () => {
+    const { cluster, a } = await start({ memoryBytesMax: 8 * 1024 * 1024 });
+    const { version } = await put(a, 'v');
+    const large = 'x'.repeat(100_000);
+    for (
+      let index = 0;
+      await put(a, large, { key: bytes(`fill ${index}`), consistency: 'all' }).catch(() => false);
+    )
+      index += 1;
+    const other = { key: bytes('new') };
+    const refused = Promise.allSettled([1, 2].map(() => update(a, putIf(large, 'absent'), other)));
+    const full = { reason: { code: 'memory-full', outcome: 'not-applied' } };
+    expect(await inTime(cluster, refused)).toMatchObject([full, full]);
+    expect(await inTime(cluster, get(a, other.key))).toBeUndefined();
+    await abandonBallot(cluster.members);
+    expect(await inTime(cluster, get(a))).toBe('v');
+    expect(
+      (await update(a, { kind: 'write', value: undefined, ttlMs: 0, condition: version })).after,
+    ).toBeDefined();
+  });
+});
+
+it('rule 33: a coordinator that was not told that all members know updates refuses them', async () => {
+  const { members } = await createCluster();
+  await expect(update(members[0]!, increment)).rejects.toMatchObject({
+    code: 'unimplemented',
+    outcome: 'not-applied',
+  });
+});
