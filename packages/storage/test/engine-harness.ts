@@ -25,18 +25,29 @@ export interface Mutation {
   readonly key: string;
   /** Undefined: a tombstone. */
   readonly value?: string | undefined;
-  /** Of its version: later ones win. */
+  /** Of its stamp: later ones win. */
   readonly order: number;
+  /** The record is renewed, and has the version of this order. */
+  readonly renews?: number;
   readonly node?: number;
   readonly batchContinues?: boolean;
   readonly expiresAtMs?: number;
 }
 
-export function recordOf({ key, value, order, node = 1, batchContinues, expiresAtMs }: Mutation): Uint8Array {
+export function recordOf({
+  key,
+  value,
+  order,
+  renews = order,
+  node = 1,
+  batchContinues,
+  expiresAtMs,
+}: Mutation): Uint8Array {
   return encodeRecord({
     key: bytesOf(key),
     value: bytesOf(value ?? ''),
-    version: { timestamp: stamp(order), node },
+    version: { timestamp: stamp(renews), node },
+    stamp: { timestamp: stamp(order), node },
     tombstone: value === undefined,
     batchContinues,
     expiresAtMs,

@@ -1,11 +1,12 @@
+import { describe, expect, it } from '@jest/globals';
 import type { Version } from '@kv/hlc';
-import { createMemoryFileSystem } from '@kv/testing';
+import { createMemoryFileSystem, createSeededRandom } from '@kv/testing';
 
 import type { StorageEngine } from '../src/engine/engine.js';
+import { allHashes } from '../src/memory/hash-range.js';
 import type { EngineOptions } from '../src/options.js';
 import { encodePromise } from '../src/record/encode-record.js';
 import { hashKey, partitionOfHash, readRecords } from '../src/record/record.js';
-import { allHashes } from '../src/memory/hash-range.js';
 import { bytesOf, openOn, read, recordOf, stamp, store, textOf } from './engine-harness.js';
 
 const ballot = (order: number, node = 1): Version => ({ timestamp: stamp(order), node });
@@ -34,7 +35,7 @@ async function opened(options: Partial<EngineOptions> = {}) {
 }
 
 describe('promises', () => {
-  test('a promise only rises, and is durable with the log', async () => {
+  it('a promise only rises, and is durable with the log', async () => {
     const { engine, fileSystem } = await opened();
     keep(engine, 'a', 5);
     keep(engine, 'a', 5, 2 ** 32 - 1);
@@ -54,7 +55,7 @@ describe('promises', () => {
     expect([again.promises.size, again.promises.sizeOf(partitionOf('a'))]).toEqual([1, 1]);
   });
 
-  test('no read, scan, digest or count of keys shows a promise', async () => {
+  it('no read, scan, digest or count of keys shows a promise', async () => {
     const { engine } = await opened();
     store(engine, { key: 'a', value: 'v', order: 1 });
     const shown = async (): Promise<unknown[]> => [
@@ -74,7 +75,7 @@ describe('promises', () => {
     expect([engine.stats().promises, engine.purging.remainderBytes]).toEqual([2, 80]);
   });
 
-  test('a record below the promise is stored as ever, and its result tells the promise', async () => {
+  it('a record below the promise is stored as ever, and its result tells the promise', async () => {
     const { engine } = await opened();
     keep(engine, 'a', 5);
     const records = Buffer.concat(
@@ -91,7 +92,7 @@ describe('promises', () => {
     ]);
   });
 
-  test('a promise is open while no record has reached it', async () => {
+  it('a promise is open while no record has reached it', async () => {
     const { engine } = await opened();
     store(engine, { key: 'passed', value: 'v', order: 9 });
     for (const key of ['absent', 'below', 'reached', 'passed']) keep(engine, key, 5);
@@ -106,7 +107,7 @@ describe('promises', () => {
     expect(openKeys(engine)).toEqual(['absent', 'below', 'passed', 'reached']);
   });
 
-  test('promises travel as pages in the order of their keys, which apply refuses', async () => {
+  it('promises travel as pages in the order of their keys, which apply refuses', async () => {
     const { engine } = await opened({ partitions: 1 });
     for (const key of ['c', 'a', 'd', 'b']) keep(engine, key, key.charCodeAt(0));
     const scanned = [...engine.promises.scanPartition(0, { after: bytesOf('a') })];
@@ -121,7 +122,7 @@ describe('promises', () => {
     expect([...results]).toMatchObject([{ kind: 'refused', code: 'invalid-argument' }, { kind: 'stored' }]);
   });
 
-  test('a promise outlives a round, and goes for good when its partition is purged beyond it', async () => {
+  it('a promise outlives a round, and goes for good when its partition is purged beyond it', async () => {
     const { engine, fileSystem } = await opened();
     keep(engine, 'old', 4);
     keep(engine, 'new', 5);
@@ -135,7 +136,7 @@ describe('promises', () => {
     expect([again.promises.size, openKeys(again)]).toEqual([1, ['new']]);
   });
 
-  test('a dropped partition loses its promises for good', async () => {
+  it('a dropped partition loses its promises for good', async () => {
     const { engine, fileSystem } = await opened();
     keep(engine, 'a', 4);
     await engine.purging.drop(partitionOf('a'), () => true);
@@ -144,7 +145,7 @@ describe('promises', () => {
     expect((await openOn(fileSystem)).engine.promises.size).toBe(0);
   });
 
-  test('checkpoints and backups keep promises', async () => {
+  it('checkpoints and backups keep promises', async () => {
     const { engine, fileSystem } = await opened();
     keep(engine, 'open', 4);
     keep(engine, 'settled', 5);
@@ -162,22 +163,67 @@ describe('promises', () => {
     }
   });
 
-  test('promises fill the memory for puts, pass its limit, and give all of it back', async () => {
+  it('promises fill the memory for puts, pass its limit, and give all of it back', async () => {
     const { engine } = await opened({ directory: ':memory:', memoryBytesMax: 400_000 });
-    const before = engine.stats().memoryUsedBytes;
-    for (let index = 0; index < 20_000; index += 1) {
+    const before = engine.stats();
+    for (let index = 0; index < 80_000; index += 1) {
       keep(engine, `lock:${index}`, index);
       store(engine, { key: `lock:${index}`, order: index });
     }
-    const put = recordOf({ key: 'a', value: 'v', order: 30_000 });
+    const put = recordOf({ key: 'a', value: 'v', order: 90_000 });
     expect(engine.apply(put).at(0)).toEqual({ kind: 'refused', code: 'memory-full' });
-    await purgeAll(engine, 20_000);
-    await new Promise((resolve) => setTimeout(resolve, 1));
-    expect(engine.stats().memoryUsedBytes).toBeLessThan(before + 32_000);
+    await purgeAll(engine, 80_000);
+    // The cleaner takes a slice in each turn, and leaves two small segments alone.
+    for (let turns = 0; turns < 100; turns += 1) await new Promise(setImmediate);
+    expect(engine.stats().memoryBytes).toBeLessThan(before.memoryBytes + 33_000);
+    expect(engine.stats().memoryUsedBytes).toBeLessThan(before.memoryUsedBytes + 1_000);
     expect(engine.apply(put).kindAt(0)).toBe('stored');
   });
 
-  test('a ballot or key that the format cannot carry is refused', async () => {
+  it('promises and the list of open ones stay right while memory is cleaned and purged', async () => {
+    const { engine, fileSystem } = await opened({ memoryBytesMax: 1e7 });
+    const random = createSeededRandom(7);
+    const [ballots, stamps] = [new Map<string, number>(), new Map<string, number>()];
+    const expectModel = (subject: StorageEngine): void => {
+      const open = [...ballots].filter(([key, order]) => order > (stamps.get(key) ?? -1));
+      expect(openKeys(subject)).toEqual(open.map(([key]) => key).sort());
+      expect([...ballots.keys()].map((key) => promised(subject, key))).toEqual(
+        [...ballots.values()].map((order) => ballot(order)),
+      );
+      expect(subject.promises.size).toBe(ballots.size);
+    };
+    for (let order = 1; order <= 12_000; order += 1) {
+      const key = `key ${random.below(600)}`;
+      if (random.below(2) === 0) {
+        keep(engine, key, order);
+        ballots.set(key, order);
+      } else {
+        store(engine, { key, value: 'v'.repeat(100), order });
+        stamps.set(key, order);
+      }
+      if (order % 100 === 0) await engine.durable(engine.appended);
+      if (order % 3_000 !== 0) continue;
+      expectModel(engine);
+      await purgeAll(engine, order - 500);
+      for (const [each, kept] of ballots) if (kept < order - 500) ballots.delete(each);
+    }
+    expect(engine.stats().memoryBytes).toBeLessThan(engine.appended * 4);
+    await engine.close();
+    expectModel((await openOn(fileSystem)).engine);
+  });
+
+  it('a damaged promise makes its partition suspect', async () => {
+    const { engine, fileSystem } = await opened();
+    keep(engine, 'damaged', 4);
+    await engine.close();
+    const log = fileSystem.paths().find((path) => path.includes('/log-'))!;
+    fileSystem.flip(log, 8 * Buffer.from(fileSystem.contents(log)).indexOf('damaged'));
+    const again = (await openOn(fileSystem, { damage: 'refuse' })).engine;
+    expect([...again.suspectPartitions]).toEqual([partitionOf('damaged')]);
+    expect(again.promises.keep(bytesOf('damaged'), ballot(1))).toBe('corrupt');
+  });
+
+  it('a ballot or key that the format cannot carry is refused', async () => {
     const { engine } = await opened();
     const codes = [
       engine.promises.keep(new Uint8Array(65_536), ballot(1)),

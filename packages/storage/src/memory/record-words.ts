@@ -174,13 +174,22 @@ function fieldsAreRight(words: Int32Array, record: number): boolean {
   }
   if ((flags & promiseFlag) !== 0 && (words[record + valueLengthWord] !== 0 || flags !== promiseFlag))
     return false;
-  // The version's words are the last before the key: two of the timestamp, then the node.
-  if ((flags & renewedFlag) !== 0 && words[record + headerWords(flags) - 2]! >>> 0 > 0x1f_ffff) return false;
+  if ((flags & renewedFlag) !== 0 && !versionIsRight(words, record)) return false;
   if ((flags & expiryFlag) !== 0) {
     const high = words[record + expiryWord + 1]! >>> 0;
     if (high > 0x1f_ffff || (high === 0 && words[record + expiryWord] === 0)) return false;
   }
   return paddingIsZero(words, record, { used: usedBytesAt(words, record), length: lengthAt(words, record) });
+}
+
+/** Of a renewed record: its version, the last three words before the key, is in range and is not its stamp. */
+function versionIsRight(words: Int32Array, record: number): boolean {
+  const version = record + headerWords(flagsAt(words, record)) - 3;
+  const isStamp =
+    words[version] === words[record + timestampLowWord] &&
+    words[version + 1] === words[record + timestampHighWord] &&
+    words[version + 2] === words[record + nodeWord];
+  return !isStamp && words[version + 1]! >>> 0 <= 0x1f_ffff;
 }
 
 function paddingIsZero(

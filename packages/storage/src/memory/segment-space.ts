@@ -115,6 +115,19 @@ export class SegmentSpace {
     this.segments[segment.slot] = undefined;
     this.#freeSlots.push(segment.slot);
     this.#usedBytes -= segment.usedBytes;
+    // A store that has shrunk to less than one piece will not ask for such a piece soon.
+    this.#spare.keepUpTo(this.#usedBytes);
+  }
+
+  /** Seals the open segments that are longer than all that lives. Else a store that has shrunk could never clean them. */
+  sealOversized(liveBytes: number): void {
+    const isOversized = ({ bytes }: Segment): boolean =>
+      bytes.length > Math.max(liveBytes, oversizedBytesMin);
+    if (this.#long !== undefined) this.#endLong(this.#long);
+    if (this.#appending !== undefined && isOversized(this.#appending)) this.#beginAppending(segmentBytesMin);
+    if (this.#receiving === undefined || !isOversized(this.#receiving)) return;
+    this.#seal(this.#receiving);
+    this.#receiving = undefined;
   }
 
   #openFor(bytes: number): Segment {
@@ -123,7 +136,11 @@ export class SegmentSpace {
     if (bytes > next >>> 1 && this.#appending !== undefined) {
       return (this.#long = this.#create(bytes, 'appending'));
     }
-    const segment = this.#create(Math.max(next, bytes), 'appending');
+    return this.#beginAppending(Math.max(next, bytes));
+  }
+
+  #beginAppending(bytes: number): Segment {
+    const segment = this.#create(bytes, 'appending');
     segment.breakPosition = this.#appended;
     if (this.#appending !== undefined) this.#seal(this.#appending);
     this.#appending = segment;
@@ -177,6 +194,9 @@ export class SegmentSpace {
 
 /** The first ones: a store that holds little takes little, and is opened fast. */
 export const segmentBytesMin = 16 * 1024;
+
+/** Shorter ones waste too little to be sealed early. */
+const oversizedBytesMin = 256 * 1024;
 
 /** The open ones are a fraction of so much of the whole. */
 const segmentsAimedAt = 24;

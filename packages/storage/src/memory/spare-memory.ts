@@ -5,11 +5,16 @@
  */
 export class SpareMemory {
   /** The oldest first. */
-  readonly #pieces: ArrayBuffer[] = [];
+  #pieces: ArrayBuffer[] = [];
 
   put(piece: ArrayBuffer): void {
     this.#pieces.push(piece);
     if (this.#pieces.length > piecesMax) this.#pieces.shift();
+  }
+
+  /** Leaves longer pieces to the garbage collector. */
+  keepUpTo(bytesMax: number): void {
+    this.#pieces = this.#pieces.filter(({ byteLength }) => byteLength <= bytesMax);
   }
 
   take(bytes: number): ArrayBuffer | undefined {

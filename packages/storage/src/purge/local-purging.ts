@@ -119,7 +119,7 @@ export class LocalPurging implements Purging {
   }
 
   async #flush(): Promise<void> {
-    const { log, checkpoints, floors } = this.#parts;
+    const { memory, log, checkpoints, floors } = this.#parts;
     const [before, purgedBelow, discards] = [this.#flushed, [...this.#purgedBelow], this.#discards];
     const isChanged = (partition: number): boolean => purgedBelow[partition] !== before[partition];
     if (discards === this.#discardsFlushed && !before.some((_, partition) => isChanged(partition))) return;
@@ -133,6 +133,7 @@ export class LocalPurging implements Purging {
     await floors.store({ purgedBelow });
     this.#flushed = purgedBelow;
     await this.#free(isChanged);
+    memory.space.sealOversized(memory.liveBytes);
     this.#parts.onFreed();
   }
 

@@ -109,7 +109,8 @@ describe('record', () => {
   });
 
   it.each([
-    ['an unknown flag', flagsOffset, 16],
+    ['an unknown flag', flagsOffset, 128],
+    ['a promise with another flag', flagsOffset, 64 + 8],
     ['another format version', formatOffset, 2],
     ['a timestamp beyond 2^53', 15, 0xff],
     ['another key hash', 28, 1],

@@ -352,8 +352,10 @@ function faultOf(bytes: Uint8Array, start: number, length: number): string | und
   if ((flags & promiseFlag) !== 0 && (valueLength !== 0 || flags !== promiseFlag)) {
     return 'a promise has neither a value nor other flags';
   }
-  if ((flags & renewedFlag) !== 0 && !isTimestamp(readU64(bytes, start + versionOffset(flags)))) {
-    return 'its version is out of range';
+  if ((flags & renewedFlag) !== 0) {
+    const { version, stamp } = new LazyRecord(bytes, start, length);
+    if (!isTimestamp(version.timestamp)) return 'its version is out of range';
+    if (compareVersions(version, stamp) === 0) return 'it is renewed, but its version is its stamp';
   }
   const keyStart = start + keyOffset(flags);
   const keyEnd = keyStart + readU16(bytes, start + keyLengthOffset);

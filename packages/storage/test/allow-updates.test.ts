@@ -1,0 +1,79 @@
+import { describe, expect, it } from '@jest/globals';
+import { createFaultyFileSystem, createMemoryFileSystem, type MemoryFileSystem } from '@kv/testing';
+
+import { open } from '../src/embedded/open.js';
+import { bytesOf, directory, openOn, read, recordOf, stamp, storeDurably, textOf } from './engine-harness.js';
+
+const ballot = { timestamp: stamp(5), node: 1 };
+const manifestPath = `${directory}/MANIFEST`;
+const formatOf = (fileSystem: MemoryFileSystem, path = manifestPath): string | undefined =>
+  textOf(fileSystem.contents(path)).split(' ')[1];
+
+describe('allowUpdates', () => {
+  it('must come before promises and renewed records: until then the directory keeps the older format', async () => {
+    const fileSystem = createMemoryFileSystem();
+    const { engine } = await openOn(fileSystem);
+    expect(engine.promises.keep(bytesOf('a'), ballot)).toBe('unavailable');
+    const results = engine.apply(
+      Buffer.concat([
+        recordOf({ key: 'a', value: 'v', order: 1, batchContinues: true }),
+        recordOf({ key: 'b', value: 'v', order: 2, renews: 1 }),
+        recordOf({ key: 'c', value: 'v', order: 3 }),
+      ]),
+    );
+    expect([...results]).toMatchObject([
+      { code: 'unavailable' },
+      { code: 'unavailable' },
+      { kind: 'stored' },
+    ]);
+    expect(read(engine, 'a')).toBeUndefined();
+    await engine.snapshot();
+    await engine.backup('/backup');
+    await engine.close();
+    expect([formatOf(fileSystem), formatOf(fileSystem, '/backup/MANIFEST')]).toEqual(['3', '3']);
+  });
+
+  it('takes effect only once the new format version is durable', async () => {
+    const fileSystem = createMemoryFileSystem();
+    const { engine } = await openOn(fileSystem);
+    const calls = [engine.allowUpdates(), engine.allowUpdates()];
+    expect(engine.areUpdatesAllowed).toBe(false);
+    await calls[1];
+    expect(engine.areUpdatesAllowed).toBe(true);
+    const crashed = fileSystem.crash();
+    expect([formatOf(crashed), (await openOn(crashed)).engine.areUpdatesAllowed]).toEqual(['4', true]);
+  });
+
+  it('can be tried again after the disk was full', async () => {
+    const fileSystem = createFaultyFileSystem(createMemoryFileSystem(), [
+      { on: 'create', nth: 2, path: /MANIFEST/, effect: 'ENOSPC' },
+    ]);
+    const { engine } = await openOn(fileSystem);
+    await expect(engine.allowUpdates()).rejects.toMatchObject({ code: 'disk-full' });
+    expect(engine.areUpdatesAllowed).toBe(false);
+    await engine.allowUpdates();
+    expect(engine.areUpdatesAllowed).toBe(true);
+  });
+
+  it('is not undone by editing the format version', async () => {
+    const fileSystem = createMemoryFileSystem();
+    const { engine } = await openOn(fileSystem);
+    await engine.allowUpdates();
+    await engine.close();
+    const edited = textOf(fileSystem.contents(manifestPath)).replace('kv-storage 4', 'kv-storage 3');
+    fileSystem.replace(manifestPath, bytesOf(edited));
+    await expect(openOn(fileSystem)).rejects.toThrow('format version 3 does not match its fields');
+  });
+
+  it('is for replicas only, so an embedded store never meets a promise', async () => {
+    const single = (await openOn(createMemoryFileSystem(), { retainTombstones: false })).engine;
+    await expect(single.allowUpdates()).rejects.toMatchObject({ code: 'invalid-argument' });
+
+    const fileSystem = createMemoryFileSystem();
+    const { engine } = await openOn(fileSystem);
+    await engine.allowUpdates();
+    await storeDurably(engine, { key: 'a', value: 'v', order: 2, renews: 1 });
+    await engine.close();
+    await expect(open(directory, {}, { fileSystem })).rejects.toThrow('was created for replication');
+  });
+});
