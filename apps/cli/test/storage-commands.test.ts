@@ -3,7 +3,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { open } from '@kv/storage';
+import {
+  encodeRecord,
+  nodeFileSystem,
+  open,
+  openEngine,
+  type RecordFields,
+  systemClock,
+  systemTimers,
+} from '@kv/storage';
 
 import { FakeStore, runCli, type RunResult } from './fake-io.js';
 
@@ -207,6 +215,35 @@ describe('kv storage dump', () => {
     expect(result.code).toBe(3);
     expect(result.stderr).toMatch(/may have lost records/);
     expect(linesOf(result)).toContainEqual({ key: 'b', valueBase64: '/wA=' });
+  });
+});
+
+describe('the directory of a node that has served updates', () => {
+  it('shows promises apart from entries, and the stamps of renewed records', async () => {
+    const version = { timestamp: 5, node: 1 } as RecordFields['version'];
+    const stamp = { timestamp: 7, node: 2 } as RecordFields['version'];
+    const ports = { fileSystem: nodeFileSystem(), clock: systemClock(), timers: systemTimers() };
+    const engine = await openEngine({ directory }, ports);
+    await engine.allowUpdates();
+    engine.promises.keep(Buffer.from('a'), stamp);
+    engine.apply(encodeRecord({ key: Buffer.from('a'), value: Buffer.from('one'), version, stamp }));
+    await engine.close();
+
+    const dump = async (...words: string[]): Promise<unknown[]> =>
+      linesOf(await storage('dump', directory, ...words));
+    expect(await dump()).toEqual([{ key: 'a', value: 'one' }]);
+    expect(await dump('--all')).toEqual([{ key: 'a', value: 'one', version, stamp }]);
+    expect(await dump('--history')).toMatchObject([{ value: 'one' }]);
+    expect(await dump('--promises')).toEqual([{ key: 'a', ballot: stamp }]);
+    expect(await dump('--promises', '--history')).toMatchObject([{ ballot: stamp, batch: 1 }]);
+    expect(jsonOf(await storage('stats', directory, '--json'))).toMatchObject({
+      keys: 1,
+      promises: 1,
+      renewed: 1,
+    });
+    expect((await storage('verify', directory)).stdout).toContain(
+      '1 key and 0 tombstones, with 1 promise\nintact',
+    );
   });
 });
 

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 
 import type { ActOffline } from '../command.js';
 import { exitCodes } from '../exit-code.js';
-import { recordFields } from '../record-line.js';
+import { bytesField, recordFields } from '../record-line.js';
 import { inspectStore } from './inspect-store.js';
 import { counted, forecastOf, warnOfOwner } from './verdict.js';
 
@@ -11,6 +11,7 @@ interface DumpOptions {
   readonly prefix?: string;
   readonly all?: boolean;
   readonly history?: boolean;
+  readonly promises?: boolean;
 }
 
 export function addDumpCommand(storage: Command, act: ActOffline): void {
@@ -21,6 +22,7 @@ export function addDumpCommand(storage: Command, act: ActOffline): void {
     .option('--prefix <P>', 'only keys that begin with it')
     .option('--all', 'what was deleted or has expired too, and the version of each')
     .option('--history', 'every record of every file that counts, as they were written, with file and batch')
+    .option('--promises', "the promises of a node's updates instead of entries; import does not take them")
     .action(
       act<DumpOptions>(async ({ io, out, err, options, signal }, directory) => {
         const found = await inspectStore(io, directory);
@@ -31,7 +33,7 @@ export function addDumpCommand(storage: Command, act: ActOffline): void {
         for await (const { record, ...where } of recordsOf(found, options, io.nowMs())) {
           signal.throwIfAborted();
           if (!beginsWith(record.key, prefix)) continue;
-          const isPlain = options.all !== true && options.history !== true;
+          const isPlain = options.all !== true && options.history !== true && !record.isPromise;
           await out.line(JSON.stringify(isPlain ? lineOf(record) : { ...where, ...detailsOf(record) }));
           dumped += 1;
         }
@@ -47,14 +49,15 @@ export function addDumpCommand(storage: Command, act: ActOffline): void {
 
 async function* recordsOf(
   found: DirectoryInspection,
-  { all, history }: DumpOptions,
+  { all, history, promises = false }: DumpOptions,
   nowMs: number,
 ): AsyncGenerator<{ readonly record: RecordView; readonly file?: string; readonly batch?: number }> {
   if (history === true) {
-    yield* found.records();
+    // Promises are printed apart, so that a history stays something that import takes.
+    for await (const logged of found.records()) if (logged.record.isPromise === promises) yield logged;
     return;
   }
-  for (const record of found.entries()) {
+  for (const record of promises ? found.promises() : found.entries()) {
     const hasExpired = record.expiresAtMs !== 0 && record.expiresAtMs <= nowMs;
     if (all === true || !(record.tombstone || hasExpired)) yield { record };
   }
@@ -66,12 +69,14 @@ function lineOf({ key, value, expiresAtMs }: RecordView): object {
 
 /** `kv import` deletes the key of a line with `tombstone`. */
 function detailsOf(record: RecordView): object {
+  if (record.isPromise) return { ...bytesField('key', record.key), ballot: record.stamp };
   const { value, valueBase64, ...rest } = lineOf(record) as Record<string, unknown>;
-  const { version, tombstone, operationId } = record;
+  const { version, stamp, isRenewed, tombstone, operationId } = record;
   return {
     ...rest,
     ...(tombstone ? { tombstone } : value === undefined ? { valueBase64 } : { value }),
     version,
+    ...(isRenewed ? { stamp } : {}),
     ...(operationId === undefined ? {} : { operationId: Buffer.from(operationId).toString('hex') }),
   };
 }

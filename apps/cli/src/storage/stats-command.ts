@@ -25,7 +25,7 @@ export function addStatsCommand(storage: Command, act: ActOffline): void {
 }
 
 function figuresOf(found: DirectoryInspection, nowMs: number): Record<string, number | string> {
-  const { keys, tombstones, records, liveBytes, suspectPartitions, newestTimestamp, incarnation } =
+  const { keys, tombstones, promises, records, liveBytes, suspectPartitions, newestTimestamp, incarnation } =
     forecastOf(found);
   const { manifest, files } = found;
   const fileBytes = bytesOf(files, 'snapshot') + bytesOf(files, 'log');
@@ -33,6 +33,7 @@ function figuresOf(found: DirectoryInspection, nowMs: number): Record<string, nu
     kind: manifest?.retainTombstones === true ? 'replica' : 'embedded store',
     keys,
     tombstones,
+    promises,
     ...sizesOf(found, nowMs),
     liveRecordBytes: liveBytes,
     recordsInFiles: records,
@@ -48,8 +49,9 @@ function figuresOf(found: DirectoryInspection, nowMs: number): Record<string, nu
 }
 
 function sizesOf(found: DirectoryInspection, nowMs: number): Record<string, number> {
-  const sizes = { expired: 0, keyBytes: 0, keyBytesMax: 0, valueBytes: 0, valueBytesMax: 0 };
-  for (const { key, value, expiresAtMs } of found.entries()) {
+  const sizes = { renewed: 0, expired: 0, keyBytes: 0, keyBytesMax: 0, valueBytes: 0, valueBytesMax: 0 };
+  for (const { key, value, expiresAtMs, isRenewed } of found.entries()) {
+    if (isRenewed) sizes.renewed += 1;
     if (expiresAtMs !== 0 && expiresAtMs <= nowMs) sizes.expired += 1;
     sizes.keyBytes += key.length;
     sizes.keyBytesMax = Math.max(sizes.keyBytesMax, key.length);

@@ -41,10 +41,10 @@ function stateOf({ end, cutBytes, damage }: NonNullable<FileInspection['content'
 
 function linesOf({ refusal, recovery }: DirectoryInspection, verdict: Verdict): string[] {
   if (recovery === undefined) return [`${verdict}: ${refusal ?? 'it would not be opened'}`];
-  const { records, keys, tombstones, cutBytes, damage, suspectPartitions, incarnation } = recovery;
+  const { records, keys, tombstones, promises, cutBytes, damage, suspectPartitions, incarnation } = recovery;
   const entries = `${counted(keys, 'key')} and ${counted(tombstones, 'tombstone')}`;
   return [
-    `opening reads ${counted(records, 'record')}: ${entries}`,
+    `opening reads ${counted(records, 'record')}: ${entries}${promises > 0 ? `, with ${counted(promises, 'promise')}` : ''}`,
     ...(cutBytes > 0
       ? [`opening cuts ${counted(cutBytes, 'byte')} of a batch that was never acknowledged`]
       : []),
