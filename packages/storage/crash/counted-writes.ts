@@ -1,6 +1,6 @@
 import { encodeRecord } from '../index.js';
 
-import { stampOf } from './engine-ports.js';
+import { versionsOf } from './engine-ports.js';
 
 /**
  * Writes that are functions of their number, so that a process that only hears how far another got knows all that must be
@@ -18,9 +18,12 @@ export function countedValue(write: number): Uint8Array {
   return encoder.encode(`${write}.`.repeat(1 + (write % 40)));
 }
 
-export function countedRecord(write: number): Uint8Array {
-  const version = { timestamp: stampOf(write), node: 1 };
-  return encodeRecord({ key: countedKey(write), value: countedValue(write), version });
+export function countedRecord(write: number, { isRenewed = false } = {}): Uint8Array {
+  return encodeRecord({
+    key: countedKey(write),
+    value: countedValue(write),
+    ...versionsOf(write, { isRenewed }),
+  });
 }
 
 /** Reads a key of a store; undefined: absent. */

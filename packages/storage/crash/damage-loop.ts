@@ -1,7 +1,8 @@
 import { isKvError } from '@kv/errors';
-import type { StorageEngine } from '../index.js';
+import { readRecord, type StorageEngine } from '../index.js';
 import type { MemoryFileSystem } from '@kv/testing';
 
+import { heldBytes } from './apply-batch.js';
 import { createDamagedBase, type DamagedBase, targetBytesMin } from './damaged-base.js';
 import { directory, openForTest, recordBytes } from './engine-ports.js';
 import type { Job, Loop, Tally } from './loop.js';
@@ -139,7 +140,7 @@ class Trials {
   #expectNothingLostUnsaid(engine: StorageEngine): number {
     let suspects = 0;
     for (const partition of engine.suspectPartitions) suspects |= 1 << partition;
-    this.#expectAllBut(suspects, (key, hash) => engine.get(key, hash)?.record.bytes);
+    this.#expectAllBut(suspects, engine);
     const incarnation = suspects === 0 ? 1 : 3;
     if (engine.incarnation !== incarnation) {
       throw new Error(`incarnation ${engine.incarnation}, not ${incarnation}`);
@@ -151,9 +152,9 @@ class Trials {
   }
 
   /** No wrong value anywhere; where nothing is suspect, everything that was written. */
-  #expectAllBut(suspects: number, read: (key: Uint8Array, hash: number) => Uint8Array | undefined): void {
+  #expectAllBut(suspects: number, engine: StorageEngine): void {
     for (const [key, newest] of this.#newest) {
-      const found = read(key.bytes, key.hash);
+      const found = heldBytes(engine, key);
       if (found !== undefined && Buffer.compare(found, newest.bytes) === 0) continue;
       if ((key.partition & suspects) !== 0) this.#expectWritten(key, found);
       else if (found !== undefined) throw new Error(`${key.text} is not as it was written last`);
@@ -247,20 +248,15 @@ interface ValuePlace {
 
 function valuePlaces({ history, content }: DamagedBase): ValuePlace[] {
   const file = Buffer.from(content);
-  // The record format ends with the key, the value, and zeros up to a multiple of eight.
-  const headerBytes = recordBytes({
-    key: '',
-    value: new Uint8Array(0),
-    order: 0,
-    batchContinues: false,
-  }).length;
   const places: ValuePlace[] = [];
   for (const { records } of history.batches) {
     const hit = records.reduce((bits, { key }) => bits | key.partition, 0);
     for (const { bytes, key, tombstone } of records) {
       const at = file.indexOf(bytes);
-      if (at < 0 || tombstone) continue;
-      places.push({ start: at + headerBytes + key.bytes.length, end: at + bytes.length, partitions: hit });
+      if (at < 0 || tombstone || key.isPromise) continue;
+      // A record ends with the value, and zeros up to a multiple of eight.
+      const start = at + readRecord(bytes).value.byteOffset - bytes.byteOffset;
+      places.push({ start, end: at + bytes.length, partitions: hit });
     }
   }
   return places;

@@ -7,6 +7,7 @@ import {
   type SeededRandom,
 } from '@kv/testing';
 
+import { storeBatch } from './apply-batch.js';
 import { directory, openForTest } from './engine-ports.js';
 import { WriteHistory } from './write-history.js';
 
@@ -56,6 +57,8 @@ export async function createDamagedBase(seed: number, index: number): Promise<Da
   const noCheckpoints = [{ on: 'create', times: Infinity, path: /snapshot/, effect: 'ENOSPC' }] as const;
   const faulty = kind === 'older-log' ? createFaultyFileSystem(fileSystem, noCheckpoints) : fileSystem;
   const engine = await openForTest(faulty, options);
+  if (retainTombstones) await engine.allowUpdates();
+  history.areUpdatesAllowed = retainTombstones;
   const lengthAfter = [0];
   let target = '';
   while (target === '' || history.count < batchesMin || fileSystem.contents(target).length < targetBytesMin) {
@@ -98,10 +101,9 @@ class Writer {
     const count = this.#random.float() < 0.6 ? 1 : 2 + this.#below(3);
     const keys = new Set<string>();
     for (let index = 0; index < count; index += 1) keys.add(`key ${this.#below(this.#keys)}`);
-    const batch = this.#history.add([...keys].map((key) => ({ key, value: this.#value() })));
-    const last = engine.apply(Buffer.concat(batch.records.map(({ bytes }) => bytes))).at(-1)!;
-    if (last.kind !== 'stored') throw new Error(`a write was not stored: ${last.kind}`);
-    await engine.durable(last.position);
+    const batch = this.#history.addOrPromise([...keys].map((key) => ({ key, value: this.#value() })));
+    storeBatch(engine, batch);
+    await engine.durable(batch.position!);
   }
 
   /** Ever more, or a checkpoint of small records would never be long. */

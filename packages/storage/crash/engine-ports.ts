@@ -1,10 +1,11 @@
-import { type Timestamp, timestampOf } from '@kv/hlc';
+import { type Timestamp, timestampOf, type Version } from '@kv/hlc';
 import {
   type EngineOptions,
   encodeRecord,
   type EnginePorts,
   type FileSystem,
   openEngine,
+  type RecordFields,
   type StorageEngine,
   type Timers,
 } from '../index.js';
@@ -66,7 +67,7 @@ export function openForTest(
   );
 }
 
-/** The version's timestamp tells which write a record is of. */
+/** The stamp's timestamp tells which write a record is of. */
 export function stampOf(order: number): Timestamp {
   return (base + order) as Timestamp;
 }
@@ -81,16 +82,28 @@ export interface Mutation {
   readonly value: Uint8Array | undefined;
   readonly order: number;
   readonly batchContinues: boolean;
+  readonly isRenewed?: boolean;
 }
 
-export function recordBytes({ key, value, order, batchContinues }: Mutation): Uint8Array {
+export function recordBytes({ key, value, order, batchContinues, isRenewed = false }: Mutation): Uint8Array {
   return encodeRecord({
     key: encoder.encode(key),
     value: value ?? new Uint8Array(0),
-    version: { timestamp: stampOf(order), node: 1 },
+    ...versionsOf(order, { isRenewed }),
     tombstone: value === undefined,
     batchContinues,
   });
+}
+
+export function ballotOf(order: number): Version {
+  return { timestamp: stampOf(order), node: 1 };
+}
+
+export function versionsOf(
+  order: number,
+  { isRenewed }: { readonly isRenewed: boolean },
+): Pick<RecordFields, 'stamp' | 'version'> {
+  return { stamp: ballotOf(order), version: ballotOf(isRenewed ? order - 1 : order) };
 }
 
 export function turn(): Promise<void> {

@@ -18,9 +18,10 @@ export const faultLoop: Loop = {
 export async function runFaultJob({ seed, index }: Job): Promise<Tally> {
   const kind = kinds[index % kinds.length]!;
   const isFull = kind === 'full' || kind === 'full-short';
+  const withUpdates = Math.floor(index / kinds.length) % 2 === 1;
   const tally = { states: 0, 'failed syncs': 0, 'full disks': 0, 'resumed after it': 0 };
   for (let nth = 1; ; nth += 1) {
-    const trial = new FaultTrial({ kind, nth, seed: (seed * 65_537 + index) >>> 0 });
+    const trial = new FaultTrial({ kind, nth, withUpdates, seed: (seed * 65_537 + index) >>> 0 });
     try {
       const struck = await trial.run();
       tally.states += trial.states;

@@ -11,6 +11,7 @@ import {
   type SeededRandom,
 } from '@kv/testing';
 
+import { applyBatch, heldBytes } from './apply-batch.js';
 import { choicesOf } from './choices.js';
 import { openForTest, turn } from './engine-ports.js';
 import { recoveredState } from './recovered-state.js';
@@ -36,6 +37,7 @@ export class FaultTrial {
   states = 0;
   resumed = false;
   readonly #kind: FaultKind;
+  readonly #nth: number;
   readonly #random: SeededRandom;
   readonly #disk: MemoryFileSystem;
   readonly #faulty: FaultyFileSystem;
@@ -51,21 +53,26 @@ export class FaultTrial {
     kind,
     nth,
     seed,
+    withUpdates,
   }: {
     readonly kind: FaultKind;
     readonly nth: number;
     readonly seed: number;
+    readonly withUpdates: boolean;
   }) {
     this.#kind = kind;
+    this.#nth = nth;
+    this.#history.areUpdatesAllowed = withUpdates;
     this.#random = createSeededRandom(seed);
     this.#disk = createMemoryFileSystem({ listOperations: false });
     this.#faulty = createFaultyFileSystem(this.#disk, planOf(kind, nth));
-    if (kind === 'sync-linux') failNthSync(this.#disk, nth);
     this.#fileSystem = watchFailures(this.#faulty, () => (this.#acknowledgedBefore ??= this.#count()));
   }
 
   /** @returns whether there was an operation to fail */
   async run(): Promise<boolean> {
+    if (this.#history.areUpdatesAllowed) await this.#allowUpdates();
+    if (this.#kind === 'sync-linux') failNthSync(this.#disk, this.#nth);
     for (let opening = 0; opening < 2; opening += 1) if (await this.#openAndClose()) break;
     await Promise.all(this.#background);
     if (!this.#hasStruck()) return false;
@@ -74,6 +81,13 @@ export class FaultTrial {
     if (this.#kind === 'full' || this.#kind === 'full-short') await this.#expectResumption();
     else await this.#settle(this.#engine?.close() ?? Promise.resolve());
     return true;
+  }
+
+  /** In a run of its own, without faults. */
+  async #allowUpdates(): Promise<void> {
+    const engine = await openForTest(this.#disk);
+    await engine.allowUpdates();
+    await engine.close();
   }
 
   /** @returns whether the fault has struck */
@@ -125,18 +139,10 @@ export class FaultTrial {
           ? undefined
           : new Uint8Array(Math.floor(this.#random.float() * 300)).fill(first),
     }));
-    const batch = this.#history.add(mutations);
-    const results = engine.apply(Buffer.concat(batch.records.map(({ bytes }) => bytes)));
-    const last = results.at(-1)!;
-    if (last.kind === 'stored') {
-      batch.position = last.position;
-      return last.position;
-    }
-    if ([...results].some(({ kind }) => kind === 'stored'))
-      throw new Error('half of an atomic batch was refused');
-    if (last.kind !== 'refused' || (last.code !== 'disk-full' && last.code !== 'internal')) {
-      throw new Error(`not a clear refusal: ${JSON.stringify(last)}`);
-    }
+    const batch = this.#history.addOrPromise(mutations);
+    const refusal = applyBatch(engine, batch);
+    if (refusal === undefined) return batch.position;
+    if (refusal !== 'disk-full' && refusal !== 'internal') throw new Error(`not a clear refusal: ${refusal}`);
     this.#history.withdraw();
     return undefined;
   }
@@ -186,7 +192,7 @@ export class FaultTrial {
     for (const key of history.keys.values()) {
       const batch = history.batches[(key.batches.at(-1) ?? 0) - 1];
       const newest = batch?.records.findLast((record) => record.key === key)?.bytes;
-      const found = engine.get(key.bytes, key.hash)?.record.bytes;
+      const found = heldBytes(engine, key);
       if (newest === undefined && found === undefined) continue;
       if (newest === undefined || found === undefined || Buffer.compare(newest, found) !== 0) {
         throw new Error(`${key.text} is not read as it was written`);

@@ -2,10 +2,10 @@ import { writeSync } from 'node:fs';
 
 import { type Durability, nodeFileSystem, openEngine, systemClock, systemTimers } from '../index.js';
 
-import { countedRecord } from './counted-writes.js';
-import { partitions } from './engine-ports.js';
+import { countedKey, countedRecord } from './counted-writes.js';
+import { ballotOf, partitions } from './engine-ports.js';
 
-/** Writes until it is killed; whenever writes are acknowledged, says up to which one. */
+/** Writes until it is killed; whenever writes are acknowledged, says up to which one. That one has a promise, too. */
 const [directory = '', durability = 'always', from = '1', writersText = '1'] = process.argv.slice(2);
 const writers = Number(writersText);
 const acknowledgedPipe = 1;
@@ -22,16 +22,22 @@ async function main(): Promise<void> {
     },
     { fileSystem: nodeFileSystem(), clock: systemClock(), timers: systemTimers(), bootId: 'this boot' },
   );
+  await engine.allowUpdates();
   writeSync(acknowledgedPipe, 'open\n');
   for (let write = Number(from); ; write += writers) {
-    const records = Array.from({ length: writers }, (_, index) => countedRecord(write + index));
+    const records = Array.from({ length: writers }, (_, index) =>
+      countedRecord(write + index, { isRenewed: index % 3 === 1 }),
+    );
     const last = engine.apply(Buffer.concat(records)).at(-1)!;
     if (last.kind !== 'stored') throw new Error(`not stored: ${JSON.stringify(last)}`);
+    const newest = write + writers - 1;
+    const refusal = engine.promises.keep(countedKey(newest), ballotOf(newest));
+    if (refusal !== undefined) throw new Error(`not promised: ${refusal}`);
     if (Math.floor(write / checkpointEvery) !== Math.floor((write + writers) / checkpointEvery)) {
       engine.snapshot().catch((error: unknown) => fail(error));
     }
-    await engine.durable(last.position);
-    writeSync(acknowledgedPipe, `${write + writers - 1}\n`);
+    await engine.durable(engine.appended);
+    writeSync(acknowledgedPipe, `${newest}\n`);
   }
 }
 

@@ -7,8 +7,8 @@ import { fileURLToPath } from 'node:url';
 import { nodeFileSystem, openEngine, systemClock, systemTimers } from '../index.js';
 import { createSeededRandom, type SeededRandom } from '@kv/testing';
 
-import { throwUnlessAllThere } from './counted-writes.js';
-import { partitions } from './engine-ports.js';
+import { countedKey, throwUnlessAllThere } from './counted-writes.js';
+import { partitions, stampOf } from './engine-ports.js';
 import type { Job, Loop, Tally } from './loop.js';
 
 const childFile = fileURLToPath(new URL('./kill-child.js', import.meta.url));
@@ -42,6 +42,7 @@ export async function runKillJob({ seed, index }: Job, kills = killsPerJob): Pro
       if (child.opened) opened += 1;
       newest = await check(directory, {
         ...child,
+        promised: child.acknowledged,
         acknowledged: Math.max(newest, child.acknowledged),
         durability,
       });
@@ -105,7 +106,7 @@ async function killedChild({
 
 async function check(
   directory: string,
-  found: KilledChild & { readonly durability: 'always' | 'interval' },
+  found: KilledChild & { readonly promised: number; readonly durability: 'always' | 'interval' },
 ): Promise<number> {
   const engine = await openEngine(
     { directory, partitions, durability: found.durability, snapshotIntervalMs: 0 },
@@ -115,7 +116,15 @@ async function check(
     if (engine.suspectPartitions.size > 0 || engine.incarnation !== 1) {
       throw new Error(`a killed process left suspects: ${engine.stats().recovery.damage.join('; ')}`);
     }
-    return throwUnlessAllThere((key) => engine.get(key)?.record.value, found);
+    const newest = throwUnlessAllThere((key) => engine.get(key)?.record.value, found);
+    const { promised } = found;
+    if (
+      promised > 0 &&
+      (engine.promises.get(countedKey(promised))?.ballot.timestamp ?? 0) < stampOf(promised)
+    ) {
+      throw new Error(`the promise of write ${promised} was acknowledged and is lost`);
+    }
+    return newest;
   } finally {
     await engine.close();
   }

@@ -1,5 +1,6 @@
-import type { StorageEngine } from '../index.js';
+import { readRecordHead, type StorageEngine } from '../index.js';
 
+import { heldBytes } from './apply-batch.js';
 import { orderOf } from './engine-ports.js';
 import type { WriteHistory, WrittenKey } from './write-history.js';
 
@@ -55,6 +56,7 @@ export function recoveredState(
     if ((key.partition & suspects) === 0) holdsUnsuspected = Math.min(holdsUnsuspected, next - 1);
   }
   throwIfTorn(history, found, suspects);
+  throwUnlessOpenListed(engine, found);
   if (suspects === 0 && holds < reaches) {
     throw new Error(`no prefix: batch ${reaches} is there, but a key is as of before batch ${holds + 1}`);
   }
@@ -64,11 +66,15 @@ export function recoveredState(
 
 /** @returns 0 if the key is absent */
 function batchFound(engine: StorageEngine, history: WriteHistory, key: WrittenKey): number {
-  const found = engine.get(key.bytes, key.hash);
+  const found = heldBytes(engine, key);
   if (found === undefined) return 0;
-  const written = history.records[orderOf(found.record.version.timestamp)];
+  const { stamp, isRenewed } = readRecordHead(found);
+  if ((key.isPromise || isRenewed) && !engine.areUpdatesAllowed) {
+    throw new Error(`${key.text} is there in a format that the manifest does not announce`);
+  }
+  const written = history.records[orderOf(stamp.timestamp)];
   if (written?.key !== key) throw new Error(`${key.text} has a value that was never written`);
-  if (!sameBytes(written.bytes, found.record.bytes)) {
+  if (!sameBytes(written.bytes, found)) {
     throw new Error(`${key.text} is not as batch ${written.batch} wrote it`);
   }
   return written.batch;
@@ -102,6 +108,18 @@ function throwIfTorn(history: WriteHistory, found: ReadonlyMap<WrittenKey, numbe
       if (found.get(record.key) === 0 && record.key.batches.some((each) => each > batch)) continue;
       throw new Error(`half of batch ${batch}: ${key.text} is there, ${record.key.text} is not`);
     }
+  }
+}
+
+/** Recovery lists a promise as open exactly if it is above its key's record. */
+function throwUnlessOpenListed(engine: StorageEngine, found: ReadonlyMap<WrittenKey, number>): void {
+  const listed = [...engine.promises.open()];
+  for (const [{ text, isPromise, bytes, hash }, batch] of found) {
+    if (!isPromise || batch === 0) continue;
+    const { ballot } = engine.promises.get(bytes, hash)!;
+    const isOpen = ballot.timestamp > (engine.get(bytes, hash)?.record.stamp.timestamp ?? 0);
+    if (isOpen === listed.some(({ key }) => sameBytes(key, bytes))) continue;
+    throw new Error(`${text} is ${isOpen ? 'open, but not' : 'not open, but'} listed as open`);
   }
 }
 

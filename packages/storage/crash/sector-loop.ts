@@ -73,10 +73,12 @@ export async function runSectorJob({ seed, index }: Job, options: SectorJobOptio
 
 function shapeOf(index: number, random: SeededRandom): WorkloadShape {
   const durability = index % 5 === 3 ? 'interval' : index % 10 === 7 ? 'os' : 'always';
+  const retainTombstones = index % 4 !== 2;
   return {
     durability,
     durabilityIntervalMs: 1_000,
-    retainTombstones: index % 4 !== 2,
+    retainTombstones,
+    updatesFromStep: retainTombstones ? index % 11 : Infinity,
     keys: 4 + Math.floor(random.float() * 12),
     valueBytesMax: index % 3 === 0 ? 40 : 500,
     longInputs: index % 3 === 2,

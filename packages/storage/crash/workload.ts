@@ -1,9 +1,18 @@
 import type { StorageEngine } from '../index.js';
 import type { FileOperation, FileSystemShape, SeededRandom } from '@kv/testing';
 
-import { allPartitions, type CrashTestOpen, openForTest, partitions, stampOf, turn } from './engine-ports.js';
+import { storeBatch } from './apply-batch.js';
+import {
+  allPartitions,
+  type CrashTestOpen,
+  type Mutation,
+  openForTest,
+  partitions,
+  stampOf,
+  turn,
+} from './engine-ports.js';
 import type { Requirement } from './requirement.js';
-import { type AtomicBatch, WriteHistory } from './write-history.js';
+import { WriteHistory } from './write-history.js';
 
 export interface WorkloadShape extends CrashTestOpen {
   readonly durability: 'always' | 'interval' | 'os';
@@ -13,6 +22,8 @@ export interface WorkloadShape extends CrashTestOpen {
   readonly valueBytesMax: number;
   /** Now and then, so much at once that the memory makes room for it alone. */
   readonly longInputs: boolean;
+  /** Before this step of the first opening, updates are allowed. Infinity = never. */
+  readonly updatesFromStep: number;
   /** Openings of the directory. */
   readonly openings: number;
   /** Steps in each. */
@@ -23,7 +34,7 @@ export interface WorkloadShape extends CrashTestOpen {
 const counterKey = 'counter';
 
 /**
- * Random writes, deletions, atomic batches, checkpoints beside them, ceilings, marks and reopenings on one directory; knows at
+ * Random writes, deletions, atomic batches, promises, checkpoints beside them, ceilings, marks and reopenings on one directory; knows at
  * every moment what a crash must not take.
  */
 export class Workload {
@@ -91,12 +102,18 @@ export class Workload {
     for (let opening = 0; opening < this.shape.openings; opening += 1) {
       this.#engine = await openForTest(this.#fileSystem, this.shape);
       for (let step = 0; step < this.shape.steps; step += 1) {
+        if (step === this.shape.updatesFromStep) await this.#allowUpdates(this.#engine);
         await this.#step(this.#engine);
         this.#noteCleaning(this.#engine);
       }
       await Promise.all(this.#checkpoints.splice(0));
       await this.#close(this.#engine);
     }
+  }
+
+  async #allowUpdates(engine: StorageEngine): Promise<void> {
+    await engine.allowUpdates();
+    this.history.areUpdatesAllowed = true;
   }
 
   /** Memory gets less only by cleaning. */
@@ -108,7 +125,7 @@ export class Workload {
 
   async #step(engine: StorageEngine): Promise<void> {
     const dice = this.#random.float();
-    if (dice < 0.04 && this.shape.longInputs) this.#write(engine, 60);
+    if (dice < 0.04 && this.shape.longInputs) this.#writeLong(engine);
     else if (dice < 0.45) this.#write(engine);
     else if (dice < 0.65) await this.#writeAndWait(engine);
     else if (dice < 0.8) await turn();
@@ -118,9 +135,13 @@ export class Workload {
     else await this.#mark(engine);
   }
 
-  /** So many atomic batches in one input. */
-  #write(engine: StorageEngine, together = 1): void {
-    const batches = Array.from({ length: together }, () => this.#nextBatch(together > 1 ? 900 : 0));
+  #write(engine: StorageEngine): void {
+    storeBatch(engine, this.history.addOrPromise(this.#nextMutations(0)));
+  }
+
+  /** Many atomic batches in one input. */
+  #writeLong(engine: StorageEngine): void {
+    const batches = Array.from({ length: 60 }, () => this.history.add(this.#nextMutations(900)));
     const records = batches.flatMap((batch) => batch.records);
     const results = engine.apply(Buffer.concat(records.map(({ bytes }) => bytes)));
     let next = 0;
@@ -132,13 +153,13 @@ export class Workload {
     }
   }
 
-  #nextBatch(valueBytesMin: number): AtomicBatch {
+  #nextMutations(valueBytesMin: number): Pick<Mutation, 'key' | 'value'>[] {
     const count = this.#random.float() < 0.5 ? 1 : 1 + this.#below(5);
     const keys = new Set<string>();
     for (let index = 0; index < count; index += 1) keys.add(`key ${this.#below(this.shape.keys)}`);
     const mutations = [...keys].map((key) => ({ key, value: this.#value(valueBytesMin) }));
     if (!this.shape.retainTombstones) mutations.push({ key: counterKey, value: new Uint8Array(3) });
-    return this.history.add(mutations);
+    return mutations;
   }
 
   async #writeAndWait(engine: StorageEngine): Promise<void> {

@@ -1,6 +1,6 @@
-import { hashKey, type LogPosition, partitionOfHash } from '../index.js';
+import { encodePromise, hashKey, type LogPosition, partitionOfHash } from '../index.js';
 
-import { type Mutation, partitions, recordBytes } from './engine-ports.js';
+import { ballotOf, type Mutation, partitions, recordBytes } from './engine-ports.js';
 
 export interface WrittenRecord {
   /** Of the atomic batch: 1 for the first one applied. */
@@ -10,8 +10,10 @@ export interface WrittenRecord {
   readonly bytes: Uint8Array;
 }
 
+/** A key's record, or its promise: each has a history of its own. */
 export interface WrittenKey {
   readonly text: string;
+  readonly isPromise: boolean;
   readonly bytes: Uint8Array;
   readonly hash: number;
   /** As a bit. */
@@ -28,12 +30,18 @@ export interface AtomicBatch {
 
 const encoder = new TextEncoder();
 
+const recordsPerRenewed = 3;
+const batchesPerPromise = 4;
+
 /** Everything that was ever handed to an engine, in order: the oracle of what recovery may find. */
 export class WriteHistory {
   readonly batches: AtomicBatch[] = [];
   readonly keys = new Map<string, WrittenKey>();
-  /** By the order in the version's timestamp. */
+  /** By the order in the stamp's timestamp. */
   readonly records: (WrittenRecord | undefined)[] = [];
+
+  /** From then on some records are renewed, and some batches are promises. */
+  areUpdatesAllowed = false;
 
   get count(): number {
     return this.batches.length;
@@ -47,14 +55,25 @@ export class WriteHistory {
       if (key.batches.at(-1) !== number) key.batches.push(number);
       const order = this.records.length;
       const batchContinues = index < mutations.length - 1;
-      const bytes = recordBytes({ key: text, value, order, batchContinues });
+      const isRenewed = this.areUpdatesAllowed && order % recordsPerRenewed === 0;
+      const bytes = recordBytes({ key: text, value, order, batchContinues, isRenewed });
       const record = { batch: number, key, tombstone: value === undefined, bytes };
       this.records.push(record);
       return record;
     });
-    const batch = { records, position: undefined };
-    this.batches.push(batch);
-    return batch;
+    return this.#push(records);
+  }
+
+  /** Like `add`, but now and then the batch is a promise of the first key instead. */
+  addOrPromise(mutations: readonly Pick<Mutation, 'key' | 'value'>[]): AtomicBatch {
+    const batch = this.batches.length + 1;
+    if (!this.areUpdatesAllowed || batch % batchesPerPromise !== 0) return this.add(mutations);
+    const key = this.#keyOf(mutations[0]!.key, { isPromise: true });
+    key.batches.push(batch);
+    const bytes = encodePromise({ key: key.bytes, ballot: ballotOf(this.records.length) });
+    const record = { batch, key, tombstone: false, bytes };
+    this.records.push(record);
+    return this.#push([record]);
   }
 
   /** The newest batch was refused: it never happened. */
@@ -66,12 +85,26 @@ export class WriteHistory {
     }
   }
 
-  #keyOf(text: string): WrittenKey {
+  #push(records: readonly WrittenRecord[]): AtomicBatch {
+    const batch = { records, position: undefined };
+    this.batches.push(batch);
+    return batch;
+  }
+
+  #keyOf(name: string, { isPromise = false } = {}): WrittenKey {
+    const text = isPromise ? `the promise of ${name}` : name;
     const known = this.keys.get(text);
     if (known !== undefined) return known;
-    const bytes = encoder.encode(text);
+    const bytes = encoder.encode(name);
     const hash = hashKey(bytes);
-    const key = { text, bytes, hash, partition: 1 << partitionOfHash(hash, partitions), batches: [] };
+    const key = {
+      text,
+      isPromise,
+      bytes,
+      hash,
+      partition: 1 << partitionOfHash(hash, partitions),
+      batches: [],
+    };
     this.keys.set(text, key);
     return key;
   }

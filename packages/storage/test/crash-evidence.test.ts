@@ -193,6 +193,22 @@ const mutants: readonly Mutant[] = [
     finding: /acknowledged after the fault|is lost/,
   },
   {
+    name: 'a checkpoint without the promises',
+    file: 'memory/hash-order-cursor.js',
+    code: 'return first.done && second.done;',
+    instead: 'return first.done;',
+    words: 'sectors --job 0',
+    finding: /is lost|no prefix/,
+  },
+  {
+    name: 'promises in a directory that older programs open',
+    file: 'recovery/updates-mark.js',
+    code: 'await this.#manifest?.update({ updates: true });',
+    instead: '',
+    words: 'damage --job 0',
+    finding: /the manifest does not announce/,
+  },
+  {
     name: 'a short write that is taken for a whole one',
     file: 'log/write-file.js',
     code: 'left = without(left, count);',

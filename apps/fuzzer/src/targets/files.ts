@@ -19,9 +19,9 @@ import {
   type SeededRandom,
 } from '@kv/testing';
 
-import { mutate, some } from '../mutate.js';
+import { mutate, some, someBytes } from '../mutate.js';
 import { type Target, unlessRefused } from '../target.js';
-import { isCorrupt, nowMs, reseal, someRecord } from './records.js';
+import { isCorrupt, nowMs, reseal, someRecord, someRecordOrPromise, someVersion } from './records.js';
 
 const options = {
   directory: '/data',
@@ -35,9 +35,12 @@ const timers = systemTimers();
 const open = (fileSystem: MemoryFileSystem) =>
   openEngine(options, { fileSystem, timers, clock: createManualClock({ nowMs }) });
 
-/** Every record that it would serve, verified. */
+/** Every record and promise that it would serve, verified. */
 function contentOf(engine: StorageEngine): readonly string[] {
-  const records = [...engine.scanPartition(0), ...engine.scanPartition(1)];
+  const records = [0, 1].flatMap((partition) => [
+    ...engine.scanPartition(partition),
+    ...engine.promises.scanPartition(partition),
+  ]);
   return records.map(({ record }) => Buffer.from(readRecord(record.bytes).bytes).toString('hex'));
 }
 
@@ -45,7 +48,9 @@ function contentOf(engine: StorageEngine): readonly string[] {
 async function writeDirectory() {
   const [fileSystem, random] = [createMemoryFileSystem({ listOperations: false }), createSeededRandom(1)];
   const engine = await open(fileSystem);
+  await engine.allowUpdates();
   for (let batch = 0; batch < 6; batch += 1) {
+    equal(engine.promises.keep(someBytes(random), someVersion(random)), undefined);
     const last = engine.apply(Buffer.concat(some(random, () => someRecord(random)))).at(-1);
     ok(last?.kind === 'stored');
     await engine.durable(last.position);
@@ -113,13 +118,15 @@ export const intake: Target = {
   async run(random) {
     const engine = await open(createMemoryFileSystem({ listOperations: false }));
     try {
-      const bytes = Buffer.concat([someRecord(random), reseal(mutate(someRecord(random), random))]);
+      if (random.below(4) !== 0) await engine.allowUpdates();
+      const bytes = Buffer.concat([someRecord(random), reseal(mutate(someRecordOrPromise(random), random))]);
       const results = unlessRefused(
         () => engine.apply(bytes),
         (error) => isKvError(error) && error.code !== 'internal',
       );
       if (results === undefined) equal(contentOf(engine).length, 0, 'it kept a part of what it refused');
       else equal(unlessRefused(() => readRecords(bytes), isCorrupt)?.length, countRecords(bytes));
+      equal(engine.promises.size, 0, 'it took a promise for a record');
       return results !== undefined;
     } finally {
       await engine.close();

@@ -1,8 +1,8 @@
 import { deepEqual, equal } from 'node:assert/strict';
 
 import { hasCode } from '@kv/errors';
-import { timestampOf } from '@kv/hlc';
-import { countRecords, encodeRecord, hashKey, readRecords } from '@kv/storage';
+import { timestampOf, type Version } from '@kv/hlc';
+import { countRecords, encodePromise, encodeRecord, hashKey, readRecords } from '@kv/storage';
 import type { SeededRandom } from '@kv/testing';
 
 import { mutate, someBytes } from '../mutate.js';
@@ -10,16 +10,26 @@ import { type Target, unlessRefused } from '../target.js';
 
 export const nowMs = 1_800_000_000_000;
 
+export function someVersion(random: SeededRandom): Version {
+  return { timestamp: timestampOf(nowMs - random.below(1_000)), node: random.uint32() };
+}
+
 export function someRecord(random: SeededRandom): Uint8Array {
   const tombstone = random.below(4) === 0;
   return encodeRecord({
     key: someBytes(random),
     value: tombstone ? Buffer.alloc(0) : someBytes(random),
-    version: { timestamp: timestampOf(nowMs - random.below(1_000)), node: random.uint32() },
+    version: someVersion(random),
+    stamp: random.below(3) === 0 ? someVersion(random) : undefined,
     tombstone,
     expiresAtMs: tombstone ? 0 : random.pick([0, nowMs + 60_000]),
     operationId: random.below(2) === 0 ? undefined : Buffer.alloc(16, random.uint32()),
   });
+}
+
+export function someRecordOrPromise(random: SeededRandom): Uint8Array {
+  if (random.below(5) !== 0) return someRecord(random);
+  return encodePromise({ key: someBytes(random), ballot: someVersion(random) });
 }
 
 /** Makes the checksum of a record or a header right again; else it would stop nearly every case before the checks behind it. */
@@ -34,14 +44,18 @@ export const isCorrupt = (error: unknown): boolean => hasCode(error, 'corrupt');
 export const record: Target = {
   cases: 120_000,
   run(random) {
-    const damaged = mutate(someRecord(random), random);
+    const damaged = mutate(someRecordOrPromise(random), random);
     const bytes = random.below(8) === 0 ? damaged : reseal(damaged);
     const count = countRecords(bytes);
     const records = unlessRefused(() => readRecords(bytes), isCorrupt);
     if (records === undefined) return false;
     equal(records.length, count);
-    for (const each of records)
-      if (!each.isRemainder) deepEqual(Buffer.from(encodeRecord(each)), Buffer.from(each.bytes));
+    for (const each of records.filter(({ isRemainder }) => !isRemainder)) {
+      const encoded = each.isPromise
+        ? encodePromise({ key: each.key, ballot: each.stamp })
+        : encodeRecord(each);
+      deepEqual(Buffer.from(encoded), Buffer.from(each.bytes));
+    }
     return true;
   },
 };
