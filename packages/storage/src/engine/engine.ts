@@ -66,6 +66,7 @@ export interface ApplyResults extends Iterable<ApplyResult> {
 
 /** What a gate learns of a record. One object serves all: it is not to be kept. */
 export interface RecordFacts {
+  /** Of its stamp. */
   readonly timestamp: Timestamp;
   readonly keyHash: number;
   readonly keyBytes: number;

@@ -336,7 +336,7 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     this.#live.add(to, offset);
   }
 
-  /** Of the promise that lies behind the segment's last record. @returns whether it was taken in */
+  /** Takes in the promise that is staged behind the segment's last record, if it is higher. @returns whether it did */
   #offerPromise(segment: Segment): boolean {
     const offset = segment.usedBytes;
     if (!this.promises.raise(segment, offset)) return false;
@@ -344,7 +344,7 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     return true;
   }
 
-  /** Leaves what lies behind the segment's last record to the log. */
+  /** Counts the next so many bytes of the segment as appended, so that the log takes them. */
   #append(segment: Segment, length: number): void {
     const timestamp = timestampAt(segment.words, segment.usedBytes >>> 2);
     if (timestamp > this.#newest) this.#newest = timestamp;

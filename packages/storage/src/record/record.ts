@@ -55,7 +55,7 @@ export interface RecordHead {
  * `operationId` are views of `bytes`, which in turn may be a view of a whole message: copy what you keep, and never
  * write through them.
  */
-export interface RecordView extends RecordHead {
+export interface RecordView extends Omit<RecordHead, 'version'> {
   /** Exactly this record. */
   readonly bytes: Uint8Array;
   /** What clients see. It is the stamp, unless the record is renewed. */
