@@ -51,7 +51,7 @@ const shown = {
     drainMs: '',
     stopMs: '',
   },
-  'packages/replication': { pagesMax: '', clientPagesMax: '', readAheadBytesMax: '' },
+  'packages/replication': { pagesMax: '', clientPagesMax: '', readAheadBytesMax: '', ballotLeaseMs: '' },
   'packages/hlc': { maxDriftMsDefault: '', followedMsMax: '' },
   'packages/ring': { partitionsDefault: '`--partitions`', partitionsMax: '' },
 };

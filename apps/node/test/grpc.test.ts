@@ -47,6 +47,41 @@ describe('a node answers gRPC', () => {
     expect(await kv.get({ key: bytes('k') })).toMatchObject({ found: false, version: deleted.version });
   });
 
+  it('puts and deletes on conditions, and counts', async () => {
+    const { kv } = clientsOf(channel);
+    const key = bytes('k');
+    const { applied, version } = await kv.putIf({ key, value: bytes('1'), ifAbsent: true, ttlMs: 60_000 });
+    const refused = await kv.putIf({ key, value: bytes('2'), ifAbsent: true, omitPrevious: true });
+    expect([applied, refused]).toMatchObject([
+      true,
+      { applied: false, found: { value: bytes('1'), version } },
+    ]);
+    const kept = await kv.putIf({ key, value: bytes('9007199254740993'), ifVersion: version, keepTtl: true });
+    const { expiresAtMs } = refused.found!;
+    expect(await kv.increment({ key })).toMatchObject({ sum: '9007199254740994', expiresAtMs });
+    const counted = await kv.increment({ key, by: '-9007199254740995' });
+    expect((await kv.deleteIf({ key, ifVersion: kept.version })).applied).toBe(false);
+    expect(await kv.deleteIf({ key, ifVersion: counted.version })).toMatchObject({
+      applied: true,
+      found: { value: bytes('-1') },
+    });
+  });
+
+  it.each([
+    ['putIf', {}, 'either if_absent or if_version'],
+    ['putIf', { ifAbsent: true, ifVersion: { timestamp: 1, node: 1 } }, 'either if_absent or if_version'],
+    ['putIf', { ifAbsent: true, keepTtl: true }, 'keep_ttl'],
+    ['putIf', { ifVersion: {} }, 'expected version'],
+    ['deleteIf', {}, 'if_version is missing'],
+    ['increment', { by: '1.5' }, 'by: expected a decimal integer'],
+    ['increment', { ttlMs: -1 }, 'time to live'],
+  ] as const)('refuses %s with %j, and says why', async (name, request, reason) => {
+    await expect(clientsOf(channel).kv[name]({ key: bytes('k'), ...request })).rejects.toMatchObject({
+      code: Status.INVALID_ARGUMENT,
+      details: expect.stringContaining(reason),
+    });
+  });
+
   it('describes the cluster and itself', async () => {
     const { kv, cluster } = clientsOf(channel);
     await kv.put({ key: bytes('k'), value: bytes('1') });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { createHybridLogicalClock, plusMs, type Timestamp, timestampOf } from '@kv/hlc';
-import { openEngine, type RecordView } from '@kv/storage';
+import { encodePromise, openEngine, readRecord, type RecordView } from '@kv/storage';
 import { createManualClock, createManualTimers } from '@kv/testing';
 
 import { at, epochMs, facts, recordAt } from '../../test/model/core-harness.js';
@@ -16,6 +16,7 @@ interface Source {
   incarnation?: number;
   time?: Timestamp;
   purgedBelow?: Timestamp;
+  promises?: readonly RecordView[];
   /** Called before each page. */
   onPage?(after: string): void;
 }
@@ -38,11 +39,13 @@ async function setUp(...sources: readonly Source[]) {
     return facts({ hlcTime: time, incarnations: [{ member, incarnation }] });
   };
   const replica = (member: number) => ({
-    scanPartition: ({ after }: { after: Uint8Array }) => {
+    scanPartition: ({ after, ofPromises }: { after: Uint8Array; ofPromises?: boolean }) => {
       const source = sources[member - 2]!;
       source.onPage?.(Buffer.from(after).toString());
       if (source.isAway === true) return Promise.reject(new Error('away'));
-      const left = (source.records ?? []).filter(({ key }) => Buffer.compare(key, after) > 0);
+      const left = ((ofPromises === true ? source.promises : source.records) ?? []).filter(
+        ({ key }) => Buffer.compare(key, after) > 0,
+      );
       const page = { kind: 'page', records: left.slice(0, 1), more: left.length > 1 };
       return Promise.resolve({
         ...page,
@@ -55,11 +58,17 @@ async function setUp(...sources: readonly Source[]) {
   const digestBatcher = {
     digest: (member: number) => {
       asked.push(member);
-      const { records = [], isAway, isSuspect = false, purgedBelow = 0 } = sources[member - 2]!;
+      const { records = [], isAway, isSuspect = false, purgedBelow = 0, promises } = sources[member - 2]!;
       const isEqual = purgedBelow === 0 && records.every((record) => engine.get(record.key) !== undefined);
       const words = isEqual ? engine.digest(0) : new Uint32Array(2);
       const answer = {
-        digest: { kind: 'digest', words, suspect: isSuspect, purgedBelow },
+        digest: {
+          kind: 'digest',
+          words,
+          suspect: isSuspect,
+          purgedBelow,
+          hasPromises: promises !== undefined,
+        },
         facts: factsOf(member),
       };
       return Promise.resolve(isAway === true ? undefined : answer);
@@ -102,6 +111,17 @@ describe('a copy that only missed a transfer', () => {
 });
 
 describe('a copy that may have lost records', () => {
+  it('rule 32: takes over the promises of its sources, although their digests equal its own', async () => {
+    const promises = [first, second].map(({ key, stamp }) =>
+      readRecord(encodePromise({ key, ballot: stamp })),
+    );
+    const { rebuild, engine } = await setUp({ promises }, {});
+    expect(await rebuild.run()).toBe(false); // Its store cannot keep them yet.
+    await engine.allowUpdates();
+    expect(await rebuild.run()).toBe(true);
+    expect(promises.map(({ key }) => engine.promises.get(key)?.ballot)).toEqual([first.stamp, second.stamp]);
+  });
+
   it('rule 14: is whole when both other owners gave what they hold, page by page', async () => {
     const { rebuild, holds } = await setUp({ records: [first] }, { records: [first, second] });
     expect(await rebuild.run()).toBe(true);

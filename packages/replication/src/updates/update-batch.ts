@@ -12,8 +12,6 @@
  * The simple version repeats a ballot that failed. It breaks because a record that one owner accepted may be the next ballot's base,
  * and an increment would count twice. So the batch remembers what it sent (`tries.ts`), and looks for that in each later base. For the
  * same reason a state is written even if nothing changed: an earlier try that lies on one owner must not take effect afterwards.
- *
- * After Rystsov, "CASPaxos: Replicated State Machines without logs", 2018.
  */
 import { isKvError, KvError } from '@kv/errors';
 import { physicalMs, type Timestamp, type Version, zeroTimestamp } from '@kv/hlc';
