@@ -133,8 +133,10 @@ export type Call<Request, Response> = (request: Request, options: { timeoutMs: n
  * `sent` is false only if the request certainly never left. A call is given up after its `timeoutMs`.
  */
 export type PeerConnection = {
-  readonly [Name in ReplicaCall]: Call<ReplicaRequest<Name>, ReplicaResponse<Name>>;
+  readonly [Name in Exclude<ReplicaCall, 'update'>]: Call<ReplicaRequest<Name>, ReplicaResponse<Name>>;
 } & {
+  /** Without it each node runs the ballots of its own clients' updates, which is slower on a contended key. */
+  readonly update?: Call<ReplicaRequest<'update'>, ReplicaResponse<'update'>>;
   readonly describe: Call<DescribeRequest, DescribeResponse>;
   /** This and `vitals`: only the HTTP port asks for them. */
   readonly status?: Call<StatusRequest, StatusResponse>;

@@ -3,6 +3,7 @@ import { afterAll, describe, expect, it } from '@jest/globals';
 import { type KvError, toKvError } from '@kv/errors';
 import {
   ChangeRequest,
+  DeleteIfRequest,
   GetRequest,
   Operation,
   PreviousState,
@@ -19,7 +20,8 @@ import { servedMethods } from '../src/server/served-methods.js';
 import { as, clusterSecret, type Headers, rawClient, startSecuredNode } from './secured-node.js';
 
 /** Written down here once more, and not taken from the code under test. */
-type Need = 'nothing' | 'identity' | 'membership' | 'read' | 'write' | 'admin' | 'admin of all';
+type Need =
+  'nothing' | 'identity' | 'membership' | 'read' | 'write' | 'read and write' | 'admin' | 'admin of all';
 
 const methods: Record<string, Need> = {
   '/kv.v1.KV/Get': 'read',
@@ -29,6 +31,9 @@ const methods: Record<string, Need> = {
   '/kv.v1.KV/Delete': 'write',
   '/kv.v1.KV/Ticket': 'write',
   '/kv.v1.KV/Touch': 'write',
+  '/kv.v1.KV/PutIf': 'read and write',
+  '/kv.v1.KV/DeleteIf': 'read and write',
+  '/kv.v1.KV/Increment': 'read and write',
   '/kv.v1.KV/Session': 'identity',
   '/kv.v1.Cluster/Describe': 'identity',
   '/kv.v1.Cluster/Status': 'identity',
@@ -48,6 +53,10 @@ const operations: Record<string, Need> = {
   delete: 'write',
   ticket: 'write',
   replicaWrite: 'write',
+  set: 'write',
+  putIf: 'read and write',
+  deleteIf: 'read and write',
+  increment: 'read and write',
 };
 const routes: Record<string, Need> = {
   '/healthz': 'nothing',
@@ -63,6 +72,9 @@ const routes: Record<string, Need> = {
   '/api/explain': 'admin',
 };
 
+/** Which no key has. */
+const ifVersion = { timestamp: 1, node: 1 };
+
 const inside = ['app:', 'app:\0', 'app:x', 'app:\u{10ffff}'];
 const keys = [...inside, 'app', 'app9\u{10ffff}', 'app;', 'App:', '\0app:', 'xapp:'];
 
@@ -74,7 +86,7 @@ const callers: readonly { name: string; headers: Headers; has: readonly Need[] }
   { name: 'a user without rights', headers: as('monitor'), has: ['identity'] },
   { name: 'a reader', headers: as('reader'), has: ['identity', 'read'] },
   { name: 'a writer', headers: as('writer'), has: ['identity', 'write'] },
-  { name: 'an admin', headers: as('admin'), has: ['identity', 'read', 'write', 'admin'] },
+  { name: 'an admin', headers: as('admin'), has: ['identity', 'read', 'write', 'read and write', 'admin'] },
   { name: 'a member', headers: { 'kv-cluster-secret': clusterSecret }, has: ['membership'] },
 ];
 
@@ -90,7 +102,15 @@ afterAll(() => {
   return node.stop({ drainMs: 0 });
 });
 
-const isOnKeys = (need: Need): boolean => ['read', 'write', 'admin'].includes(need);
+/** Before an increment: other operations leave values that are no counters. */
+const clearKeys = () =>
+  Promise.all(
+    keys.map((key) =>
+      node.coordinator.delete({ key: Buffer.from(key), consistency: 'quorum', wantPrevious: false }),
+    ),
+  );
+
+const isOnKeys = (need: Need): boolean => ['read', 'write', 'read and write', 'admin'].includes(need);
 
 function expected(has: readonly Need[], need: Need, key: string): string {
   if (need === 'nothing' || has.includes('membership')) return 'ok';
@@ -106,6 +126,7 @@ function requestOf(path: string, need: Need, text: string): Uint8Array {
     return RangeRequest.encode(RangeRequest.create({ from: key, before: Buffer.from(`${text}\0`) })).finish();
   if (path.endsWith('Change'))
     return ChangeRequest.encode(ChangeRequest.create({ replicationFactor: 1, dryRun: true })).finish();
+  if (path.endsWith('If')) return DeleteIfRequest.encode(DeleteIfRequest.create({ key, ifVersion })).finish();
   // The key, or the prefix, is field 1 of each.
   return GetRequest.encode(GetRequest.create(isOnKeys(need) ? { key } : {})).finish();
 }
@@ -114,7 +135,7 @@ function requestOf(path: string, need: Need, text: string): Uint8Array {
 async function batch(name: string, batchKeys: readonly string[], headers: Headers) {
   const { version: stored } = await node.coordinator.put({
     key: Buffer.from('app:x'),
-    value: Buffer.from('secret'),
+    value: Buffer.from('4711'),
     consistency: 'quorum',
     wantPrevious: false,
   });
@@ -123,7 +144,7 @@ async function batch(name: string, batchKeys: readonly string[], headers: Header
     operationId: Buffer.alloc(16, String(stored.timestamp)),
   };
   const request = SessionRequest.create({
-    operations: batchKeys.map((key, id) => ({ id, [name]: { key: Buffer.from(key), ...fields } })),
+    operations: batchKeys.map((key, id) => ({ id, [name]: { key: Buffer.from(key), ifVersion, ...fields } })),
   });
   const results = [];
   for await (const answer of client.answers(
@@ -150,6 +171,7 @@ it('has an entry for every method, every operation of a session, and every route
 describe.each(callers)('$name', ({ headers, has }) => {
   it('gets from each method what its rights say', async () => {
     for (const [path, need] of Object.entries(methods)) {
+      if (path.endsWith('Increment')) await clearKeys();
       for (const key of isOnKeys(need) ? keys : ['']) {
         const got = await client.first(path, requestOf(path, need, key), headers).then(
           () => 'ok',
@@ -164,6 +186,7 @@ describe.each(callers)('$name', ({ headers, has }) => {
 
   it('has each item of a batch decided by itself', async () => {
     for (const [name, need] of Object.entries(operations)) {
+      if (name === 'increment') await clearKeys();
       const got = await batch(name, keys, headers).then(
         (results) => results.map(({ error }) => error?.code ?? 'ok'),
         (error: unknown) => keys.map(() => toKvError(error).code),
@@ -191,11 +214,11 @@ describe.each(callers)('$name', ({ headers, has }) => {
   });
 });
 
-it.each(['put', 'delete', 'replicaWrite'] as const)(
+it.each(['put', 'delete', 'replicaWrite', 'set'] as const)(
   '%s tells what it replaced only to those who may read it',
   async (name) => {
     const resultFor = async (user: string) => (await batch(name, ['app:x'], as(user)))[0]![name]!;
-    expect(String((await resultFor('admin')).previousValue)).toBe('secret');
+    expect(String((await resultFor('admin')).previousValue)).toBe('4711');
     expect(await resultFor('writer')).toMatchObject({
       previous: PreviousState.UNSPECIFIED,
       previousValue: Buffer.alloc(0),

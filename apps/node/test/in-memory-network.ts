@@ -71,6 +71,7 @@ export function createInMemoryNetwork(): InMemoryNetwork {
       round: call(methods.round, ({ replica }) => replica.round),
       vote: call(methods.vote, ({ replica }) => replica.vote),
       join: call(methods.join, ({ replica }) => replica.join),
+      update: call(methods.update, ({ replica }) => replica.update),
       describe: call(ClusterDefinition.methods.describe, ({ cluster }) => cluster.describe),
       close: () => {
         isClosed = true;

@@ -45,13 +45,15 @@ export function fromUpdateRequest(request: UpdateRequest, header: RequestHeader)
     stampNotAfter: upperBound,
     omitPrevious,
     waitsForAll,
+    isRepeatable: request.isRepeatable === true,
   };
 }
 
 /** @throws KvError `invalid-argument`, not applied */
 export function toUpdateRequest(message: UpdateMessage): UpdateRequest {
-  const { key, stampAbove: lowerBound, stampNotAfter: upperBound, omitPrevious, waitsForAll } = message;
-  return { key, update: toUpdate(message), lowerBound, upperBound, omitPrevious, waitsForAll };
+  const { key, stampAbove: lowerBound, stampNotAfter: upperBound } = message;
+  const { omitPrevious, waitsForAll, isRepeatable } = message;
+  return { key, update: toUpdate(message), lowerBound, upperBound, omitPrevious, waitsForAll, isRepeatable };
 }
 
 /** Without the values that the sender of the request has no use for. */

@@ -175,9 +175,11 @@ export class Peers {
   /** Hands an update to the queue of a peer. Rejects as the calls of its connection do. */
   async forward(member: number, update: UpdateRequest, timeoutMs: number): Promise<UpdateResult> {
     const header = requestHeader(this.#options, this.#ports, { deadlineMs: answerWithinMs(timeoutMs) });
-    const response = await this.#connectionTo(member).update(fromUpdateRequest(update, header), {
+    const response = await this.#connectionTo(member).update?.(fromUpdateRequest(update, header), {
       timeoutMs,
     });
+    if (response === undefined)
+      throw new ReplicaUnreachable('the transport forwards no updates', { sent: false });
     openReplyHeader(response.header, member, this.#options);
     return toUpdateResult(response);
   }

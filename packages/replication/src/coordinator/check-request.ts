@@ -46,7 +46,7 @@ export function checkTouch({ key, ttlMs }: TouchRequest): void {
 
 /** @throws as `checkPut` */
 export function checkUpdate(request: UpdateRequest): UpdateRequest {
-  const { update, omitPrevious, waitsForAll } = request;
+  const { update, omitPrevious, waitsForAll, isRepeatable } = request;
   const { key, lowerBound, upperBound } = checkReservation(request);
   if (update.kind !== 'read' && update.ttlMs !== 'keep') checkTtl(update.ttlMs);
   if (update.kind === 'write') {
@@ -54,7 +54,7 @@ export function checkUpdate(request: UpdateRequest): UpdateRequest {
     if (typeof update.condition === 'object') checkVersion(update.condition, 'expected version');
     checkedOperationId(update.operationId);
   }
-  return { key, update, lowerBound, upperBound, omitPrevious, waitsForAll };
+  return { key, update, lowerBound, upperBound, omitPrevious, waitsForAll, isRepeatable };
 }
 
 /** @throws KvError `invalid-argument`, and `unimplemented` for the level `linearizable` */

@@ -28,7 +28,7 @@ export function createTouch(context: Context, operations: Promises): Touch {
     admit?.(ownCopy(context, key)?.value.length ?? 0);
     const update = { kind: 'touch', ttlMs } as const;
     const { after } = await operations.update(
-      { key, update, lowerBound, upperBound, omitPrevious: true },
+      { key, update, lowerBound, upperBound, omitPrevious: true, isRepeatable: true },
       options,
     );
     return { found: after !== undefined, version: after?.version, serverTime: serverTime(context) };

@@ -19,13 +19,13 @@ export interface Forwarder {
   forward(member: number, request: UpdateRequest, timeoutMs: number): Promise<UpdateResult>;
 }
 
-/** The owners that may keep the key's queue, the best first. Where none is known to answer, this member tries by itself. */
+/** The owners that may keep the key's queue, the best first. If none of them takes an update, this member runs it by itself. */
 export function queueOwnersOf(context: Context, key: Uint8Array): readonly number[] {
   const { placement, forwarder } = context;
   const owners = placement
     .owners(partitionOfKey(context, key))
     .filter((member) => member === placement.self || forwarder?.answers(member) === true);
-  return owners.length > 0 ? owners : [placement.self];
+  return owners.includes(placement.self) ? owners : [...owners, placement.self];
 }
 
 export interface Route {
@@ -64,7 +64,7 @@ export class ForwardedUpdate extends Operation<never, never, UpdateResult> {
       return;
     }
     // A read may be repeated, so it need not wait for an owner that hangs.
-    const isHurried = request.update.kind === 'read' && place + 1 < owners.length;
+    const isHurried = request.update.kind === 'read';
     const timeoutMs = Math.min(this.timeLeftMs(), isHurried ? forwardedReadMs : Infinity);
     this.context
       .forwarder!.forward(member, request, timeoutMs)
@@ -72,14 +72,14 @@ export class ForwardedUpdate extends Operation<never, never, UpdateResult> {
   }
 
   #onFailure(place: number, thrown: unknown): void {
-    const { request, owners } = this.#route;
+    const { request } = this.#route;
     const isAnswer = isKvError(thrown);
     const isTraceless = isAnswer ? thrown.outcome === 'not-applied' : !mayHaveBeenSent(thrown);
     const error = isAnswer
       ? thrown
       : new KvError('unavailable', 'the owner of the key did not answer', { cause: thrown });
     const mayGoOn = request.update.kind === 'read' || (isTraceless && isOfThatMember(error));
-    if (mayGoOn && place + 1 < owners.length && !this.isOver && !this.isLate()) this.#ask(place + 1);
+    if (mayGoOn && !this.isOver && !this.isLate()) this.#ask(place + 1);
     else this.#fail(error, isTraceless ? 'not-applied' : 'unknown');
   }
 

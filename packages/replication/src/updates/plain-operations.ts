@@ -42,6 +42,7 @@ export function queueWrite(
     upperBound,
     omitPrevious: !wantPrevious,
     waitsForAll: write.consistency === 'all',
+    isRepeatable: sent.length > 0,
   };
   context.counters.queuedWrites += 1;
   return context.updates.submit(request, options, {

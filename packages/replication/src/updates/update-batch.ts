@@ -177,10 +177,13 @@ export class UpdateBatch {
     return run;
   }
 
-  /** The other updates have changed nothing in any try, so they can begin again. */
+  /** Updates that changed nothing in any try begin again, and so do those that may be repeated. */
   #giveUpTries(): void {
     const error = new KvError('unavailable', 'another write of the key has overtaken this update');
-    for (const update of this.#updates) if (update.tries > 0) update.fail(error);
+    for (const update of this.#updates) {
+      const mayRepeat = update.request.isRepeatable === true && update.obstacle === undefined;
+      if (update.tries > 0 && !mayRepeat) update.fail(error);
+    }
     this.#tries.clear();
   }
 

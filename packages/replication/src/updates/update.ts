@@ -41,6 +41,8 @@ export interface UpdateRequest {
   readonly omitPrevious?: boolean | undefined;
   /** The result waits until all owners hold it. Default false. */
   readonly waitsForAll?: boolean | undefined;
+  /** It may take effect twice, as a touch or a plain write may, so it begins again where others end `unknown`. Default false. */
+  readonly isRepeatable?: boolean | undefined;
 }
 
 export interface UpdateResult {

@@ -40,6 +40,8 @@ export interface UpdateRequest {
   omitPrevious: boolean;
   /** The result waits until all owners hold it. */
   waitsForAll: boolean;
+  /** It may take effect twice. */
+  isRepeatable: boolean;
 }
 
 /** An entry, or the tombstone in its place. */
@@ -75,6 +77,7 @@ class UpdateRequestFields implements UpdateRequest {
   stampNotAfter: UpdateRequest["stampNotAfter"] = 0;
   omitPrevious: UpdateRequest["omitPrevious"] = false;
   waitsForAll: UpdateRequest["waitsForAll"] = false;
+  isRepeatable: UpdateRequest["isRepeatable"] = false;
 }
 
 function createBaseUpdateRequest(): UpdateRequest {
@@ -124,6 +127,9 @@ export const UpdateRequest = {
     }
     if (message.waitsForAll !== false) {
       writer.uint32(112).bool(message.waitsForAll);
+    }
+    if (message.isRepeatable !== false) {
+      writer.uint32(120).bool(message.isRepeatable);
     }
     return writer;
   },
@@ -233,6 +239,13 @@ export const UpdateRequest = {
 
           message.waitsForAll = reader.bool();
           continue;
+        case 15:
+          if (tag !== 120) {
+            break;
+          }
+
+          message.isRepeatable = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -265,6 +278,7 @@ export const UpdateRequest = {
     message.stampNotAfter = object.stampNotAfter ?? 0;
     message.omitPrevious = object.omitPrevious ?? false;
     message.waitsForAll = object.waitsForAll ?? false;
+    message.isRepeatable = object.isRepeatable ?? false;
     return message;
   },
 };
