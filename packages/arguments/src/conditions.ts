@@ -46,12 +46,12 @@ export function conditionOf(options: object): Condition | undefined {
   return needsAbsence ? ifAbsentCondition : undefined;
 }
 
-/** For methods that write many keys. @throws KvError `invalid-argument` if the options name a condition */
+/** For methods that write many keys, or give no result. @throws KvError `invalid-argument` if the options name a condition */
 export function refuseConditions(options: unknown, method: string): void {
   if (typeof options !== 'object' || options === null) return;
   const name = ['ifAbsent', 'ifVersion', 'keepTtl'].find((option) => option in options);
   if (name === undefined) return;
-  throw refused(`${name}: ${method} takes no conditions; call put or delete for each key`);
+  throw refused(`${name}: ${method} takes no conditions; call the store's put or delete for each key`);
 }
 
 const ifAbsentCondition: Condition = { ifVersion: undefined, keepTtl: false };

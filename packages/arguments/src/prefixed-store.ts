@@ -3,6 +3,7 @@ import { Buffer } from 'node:buffer';
 import { hasCode } from '@kv/errors';
 
 import { isBytes, nameOfType } from './bytes.js';
+import { refuseConditions } from './conditions.js';
 import { hashedKey, isHashed, isLong, packEntry, unpackEntry } from './long-keys.js';
 
 export interface Lifetime {
@@ -52,6 +53,8 @@ export class PrefixedStore {
   }
 
   async put(key: string, value: string, lifetime: Lifetime): Promise<void> {
+    // The store would take a condition, and its refusal would look like success here.
+    refuseConditions(lifetime, 'PrefixedStore');
     await this.#at(key, (stored) =>
       this.#store.put(stored, isHashed(stored) ? packEntry(key, value) : value, lifetime),
     );

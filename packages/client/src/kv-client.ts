@@ -265,7 +265,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     keys: Many<Encodable<K>>,
     options: ReadOptions = defaultOptions,
   ): Promise<(Decoded<V> | KvError | undefined)[]> {
-    return this.#runMany(keys, (key) => this.#operations.get(key, options));
+    return this.#runMany(keys, options, (key) => this.#operations.get(key, options));
   }
 
   /** Stores many: for each, in their order, what `put` gives, or the error. They are writes of their own, not a transaction. */
@@ -274,7 +274,11 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     options: PutOptions = defaultOptions,
   ): Promise<(WriteResult<Decoded<V>> | KvError)[]> {
     refuseConditions(options, 'putMany');
-    return this.#runMany(entries, (entry) => this.#operations.putEntry(entry, options) as PlainWrite<V>);
+    return this.#runMany(
+      entries,
+      options,
+      (entry) => this.#operations.putEntry(entry, options) as PlainWrite<V>,
+    );
   }
 
   /** Removes many: for each, in their order, what `delete` gives, or the error. */
@@ -283,7 +287,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     options: WriteOptions = defaultOptions,
   ): Promise<(WriteResult<Decoded<V>> | KvError)[]> {
     refuseConditions(options, 'deleteMany');
-    return this.#runMany(keys, (key) => this.#operations.delete(key, options) as PlainWrite<V>);
+    return this.#runMany(keys, options, (key) => this.#operations.delete(key, options) as PlainWrite<V>);
   }
 
   /**
@@ -299,7 +303,9 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     const level = consistency === 'linearizable' ? 'quorum' : consistency;
     const keys = this.#ranges.storedKeys({ prefix, gt, gte, lt, lte, signal, timeoutMs, consistency: level });
     const deletion = { consistency, signal, timeoutMs, previous: false };
-    return clear(keys, (some) => this.#runMany(some, (key) => this.#operations.deleteStored(key, deletion)));
+    return clear(keys, (some) =>
+      this.#runMany(some, deletion, (key) => this.#operations.deleteStored(key, deletion)),
+    );
   }
 
   /**
@@ -408,8 +414,14 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     return this.close();
   }
 
-  #runMany<Item, T>(items: Many<Item>, operationOf: (item: Item) => Operation<T>): Promise<(T | KvError)[]> {
+  #runMany<Item, T>(
+    items: Many<Item>,
+    options: CallerOptions,
+    operationOf: (item: Item) => Operation<T>,
+  ): Promise<(T | KvError)[]> {
     return runMany<Item, T>(items, {
+      // Options that are no object are refused with the first item.
+      signal: (options as CallerOptions | null)?.signal,
       hasRoomBeside: (own) => this.#pace.hasRoomBeside(own, this.#attempts.load),
       begin: (item, waiter, place) => {
         const operation = operationOf(item);

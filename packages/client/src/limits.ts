@@ -240,6 +240,9 @@ export const lockTtlMsMin = 2 * leaseMarginMs;
 /** A lock is extended so often in each lease, which leaves two thirds of the lease for retries. */
 export const extensionsPerLease = 3;
 
+/** After a failed extension the holder waits this share of the remaining lease, so it asks more often towards the end. */
+export const extensionPauseShare = 1 / 16;
+
 /** A waiter asks for a lock at least this often, so a lock that was released stays free no longer. */
 export const lockPollMsMax = 500;
 

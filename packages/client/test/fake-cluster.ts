@@ -4,6 +4,7 @@ import {
   type DeleteRequest,
   type DeleteResponse,
   type DescribeResponse,
+  type Entry,
   type GetRequest,
   GetResponse,
   kvErrorToMessage,
@@ -20,6 +21,7 @@ import {
   type RangeRequest,
   RangeResponse,
   ScanResponse,
+  type SetRequest,
   StatusResponse,
   type TicketRequest,
   TicketResponse,
@@ -35,6 +37,7 @@ import type {
   ExchangeSink,
   KvClientPorts,
 } from '../src/index.js';
+import { fakeUpdates } from './fake-updates.js';
 
 type Method =
   | 'get'
@@ -43,6 +46,10 @@ type Method =
   | 'ticket'
   | 'replicaRead'
   | 'replicaWrite'
+  | 'putIf'
+  | 'deleteIf'
+  | 'increment'
+  | 'set'
   | 'touch'
   | 'range'
   | 'scan'
@@ -103,6 +110,8 @@ export interface FakeCluster {
   scanAnswers: (request: { after: Buffer; limit: number }) => Iterable<Partial<ScanResponse> | KvError>;
   /** Entries of one answer of a range. */
   rangeEntriesMax: number;
+  /** What tickets say. */
+  isContended: boolean;
   /** Wall time, Unix milliseconds. */
   nowMs(): number;
   /** Server time, a timestamp. */
@@ -123,6 +132,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
   const messages: { endpoint: string; operations: number }[] = [];
   const stored = new Map<string, Uint8Array>();
   const newest = new Map<string, number>();
+  const expiries = new Map<string, number>();
   let reserved = 0;
   const closed: string[] = [];
   const disconnectListeners: [endpoint: string, listener: () => void][] = [];
@@ -214,6 +224,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
     // As in the real one, newer versions stay, and acknowledge the older one all the same.
     if (timestamp >= (newest.get(name) ?? 0)) {
       newest.set(name, timestamp);
+      expiries.delete(name);
       if ('value' in request) stored.set(name, Buffer.from(request.value));
       else stored.delete(name);
     }
@@ -229,6 +240,34 @@ export function createFakeCluster(seed = 1): FakeCluster {
       reserved: request.reserve ? reserve(endpoint) : undefined,
     });
   }
+
+  /** Only what an update has stored expires. */
+  function entryOf(key: Buffer): Entry | undefined {
+    const name = key.toString('latin1');
+    const value = stored.get(name);
+    const expiresAtMs = expiries.get(name) ?? 0;
+    if (value === undefined || (expiresAtMs > 0 && expiresAtMs <= clock.nowMs())) return undefined;
+    return {
+      value: Buffer.from(value),
+      version: { timestamp: newest.get(name) ?? 1, node: 65_536 },
+      expiresAtMs,
+    };
+  }
+
+  const updates = fakeUpdates({
+    entryOf,
+    store(key, { value, expiresAtMs, stampAbove }) {
+      const name = key.toString('latin1');
+      const timestamp = Math.max(serverTime(), stampAbove + 1, (newest.get(name) ?? 0) + 1);
+      newest.set(name, timestamp);
+      expiries.set(name, expiresAtMs);
+      if (value === undefined) stored.delete(name);
+      else stored.set(name, value);
+      return { timestamp, node: 65_536 };
+    },
+    expiryAfter: (ttlMs) => (ttlMs === 0 ? 0 : clock.nowMs() + ttlMs),
+    serverTime,
+  });
 
   function rangeOf({ from, before, reverse, limit, omitValues }: RangeRequest): RangeResponse {
     const keys = [...stored.keys()]
@@ -254,18 +293,24 @@ export function createFakeCluster(seed = 1): FakeCluster {
     });
     const answers = {
       get: (request: GetRequest) => {
-        const value = stored.get(request.key.toString('latin1'));
-        const version = { timestamp: serverTime(endpoint), node: 65_536 };
-        const found = value === undefined ? {} : { found: true, value: Buffer.from(value), version };
-        return GetResponse.fromPartial({ ...found, serverTime: serverTime(endpoint) });
+        const entry = entryOf(request.key);
+        return GetResponse.fromPartial({
+          ...entry,
+          found: entry !== undefined,
+          serverTime: serverTime(endpoint),
+        });
       },
       put: (request: PutRequest) => write(endpoint, request),
       delete: (request: DeleteRequest) => write(endpoint, request),
+      ...updates,
+      set: ({ tombstone, value, ...rest }: SetRequest) =>
+        write(endpoint, { ...rest, ...(tombstone ? {} : { value }), consistency: 0, reserve: false }),
       ticket: (request: TicketRequest) => {
         const above = Math.max(request.stampAbove, newest.get(request.key.toString('latin1')) ?? 0);
         const timestamp = Math.max(serverTime(endpoint), above + 1);
         return TicketResponse.fromPartial({
           ticket: { timestamp, node: 65_536 },
+          contended: cluster.isContended,
           serverTime: serverTime(endpoint),
         });
       },
@@ -278,7 +323,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
         return ReplicaWriteResponse.fromPartial({ serverTime: serverTime(endpoint), ...own });
       },
     };
-    const methods = ['get', 'put', 'delete', 'ticket', 'replicaRead', 'replicaWrite'] as const;
+    const methods = Object.keys(answers) as (keyof typeof answers)[];
 
     /** Each operation of a batch is a call here: it fails by itself, and is answered by itself. */
     function exchange(operations: readonly Operation[], sink: ExchangeSink): Exchange {
@@ -341,6 +386,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
   const cluster: FakeCluster = {
     scanAnswers: () => [{}],
     rangeEntriesMax: 3,
+    isContended: false,
     describeResponse: unroutable,
     describedBy: new Map(),
     described: [],
@@ -365,6 +411,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
 function noFaults(): Record<Method, Fault[]> {
   return {
     ...{ get: [], put: [], delete: [], ticket: [], replicaRead: [], replicaWrite: [] },
+    ...{ putIf: [], deleteIf: [], increment: [], set: [] },
     ...{ touch: [], range: [], scan: [], describe: [], status: [] },
   };
 }

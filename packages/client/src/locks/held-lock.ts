@@ -1,7 +1,13 @@
 import { isKvError, KvError, toKvError } from '@kv/errors';
 
 import { closedError } from '../failure.js';
-import { backoffMsFirst, extensionsPerLease, lockRequestMsMin, lockRequestsMax } from '../limits.js';
+import {
+  backoffMsFirst,
+  extensionPauseShare,
+  extensionsPerLease,
+  lockRequestMsMin,
+  lockRequestsMax,
+} from '../limits.js';
 import type { Timers } from '../ports.js';
 import { type Claim, mayHaveApplied } from './claim.js';
 
@@ -105,7 +111,8 @@ export class HeldLock implements Lock {
     } catch (error) {
       this.#failure = toKvError(error);
     }
-    if (this.#isHeld()) this.#extendLater(this.#failure === undefined ? 0 : backoffMsFirst);
+    const pauseMs = Math.max(backoffMsFirst, this.#claim.leaseLeftMs * extensionPauseShare);
+    if (this.#isHeld()) this.#extendLater(this.#failure === undefined ? 0 : pauseMs);
   }
 
   #isHeld(): boolean {

@@ -66,6 +66,7 @@ export class Locks<K extends AnyEncoding> {
 
   async tryLock(key: Encodable<K>, options: LockOptions): Promise<Lock | undefined> {
     const { claim, bounds } = beforeWrite(() => this.#callOf(key, options));
+    this.#ports.waits.admit(bounds.signal);
     let lock: Lock | undefined;
     try {
       if ((await this.#ask(claim, bounds)).is === 'own') lock = this.#hold(claim);

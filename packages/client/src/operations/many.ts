@@ -10,6 +10,8 @@ export type Many<Item> = Iterable<Item> | AsyncIterable<Item>;
 export interface ManyPorts<Item, T> {
   /** Begins the operation of an item, and tells how many bytes it counts. */
   readonly begin: (item: Item, waiter: Waiter<T>, place: number) => number;
+  /** The caller's. Its reason rejects the whole even if it is a KvError, as that of a lost lock is. */
+  readonly signal: AbortSignal | undefined;
   /** Whether it may begin more, with so much under way. */
   readonly hasRoomBeside: (own: Load) => boolean;
 }
@@ -128,7 +130,7 @@ class ManyOperations<Item, T> implements Waiter<T> {
   };
 
   readonly reject = (reason: unknown, place: number): void => {
-    if (!isKvError(reason)) this.#fail(reason);
+    if (!isKvError(reason) || reason === this.#ports.signal?.reason) this.#fail(reason);
     this.#settle(reason as KvError, place);
   };
 

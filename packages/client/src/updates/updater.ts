@@ -1,6 +1,6 @@
 /** `update`: reads a key, calls the application's function, and writes its result on condition that the key has not changed. */
 import { checkNames, nameOfType } from '@kv/arguments';
-import { KvError } from '@kv/errors';
+import { isKvError, KvError } from '@kv/errors';
 
 import { keyBytes, valueBytes } from '../bounded-bytes.js';
 import type { AnyEncoding, Decoded, Encodable } from '../encoding.js';
@@ -43,7 +43,7 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
   readonly #options: ResolvedOptions<K, V>;
   readonly #ports: UpdaterPorts;
   readonly #queues: KeyQueues;
-  /** When a call last succeeded, for the keys that have a queue. */
+  /** When a call last ended without a failure of the store, for the keys that have a queue. */
   readonly #advancedAtMs = new Map<string, number>();
   /** The key whose function is on the stack. */
   #changing: string | undefined;
@@ -61,12 +61,19 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
   ): Promise<Decoded<V> | undefined> {
     const call = beforeWrite(() => this.#callOf(key, change, options));
     const { name } = call;
-    await this.#queues.enter(name, waitBoundsOf(call, `waited for an earlier update of the key; ${nested}`));
+    await this.#queues.enter(
+      name,
+      waitBoundsOf(call, `waited for an earlier update of the key; note that ${nested}`),
+    );
+    let hasFailed = false;
     try {
-      const value = await this.#loop(call);
-      this.#advancedAtMs.set(name, this.#ports.clock.monotonicMs());
-      return value;
+      return await this.#loop(call);
+    } catch (error) {
+      // A function that throws has had its turn, like one that returns.
+      hasFailed = isKvError(error);
+      throw error;
     } finally {
+      if (!hasFailed) this.#advancedAtMs.set(name, this.#ports.clock.monotonicMs());
       this.#queues.leave(name);
       if (!this.#queues.has(name)) this.#advancedAtMs.delete(name);
     }
@@ -135,7 +142,7 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
         pending.then(done, fail);
         return () => undefined;
       },
-      waitBoundsOf(call, `waited for its function to return; ${nested}`),
+      waitBoundsOf(call, `waited for its function to return; note that ${nested}`),
     );
   }
 

@@ -70,8 +70,9 @@ export class Waits {
     return this.until((done) => this.#ports.timers.after(pauseMs, done), bounds);
   }
 
-  /** @throws KvError `overloaded` if as many calls wait as operations may be under way. Only new calls ask. */
-  admit(): void {
+  /** Refuses a new call if it was aborted, the client is closed, or as many calls wait as operations may be under way. */
+  admit(signal: AbortSignal | undefined): void {
+    this.#refuse(signal);
     if (this.#open.size < this.#waitsMax) return;
     const message = `${this.#open.size} calls of update or lock are waiting in this client already`;
     throw new KvError('overloaded', message, { outcome: 'not-applied', retryAfterMs: overloadedRetryMs });

@@ -1,0 +1,47 @@
+import { addToCounter, parseCounter } from '@kv/arguments';
+import {
+  type DeleteIfRequest,
+  type Entry,
+  type IncrementRequest,
+  type IncrementResponse,
+  type PutIfRequest,
+  type PutIfResponse,
+  type Version,
+} from '@kv/proto';
+
+/** The one map of a fake cluster. */
+export interface FakeEntries {
+  /** Undefined if the key is absent or has expired. */
+  entryOf(key: Buffer): Entry | undefined;
+  /** Without a value it deletes. @returns the new version, which lies above the key's last one and above `stampAbove` */
+  store(
+    key: Buffer,
+    entry: { value: Uint8Array | undefined; expiresAtMs: number; stampAbove: number },
+  ): Version;
+  expiryAfter(ttlMs: number): number;
+  serverTime(): number;
+}
+
+/** Answers updates as a node does. */
+export function fakeUpdates(entries: FakeEntries) {
+  function writeIf(request: DeleteIfRequest & Partial<PutIfRequest>): PutIfResponse {
+    const { key, value, ttlMs = 0, ifAbsent = false, ifVersion, keepTtl = false, stampAbove } = request;
+    const found = entries.entryOf(key);
+    const serverTime = entries.serverTime();
+    const holds = ifAbsent ? found === undefined : found?.version!.timestamp === ifVersion!.timestamp;
+    if (!holds) return { applied: false, found, serverTime };
+    const expiresAtMs = keepTtl ? found!.expiresAtMs : entries.expiryAfter(ttlMs);
+    const version = entries.store(key, { value, expiresAtMs, stampAbove });
+    return { applied: true, version, found: request.omitPrevious ? undefined : found, serverTime };
+  }
+
+  function increment({ key, by, ttlMs, stampAbove }: IncrementRequest): IncrementResponse {
+    const found = entries.entryOf(key);
+    const value = addToCounter(found?.value, parseCounter(Buffer.from(by))!);
+    const expiresAtMs = found?.expiresAtMs ?? entries.expiryAfter(ttlMs);
+    const version = entries.store(key, { value, expiresAtMs, stampAbove });
+    return { sum: Buffer.from(value).toString(), version, expiresAtMs, serverTime: entries.serverTime() };
+  }
+
+  return { putIf: writeIf, deleteIf: writeIf, increment };
+}

@@ -1,0 +1,164 @@
+import { describe, expect, it } from '@jest/globals';
+
+import { answerLost, refused, requestLost, twoClients } from './two-clients.js';
+
+const ttlMs = 2_000;
+const many = <T>(item: T): T[] => Array.from({ length: 500 }, () => item);
+
+describe('a lock', () => {
+  it('excludes others far beyond its time to live, until it is released', async () => {
+    const { cluster, client, other, pass, settle } = twoClients({ valueEncoding: 'json' });
+    const lock = await settle(client.lock('l', { ttlMs }));
+    expect(lock.token).toBe((await settle(client.getEntry('l')))!.version.timestamp);
+    await pass(3 * ttlMs);
+    expect(await settle(other.tryLock('l'))).toBeUndefined();
+    expect(await settle(client.tryLock('l'))).toBeUndefined();
+    const waiting = other.lock('l');
+    await settle(Promise.all([lock.release(), lock.release()]));
+    const next = await settle(waiting);
+    expect(next.token).toBeGreaterThan(lock.token);
+    expect(lock.signal.aborted).toBe(false);
+    await settle(Promise.resolve(next[Symbol.asyncDispose]()));
+    expect(cluster.stored.size).toBe(0);
+  });
+
+  it('goes to the waiters of one client in order, who do not poll', async () => {
+    const { client, sent, pass, settle } = twoClients();
+    const first = await settle(client.lock('l'));
+    const order: number[] = [];
+    const waiters = [1, 2, 3].map(async (index) => {
+      const lock = await client.lock('l');
+      order.push(index);
+      await lock.release();
+    });
+    await pass(1_000);
+    await settle(Promise.all([first.release(), ...waiters]));
+    expect(order).toEqual([1, 2, 3]);
+    expect(sent('putIf')).toHaveLength(4);
+  });
+
+  it('is aborted when its client closes, and goes to a waiter as it expires', async () => {
+    const { cluster, client, other, settle } = twoClients();
+    const lock = await settle(client.lock('l', { ttlMs }));
+    const { expiresAtMs } = (await settle(client.getEntry('l')))!;
+    await client.close();
+    expect(lock.signal.reason).toMatchObject({ code: 'closed' });
+    await lock.release();
+    await settle(other.lock('l'));
+    expect(Math.floor((cluster.nowMs() - expiresAtMs!) / 10)).toBe(0);
+  });
+
+  it('is lost a second before it expires if it cannot be extended', async () => {
+    const { cluster, client, pass, settle } = twoClients();
+    const lock = await settle(client.lock('l', { ttlMs }));
+    const { signal } = lock;
+    cluster.faults.putIf.push(...many(refused));
+    await pass(950);
+    expect(signal.aborted).toBe(false);
+    await pass(50);
+    expect(signal.reason).toMatchObject({
+      code: 'timeout',
+      message: expect.stringContaining('too few replicas'),
+    });
+  });
+
+  it('is lost when its key is overwritten, and then leaves that key alone', async () => {
+    const { client, other, pass, settle } = twoClients();
+    const lock = await settle(client.lock('l', { ttlMs }));
+    await pass(10);
+    await settle(other.put('l', 'theirs'));
+    await pass(400);
+    expect(lock.signal.aborted).toBe(true);
+    await settle(lock.release());
+    expect(await settle(other.get('l'))).toBe('theirs');
+  });
+
+  it.each([
+    ['answer', answerLost],
+    ['request', requestLost],
+  ])('is acquired, extended and released though a first %s of each is lost', async (_, fault) => {
+    const { cluster, client, pass, settle } = twoClients();
+    cluster.faults.putIf.push(fault, undefined, fault);
+    cluster.faults.deleteIf.push(fault);
+    const lock = (await settle(client.tryLock('l', { ttlMs })))!;
+    await pass(2 * ttlMs);
+    await settle(lock.release());
+    expect(lock.signal.aborted).toBe(false);
+    expect(cluster.stored.size).toBe(0);
+  });
+
+  it('is kept while one node does not answer an extension', async () => {
+    const { cluster, client, pass, settle } = twoClients();
+    const lock = await settle(client.lock('l', { ttlMs }));
+    cluster.faults.putIf.push('hang');
+    await pass(2 * ttlMs);
+    expect(lock.signal.aborted).toBe(false);
+  });
+
+  it('is released although an extension has changed its version unnoticed', async () => {
+    const { cluster, client, pass, settle } = twoClients();
+    const lock = await settle(client.lock('l', { ttlMs }));
+    cluster.faults.putIf.push(answerLost, ...many(refused));
+    await pass(400);
+    await settle(lock.release());
+    expect(cluster.stored.size).toBe(0);
+  });
+
+  it('is not handed over with a lease that a slow answer has used up', async () => {
+    const { cluster, client, settle } = twoClients();
+    cluster.faults.putIf.push({ slowMs: 1_200 });
+    expect((await settle(client.lock('l', { ttlMs }))).signal.aborted).toBe(false);
+  });
+
+  it('is freed if its request takes effect after the caller gave up', async () => {
+    const { cluster, client, pass } = twoClients();
+    const controller = new AbortController();
+    cluster.faults.putIf.push({ slowMs: 300 });
+    const given = client.lock('l', { signal: controller.signal });
+    await pass(50);
+    controller.abort('enough');
+    await expect(given).rejects.toBe('enough');
+    await pass(300);
+    expect(cluster.stored.size).toBe(1);
+    await pass(2_000);
+    expect(cluster.stored.size).toBe(0);
+  });
+
+  it('is waited for through an outage, until the time-out, and no longer than the client is open', async () => {
+    const { cluster, client, other, pass, settle } = twoClients({ timeoutMs: 100 });
+    await settle(other.put('l', 'theirs'));
+    await expect(settle(client.lock('l', { timeoutMs: 200 }))).rejects.toMatchObject({ code: 'timeout' });
+    cluster.faults.putIf.push(undefined, ...many(refused));
+    const waiters = Promise.allSettled([client.lock('l'), client.lock('l')]);
+    await pass(2_000);
+    await client.close();
+    expect(await waiters).toMatchObject([{ reason: { code: 'closed' } }, { reason: { code: 'closed' } }]);
+  });
+
+  it('fails if the cluster cannot be used from the start', async () => {
+    const { cluster, client, settle } = twoClients({ timeoutMs: 100 });
+    cluster.faults.putIf.push(...many(refused));
+    await expect(settle(client.lock('l'))).rejects.toMatchObject({ code: 'unavailable' });
+  });
+
+  it('ends the writes that were given its signal when it is lost', async () => {
+    const { client, other, pass, settle } = twoClients();
+    const { signal } = await settle(client.lock('l', { ttlMs }));
+    await settle(other.delete('l'));
+    await pass(400);
+    await expect(settle(client.putMany([['k', 'v']], { signal }))).rejects.toThrow(/lock was lost/);
+  });
+
+  it('asks nothing for a caller who has given up already', async () => {
+    const { cluster, client, pass } = twoClients();
+    const signal = AbortSignal.abort('enough');
+    await expect(client.lock('l', { signal })).rejects.toBe('enough');
+    await expect(client.tryLock('l', { signal })).rejects.toBe('enough');
+    await pass(10);
+    expect(cluster.calls).toEqual([]);
+  });
+
+  it('refuses a time to live that leaves no lease', async () => {
+    await expect(twoClients().client.lock('l', { ttlMs: 500 })).rejects.toThrow(/at least 2000, not 500/);
+  });
+});
