@@ -12,8 +12,6 @@
  * The simple version repeats a ballot that failed. It breaks because a record that one owner accepted may be the next ballot's base,
  * and an increment would count twice. So the batch remembers what it sent (`tries.ts`), and looks for that in each later base. For the
  * same reason a state is written even if nothing changed: an earlier try that lies on one owner must not take effect afterwards.
- *
- * After Rystsov, "CASPaxos: Replicated State Machines without logs", 2018.
  */
 import { isKvError, KvError } from '@kv/errors';
 import { physicalMs, type Timestamp, type Version, zeroTimestamp } from '@kv/hlc';
@@ -21,7 +19,7 @@ import { physicalMs, type Timestamp, type Version, zeroTimestamp } from '@kv/hlc
 import { type Context, ownCopy, serverTime } from '../coordinator/context.js';
 import type { GetResult } from '../coordinator/requests.js';
 import { quorumError } from '../errors.js';
-import { ballotPauseMsMax } from '../limits.js';
+import { ballotLeaseMs, ballotPauseMsMax } from '../limits.js';
 import { isShown, type ReadAnswer, tellsVersion, type WriteAnswer } from '../messages/replies.js';
 import { askForPromises, askToAccept, type Ballot, highestTold, isPromised, withdraw } from './ballot.js';
 import { chooseBase } from './base.js';
@@ -46,6 +44,7 @@ export interface BatchPorts {
 export class UpdateBatch {
   readonly #key: Uint8Array;
   readonly #ports: BatchPorts;
+  readonly #beganAtMs: number;
   readonly #deadlineAtMs: number;
   readonly #tries = new Tries();
   #updates: readonly QueuedUpdate[];
@@ -59,6 +58,7 @@ export class UpdateBatch {
     this.#key = updates[0]!.request.key;
     this.#ports = ports;
     this.#updates = updates;
+    this.#beganAtMs = nowMs;
     this.#deadlineAtMs = Math.max(...updates.map((update) => update.deadlineAtMs(nowMs)));
   }
 
@@ -137,11 +137,17 @@ export class UpdateBatch {
   #giveUpIfInVain(round: Round<ReadAnswer>): void {
     const failure = round.failure();
     if (failure === undefined) return;
-    if (round.isContended && !this.#ports.hasBetterOwner(this.#key)) return;
+    if (round.isContended && !this.#isDisplaced()) return;
     const error = round.isContended
       ? new KvError('unavailable', 'another node updates the key')
       : quorumError(failure, undefined);
     for (const update of this.#updates) if (update.tries === 0) update.fail(error);
+  }
+
+  /** A better owner that runs one batch after the other leaves no gap for this one. The lease of one that died would be over by now. */
+  #isDisplaced(): boolean {
+    const waitedMs = this.#ports.newest().clock.monotonicMs() - this.#beganAtMs;
+    return waitedMs > ballotLeaseMs && this.#ports.hasBetterOwner(this.#key);
   }
 
   // Apply
