@@ -188,10 +188,11 @@ export class CallStream<Call extends StreamCall> {
       this.#retryAtMs = this.#ports.clock.monotonicMs() + pauseMs;
       this.#failures += 1;
     }
-    const { code, message } = kvErrorFromFailure(end);
-    // Unless the stream was refused as it was opened, calls may have been carried out.
+    const { code, message, outcome: told } = kvErrorFromFailure(end);
+    // Calls may have been carried out, unless the stream was refused as it was opened, or a peer that stops says that they were not.
     const isRefused = code === 'unimplemented' || code === 'unauthenticated' || code === 'permission-denied';
-    const outcome = isRefused && !isAnswered ? 'not-applied' : 'unknown';
+    const isDrained = code === 'closed' && told === 'not-applied';
+    const outcome = (isRefused && !isAnswered) || stream.wasRefused || isDrained ? 'not-applied' : 'unknown';
     const error = new KvError(code, message, { outcome, cause: end.cause });
     this.#failAll(
       this.#calls.all().filter((call) => call.stream === stream),

@@ -63,6 +63,11 @@ export class MessageStream {
     return !this.#isOver && this.#stream.writable && !this.#session.closed;
   }
 
+  /** The other end never began the stream, as when it crossed a GOAWAY (RFC 9113, section 8.7). */
+  get wasRefused(): boolean {
+    return this.#stream.rstCode === constants.NGHTTP2_REFUSED_STREAM;
+  }
+
   /** Handed over, and not taken by the network yet. */
   get unsentBytes(): number {
     return this.#stream.writableLength;

@@ -1,5 +1,4 @@
 import type { Action } from '@kv/access';
-import { KvError } from '@kv/errors';
 import { ClusterDefinition, KVDefinition, partsOfSessionRequest } from '@kv/proto';
 import { ReplicaDefinition } from '@kv/proto/internal';
 import { HealthDefinition, HealthServiceImpl, type HealthState } from 'nice-grpc-server-health';
@@ -35,7 +34,6 @@ export function servedMethods(
   const client = streamedSession(kv.session, {
     requestBytesMax: publicRequestBytesMax,
     underWayMax: sessionOperationsMax,
-    ending: () => new KvError('closed', 'the node is stopping'),
   });
   const link = streamedSession((ports) => new LinkSession({ ...ports, replica, logger }), {
     requestBytesMax,

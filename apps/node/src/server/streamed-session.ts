@@ -1,4 +1,4 @@
-import type { KvError } from '@kv/errors';
+import { KvError } from '@kv/errors';
 
 import { sessionUnsentBytesMax } from '../limits.js';
 import type { Session, SessionPorts } from '../transport.js';
@@ -9,8 +9,6 @@ export interface SessionOptions {
   readonly requestBytesMax: number;
   /** Operations that are not answered; above it the node reads no further. */
   readonly underWayMax: number;
-  /** What the caller is told when the node stops; default: that all is well. */
-  readonly ending?: () => KvError;
 }
 
 /** A stream that carries a session: of a client, or of another member. */
@@ -27,6 +25,7 @@ class StreamedSession implements NodeCallHandler {
   readonly #call: ServedCall;
   readonly #session: Session;
   readonly #options: SessionOptions;
+  #isClosed = false;
 
   constructor(call: ServedCall, open: (ports: SessionPorts) => Session, options: SessionOptions) {
     this.#call = call;
@@ -58,14 +57,16 @@ class StreamedSession implements NodeCallHandler {
   }
 
   onClosed(): void {
+    this.#isClosed = true;
     this.#session.close();
   }
 
   async drain(): Promise<void> {
     await this.#session.drained();
-    const { ending } = this.#options;
-    if (ending === undefined) this.#call.end();
-    else this.#call.fail(ending());
+    // A call that has ended meanwhile gave its operations up unanswered.
+    if (this.#isClosed) return;
+    // Whatever was begun has been answered. The outcome tells the caller that it may send the rest elsewhere, updates included.
+    this.#call.fail(new KvError('closed', 'the node is stopping', { outcome: 'not-applied' }));
   }
 
   /** A caller that sends faster than it is served, or does not take its answers, waits with the rest. */

@@ -183,6 +183,19 @@ describe('the gRPC transport', () => {
     expect((await done).get(0)!.get!.value.toString()).toBe('late');
   });
 
+  it.each(['not-applied', undefined] as const)(
+    'believes a node that stops only if it says that the unanswered operations were not applied (%s)',
+    async (outcome) => {
+      const { endpoint } = await serve({
+        answer: (_, { context }) =>
+          failWith(new KvError('closed', 'the node is stopping', { outcome }), context),
+      });
+      await expect(exchanged(connect(endpoint), [get()]).done).rejects.toMatchObject({
+        outcome: outcome ?? 'unknown',
+      });
+    },
+  );
+
   it('opens no stream again at once that a node ended before it answered anything', async () => {
     let streams = 0;
     const { endpoint } = await serve({
