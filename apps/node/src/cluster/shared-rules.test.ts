@@ -101,7 +101,7 @@ describe('what a node allows during an upgrade', () => {
     const { rules } = await setUp();
     await rules.hear(2, { ...current, areUpdatesAllowed: true });
     expect(rules.updatesRefusal()).toBeUndefined();
-    expect(rules.olderMemberRefusal(3)).toMatchObject(refused('unimplemented', 'upgrade c'));
+    expect(rules.olderMemberRefusal(3)).toMatchObject(refused('unavailable', 'upgrade c'));
     expect(rules.olderNodeRefusal('d')).toMatchObject(refused('unimplemented', 'upgrade d'));
   });
 

@@ -8,7 +8,7 @@
  *
  * A member of an older release would ignore promises. So from the second level on its requests are refused and its replies ignored.
  */
-import { KvError } from '@kv/errors';
+import { type ErrorCode, KvError } from '@kv/errors';
 import { memberNumbered, type View, type ViewMember } from '@kv/membership';
 import type { StorageEngine } from '@kv/storage';
 
@@ -84,7 +84,7 @@ export class SharedRules {
 
   updatesRefusal(): KvError | undefined {
     if (this.#ports.engine.areUpdatesAllowed) return undefined;
-    const refusal = (code: 'unimplemented' | 'unavailable', reason: string): KvError =>
+    const refusal = (code: ErrorCode, reason: string): KvError =>
       new KvError(code, `conditional writes, counters and locks ${reason}`, { outcome: 'not-applied' });
     if (this.#areUpdatesProven()) {
       void this.agree();
@@ -115,15 +115,16 @@ export class SharedRules {
   olderMemberRefusal(member: number): KvError | undefined {
     if (!this.#ports.engine.areUpdatesAllowed) return undefined;
     const id = memberNumbered(this.#options.view(), member)?.id ?? `member ${member}`;
-    const refusal = olderReleaseError(id);
+    // The older node passes the code on to its clients, and `unavailable` sends them to another node.
+    const refusal = olderReleaseError('unavailable', id);
     if (!this.#refused.has(member)) this.#ports.logger.warn({ peer: id }, refusal.message);
     this.#refused.add(member);
     return refusal;
   }
 
-  /** As `olderMemberRefusal`, for a node that asks to join. */
+  /** For a node that knows no updates and asks to join. The code ends its start. */
   olderNodeRefusal(id: string): KvError | undefined {
-    return this.#ports.engine.areUpdatesAllowed ? olderReleaseError(id) : undefined;
+    return this.#ports.engine.areUpdatesAllowed ? olderReleaseError('unimplemented', id) : undefined;
   }
 
   #areUpdatesProven(): boolean {
@@ -147,9 +148,9 @@ export class SharedRules {
   }
 }
 
-function olderReleaseError(id: string): KvError {
+function olderReleaseError(code: ErrorCode, id: string): KvError {
   return new KvError(
-    'unimplemented',
+    code,
     `${id} runs an older release than the cluster, whose upgrade is complete and cannot be undone: upgrade ${id}`,
     { outcome: 'not-applied' },
   );

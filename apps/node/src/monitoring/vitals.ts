@@ -32,5 +32,6 @@ export function vitalsOf({ parts, members, security, meter, loopDelay }: VitalsS
     repairedRecords: repairsDone + writeBacks + kept + sent,
     versionClashes,
     security: security.vitals(),
+    updatesRefusal: parts.membership.updatesRefusal()?.message,
   };
 }

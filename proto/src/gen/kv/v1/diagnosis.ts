@@ -32,7 +32,11 @@ export interface VitalsResponse {
   repairedRecords: number;
   /** Records of equal version and different bytes that were met. */
   versionClashes: number;
-  security: SecurityVitals | undefined;
+  security:
+    | SecurityVitals
+    | undefined;
+  /** Why the node refuses conditional writes, counters and locks, if it does: above all during an upgrade. */
+  updatesRefusal?: string | undefined;
 }
 
 export interface OperationTotals {
@@ -129,6 +133,7 @@ class VitalsResponseFields implements VitalsResponse {
   repairedRecords: VitalsResponse["repairedRecords"] = 0;
   versionClashes: VitalsResponse["versionClashes"] = 0;
   security: VitalsResponse["security"] = undefined;
+  updatesRefusal: VitalsResponse["updatesRefusal"] = undefined;
 }
 
 function createBaseVitalsResponse(): VitalsResponse {
@@ -165,6 +170,9 @@ export const VitalsResponse = {
     }
     if (message.security !== undefined) {
       SecurityVitals.encode(message.security, writer.uint32(74).fork()).ldelim();
+    }
+    if (message.updatesRefusal !== undefined) {
+      writer.uint32(82).string(message.updatesRefusal);
     }
     return writer;
   },
@@ -249,6 +257,13 @@ export const VitalsResponse = {
 
           message.security = SecurityVitals.decode(reader, reader.uint32());
           continue;
+        case 10:
+          if (tag !== 82) {
+            break;
+          }
+
+          message.updatesRefusal = reader.string();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -274,6 +289,7 @@ export const VitalsResponse = {
     message.security = (object.security !== undefined && object.security !== null)
       ? SecurityVitals.fromPartial(object.security)
       : undefined;
+    message.updatesRefusal = object.updatesRefusal ?? undefined;
     return message;
   },
 };
