@@ -12,7 +12,11 @@ const { root } = protobuf.parse(
   message RangeResponse { repeated KeyValue kvs = 2; }
   message PutRequest { bytes key = 1; bytes value = 2; bool prev_kv = 4; }
   message PutResponse { KeyValue prev_kv = 2; }
-  message ResponseHeader { uint64 member_id = 2; }
+  message ResponseHeader { uint64 member_id = 2; int64 revision = 3; }
+  message Compare { int32 target = 2; bytes key = 3; int64 mod_revision = 6; }
+  message RequestOp { PutRequest request_put = 2; }
+  message TxnRequest { repeated Compare compare = 1; repeated RequestOp success = 2; }
+  message TxnResponse { ResponseHeader header = 1; bool succeeded = 2; }
   message StatusRequest {}
   message StatusResponse { ResponseHeader header = 1; uint64 leader = 4; }
 `,
@@ -27,6 +31,7 @@ interface Method {
 
 const range = method('/etcdserverpb.KV/Range', 'RangeRequest', 'RangeResponse');
 const put = method('/etcdserverpb.KV/Put', 'PutRequest', 'PutResponse');
+const txn = method('/etcdserverpb.KV/Txn', 'TxnRequest', 'TxnResponse');
 const status = method('/etcdserverpb.Maintenance/Status', 'StatusRequest', 'StatusResponse');
 
 interface RangeResponse {
@@ -57,6 +62,40 @@ export const openEtcd: OpenConnection = async (endpoints) => {
     },
   };
 };
+
+export interface EtcdTransactions {
+  /**
+   * @param revision of the key's last change; default: the key is absent
+   * @returns the new revision
+   */
+  putIfUnchanged(key: string, value: string, revision?: number): Promise<number>;
+  close(): void;
+}
+
+interface TxnResponse {
+  readonly header: { readonly revision: { toString(): string } };
+  readonly succeeded: boolean;
+}
+
+/** Compare.target: the revision of the key's last change. */
+const modRevisionTarget = 2;
+
+/** etcd's compare-and-set, on one connection to the leader. A refused condition is an error. */
+export async function openEtcdTransactions(endpoints: readonly string[]): Promise<EtcdTransactions> {
+  const client = await connectToLeader(endpoints);
+  return {
+    async putIfUnchanged(name, value, revision = 0) {
+      const key = Buffer.from(name);
+      const { header, succeeded } = await call<TxnResponse>(client, txn, {
+        compare: [{ target: modRevisionTarget, key, mod_revision: revision }],
+        success: [{ request_put: { key, value: Buffer.from(value) } }],
+      });
+      if (!succeeded) throw new Error(`etcd: the condition on ${name} was refused`);
+      return Number(header.revision.toString());
+    },
+    close: () => client.close(),
+  };
+}
 
 async function connectToLeader(endpoints: readonly string[]): Promise<Client> {
   const clients = endpoints.map((endpoint) => new Client(endpoint, credentials.createInsecure()));

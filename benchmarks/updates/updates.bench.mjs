@@ -1,0 +1,150 @@
+/**
+ * What conditional puts, counters and locks cost on three nodes at durability `always`. A ratio is the median of short turns, since a
+ * machine's speed changes from second to second. etcd is left out where it is not installed.
+ *
+ *     node benchmarks/updates/updates.bench.mjs [turns, 9] [locks, 1000000]
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { KvClient } from '@kv/client';
+import { startLocalCluster } from '@kv/local-cluster';
+
+import { etcdVersion, startEtcd } from '../dist/peers/etcd-servers.js';
+import { openEtcdTransactions } from '../dist/peers/etcd.js';
+import { megabytes, peakOf, quantile, temporaryDirectory } from '../shared/stage.mjs';
+
+const [turns = 9, locks = 1_000_000] = process.argv.slice(2).map(Number);
+const turnMs = 500;
+const warmUpMs = 4_000;
+const purgeMsMax = 60_000;
+const value = 'v'.repeat(100);
+
+const cluster = await startLocalCluster({
+  dataDirectory: temporaryDirectory(),
+  basePort: 0,
+  durability: 'always',
+});
+const client = new KvClient(cluster.endpoints, { timeoutMs: 30_000 });
+try {
+  const conditionalPut = onManyKeys(putIfUnchanged);
+  if (turns > 0) {
+    await besideEtcd(conditionalPut);
+    await besideLinearizablePut(conditionalPut);
+    await oneCounter();
+  }
+  if (locks > 0) await memoryOfLocks();
+} finally {
+  await client.close();
+  await cluster.stop();
+}
+
+async function besideEtcd(conditionalPut) {
+  if (etcdVersion() === undefined) return console.log('etcd is not installed');
+  const servers = await startEtcd({ directory: temporaryDirectory() });
+  try {
+    const etcd = await openEtcdTransactions(servers.endpoints);
+    const transaction = onManyKeys((key, revision) => etcd.putIfUnchanged(key, value, revision));
+    await compare("conditional puts ÷ etcd's transactions, 256 in flight, rate", [
+      { operation: conditionalPut, inFlight: 256 },
+      { operation: transaction, inFlight: 256 },
+    ]);
+    etcd.close();
+  } finally {
+    await servers.stop();
+  }
+}
+
+function besideLinearizablePut(conditionalPut) {
+  const options = { consistency: 'linearizable', previous: false };
+  const put = (number) => client.put(`plain:${number % 10_000}`, value, options);
+  // With one in flight the ratio of the times is the inverse of that of the rates.
+  return compare('a conditional put ÷ a LINEARIZABLE put, one in flight, time', [
+    { operation: put, inFlight: 1 },
+    { operation: conditionalPut, inFlight: 1 },
+  ]);
+}
+
+function oneCounter() {
+  const operation = () => client.increment('counter');
+  return compare('100 callers on one counter ÷ one caller, rate', [
+    { operation, inFlight: 100 },
+    { operation, inFlight: 1 },
+  ]);
+}
+
+async function memoryOfLocks() {
+  const before = await settledMemory();
+  const startMs = performance.now();
+  let taken = 0;
+  const worker = async () => {
+    while (taken < locks) await (await client.lock(`lock:${taken++}`, { ttlMs: 60_000 })).release();
+  };
+  await Promise.all(Array.from({ length: 1_024 }, worker));
+  const endMs = performance.now();
+  const atEnd = await memory();
+  const after = await settledMemory();
+  console.log(
+    `${locks} locks taken and released, ${Math.round((locks * 1_000) / (endMs - startMs))} a second`,
+  );
+  for (const [when, { bytes, remainders }] of [
+    ['before', before],
+    ['at the end', atEnd],
+    [`${Math.round((performance.now() - endMs) / 1_000)} s later`, after],
+  ])
+    console.log(`  memory of the fullest node ${when}: ${megabytes(bytes)}, ${remainders} remainders`);
+}
+
+/** Waits until tombstones and promises are purged. */
+async function settledMemory() {
+  const giveUpAtMs = performance.now() + purgeMsMax;
+  while ((await memory()).remainderBytes > 0 && performance.now() < giveUpAtMs) await sleep(500);
+  // The cleaner frees segments shortly after their records are gone.
+  await sleep(2_000);
+  return memory();
+}
+
+async function memory() {
+  const statuses = await Promise.all(cluster.endpoints.map((endpoint) => client.status(endpoint)));
+  const most = (figureOf) => Math.max(...statuses.map(figureOf));
+  return {
+    bytes: most((status) => status.memoryBytes),
+    remainders: most((status) => status.tombstones),
+    remainderBytes: most((status) => status.purging.remainderBytes),
+  };
+}
+
+async function putIfUnchanged(key, ifVersion) {
+  const condition = ifVersion === undefined ? { ifAbsent: true } : { ifVersion };
+  const { applied, version } = await client.put(key, value, condition);
+  if (!applied) throw new Error(`the condition on ${key} was refused`);
+  return version;
+}
+
+/** Goes round 10,000 keys. A key has one write in flight, which expects the version that the previous write returned. */
+function onManyKeys(write) {
+  const versions = new Array(10_000).fill(undefined);
+  const isBusy = new Uint8Array(versions.length);
+  let next = 0;
+  return async () => {
+    do next = (next + 1) % versions.length;
+    while (isBusy[next] === 1);
+    const index = next;
+    isBusy[index] = 1;
+    versions[index] = await write(`key:${index}`, versions[index]);
+    isBusy[index] = 0;
+  };
+}
+
+/** Prints the rate of the first side divided by that of the second. */
+async function compare(title, sides) {
+  const rateOf = ({ operation, inFlight }, forMs) => peakOf(operation, { inFlight, forMs });
+  for (const side of sides) await rateOf(side, warmUpMs);
+  const rates = [[], []];
+  for (let turn = 0; turn < turns; turn += 1)
+    for (const index of turn % 2 === 0 ? [0, 1] : [1, 0])
+      rates[index].push(await rateOf(sides[index], turnMs));
+  const ratios = rates[0].map((rate, turn) => rate / rates[1][turn]);
+  const [low, median, high] = [0.25, 0.5, 0.75].map((share) => quantile(ratios, share).toFixed(2));
+  const [first, second] = rates.map((each) => Math.round(quantile(each, 0.5)));
+  console.log(`${title}: ${median} (quartiles ${low}–${high}; ${first} and ${second} a second)`);
+}
