@@ -1,16 +1,25 @@
-import { expect, it, jest } from '@jest/globals';
+import { beforeAll, expect, it, jest } from '@jest/globals';
 import { KvClient } from '@kv/client';
 
+import type { LocalCluster, LocalNode } from '../src/index.js';
+import { countDuring, failuresOf } from './counting.js';
 import { range } from './in-flight.js';
 import { createStage } from './stage.js';
 
 jest.setTimeout(300_000);
 
 const stage = createStage();
+let cluster: LocalCluster;
+let counters: KvClient[];
 
-it('no operation fails while every node is restarted in turn, without a pause between them', async () => {
-  const { nodes, endpoints } = await stage.cluster();
-  const client = new KvClient(endpoints);
+beforeAll(async () => {
+  cluster = await stage.cluster();
+  // Without routing a client sends updates to any node, which forwards them.
+  counters = [true, true, false, false].map((routing) => stage.client(cluster.endpoints, { routing }));
+});
+
+it('no operation fails and no increment is lost or repeated while every node is restarted in turn, without a pause', async () => {
+  const client = new KvClient(cluster.endpoints);
   stage.atEnd(() => client.close());
   const load = { isOver: false, operations: 0 };
   const workers = range(8).map(async (worker) => {
@@ -22,13 +31,25 @@ it('no operation fails while every node is restarted in turn, without a pause be
       await new Promise((resolve) => setTimeout(resolve, 40));
     }
   });
-  const restart = async (): Promise<void> => {
-    for (const node of nodes) {
-      await node.stop();
-      node.start();
-      await node.waitUntilServing({ timeoutMs: 60_000 });
-    }
-  };
-  await Promise.all([restart().finally(() => (load.isOver = true)), ...workers]);
+  const counting = countDuring(counters, keysOf('stopped'), () => restartInTurn((node) => node.stop()));
+  const [tallies] = await Promise.all([counting.finally(() => (load.isOver = true)), ...workers]);
+  expect(failuresOf(tallies)).toEqual([]);
   expect(load.operations).toBeGreaterThan(100);
 });
+
+it('counters hold every acknowledged increment, and none twice, while every node is killed in turn', async () => {
+  await countDuring(counters, keysOf('killed'), () => restartInTurn((node) => node.kill()));
+});
+
+/** Enough that every node is likely to be the first owner of one. */
+function keysOf(prefix: string): string[] {
+  return range(8).map((index) => `${prefix}/${index}`);
+}
+
+async function restartInTurn(end: (node: LocalNode) => Promise<void>): Promise<void> {
+  for (const node of cluster.nodes) {
+    await end(node);
+    node.start();
+    await node.waitUntilServing({ timeoutMs: 60_000 });
+  }
+}

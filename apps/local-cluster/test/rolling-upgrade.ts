@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises';
+import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -14,6 +14,7 @@ import { scannedKeys } from './use-everything.js';
 
 /** Three running nodes of a release. */
 export interface ReleasedCluster {
+  readonly released: Released;
   readonly nodes: readonly LocalNode[];
   /** Of every node, before and after the upgrade. */
   readonly flags: readonly string[];
@@ -21,6 +22,12 @@ export interface ReleasedCluster {
   readonly credentials: KvClientOptions;
   readonly releasedClient: KvClient;
   readonly todaysClient: KvClient;
+}
+
+export interface UpgradedNode {
+  readonly node: LocalNode;
+  /** A copy of its directory as the release left it. */
+  readonly directoryBefore: string;
 }
 
 export const orderedPrefix = 'ordered/';
@@ -36,20 +43,21 @@ export function withClients(
   const endpoints = nodes.map(({ address }) => address);
   const releasedClient = new released.client.KvClient(endpoints, { timeoutMs: 20_000, ...credentials });
   stage.atEnd(() => releasedClient.close());
-  return { ...cluster, releasedClient, todaysClient: stage.client(endpoints, credentials) };
+  return { ...cluster, released, releasedClient, todaysClient: stage.client(endpoints, credentials) };
 }
 
 /**
  * Upgrades as OPERATING.md says, without any further pause, and adds a fourth node. Meanwhile clients of both releases write and
- * read: no operation may fail, no write be lost, and no member be rebuilt.
+ * read: no operation may fail, no write be lost, and no member be rebuilt. Updates are refused until the last node is upgraded.
  *
  * @param afterEach called when a node serves with today's code
+ * @returns the node that was upgraded last
  */
 export async function upgradeUnderLoad(
   stage: Stage,
   cluster: ReleasedCluster,
   afterEach?: (node: LocalNode, upgraded: number) => Promise<void>,
-): Promise<void> {
+): Promise<UpgradedNode> {
   const { nodes, flags, credentials, releasedClient, todaysClient } = cluster;
   const clients = [releasedClient, todaysClient];
   await inFlight(10, ordered, (key) => todaysClient.put(key, key));
@@ -57,18 +65,25 @@ export async function upgradeUnderLoad(
   const incarnations = await incarnationsOf(nodes);
 
   const load = { isOver: false, acknowledged: new Map<string, string>() };
+  const directoryBefore = await stage.directory();
+  let last = nodes[0]!;
   const upgrade = async (): Promise<void> => {
     for (const [index, before] of nodes.entries()) {
       await before.stop();
-      const after = createLocalNode({ ...before, arguments: flags });
+      if (before === nodes.at(-1)) await cp(before.dataDirectory, directoryBefore, { recursive: true });
+      const after = (last = createLocalNode({ ...before, arguments: flags }));
       stage.atEnd(() => after.kill());
       after.start();
       await untilServing(todaysClient, after);
+      await expectUpdatesToWaitFor(nodes.slice(index + 1), stage.client([nodes[0]!.address], credentials));
       for (const client of clients) expect(await scannedKeys(client, orderedPrefix)).toEqual(ordered);
       await afterEach?.(after, index + 1);
     }
     const otherFlags = flags.filter((flag) => !flag.startsWith('--peers'));
-    (await stage.node('node4', '--join', nodes[0]!.address, ...otherFlags)).start();
+    const newcomer = await stage.node('node4', '--join', nodes[0]!.address, ...otherFlags);
+    newcomer.start();
+    await untilServing(todaysClient, newcomer);
+    expect(await stage.client([newcomer.address], credentials).increment('upgraded')).toBe(2);
     await eventually('node4 owns partitions', async () =>
       (await releasedClient.describe()).partitions.some((owners) => owners.includes(4)),
     );
@@ -87,6 +102,17 @@ export async function upgradeUnderLoad(
     expect(await client.getMany(keys)).toEqual([...load.acknowledged.values()]);
     expect(await scannedKeys(client, 'session/')).toEqual([]);
   }
+  return { node: last, directoryBefore };
+}
+
+async function expectUpdatesToWaitFor(older: readonly LocalNode[], client: KvClient): Promise<void> {
+  const increment = client.increment('upgraded');
+  if (older.length === 0) return expect(await increment).toBe(1);
+  await expect(increment).rejects.toMatchObject({
+    code: 'unimplemented',
+    outcome: 'not-applied',
+    message: expect.stringContaining(`an older release runs on ${older.map(({ id }) => id).join(', ')}`),
+  });
 }
 
 /** Asks for the node's status, since the health check of `waitUntilServing` speaks no TLS. */

@@ -2,13 +2,14 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { beforeAll, describe, expect, it, jest } from '@jest/globals';
-import type { KvClientOptions } from '@kv/client';
+import type { KvClient, KvClientOptions } from '@kv/client';
 import type { Node, SecurityOptions } from '@kv/node';
 import { createRecordingLogger } from '@kv/testing';
 
-import { findFreePorts, type LocalNode } from '../src/index.js';
+import { createLocalNode, findFreePorts, type LocalNode } from '../src/index.js';
 import { eventually } from './eventually.js';
 import { range } from './in-flight.js';
+import { expectReleaseRefused } from './older-nodes.js';
 import { isInHistory, loadReleased, type Released, secondRelease } from './released.js';
 import { expectEmbeddedStoreToOpen } from './released-store.js';
 import {
@@ -17,10 +18,12 @@ import {
   orderedPrefix,
   type ReleasedCluster,
   untilServing,
+  type UpgradedNode,
   upgradeUnderLoad,
   withClients,
 } from './rolling-upgrade.js';
 import { runCommand } from './run-command.js';
+import { expectKeysToBeShared } from './shared-keys.js';
 import { createStage } from './stage.js';
 import { orderedKeys, useEverything } from './use-everything.js';
 
@@ -36,6 +39,7 @@ const entriesOf = (prefix: string) => keysOf(prefix).map((key) => [key, key] as 
   () => {
     let released: Released;
     let cluster: ReleasedCluster;
+    let upgraded: UpgradedNode;
     let readerToken: string;
 
     beforeAll(async () => {
@@ -60,6 +64,22 @@ const entriesOf = (prefix: string) => keysOf(prefix).map((key) => [key, key] as 
 
     it('clients of today use its nodes', () => useEverything(cluster.todaysClient, 'client of today'));
 
+    it('a node is rolled back while the others still run the release', async () => {
+      const { nodes, flags, todaysClient } = cluster;
+      const before = nodes[0]!;
+      const after = createLocalNode({ ...before, arguments: flags });
+      stage.atEnd(() => after.kill());
+      for (const [from, to] of [
+        [before, after],
+        [after, before],
+      ] as const) {
+        await from.stop();
+        to.start();
+        await untilServing(todaysClient, to);
+        await todaysClient.put('rolled back', 'written', { consistency: 'all' });
+      }
+    });
+
     it('its cluster is upgraded node by node under load, and grows: nothing is refused, lost or rebuilt', async () => {
       const { nodes, releasedClient: client } = cluster;
       await client.putMany(entriesOf('gone/deleted'));
@@ -74,10 +94,11 @@ const entriesOf = (prefix: string) => keysOf(prefix).map((key) => [key, key] as 
         );
         expect((await client.status(node.address)).tombstones).toBeGreaterThanOrEqual(10);
       }
-      await upgradeUnderLoad(stage, cluster, async () => {
+      const upgrade = upgradeUnderLoad(stage, cluster, async () => {
         expect(await orderedKeys(client, orderedPrefix)).toEqual(ordered);
         expect(await orderedKeys(client, 'gone/')).toEqual([]);
       });
+      [upgraded] = await Promise.all([upgrade, touchDuring([client, cluster.todaysClient], upgrade)]);
       expect(await cluster.todaysClient.getMany(keysOf('kept'))).toEqual(keysOf('kept'));
     });
 
@@ -97,9 +118,22 @@ const entriesOf = (prefix: string) => keysOf(prefix).map((key) => [key, key] as 
       await expect(reader.get('gone/deleted/1')).rejects.toMatchObject({ code: 'permission-denied' });
     });
 
+    it('its clients read, scan and write keys that others update', () => expectKeysToBeShared(cluster));
+
+    it('its node cannot return, and says why', () => expectReleaseRefused(stage, cluster, upgraded));
+
     it('directories of its embedded store open whole', () => expectEmbeddedStoreToOpen(stage, released));
   },
 );
+
+/** Touch becomes an update in the midst of the upgrade. */
+async function touchDuring(clients: readonly KvClient[], work: Promise<unknown>): Promise<void> {
+  const load = { isOver: false };
+  const end = (): boolean => (load.isOver = true);
+  work.then(end, end);
+  while (!load.isOver)
+    for (const client of clients) expect(await client.touch('kept/0', { ttlMs: 3_600_000 })).toBe(true);
+}
 
 /** Certificates, a secret and two users, as the release's own kv command makes them. */
 async function createSecurity({ cliMain }: Released) {

@@ -1,14 +1,17 @@
 import { beforeAll, describe, expect, it, jest } from '@jest/globals';
 
+import { expectReleaseRefused } from './older-nodes.js';
 import { firstRelease, isInHistory, loadReleased, type Released } from './released.js';
 import { expectEmbeddedStoreToOpen } from './released-store.js';
 import {
   ordered,
   orderedPrefix,
   type ReleasedCluster,
+  type UpgradedNode,
   upgradeUnderLoad,
   withClients,
 } from './rolling-upgrade.js';
+import { expectKeysToBeShared } from './shared-keys.js';
 import { createStage } from './stage.js';
 import { orderedKeys, useEverything } from './use-everything.js';
 
@@ -22,6 +25,7 @@ const stage = createStage();
   () => {
     let released: Released;
     let cluster: ReleasedCluster;
+    let upgraded: UpgradedNode;
 
     beforeAll(async () => {
       released = await loadReleased(firstRelease);
@@ -40,12 +44,13 @@ const stage = createStage();
       const needed = { code: 'unimplemented', message: expect.stringContaining('newer release') };
       await expect(orderedKeys(client, '')).rejects.toMatchObject(needed);
       await expect(client.touch('key')).rejects.toMatchObject(needed);
+      await expect(client.increment('key')).rejects.toMatchObject(needed);
     });
 
     it('its cluster is upgraded node by node under load, and grows: nothing is refused, lost or rebuilt', async () => {
-      await upgradeUnderLoad(stage, cluster, async ({ address }, upgraded) => {
+      upgraded = await upgradeUnderLoad(stage, cluster, async ({ address }, count) => {
         // Two nodes that know the order of keys are enough.
-        if (upgraded >= 2) expect(await orderedKeys(stage.client([address]), orderedPrefix)).toEqual(ordered);
+        if (count >= 2) expect(await orderedKeys(stage.client([address]), orderedPrefix)).toEqual(ordered);
       });
     });
 
@@ -53,6 +58,10 @@ const stage = createStage();
       await useEverything(cluster.releasedClient, 'released client');
       expect((await cluster.releasedClient.describe()).members).toHaveLength(4);
     });
+
+    it('its clients read, scan and write keys that others update', () => expectKeysToBeShared(cluster));
+
+    it('its node cannot return, and says why', () => expectReleaseRefused(stage, cluster, upgraded));
 
     it('directories of its embedded store open whole', () => expectEmbeddedStoreToOpen(stage, released));
   },
