@@ -44,7 +44,10 @@ const stage = createStage();
       const needed = { code: 'unimplemented', message: expect.stringContaining('newer release') };
       await expect(orderedKeys(client, '')).rejects.toMatchObject(needed);
       await expect(client.touch('key')).rejects.toMatchObject(needed);
-      await expect(client.increment('key')).rejects.toMatchObject(needed);
+      await expect(client.increment('key')).rejects.toMatchObject({
+        code: 'unimplemented',
+        message: expect.stringContaining('upgrade all nodes'),
+      });
     });
 
     it('its cluster is upgraded node by node under load, and grows: nothing is refused, lost or rebuilt', async () => {

@@ -159,6 +159,12 @@ export const ballotPauseMsMax = 64;
 /** A promise of this age tells a ticket that its key is being updated (rule 30). */
 export const recentPromiseMs = 1_000;
 
+/** On such a key a reserved version lies so far ahead of the clock. It covers a slow way to the client and back, well within the drift bound. */
+export const ticketHeadStartMs = 100;
+
+/** It also leaves so many timestamps to the ballots that come before its write, in case they are ahead of the clock too. */
+export const ticketGapTimestamps = 512;
+
 /** A read waits so long for the queue of another owner, before it asks the next one. */
 export const forwardedReadMs = 250;
 

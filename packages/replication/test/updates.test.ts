@@ -273,6 +273,22 @@ describe('rules 28 to 30: plain operations beside updates', () => {
     });
     expect(await get(a)).toBe('2');
   });
+
+  it('rule 30: a released client writes as its ticket on a key that is being updated, again and again', async () => {
+    const { cluster, a, b } = await start();
+    for (const [value, wayMs] of [
+      [10, 50],
+      [20, 0],
+      [30, 0],
+    ] as const) {
+      await update(a, increment);
+      const { version: reserved } = await b.coordinator.reserve({ key });
+      await cluster.timers.advanceAsync(wayMs);
+      await update(a, increment);
+      await put(b, String(value), { consistency: 'linearizable', reserved });
+      expect(sumOf(await update(a, increment))).toBe(value + 1);
+    }
+  });
 });
 
 describe('rule 31: repetition', () => {

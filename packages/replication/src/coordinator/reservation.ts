@@ -1,6 +1,7 @@
-import type { Timestamp } from '@kv/hlc';
+import { plusMs, type Timestamp } from '@kv/hlc';
 
 import { thrownError, untimedError } from '../errors.js';
+import { ticketGapTimestamps, ticketHeadStartMs } from '../limits.js';
 import type { Batcher } from './batcher.js';
 import type { Caller } from './caller.js';
 import { issueTimestamp, serverTime, type TimestampRange, versionOf } from './context.js';
@@ -64,7 +65,8 @@ export class Reservation extends Operation<never, never, ReservationResult> {
   protected execute(): void {}
 
   #issue(seen: Timestamp | undefined): void {
-    const issued = issueTimestamp(this.context, this.#request, seen);
+    const above = this.#isContended && seen !== undefined ? this.#aheadOfBallots(seen) : seen;
+    const issued = issueTimestamp(this.context, this.#request, above);
     if ('kind' in issued) {
       this.#onIssued(issued);
       return;
@@ -74,6 +76,16 @@ export class Reservation extends Operation<never, never, ReservationResult> {
       (result) => this.#onIssued(result),
       (error: unknown) => this.reject(thrownError(error, 'not-applied')),
     );
+  }
+
+  /**
+   * A released client writes as its ticket even on a key that is being updated. Without a head start the next ballot would nearly always
+   * overtake that write, which would then end `unknown` (rule 30).
+   */
+  #aheadOfBallots(seen: Timestamp): Timestamp {
+    const wanted = Math.max(plusMs(serverTime(this.context), ticketHeadStartMs), seen + ticketGapTimestamps);
+    const allowed = (this.#request.upperBound ?? Infinity) - ticketGapTimestamps;
+    return Math.max(seen, Math.min(wanted, allowed)) as Timestamp;
   }
 
   #onIssued(result: TimestampResult): void {
