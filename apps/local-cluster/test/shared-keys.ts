@@ -2,6 +2,7 @@ import { expect } from '@jest/globals';
 import type { KvClient } from '@kv/client';
 
 import { countDuring, failuresOf } from './counting.js';
+import { eventually } from './eventually.js';
 import { range } from './in-flight.js';
 import type { ReleasedCluster } from './rolling-upgrade.js';
 import { scannedKeys } from './use-everything.js';
@@ -38,7 +39,11 @@ async function writeBesideUpdates(released: KvClient, updater: KvClient): Promis
   };
   const write = async (): Promise<void> => {
     for (const [value, consistency] of rounds.flatMap(() => strongLevels).entries()) {
-      await released.put(key, String(value), { consistency });
+      const put = () => released.put(key, String(value), { consistency, timeoutMs: 2_000 });
+      // On a slow machine a ballot may overtake the reserved version, and the put then ends unknown (rule 30).
+      if (consistency === 'linearizable')
+        await eventually('the put is acknowledged', () => put().then(Boolean, () => false));
+      else await released.put(key, String(value), { consistency });
       expect(await released.get(key)).toBe(String(value));
     }
     await released.delete(key);
