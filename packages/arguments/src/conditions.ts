@@ -75,7 +75,7 @@ function checkedVersion(version: unknown): VersionFields {
       `ifVersion: the version of an entry or of a write is needed, { timestamp, node } with two numbers, not ${given}`,
     );
   }
-  if (Number.isSafeInteger(timestamp) && timestamp >= 0 && node === node >>> 0) return { timestamp, node };
+  if (Number.isSafeInteger(timestamp) && timestamp > 0 && node === node >>> 0) return { timestamp, node };
   throw refused(`ifVersion: { timestamp: ${timestamp}, node: ${node} } is not a version that a store issues`);
 }
 
