@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 
 import { conditionOf } from './conditions.js';
+import { type AnyStore, PrefixedStore } from './prefixed-store.js';
 
 const version = { timestamp: 5, node: 65_536 };
 
@@ -35,5 +36,10 @@ describe('the condition of a write', () => {
     [{ keepTtl: true }, /needs ifVersion/],
   ])('is refused in %j', (options, message) => {
     expect(() => conditionOf(options)).toThrow(message);
+  });
+
+  it('is refused by a PrefixedStore, which could not tell that it did not hold', async () => {
+    const store = new PrefixedStore({ put: () => Promise.resolve() } as unknown as AnyStore, 'p:');
+    await expect(store.put('k', 'v', { ifAbsent: true } as object)).rejects.toThrow(/takes no conditions/);
   });
 });

@@ -1,6 +1,7 @@
 import { KvError } from '@kv/errors';
 import { plusMs, timestampOf } from '@kv/hlc';
 import {
+  ConsistencyLevel,
   type DeleteRequest,
   type DeleteResponse,
   type DescribeResponse,
@@ -304,7 +305,13 @@ export function createFakeCluster(seed = 1): FakeCluster {
       delete: (request: DeleteRequest) => write(endpoint, request),
       ...updates,
       set: ({ tombstone, value, ...rest }: SetRequest) =>
-        write(endpoint, { ...rest, ...(tombstone ? {} : { value }), consistency: 0, reserve: false }),
+        write(endpoint, {
+          ...rest,
+          ...(tombstone ? {} : { value }),
+          consistency: ConsistencyLevel.LINEARIZABLE,
+          ticket: undefined,
+          reserve: false,
+        }),
       ticket: (request: TicketRequest) => {
         const above = Math.max(request.stampAbove, newest.get(request.key.toString('latin1')) ?? 0);
         const timestamp = Math.max(serverTime(endpoint), above + 1);

@@ -1,12 +1,12 @@
 import { addToCounter, parseCounter } from '@kv/arguments';
-import {
-  type DeleteIfRequest,
-  type Entry,
-  type IncrementRequest,
-  type IncrementResponse,
-  type PutIfRequest,
-  type PutIfResponse,
-  type Version,
+import type {
+  DeleteIfRequest,
+  Entry,
+  IncrementRequest,
+  IncrementResponse,
+  PutIfRequest,
+  PutIfResponse,
+  Version,
 } from '@kv/proto';
 
 /** The one map of a fake cluster. */
@@ -29,7 +29,7 @@ export function fakeUpdates(entries: FakeEntries) {
     const found = entries.entryOf(key);
     const serverTime = entries.serverTime();
     const holds = ifAbsent ? found === undefined : found?.version!.timestamp === ifVersion!.timestamp;
-    if (!holds) return { applied: false, found, serverTime };
+    if (!holds) return { applied: false, version: undefined, found, serverTime };
     const expiresAtMs = keepTtl ? found!.expiresAtMs : entries.expiryAfter(ttlMs);
     const version = entries.store(key, { value, expiresAtMs, stampAbove });
     return { applied: true, version, found: request.omitPrevious ? undefined : found, serverTime };

@@ -94,7 +94,6 @@ export class WriteReceipt<V> implements WriteResult<V> {
   ) {}
 
   /** A getter, so that programs which print or compare the result of a plain write see only its version and previous value. */
-  // eslint-disable-next-line @typescript-eslint/class-literal-property-style
   get applied(): true {
     return true;
   }

@@ -29,10 +29,10 @@ export interface WriteContext<T> {
 }
 
 /**
- * A put or a delete. At `linearizable` it has
- * two rounds (protocol rule 10): at first a node reserves a version for it after asking a quorum for the key (a `ticket` on the wire);
- * that writes nothing. Then the write is stored as that version, through whichever node answers, as often as it takes: all
- * of these are one write. There is no second version: the first may still take effect, and then it would be two writes.
+ * A put or a delete. At `linearizable` it has two rounds (protocol rule 10): at first a node reserves a version for it after asking a
+ * quorum for the key (a `ticket` on the wire); that writes nothing. Then the write is stored as that version, through whichever node
+ * answers, as often as it takes: all of these are one write. There is no second version: the first may still take effect, and then it
+ * would be two writes.
  *
  * On a key that is being updated the reserved version would probably expire. The write is then sent as the update `set` (rule 30).
  */
