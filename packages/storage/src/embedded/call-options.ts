@@ -1,12 +1,40 @@
-import { checkNames, nameOfType, namesOf, refuseSeconds } from '@kv/arguments';
+import {
+  checkNames,
+  type Condition,
+  conditionOf,
+  nameOfType,
+  namesOf,
+  refuseConditions,
+  refuseSeconds,
+} from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
 import { ttlMsMax } from '../limits.js';
 import { integer } from '../options.js';
 import type { Clock } from '../ports.js';
-import type { BatchOperation, PutOptions, RangeOptions } from './store.js';
+import type {
+  BatchOperation,
+  DeleteIfOptions,
+  PutIfAbsentOptions,
+  PutIfVersionOptions,
+  PutOptions,
+  RangeOptions,
+  UpdateOptions,
+} from './store.js';
 
-const putNames = namesOf<PutOptions>({ ttlMs: true, expiresAtMs: true });
+/** As in the client. It ends an update whose function waits for another update of the same key. */
+const updateTimeoutMsDefault = 5_000;
+
+const lifetime = { ttlMs: true, expiresAtMs: true } as const;
+const lifetimeNames = namesOf<PutOptions>(lifetime);
+const putNames = namesOf<PutIfAbsentOptions & PutIfVersionOptions>({
+  ...lifetime,
+  ifAbsent: true,
+  ifVersion: true,
+  keepTtl: true,
+});
+const deleteNames = namesOf<DeleteIfOptions>({ ifVersion: true });
+const updateNames = namesOf<UpdateOptions>({ ...lifetime, timeoutMs: true });
 
 /** Of a delete as well: many make their operations alike, with a value that is not used. */
 const operationNames = namesOf<Extract<BatchOperation<unknown, unknown>, { type: 'put' }>>({
@@ -35,6 +63,7 @@ export function checkOperation(operation: BatchOperation<unknown, unknown>): voi
   for (const name in operation) {
     // Nearly all operations have just these, and a look into the set takes longer.
     if (name === 'type' || name === 'key' || name === 'value' || operationNames.has(name)) continue;
+    refuseConditions(operation, 'batch');
     checkNames(operation, operationNames);
   }
 }
@@ -56,9 +85,41 @@ export function listOf<Item>(items: Iterable<Item>, what: string): readonly Item
 /** Instead of an expiry: it lies in the past. */
 export const gone = -1;
 
+/** The value of a delete. */
+export const nothing = new Uint8Array(0);
+
 /** @returns when the entry expires, in Unix milliseconds; 0 = never; or `gone` */
 export function expiryOfPut(options: PutOptions, clock: Clock): number {
   return expiryOf(checkNames(options, putNames), clock);
+}
+
+export function expiryOfTouch(options: PutOptions, clock: Clock): number {
+  return expiryOf(checkNames(options, lifetimeNames), clock);
+}
+
+export function expiryOfIncrement(options: PutOptions, clock: Clock): number {
+  return changedExpiryOf(checkNames(options, lifetimeNames), clock) ?? 0;
+}
+
+/** Like `expiryOf`, but undefined if the options leave the expiry alone. As in the client, `ttlMs: 0` means never. */
+export function changedExpiryOf({ ttlMs, expiresAtMs }: PutOptions, clock: Clock): number | undefined {
+  if (expiresAtMs === undefined && (ttlMs === undefined || ttlMs === 0)) return ttlMs;
+  return expiryOf({ ttlMs, expiresAtMs }, clock);
+}
+
+/** `keys.forEach(store.delete, store)` passes an index where the options are. */
+export function conditionOfDelete(options: object | number): Condition | undefined {
+  return typeof options === 'number' ? undefined : conditionOf(checkNames(options, deleteNames));
+}
+
+/** A copy, since the call may have to wait for its turn. */
+export function checkedUpdateOptions(
+  options: UpdateOptions,
+  clock: Clock,
+): UpdateOptions & { readonly timeoutMs: number } {
+  const { ttlMs, expiresAtMs, timeoutMs = updateTimeoutMsDefault } = checkNames(options, updateNames);
+  changedExpiryOf(options, clock);
+  return { ttlMs, expiresAtMs, timeoutMs: integer('timeoutMs', timeoutMs, { min: 1, max: 2 ** 31 - 1 }) };
 }
 
 export function expiryOf({ ttlMs, expiresAtMs }: PutOptions, clock: Clock): number {

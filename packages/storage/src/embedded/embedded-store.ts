@@ -1,3 +1,4 @@
+import { conditionOf } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 import { maxTimestamp, physicalMs, type Timestamp, timestampOf, zeroTimestamp } from '@kv/hlc';
 
@@ -10,15 +11,40 @@ import { fetchedAhead } from '../memory/fetch-ahead.js';
 import { KeyList } from '../memory/key-list.js';
 import type { Clock, Timers } from '../ports.js';
 import { batchContinuesFlag, expiryFlag, recordBytes, tombstoneFlag } from '../record/record-layout.js';
-import { checkOperation, expiryOf, expiryOfPut, gone, listOf } from './call-options.js';
+import {
+  checkOperation,
+  conditionOfDelete,
+  expiryOf,
+  expiryOfIncrement,
+  expiryOfPut,
+  expiryOfTouch,
+  gone,
+  listOf,
+  nothing,
+} from './call-options.js';
 import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
+import { EmbeddedUpdates } from './embedded-updates.js';
 import { EmbeddedView } from './embedded-view.js';
 import { RangeReader } from './range-reader.js';
-import { quiet, quietRejection, refusalOf } from './refusals.js';
-import type { BatchOperation, KvStore, KvView, PutOptions, RangeOptions } from './store.js';
+import { quiet, quietly, quietRejection, refusalOf } from './refusals.js';
+import type {
+  BatchOperation,
+  Change,
+  ConditionalResult,
+  DeleteIfOptions,
+  KvStore,
+  KvView,
+  PutIfOptions,
+  PutOptions,
+  RangeOptions,
+  UpdateOptions,
+  ValueEntry,
+} from './store.js';
 import { StoreCodecs } from './store-codecs.js';
 import type { Entries } from './store-entries.js';
 import type { ResolvedStoreOptions } from './store-options.js';
+import { entryAt, valueBytesAt } from './stored-entry.js';
+import { Updater } from './updater.js';
 
 /** A mutation whose every part was checked; the key is kept in a list, at the same index. */
 interface Mutation {
@@ -27,6 +53,8 @@ interface Mutation {
   readonly expiresAtMs: number;
   readonly flags: number;
 }
+
+type Conditional<ValueEncoding extends AnyEncoding> = Promise<ConditionalResult<DecodedBy<ValueEncoding>>>;
 
 /** The engine with encodings, a clock and one writer: versions only grow, in the order of the calls. */
 export class EmbeddedStore<
@@ -37,6 +65,8 @@ export class EmbeddedStore<
   readonly #memory: SegmentedMemory;
   readonly #codecs: StoreCodecs<KeyEncoding, ValueEncoding>;
   readonly #ranges: RangeReader<KeyEncoding, ValueEncoding>;
+  readonly #updates: EmbeddedUpdates<ValueEncoding>;
+  readonly #updater: Updater<ValueEncoding>;
   readonly #ports: { readonly clock: Clock; readonly timers: Timers };
   readonly #clock: Clock;
   /** Undefined while it is in use. */
@@ -57,6 +87,18 @@ export class EmbeddedStore<
       ...ports,
       open: (scan) => engine.viewAt(engine.openSnapshot(), scan),
     });
+    this.#updates = new EmbeddedUpdates(engine, this.#codecs, {
+      find: (key) => {
+        this.#memory.key.load(key);
+        return this.#findLoaded();
+      },
+      append: (key, value, expiresAtMs) => {
+        this.#memory.key.load(key);
+        this.#putLoaded(value, expiresAtMs);
+        return { timestamp: this.#newest as Timestamp, node: 0 };
+      },
+    });
+    this.#updater = new Updater(this.#updates, this.#codecs, ports);
     this.#ports = ports;
     this.#clock = ports.clock;
     this.#newest = engine.newestTimestamp;
@@ -65,6 +107,12 @@ export class EmbeddedStore<
   get(key: EncodableBy<KeyEncoding>): DecodedBy<ValueEncoding> | undefined {
     this.#codecs.loadKey(key, this.#memory);
     return this.#valueOfLoaded();
+  }
+
+  getEntry(key: EncodableBy<KeyEncoding>): ValueEntry<DecodedBy<ValueEncoding>> | undefined {
+    this.#codecs.loadKey(key, this.#memory);
+    const location = this.#findLoaded();
+    return location === 0 ? undefined : entryAt(this.#memory, location, this.#codecs);
   }
 
   getMany(asked: Iterable<EncodableBy<KeyEncoding>>): (DecodedBy<ValueEncoding> | undefined)[] {
@@ -91,10 +139,30 @@ export class EmbeddedStore<
     return this.#findLoaded() !== 0;
   }
 
-  put(key: EncodableBy<KeyEncoding>, value: EncodableBy<ValueEncoding>, options?: PutOptions): Promise<void> {
+  put(
+    key: EncodableBy<KeyEncoding>,
+    value: EncodableBy<ValueEncoding>,
+    options: PutIfOptions,
+  ): Conditional<ValueEncoding>;
+  put(key: EncodableBy<KeyEncoding>, value: EncodableBy<ValueEncoding>, options?: PutOptions): Promise<void>;
+  put(
+    key: EncodableBy<KeyEncoding>,
+    value: EncodableBy<ValueEncoding>,
+    options?: PutOptions,
+  ): Promise<unknown> {
     try {
       const bytes = this.#codecs.encodeValue(value);
       const expiresAtMs = options === undefined ? 0 : expiryOfPut(options, this.#clock);
+      const condition = options === undefined ? undefined : conditionOf(options);
+      // A caller who passes `ifAbsent: false` has no condition, and still looks at `applied`.
+      if (condition !== undefined || (options !== undefined && 'ifAbsent' in options)) {
+        const write = {
+          key: this.#codecs.encodeKey(key),
+          value: bytes,
+          expiresAtMs: condition?.keepTtl ? undefined : expiresAtMs,
+        };
+        return quiet(this.#updates.writeIf(write, condition));
+      }
       this.#codecs.loadKey(key, this.#memory);
       this.#putLoaded(bytes, expiresAtMs);
     } catch (error) {
@@ -103,8 +171,15 @@ export class EmbeddedStore<
     return this.#engine.written();
   }
 
-  delete(key: EncodableBy<KeyEncoding>): Promise<void> {
+  delete(key: EncodableBy<KeyEncoding>, options: DeleteIfOptions): Conditional<ValueEncoding>;
+  delete(key: EncodableBy<KeyEncoding>): Promise<void>;
+  delete(key: EncodableBy<KeyEncoding>, options?: DeleteIfOptions): Promise<unknown> {
     try {
+      const condition = options === undefined ? undefined : conditionOfDelete(options);
+      if (condition !== undefined) {
+        const write = { key: this.#codecs.encodeKey(key), value: nothing, expiresAtMs: gone };
+        return quiet(this.#updates.writeIf(write, condition));
+      }
       this.#codecs.loadKey(key, this.#memory);
       this.#appendLoaded(nothing, 0, tombstoneFlag);
     } catch (error) {
@@ -113,15 +188,38 @@ export class EmbeddedStore<
     return this.#engine.written();
   }
 
+  increment(key: EncodableBy<KeyEncoding>, by: bigint, options?: PutOptions): Promise<bigint>;
+  increment(key: EncodableBy<KeyEncoding>, by?: number, options?: PutOptions): Promise<number>;
+  increment(
+    key: EncodableBy<KeyEncoding>,
+    by: number | bigint = 1,
+    options: PutOptions = {},
+  ): Promise<number | bigint> {
+    return quietly(() =>
+      this.#updates.increment(this.#codecs.encodeKey(key), by, expiryOfIncrement(options, this.#clock)),
+    );
+  }
+
+  update(
+    key: EncodableBy<KeyEncoding>,
+    change: Change<ValueEncoding, NonNullable<EncodableBy<ValueEncoding>>>,
+    options?: UpdateOptions,
+  ): Promise<DecodedBy<ValueEncoding>>;
+  update(
+    key: EncodableBy<KeyEncoding>,
+    change: Change<ValueEncoding>,
+    options: UpdateOptions = {},
+  ): Promise<DecodedBy<ValueEncoding> | undefined> {
+    return quietly(() => this.#updater.update(this.#codecs.encodeKey(key), change, options));
+  }
+
   touch(key: EncodableBy<KeyEncoding>, options: PutOptions = {}): Promise<boolean> {
     try {
-      const expiresAtMs = expiryOfPut(options, this.#clock);
+      const expiresAtMs = expiryOfTouch(options, this.#clock);
       this.#codecs.loadKey(key, this.#memory);
       const location = this.#findLoaded();
       if (location === 0) return Promise.resolve(false);
-      const start = this.#memory.valueStartAt(location);
-      const end = start + this.#memory.valueBytesAt(location);
-      this.#putLoaded(this.#memory.bytesAt(location).slice(start, end), expiresAtMs);
+      this.#putLoaded(new Uint8Array(valueBytesAt(this.#memory, location)), expiresAtMs);
     } catch (error) {
       return quietRejection(error);
     }
@@ -355,7 +453,6 @@ export class EmbeddedStore<
   }
 }
 
-const nothing = new Uint8Array(0);
 const deletion: Mutation = { value: nothing, expiresAtMs: 0, flags: tombstoneFlag };
 
 function recordBytesOf(value: Uint8Array, expiresAtMs: number, keyBytes: number): number {

@@ -6,9 +6,10 @@ import type { Clock, Timers } from '../ports.js';
 import { listOf } from './call-options.js';
 import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
 import { RangeReader } from './range-reader.js';
-import type { KvView, RangeOptions } from './store.js';
+import type { KvView, RangeOptions, ValueEntry } from './store.js';
 import type { StoreCodecs } from './store-codecs.js';
 import type { Entries } from './store-entries.js';
+import { entryAt } from './stored-entry.js';
 
 /** A snapshot of the engine with encodings and a clock. */
 export class EmbeddedView<
@@ -41,6 +42,11 @@ export class EmbeddedView<
   get(key: EncodableBy<KeyEncoding>): DecodedBy<ValueEncoding> | undefined {
     const found = this.#find(key);
     return found === undefined ? undefined : this.#codecs.decodeValueAt(found.memory, found.location);
+  }
+
+  getEntry(key: EncodableBy<KeyEncoding>): ValueEntry<DecodedBy<ValueEncoding>> | undefined {
+    const found = this.#find(key);
+    return found === undefined ? undefined : entryAt(found.memory, found.location, this.#codecs);
   }
 
   getMany(keys: Iterable<EncodableBy<KeyEncoding>>): (DecodedBy<ValueEncoding> | undefined)[] {

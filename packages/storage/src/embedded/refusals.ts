@@ -21,6 +21,15 @@ export function quiet<Result>(promise: Promise<Result>): Promise<Result> {
   return promise;
 }
 
+/** What `begin` throws rejects the promise, too. */
+export function quietly<Result>(begin: () => Promise<Result>): Promise<Result> {
+  try {
+    return quiet(begin());
+  } catch (error) {
+    return quietRejection(error);
+  }
+}
+
 export function refusalOf(code: RefusalCode): KvError {
   return new KvError(code, refusals[code], { outcome: 'not-applied' });
 }

@@ -1,9 +1,16 @@
+import { Buffer } from 'node:buffer';
+
 import { bytesOf } from '@kv/arguments';
 
 import type { ReadableMemory } from '../memory/readable-memory.js';
 import type { AnyEncoding, DecodedBy, EncodableBy, StoreCodec } from './encodings.js';
 import { refuseLonger } from './refusals.js';
 import type { ResolvedStoreOptions } from './store-options.js';
+
+export type ValueCodec<ValueEncoding extends AnyEncoding> = Pick<
+  StoreCodecs<AnyEncoding, ValueEncoding>,
+  'encodeValue' | 'checkValue' | 'decodeValue' | 'decodeValueAt'
+>;
 
 /** Between what a store's caller sees and bytes, within the limits. */
 export class StoreCodecs<KeyEncoding extends AnyEncoding, ValueEncoding extends AnyEncoding> {
@@ -40,13 +47,24 @@ export class StoreCodecs<KeyEncoding extends AnyEncoding, ValueEncoding extends 
     into.load(bytes);
   }
 
+  /** A copy, for a call that needs the key more than once. */
+  encodeKey(key: EncodableBy<KeyEncoding>): Buffer {
+    const bytes = bytesOf(this.#keys.plain(key, 'key'), 'key');
+    if (bytes.length > this.#keyBytesMax) refuseLonger('key', bytes, this.#keyBytesMax);
+    return Buffer.from(bytes);
+  }
+
   /** A copy, of any length: one end of a range is no key of a record. */
   encodeBound(key: EncodableBy<KeyEncoding> | undefined): Uint8Array | undefined {
     return key === undefined ? undefined : new Uint8Array(bytesOf(this.#keys.plain(key, 'key'), 'key'));
   }
 
   encodeValue(value: EncodableBy<ValueEncoding>): Uint8Array {
-    const bytes = bytesOf(this.#values.plain(value, 'value'), 'value');
+    return this.checkValue(bytesOf(this.#values.plain(value, 'value'), 'value'));
+  }
+
+  /** @returns the bytes, unless they are too many */
+  checkValue(bytes: Uint8Array): Uint8Array {
     if (bytes.length > this.#valueBytesMax) refuseLonger('value', bytes, this.#valueBytesMax);
     return bytes;
   }

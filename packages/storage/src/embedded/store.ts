@@ -1,3 +1,5 @@
+import type { Version } from '@kv/hlc';
+
 import type { EngineStats } from '../engine/engine.js';
 import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
 import type { Entries } from './store-entries.js';
@@ -8,6 +10,47 @@ export interface PutOptions {
   /** Instead of `ttlMs`: when, in Unix milliseconds. A time that is over means gone at once: what was there is deleted. */
   readonly expiresAtMs?: number | undefined;
 }
+
+export interface PutIfAbsentOptions extends PutOptions {
+  /** Only if the key is absent, deleted or expired. False is no condition. */
+  readonly ifAbsent: boolean;
+}
+
+export interface DeleteIfOptions {
+  /** Only if the key has this version. `undefined` is an error: an absent key has no version. */
+  readonly ifVersion: Version;
+}
+
+export interface PutIfVersionOptions extends DeleteIfOptions, PutOptions {
+  /** The new value expires exactly when the replaced one would have. Default false. */
+  readonly keepTtl?: boolean | undefined;
+}
+
+export type PutIfOptions = PutIfAbsentOptions | PutIfVersionOptions;
+
+/** Without a lifetime the key keeps its expiry; `ttlMs: 0` removes it. */
+export interface UpdateOptions extends PutOptions {
+  /** How long an asynchronous function may take, repetitions included, from when the call has its turn. Default 5,000. */
+  readonly timeoutMs?: number | undefined;
+}
+
+export interface ValueEntry<Value> {
+  readonly value: Value;
+  /** Every write of the key, also a touch, gives it a greater one. */
+  readonly version: Version;
+  /** Unix milliseconds; undefined = never. */
+  readonly expiresAtMs: number | undefined;
+}
+
+/** `previous` is the value that was replaced, and `current` the entry that was in the way. Both are undefined for an absent key. */
+export type ConditionalResult<Value> =
+  | { readonly applied: true; readonly version: Version; readonly previous: Value | undefined }
+  | { readonly applied: false; readonly current: ValueEntry<Value> | undefined };
+
+/** Computes a key's next value. `undefined` stands for an absent key, both ways. */
+export type Change<ValueEncoding extends AnyEncoding, Next = EncodableBy<ValueEncoding> | undefined> = (
+  current: DecodedBy<ValueEncoding> | undefined,
+) => Next | PromiseLike<Next>;
 
 export type BatchOperation<Key, Value> =
   | ({ readonly type: 'put'; readonly key: Key; readonly value: Value } & PutOptions)
@@ -34,6 +77,8 @@ export interface KvReads<
 > {
   /** Undefined if there is none, or it has expired. */
   get(key: EncodableBy<KeyEncoding>): DecodedBy<ValueEncoding> | undefined;
+  /** The value with its version and expiry. */
+  getEntry(key: EncodableBy<KeyEncoding>): ValueEntry<DecodedBy<ValueEncoding>> | undefined;
   /** In the order asked. */
   getMany(keys: Iterable<EncodableBy<KeyEncoding>>): (DecodedBy<ValueEncoding> | undefined)[];
   has(key: EncodableBy<KeyEncoding>): boolean;
@@ -78,9 +123,46 @@ export interface KvStore<
   KeyEncoding extends AnyEncoding = 'utf8',
   ValueEncoding extends AnyEncoding = 'utf8',
 > extends KvReads<KeyEncoding, ValueEncoding> {
+  /** Stores the value only if the key is absent, or has a given version. A refused condition is no error: look at `applied`. */
+  put(
+    key: EncodableBy<KeyEncoding>,
+    value: EncodableBy<ValueEncoding>,
+    options: PutIfOptions,
+  ): Promise<ConditionalResult<DecodedBy<ValueEncoding>>>;
   put(key: EncodableBy<KeyEncoding>, value: EncodableBy<ValueEncoding>, options?: PutOptions): Promise<void>;
+  /** Removes the key only if it has a given version. */
+  delete(
+    key: EncodableBy<KeyEncoding>,
+    options: DeleteIfOptions,
+  ): Promise<ConditionalResult<DecodedBy<ValueEncoding>>>;
   /** One of a key that is not there is fine. */
   delete(key: EncodableBy<KeyEncoding>): Promise<void>;
+  /**
+   * Adds to a counter, which is decimal text of 64 bits at every encoding, and gives the sum. An absent key counts as 0. The lifetime
+   * applies only if this call creates the key.
+   */
+  increment(key: EncodableBy<KeyEncoding>, by: bigint, options?: PutOptions): Promise<bigint>;
+  /** With a number, a sum beyond the safe integers is refused. */
+  increment(key: EncodableBy<KeyEncoding>, by?: number, options?: PutOptions): Promise<number>;
+  increment(
+    key: EncodableBy<KeyEncoding>,
+    by: number | bigint,
+    options?: PutOptions,
+  ): Promise<number | bigint>;
+  /**
+   * Replaces the value by what the function makes of it, atomically, and gives the new value. Returning `undefined` deletes the key.
+   * Updates of one key take turns. An asynchronous function is called again if another write has changed the key meanwhile.
+   */
+  update(
+    key: EncodableBy<KeyEncoding>,
+    change: Change<ValueEncoding, NonNullable<EncodableBy<ValueEncoding>>>,
+    options?: UpdateOptions,
+  ): Promise<DecodedBy<ValueEncoding>>;
+  update(
+    key: EncodableBy<KeyEncoding>,
+    change: Change<ValueEncoding>,
+    options?: UpdateOptions,
+  ): Promise<DecodedBy<ValueEncoding> | undefined>;
   /** All or nothing, also after a crash. In order: of two operations on one key the later counts. */
   batch(
     operations: Iterable<BatchOperation<EncodableBy<KeyEncoding>, EncodableBy<ValueEncoding>>>,

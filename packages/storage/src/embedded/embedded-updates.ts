@@ -1,0 +1,108 @@
+import { addToCounter, checkedBy, parseCounter, sumAsNumber, type VersionFields } from '@kv/arguments';
+import { toKvError } from '@kv/errors';
+import type { Version } from '@kv/hlc';
+
+import type { LocalEngine } from '../engine/local-engine.js';
+import type { AnyEncoding, DecodedBy } from './encodings.js';
+import { refusalOf } from './refusals.js';
+import type { ConditionalResult, ValueEntry } from './store.js';
+import type { ValueCodec } from './store-codecs.js';
+import { entryAt, valueBytesAt, versionAt } from './stored-entry.js';
+
+/** The store's own way to read and write a key that was encoded. */
+export interface KeyAccess {
+  /** The location of the key's record; 0 if there is none, or it has expired. */
+  find(key: Uint8Array): number;
+  /** Appends a record, or a tombstone if the expiry is `gone`. @throws KvError if the store refuses it */
+  append(key: Uint8Array, value: Uint8Array, expiresAtMs: number): Version;
+}
+
+/** A checked and encoded put or delete. */
+export interface Write {
+  readonly key: Uint8Array;
+  readonly value: Uint8Array;
+  /** Unix milliseconds; 0 = never; `gone` deletes the key; undefined keeps its expiry. */
+  readonly expiresAtMs: number | undefined;
+}
+
+/**
+ * Writes that depend on what the key holds. Each reads and writes without a pause in between, so it is atomic; only its result waits
+ * for the disk.
+ */
+export class EmbeddedUpdates<ValueEncoding extends AnyEncoding> {
+  readonly #engine: LocalEngine;
+  readonly #codecs: ValueCodec<ValueEncoding>;
+  readonly #keys: KeyAccess;
+
+  constructor(engine: LocalEngine, codecs: ValueCodec<ValueEncoding>, keys: KeyAccess) {
+    this.#engine = engine;
+    this.#codecs = codecs;
+    this.#keys = keys;
+  }
+
+  read(key: Uint8Array): ValueEntry<DecodedBy<ValueEncoding>> | undefined {
+    const location = this.#keys.find(key);
+    return location === 0 ? undefined : entryAt(this.#engine.memory, location, this.#codecs);
+  }
+
+  /** Whether the key has this version; `undefined` stands for an absent key. */
+  has(key: Uint8Array, version: VersionFields | undefined): boolean {
+    const location = this.#keys.find(key);
+    return isSame(location === 0 ? undefined : versionAt(this.#engine.memory, location), version);
+  }
+
+  /** Takes effect at once, and resolves when it is durable. */
+  async write(key: Uint8Array, value: Uint8Array, expiresAtMs: number): Promise<Version> {
+    const version = this.#keys.append(key, value, expiresAtMs);
+    await this.#engine.written();
+    return version;
+  }
+
+  /** @param condition undefined: it always holds */
+  async writeIf(
+    { key, value, expiresAtMs }: Write,
+    condition: { readonly ifVersion: VersionFields | undefined } | undefined,
+  ): Promise<ConditionalResult<DecodedBy<ValueEncoding>>> {
+    const current = this.read(key);
+    if (condition !== undefined && !isSame(current?.version, condition.ifVersion)) {
+      await this.#settled(key);
+      return { applied: false, current };
+    }
+    const version = await this.write(key, value, expiresAtMs ?? current?.expiresAtMs ?? 0);
+    return { applied: true, version, previous: current?.value };
+  }
+
+  /** @param expiresAtMs of a key that is created */
+  async increment(key: Uint8Array, by: number | bigint, expiresAtMs: number): Promise<number | bigint> {
+    const { memory } = this.#engine;
+    const addend = checkedBy(by);
+    const location = this.#keys.find(key);
+    const text = addToCounter(location === 0 ? undefined : valueBytesAt(memory, location), addend);
+    const sum =
+      typeof by === 'bigint' ? parseCounter(text)! : sumAsNumber(parseCounter(text)!, 'not-applied');
+    await this.write(
+      key,
+      this.#codecs.checkValue(text),
+      location === 0 ? expiresAtMs : memory.expiryAt(location),
+    );
+    return sum;
+  }
+
+  /**
+   * Resolves when the key's present state is durable. A caller who is refused acts on what was in the way, as by answering that a
+   * request was carried out, and a crash must not take that back.
+   */
+  async #settled(key: Uint8Array): Promise<void> {
+    const location = this.#keys.find(key);
+    // A delete leaves no record, so an absent key waits for all that was written.
+    const position = location === 0 ? this.#engine.appended : this.#engine.memory.positionAt(location);
+    await this.#engine.durable(position).catch((error: unknown) => {
+      const { code } = toKvError(error);
+      throw refusalOf(code === 'disk-full' || code === 'closed' ? code : 'internal');
+    });
+  }
+}
+
+function isSame(a: VersionFields | undefined, b: VersionFields | undefined): boolean {
+  return a?.timestamp === b?.timestamp && a?.node === b?.node;
+}

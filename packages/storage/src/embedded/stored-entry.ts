@@ -1,0 +1,32 @@
+import type { Timestamp, Version } from '@kv/hlc';
+
+import type { ReadableMemory } from '../memory/readable-memory.js';
+import { nodeWord, timestampAt } from '../memory/record-words.js';
+import { wordOf } from '../memory/segment.js';
+import type { AnyEncoding, DecodedBy } from './encodings.js';
+import type { ValueEntry } from './store.js';
+import type { ValueCodec } from './store-codecs.js';
+
+export function entryAt<ValueEncoding extends AnyEncoding>(
+  memory: ReadableMemory,
+  location: number,
+  codecs: ValueCodec<ValueEncoding>,
+): ValueEntry<DecodedBy<ValueEncoding>> {
+  // Decoding comes last: it may call the application, whose writes may move the record.
+  const version = versionAt(memory, location);
+  const expiresAtMs = memory.expiryAt(location) || undefined;
+  return { value: codecs.decodeValueAt(memory, location), version, expiresAtMs };
+}
+
+/** Read from the header, since a view of the record would keep its memory from being used again. */
+export function versionAt(memory: ReadableMemory, location: number): Version {
+  const words = memory.wordsAt(location);
+  const record = wordOf(location);
+  return { timestamp: timestampAt(words, record) as Timestamp, node: words[record + nodeWord]! >>> 0 };
+}
+
+/** Not a copy: the next write may change these bytes. */
+export function valueBytesAt(memory: ReadableMemory, location: number): Uint8Array {
+  const start = memory.valueStartAt(location);
+  return memory.bytesAt(location).subarray(start, start + memory.valueBytesAt(location));
+}

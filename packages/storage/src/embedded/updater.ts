@@ -1,0 +1,129 @@
+/** `update`: reads a key, calls the application's function, and writes its result if the key has not changed meanwhile. */
+import type { Buffer } from 'node:buffer';
+
+import { nameOfType } from '@kv/arguments';
+import { KvError } from '@kv/errors';
+
+import type { Clock, Timers } from '../ports.js';
+import { changedExpiryOf, checkedUpdateOptions, gone, nothing } from './call-options.js';
+import type { EmbeddedUpdates } from './embedded-updates.js';
+import type { AnyEncoding, DecodedBy } from './encodings.js';
+import type { Change, UpdateOptions } from './store.js';
+import type { ValueCodec } from './store-codecs.js';
+
+export class Updater<ValueEncoding extends AnyEncoding> {
+  readonly #updates: EmbeddedUpdates<ValueEncoding>;
+  readonly #codecs: ValueCodec<ValueEncoding>;
+  readonly #ports: { readonly clock: Clock; readonly timers: Timers };
+  /** For each key with calls in flight, what resolves when the last of them has had its turn. */
+  readonly #lastTurns = new Map<string, Promise<void>>();
+  /** The keys whose functions are on the stack. */
+  readonly #changing = new Set<string>();
+
+  constructor(
+    updates: EmbeddedUpdates<ValueEncoding>,
+    codecs: ValueCodec<ValueEncoding>,
+    ports: { readonly clock: Clock; readonly timers: Timers },
+  ) {
+    this.#updates = updates;
+    this.#codecs = codecs;
+    this.#ports = ports;
+  }
+
+  /** A synchronous function whose key is idle takes effect before this returns, like a put. */
+  async update(
+    key: Buffer,
+    change: Change<ValueEncoding>,
+    given: UpdateOptions,
+  ): Promise<DecodedBy<ValueEncoding> | undefined> {
+    if (typeof change !== 'function') {
+      throw new TypeError(`update: a function of the current value is needed, not ${nameOfType(change)}`);
+    }
+    const { clock } = this.#ports;
+    const options = checkedUpdateOptions(given, clock);
+    const name = key.toString('latin1');
+    if (this.#changing.has(name)) throw writesOwnKey();
+    const { earlier, leave } = this.#enter(name);
+    let durable: Promise<DecodedBy<ValueEncoding> | undefined> | undefined;
+    try {
+      if (earlier !== undefined) await earlier;
+      const endsAtMs = clock.monotonicMs() + options.timeoutMs;
+      do {
+        const current = this.#updates.read(key);
+        const returned = this.#call(name, () => change(current?.value));
+        const isPending = isPromiseLike(returned);
+        const next = isPending ? await this.#within(returned, endsAtMs) : returned;
+        if (next === late) break;
+        // Encodings may call the application, so they come before the look at the version.
+        const value = next === undefined ? nothing : this.#codecs.encodeValue(next);
+        const result = next === undefined ? undefined : this.#codecs.decodeValue(value);
+        if (this.#updates.has(key, current?.version)) {
+          const expiresAtMs =
+            next === undefined ? gone : (changedExpiryOf(options, clock) ?? current?.expiresAtMs ?? 0);
+          durable = this.#updates.write(key, value, expiresAtMs).then(() => result);
+          break;
+        }
+        // Beside a synchronous function only expiry can change the key. If the function did it, it would do so for ever.
+        if (!isPending && !this.#updates.has(key, undefined)) throw writesOwnKey();
+      } while (clock.monotonicMs() < endsAtMs);
+    } finally {
+      // The turn ends before the write is durable, so that the calls which wait share a sync with it.
+      leave();
+    }
+    if (durable === undefined) throw timedOut(options.timeoutMs);
+    return durable;
+  }
+
+  #enter(name: string): { readonly earlier: Promise<void> | undefined; readonly leave: () => void } {
+    const earlier = this.#lastTurns.get(name);
+    let end: () => void;
+    const turn = new Promise<void>((resolve) => (end = resolve));
+    this.#lastTurns.set(name, turn);
+    const leave = (): void => {
+      if (this.#lastTurns.get(name) === turn) this.#lastTurns.delete(name);
+      end();
+    };
+    return { earlier, leave };
+  }
+
+  #call<Result>(name: string, change: () => Result): Result {
+    this.#changing.add(name);
+    try {
+      return change();
+    } finally {
+      this.#changing.delete(name);
+    }
+  }
+
+  /** A function that never returns must not keep the key's turn for ever. */
+  #within<Next>(pending: PromiseLike<Next>, endsAtMs: number): Promise<Next | typeof late> {
+    const { clock, timers } = this.#ports;
+    return new Promise((resolve, reject) => {
+      const cancel = timers.after(Math.max(0, endsAtMs - clock.monotonicMs()), () => resolve(late));
+      void Promise.resolve(pending).then(resolve, reject).finally(cancel);
+    });
+  }
+}
+
+const late = Symbol('late');
+
+function isPromiseLike<Next>(value: Next | PromiseLike<Next>): value is PromiseLike<Next> {
+  return typeof (value as Partial<PromiseLike<Next>> | null | undefined)?.then === 'function';
+}
+
+function writesOwnKey(): KvError {
+  return new KvError(
+    'invalid-argument',
+    'update: the function must return the next value, and not write the same key itself',
+    {
+      outcome: 'not-applied',
+    },
+  );
+}
+
+function timedOut(timeoutMs: number): KvError {
+  const causes = 'its function did not return, or other writes kept changing the key';
+  return new KvError('timeout', `update did not succeed within ${timeoutMs} ms: ${causes}`, {
+    outcome: 'not-applied',
+  });
+}
