@@ -1,12 +1,16 @@
 /** The applications beside this file, tested as yours can be: on a real cluster, inside of the test. */
 import { once } from 'node:events';
+import { setTimeout } from 'node:timers/promises';
 
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { testCluster } from '@kv/simulator';
 
 import { createWeather } from './cache.mjs';
 import { createUsers } from './cache-aside.mjs';
+import { createOnce } from './idempotency-key.mjs';
+import { whileLeader } from './leader-election.mjs';
 import { createNotes } from './notes.mjs';
+import { createRateLimiter } from './rate-limiter.mjs';
 import { createVisits } from './sessions.mjs';
 
 let cluster;
@@ -69,4 +73,34 @@ it('cache-aside.mjs: the database is asked again after a change', async () => {
   await users.write('1', { name: 'Grace' });
   expect(await users.read('1')).toEqual({ name: 'Grace' });
   expect(asked).toEqual(['1', '1']);
+});
+
+it('rate-limiter.mjs: all processes together allow just the limit, for each user', async () => {
+  const limiters = [1, 2].map(() => createRateLimiter(cluster.client(), { limit: 5, windowMs: 60_000 }));
+  const allowed = await Promise.all(Array.from({ length: 12 }, (_, request) => limiters[request % 2]('ada')));
+  expect(allowed.filter(Boolean)).toHaveLength(5);
+  expect(await limiters[0]('grace')).toBe(true);
+});
+
+it('idempotency-key.mjs: a request that reaches two processes is carried out once', async () => {
+  const [first, second] = [1, 2].map(() => createOnce(cluster.client({ valueEncoding: 'json' })));
+  const again = () => second('order-1', () => Promise.reject(new Error('charged twice')));
+  const done = await first('order-1', async () => {
+    expect(await again()).toEqual({ state: 'pending' });
+    return 'receipt';
+  });
+  expect(done).toEqual({ state: 'done', result: 'receipt' });
+  expect(await again()).toEqual(done);
+});
+
+it('leader-election.mjs: processes lead one after the other, with rising tokens', async () => {
+  const terms = [];
+  const lead = async ({ token }) => {
+    terms.push(token);
+    await setTimeout(20);
+    terms.push(token);
+  };
+  await Promise.all([1, 2, 3].map(() => whileLeader(cluster.client(), 'scheduler', lead)));
+  expect(new Set(terms).size).toBe(3);
+  expect(terms).toEqual(terms.toSorted((a, b) => a - b));
 });

@@ -16,6 +16,8 @@ export interface GlobalOptions {
 /** What a command works with that asks no cluster. */
 export interface OfflineContext<Options = object> {
   readonly io: CliIo;
+  /** The command line as it was given. */
+  readonly argv: readonly string[];
   readonly global: GlobalOptions;
   readonly options: Options;
   readonly out: Output;

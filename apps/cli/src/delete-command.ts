@@ -1,3 +1,4 @@
+import type { Version } from '@kv/client';
 import type { Command } from 'commander';
 
 import { bytesOfArgument, printable } from './bytes.js';
@@ -5,11 +6,13 @@ import { type Act, base64Option, type CommandContext } from './command.js';
 import { confirmed } from './confirmed.js';
 import { UsageError } from './errors.js';
 import { type ExitCode, exitCodes } from './exit-code.js';
-import { printWriteResult, wantsPrevious, type WriteResultOptions } from './write-result.js';
+import { ifVersionOption } from './key-version.js';
+import { reportWrite, wantsPrevious, type WriteResultOptions } from './write-result.js';
 
 interface DeleteOptions extends WriteResultOptions {
   readonly prefix?: string;
   readonly yes?: boolean;
+  readonly ifVersion?: Version;
 }
 
 export function addDeleteCommand(program: Command, act: Act): void {
@@ -21,7 +24,8 @@ export function addDeleteCommand(program: Command, act: Act): void {
     .argument('[KEY]')
     .option('--prefix <P>', 'every key that begins with it; asks first on a terminal, and says how many')
     .option('--yes', 'do not ask')
-    .option('--previous', 'print what it removed')
+    .addOption(ifVersionOption().conflicts('prefix'))
+    .option('--previous', 'print what it removed, or what was in the way')
     .option(...base64Option)
     .action(
       act<DeleteOptions>((context, key?: string) => {
@@ -35,13 +39,13 @@ export function addDeleteCommand(program: Command, act: Act): void {
 
 async function deleteKey(context: CommandContext<DeleteOptions>, key: string): Promise<ExitCode> {
   const { client, options, signal } = context;
-  const base64 = options.base64 === true;
-  const result = await client.delete(bytesOfArgument(key, { name: 'KEY', base64 }), {
-    previous: wantsPrevious(context),
-    signal,
-  });
-  await printWriteResult(result, context);
-  return exitCodes.ok;
+  const { ifVersion, base64 = false } = options;
+  const bytes = bytesOfArgument(key, { name: 'KEY', base64 });
+  const shared = { previous: wantsPrevious(context), signal };
+  const result = await (ifVersion === undefined
+    ? client.delete(bytes, shared)
+    : client.delete(bytes, { ...shared, ifVersion }));
+  return reportWrite(result, context, { isConditional: ifVersion !== undefined });
 }
 
 async function deletePrefix(context: CommandContext<DeleteOptions>, argument: string): Promise<ExitCode> {

@@ -18,7 +18,22 @@ export class BrokenPipeError extends Error {
   override readonly name = 'BrokenPipeError';
 }
 
+/** The command of `kv lock` could not be started. */
+export class CannotRunError extends Error {
+  override readonly name = 'CannotRunError';
+  /** As shells give it. */
+  readonly exitCode: ExitCode;
+
+  constructor(file: string, cause: unknown) {
+    const { code } = cause as NodeJS.ErrnoException;
+    const reason = code === 'EACCES' ? 'it is not executable' : messageOf(cause);
+    super(`cannot run ${file}: ${code === 'ENOENT' ? 'there is no such command' : reason}`, { cause });
+    this.exitCode = code === 'ENOENT' ? 127 : 126;
+  }
+}
+
 export function exitCodeOf(error: unknown): ExitCode {
+  if (error instanceof CannotRunError) return error.exitCode;
   if (error instanceof BrokenPipeError) return exitCodes.ok;
   if (error instanceof UsageError) return exitCodes.usage;
   return isKvError(error) && error.code === 'invalid-argument' ? exitCodes.usage : exitCodes.failed;

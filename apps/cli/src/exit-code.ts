@@ -7,6 +7,9 @@ export const exitCodes = {
   usage: 2,
   /** It did not succeed, or not completely. */
   failed: 3,
+  /** A condition did not hold, or somebody else holds the lock; nothing was done. */
+  refused: 4,
 } as const;
 
-export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes];
+/** One of `exitCodes`, or that of the command which `kv lock` ran. */
+export type ExitCode = number;

@@ -10,6 +10,9 @@ export type CliClient = Pick<
   | 'put'
   | 'getEntry'
   | 'delete'
+  | 'increment'
+  | 'lock'
+  | 'tryLock'
   | 'scan'
   | 'keys'
   | 'clear'
@@ -32,6 +35,12 @@ export interface NewFile {
   discard(): Promise<void>;
 }
 
+export interface CommandOptions {
+  readonly env: CliIo['env'];
+  /** When it aborts, the command is terminated, and killed if that does not end it. */
+  readonly stop: AbortSignal;
+}
+
 /** Everything a command touches of the world. `systemIo()` is the real one. */
 export interface CliIo {
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -52,6 +61,8 @@ export interface CliIo {
   /** Waits until no other command edits these files, and gives what releases them. Default: nothing else edits them. */
   readonly lockFiles?: (paths: readonly string[]) => Promise<() => Promise<void>>;
   readonly makeDirectory: (path: string) => Promise<unknown>;
+  /** Runs a program without a shell, and gives its exit code, or 128 plus the signal that ended it. Default: as a child process. */
+  readonly runCommand?: (words: readonly string[], options: CommandOptions) => Promise<number>;
   /** Makes keys and secrets. */
   readonly crypto: webcrypto.Crypto;
 }

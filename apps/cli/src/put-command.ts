@@ -1,16 +1,20 @@
-import { valueBytesMax } from '@kv/client';
-import type { Command } from 'commander';
+import { valueBytesMax, type Version } from '@kv/client';
+import { type Command, Option } from 'commander';
 
 import { bytesOfArgument } from './bytes.js';
 import { type Act, base64Option, type CommandContext, wholeNumber } from './command.js';
 import { UsageError } from './errors.js';
-import { exitCodes } from './exit-code.js';
+import type { ExitCode } from './exit-code.js';
 import { withInput } from './input.js';
-import { printWriteResult, wantsPrevious, type WriteResultOptions } from './write-result.js';
+import { ifVersionOption } from './key-version.js';
+import { reportWrite, wantsPrevious, type WriteResultOptions } from './write-result.js';
 
 interface PutCommandOptions extends WriteResultOptions {
   readonly ttlMs?: number;
   readonly file?: string;
+  readonly ifAbsent?: true;
+  readonly ifVersion?: Version;
+  readonly keepTtl?: true;
 }
 
 export function addPutCommand(program: Command, act: Act): void {
@@ -23,21 +27,34 @@ export function addPutCommand(program: Command, act: Act): void {
     .argument('[VALUE]')
     .option('--ttl-ms <ms>', 'how long the value lives; 0 = for ever', wholeNumber({ min: 0 }))
     .option('--file <FILE>', 'read VALUE from there, - = standard input')
-    .option('--previous', 'print what it replaced')
+    .addOption(
+      new Option('--if-absent', 'only if KEY does not exist; otherwise exit code 4').conflicts('ifVersion'),
+    )
+    .addOption(ifVersionOption())
+    .addOption(new Option('--keep-ttl', 'with --if-version: keep the expiry that KEY has').conflicts('ttlMs'))
+    .option('--previous', 'print what it replaced, or what was in the way')
     .option(...base64Option)
-    .action(
-      act<PutCommandOptions>(async (context, key, value?: string) => {
-        const { client, options, signal } = context;
-        const base64 = options.base64 === true;
-        const result = await client.put(
-          bytesOfArgument(key, { name: 'KEY', base64 }),
-          await valueOf(value, context),
-          { ttlMs: options.ttlMs, previous: wantsPrevious(context), signal },
-        );
-        await printWriteResult(result, context);
-        return exitCodes.ok;
-      }),
-    );
+    .action(act(put));
+}
+
+async function put(
+  context: CommandContext<PutCommandOptions>,
+  keyArgument: string,
+  valueArgument?: string,
+): Promise<ExitCode> {
+  const { client, options, signal } = context;
+  const { ifAbsent = false, ifVersion, keepTtl, ttlMs, base64 = false } = options;
+  if (keepTtl && ifVersion === undefined) throw new UsageError('--keep-ttl: it needs --if-version');
+  const key = bytesOfArgument(keyArgument, { name: 'KEY', base64 });
+  const value = await valueOf(valueArgument, context);
+  const condition = ifVersion === undefined ? { ifAbsent } : { ifVersion, keepTtl };
+  const result = await client.put(key, value, {
+    ...condition,
+    ttlMs,
+    previous: wantsPrevious(context),
+    signal,
+  });
+  return reportWrite(result, context, { isConditional: ifAbsent || ifVersion !== undefined });
 }
 
 /** Bytes that are read are taken as they are, whatever `--base64` says of arguments. */

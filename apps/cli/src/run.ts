@@ -9,7 +9,9 @@ import { addExplainCommand } from './explain-command.js';
 import { addExportCommand } from './export-command.js';
 import { addGetCommand } from './get-command.js';
 import { addImportCommand } from './import-command.js';
+import { addIncrementCommand } from './increment-command.js';
 import type { CliIo } from './io.js';
+import { addLockCommand } from './lock/lock-command.js';
 import { createOutput } from './output.js';
 import { addNodeCommands } from './members/node-commands.js';
 import { addRecoverCommand } from './members/recover-command.js';
@@ -27,6 +29,8 @@ const commands = [
   addPutCommand,
   addGetCommand,
   addDeleteCommand,
+  addIncrementCommand,
+  addLockCommand,
   addScanCommand,
   addStatusCommand,
   addRingCommand,
@@ -56,7 +60,7 @@ export async function run(argv: readonly string[], io: CliIo): Promise<ExitCode>
   const actOffline: ActOffline = (handler) =>
     async function (this: Command, ...given) {
       const global = globalOptionsOf(this, io.env);
-      const context = { io, global, options: this.opts<never>(), out, err, signal };
+      const context = { io, argv, global, options: this.opts<never>(), out, err, signal };
       exitCode = await handler(context, ...(given.slice(0, -2) as string[]));
     };
   const act: Act = (handler) =>
@@ -70,8 +74,8 @@ export async function run(argv: readonly string[], io: CliIo): Promise<ExitCode>
         ...(await securityOptionsOf(this, io)),
       });
       try {
-        const context = { io, client, global, options: this.opts<never>(), out, err, signal };
-        exitCode = await handler(context, ...(given.slice(0, -2) as string[]));
+        const context = { io, argv, client, global, options: this.opts<never>(), out, err, signal };
+        exitCode = await handler(context, ...(given.slice(0, -2).flat() as string[]));
       } finally {
         await client.close();
       }
@@ -114,7 +118,10 @@ function programOf(
     })
     .configureHelp({ showGlobalOptions: true })
     .showHelpAfterError('(kv --help tells more)')
-    .addHelpText('after', '\nExit codes: 0 done, 1 not found, 2 wrong usage, 3 failed.');
+    .addHelpText(
+      'after',
+      '\nExit codes: 0 done, 1 not found, 2 wrong usage, 3 failed, 4 refused by a condition or a held lock.',
+    );
   addGlobalOptions(program);
   addSecurityOptions(program);
   for (const add of commands) add(program, act);

@@ -4,6 +4,7 @@ import {
   type KeyValueEntry,
   type NodeVitals,
   type NodeStatus,
+  type PutOptions,
   type Version,
   type WriteResult,
   unknown,
@@ -30,7 +31,7 @@ export class FakeStore {
   readonly entries = new Map<string, Stored>();
   /** Errors of the next puts of a key, in turn. */
   readonly putFailures = new Map<string, KvError[]>();
-  readonly puts: { readonly key: string; readonly options: Parameters<CliClient['put']>[2] }[] = [];
+  readonly puts: { readonly key: string; readonly options: PutOptions | undefined }[] = [];
   putsTogetherMax = 0;
   readonly connected: { readonly endpoints: readonly string[]; readonly options: CliClientOptions }[] = [];
   closed = 0;
@@ -46,6 +47,9 @@ export class FakeStore {
   connect(endpoints: readonly string[], options: CliClientOptions): CliClient {
     this.connected.push({ endpoints, options });
     return {
+      increment: unimplemented,
+      lock: unimplemented,
+      tryLock: unimplemented,
       put: (key, value, options) => this.#put(nameOf(key), asBytes(value), options),
       delete: (key) => Promise.resolve(this.#write(nameOf(key), undefined)),
       getEntry: (key) => Promise.resolve(this.entries.get(nameOf(key))),
@@ -55,8 +59,8 @@ export class FakeStore {
           ? Promise.reject(new KvError('unimplemented', 'an earlier release'))
           : Promise.resolve(vitals);
       },
-      changeMembers: () => Promise.reject(new KvError('unimplemented', 'an earlier release')),
-      explain: () => Promise.reject(new KvError('unimplemented', 'an earlier release')),
+      changeMembers: unimplemented,
+      explain: unimplemented,
       scan: (options) => this.#scan(options),
       keys: ({ prefix, gt, limit } = {}) => this.#keys({ prefix, after: gt, limit }),
       clear: async ({ prefix } = {}) => {
@@ -82,7 +86,7 @@ export class FakeStore {
   async #put(
     key: string,
     value: Uint8Array,
-    options: Parameters<CliClient['put']>[2],
+    options: PutOptions | undefined,
   ): Promise<WriteResult<Uint8Array>> {
     if (key === '') throw new KvError('invalid-argument', 'the key is empty', { outcome: 'not-applied' });
     this.puts.push({ key, options });
@@ -107,7 +111,7 @@ export class FakeStore {
     const version = { timestamp: this.#stamp as Version['timestamp'], node: 65_537 };
     if (next === undefined) this.entries.delete(key);
     else this.entries.set(key, { ...next, version });
-    return { version, previous: before?.value };
+    return { applied: true, version, previous: before?.value };
   }
 
   async *#keys(options: Parameters<CliClient['scan']>[0]): AsyncGenerator<Uint8Array> {
@@ -146,6 +150,10 @@ const description = {
   ],
   keyHash: { algorithm: 'xxh32', seed: 0, shift: 31 },
 };
+
+function unimplemented(): Promise<never> {
+  return Promise.reject(new KvError('unimplemented', 'an earlier release'));
+}
 
 function asBytes(bytes: string | Uint8Array): Uint8Array {
   return typeof bytes === 'string' ? Buffer.from(bytes) : bytes;

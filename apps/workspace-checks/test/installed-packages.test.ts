@@ -44,7 +44,7 @@ afterAll(() => installation.remove());
 
 async function runExample(file: string, source: string): Promise<void> {
   await writeFile(join(installation.folder, file), source);
-  await installation.run(process.execPath, [file], { KV_ENDPOINTS: cluster.endpoints });
+  await installation.run(process.execPath, [file], { KV_ENDPOINTS: cluster.endpoints, JOBS: '1' });
 }
 
 describe('npm install git+file:///path/to/clone in an empty folder', () => {
@@ -59,6 +59,12 @@ describe('npm install git+file:///path/to/clone in an empty folder', () => {
     const [, script = 'none'] = /<script[^>]* src="(.*?)"/.exec(await textAt('/')) ?? [];
     expect(await textAt(script)).toContain('kv console');
     expect(await installation.run('node_modules/.bin/kv', ['certs', 'create', 'certs'])).toContain('ca.crt');
+  });
+
+  it('gives a kv lock that runs a command with the fencing token', async () => {
+    const words = ['lock', 'job', '--', 'sh', '-c', 'node_modules/.bin/kv increment sum "-$KV_LOCK_TOKEN"'];
+    const sum = await installation.run('node_modules/.bin/kv', words, { KV_ENDPOINTS: cluster.endpoints });
+    expect(sum).toMatch(/^-\d{15,}\n$/);
   });
 
   it('leaves the libraries that adapters are for to the application', () => {
@@ -94,9 +100,12 @@ describe('npm install git+file:///path/to/clone in an empty folder', () => {
     }
   });
 
-  it.each(['cache.mjs', 'cache-aside.mjs'])('runs examples/%s', async (file) => {
-    await runExample(file, await readFile(join(workspace, 'examples', file), 'utf8'));
-  });
+  it.each(['cache.mjs', 'cache-aside.mjs', 'rate-limiter.mjs', 'idempotency-key.mjs', 'leader-election.mjs'])(
+    'runs examples/%s',
+    async (file) => {
+      await runExample(file, await readFile(join(workspace, 'examples', file), 'utf8'));
+    },
+  );
 
   it('gives a cluster that Ctrl-C stops, with its data beside the application', async () => {
     expect(await cluster.stop()).toBe(0);

@@ -1,0 +1,35 @@
+import type { Command } from 'commander';
+
+import { bytesOfArgument } from './bytes.js';
+import { type Act, wholeNumber } from './command.js';
+import { UsageError } from './errors.js';
+import { exitCodes } from './exit-code.js';
+
+interface IncrementCommandOptions {
+  readonly ttlMs?: number;
+  readonly base64?: boolean;
+}
+
+export function addIncrementCommand(program: Command, act: Act): void {
+  program
+    .command('increment')
+    .description('add BY to the counter under KEY and print the sum; an absent key counts as 0')
+    .argument('<KEY>')
+    .argument('[BY]', 'a whole number, perhaps negative', '1')
+    .option(
+      '--ttl-ms <ms>',
+      'how long the counter lives if this call creates it; 0 = for ever',
+      wholeNumber({ min: 0 }),
+    )
+    .option('--base64', 'KEY is given as base64')
+    .action(
+      act<IncrementCommandOptions>(async ({ client, out, options, global, signal }, key, by) => {
+        if (!/^[-+]?\d+$/.test(by)) throw new UsageError(`BY: ${JSON.stringify(by)} is not a whole number`);
+        const bytes = bytesOfArgument(key, { name: 'KEY', base64: options.base64 === true });
+        const sum = String(await client.increment(bytes, BigInt(by), { ttlMs: options.ttlMs, signal }));
+        // The sum is a string in JSON, because most parsers round numbers above 2^53.
+        await out.line(global.json ? JSON.stringify({ sum }) : sum);
+        return exitCodes.ok;
+      }),
+    );
+}

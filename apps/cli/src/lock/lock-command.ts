@@ -1,0 +1,95 @@
+import type { Lock } from '@kv/client';
+import { hasCode } from '@kv/errors';
+import { type Command, Option } from 'commander';
+
+import { bytesOfArgument, printable } from '../bytes.js';
+import { type Act, type CommandContext, wholeNumber } from '../command.js';
+import { sentenceOf, UsageError } from '../errors.js';
+import { type ExitCode, exitCodes } from '../exit-code.js';
+import { runCommand } from './run-command.js';
+
+interface LockCommandOptions {
+  readonly ttlMs?: number;
+  readonly wait: boolean;
+  readonly waitMs?: number;
+  readonly base64?: boolean;
+}
+
+type LockContext = CommandContext<LockCommandOptions>;
+
+/** The longest delay that a timer of Node.js takes. */
+const waitMsMax = 2 ** 31 - 1;
+
+const help = `
+COMMAND runs without a shell. It gets the standard streams, the signals, and the fencing token in KV_LOCK_TOKEN.
+If the lock is lost, it gets SIGTERM, and SIGKILL a second later.
+
+Exit codes: that of COMMAND; 3 the lock was lost, or the cluster failed; 4 somebody else holds the lock;
+126 or 127 COMMAND cannot be run.`;
+
+export function addLockCommand(program: Command, act: Act): void {
+  program
+    .command('lock')
+    .description('wait for the lock NAME, run COMMAND while holding it, and release it')
+    .usage('[options] <NAME> -- <COMMAND...>')
+    .argument('<NAME>')
+    .argument('<COMMAND...>')
+    .option(
+      '--ttl-ms <ms>',
+      'how long the lock outlives a holder that crashed; default 10000, at least 2000',
+      wholeNumber({ min: 0 }),
+    )
+    .addOption(new Option('--no-wait', 'give up at once if the lock is held').conflicts('waitMs'))
+    .option('--wait-ms <ms>', 'give up after waiting this long', wholeNumber({ min: 0, max: waitMsMax }))
+    .option('--base64', 'NAME is given as base64')
+    .addHelpText('after', help)
+    .action(
+      act<LockCommandOptions>(async (context, argument, ...words) => {
+        // Without the dashes, options of the command such as --json would be taken for ours.
+        if (context.argv.at(-words.length - 1) !== '--' || words[0] === '') {
+          throw new UsageError(
+            'lock: NAME, then --, then COMMAND are needed, as in kv lock backup -- ./backup.sh',
+          );
+        }
+        const name = bytesOfArgument(argument, { name: 'NAME', base64: context.options.base64 === true });
+        const lock = await acquire(name, context);
+        if (lock !== undefined) return runHolding(lock, words, context);
+        // Standard output belongs to the command.
+        const refusal = `not acquired: somebody else holds the lock ${printable(name)}`;
+        await context.err.line(context.global.json ? JSON.stringify({ acquired: false }) : refusal);
+        return exitCodes.refused;
+      }),
+    );
+}
+
+/** Undefined if somebody else holds the lock for longer than the user wants to wait. */
+async function acquire(name: Uint8Array, context: LockContext): Promise<Lock | undefined> {
+  const { client, io, err, global, options, signal } = context;
+  const { ttlMs, waitMs = options.wait ? undefined : 0 } = options;
+  // The first try is outside of the bounded wait, so a cluster that is down is a failure and not a held lock.
+  const lock = await client.tryLock(name, { ttlMs, signal });
+  if (lock !== undefined || waitMs === 0) return lock;
+  if (io.stderr.isTTY === true && !global.json) await err.line(`waiting for the lock ${printable(name)}`);
+  return client.lock(name, { ttlMs, timeoutMs: waitMs, signal }).catch((error: unknown) => {
+    if (waitMs !== undefined && hasCode(error, 'timeout')) return undefined;
+    throw error;
+  });
+}
+
+async function runHolding(lock: Lock, words: readonly string[], context: LockContext): Promise<ExitCode> {
+  const { io, err, global, signal } = context;
+  try {
+    signal.throwIfAborted();
+    lock.signal.throwIfAborted();
+    const env = { ...io.env, KV_LOCK_TOKEN: String(lock.token) };
+    const exitCode = await (io.runCommand ?? runCommand)(words, { env, stop: lock.signal });
+    lock.signal.throwIfAborted();
+    return exitCode;
+  } finally {
+    // The command's work is done, so a script must not take it for failed.
+    await lock.release().catch(async (error: unknown) => {
+      const warning = `the lock was not released, and will expire: ${sentenceOf(error)}`;
+      await err.line(global.json ? JSON.stringify({ warning }) : `kv: ${warning}`);
+    });
+  }
+}

@@ -1,0 +1,71 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+
+import { runCommand } from './run-command.js';
+
+const itOnLinux = process.platform === 'linux' ? it : it.skip;
+
+describe('the command of kv lock', () => {
+  let directory: string;
+  let stop: AbortController;
+  beforeEach(async () => {
+    directory = await mkdtemp(join(tmpdir(), 'kv-lock-'));
+    stop = new AbortController();
+  });
+  afterEach(() => rm(directory, { recursive: true }));
+
+  const run = (...words: string[]) =>
+    runCommand(words, { env: { ...process.env, DIR: directory }, stop: stop.signal });
+  const written = (name: string): string =>
+    existsSync(join(directory, name)) ? readFileSync(join(directory, name), 'utf8') : '';
+  const ready = async (): Promise<void> => {
+    while (written('ready') === '') await delay(5);
+  };
+  const idle = 'echo $$ > "$DIR/ready"; for i in $(seq 200); do sleep 0.05 & wait; done';
+
+  it('gets its words as they are, and gives its exit code or the signal that ended it', async () => {
+    expect(await run('test', '$DIR; *', '=', '$DIR; *')).toBe(0);
+    expect(await run('sh', '-c', 'exit 42')).toBe(42);
+    expect(await run('sh', '-c', 'kill -9 $$')).toBe(137);
+  });
+
+  it('fails as in a shell if it does not exist or is not executable', async () => {
+    await expect(run(join(directory, 'missing'))).rejects.toMatchObject({ exitCode: 127 });
+    await expect(run(directory)).rejects.toMatchObject({ exitCode: 126 });
+  });
+
+  it('gets the signals that kv gets', async () => {
+    const running = run('sh', '-c', `trap "exit 7" HUP; ${idle}`);
+    await ready();
+    process.emit('SIGHUP', 'SIGHUP');
+    expect(await running).toBe(7);
+  });
+
+  itOnLinux('has not ended by SIGTERM until the processes that it started have', async () => {
+    const running = run(
+      'sh',
+      '-c',
+      'sh -c "$0"; true',
+      `trap 'sleep 0.1; echo yes > "$DIR/clean"; exit' TERM; ${idle}`,
+    );
+    await ready();
+    process.emit('SIGTERM', 'SIGTERM');
+    expect(await running).toBe(143);
+    expect(written('clean')).toBe('yes\n');
+  });
+
+  itOnLinux('leaves no process at work when the lock is lost, also none that ignores SIGTERM', async () => {
+    const running = run('sh', '-c', 'sh -c "$0"; true', `trap "" TERM; ${idle}; echo yes > "$DIR/finished"`);
+    await ready();
+    stop.abort();
+    await running;
+    const status = `/proc/${written('ready').trim()}/status`;
+    expect(existsSync(status) ? readFileSync(status, 'utf8') : 'zombie').toContain('zombie');
+    expect(written('finished')).toBe('');
+  });
+});
