@@ -12,8 +12,6 @@
  * The simple version repeats a ballot that failed. It breaks because a record that one owner accepted may be the next ballot's base,
  * and an increment would count twice. So the batch remembers what it sent (`tries.ts`), and looks for that in each later base. For the
  * same reason a state is written even if nothing changed: an earlier try that lies on one owner must not take effect afterwards.
- *
- * After Rystsov, "CASPaxos: Replicated State Machines without logs", 2018.
  */
 import { isKvError, KvError } from '@kv/errors';
 import { physicalMs, type Timestamp, type Version, zeroTimestamp } from '@kv/hlc';
@@ -179,10 +177,13 @@ export class UpdateBatch {
     return run;
   }
 
-  /** The other updates have changed nothing in any try, so they can begin again. */
+  /** Updates that changed nothing in any try begin again, and so do those that may be repeated. */
   #giveUpTries(): void {
     const error = new KvError('unavailable', 'another write of the key has overtaken this update');
-    for (const update of this.#updates) if (update.tries > 0) update.fail(error);
+    for (const update of this.#updates) {
+      const mayRepeat = update.request.isRepeatable === true && update.obstacle === undefined;
+      if (update.tries > 0 && !mayRepeat) update.fail(error);
+    }
     this.#tries.clear();
   }
 
