@@ -1,6 +1,19 @@
 // The embedded store, for applications.
 export { open } from './embedded/open.js';
-export type { BatchOperation, KvReads, KvStore, KvView, PutOptions, RangeOptions } from './embedded/store.js';
+export type {
+  BatchOperation,
+  Change,
+  ConditionalResult,
+  DeleteIfOptions,
+  KvReads,
+  KvStore,
+  KvView,
+  PutIfOptions,
+  PutOptions,
+  RangeOptions,
+  UpdateOptions,
+  ValueEntry,
+} from './embedded/store.js';
 export type { StoreOptions } from './embedded/store-options.js';
 export type { Entries } from './embedded/store-entries.js';
 export type {
@@ -12,6 +25,7 @@ export type {
   Encoding,
 } from './embedded/encodings.js';
 export type { CustomEncoding } from '@kv/arguments';
+export type { Version } from '@kv/hlc';
 
 // The engine, for replication.
 export { openEngine } from './engine/open-engine.js';

@@ -194,3 +194,9 @@ export const purgeSliceRecords = 2_048;
 
 /** They are fetched ahead so many at a time: more would not stay in the processor's caches. */
 export const purgeStepRecords = 256;
+
+/** For the asynchronous function of an embedded `update`. Otherwise one that never returns would hold up all updates of its key. */
+export const updateTimeoutMsDefault = 5_000;
+
+/** The longest delay that a timer of Node.js takes. */
+export const updateTimeoutMsMax = 2 ** 31 - 1;

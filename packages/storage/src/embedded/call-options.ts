@@ -9,7 +9,7 @@ import {
 } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
-import { ttlMsMax } from '../limits.js';
+import { ttlMsMax, updateTimeoutMsDefault, updateTimeoutMsMax } from '../limits.js';
 import { integer } from '../options.js';
 import type { Clock } from '../ports.js';
 import type {
@@ -21,9 +21,6 @@ import type {
   RangeOptions,
   UpdateOptions,
 } from './store.js';
-
-/** As in the client. It ends an update whose function waits for another update of the same key. */
-const updateTimeoutMsDefault = 5_000;
 
 const lifetime = { ttlMs: true, expiresAtMs: true } as const;
 const lifetimeNames = namesOf<PutOptions>(lifetime);
@@ -119,7 +116,11 @@ export function checkedUpdateOptions(
 ): UpdateOptions & { readonly timeoutMs: number } {
   const { ttlMs, expiresAtMs, timeoutMs = updateTimeoutMsDefault } = checkNames(options, updateNames);
   changedExpiryOf(options, clock);
-  return { ttlMs, expiresAtMs, timeoutMs: integer('timeoutMs', timeoutMs, { min: 1, max: 2 ** 31 - 1 }) };
+  return {
+    ttlMs,
+    expiresAtMs,
+    timeoutMs: integer('timeoutMs', timeoutMs, { min: 1, max: updateTimeoutMsMax }),
+  };
 }
 
 export function expiryOf({ ttlMs, expiresAtMs }: PutOptions, clock: Clock): number {
