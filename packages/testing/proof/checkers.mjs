@@ -11,7 +11,7 @@ import { isMainThread, parentPort, Worker, workerData } from 'node:worker_thread
 
 import {
   check,
-  checkerNames,
+  plainCheckerNames,
   corruptHistory,
   generateHistory,
   generateRegister,
@@ -42,7 +42,7 @@ function judgeValid(seed, total, failures) {
   const { violations, figures, quorum, linearizable, returnsWhileRunning } = check(history);
   for (const { checker, message } of violations) failures.push(`seed ${seed}: ${checker}: ${message}`);
   const { operations, checkedReads, concurrentPairs, writes } = measureHistory(history);
-  const judged = Object.fromEntries(checkerNames.map((name) => [name, figures[name].judged]));
+  const judged = Object.fromEntries(plainCheckerNames.map((name) => [name, figures[name].judged]));
   const measured = { operations, checkedReads, concurrentPairs, writes, judged, quorum, linearizable };
   add(total, { histories: 1, ...measured, returnsWhileRunning });
 }
@@ -94,7 +94,7 @@ async function main() {
   const failures = parts.flatMap((part) => part.failures);
   const { made, caught } = total.corrupted;
   if (caught < made * caughtShareMin) failures.push(`only ${caught} of ${made} corruptions were caught`);
-  for (const name of checkerNames) {
+  for (const name of plainCheckerNames) {
     if (total.judged[name] < histories) failures.push(`${name} judged only ${total.judged[name]} facts`);
   }
   for (const failure of failures) console.error(failure);

@@ -12,6 +12,9 @@ import { checkNoPhantom } from './no-phantom.js';
 import { checkOnce } from './once.js';
 import { checkPrevious } from './previous.js';
 import { checkScans } from './scans.js';
+import { checkCompareAndSet } from './updates/compare-and-set.js';
+import { checkCounters } from './updates/counters.js';
+import { checkFencing } from './updates/fencing.js';
 import { type CheckerFigures, type CheckerName, checkerNames, type Verdict } from './verdict.js';
 import { checkVisible } from './visible.js';
 
@@ -41,6 +44,9 @@ export function check(history: History, options: CheckOptions = {}): Verdict {
   const registers = checkLinearizable(indexed, found.linearizable);
   checkScans(indexed, found.scans);
   checkExpiry(indexed, found.expiry);
+  checkCompareAndSet(indexed, found['compare-and-set']);
+  checkCounters(history, found.counters);
+  checkFencing(history, found.fencing);
   const all = Object.values(found);
   const figures = Object.fromEntries(
     checkerNames.map((name) => [name, { judged: found[name].judged, violations: found[name].count }]),

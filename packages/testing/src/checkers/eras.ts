@@ -1,4 +1,5 @@
 import type { History, Operation } from './history.js';
+import type { UpdateOperation } from './updates/update-history.js';
 
 /** From this moment on, a key may lack what was written or read before: an operator gave up a majority of its replicas. */
 export interface Loss {
@@ -23,11 +24,17 @@ export function erasOf(history: History, losses: readonly Loss[]): History[] {
 }
 
 function weakened(history: History, losses: readonly Loss[]): History {
-  const operations = history.operations.map((operation): Operation => {
-    const isLost = losses.some((loss) => operation.beganMs <= loss.atMs && loss.includes(operation.key));
-    return isLost ? { ...operation, level: 'one' } : operation;
-  });
-  return { ...history, operations };
+  const isLost = ({ beganMs, key }: Pick<Operation, 'beganMs' | 'key'>): boolean =>
+    losses.some((loss) => beganMs <= loss.atMs && loss.includes(key));
+  const weaken = <Each extends Operation | UpdateOperation>(operation: Each): Each =>
+    isLost(operation) ? { ...operation, level: 'one' } : operation;
+  const { operations, updates = [], locks = [] } = history;
+  return {
+    ...history,
+    operations: operations.map(weaken),
+    updates: updates.map(weaken),
+    locks: locks.filter((lock) => !isLost(lock)),
+  };
 }
 
 /** What clients knew at that moment. The evidence is of the whole run, and is judged with the last era. */
@@ -36,7 +43,15 @@ function cutAt(history: History, endMs: number): History {
     .filter(({ beganMs }) => beganMs <= endMs)
     .map((operation) => (operation.endedMs < endMs ? operation : unanswered(operation)));
   const scans = (history.scans ?? []).filter(({ endedMs }) => endedMs < endMs);
-  return { ...history, operations, scans, evidence: {} };
+  const updates = (history.updates ?? [])
+    .filter(({ beganMs }) => beganMs <= endMs)
+    .map((update): UpdateOperation =>
+      update.endedMs < endMs
+        ? update
+        : { ...update, endedMs: Infinity, outcome: 'unknown', answer: undefined },
+    );
+  const locks = (history.locks ?? []).filter(({ endedMs }) => endedMs < endMs);
+  return { ...history, operations, scans, updates, locks, evidence: {} };
 }
 
 function unanswered(operation: Operation): Operation {

@@ -14,7 +14,7 @@ export class Findings {
     this.#violationsMax = violationsMax;
   }
 
-  report(key: string | undefined, operations: readonly Operation[], message: () => string): void {
+  report(key: string | undefined, operations: readonly Pick<Operation, 'id'>[], message: () => string): void {
     this.count += 1;
     if (this.violations.length >= this.#violationsMax) return;
     this.violations.push({

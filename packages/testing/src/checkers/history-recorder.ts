@@ -15,6 +15,13 @@ import type {
   Version,
   WriteOperation,
 } from './history.js';
+import {
+  type LockStart,
+  type RecordedLock,
+  type RecordedUpdate,
+  UpdateRecorder,
+  type UpdateStart,
+} from './updates/update-recorder.js';
 
 export interface WriteStart {
   readonly client: number;
@@ -38,7 +45,7 @@ export interface ReadStart {
 export interface RecordedWrite {
   readonly id: number;
   /** At any time, also after the end. The same version again (a ticket used twice) is one stamp. */
-  stamped(version: Version): void;
+  stamped(version: Version, facts?: { readonly isTry: boolean }): void;
   /** The attempt that these stamps belong to was answered `not applied`. */
   disown(versions: readonly Version[]): void;
   /** Once; `previous` defaults to `not-asked`. */
@@ -60,6 +67,8 @@ export interface RecordedScan {
 export interface HistoryRecorder {
   write(start: WriteStart): RecordedWrite;
   read(start: ReadStart): RecordedRead;
+  update(start: UpdateStart): RecordedUpdate;
+  lock(start: LockStart): RecordedLock;
   /** Of all keys. One that is never ended is no part of the history. */
   scan(start: { client: number; level: Level; range?: ScannedRange | undefined }): RecordedScan;
   acknowledged(acknowledgement: Acknowledgement): void;
@@ -102,6 +111,8 @@ class Recorder implements HistoryRecorder {
   readonly #appended: Appended[] = [];
   readonly #finals: FinalState[] = [];
   readonly #scans: Scan[] = [];
+  readonly #updates = new UpdateRecorder({ nextId: () => this.#ids++, moment: () => this.#moment() });
+  #ids = 0;
   #expiryToleranceMs: number | undefined;
   #lastMs = -Infinity;
 
@@ -113,7 +124,7 @@ class Recorder implements HistoryRecorder {
   write({ client, key, level, value, ttlMs, expires = (ttlMs ?? 0) > 0 }: WriteStart): RecordedWrite {
     const stamps: Mutable<Stamp>[] = [];
     const operation: Mutable<WriteOperation> = {
-      id: this.#operations.length,
+      id: this.#ids++,
       client,
       key,
       level,
@@ -131,10 +142,10 @@ class Recorder implements HistoryRecorder {
     this.#operations.push(operation);
     return {
       id: operation.id,
-      stamped: ({ timestamp, node }) => {
+      stamped: ({ timestamp, node }, facts) => {
         const version = { timestamp, node };
         if (!stamps.some((stamp) => isSame(stamp.version, version)))
-          stamps.push({ version, disowned: false });
+          stamps.push({ version, disowned: false, ...facts });
       },
       disown: (versions) => {
         for (const stamp of stamps) {
@@ -152,7 +163,7 @@ class Recorder implements HistoryRecorder {
 
   read({ client, key, level }: ReadStart): RecordedRead {
     const operation: Mutable<ReadOperation> = {
-      id: this.#operations.length,
+      id: this.#ids++,
       client,
       key,
       level,
@@ -169,6 +180,14 @@ class Recorder implements HistoryRecorder {
         operation.answer = answer;
       },
     };
+  }
+
+  update(start: UpdateStart): RecordedUpdate {
+    return this.#updates.update(start);
+  }
+
+  lock(start: LockStart): RecordedLock {
+    return this.#updates.lock(start);
   }
 
   scan({
@@ -221,6 +240,8 @@ class Recorder implements HistoryRecorder {
       },
       purges: this.#options.purges ?? false,
       scans: [...this.#scans],
+      updates: [...this.#updates.updates],
+      locks: [...this.#updates.locks],
       expiryToleranceMs: this.#expiryToleranceMs,
     };
   }

@@ -10,7 +10,9 @@
  * - `client` is one client object: what it keeps in memory dies with it, so a restarted client gets a new number.
  * - Written values are unique over all operations.
  * - `stamps` are complete once the run is over: a stamp issued after the client gave up belongs to them too.
+ * - A version is what clients see. A renewal writes a record again under a newer stamp, and is no write of the history.
  */
+import type { LockOperation, UpdateOperation } from './updates/update-history.js';
 
 /** Ordered by timestamp, then node. */
 export interface Version {
@@ -59,6 +61,8 @@ export interface Stamp {
   readonly version: Version;
   /** Of an attempt that was answered `not applied`, whatever came of the operation: no replica may ever hold it. */
   readonly disowned: boolean;
+  /** Given in a key's queue of updates: replicas may hold it though it never takes effect. */
+  readonly isTry?: boolean;
 }
 
 export type PreviousReport =
@@ -161,6 +165,8 @@ export interface History {
   /** Tombstones and expired records may have been purged: a key that nobody knows any more may have been deleted. */
   readonly purges?: boolean;
   readonly scans?: readonly Scan[];
+  readonly updates?: readonly UpdateOperation[];
+  readonly locks?: readonly LockOperation[];
   /**
    * How much too early or too late a record may expire, given how far clocks were apart while this history was made. Left
    * out: that is not judged.

@@ -58,8 +58,13 @@ function checkPreviousReport(
 ): void {
   const { previous } = write;
   if (previous.kind !== 'value') return;
-  const replaced = key.writerOfValue(previous.value);
-  if (replaced === undefined || !denied.has(replaced) || !isDenied(replaced, previous.version)) return;
+  const writers = key.writersOfValue(previous.value);
+  const [replaced] = writers;
+  if (
+    replaced === undefined ||
+    !writers.every((each) => denied.has(each) && isDenied(each, previous.version))
+  )
+    return;
   findings.report(
     key.key,
     [replaced, write],

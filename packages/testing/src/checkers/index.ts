@@ -30,6 +30,15 @@ export {
   type RecorderClock,
   type WriteStart,
 } from './history-recorder.js';
+export type {
+  KeyState,
+  LockOperation,
+  Try,
+  UpdateAnswer,
+  UpdateOperation,
+  UpdateRequest,
+} from './updates/update-history.js';
+export type { LockStart, RecordedLock, RecordedUpdate, UpdateStart } from './updates/update-recorder.js';
 
 // Judging it.
 export { check, type CheckOptions } from './check.js';
@@ -37,6 +46,7 @@ export {
   type CheckerFigures,
   type CheckerName,
   checkerNames,
+  plainCheckerNames,
   type RegisterFigures,
   type Verdict,
   type Violation,
@@ -44,6 +54,7 @@ export {
 export { erasOf, type Loss } from './eras.js';
 export { type HistoryFigures, measureHistory } from './measure.js';
 export { describeOperation } from './describe-operation.js';
+export { describeLock, describeUpdate } from './updates/describe-update.js';
 
 // Short histories of one register, judged by search.
 export { isLinearizable, isLinearizableByAllOrders, refereeOperationsMax } from './referee.js';

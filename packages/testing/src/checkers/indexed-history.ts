@@ -1,7 +1,8 @@
 import type { History, Operation, WriteOperation } from './history.js';
 import { isWrite, KeyHistory } from './key-history.js';
+import { plainOperationsOf } from './updates/plain-operations.js';
 
-/** A history, prepared once for all checkers. */
+/** A history, prepared once for all checkers. Its keys have the updates too, as plain operations. */
 export interface IndexedHistory {
   readonly history: History;
   readonly keys: ReadonlyMap<string, KeyHistory>;
@@ -13,14 +14,15 @@ export interface IndexedHistory {
 /** Throws where a history breaks the rules for recording one: nothing could be concluded from it. */
 export function indexHistory(history: History): IndexedHistory {
   const byKey = new Map<string, Operation[]>();
-  for (const operation of history.operations) {
+  const operations = history.operations.concat(plainOperationsOf(history));
+  for (const operation of operations) {
     requireSound(operation);
     const ofKey = byKey.get(operation.key);
     if (ofKey === undefined) byKey.set(operation.key, [operation]);
     else ofKey.push(operation);
   }
   const keys = new Map<string, KeyHistory>();
-  for (const [key, operations] of byKey) keys.set(key, new KeyHistory(key, operations));
+  for (const [key, ofKey] of byKey) keys.set(key, new KeyHistory(key, ofKey));
   const appended = history.evidence.appended ?? [];
   let byId: Map<number, Operation> | undefined;
   return {
@@ -31,7 +33,7 @@ export function indexHistory(history: History): IndexedHistory {
       // Recorders number them in order; others may not.
       const atIndex = history.operations[id];
       if (atIndex?.id === id) return atIndex;
-      byId ??= new Map(history.operations.map((operation) => [operation.id, operation]));
+      byId ??= new Map(operations.map((operation) => [operation.id, operation]));
       return byId.get(id);
     },
   };

@@ -1,6 +1,7 @@
 import { HidingWrites } from './hiding-writes.js';
 import type { Operation, ReadOperation, Version, WriteOperation } from './history.js';
 import { inOrderOfEnd } from './order-of-ends.js';
+import { isTried } from './updates/plain-operations.js';
 import { compareVersions } from './version-order.js';
 import { VersionIndex } from './version-index.js';
 
@@ -26,6 +27,8 @@ export class KeyHistory {
   readonly clashes: (readonly [WriteOperation, WriteOperation])[] = [];
   readonly #byVersion: VersionIndex;
   readonly #byValue = new TextMap();
+  /** The values of tries are not unique: a touch keeps its value, and sums repeat. */
+  #triesByValue: Map<string, WriteOperation[]> | undefined;
   #hiding: HidingWrites | undefined;
 
   constructor(key: string, operations: Operation[]) {
@@ -55,8 +58,11 @@ export class KeyHistory {
     return this.writes[this.#byVersion.get(version)];
   }
 
-  writerOfValue(value: string): WriteOperation | undefined {
-    return this.writes[this.#byValue.get(value) ?? -1];
+  /** One plain put at most, and any number of tries. */
+  writersOfValue(value: string): readonly WriteOperation[] {
+    const put = this.writes[this.#byValue.get(value) ?? -1];
+    const tries = this.#triesByValue?.get(value) ?? [];
+    return put === undefined ? tries : [put, ...tries];
   }
 
   /** Whether a delete or an expiring put that began before then may have a version of at least this. */
@@ -72,6 +78,11 @@ export class KeyHistory {
       if (owner !== index) this.clashes.push([this.writes[owner]!, write]);
     }
     if (write.value === undefined) return;
+    if (isTried(write)) {
+      this.#triesByValue ??= new Map();
+      this.#triesByValue.set(write.value, [...(this.#triesByValue.get(write.value) ?? []), write]);
+      return;
+    }
     if (this.#byValue.has(write.value)) throw new Error(`history: ${write.value} is written twice`);
     this.#byValue.set(write.value, index);
   }
@@ -96,7 +107,7 @@ export function isWrite(operation: Operation): operation is WriteOperation {
 }
 
 /** The guarantees are about these among themselves (rule 23). */
-export function isStrong({ level }: Operation): boolean {
+export function isStrong({ level }: Pick<Operation, 'level'>): boolean {
   return level !== 'one';
 }
 

@@ -4,7 +4,11 @@ import { isWrite } from './key-history.js';
 
 /** What a history consists of, so that a run can prove that it tested something. */
 export interface HistoryFigures {
+  /** Updates and locks included. */
   readonly operations: number;
+  /** Updates that were answered, and locks that were granted. */
+  readonly updates: number;
+  readonly locks: number;
   readonly writes: Readonly<Record<'ok' | 'not-applied' | 'unknown', number>>;
   /** Reads that were answered. */
   readonly checkedReads: number;
@@ -40,5 +44,11 @@ export function measureHistory(history: History): HistoryFigures {
   const scans = history.scans ?? [];
   const scannedEntries = scans.reduce((sum, { entries }) => sum + entries.length, 0);
   const figures = { writes, checkedReads, concurrentPairs, scans: scans.length, scannedEntries };
-  return { operations: history.operations.length, ...figures };
+  const { operations, updates = [], locks = [] } = history;
+  return {
+    operations: operations.length + updates.length + locks.length,
+    updates: updates.filter(({ outcome }) => outcome === 'ok').length,
+    locks: locks.filter(({ token }) => token !== undefined).length,
+    ...figures,
+  };
 }

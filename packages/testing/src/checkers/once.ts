@@ -10,7 +10,8 @@ import { isSameVersion, textOfVersion } from './version-order.js';
 /**
  * *Once*: a write at LINEARIZABLE takes effect at most once, however often it is retried. Its value is never seen,
  * overwritten and seen again (three reads at QUORUM, ALL or LINEARIZABLE, each begun after the one before had ended: the
- * value, something else, the value); no replica appends it, and no read returns it, under two versions.
+ * value, something else, the value); no replica appends it, and no read returns it, under two versions. (Replicas may append
+ * several tries of a write that queued with updates; only one of them may take effect.)
  *
  * A put at QUORUM or ALL may do so while it runs: it is stamped twice, and somebody may write in between. Here the
  * something else has to be read by a read that began after the put was acknowledged. What happened before is counted in
@@ -39,7 +40,10 @@ function storedVersions({ history, appendedWrites }: IndexedHistory): StoredVers
   const { appended = [] } = history.evidence;
   for (let index = 0; index < appended.length; index += 1) {
     const write = appendedWrites[index];
-    if (write?.level === 'linearizable') note(stored, write, appended[index]!.version);
+    if (write?.level !== 'linearizable') continue;
+    const { version } = appended[index]!;
+    const isTry = write.stamps.some((stamp) => stamp.isTry === true && isSameVersion(stamp.version, version));
+    if (!isTry) note(stored, write, version);
   }
   return stored;
 }

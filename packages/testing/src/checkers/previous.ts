@@ -57,9 +57,15 @@ interface ValueReport {
 }
 
 function wrongValue(key: KeyHistory, report: ValueReport): string | undefined {
-  const { write, value, version, floor } = report;
-  const writer = key.writerOfValue(value);
-  if (writer === undefined) return `reports ${value} as replaced, which nobody wrote`;
+  const reasons = key.writersOfValue(report.value).map((writer) => wrongWriter(writer, report));
+  if (reasons.length === 0) return `reports ${report.value} as replaced, which nobody wrote`;
+  return reasons.includes(undefined) ? undefined : reasons[0];
+}
+
+function wrongWriter(
+  writer: WriteOperation,
+  { write, value, version, floor }: ValueReport,
+): string | undefined {
   if (writer === write) return 'reports its own value as replaced';
   if (writer.beganMs > write.endedMs) return `reports ${value} as replaced, which was not yet written`;
   const told = version === undefined ? '' : ` ${textOfVersion(version)}`;

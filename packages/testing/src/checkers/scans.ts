@@ -14,6 +14,7 @@ import { compareVersions, isSameVersion, textOfVersion } from './version-order.j
  * expired is not among its entries.
  *
  * A scan is no snapshot, and it does not wait until others can see what it shows: nothing follows from it for later reads.
+ * That changes once updates are allowed: from then on the other checkers judge the entries of strong scans as reads.
  *
  * A scan of a range has no keys but those of the range, in order.
  *

@@ -1,4 +1,5 @@
-export const checkerNames = [
+/** Those that have something to judge in a history without updates. */
+export const plainCheckerNames = [
   'durable',
   'visible',
   'monotonic',
@@ -12,6 +13,8 @@ export const checkerNames = [
   'scans',
   'expiry',
 ] as const;
+
+export const checkerNames = [...plainCheckerNames, 'compare-and-set', 'counters', 'fencing'] as const;
 
 export type CheckerName = (typeof checkerNames)[number];
 

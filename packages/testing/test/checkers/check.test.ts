@@ -136,6 +136,8 @@ describe('figures of a history', () => {
     ]);
     expect(measureHistory(told)).toEqual({
       operations: 5,
+      updates: 0,
+      locks: 0,
       writes: { ok: 1, unknown: 1, 'not-applied': 1 },
       checkedReads: 2,
       scans: 0,

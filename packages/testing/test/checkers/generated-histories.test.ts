@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 
 import {
   check,
-  checkerNames,
+  plainCheckerNames,
   corruptHistory,
   generateHistory,
   generateRegister,
@@ -21,16 +21,17 @@ function isAccepted(operations: readonly Operation[]): boolean {
 }
 
 describe('valid histories', () => {
-  it('are accepted by every checker, and every checker has judged them', () => {
+  it('are accepted by every checker, and every checker of plain operations has judged them', () => {
     const judged = new Map<string, number>();
     let returned = 0;
     for (let seed = 1; seed <= histories; seed += 1) {
       const { violations, figures, returnsWhileRunning } = check(generateHistory({ seed }));
       if (violations.length > 0) throw new Error(`seed ${seed}: ${violations[0]!.message}`);
-      for (const name of checkerNames) judged.set(name, (judged.get(name) ?? 0) + figures[name].judged);
+      for (const name of plainCheckerNames) judged.set(name, (judged.get(name) ?? 0) + figures[name].judged);
       returned += returnsWhileRunning;
     }
-    for (const name of checkerNames) expect([name, judged.get(name)! > 2 * histories]).toEqual([name, true]);
+    for (const name of plainCheckerNames)
+      expect([name, judged.get(name)! > 2 * histories]).toEqual([name, true]);
     // What QUORUM allows while a put runs did happen.
     expect(returned).toBeGreaterThan(0);
   });

@@ -1,9 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
 
 import { check, checkerNames, type History } from '../../src/checkers/index.js';
+import { compareAndSet } from './known-bad/compare-and-set.js';
 import { convergent } from './known-bad/convergent.js';
+import { counters } from './known-bad/counters.js';
 import { durable } from './known-bad/durable.js';
 import { expiry } from './known-bad/expiry.js';
+import { fencing } from './known-bad/fencing.js';
 import { honestOutcome } from './known-bad/honest-outcome.js';
 import { laterWins } from './known-bad/later-wins.js';
 import { linearizable } from './known-bad/linearizable.js';
@@ -28,6 +31,9 @@ const knownBad: readonly KnownBad[] = [
   ...linearizable,
   ...scans,
   ...expiry,
+  ...compareAndSet,
+  ...counters,
+  ...fencing,
 ];
 
 function rejectedBy(history: History): string[] {
