@@ -26,6 +26,16 @@ export function preferenceList(assignment: Assignment, partition: number): reado
   return list;
 }
 
+/** The different sets of owners, each in ascending order. */
+export function replicaSets(assignment: Assignment): (readonly number[])[] {
+  const sets = new Map<string, readonly number[]>();
+  for (let partition = 0; partition < assignment.partitions; partition += 1) {
+    const set = [...preferenceList(assignment, partition)].sort((a, b) => a - b);
+    sets.set(set.join(), set);
+  }
+  return [...sets.values()];
+}
+
 /**
  * How many (partition, member) pairs `after` has and `before` has not: the partitions to transfer. The order within a list
  * does not matter. @throws InvalidArgumentError if the numbers of partitions differ.

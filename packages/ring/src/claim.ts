@@ -8,12 +8,11 @@ import {
   type RingMember,
   type RingOptions,
 } from './options.js';
-import { nobody, Placement } from './placement.js';
-import { choosePrimaries } from './primaries.js';
+import { Placement } from './placement.js';
+import { inOrderOfPreference } from './preference.js';
 import { idealShares, rowShape, wholeQuotas } from './quotas.js';
 import { rosterOf } from './roster.js';
 import { loadsOf, settle, survivorsOf } from './survivors.js';
-import { tieHash } from './tie-hash.js';
 
 /**
  * Assigns partitions to members: evenly, and with as few moves from the previous assignment as evenness allows.
@@ -76,30 +75,5 @@ function claimChecked(previous: Assignment | undefined, options: ClaimOptions): 
   const placement = new Placement(roster, shape, partitions);
   settle(placement, survivors, quotas);
   balance(placement, quotas);
-  const primaries = choosePrimaries(placement, previousPrimaries(placement, previous));
-  return { partitions, replicationFactor, owners: ownersInOrder(placement, primaries, replicationFactor) };
-}
-
-function previousPrimaries({ partitions, roster }: Placement, previous: Assignment | undefined): Int32Array {
-  const primaries = new Int32Array(partitions).fill(nobody);
-  if (previous === undefined) return primaries;
-  const { owners, replicationFactor } = previous;
-  return primaries.map((_, partition) => roster.numbers.indexOf(owners[partition * replicationFactor]!));
-}
-
-/** Primary first, the others by hash: if a member fails, its work spreads over many. */
-function ownersInOrder(placement: Placement, primaries: Int32Array, replicationFactor: number): Uint16Array {
-  const { partitions, roster, rows, shape } = placement;
-  const owners = new Uint16Array(partitions * replicationFactor);
-  for (let partition = 0; partition < partitions; partition += 1) {
-    const primary = roster.numbers[primaries[partition]!];
-    const row = Array.from(rows.subarray(partition * shape.width, (partition + 1) * shape.width))
-      .map((member) => roster.numbers[member]!)
-      .sort(
-        (a, b) =>
-          Number(b === primary) - Number(a === primary) || tieHash(partition, a) - tieHash(partition, b),
-      );
-    owners.set(row, partition * replicationFactor);
-  }
-  return owners;
+  return inOrderOfPreference(placement, previous, replicationFactor);
 }

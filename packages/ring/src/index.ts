@@ -1,9 +1,11 @@
 // Who owns what.
 export { claim, claimInOrder } from './claim.js';
+export { claimGroups } from './claim-groups.js';
 export { type ClaimOptions, type RingMember, type RingOptions } from './options.js';
 export {
   movedShares,
   preferenceList,
+  replicaSets,
   sharesByMember,
   type Assignment,
   type MemberShare,

@@ -9,7 +9,7 @@ export interface RowShape {
   readonly perZoneMax: number;
 }
 
-const { abs, floor, min, round } = Math;
+const { abs, ceil, floor, min, round } = Math;
 
 export function rowShape(roster: Roster, replicationFactor: number): RowShape {
   const width = min(replicationFactor, roster.numbers.length);
@@ -62,6 +62,18 @@ function scaleReaching(target: number, sumAt: (scale: number) => number, scaleMa
     if (sumAt(middle) >= target) high = middle;
     else low = middle;
   }
+}
+
+/** The fewest and the most partitions that each member may hold, by member index. */
+export interface ShareBounds {
+  readonly fewest: Int32Array;
+  readonly most: Int32Array;
+}
+
+/** Each ideal share in whole partitions, rounded down and up. */
+export function shareBounds(shares: Float64Array, partitions: number): ShareBounds {
+  const ideals = shares.map((share) => exact(share * partitions));
+  return { fewest: Int32Array.from(ideals, floor), most: Int32Array.from(ideals, ceil) };
 }
 
 export interface Rounding {
