@@ -1,6 +1,7 @@
 /** Whether members have the memory for the partitions that a change gives them. */
 import type { Heartbeats } from './heartbeat.js';
-import { type Layout, shareOf } from './layout.js';
+import { type Layout, receivedBy, shareOf } from './layout.js';
+import { withFewestMoves } from './successors.js';
 import type { View } from './view.js';
 
 export interface Shortage {
@@ -29,6 +30,42 @@ export function shortagesOf(
   });
 }
 
+/**
+ * The members that have no room for what they receive while they still hold what they give away, which they do until the change ends.
+ *
+ * @param joint a change that has not begun
+ */
+export function transitShortagesOf(joint: View, heartbeats: Heartbeats): Shortage[] {
+  const { layout, next = layout } = joint;
+  const bytesEach = bytesPerPartition({ ...joint, next: undefined }, heartbeats);
+  return exchangingMembers(layout, next).flatMap((member) => {
+    const held = shareOf(layout, member) + receivedBy(layout, next, member);
+    const bytesNeeded = Math.floor(held * bytesEach);
+    const bytesMax = heartbeats.get(member)?.memoryBytesMax ?? 0;
+    return bytesMax > 0 && bytesNeeded > bytesMax ? [{ member, bytesNeeded, bytesMax }] : [];
+  });
+}
+
+/** The members that both receive partitions and give some away, and whose disk is full. */
+export function fullDisksIn({ layout, next = layout }: View, heartbeats: Heartbeats): number[] {
+  return exchangingMembers(layout, next).filter((member) => heartbeats.get(member)?.headroom?.isDiskFull);
+}
+
+/**
+ * Keeping replica sets few moves partitions between members that stay. Where these lack the room, the change moves as little as
+ * possible instead. Otherwise a full cluster could not grow.
+ */
+export function withinRoom(joint: View, heartbeats: Heartbeats): View {
+  const fits = transitShortagesOf(joint, heartbeats).length + fullDisksIn(joint, heartbeats).length === 0;
+  return fits ? joint : withFewestMoves(joint);
+}
+
+function exchangingMembers(layout: Layout, next: Layout): number[] {
+  return next.members.filter(
+    (member) => receivedBy(layout, next, member) > 0 && receivedBy(next, layout, member) > 0,
+  );
+}
+
 /** The members that own more partitions afterwards. All others get room by the change, so they never stand in its way. */
 export function growingMembers(layout: Layout, next: Layout): number[] {
   return next.members.filter((member) => shareOf(next, member) > shareOf(layout, member));
@@ -39,11 +76,10 @@ export function growingMembers(layout: Layout, next: Layout): number[] {
  * same size can take its place.
  */
 function bytesPerPartition({ layout, next = layout }: View, heartbeats: Heartbeats): number {
-  const growing = growingMembers(layout, next);
   let [bytes, partitions] = [0, 0];
   for (const [member, heartbeat] of heartbeats) {
     const share = shareOf(layout, member);
-    if (share === 0 || heartbeat.suspects.size > 0 || growing.includes(member)) continue;
+    if (share === 0 || heartbeat.suspects.size > 0 || receivedBy(layout, next, member) > 0) continue;
     bytes += Math.min(heartbeat.memoryBytes, heartbeat.memoryBytesMax) || heartbeat.bytes;
     partitions += share;
   }

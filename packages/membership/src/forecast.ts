@@ -1,5 +1,6 @@
 import type { Heartbeats } from './heartbeat.js';
-import { failuresTolerated, ownerLists, shareOf } from './layout.js';
+import { failuresTolerated, receivedBy, shareOf } from './layout.js';
+import { type Spread, spreadOf } from './spread.js';
 import type { View } from './view.js';
 
 /** What a change would move, for the operator who thinks of it. */
@@ -7,6 +8,8 @@ export interface Forecast {
   readonly moves: Move[];
   /** Members that may fail meanwhile, beside those that are down, without an operation failing. */
   readonly failuresTolerated: number;
+  readonly spreadBefore: Spread;
+  readonly spreadAfter: Spread;
 }
 
 export interface Move {
@@ -20,16 +23,13 @@ export interface Move {
 
 export function forecast(before: View, after: View, heartbeats: Heartbeats): Forecast {
   const { layout, next = layout } = after;
-  const [kept, planned] = [ownerLists(layout), ownerLists(next)];
   const holders = [...heartbeats].filter(([member]) => shareOf(layout, member) > 0);
   const bytesEach =
     sum(holders.map(([, { bytes }]) => bytes)) /
     Math.max(1, sum(holders.map(([member]) => shareOf(layout, member))));
   const everybody = new Map([...before.members, ...after.members].map(({ number, id }) => [number, id]));
   const moves = [...everybody].map(([member, id]): Move => {
-    const received = planned.filter(
-      (list, partition) => list.includes(member) && !kept[partition]!.includes(member),
-    ).length;
+    const received = receivedBy(layout, next, member);
     return {
       id,
       partitionsBefore: shareOf(before.layout, member),
@@ -43,6 +43,8 @@ export function forecast(before: View, after: View, heartbeats: Heartbeats): For
   return {
     moves,
     failuresTolerated: Math.max(0, Math.min(failuresTolerated(layout, isUp), failuresTolerated(next, isUp))),
+    spreadBefore: spreadOf(before.layout),
+    spreadAfter: spreadOf(next),
   };
 }
 

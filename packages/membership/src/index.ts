@@ -10,6 +10,7 @@ export {
   type ViewMember,
 } from './view.js';
 export { hasQuorums, type Layout, majorityOf, ownerLists, partitionsOf } from './layout.js';
+export { type Spread, spreadAfterRebalance, spreadOf } from './spread.js';
 export {
   defendedAddress,
   type MemberAddress,
@@ -38,6 +39,7 @@ export {
   knownMember,
   type Newcomer,
   postponed,
+  rebalanced,
   refusal,
   withFactor,
   withNewcomer,
@@ -46,7 +48,14 @@ export {
 } from './successors.js';
 export { type Heartbeat, type Heartbeats } from './heartbeat.js';
 export { canBegin, canBeginAfterDrops, Planner, proposerOf, readinessOf } from './planner.js';
-export { growingMembers, type Shortage, shortagesOf } from './capacity.js';
+export {
+  fullDisksIn,
+  growingMembers,
+  type Shortage,
+  shortagesOf,
+  transitShortagesOf,
+  withinRoom,
+} from './capacity.js';
 export { planRecovery } from './recovery.js';
 export { forecast, type Forecast } from './forecast.js';
 

@@ -1,4 +1,4 @@
-import { type Assignment, claim, claimInOrder, type RingMember } from '@kv/ring';
+import { type Assignment, claim, claimGroups, claimInOrder, replicaSets, type RingMember } from '@kv/ring';
 import { sharedLists } from '@kv/ring/shared-lists';
 
 /** Who owns which partitions, and who decides what follows. */
@@ -17,37 +17,59 @@ export interface Layout {
 /** More would slow a decision down, and hardly make it more available. */
 const votersMax = 5;
 
+export interface FirstLayoutOptions {
+  readonly partitions: number;
+  readonly replicationFactor: number;
+  /** Otherwise the owners are those that earlier releases compute. */
+  readonly isGrouped?: boolean | undefined;
+}
+
 /** The same on every member that is told the same list. All of them vote: they are each other's witnesses from the start. */
 export function firstLayout(
   ids: readonly string[],
-  { partitions, replicationFactor }: { readonly partitions: number; readonly replicationFactor: number },
+  { partitions, replicationFactor, isGrouped = false }: FirstLayoutOptions,
 ): Layout {
   const copies = Math.min(replicationFactor, ids.length);
   const members = ids.map((id, index) => ({ id, number: index + 1 }));
-  const { owners } = claimInOrder(members, { partitions, replicationFactor: copies });
+  const ring = { partitions, replicationFactor: copies };
+  const { owners } = isGrouped ? claimGroups(undefined, { ...ring, members }) : claimInOrder(members, ring);
   const numbers = members.map(({ number }) => number);
   return { replicationFactor, copies, owners: [...owners], members: numbers, voters: numbers };
 }
 
-/** Even, and with as few moves as that allows. */
+/**
+ * Even, and by default of the same kind as before: few replica sets stay few, and scattered partitions move as little as possible.
+ * The kind is read from the owners. A flag would be dropped by members of earlier releases, which pass views on.
+ */
 export function nextLayout(
   before: Layout,
   members: readonly RingMember[],
   replicationFactor: number,
+  { isGrouped } = { isGrouped: hasFewSets(before) },
 ): Layout {
   const copies = Math.min(replicationFactor, members.length);
-  const previous: Assignment = {
+  const { owners } = (isGrouped ? claimGroups : claim)(assignmentOf(before), {
     partitions: partitionsOf(before),
-    replicationFactor: before.copies,
-    owners: Uint16Array.from(before.owners),
-  };
-  const { owners } = claim(previous, {
-    partitions: previous.partitions,
     replicationFactor: copies,
-    members: members.map((member) => (member.zone === '' ? { ...member, zone: undefined } : member)),
+    members: ringMembersOf(members),
   });
   const numbers = members.map(({ number }) => number);
   return { replicationFactor, copies, owners: [...owners], members: numbers, voters: votersAmong(members) };
+}
+
+/** No more replica sets than members, which is what grouping achieves with any zones and weights. */
+export function hasFewSets(layout: Pick<Layout, 'copies' | 'owners' | 'members'>): boolean {
+  return replicaSets(assignmentOf(layout)).length <= layout.members.length;
+}
+
+export function assignmentOf(layout: Pick<Layout, 'copies' | 'owners'>): Assignment {
+  const { copies, owners } = layout;
+  return { partitions: partitionsOf(layout), replicationFactor: copies, owners: Uint16Array.from(owners) };
+}
+
+/** A view writes "no zone" as an empty name, which the ring would take for a zone. */
+export function ringMembersOf(members: readonly RingMember[]): RingMember[] {
+  return members.map((member) => (member.zone === '' ? { ...member, zone: undefined } : member));
 }
 
 /** The oldest member of each zone, then the second oldest: one zone that fails should not take a majority. */
@@ -60,7 +82,7 @@ export function votersAmong(members: readonly RingMember[]): number[] {
     .map(({ number }) => number);
 }
 
-export function partitionsOf({ owners, copies }: Layout): number {
+export function partitionsOf({ owners, copies }: Pick<Layout, 'copies' | 'owners'>): number {
   return owners.length / copies;
 }
 
@@ -79,8 +101,16 @@ export function ownerLists(layout: Layout): readonly (readonly number[])[] {
 }
 
 /** How many partitions a member owns. */
-export function shareOf({ owners }: Layout, member: number): number {
+export function shareOf({ owners }: Pick<Layout, 'owners'>, member: number): number {
   return owners.reduce((share, owner) => (owner === member ? share + 1 : share), 0);
+}
+
+/** How many partitions a member gets that it did not own. */
+export function receivedBy(layout: Layout, next: Layout, member: number): number {
+  const kept = ownerLists(layout);
+  return ownerLists(next).filter(
+    (list, partition) => list.includes(member) && !kept[partition]!.includes(member),
+  ).length;
 }
 
 /** How many more of these members may fail before the voters, or the owners of some partition, have no majority; negative: too many have. */

@@ -1,5 +1,5 @@
 /** What a cluster does next by itself, as decisions only (rule 20): take newcomers in, begin and end a change, or give it up. */
-import { growingMembers, type Shortage, shortagesOf } from './capacity.js';
+import { growingMembers, type Shortage, shortagesOf, withinRoom } from './capacity.js';
 import type { ViewDecisions } from './decisions.js';
 import type { Heartbeat, Heartbeats } from './heartbeat.js';
 import { hasQuorums, type Layout, ownerLists } from './layout.js';
@@ -64,7 +64,7 @@ export class Planner {
     this.shortages = tooSmall;
     if (newcomers.length === 0 && !isMoved) return undefined;
     for (const some of [...firstAlone(view, newcomers), newcomers]) {
-      const joint = withOwners(view, some);
+      const joint = withinRoom(withOwners(view, some), heartbeats);
       const shortages = shortagesIn(joint);
       this.shortages = [...tooSmall, ...shortages];
       if (shortages.length === 0 && !hasFilledUp(joint, heartbeats) && canBegin(joint, heartbeats))

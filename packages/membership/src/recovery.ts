@@ -42,11 +42,16 @@ export function planRecovery(view: View, heartbeats: Heartbeats): Recovery {
   };
 }
 
-/** A recovery cannot go back, and no node can join before its end. So it keeps fewer copies where the survivors lack the memory. */
+/**
+ * A recovery cannot go back, and no node can join before its end. So it moves as little as possible, and keeps fewer copies where the
+ * survivors lack the memory.
+ */
 function fittingLayout(view: View, owners: readonly ViewMember[], heartbeats: Heartbeats): Layout {
-  let next = nextLayout(view.layout, owners, view.layout.replicationFactor);
+  const layoutWith = (factor: number): Layout =>
+    nextLayout(view.layout, owners, factor, { isGrouped: false });
+  let next = layoutWith(view.layout.replicationFactor);
   while (next.copies > 1 && shortagesOf({ view, next }, heartbeats).length > 0)
-    next = nextLayout(view.layout, owners, next.copies - 1);
+    next = layoutWith(next.copies - 1);
   return next;
 }
 

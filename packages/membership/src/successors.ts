@@ -2,14 +2,14 @@
 import { KvError } from '@kv/errors';
 import { memberNumberMax } from '@kv/ring';
 
-import { firstLayout, nextLayout } from './layout.js';
+import { firstLayout, type FirstLayoutOptions, hasFewSets, nextLayout } from './layout.js';
 import { awaitsThird, memberNamed, roleOf, type View, type ViewMember } from './view.js';
 
 export type Newcomer = Pick<ViewMember, 'id' | 'address'> &
   Partial<Pick<ViewMember, 'zone' | 'weight' | 'replaces'>>;
 
 /** @param founders by id */
-export function firstView(founders: readonly Newcomer[], options: Parameters<typeof firstLayout>[1]): View {
+export function firstView(founders: readonly Newcomer[], options: FirstLayoutOptions): View {
   const members = founders.map((founder, index) => memberOf(founder, index + 1));
   const layout = firstLayout(
     founders.map(({ id }) => id),
@@ -58,6 +58,21 @@ export function withFactor(
   if (length < replicationFactor)
     throw refusal(`${replicationFactor} copies need as many members, there are ${length}: add members first`);
   return withOwners(view, ready, replicationFactor);
+}
+
+/** The joint view that moves scattered partitions into few replica sets. The same view if the sets are few already. */
+export function rebalanced(view: View): View {
+  const { layout } = view;
+  if (hasFewSets(layout)) return view;
+  const next = nextLayout(layout, ownersWith(view, []), layout.replicationFactor, { isGrouped: true });
+  return following(view, { next });
+}
+
+/** The same change with as few moves as possible, at the price of more replica sets. */
+export function withFewestMoves(joint: View): View {
+  const { members, replicationFactor } = joint.next!;
+  const owners = joint.members.filter(({ number }) => members.includes(number));
+  return { ...joint, next: nextLayout(joint.layout, owners, replicationFactor, { isGrouped: false }) };
 }
 
 /** @param lowered a replication factor to go to in the same step, since a member that is gone cannot take part in a step of its own */

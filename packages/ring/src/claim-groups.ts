@@ -1,7 +1,7 @@
-import { type Assignment, replicaSets } from './assignment.js';
+import { type Assignment, movedShares, replicaSets } from './assignment.js';
 import { claim } from './claim.js';
 import { chooseGroups, type Group } from './groups.js';
-import type { ClaimOptions } from './options.js';
+import { checkClaim, type ClaimOptions } from './options.js';
 import { Placement } from './placement.js';
 import { inOrderOfPreference } from './preference.js';
 import { idealShares, rowShape, shareBounds } from './quotas.js';
@@ -15,7 +15,7 @@ interface PreviousGroup extends Group {
 }
 
 /**
- * Assigns partitions to few replica sets, and keeps the previous sets where it can. Zones, weights and primaries hold as with
+ * Assigns partitions to no more replica sets than there are members, and keeps the previous sets where it can. Zones, weights and primaries hold as with
  * `claim`, but a change moves about twice as much, and also between members that stay.
  *
  * Pure and deterministic: the order of `members` does not matter, and every machine computes the same.
@@ -23,10 +23,26 @@ interface PreviousGroup extends Group {
  * @throws TypeError, InvalidArgumentError
  */
 export function claimGroups(previous: Assignment | undefined, options: ClaimOptions): Assignment {
-  const nearest = claim(previous, options);
-  const grouped = regrouped(previous, options);
-  // A member that takes another's place, for one, needs no other sets than there are.
-  return replicaSets(nearest).length <= replicaSets(grouped).length ? nearest : grouped;
+  checkClaim(previous, options);
+  if (previous === undefined) return regrouped(previous, options);
+  const inherited = withSuccessor(previous, options);
+  const nearest = claim(inherited, options);
+  const needsNoMove = movedShares(inherited, nearest) === 0;
+  return needsNoMove && replicaSets(nearest).length <= options.members.length
+    ? nearest
+    : regrouped(inherited, options);
+}
+
+/** If one member leaves and one joins, the newcomer starts from the other's places, so that nobody else receives anything. */
+function withSuccessor(previous: Assignment, { members }: ClaimOptions): Assignment {
+  const before = new Set(previous.owners);
+  const left = [...before].filter((owner) => owner !== 0 && !members.some(({ number }) => number === owner));
+  const joined = members.filter(({ number }) => !before.has(number));
+  if (left.length !== 1 || joined.length !== 1) return previous;
+  return {
+    ...previous,
+    owners: previous.owners.map((owner) => (owner === left[0] ? joined[0]!.number : owner)),
+  };
 }
 
 function regrouped(previous: Assignment | undefined, options: ClaimOptions): Assignment {

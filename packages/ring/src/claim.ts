@@ -1,8 +1,8 @@
 import type { Assignment } from './assignment.js';
 import { balance } from './balance.js';
 import {
+  checkClaim,
   checkMembers,
-  checkPrevious,
   checkRing,
   type ClaimOptions,
   type RingMember,
@@ -37,9 +37,7 @@ import { loadsOf, settle, survivorsOf } from './survivors.js';
  * @throws TypeError, InvalidArgumentError for anything that does not make sense; the message says what to do.
  */
 export function claim(previous: Assignment | undefined, options: ClaimOptions): Assignment {
-  checkRing(options);
-  checkMembers(options.members);
-  if (previous !== undefined) checkPrevious(previous, options.partitions);
+  checkClaim(previous, options);
   return claimChecked(previous, options);
 }
 

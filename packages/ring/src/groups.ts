@@ -25,7 +25,12 @@ interface Candidate extends Group {
 const { max, min } = Math;
 
 /** @param previous the sets until now, without the members that left, the largest first */
-export function chooseGroups(room: Room, previous: readonly Group[], roster: Roster, shape: RowShape): Group[] {
+export function chooseGroups(
+  room: Room,
+  previous: readonly Group[],
+  roster: Roster,
+  shape: RowShape,
+): Group[] {
   const groups: Group[] = [];
   let seeds = previous;
   while (room.partitions > 0) {

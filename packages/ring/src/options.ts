@@ -26,6 +26,13 @@ export interface ClaimOptions extends RingOptions {
 }
 
 /** @throws TypeError, InvalidArgumentError */
+export function checkClaim(previous: Assignment | undefined, options: ClaimOptions): void {
+  checkRing(options);
+  checkMembers(options.members);
+  if (previous !== undefined) checkPrevious(previous, options.partitions);
+}
+
+/** @throws TypeError, InvalidArgumentError */
 export function checkRing({ partitions, replicationFactor }: RingOptions): void {
   checkInteger('partitions', partitions, partitionsMax);
   if ((partitions & (partitions - 1)) !== 0) {
@@ -72,7 +79,7 @@ export function checkMembers(members: readonly RingMember[]): void {
 }
 
 /** @throws TypeError, InvalidArgumentError */
-export function checkPrevious(previous: Assignment, partitions: number): void {
+function checkPrevious(previous: Assignment, partitions: number): void {
   checkRing(previous);
   const { owners, replicationFactor } = previous;
   if (!(owners instanceof Uint16Array))

@@ -20,14 +20,22 @@ const clusterIdBytes = 16;
  * @returns 32 hexadecimal digits
  */
 export function clusterIdOf({ peers, replicationFactor, partitions }: ClusterShape): string {
-  const text = JSON.stringify([
+  return idOf([
     'kv fixed cluster',
     peers.map(({ id, address }) => [id, address]),
     replicationFactor,
     partitions,
   ]);
+}
+
+/** The id of a cluster that a list founded with few replica sets. It covers the owners, so releases that compute others differ in it. */
+export function groupedClusterIdOf(shape: ClusterShape, owners: readonly number[]): string {
+  return idOf(['kv grouped cluster', clusterIdOf(shape), owners]);
+}
+
+function idOf(agreed: readonly unknown[]): string {
   return createHash('sha256')
-    .update(text)
+    .update(JSON.stringify(agreed))
     .digest('hex')
     .slice(0, 2 * clusterIdBytes);
 }

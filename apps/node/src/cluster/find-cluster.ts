@@ -12,13 +12,14 @@ import { defaults, type NodeOptions, timingOf } from '../options.js';
 import type { NodePorts } from '../ports.js';
 import { refusalIn } from '../security/refusals.js';
 import type { ConnectOptions, NodeTransport } from '../transport.js';
-import { clusterIdOf, type ClusterShape } from './cluster-identity.js';
+import type { ClusterShape } from './cluster-identity.js';
+import { type Founding, foundingOf } from './founding.js';
 import { listenFor } from './lobby.js';
 import { checkOwnAddress } from './own-address.js';
 
 export type FoundCluster =
   /** A list that names this node founded it, and its members have not changed. They may be of the first release. */
-  | { readonly kind: 'founded'; readonly shape: ClusterShape }
+  | { readonly kind: 'founded'; readonly shape: ClusterShape; readonly founding: Founding }
   | {
       readonly kind: 'joined';
       readonly clusterId: string;
@@ -148,8 +149,8 @@ async function enter(told: Told, { address: asked, cluster }: Answer, ports: Por
   if (known !== undefined) await checkPlaceIsFree(told, known, ports);
   const shape = { peers, partitions, replicationFactor: cluster.replicationFactor };
   const isInPlace = known !== undefined && (told.advertise ?? known) === known;
-  if (isInPlace && cluster.epoch === 1 && clusterIdOf(shape) === cluster.clusterId)
-    return { kind: 'founded', shape };
+  const founding = isInPlace && cluster.epoch === 1 ? foundingOf(shape, cluster.clusterId) : undefined;
+  if (founding !== undefined) return { kind: 'founded', shape, founding };
   const address = known ?? (await ownAddress(told, ports));
   ports.transport.checkCertificateNames?.(told.advertise ?? address);
   const connection = ports.transport.connect(asked);

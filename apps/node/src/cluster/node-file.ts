@@ -1,7 +1,7 @@
 /**
  * `node.json`, the file by which a data directory remembers whose it is.
  *
- * It is written once, before the first use of the directory: to a temporary name, synced, renamed, directory synced. So
+ * It is written before the first use of the directory: to a temporary name, synced, renamed, directory synced. So
  * it is either absent or complete, and `digest` tells a file that was edited or has rotted: a node that came up under
  * another number would issue versions that are not its own (protocol rules 17, 22).
  */
@@ -10,6 +10,7 @@ import type { FileSystem } from '@kv/storage';
 
 import { isNodeId } from '../configuration/peer-list.js';
 import { clusterIdOf, type ClusterShape } from './cluster-identity.js';
+import { memberNumberOf } from './members.js';
 import { openSealedJson, sealJson } from './sealed-json.js';
 import { readWholeFile, writeWholeFile } from './whole-file.js';
 
@@ -21,6 +22,8 @@ export interface NodeIdentity extends ClusterShape {
   readonly directoryId: string;
   /** Absent where a list founded the cluster: number and cluster id follow from that. */
   readonly number?: number | undefined;
+  /** The list founded the cluster with few replica sets. */
+  readonly isGrouped?: boolean | undefined;
 }
 
 const name = 'node.json';
@@ -49,16 +52,20 @@ export async function writeNodeFile(
   identity: NodeIdentity,
   fileSystem: FileSystem,
 ): Promise<void> {
-  const { clusterId, id, directoryId, replicationFactor, partitions, peers, number } = identity;
-  const format = number === undefined ? listFormat : numberFormat;
-  const fields = { format, clusterId, id, directoryId, replicationFactor, partitions, peers, number };
+  const { clusterId, id, directoryId, replicationFactor, partitions, peers, number, isGrouped } = identity;
+  // From `peers` an earlier release would compute scattered owners, if view.json were missing. Without them it refuses to start.
+  const origin = isGrouped
+    ? { peers: [], number: memberNumberOf(identity), groupedPeers: peers }
+    : { peers, number };
+  const format = origin.number === undefined ? listFormat : numberFormat;
+  const fields = { format, clusterId, id, directoryId, replicationFactor, partitions, ...origin };
   await writeWholeFile({ directory, name }, sealJson(fields), fileSystem);
 }
 
 function decode(bytes: Uint8Array): NodeIdentity | undefined {
   const fields = openSealedJson(bytes);
   if (fields === undefined) return undefined;
-  const { format: found, ...rest } = fields;
+  const { format: found, groupedPeers, ...rest } = fields;
   if (found !== listFormat && found !== numberFormat) {
     throw new KvError(
       'unimplemented',
@@ -66,7 +73,9 @@ function decode(bytes: Uint8Array): NodeIdentity | undefined {
     );
   }
   // The digest says that these are the fields which were written; the checks below pair with it.
-  const identity = rest as unknown as NodeIdentity;
+  const grouped =
+    groupedPeers === undefined ? {} : { peers: groupedPeers, number: undefined, isGrouped: true };
+  const identity = { ...rest, ...grouped } as unknown as NodeIdentity;
   const intact =
     isNodeId(identity.id) && (found === numberFormat || identity.clusterId === clusterIdOf(identity));
   return intact ? identity : undefined;

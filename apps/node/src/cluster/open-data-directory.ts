@@ -6,7 +6,13 @@ import { isStartFailure, StartFailure } from '../errors.js';
 import { memoryDirectory, type NodeOptions } from '../options.js';
 import { readViewFile, writeViewFile } from '../views/view-file.js';
 import { readNodeFile, writeNodeFile } from './node-file.js';
-import { confirmIdentity, createIdentity, type IdentityPorts, type Resolved } from './resolve-identity.js';
+import {
+  confirmIdentity,
+  createIdentity,
+  type IdentityPorts,
+  refoundedIdentity,
+  type Resolved,
+} from './resolve-identity.js';
 
 const storeName = 'store';
 /** Of the storage engine: its first file, there before any record. */
@@ -56,6 +62,13 @@ async function identify(
   const stored = await readNodeFile(directory, fileSystem);
   if (stored !== undefined) {
     const state = await readViewFile(directory, fileSystem);
+    if (state?.dismissal?.reason === 'refounded') {
+      const refounded = refoundedIdentity(options, stored);
+      // view.json last: after a crash in between, its dismissal has this done again.
+      await writeNodeFile(directory, refounded.identity, fileSystem);
+      await writeViewFile(directory, refounded.state, fileSystem);
+      return identify(options, ports);
+    }
     const confirmed = await confirmIdentity(options, { identity: stored, stored: state }, ports);
     // A move is durable before anybody is called.
     if (confirmed.state !== state && movedAddresses(confirmed.state.view).length > 0)

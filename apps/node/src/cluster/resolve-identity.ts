@@ -13,8 +13,9 @@ import { StartFailure, type StartFailureReason } from '../errors.js';
 import { defaults, type NodeOptions } from '../options.js';
 import type { Random } from '../ports.js';
 import { firstState, type ViewState } from '../views/view-file.js';
-import { clusterIdOf, type ClusterShape } from './cluster-identity.js';
+import type { ClusterShape } from './cluster-identity.js';
 import type { FoundCluster } from './find-cluster.js';
+import { foundingOf, newFounding, scatteredFounding } from './founding.js';
 import { memberNumberOf } from './members.js';
 import { movedView, type MovePorts } from './move.js';
 import type { NodeIdentity } from './node-file.js';
@@ -67,24 +68,28 @@ export async function createIdentity(told: NodeOptions, ports: IdentityPorts): P
   }
   const shape = found?.shape ?? toldShape(options, id);
   const isAlone = found === undefined && options.peers === undefined;
-  const origin = isAlone ? { clusterId: drawId(random), number: 1 } : { clusterId: clusterIdOf(shape) };
+  const origin = isAlone ? { clusterId: drawId(random), number: 1 } : (found?.founding ?? newFounding(shape));
   const identity = { ...shape, ...origin, id, directoryId };
   const what = `the cluster of ${options.join ?? 'the other peers'} is another`;
   return checked(options, { identity, state: foundersState(options, identity) }, { reason: 'usage', what });
 }
 
-function foundersState(
-  options: NodeOptions,
-  { peers, partitions, replicationFactor: copies }: NodeIdentity,
-): ViewState {
-  if (peers.length === 0)
+/** For a founder that gave way before it ever counted: it is a member of the scattered cluster of the same list from now on. */
+export function refoundedIdentity(told: NodeOptions, stored: NodeIdentity): Resolved {
+  const identity = { ...stored, ...scatteredFounding(stored) };
+  return { identity, state: foundersState(told, identity) };
+}
+
+function foundersState(options: NodeOptions, identity: NodeIdentity): ViewState {
+  const { clusterId, peers, partitions, replicationFactor: copies, isGrouped } = identity;
+  if (peers.length === 0 || (isGrouped === true && foundingOf(identity, clusterId) === undefined))
     throw new KvError('corrupt', 'view.json is missing: start the node with an empty directory');
   // A small cluster has a copy on each member, and gets more as it grows.
   const wanted =
     copies < peers.length
       ? copies
       : Math.max(copies, options.replicationFactor ?? defaults.replicationFactor);
-  return firstState(firstView(peers, { partitions, replicationFactor: wanted }));
+  return firstState(firstView(peers, { partitions, replicationFactor: wanted, isGrouped }));
 }
 
 /** Once the members have changed, list and factor on an old command line say nothing any more. */

@@ -56,11 +56,14 @@ async function runNode(process: NodeJS.Process, { options, logLevel }: NodeConfi
       logger.fatal({ err: error }, 'the disk failed, stopping at once');
       process.exit(exitCodes.diskFailed);
     };
-    const node = await createNode(options, { ...systemPorts({ logger }), onFatal });
-    life.started(node);
-    const { reason, message } = await node.dismissed();
-    tell(process, message);
-    process.exit(reason === 'removed' ? exitCodes.stopped : exitCodes.dataDirectory);
+    for (;;) {
+      const node = await createNode(options, { ...systemPorts({ logger }), onFatal });
+      life.started(node);
+      const { reason, message } = await node.dismissed();
+      if (reason === 'refounded') continue;
+      tell(process, message);
+      process.exit(reason === 'removed' ? exitCodes.stopped : exitCodes.dataDirectory);
+    }
   } catch (error) {
     if (!isStartFailure(error)) logger.fatal({ err: error }, 'the node could not start');
     const sentence = error instanceof Error ? error.message : String(error);

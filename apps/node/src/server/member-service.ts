@@ -4,6 +4,7 @@ import { memberOf } from '@kv/hlc';
 import { movedAddresses } from '@kv/membership';
 import type { PingRequest, ReplyHeader } from '@kv/proto/internal';
 
+import { clusterIdOf } from '../cluster/cluster-identity.js';
 import type { Judgement } from '../cluster/membership-status.js';
 import { fromJudgement, toDirectory } from '../messages/directory-messages.js';
 import { checkedHeader, checkedTimestamp, replyHeader } from '../messages/message-header.js';
@@ -15,6 +16,9 @@ import type { ReplicaService } from '../transport.js';
 import type { ChangeRequests } from '../views/change-requests.js';
 
 export type MemberService = Pick<ReplicaService, 'ping' | 'round' | 'vote' | 'join'>;
+
+const refoundedMessage =
+  'an earlier release has founded the cluster of these peers: this node joins it when it starts again';
 
 export function createMemberService(
   parts: NodeParts,
@@ -39,7 +43,9 @@ export function createMemberService(
 
   return {
     ping: async (request) => {
-      if (isStray(parts, request)) await changer.dismiss({ reason: 'stray', message: strayMessage(request) });
+      if (givesWay(parts, request)) await changer.dismiss({ reason: 'refounded', message: refoundedMessage });
+      else if (isStray(parts, request))
+        await changer.dismiss({ reason: 'stray', message: strayMessage(request) });
       const { epoch } = checkedHeader(request.header, options);
       // That a disk takes nothing now is no reason to call this member dead: it only says nothing about the directory.
       const { rivalAddress = '', judgement } = (await hear(request).catch(() => undefined)) ?? {};
@@ -71,6 +77,12 @@ export function createMemberService(
       return { clusterId: identity.clusterId, view: fromView(view), hasLostDisk };
     },
   };
+}
+
+/** Rule 22: it founded a grouped cluster that never served, and the caller belongs to the scattered one of the same list. */
+function givesWay({ identity, membership }: NodeParts, { header }: PingRequest): boolean {
+  if (identity.isGrouped !== true || membership.wasAdmitted() || header === undefined) return false;
+  return Buffer.from(clusterIdOf(identity), 'hex').equals(header.clusterId);
 }
 
 /** Rule 22: it created a cluster, alone or never completed, while the one that it belongs to was out of reach. */

@@ -24,6 +24,14 @@ export function noQuorum(state: QuorumState): KvError {
 
 export function shortageMessage(view: View, { member, bytesNeeded, bytesMax }: Shortage): string {
   const { id } = memberNumbered(view, member)!;
-  const told = (bytes: number): string => `${bytes} bytes (${(bytes / mebibyte).toFixed(1)} MiB)`;
   return `${id} needs about ${told(bytesNeeded)} of memory for its partitions, and its limit is ${told(bytesMax)}: raise its --memory-limit, or delete keys`;
+}
+
+export function transitShortageMessage(view: View, { member, bytesNeeded, bytesMax }: Shortage): string {
+  const { id } = memberNumbered(view, member)!;
+  return `${id} needs about ${told(bytesNeeded)} of memory while it holds both its old and its new partitions, and its limit is ${told(bytesMax)}: raise its --memory-limit, add members, or delete keys`;
+}
+
+function told(bytes: number): string {
+  return `${bytes} bytes (${(bytes / mebibyte).toFixed(1)} MiB)`;
 }

@@ -5,21 +5,26 @@ import {
   canBeginAfterDrops,
   entering,
   forecast,
+  fullDisksIn,
   type Heartbeats,
   judgeQuorums,
   knownMember,
   memberNamed,
+  memberNumbered,
   planRecovery,
   postponed,
   readinessOf,
+  rebalanced,
   refusal,
   replicaSetsOf,
   roleOf,
   shortagesOf,
+  transitShortagesOf,
   type View,
   type ViewDecisions,
   type ViewMember,
   withFactor,
+  withinRoom,
   withNewcomer,
   without,
   withOwners,
@@ -33,7 +38,7 @@ import { adoptionLookMs, adoptionMsMax, replicationFactorMax } from '../limits.j
 import type { Peers } from '../peers/peers.js';
 import type { Timers } from '../ports.js';
 import type { NodeTransport } from '../transport.js';
-import { noQuorum, notNow, shortageMessage } from './change-refusals.js';
+import { noQuorum, notNow, shortageMessage, transitShortageMessage } from './change-refusals.js';
 import { checkedNewcomer } from './check-newcomer.js';
 import type { ViewChanger } from './view-changer.js';
 import type { ViewKeeper } from './view-keeper.js';
@@ -89,6 +94,8 @@ export class ChangeRequests {
     const view = this.#stableView();
     const heartbeats = changer.heartbeats();
     const successor = this.#successor(view, request, heartbeats);
+    if (successor === view)
+      return ChangeResponse.create({ epoch: view.epoch, ...forecast(view, view, heartbeats) });
     const first = beginning(view, successor, heartbeats);
     this.#refuseShortage(successor);
     if (!request.dryRun) {
@@ -100,7 +107,10 @@ export class ChangeRequests {
       await this.#decide(view, first);
     }
     const isReady = (member: number): boolean => heartbeats.has(member) || member >= view.nextNumber;
-    const joint = request.add === undefined ? successor : withOwners(successor, entering(successor, isReady));
+    const joint =
+      request.add === undefined
+        ? successor
+        : withinRoom(withOwners(successor, entering(successor, isReady)), heartbeats);
     // The joint view of a postponed change is the one after.
     const epoch = first.planned === undefined ? first.epoch : first.epoch + 1;
     return ChangeResponse.create({ epoch, ...forecast(view, joint, heartbeats) });
@@ -126,18 +136,22 @@ export class ChangeRequests {
     return views.view.members.find(({ number }) => peers.answers(number) && !peers.heartbeats.has(number));
   }
 
-  #successor(view: View, { add, remove, replicationFactor }: ChangeRequest, heartbeats: Heartbeats): View {
-    const isEmpty = add === undefined && remove.length === 0 && replicationFactor === 0;
-    if (isEmpty || (add !== undefined && (remove.length > 1 || replicationFactor > 0))) {
+  /** The same view if there is nothing to change. */
+  #successor(view: View, request: ChangeRequest, heartbeats: Heartbeats): View {
+    const { add, remove, replicationFactor, rebalance } = request;
+    const namesOther = add !== undefined || remove.length > 0 || replicationFactor > 0;
+    if (namesOther === rebalance || (add !== undefined && (remove.length > 1 || replicationFactor > 0))) {
       throw refusal(
-        'expected one change: add a member, remove some, replace one, or set the replication factor',
+        'expected one change: add a member, remove some, replace one, set the replication factor, or rebalance',
       );
     }
+    if (rebalance) return checkedRebalance(view, heartbeats);
     if (add !== undefined) return this.#withNewcomer(view, add, remove[0]);
-    if (remove.length > 0) return without(view, remove, replicationFactor || undefined);
+    if (remove.length > 0)
+      return withinRoom(without(view, remove, replicationFactor || undefined), heartbeats);
     if (replicationFactor > replicationFactorMax)
       throw refusal(`expected a replication factor from 1 to ${replicationFactorMax}`);
-    return withFactor(view, replicationFactor, readinessOf(heartbeats));
+    return withinRoom(withFactor(view, replicationFactor, readinessOf(heartbeats)), heartbeats);
   }
 
   #withNewcomer(view: View, told: NonNullable<ChangeRequest['add']>, replacedId?: string): View {
@@ -215,6 +229,19 @@ export class ChangeRequests {
       'no majority of the voters agreed: they are down, or another change was asked for at the same time; look at kv ring, and ask again';
     throw new KvError('unavailable', message, { outcome: 'unknown' });
   }
+}
+
+/** @throws KvError `invalid-argument` if a member lacks the room for it */
+function checkedRebalance(view: View, heartbeats: Heartbeats): View {
+  const joint = rebalanced(view);
+  const [shortage] = transitShortagesOf(joint, heartbeats).sort((a, b) => b.bytesNeeded - a.bytesNeeded);
+  if (shortage !== undefined) throw refusal(transitShortageMessage(joint, shortage));
+  const [full] = fullDisksIn(joint, heartbeats);
+  if (full !== undefined)
+    throw refusal(
+      `the disk of ${memberNumbered(view, full)!.id} is full: give it room for the partitions that it would receive`,
+    );
+  return joint;
 }
 
 /** The successor as it can be decided now. @throws KvError `unavailable` if waiting would not help */

@@ -22,10 +22,11 @@ export interface ViewState {
 /** Why a node stops by itself. */
 export interface Dismissal {
   /**
-   * `stray`: it created a cluster of its own in the place of another's member. `duplicate`: another process runs as this member; only
-   * then may its directory serve again.
+   * `stray`: it created a cluster of its own in the place of another's member. `duplicate`: another process runs as this member.
+   * `refounded`: it never counted, and its list has founded a scattered cluster, which it joins with its next start. Only after these
+   * last two may its directory serve again.
    */
-  readonly reason: 'removed' | 'stray' | 'duplicate';
+  readonly reason: 'removed' | 'stray' | 'duplicate' | 'refounded';
   /** One sentence, and what to do. */
   readonly message: string;
 }

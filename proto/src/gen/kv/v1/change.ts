@@ -8,7 +8,10 @@
 import Long from "long";
 import _m0 from "protobufjs/minimal.js";
 
-/** One of: `add`; `remove`; both, which replaces one member; `replication_factor`, a lower one also beside `remove`; `recover`. */
+/**
+ * One of: `add`; `remove`; both, which replaces one member; `replication_factor`, a lower one also beside `remove`; `recover`;
+ * `rebalance`.
+ */
 export interface ChangeRequest {
   add:
     | Newcomer
@@ -20,6 +23,8 @@ export interface ChangeRequest {
   recover: boolean;
   /** Changes nothing. */
   dryRun: boolean;
+  /** Moves scattered partitions into few replica sets. Nothing changes if the sets are few already. */
+  rebalance: boolean;
 }
 
 export interface Newcomer {
@@ -49,6 +54,17 @@ export interface ChangeResponse {
   doubtfulPartitions: number[];
   /** Of a recovery whose survivors lack the memory for all copies: the replication factor afterwards. Else 0. */
   loweredFactor: number;
+  /** Both are absent from older releases. */
+  spreadBefore: Spread | undefined;
+  spreadAfter: Spread | undefined;
+}
+
+/** How widely the partitions are scattered over the members. */
+export interface Spread {
+  /** Different sets of owners. Operations are batched for each. */
+  replicaSets: number;
+  /** Of all pairs of members, 0 to 1: those whose loss costs some partition its quorum. */
+  fatalPairShare: number;
 }
 
 /** What a change means for one member. */
@@ -67,6 +83,7 @@ class ChangeRequestFields implements ChangeRequest {
   replicationFactor: ChangeRequest["replicationFactor"] = 0;
   recover: ChangeRequest["recover"] = false;
   dryRun: ChangeRequest["dryRun"] = false;
+  rebalance: ChangeRequest["rebalance"] = false;
 }
 
 function createBaseChangeRequest(): ChangeRequest {
@@ -89,6 +106,9 @@ export const ChangeRequest = {
     }
     if (message.dryRun !== false) {
       writer.uint32(40).bool(message.dryRun);
+    }
+    if (message.rebalance !== false) {
+      writer.uint32(48).bool(message.rebalance);
     }
     return writer;
   },
@@ -135,6 +155,13 @@ export const ChangeRequest = {
 
           message.dryRun = reader.bool();
           continue;
+        case 6:
+          if (tag !== 48) {
+            break;
+          }
+
+          message.rebalance = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -154,6 +181,7 @@ export const ChangeRequest = {
     message.replicationFactor = object.replicationFactor ?? 0;
     message.recover = object.recover ?? false;
     message.dryRun = object.dryRun ?? false;
+    message.rebalance = object.rebalance ?? false;
     return message;
   },
 };
@@ -253,6 +281,8 @@ class ChangeResponseFields implements ChangeResponse {
   lostPartitions: ChangeResponse["lostPartitions"] = [];
   doubtfulPartitions: ChangeResponse["doubtfulPartitions"] = [];
   loweredFactor: ChangeResponse["loweredFactor"] = 0;
+  spreadBefore: ChangeResponse["spreadBefore"] = undefined;
+  spreadAfter: ChangeResponse["spreadAfter"] = undefined;
 }
 
 function createBaseChangeResponse(): ChangeResponse {
@@ -291,6 +321,12 @@ export const ChangeResponse = {
     writer.ldelim();
     if (message.loweredFactor !== 0) {
       writer.uint32(72).uint32(message.loweredFactor);
+    }
+    if (message.spreadBefore !== undefined) {
+      Spread.encode(message.spreadBefore, writer.uint32(82).fork()).ldelim();
+    }
+    if (message.spreadAfter !== undefined) {
+      Spread.encode(message.spreadAfter, writer.uint32(90).fork()).ldelim();
     }
     return writer;
   },
@@ -385,6 +421,20 @@ export const ChangeResponse = {
 
           message.loweredFactor = reader.uint32();
           continue;
+        case 10:
+          if (tag !== 82) {
+            break;
+          }
+
+          message.spreadBefore = Spread.decode(reader, reader.uint32());
+          continue;
+        case 11:
+          if (tag !== 90) {
+            break;
+          }
+
+          message.spreadAfter = Spread.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -408,6 +458,73 @@ export const ChangeResponse = {
     message.lostPartitions = object.lostPartitions?.map((e) => e) || [];
     message.doubtfulPartitions = object.doubtfulPartitions?.map((e) => e) || [];
     message.loweredFactor = object.loweredFactor ?? 0;
+    message.spreadBefore = (object.spreadBefore !== undefined && object.spreadBefore !== null)
+      ? Spread.fromPartial(object.spreadBefore)
+      : undefined;
+    message.spreadAfter = (object.spreadAfter !== undefined && object.spreadAfter !== null)
+      ? Spread.fromPartial(object.spreadAfter)
+      : undefined;
+    return message;
+  },
+};
+
+class SpreadFields implements Spread {
+  replicaSets: Spread["replicaSets"] = 0;
+  fatalPairShare: Spread["fatalPairShare"] = 0;
+}
+
+function createBaseSpread(): Spread {
+  return new SpreadFields();
+}
+
+export const Spread = {
+  encode(message: Spread, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.replicaSets !== 0) {
+      writer.uint32(8).uint32(message.replicaSets);
+    }
+    if (message.fatalPairShare !== 0) {
+      writer.uint32(17).double(message.fatalPairShare);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): Spread {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseSpread();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 8) {
+            break;
+          }
+
+          message.replicaSets = reader.uint32();
+          continue;
+        case 2:
+          if (tag !== 17) {
+            break;
+          }
+
+          message.fatalPairShare = reader.double();
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<Spread>): Spread {
+    return Spread.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Spread>): Spread {
+    const message = createBaseSpread();
+    message.replicaSets = object.replicaSets ?? 0;
+    message.fatalPairShare = object.fatalPairShare ?? 0;
     return message;
   },
 };
