@@ -4,6 +4,7 @@ import { drawFaults } from './draw-faults.js';
 import { drawOperations } from './draw-operations.js';
 import type { ClientPlan, ClusterPlan, Plan } from './plan.js';
 import { type Profile, profileNames, type ProfileName, profiles } from './profiles.js';
+import { updateProfiles } from './update-profiles.js';
 
 /** Fixes what a seed decides otherwise. */
 export interface DrawOptions {
@@ -39,12 +40,20 @@ const fixedProfiles: Readonly<Partial<Record<number, ProfileName>>> = {
   29: 'late-for-purge',
   30: 'upkeep',
 };
-const drawnProfiles = profileNames.filter((name) => !Object.values(fixedProfiles).includes(name));
+/** The seeds with these remainders take the profiles of updates in turn. */
+const updateRemainders = [5, 7, 14];
+const updateProfileNames = Object.keys(updateProfiles) as readonly ProfileName[];
+const drawnProfiles = profileNames.filter(
+  (name) => !Object.values(fixedProfiles).includes(name) && !updateProfileNames.includes(name),
+);
 
 /** The first thing that is drawn. */
 function drawProfile(random: SeededRandom, seed: number): ProfileName {
   const drawn = random.pick(drawnProfiles);
-  return fixedProfiles[seed % fixedEvery] ?? drawn;
+  const place = updateRemainders.indexOf(seed % fixedEvery);
+  if (place < 0) return fixedProfiles[seed % fixedEvery] ?? drawn;
+  const turn = Math.floor(seed / fixedEvery) * updateRemainders.length + place;
+  return updateProfileNames[turn % updateProfileNames.length]!;
 }
 
 /** Everything that a seed stands for. */

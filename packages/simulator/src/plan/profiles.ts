@@ -2,6 +2,7 @@ import type { Durability } from '@kv/storage';
 
 import type { FaultKind } from '../faults/fault-kinds.js';
 import type { ClusterPlan } from './plan.js';
+import { updateProfiles } from './update-profiles.js';
 
 type StagedKind = Extract<FaultKind, `staged-${string}`>;
 
@@ -53,6 +54,8 @@ export interface Profile {
   readonly purging?: ClusterPlan['purging'];
   /** No time-out is shorter than the default. */
   readonly waitsLong?: boolean;
+  /** Clients also use conditions, counters, touches and locks, on a few hot keys. */
+  readonly hasUpdates?: boolean;
 }
 
 const changes = [
@@ -270,6 +273,7 @@ export const profiles = {
     stagesLong: true,
     staged: ['staged-factor-down-and-up', 'staged-move', 'staged-removed-first'],
   },
+  ...updateProfiles,
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;
