@@ -18,6 +18,25 @@ describe('a test cluster', () => {
     await cluster.stop();
   });
 
+  it('offers conditions, counters, touches and locks', async () => {
+    const cluster = await testCluster({ nodes: 3 });
+    const [first, second] = [cluster.client(), cluster.client()];
+    const claims = await Promise.all(
+      [first, second].map((client) => client.put('name', 'mine', { ifAbsent: true })),
+    );
+    expect(claims.filter(({ applied }) => applied)).toHaveLength(1);
+    expect(await first.touch('name', { ttlMs: 60_000 })).toBe(true);
+    expect(await second.update('name', (name) => `${name}!`)).toBe('mine!');
+    const sums = await Promise.all([first, second, first].map((client) => client.increment('visits')));
+    expect(sums.sort()).toEqual([1, 2, 3]);
+    const lock = await first.lock('job');
+    expect(await second.tryLock('job')).toBeUndefined();
+    const waiting = second.lock('job');
+    await lock.release();
+    expect((await waiting).token).toBeGreaterThan(lock.token);
+    await cluster.stop();
+  });
+
   it('fails as a cluster without a quorum does', async () => {
     const cluster = await testCluster({ nodes: 3 });
     const client = cluster.client({ timeoutMs: 500 });

@@ -3,10 +3,12 @@ import { clockBugs } from './clock-bugs.js';
 import type { DeliberateBug } from './deliberate-bug.js';
 import { durabilityBugs } from './durability-bugs.js';
 import { memberBugs } from './member-bugs.js';
+import { promiseBugs } from './promise-bugs.js';
 import { purgeBugs } from './purge-bugs.js';
 import { readBugs } from './read-bugs.js';
 import { rebuildBugs } from './rebuild-bugs.js';
 import { retryBugs } from './retry-bugs.js';
+import { updateBugs } from './update-bugs.js';
 import { wayOutBugs } from './way-out-bugs.js';
 import { writeBugs } from './write-bugs.js';
 
@@ -22,6 +24,8 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...purgeBugs,
   ...memberBugs,
   ...wayOutBugs,
+  ...updateBugs,
+  ...promiseBugs,
 ];
 
 export function bugNamed(name: string): DeliberateBug | undefined {

@@ -1,4 +1,4 @@
-import type { Timestamp } from '@kv/hlc';
+import type { Version } from '@kv/hlc';
 import {
   type ApplyOptions,
   type ApplyResult,
@@ -14,13 +14,12 @@ import {
 /** The same mutation under another version, or with another time of expiry. */
 export function rewritten(
   record: RecordView,
-  { timestamp, expiresAtMs }: { readonly timestamp?: Timestamp; readonly expiresAtMs?: number },
+  { version = record.version, expiresAtMs }: { readonly version?: Version; readonly expiresAtMs?: number },
 ): RecordView {
-  const { key, value, tombstone, operationId, version } = record;
+  const { key, value, tombstone, operationId, stamp } = record;
   return readRecord(
     encodeRecord({
-      ...{ key, value, tombstone },
-      version: { timestamp: timestamp ?? version.timestamp, node: version.node },
+      ...{ key, value, tombstone, version, stamp },
       expiresAtMs: expiresAtMs ?? record.expiresAtMs,
       ...(operationId === undefined ? {} : { operationId }),
     }),

@@ -4,7 +4,7 @@ import type { MemoryFileSystem } from '@kv/testing';
 import { type FoundRecord, scanRecords } from './record-scan.js';
 
 /**
- * What is on stable storage of one disk, seen from above: the newest version of each key whose record lay in a file when
+ * What is on stable storage of one disk, seen from above: the newest stamp of each key whose record lay in a file when
  * that was synced. It believes no engine, so it also judges one that acknowledges before the sync.
  */
 export class DurableRecords {
@@ -72,9 +72,9 @@ export class DurableRecords {
     );
   }
 
-  #note({ key, version }: FoundRecord): void {
+  #note({ key, stamp }: FoundRecord): void {
     const before = this.#newest.get(key);
-    if (before === undefined || compareVersions(version, before) > 0) this.#newest.set(key, version);
+    if (before === undefined || compareVersions(stamp, before) > 0) this.#newest.set(key, stamp);
   }
 }
 

@@ -3,6 +3,8 @@ import { readRecord, type RecordView } from '@kv/storage';
 
 export interface FoundRecord {
   readonly key: string;
+  /** Orders the copies of the key. */
+  readonly stamp: Version;
   readonly version: Version;
   readonly operationId: string | undefined;
 }
@@ -15,9 +17,11 @@ const expiry = { flag: 2, bytes: 8 };
 const operationId = { flag: 4, bytes: 16 };
 /** What is left of a record that expired. */
 const remainder = { flag: 16, bytes: 8 };
+/** Its version, where that is not its stamp. */
+const renewed = { flag: 32, bytes: 12 };
 
 /**
- * Finds the intact records in bytes of any file of the store, without knowing how its files are built: at every multiple
+ * Finds the intact records, but no promises, in bytes of any file of the store, without knowing how its files are built: at every multiple
  * of 8 something either passes the checksum of a record or is none. So the evidence of what is on a disk does not depend
  * on the code whose work it judges.
  */
@@ -28,7 +32,7 @@ export function scanRecords(bytes: Uint8Array, found: (record: FoundRecord) => v
     const record = recordAt(buffer, offset);
     if (record === undefined) offset += 8;
     else {
-      found(describe(record, buffer, offset));
+      if (!record.isPromise) found(describe(record, buffer, offset));
       offset += record.bytes.length;
     }
   }
@@ -46,16 +50,18 @@ function recordAt(buffer: Buffer, offset: number): RecordView | undefined {
 }
 
 /** Reads the parts where they lie: views of them would be most of the buffers that a run makes. */
-function describe({ version }: RecordView, buffer: Buffer, offset: number): FoundRecord {
+function describe({ stamp, version }: RecordView, buffer: Buffer, offset: number): FoundRecord {
   const flags = buffer[offset + flagsOffset]!;
   const fieldBytes = ({ flag, bytes }: { flag: number; bytes: number }) => ((flags & flag) === 0 ? 0 : bytes);
   const idAt = offset + fixedBytes + fieldBytes(expiry) + fieldBytes(remainder);
   const hasId = (flags & operationId.flag) !== 0;
-  const keyAt = hasId ? idAt + operationId.bytes : idAt;
+  const idEnd = idAt + fieldBytes(operationId);
+  const keyAt = idEnd + fieldBytes(renewed);
   return {
     key: buffer.toString('latin1', keyAt, keyAt + buffer.readUInt16LE(offset + keyLengthOffset)),
+    stamp,
     version,
-    operationId: hasId ? buffer.toString('hex', idAt, keyAt) : undefined,
+    operationId: hasId ? buffer.toString('hex', idAt, idEnd) : undefined,
   };
 }
 

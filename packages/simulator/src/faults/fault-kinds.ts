@@ -78,6 +78,12 @@ export const faultKinds = {
   'staged-factor-down-and-up': { weight: 0, durationMsMax: 0 },
   'staged-move': { weight: 0, durationMsMax: 0 },
   'staged-removed-first': { weight: 0, durationMsMax: 0 },
+  // Where clients make updates.
+  'staged-rival-coordinators': { weight: 0, durationMsMax: 0 },
+  'staged-lone-try': { weight: 0, durationMsMax: 0 },
+  'staged-late-accept': { weight: 0, durationMsMax: 0 },
+  'staged-lost-promise': { weight: 0, durationMsMax: 0 },
+  'staged-restart-under-load': { weight: 0, durationMsMax: 0 },
 } as const satisfies Record<string, { readonly weight: number; readonly durationMsMax: number }>;
 
 export type FaultKind = keyof typeof faultKinds;

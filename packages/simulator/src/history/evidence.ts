@@ -9,11 +9,13 @@ import type { HistoryRecorder, RecordedWrite, Version } from '@kv/testing/checke
 import { hex, latin1, type FoundRecord } from '../disk/record-scan.js';
 import type { Machine } from '../machines/machine.js';
 import type { Answered } from '../network/serve.js';
+import { keyUseOf } from '../plan/plan.js';
 import type { RunCheckerName, RunViolation } from '../runner/run-violation.js';
 import { epochMs } from '../world/simulated-clock.js';
 import type { World } from '../world/world.js';
 import { LossWatch } from './loss-watch.js';
 import { PurgeWatch } from './purge-watch.js';
+import { markOnWire, standsForNothing, UpdateWatch } from './update-watch.js';
 import { ViewWatch } from './view-watch.js';
 
 export interface EvidenceOptions {
@@ -21,6 +23,8 @@ export interface EvidenceOptions {
   readonly partitions: number;
   /** False where an acknowledgement does not promise stable storage. */
   readonly judgesDurability: boolean;
+  /** No clock jumps, so the holder of a lock can rely on its lease. Default false. */
+  readonly judgesLeases?: boolean;
 }
 
 /** A write, and the timestamps that coordinators made for it. */
@@ -35,6 +39,13 @@ interface TracedWrite {
 interface DeniedStamp {
   readonly write: RecordedWrite;
   readonly key: string;
+  readonly version: Version;
+}
+
+/** A coordinator has acknowledged this version of a write or an update. */
+interface Acknowledged extends Pick<PutRequest, 'key' | 'consistency'> {
+  readonly id: number;
+  readonly sentMs: number;
   readonly version: Version;
 }
 
@@ -71,6 +82,9 @@ export class EvidenceCollector {
   readonly losses: LossWatch;
   readonly purges: PurgeWatch;
   readonly views: ViewWatch;
+  readonly updates = new UpdateWatch((operationId, version) =>
+    this.#writes.get(operationId)?.write.stamped(version, { isTry: true }),
+  );
 
   constructor(
     options: EvidenceOptions,
@@ -87,6 +101,10 @@ export class EvidenceCollector {
   /** What was seen that no history shows. */
   get problems(): readonly RunViolation[] {
     return this.#problems;
+  }
+
+  get judgesLeases(): boolean {
+    return this.#options.judgesLeases === true;
   }
 
   /** The clocks of a majority were: time has been so far ahead, and may never go back (rule 38). */
@@ -111,22 +129,23 @@ export class EvidenceCollector {
   }
 
   /** Some replica wrote a record to its disk. */
-  readonly appended = ({ key, version, operationId }: FoundRecord): void => {
+  readonly appended = ({ key, stamp, version, operationId }: FoundRecord): void => {
     const name = nameOf(key, version);
-    if (this.#appended.has(name)) return;
-    this.#appended.add(name);
-    this.#recorder.appended({ key, version });
-    const aheadMs = physicalMs(version.timestamp) - (epochMs + this.#world.nowMs);
+    const aheadMs = physicalMs(stamp.timestamp) - (epochMs + this.#world.nowMs);
     if (aheadMs > this.#aheadMsMax) {
       this.object('drift', key, `a replica stores a version ${Math.round(aheadMs)} ms ahead of true time`);
     }
+    if (this.#appended.has(name) || !isOfHistory({ key, version })) return;
+    this.#appended.add(name);
+    this.#recorder.appended({ key, version });
     if (operationId !== undefined) this.#writes.get(operationId)?.write.stamped(version);
   };
 
   /** A coordinator answered a request. */
   readonly answered = ({ method, request, response, error }: Answered): void => {
     if (method === 'kv.ReplicaWrite') this.#answeredByOne(request as ReplicaWriteRequest, error);
-    if (method !== 'kv.Put' && method !== 'kv.Delete') return;
+    if (response !== undefined) this.#updated({ method, request, response });
+    if (method !== 'kv.Put' && method !== 'kv.Delete' && method !== 'kv.Set') return;
     if (response === undefined) this.#failed(request as PutRequest | DeleteRequest | undefined, error);
     else this.#acknowledged(request as PutRequest | DeleteRequest, response as PutResponse);
   };
@@ -172,8 +191,22 @@ export class EvidenceCollector {
   ): void {
     const traced = this.#writes.get(hex(operationId));
     if (traced === undefined || version === undefined) return;
-    const { write, sentMs } = traced;
-    write.stamped(version);
+    traced.write.stamped(version);
+    this.#countHolders({ id: traced.write.id, sentMs: traced.sentMs, key, version, consistency });
+  }
+
+  #updated({ method, request, response }: Answered): void {
+    const mark = markOnWire(method, request);
+    if (mark === undefined) return;
+    const { key } = request as PutRequest;
+    const { version } = response as PutResponse;
+    const traced = this.updates.find(latin1(key), mark);
+    if (traced === undefined || version === undefined) return;
+    const consistency = ConsistencyLevel.LINEARIZABLE;
+    this.#countHolders({ id: traced.update.id, sentMs: traced.sentMs, key, version, consistency });
+  }
+
+  #countHolders({ id, sentMs, key, version, consistency }: Acknowledged): void {
     const name = latin1(key);
     if (!this.#options.judgesDurability || this.losses.covers(name, sentMs)) return;
     if (consistency !== ConsistencyLevel.ONE) this.views.acknowledged(name, version as StoredVersion);
@@ -184,7 +217,7 @@ export class EvidenceCollector {
       const isDoubtful = machine.isDoubtfulIn(partition);
       return machine.disk.durable.holds(name, version as StoredVersion, { isDoubtful });
     }).length;
-    this.#recorder.acknowledged({ operation: write.id, holders, required: this.#required(consistency) });
+    this.#recorder.acknowledged({ operation: id, holders, required: this.#required(consistency) });
   }
 
   /** How much too early or too late a record may expire, as wrong as clocks were: docs/GUARANTEES.md. */
@@ -206,6 +239,11 @@ export class EvidenceCollector {
     if (level === ConsistencyLevel.ONE) return 1;
     return level === ConsistencyLevel.ALL ? replicationFactor : Math.floor(replicationFactor / 2) + 1;
   }
+}
+
+/** The history lacks the writes of locks, and the tombstones that stand for no record. */
+export function isOfHistory({ key, version }: { readonly key: string; readonly version: Version }): boolean {
+  return keyUseOf(key) !== 'lock' && !standsForNothing(version);
 }
 
 function nameOf(key: string, { timestamp, node }: Version): string {

@@ -11,7 +11,7 @@ import type { LossWatch } from './loss-watch.js';
 interface Held {
   readonly partition: number;
   readonly key: string;
-  readonly version: Version;
+  readonly stamp: Version;
   /** Deleted, or expired, before the floor. */
   readonly isDead: boolean;
 }
@@ -37,7 +37,7 @@ export class PurgeWatch {
   readonly #entries = new Map<string, (readonly Held[])[]>();
   /** By member: the highest floor at which a proof relied on it. */
   readonly #promised = new Map<number, Timestamp>();
-  /** By key: the newest version that was purged. */
+  /** By key: the newest stamp that was purged. */
   readonly #gone = new Map<string, Version>();
 
   constructor(ports: WatchPorts, losses: LossWatch) {
@@ -59,7 +59,7 @@ export class PurgeWatch {
         for (const other of this.#ports.machines) other.wasLeftOut ||= other.member === absent;
       },
       applied: ({ record, repair }) => {
-        if (!repair) this.#keepsPromise(machine, record.version.timestamp, 'stores a write');
+        if (!repair) this.#keepsPromise(machine, record.stamp.timestamp, 'stores a write');
         // One that was left out takes anything until it hears of it, as does a standby, and is judged in the end.
         if (!machine.wasLeftOut && machine.isOwner) this.#staysGone(machine, record);
       },
@@ -96,10 +96,10 @@ export class PurgeWatch {
     }
     for (const member of witnesses)
       if (floor > (this.#promised.get(member) ?? 0)) this.#promised.set(member, floor);
-    for (const { key, version, isDead } of common ?? [first, ...others].flat(2)) {
+    for (const { key, stamp, isDead } of common ?? [first, ...others].flat(2)) {
       const before = this.#gone.get(key);
-      if (!isDead || (before !== undefined && compareVersions(version, before) <= 0)) continue;
-      this.#gone.set(key, version);
+      if (!isDead || (before !== undefined && compareVersions(stamp, before) <= 0)) continue;
+      this.#gone.set(key, stamp);
       this.purged += 1;
     }
   }
@@ -117,7 +117,7 @@ export class PurgeWatch {
       gone === undefined ||
       record.tombstone ||
       record.isRemainder ||
-      compareVersions(record.version, gone) >= 0
+      compareVersions(record.stamp, gone) >= 0
     )
       return;
     // The delete may be among the latest writes that were given up.
@@ -133,20 +133,20 @@ function recordsOf(engine: StorageEngine): readonly RecordView[] {
 
 function heldBelow(floor: Timestamp, engine: StorageEngine): Held[] {
   return recordsOf(engine).flatMap((record) => {
-    const { version } = record;
+    const { stamp } = record;
     const partition = partitionOfHash(record.keyHash, engine.partitions);
-    if (version.timestamp >= floor || isDeadBefore(engine.purging.purgedBelow(partition), record)) return [];
-    return { partition, key: latin1(record.key), version, isDead: isDeadBefore(floor, record) };
+    if (stamp.timestamp >= floor || isDeadBefore(engine.purging.purgedBelow(partition), record)) return [];
+    return { partition, key: latin1(record.key), stamp, isDead: isDeadBefore(floor, record) };
   });
 }
 
-function isDeadBefore(floor: Timestamp, { version, tombstone, expiresAtMs }: RecordView): boolean {
-  return version.timestamp < floor && (tombstone || (expiresAtMs !== 0 && expiresAtMs < physicalMs(floor)));
+function isDeadBefore(floor: Timestamp, { stamp, tombstone, expiresAtMs }: RecordView): boolean {
+  return stamp.timestamp < floor && (tombstone || (expiresAtMs !== 0 && expiresAtMs < physicalMs(floor)));
 }
 
 function textOf(copy: readonly Held[]): string {
   return copy
-    .map(({ key, version }) => `${key}:${version.timestamp}@${version.node}`)
+    .map(({ key, stamp }) => `${key}:${stamp.timestamp}@${stamp.node}`)
     .sort()
     .join();
 }

@@ -7,6 +7,8 @@ import {
 } from '@kv/proto';
 import type { Level, ReadAnswer } from '@kv/testing/checkers';
 
+import { standsForNothing } from './update-watch.js';
+
 /** Of reads that a client may coordinate. */
 const coordinatedLevels = [ConsistencyLevel.QUORUM, ConsistencyLevel.LINEARIZABLE];
 
@@ -86,7 +88,9 @@ function answerOf(responses: readonly Response[]): ReadAnswer {
   const [first, ...others] = responses.map(({ version }) => version);
   if (responses.length === 0 || others.some((other) => !isSameVersion(first, other)))
     return { kind: 'untold' };
-  return first === undefined ? { kind: 'nothing' } : { kind: 'hidden', version: first };
+  return first === undefined || standsForNothing(first)
+    ? { kind: 'nothing' }
+    : { kind: 'hidden', version: first };
 }
 
 export function isSameVersion(a: Response['version'], b: Response['version']): boolean {

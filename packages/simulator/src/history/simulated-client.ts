@@ -19,12 +19,14 @@ import type {
 
 import { createClientTransport } from '../network/client-transport.js';
 import type { Network } from '../network/network.js';
-import type { ClientPlan, PlannedOperation } from '../plan/plan.js';
+import { type ClientPlan, isUpdate, keyUseOf, type PlannedOperation } from '../plan/plan.js';
 import { SimulatedClock } from '../world/simulated-clock.js';
 import { createSimulatedProcess, type SimulatedProcess } from '../world/simulated-process.js';
 import { createSimulatedTimers, type SimulatedTimers } from '../world/simulated-timers.js';
 import type { World } from '../world/world.js';
+import { ClientUpdates, type Limits } from './client-updates.js';
 import type { EvidenceCollector } from './evidence.js';
+import { valueOf } from './planned-value.js';
 import { isSameVersion, ReadResponses } from './read-responses.js';
 
 export interface SimulatedClientPorts {
@@ -39,6 +41,7 @@ export interface SimulatedClientPorts {
 export interface Failure {
   /** Of the error; undefined if the application gave the operation up. */
   readonly code: string | undefined;
+  readonly outcome?: string | undefined;
   readonly message: string;
   /** As the history numbers them; none for a scan. */
   readonly operations: readonly number[];
@@ -53,6 +56,7 @@ export class SimulatedClient {
   readonly #ports: SimulatedClientPorts;
   readonly #timers: SimulatedTimers;
   readonly #client: KvClient;
+  readonly #updates: ClientUpdates;
   /** The client numbers its writes; so does this, to know them again on the wire. */
   #writes = 0;
   readonly #bySequence = new Map<number, RecordedWrite>();
@@ -83,6 +87,8 @@ export class SimulatedClient {
     // Every other one leaves all reads and writes to nodes.
     const options = { routing: routes, hedging: routes, coordinating: number % 2 === 0 };
     this.#client = new KvClient(endpoints, options, clientPorts);
+    const sleep = (delayMs: number): Promise<void> => this.sleep(delayMs);
+    this.#updates = new ClientUpdates(number, { ...ports, client: this.#client, sleep });
   }
 
   sleep(delayMs: number): Promise<void> {
@@ -94,11 +100,13 @@ export class SimulatedClient {
     const { abandonMs } = operation;
     const abandon = abandonMs > 0 ? new AbortController() : undefined;
     const cancel = abandon === undefined ? undefined : this.#timers.after(abandonMs, () => abandon.abort());
-    const options = { consistency: operation.level, timeoutMs: operation.timeoutMs, signal: abandon?.signal };
+    const limits = { timeoutMs: operation.timeoutMs, signal: abandon?.signal };
+    const options = { consistency: operation.level, ...limits };
     try {
       const { kind } = operation;
       if (kind === 'get') return await this.#get(operation, options);
       if (kind === 'scan') return await this.#scan(operation, options);
+      if (isUpdate(kind)) return await this.#update(operation, limits);
       return await this.#write(operation, options);
     } finally {
       cancel?.();
@@ -118,6 +126,7 @@ export class SimulatedClient {
       const answer: ReadAnswer =
         entry === undefined ? read.notFound() : { kind: 'value', value: entry.value, version: entry.version };
       recorded.ended(answer);
+      this.#updates.saw(key, entry?.version);
       this.#note(id, () => `get ${key}: ${JSON.stringify(answer)}`);
       return undefined;
     } catch (error) {
@@ -137,7 +146,7 @@ export class SimulatedClient {
     let entries = 0;
     try {
       for await (const { key, value, version } of this.#client.scan({ ...options, ...asked })) {
-        recorded.entry({ key, value, version });
+        if (keyUseOf(key) !== 'lock') recorded.entry({ key, value, version });
         entries += 1;
       }
       recorded.ended({ complete: true });
@@ -178,6 +187,20 @@ export class SimulatedClient {
     }
   }
 
+  async #update(operation: PlannedOperation, limits: Limits): Promise<Failure | undefined> {
+    const { id, kind, key } = operation;
+    this.#note(id, () => `${kind} ${key} begins`);
+    const begun =
+      kind === 'lock' ? this.#updates.lock(operation, limits) : this.#updates.update(operation, limits);
+    try {
+      const told = await begun.ended;
+      this.#note(id, () => `${kind} ${key}: ${told}`);
+      return undefined;
+    } catch (error) {
+      return this.#failed(id, error, [begun.id]);
+    }
+  }
+
   #onRequest(method: string, request: unknown): void {
     if (!writes.has(method)) return;
     const { operationId, key } = request as PutRequest | DeleteRequest | ReplicaWriteRequest;
@@ -190,6 +213,7 @@ export class SimulatedClient {
   }
 
   #onResponse(method: string, response: unknown, request: unknown): void {
+    this.#updates.onResponse(method, response, request);
     if (method === 'kv.Get') this.#reads.arrived(request as GetRequest, response as GetResponse);
     if (method === 'kv.ReplicaRead') {
       this.#reads.shown(request as ReplicaReadRequest, response as ReplicaReadResponse);
@@ -200,7 +224,7 @@ export class SimulatedClient {
     const { code, outcome, message } = error as { code?: string; outcome?: string; message: string };
     this.#ports.world.trace.text(code ?? 'aborted');
     this.#note(id, () => `failed: ${code ?? ''} ${outcome ?? ''} ${message}`);
-    return { code, message: `${code ?? 'aborted'}: ${message}`, operations };
+    return { code, outcome, message: `${code ?? 'aborted'}: ${message}`, operations };
   }
 
   #note(id: number, what: () => string): void {
@@ -209,18 +233,13 @@ export class SimulatedClient {
   }
 }
 
-const writes: ReadonlySet<string> = new Set(['kv.Put', 'kv.Delete', 'kv.ReplicaWrite']);
+const writes: ReadonlySet<string> = new Set(['kv.Put', 'kv.Delete', 'kv.Set', 'kv.ReplicaWrite']);
 
 /** Undefined: all keys, by partitions. Of the others half go down, and some begin within. */
 function rangeOf({ id, key }: PlannedOperation): ScannedRange | undefined {
   if (id % 4 === 0) return undefined;
   const prefix = id % 4 === 1 ? '' : key.slice(0, 1 + (id % 2));
   return { prefix, after: id % 3 === 0 ? key : '', reverse: id % 8 >= 4 };
-}
-
-/** Unique, and as long as was asked for. */
-function valueOf({ id, valueBytes }: PlannedOperation): string {
-  return `v${id}`.padEnd(valueBytes, '.');
 }
 
 function previousReport(previous: string | undefined | typeof unknown, wanted: boolean): PreviousReport {

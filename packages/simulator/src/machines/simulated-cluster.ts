@@ -49,7 +49,11 @@ export function createSimulatedCluster(
     { clock: { nowMs: () => world.nowMs } },
   );
   const evidence = new EvidenceCollector(
-    { ...cluster, judgesDurability: cluster.durability === 'always' },
+    {
+      ...cluster,
+      judgesDurability: cluster.durability === 'always',
+      judgesLeases: !plan.faults.some(({ kind }) => /clock|sleep/.test(kind)),
+    },
     { recorder, world },
   );
   const machines = createMachines(plan, { world, network, evidence, bug, randomOf });
@@ -128,6 +132,7 @@ function createMachines(plan: Plan, { world, network, evidence, bug, randomOf }:
               ...evidence.purges.observerOf(machine),
               adopted: (view) => evidence.views.adopted(machine, view),
               sending: (event) => evidence.sending(event),
+              trying: (event) => evidence.updates.trying(event),
             },
           }),
           disksLie: bug?.disksLie === true,

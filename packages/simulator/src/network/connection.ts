@@ -10,7 +10,7 @@ import type { SimulatedProcess } from '../world/simulated-process.js';
 import { labels } from '../world/world.js';
 import type { Link } from './link.js';
 import type { Listening, Network } from './network.js';
-import { isRepeatable } from './rpc.js';
+import { isRepeatable, isUpdateCall } from './rpc.js';
 import { type Answering, Delivery, type OutgoingCall, RunningCall } from './running-call.js';
 
 export type { OutgoingCall };
@@ -182,10 +182,10 @@ export class Connection {
     call.wasSent = true;
     this.#running.add(call);
     const { world } = this.#network;
-    const { method, request } = call.outgoing;
+    const { method, request, hasUpdates = isUpdateCall(method) } = call.outgoing;
     world.trace.word(request.length);
     world.trace.line(world.nowMs, this.from, () => `${method} to ${this.to} (${request.length} bytes)`);
-    if (!this.#network.isDuplicated(this.#there)) this.#deliver(call, 'returned');
+    if (hasUpdates || !this.#network.isDuplicated(this.#there)) this.#deliver(call, 'returned');
     else if (isRepeatable(method)) this.#sendTwice(call, ['returned', 'returned']);
     else {
       // Its answer never comes. A second answer to a write might refuse what the first copy did: "not applied" would lie.

@@ -64,4 +64,18 @@ export function isRepeatable(method: string): boolean {
   return !unrepeatable.has(name);
 }
 
+/** A transport delivers a message once at most. Only updates rely on that (rule 31), so all other calls may come twice. */
+export function isUpdateCall(method: string): boolean {
+  return updateCalls.has(method);
+}
+
+const updateCalls: ReadonlySet<string> = new Set([
+  'kv.PutIf',
+  'kv.DeleteIf',
+  'kv.Increment',
+  'kv.Set',
+  'kv.Touch',
+  'replica.Update',
+]);
+
 const unrepeatable: ReadonlySet<string> = new Set(['Write', 'Put', 'Delete', 'Session']);

@@ -5,6 +5,8 @@ export interface OutgoingCall {
   readonly method: string;
   readonly request: Uint8Array;
   readonly metadata: ReadonlyMap<string, string>;
+  /** Of a session: the batch has an update. */
+  readonly hasUpdates?: boolean;
   onReply(response: Uint8Array): void;
   onEnd(): void;
   onFailure(failure: CallFailure): void;

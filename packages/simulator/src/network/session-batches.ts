@@ -5,6 +5,7 @@ import { asBuffer } from './bytes.js';
 import { clientFailure } from './client-failure.js';
 import type { ClientTransportPorts } from './client-transport.js';
 import type { Connection, OwnCall } from './connection.js';
+import { isUpdateCall } from './rpc.js';
 import { requestOf, responseOf, sessionPath } from './serve-session.js';
 
 export interface Ways {
@@ -41,6 +42,7 @@ class SimulatedExchange implements Exchange {
       method: sessionPath,
       request: encoded({ operations: [...operations], cancelled: [] }),
       metadata: noMetadata,
+      hasUpdates: operations.some((operation) => isUpdateCall(requestOf(operation).method)),
       onReply: (response) => this.#arrived(SessionResponse.decode(asBuffer(response)).results),
       onEnd: () => undefined,
       onFailure: (failure) => sink.onFailure(clientFailure(failure)),

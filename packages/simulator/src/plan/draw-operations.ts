@@ -1,6 +1,7 @@
 import type { SeededRandom } from '@kv/testing';
 import type { Level } from '@kv/testing/checkers';
 
+import { withUpdates } from './draw-updates.js';
 import type { ClientPlan, PlannedOperation } from './plan.js';
 import type { Profile } from './profiles.js';
 
@@ -51,7 +52,7 @@ export function drawOperations(random: SeededRandom, facts: OperationsFacts): Pl
       operations.push({ id: operations.length, ...sequence, ...drawOperation(random, mix) });
     }
   }
-  return operations;
+  return profile.hasUpdates === true ? operations.map((each) => withUpdates(random, each)) : operations;
 }
 
 function drawMix(random: SeededRandom, profile: Profile, thinkMs: number): Mix {

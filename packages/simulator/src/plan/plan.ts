@@ -58,7 +58,7 @@ export interface PlannedOperation {
   readonly client: number;
   /** Operations of one sequence follow each other. */
   readonly sequence: number;
-  readonly kind: 'put' | 'delete' | 'get' | 'scan';
+  readonly kind: 'put' | 'delete' | 'get' | 'scan' | UpdateKind | 'lock';
   /** Of a scan: from which its range is made. */
   readonly key: string;
   readonly level: Level;
@@ -72,6 +72,24 @@ export interface PlannedOperation {
   /** After so long the application gives it up; 0 = it waits. */
   readonly abandonMs: number;
   readonly wantPrevious: boolean;
+}
+
+/** A condition names the version that its client saw last. */
+export type UpdateKind = 'put-if-absent' | 'put-if-version' | 'delete-if-version' | 'increment' | 'touch';
+
+export function isUpdate(kind: PlannedOperation['kind']): boolean {
+  return kind !== 'put' && kind !== 'delete' && kind !== 'get' && kind !== 'scan';
+}
+
+/** What changes a key: plain writes, these and updates, updates alone, increments alone, or locks. Its name tells. */
+export type KeyUse = 'plain' | 'mixed' | 'alone' | 'counter' | 'lock';
+
+export function keyUseOf(key: string): KeyUse {
+  return (['mixed', 'alone', 'counter', 'lock'] as const).find((use) => key.startsWith(use)) ?? 'plain';
+}
+
+export function hasUpdatesAlone(key: string): boolean {
+  return keyUseOf(key) !== 'plain' && keyUseOf(key) !== 'mixed';
 }
 
 /** Keys that are written only, and not touched by the liveness phase: nothing but anti-entropy makes their replicas equal. */

@@ -1,8 +1,73 @@
 import type { Profile } from './profiles.js';
 
-const updating = { hasUpdates: true, scanShare: 0.015, ttlMsMax: 300, sequencesLeast: 2 } as const;
+/** Three keys are shared by updates and plain writes. `draw-updates.ts` adds keys that only updates change. */
+const updating = {
+  hasUpdates: true,
+  keysMax: 3,
+  sequencesLeast: 2,
+  getShare: 0.3,
+  scanShare: 0.015,
+  linearizableShare: 0.3,
+  ttlMsMax: 300,
+} as const;
+
+/** Where no clock jumps, leases are judged too. */
+const soundClocks = { clock: 0, 'machine-sleep': 0 } as const;
 
 /** Runs whose clients mix updates with plain operations (rules 26 to 34). */
 export const updateProfiles = {
-  updates: { ...updating, faults: { network: 3 }, hasWideSkews: true },
+  /** Each node has its clients, and owners lose sight of each other: two coordinators compete. */
+  'updates-rivals': {
+    ...updating,
+    faults: { ...soundClocks, network: 4 },
+    isBound: true,
+    hasWideSkews: true,
+    staged: ['staged-rival-coordinators', 'staged-lone-try'],
+  },
+  /** Clients route, and faults are of all kinds. */
+  'updates-crashes': { ...updating, faults: { process: 2, power: 3, disk: 2 }, hasWideSkews: true },
+  'updates-purging': {
+    ...updating,
+    faults: { ...soundClocks, network: 2 },
+    lacksDiskReserve: true,
+    nodes: [3, 4],
+    purging: 'with-all',
+    isBound: true,
+    waitsLong: true,
+    hasWideSkews: true,
+    ttlShare: 0.5,
+    deleteShare: 0.25,
+    staged: ['staged-late-requests', 'staged-late-accept', 'staged-expiry'],
+  },
+  'updates-members': {
+    ...updating,
+    faults: { disk: 2 },
+    lacksDiskReserve: true,
+    nodes: [5],
+    founders: 3,
+    isBound: true,
+    staged: ['staged-join', 'staged-replace', 'staged-factor', 'staged-suspect', 'staged-lost-promise'],
+  },
+  /** No update may fail on a key that only updates change. */
+  'updates-calm': {
+    ...updating,
+    faults: {},
+    isAvailable: true,
+    waitsLong: true,
+    abandonShare: 0,
+    staged: ['staged-restart-under-load'],
+    stagesLong: true,
+  },
+  'updates-full': {
+    ...updating,
+    faults: {},
+    nodes: [4],
+    founders: 3,
+    memoryBytesMax: 512 * 1024,
+    isAvailable: true,
+    waitsLong: true,
+    scanShare: 0.002,
+    stagesLong: true,
+    staged: ['staged-full-memory'],
+  },
 } as const satisfies Record<string, Profile>;

@@ -1,6 +1,6 @@
 import type { Failure } from '../history/simulated-client.js';
 import type { Machine } from '../machines/machine.js';
-import type { Plan, PlannedOperation } from '../plan/plan.js';
+import { hasUpdatesAlone, isUpdate, type Plan, type PlannedOperation } from '../plan/plan.js';
 import { timeoutMsDefault } from '../plan/draw-operations.js';
 import { type Profile, profiles } from '../plan/profiles.js';
 import type { RunViolation } from './run-violation.js';
@@ -8,17 +8,23 @@ import type { RunViolation } from './run-violation.js';
 /**
  * While a majority of a key's owners is up, connected and on time, every operation with default settings succeeds. The
  * plans of some profiles see to the former at any time; of the others only the liveness phase asks for success. Where
- * memory runs out, puts may be refused for that reason, and nothing else may fail.
+ * memory runs out, puts may be refused for that reason, and nothing else may fail. So no update ends `unknown`, unless
+ * it races a plain write.
  */
 export function judgeFailure(
   plan: Plan,
   { kind, key, level, timeoutMs, abandonMs }: PlannedOperation,
-  { code, message, operations }: Failure,
+  { code, outcome, message, operations }: Failure,
 ): RunViolation[] {
-  const isDefault = level === 'quorum' && timeoutMs >= timeoutMsDefault && abandonMs === 0;
+  const isDefault =
+    (level === 'quorum' || isUpdate(kind)) && timeoutMs >= timeoutMsDefault && abandonMs === 0;
   if (!isAvailable(plan) || !isDefault) return [];
   const hasLimit = plan.cluster.memoryBytesMax !== undefined;
-  if (hasLimit && kind === 'put' && code === 'memory-full') return [];
+  // A conditional delete is sent as a put where its client knows no version.
+  if (hasLimit && (kind === 'put' || isUpdate(kind)) && code === 'memory-full') return [];
+  if (isUpdate(kind) && kind !== 'touch' && outcome === 'unknown' && !hasUpdatesAlone(key)) return [];
+  // Another client may hold the lock for all that time.
+  if (kind === 'lock' && code === 'timeout' && message.includes('could not be acquired')) return [];
   const checker = hasLimit ? 'full' : 'available';
   const what = `${kind} failed while a majority of the owners was well: ${message}`;
   return [{ checker, message: what, key: kind === 'scan' ? undefined : key, operations }];

@@ -1,4 +1,4 @@
-import type { PlannedOperation } from '../plan/plan.js';
+import { hasUpdatesAlone, isUpdate, keyUseOf, type PlannedOperation } from '../plan/plan.js';
 
 /** Whom a burst calls, and for what. */
 export interface BurstCall {
@@ -66,7 +66,8 @@ export class Bursts {
   /** The sequence's next operation, as the burst of now wants it. */
   shaped(sequence: Sequence, operation: PlannedOperation): PlannedOperation {
     if (!this.#calls(sequence)) return operation;
-    const { only: kind = operation.kind, givesUp = false } = this.#call;
+    const { only, givesUp = false } = this.#call;
+    const kind = only === undefined ? operation.kind : kindInstead(operation, only);
     const isGivenUp = givesUp && operation.id % givenUpEvery === 0;
     return { ...operation, kind, abandonMs: isGivenUp ? givenUpAfterMs : operation.abandonMs };
   }
@@ -75,4 +76,15 @@ export class Bursts {
     if (this.#time.nowMs >= this.#endMs) return false;
     return this.#call.node === undefined || node === undefined || node === this.#call.node;
   }
+}
+
+/** An update stays one where puts are wanted, and a key that only updates change gets no plain write. */
+function kindInstead(
+  { kind, key }: PlannedOperation,
+  only: 'get' | 'put' | 'delete',
+): PlannedOperation['kind'] {
+  const use = keyUseOf(key);
+  if (use === 'lock' || (only === 'put' && isUpdate(kind))) return kind;
+  if (only === 'get' || !hasUpdatesAlone(key)) return only;
+  return only === 'delete' && use === 'alone' ? 'delete-if-version' : kind;
 }

@@ -1,4 +1,4 @@
-import { describeOperation } from '@kv/testing/checkers';
+import { describeLock, describeOperation, describeUpdate } from '@kv/testing/checkers';
 
 import type { RunResult } from './run-plan.js';
 import type { RunViolation } from './run-violation.js';
@@ -9,8 +9,12 @@ const linesMax = 250;
 
 /** What went wrong, for a person: the violation, the operations concerned, and what happened around them. */
 export function explain(result: RunResult, violation: RunViolation): string {
-  const { operations } = result.history;
-  const concerned = operations.filter(({ id }) => violation.operations.includes(id));
+  const { operations, updates = [], locks = [] } = result.history;
+  const concerned = [
+    ...operations.map((operation) => ({ ...operation, tell: () => describeOperation(operation) })),
+    ...updates.map((update) => ({ ...update, tell: () => describeUpdate(update) })),
+    ...locks.map((lock) => ({ ...lock, tell: () => describeLock(lock) })),
+  ].filter(({ id }) => violation.operations.includes(id));
   const beganMs = Math.min(...concerned.map(({ beganMs }) => beganMs));
   const endedMs = Math.max(...concerned.map(({ endedMs }) => (endedMs === Infinity ? 0 : endedMs)));
   const isNear = (atMs: number): boolean => atMs >= beganMs - marginMs && atMs <= endedMs + marginMs;
@@ -21,7 +25,7 @@ export function explain(result: RunResult, violation: RunViolation): string {
   const more = around.length > linesMax ? [`  ... and ${around.length - linesMax} lines more`] : [];
   return [
     `${violation.checker}: ${violation.message}`,
-    ...concerned.map((operation) => `  ${describeOperation(operation)}`),
+    ...concerned.map(({ tell }) => `  ${tell()}`),
     'faults, and what happened around these operations:',
     ...lines,
     ...more,

@@ -3,6 +3,7 @@ import { compareVersions } from '@kv/hlc';
 import { headOf } from '@kv/storage';
 
 import { hex, latin1 } from '../disk/record-scan.js';
+import { isOfHistory } from '../history/evidence.js';
 import { inUse, type Machine } from '../machines/machine.js';
 import type { Plan } from '../plan/plan.js';
 
@@ -25,7 +26,8 @@ export function finalStates(plan: Plan, machines: readonly Machine[]): FinalStat
       const records = recordsOf(machine, partition);
       const digest = digestOf(records);
       digests.add(digest);
-      states.push({ partition, replica: machine.member, digest, records: records.map(({ final }) => final) });
+      const finals = records.map(({ final }) => final).filter(isOfHistory);
+      states.push({ partition, replica: machine.member, digest, records: finals });
     }
     if (digests.size > 1) differing.add(partition);
   }
@@ -44,7 +46,8 @@ function recordsOf(machine: Machine, partition: number): HeldRecord[] {
       key: latin1(record.key),
       version: { timestamp: record.version.timestamp, node: record.version.node },
       value: record.tombstone || record.isRemainder ? undefined : latin1(record.value),
-      isRemainder: record.isRemainder,
+      // A ballot renews an expired record as a tombstone of the same version.
+      isRemainder: record.isRemainder || (record.isRenewed && record.tombstone),
     },
     head: hex(headOf(record).bytes),
   }));

@@ -3,7 +3,7 @@ import type { Level } from '@kv/testing/checkers';
 
 import { inUse } from '../machines/machine.js';
 import type { SimulatedCluster } from '../machines/simulated-cluster.js';
-import { isCold, type Plan, type PlannedOperation } from '../plan/plan.js';
+import { hasUpdatesAlone, isCold, keyUseOf, type Plan, type PlannedOperation } from '../plan/plan.js';
 import type { World } from '../world/world.js';
 import { finalStates } from './final-states.js';
 import type { RunViolation } from './run-violation.js';
@@ -47,14 +47,17 @@ export async function runLiveness(plan: Plan, run: LivenessRun): Promise<RunViol
     finalStates(plan, machines)?.isEqual === true;
   const isPurged = (): boolean =>
     plan.cluster.purging === 'never' ||
-    inUse(machines).every(({ engine, isOwner }) => !isOwner || engine?.purging.remainderBytes === 0);
+    inUse(machines).every(
+      ({ engine, isOwner }) =>
+        !isOwner || (engine?.purging.remainderBytes === 0 && engine.promises.size === 0),
+    );
   const withinMs = healedMs + convergenceMs - world.nowMs;
   await waitUntil(() => isSettled(run) && isPurged() && areEqual(), { withinMs, world });
   const states = finalStates(plan, machines);
   for (const state of states?.states ?? []) recorder.final(state);
   if (!areEqual()) problems.push(notConverged(run, states?.differing ?? []));
   else if (!isSettled(run) || !isPurged()) {
-    const message = `${isSettled(run) ? 'tombstones are left' : 'a change is under way'} ${convergenceMs} ms after the last fault`;
+    const message = `${isSettled(run) ? 'tombstones or promises are left' : 'a change is under way'} ${convergenceMs} ms after the last fault`;
     problems.push({ checker: 'liveness', message, key: undefined, operations: [] });
   }
   run.evidence.purges.judgeEnd();
@@ -90,9 +93,10 @@ function livenessOperations(
 ): PlannedOperation[] {
   const common = { client, sequence: 0, key, thinkMs: 0, ttlMs: 0, valueBytes: 10, abandonMs: 0 };
   const rest = { timeoutMs: 5_000, wantPrevious: true } as const;
+  if (keyUseOf(key) === 'lock') return [{ ...common, ...rest, id, kind: 'lock', level }];
   return [
     { ...common, ...rest, id, kind: 'get', level },
-    { ...common, ...rest, id: id + 1, kind: 'put', level },
+    { ...common, ...rest, id: id + 1, kind: hasUpdatesAlone(key) ? 'increment' : 'put', level },
     { ...common, ...rest, id: id + 2, kind: 'get', level: 'all' },
   ];
 }

@@ -7,6 +7,10 @@ export const minimum = {
   simulatedHours: 20,
   /** Checked ones. */
   operations: 1_000_000,
+  /** That were answered. */
+  updates: 40_000,
+  /** That were granted. */
+  locks: 1_500,
   /** Of runs that purge. */
   deletes: 100_000,
   /** Of members or factor. */

@@ -20,6 +20,9 @@ export interface SeedReport {
   readonly checkedReads: number;
   readonly concurrentPairs: number;
   readonly scannedEntries: number;
+  /** Updates that were answered, and locks that were granted. */
+  readonly updates: number;
+  readonly locks: number;
   /** Of runs that purge. */
   readonly deletes: number;
   /** Deletes and expired puts that were purged before something replaced them. */
@@ -52,12 +55,12 @@ export async function runSeed(seed: number, options: SeedOptions): Promise<SeedR
   const result = await runPlan(plan, { bug });
   const again = options.twice ? await retrace(plan, { bug }) : undefined;
   const violations = [...result.violations, ...differenceOf(result, again)];
-  const { operations, checkedReads, concurrentPairs, scannedEntries } = result.figures;
+  const { operations, checkedReads, concurrentPairs, scannedEntries, updates, locks } = result.figures;
   return {
     seed,
     profile: plan.profile,
     nodes: plan.cluster.nodes,
-    ...{ operations, checkedReads, concurrentPairs, scannedEntries },
+    ...{ operations, checkedReads, concurrentPairs, scannedEntries, updates, locks },
     deletes:
       result.history.purges === true
         ? result.history.operations.filter(({ kind }) => kind === 'delete').length
@@ -82,7 +85,7 @@ export function reportOfLostSeed(seed: number, options: DrawOptions, message: st
   const { profile, cluster } = drawPlan(seed, options);
   return {
     ...{ seed, profile, nodes: cluster.nodes },
-    ...{ operations: 0, checkedReads: 0, concurrentPairs: 0, scannedEntries: 0 },
+    ...{ operations: 0, checkedReads: 0, concurrentPairs: 0, scannedEntries: 0, updates: 0, locks: 0 },
     ...{ deletes: 0, purged: 0, changes: 0, recoveries: 0 },
     ...{ faultsByKind: {}, traceHash: '', events: 0, simulatedMs: 0 },
     ...{ linearizableClusters: 0, quorumClusters: 0, quorumClustersViolating: 0 },

@@ -14,6 +14,9 @@ export interface Summary {
   readonly concurrentPairs: number;
   /** Entries that scans told. */
   readonly scannedEntries: number;
+  /** Updates that were answered, and locks that were granted. */
+  readonly updates: number;
+  readonly locks: number;
   /** Of runs that purge. */
   readonly deletes: number;
   /** Deletes and expired puts that were purged before something replaced them. */
@@ -69,6 +72,8 @@ export function summarise(
     checkedReads: sum(({ checkedReads }) => checkedReads),
     concurrentPairs: sum(({ concurrentPairs }) => concurrentPairs),
     scannedEntries: sum(({ scannedEntries }) => scannedEntries),
+    updates: sum(({ updates }) => updates),
+    locks: sum(({ locks }) => locks),
     deletes: sum(({ deletes }) => deletes),
     purged: sum(({ purged }) => purged),
     changes: sum(({ changes }) => changes),

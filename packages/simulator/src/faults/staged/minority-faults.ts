@@ -49,7 +49,7 @@ async function beAway(stage: Stage, machine: Machine, forMs: number): Promise<vo
   await comeBack(stage, machine);
 }
 
-async function comeBack(stage: Stage, machine: Machine): Promise<void> {
+export async function comeBack(stage: Stage, machine: Machine): Promise<void> {
   machine.start();
   await stage.until(() => machine.isServing, startMsMax);
 }

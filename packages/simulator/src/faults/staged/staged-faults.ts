@@ -12,6 +12,7 @@ import {
 } from './majority-clocks.js';
 import { delayRequests, delayWriteBack, stayAway } from './purge-faults.js';
 import { Stage } from './stage.js';
+import { delayAccept, losePromise, restartUnderLoad, splitCoordinators, strandTry } from './update-faults.js';
 import { lowerAndRaiseFactor, moveMember, restartRemovedFirst } from './upkeep.js';
 
 type StagedFault = Extract<FaultKind, `staged-${string}`>;
@@ -62,6 +63,11 @@ export const stagedFaults: Record<StagedFault, Inflict> = {
   'staged-long-absence': staged(stayAway),
   'staged-late-requests': staged(delayRequests),
   'staged-late-write-back': staged(delayWriteBack),
+  'staged-rival-coordinators': staged(splitCoordinators),
+  'staged-lone-try': staged(strandTry),
+  'staged-late-accept': staged(delayAccept),
+  'staged-lost-promise': staged(losePromise),
+  'staged-restart-under-load': alone(restartUnderLoad),
   'staged-clocks-together': staged(putRightTogether),
   'staged-clocks-in-turn': staged(putRightInTurn),
   'staged-clocks-while-down': staged(putRightWhileDown),

@@ -1,0 +1,114 @@
+import { compareVersions, type Version } from '@kv/hlc';
+import type { ApplyResults, StorageEngine } from '@kv/storage';
+
+import { keepingInstead, rewritten } from './changed-records.js';
+import type { DeliberateBug } from './deliberate-bug.js';
+import { answering, changed, deciding, keeping, replicaOver, storing } from './seams.js';
+
+/** An engine that takes some records below a promise, and does not say that they are. */
+function hidingPromise(
+  isHidden: (met: { promise: Version; kind: ReturnType<ApplyResults['kindAt']> }) => boolean,
+) {
+  return (engine: StorageEngine): Pick<StorageEngine, 'apply'> => ({
+    apply: (records, options) => {
+      const results = engine.apply(records, options);
+      return changed(results, {
+        promiseAt: (index) => {
+          const promise = results.promiseAt(index);
+          return promise && !isHidden({ promise, kind: results.kindAt(index) }) ? promise : undefined;
+        },
+      });
+    },
+  });
+}
+
+const withoutPromises = ({ promises }: StorageEngine): Partial<StorageEngine> => ({
+  promises: changed(promises, { size: 0, open: () => [] }),
+});
+
+/** Mistakes of owners with their promises. */
+export const promiseBugs: readonly DeliberateBug[] = [
+  {
+    name: 'promise-lost-in-restart',
+    breaks: 'after a restart an owner acknowledges writes below a ballot that it had promised',
+    rule: '26',
+    checker: 'compare-and-set',
+    profile: 'updates-members',
+    composition: storing((engine) => {
+      const lost = Array.from(engine.promises.open(), ({ ballot }) => ballot);
+      return hidingPromise(({ promise }) => lost.some((each) => compareVersions(each, promise) === 0))(
+        engine,
+      );
+    }),
+  },
+  {
+    name: 'renewal-is-a-new-version',
+    breaks: 'a ballot that changes nothing gives the entry a new version, so a read spoils a condition',
+    rule: '27',
+    checker: 'no-phantom',
+    profile: 'updates-calm',
+    composition: keeping(
+      keepingInstead((record) => (record.isRenewed ? rewritten(record, { version: record.stamp }) : record)),
+    ),
+  },
+  {
+    name: 'stored-below-a-promise',
+    breaks: 'an owner acknowledges a record below its promise, and the ballot then overwrites it',
+    rule: '28',
+    checker: 'compare-and-set',
+    profile: 'updates-rivals',
+    composition: keeping(hidingPromise(({ kind }) => kind === 'stored')),
+  },
+  {
+    name: 'promised-counts-for-two-owners',
+    breaks: 'an owner tells a client that it stored a write below its promise',
+    rule: '28',
+    checker: 'compare-and-set',
+    profile: 'updates-calm',
+    composition: deciding({
+      countsForClient: ({ kind }) => kind === 'stored' || kind === 'already' || kind === 'promised',
+    }),
+  },
+  {
+    name: 'promise-hidden-from-reads',
+    breaks: 'a read returns a record below a promise, and the ballot takes it back',
+    rule: '29',
+    checker: 'compare-and-set',
+    profile: 'updates-rivals',
+    composition: answering((ports, sound) => {
+      const silent = replicaOver(ports, withoutPromises);
+      return { readBatch: (batch) => (batch.ballots === undefined ? silent : sound).readBatch(batch) };
+    }),
+  },
+  {
+    name: 'promise-hidden-from-scans',
+    breaks: 'a strong scan lists an entry below a promise, which never takes effect',
+    rule: '29',
+    checker: 'compare-and-set',
+    profile: 'updates-rivals',
+    composition: answering((ports) => {
+      const silent = replicaOver(ports, withoutPromises);
+      return {
+        scanPartition: (operation) => silent.scanPartition(operation),
+        readRange: (operation) => silent.readRange(operation),
+      };
+    }),
+  },
+  {
+    name: 'newer-record-ends-promise',
+    breaks:
+      'an owner answers "newer" below its promise, and so acknowledges a write that the ballot has passed over',
+    rule: '32',
+    checker: 'compare-and-set',
+    profile: 'updates-rivals',
+    composition: keeping(hidingPromise(({ kind }) => kind === 'newer')),
+  },
+  {
+    name: 'promises-not-merged',
+    breaks: 'an owner that is new or was rebuilt knows no promises, and accepts an overtaken ballot',
+    rule: '32',
+    checker: 'compare-and-set',
+    profile: 'updates-members',
+    composition: deciding({ mergesPromises: () => false }),
+  },
+];

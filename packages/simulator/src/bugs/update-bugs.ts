@@ -1,0 +1,75 @@
+import { zeroTimestamp } from '@kv/hlc';
+
+import type { DeliberateBug } from './deliberate-bug.js';
+import { deciding } from './seams.js';
+
+/** Mistakes of those who coordinate updates. */
+export const updateBugs: readonly DeliberateBug[] = [
+  {
+    name: 'one-version-for-a-batch',
+    breaks:
+      'all updates of a batch get the ballot as their version, so a condition holds for a value that its caller never saw',
+    rule: '26',
+    checker: 'no-phantom',
+    profile: 'updates-calm',
+    composition: deciding({ updateVersion: ({ ballot }) => ballot }),
+  },
+  {
+    name: 'version-below-the-base',
+    breaks:
+      'only the ballot has to be above the base, so the first update of a batch may get a lower version',
+    rule: '27',
+    checker: 'compare-and-set',
+    profile: 'updates-rivals',
+    composition: deciding({ isAboveBase: () => true }),
+  },
+  {
+    name: 'absent-base-is-old',
+    breaks: 'a key without a record counts as never written, though a purged delete may hide an earlier try',
+    rule: '27',
+    checker: 'compare-and-set',
+    profile: 'updates-purging',
+    composition: deciding({ absentBaseAt: () => zeroTimestamp }),
+  },
+  {
+    name: 'purged-base-renewed',
+    breaks: 'a ballot builds on a record that was deleted and purged since an owner showed it',
+    rule: '27',
+    checker: 'compare-and-set',
+    profile: 'updates-purging',
+    composition: deciding({ mayBePurged: () => false }),
+  },
+  {
+    name: 'expiry-by-the-ballot',
+    breaks: 'an update finds an entry alive that has expired by the clock of an owner',
+    rule: '27',
+    checker: 'compare-and-set',
+    profile: 'updates-purging',
+    composition: deciding({ expiryTime: ({ ballot }) => ballot }),
+  },
+  {
+    name: 'unchanged-state-not-written',
+    breaks:
+      'a ballot that changes nothing writes nothing, so an earlier try can take effect after its answers',
+    rule: '27',
+    checker: 'compare-and-set',
+    profile: 'updates-rivals',
+    composition: deciding({ writesState: ({ isChanged }) => isChanged }),
+  },
+  {
+    name: 'read-after-a-try',
+    breaks: 'a read answers a batch whose try may still take effect',
+    rule: '29',
+    checker: 'compare-and-set',
+    profile: 'updates-rivals',
+    composition: deciding({ readsFirst: () => true }),
+  },
+  {
+    name: 'overtaken-try-runs-again',
+    breaks: 'an update is applied again though another write may have built on its try',
+    rule: '31',
+    checker: 'compare-and-set',
+    profile: 'updates-rivals',
+    composition: deciding({ runsAgain: () => true }),
+  },
+];

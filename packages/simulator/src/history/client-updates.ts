@@ -1,0 +1,163 @@
+/** The updates and locks of a simulated client: what it asks for, and how that is written down. */
+import { isKvError, type KvClient, type PutIfOptions } from '@kv/client';
+import { hasCode } from '@kv/errors';
+import type { Version } from '@kv/hlc';
+import type { HistoryRecorder, UpdateAnswer, UpdateRequest } from '@kv/testing/checkers';
+
+import { latin1 } from '../disk/record-scan.js';
+import type { PlannedOperation } from '../plan/plan.js';
+import type { World } from '../world/world.js';
+import type { EvidenceCollector } from './evidence.js';
+import { valueOf } from './planned-value.js';
+import { type Mark, markOfDelete, markOnWire } from './update-watch.js';
+
+export interface ClientUpdatesPorts {
+  readonly client: KvClient;
+  readonly world: World;
+  readonly recorder: HistoryRecorder;
+  readonly evidence: EvidenceCollector;
+  /** By the client's own timers. */
+  sleep(delayMs: number): Promise<void>;
+}
+
+export interface Limits {
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** It has an id in the history at once, and rejects if it fails. */
+export interface Begun {
+  readonly id: number;
+  /** What came of it, for the trace. */
+  readonly ended: Promise<string>;
+}
+
+/** Longer than any run, for a touch that is not meant to expire. */
+const forEverMs = 10_000_000;
+
+/** The least that a client accepts. */
+const lockTtlMs = 2_000;
+
+export class ClientUpdates {
+  readonly #number: number;
+  readonly #ports: ClientUpdatesPorts;
+  /** By key: the version that it saw last, on which its next condition builds. */
+  readonly #seen = new Map<string, Version>();
+  /** By key and mark: the versions that the client does not hand on, as the responses told them. */
+  readonly #told = new Map<string, Version | undefined>();
+
+  constructor(number: number, ports: ClientUpdatesPorts) {
+    this.#number = number;
+    this.#ports = ports;
+  }
+
+  saw(key: string, version: Version | undefined): void {
+    if (version !== undefined) this.#seen.set(key, version);
+  }
+
+  onResponse(method: string, response: unknown, request: unknown): void {
+    const mark = markOnWire(method, request);
+    if (mark === undefined) return;
+    const key = latin1((request as { key: Buffer }).key);
+    const { version } = response as { version?: Version };
+    this.#told.set(`${key} ${mark}`, version);
+  }
+
+  update(operation: PlannedOperation, limits: Limits): Begun {
+    const { recorder, evidence, world } = this.#ports;
+    const { key } = operation;
+    const { request, mark } = this.#requestOf(operation);
+    const update = recorder.update({ client: this.#number, key, request });
+    evidence.updates.begin(key, mark, { update, sentMs: world.nowMs });
+    const ended = this.#send(key, { request, mark }, limits).then(
+      (answer) => {
+        update.ended(answer);
+        if (answer.kind === 'applied') this.saw(key, answer.version as Version);
+        if (answer.kind === 'refused') this.saw(key, answer.current?.version as Version | undefined);
+        return answer.kind;
+      },
+      (error: unknown) => {
+        update.ended((isKvError(error) ? error.outcome : undefined) ?? 'unknown');
+        throw error;
+      },
+    );
+    return { id: update.id, ended };
+  }
+
+  /** Every other one waits for the lock. Most hold it briefly, and some for longer than one lease. */
+  lock({ id, key }: PlannedOperation, limits: Limits): Begun {
+    const { client, recorder, evidence } = this.#ports;
+    const recorded = recorder.lock({ client: this.#number, key });
+    const options = { ...limits, ttlMs: lockTtlMs };
+    const hold = async (): Promise<string> => {
+      const lock = await (id % 2 === 0 ? client.lock(key, options) : client.tryLock(key, options));
+      recorded.ended(lock?.token);
+      if (lock === undefined) return 'taken';
+      await this.#ports.sleep(id % 13 === 0 ? lockTtlMs : id % 20);
+      lock.signal.throwIfAborted();
+      if (evidence.judgesLeases) recorded.held();
+      await lock.release();
+      return `token ${lock.token}`;
+    };
+    return { id: recorded.id, ended: hold() };
+  }
+
+  #requestOf(operation: PlannedOperation): Marked {
+    const { id, kind, key, ttlMs } = operation;
+    const isUsed = (mark: Mark): boolean => this.#ports.evidence.updates.find(key, mark) !== undefined;
+    const seen = this.#seen.get(key);
+    if (kind === 'increment') {
+      const by = BigInt(id % 5 === 0 ? -id - 2 : id + 2);
+      return { request: { kind, by, ttlMs }, mark: `increment ${by}` };
+    }
+    if (kind === 'touch') {
+      let ownMs = ttlMs || forEverMs + id;
+      while (isUsed(`touch ${ownMs}`)) ownMs += 1;
+      return { request: { kind, ttlMs: ownMs }, mark: `touch ${ownMs}` };
+    }
+    if (kind === 'delete-if-version' && seen !== undefined && !isUsed(markOfDelete(seen)))
+      return { request: { kind: 'delete', expected: seen }, mark: markOfDelete(seen) };
+    const value = valueOf(operation);
+    const expected = kind === 'put-if-absent' || seen === undefined ? 'absent' : seen;
+    const keepsTtl = expected !== 'absent' && id % 3 === 0;
+    return {
+      request: { kind: 'put', value, expected, ttlMs: keepsTtl ? 'kept' : ttlMs },
+      mark: `put ${value}`,
+    };
+  }
+
+  async #send(key: string, { request, mark }: Marked, limits: Limits): Promise<UpdateAnswer> {
+    const { client } = this.#ports;
+    const told = () => this.#told.get(`${key} ${mark}`) ?? { timestamp: 0, node: 0 };
+    if (request.kind === 'touch') {
+      const isFound = await client.touch(key, { ...limits, ttlMs: request.ttlMs });
+      return isFound ? { kind: 'applied', version: told() } : { kind: 'refused', current: undefined };
+    }
+    if (request.kind === 'increment') {
+      try {
+        const sum = await client.increment(key, request.by, { ...limits, ttlMs: request.ttlMs });
+        return { kind: 'applied', version: told(), sum };
+      } catch (error) {
+        if (hasCode(error, 'invalid-argument')) return { kind: 'no-counter' };
+        throw error;
+      }
+    }
+    const result = await (request.kind === 'put'
+      ? client.put(key, request.value, { ...limits, ...conditionOf(request) })
+      : client.delete(key, { ...limits, ifVersion: request.expected as Version }));
+    if (result.applied) return { kind: 'applied', version: result.version };
+    return { kind: 'refused', current: result.current };
+  }
+}
+
+interface Marked {
+  readonly request: UpdateRequest;
+  readonly mark: Mark;
+}
+
+function conditionOf({ expected, ttlMs }: Extract<UpdateRequest, { kind: 'put' }>): PutIfOptions {
+  const lifetime = ttlMs === 'kept' ? { keepTtl: true } : { ttlMs };
+  return expected === 'absent'
+    ? { ...lifetime, ifAbsent: true }
+    : { ...lifetime, ifVersion: expected as Version };
+}

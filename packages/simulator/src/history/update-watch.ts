@@ -1,0 +1,94 @@
+import type { IncrementRequest, PutIfRequest } from '@kv/proto';
+import type { KeyState as StoredState, TryingEvent, Update } from '@kv/replication';
+import type { KeyState, RecordedUpdate, Version } from '@kv/testing/checkers';
+
+import { hex, latin1 } from '../disk/record-scan.js';
+import { keyUseOf } from '../plan/plan.js';
+
+/**
+ * Updates carry no operation id. So simulated clients give each one an argument that no other update of its key has: the value of a
+ * put, the version of a delete, the summand of an increment, or the time to live of a touch.
+ */
+export type Mark = `put ${string}` | `delete ${string}` | `increment ${string}` | `touch ${number}`;
+
+export function markOfDelete({ timestamp, node }: Version): Mark {
+  return `delete ${timestamp}@${node}`;
+}
+
+export interface TracedUpdate {
+  readonly update: RecordedUpdate;
+  readonly sentMs: number;
+}
+
+/** Tells each update of the history the tries that coordinators make of it. */
+export class UpdateWatch {
+  readonly #updates = new Map<string, TracedUpdate>();
+  readonly #onSet: (operationId: string, version: Version) => void;
+
+  /** @param onSet told of each try of a plain write that has joined the queue of its key */
+  constructor(onSet: (operationId: string, version: Version) => void) {
+    this.#onSet = onSet;
+  }
+
+  begin(key: string, mark: Mark, traced: TracedUpdate): void {
+    this.#updates.set(`${key} ${mark}`, traced);
+  }
+
+  find(key: string, mark: Mark): TracedUpdate | undefined {
+    return this.#updates.get(`${key} ${mark}`);
+  }
+
+  trying({ key: bytes, base, changes }: TryingEvent): void {
+    const key = latin1(bytes);
+    if (keyUseOf(key) === 'lock') return;
+    let before = standsForNothing(base.version) ? undefined : stateOf(base);
+    for (const { request, after: stored } of changes) {
+      const { update } = request;
+      const after = stateOf(stored);
+      if (update.kind === 'write' && update.operationId !== undefined)
+        this.#onSet(hex(update.operationId), after.version);
+      else this.find(key, markOf(update))?.update.tried({ before, after });
+      before = after;
+    }
+  }
+}
+
+/** Where a ballot finds no record, it writes a tombstone of member 0 (rule 27). No client has written that. */
+export function standsForNothing({ node }: Version): boolean {
+  return node === 0;
+}
+
+function markOf(update: Update): Mark {
+  switch (update.kind) {
+    case 'write':
+      if (update.value !== undefined) return `put ${latin1(update.value)}`;
+      return typeof update.condition === 'object' ? markOfDelete(update.condition) : 'delete any';
+    case 'increment':
+      return `increment ${update.by}`;
+    case 'touch':
+      return `touch ${update.ttlMs}`;
+    case 'read':
+      throw new Error('a read has changed its key');
+  }
+}
+
+function stateOf({ value, version: { timestamp, node }, expiresAtMs }: StoredState): KeyState {
+  return { value: value && latin1(value), version: { timestamp, node }, expiresAtMs };
+}
+
+/** Of an update as it travels from a client; undefined for other requests. */
+export function markOnWire(method: string, request: unknown): Mark | undefined {
+  const { value, ifVersion, by, ttlMs } = request as PutIfRequest & IncrementRequest;
+  switch (method) {
+    case 'kv.PutIf':
+      return `put ${latin1(value)}`;
+    case 'kv.DeleteIf':
+      return markOfDelete(ifVersion!);
+    case 'kv.Increment':
+      return `increment ${by}`;
+    case 'kv.Touch':
+      return `touch ${ttlMs}`;
+    default:
+      return undefined;
+  }
+}
