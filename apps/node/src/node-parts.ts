@@ -54,6 +54,7 @@ export async function openNodeParts(
     self: () => membership.node(),
     incarnations: () => membership.incarnations(),
     purgeFloor: () => engine.purging.durableFloor,
+    olderMemberRefusal: (member) => membership.rules.olderMemberRefusal(member),
   };
   const shared = { ...ports, ...stores, ...clocks };
   const peers: Peers = new Peers(
@@ -79,6 +80,9 @@ export async function openNodeParts(
     { node: () => membership.node(), replicationFactor, partitions: identity.partitions, requestTimeoutMs },
     {
       ...{ ...coordinated, clock, timers, hlc, decisions, observer },
+      random: ports.random,
+      forwarder: peers,
+      updatesRefusal: () => membership.updatesRefusal(),
       peek: (key) => engine.peek(key),
       purgeFloor: () => engine.purging.floor,
       timestamps: createTimestampIssuer({

@@ -16,6 +16,8 @@ import {
   ReplicaUnreachable,
   type Report,
   type ReportRequest,
+  type UpdateRequest,
+  type UpdateResult,
 } from '@kv/replication';
 
 import type { MembershipStatus } from '../cluster/membership-status.js';
@@ -28,8 +30,10 @@ import {
   requestHeader,
 } from '../messages/message-header.js';
 import { toReport } from '../messages/reply-messages.js';
+import { fromUpdateRequest, toUpdateResult } from '../messages/update-messages.js';
 import { fromView, toHeartbeat, toView, toVotes } from '../messages/view-messages.js';
 import type { Clock, Timers } from '../ports.js';
+import { answerWithinMs } from '../server/call-options.js';
 import type { NodeTransport, PeerConnection } from '../transport.js';
 import type { ViewKeeper } from '../views/view-keeper.js';
 import { createMemberChannel } from './member-channel.js';
@@ -110,12 +114,12 @@ export class Peers {
   channels(epoch: number): Map<number, ReplicaChannel> {
     const ports = this.#ports;
     const { hlc, clock } = ports;
-    const { clusterId, self } = this.#options;
+    const { clusterId, self, olderMemberRefusal } = this.#options;
     const channels = new Map<number, ReplicaChannel>();
     for (const [member, { connection }] of this.#connections) {
       const catchUp = (): Promise<void> => this.catchUp(member, epoch + 1);
       const replica = createRemoteReplica(
-        { clusterId, self, epoch: () => epoch, member },
+        { clusterId, self, olderMemberRefusal, epoch: () => epoch, member },
         { hlc, clock, connection, catchUp },
       );
       channels.set(member, createMemberChannel({ member }, replica, ports));
@@ -164,8 +168,18 @@ export class Peers {
     const header = requestHeader(this.#options, this.#ports, { deadlineMs: timeoutMs });
     const request = { header, floor, incarnations: [...incarnations] };
     const response = await this.#connectionTo(member).round(request, { timeoutMs });
-    openReplyHeader(response.header, member);
+    openReplyHeader(response.header, member, this.#options);
     return toReport(response);
+  }
+
+  /** Hands an update to the queue of a peer. Rejects as the calls of its connection do. */
+  async forward(member: number, update: UpdateRequest, timeoutMs: number): Promise<UpdateResult> {
+    const header = requestHeader(this.#options, this.#ports, { deadlineMs: answerWithinMs(timeoutMs) });
+    const response = await this.#connectionTo(member).update(fromUpdateRequest(update, header), {
+      timeoutMs,
+    });
+    openReplyHeader(response.header, member, this.#options);
+    return toUpdateResult(response);
   }
 
   async askForVote(member: number, epoch: number, { ballot, value }: Ballot): Promise<VoteReply> {
@@ -175,7 +189,7 @@ export class Peers {
       { header, ballot, value: fromView(value) },
       { timeoutMs },
     );
-    const { incarnations } = openReplyHeader(response.header, member);
+    const { incarnations } = openReplyHeader(response.header, member, this.#options);
     return { isGranted: response.isGranted, votes: toVotes(response.votes), incarnations };
   }
 
@@ -230,9 +244,10 @@ export class Peers {
       ...this.#own,
       calledId: memberNumbered(views.view, member)?.id ?? '',
       wasAdmitted: membership.wasAdmitted(),
+      areUpdatesAllowed: membership.areUpdatesAllowed(),
     };
     const response = await connection.ping(request, { timeoutMs });
-    const { epoch, purgeFloor } = openReplyHeader(response.header, member);
+    const { epoch, purgeFloor } = openReplyHeader(response.header, member, this.#options);
     if (response.rivalAddress !== '') {
       this.#ports.onRival(response.rivalAddress);
       return;
@@ -244,6 +259,9 @@ export class Peers {
       const peer = { member, peerWallMs: response.header?.wallTimeMs ?? 0, peerLeadMs: response.leadMs };
       fence.observePeer({ ...peer, sentAtMonotonicMs, receivedAtMonotonicMs: clock.monotonicMs() });
     }
+    // Before this member is admitted, so that it takes updates as soon as it serves.
+    const { rules, areUpdatesAllowed } = response;
+    await membership.rules.hear(member, { epoch, rules, areUpdatesAllowed });
     const answer = toJudgedAnswer(response);
     await membership.judged(member, shown, answer);
     if (response.view !== undefined) await views.adopt(toView(response.view));
@@ -259,7 +277,7 @@ export class Peers {
     const { timeoutMs } = this.#options;
     const header = requestHeader(this.#options, this.#ports, { deadlineMs: timeoutMs });
     const response = await this.#connectionTo(member).ping(PingRequest.create({ header }), { timeoutMs });
-    openReplyHeader(response.header, member);
+    openReplyHeader(response.header, member, this.#options);
     return response.openingId;
   }
 

@@ -1,4 +1,3 @@
-import type { Version } from '@kv/hlc';
 import {
   type ApplyOptions,
   type ApplyResult,
@@ -11,19 +10,13 @@ import {
   type StorageEngine,
 } from '@kv/storage';
 
-/** The same mutation under another version, or with another time of expiry. */
+/** The same mutation under another version or stamp, or with another time of expiry. */
 export function rewritten(
   record: RecordView,
-  { version = record.version, expiresAtMs }: { readonly version?: Version; readonly expiresAtMs?: number },
+  change: Partial<Pick<RecordView, 'version' | 'stamp' | 'expiresAtMs'>>,
 ): RecordView {
-  const { key, value, tombstone, operationId, stamp } = record;
-  return readRecord(
-    encodeRecord({
-      ...{ key, value, tombstone, version, stamp },
-      expiresAtMs: expiresAtMs ?? record.expiresAtMs,
-      ...(operationId === undefined ? {} : { operationId }),
-    }),
-  );
+  const { key, value, tombstone, operationId, version, stamp, expiresAtMs } = record;
+  return readRecord(encodeRecord({ key, value, tombstone, operationId, version, stamp, expiresAtMs, ...change }));
 }
 
 type Records = Parameters<StorageEngine['apply']>[0];
