@@ -31,9 +31,11 @@ export const durabilityBugs: readonly DeliberateBug[] = [
     composition: keeping((engine, { hlc }) =>
       keepingInstead((record) => {
         const held = engine.get(record.key, record.keyHash)?.record;
-        const isLate = held !== undefined && compareVersions(held.version, record.version) > 0;
+        const isLate = held !== undefined && compareVersions(held.stamp, record.stamp) > 0;
         // The only way in which an engine that orders by version could be made to take it.
-        return isLate ? rewritten(record, { timestamp: hlc.now() }) : record;
+        if (!isLate) return record;
+        const version = { timestamp: hlc.now(), node: record.stamp.node };
+        return rewritten(record, { version, stamp: version });
       })(engine),
     ),
   },
