@@ -9,8 +9,7 @@ import { KvClient } from '@kv/client';
  */
 export async function whileLeader(client, name, lead) {
   for (;;) {
-    // On Node.js 24 and in TypeScript, `await using lock = …` replaces the `finally`.
-    const lock = await client.lock(`leader:${name}`);
+    const lock = await elected(client, name);
     try {
       const result = await lead({ token: lock.token, signal: lock.signal });
       if (!lock.signal.aborted) return result;
@@ -18,6 +17,18 @@ export async function whileLeader(client, name, lead) {
       if (!lock.signal.aborted) throw error;
     } finally {
       await lock.release();
+    }
+  }
+}
+
+/** A leader loses its lock in an outage of the cluster, so it has to outlast one. */
+async function elected(client, name) {
+  for (;;) {
+    try {
+      return await client.lock(`leader:${name}`);
+    } catch (error) {
+      if (error.code !== 'unavailable' && error.code !== 'timeout') throw error;
+      await setTimeout(1_000);
     }
   }
 }

@@ -91,6 +91,11 @@ describe('npm install git+file:///path/to/clone in an empty folder', () => {
     await runExample('example.cjs', source);
   });
 
+  it('runs the other examples of the client’s README', async () => {
+    const readme = await readFile(join(workspace, 'packages/client/README.md'), 'utf8');
+    for (const example of javascriptBlocks(readme).slice(1)) await runExample('client.mjs', example);
+  });
+
   it('runs the examples of the project’s README', async () => {
     const examples = javascriptBlocks(await readFile(join(workspace, 'README.md'), 'utf8'));
     expect(examples.length).toBeGreaterThanOrEqual(2);
