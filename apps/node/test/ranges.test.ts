@@ -152,6 +152,10 @@ describe('keys without their large values', () => {
       rest = page.rest;
     }
     expect(keys).toEqual(['1', '2', '3']);
-    expect(node.coordinator.counters().repairsSent).toBe(0);
+    for (const key of keys) {
+      const read = await cluster.node('c').coordinator.get({ key: Buffer.from(key), consistency: 'all' });
+      expect(read.found && read.value.length).toBe(large.length);
+    }
+    expect(cluster.node('c').coordinator.counters().versionClashes).toBe(0);
   });
 });

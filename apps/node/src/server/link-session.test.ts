@@ -116,24 +116,25 @@ describe('the answering end of a link', () => {
     expect(seen.isPaused).toBe(false);
   });
 
-  it('refuses what comes once the node stops, answers what is under way, and then ends', async () => {
+  it('refuses what comes once the node stops, answers what is under way, and then says that the rest was not applied', async () => {
     let answer = (): void => undefined;
     const ping = () =>
       new Promise<PingResponse>((resolve) => {
         answer = () => resolve(PingResponse.fromPartial({}));
       });
-    const { handler, ask, sent, seen } = open({ ping });
+    const { call, handler, ask, sent } = open({ ping });
+    const endings: unknown[] = [];
+    call.fail = (error) => endings.push(error) as never;
     ask({ call: 1, ping: {} });
     const drained = handler.drain();
     ask({ call: 2, ping: {} });
     await turn();
     expect(sent).toMatchObject([{ call: 2, error: { code: 'unavailable' } }]);
-    expect(seen.isEnded).toBe(false);
-    handler.onEnd(); // The caller was told that the node stops.
+    expect(endings).toEqual([]);
     answer();
     await drained;
     expect(sent[1]).toMatchObject({ call: 1, error: undefined });
-    expect(seen.isEnded).toBe(true);
+    expect(endings).toMatchObject([{ code: 'closed', outcome: 'not-applied' }]);
   });
 
   it('ends after its last answer when the caller has nothing more to ask', async () => {
