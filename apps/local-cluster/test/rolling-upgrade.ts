@@ -107,7 +107,10 @@ export async function upgradeUnderLoad(
 
 async function expectUpdatesToWaitFor(older: readonly LocalNode[], client: KvClient): Promise<void> {
   const increment = client.increment('upgraded');
-  if (older.length === 0) return expect(await increment).toBe(1);
+  if (older.length === 0) {
+    expect(await increment).toBe(1);
+    return;
+  }
   await expect(increment).rejects.toMatchObject({
     code: 'unimplemented',
     outcome: 'not-applied',
