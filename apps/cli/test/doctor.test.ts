@@ -60,6 +60,7 @@ describe('kv doctor', () => {
     [{ damagedPartitions: [2] }, 3, '1 of 3 partitions have no quorum'],
     [{ membersDown: ['node1'] }, 3, 'node2 does not reach running members: node1'],
     [{ version: '2\x1b' }, 0, '1 on node1; 2\\x1b on node2'],
+    [{ updatesRefusal: 'locks wait for node1' }, 0, 'locks wait for node1\n  Finish the upgrade'],
     [{ usersDigest: 'ab' }, 3, 'users differ'],
     [
       {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { compareVersions, physicalMs, plusMs, type Version, versionNode } from '@kv/hlc';
 
-import type { Update, UpdateRequest, UpdateResult } from '../src/index.js';
+import type { KeyBounds, RangeResult, Update, UpdateRequest, UpdateResult } from '../src/index.js';
 import { ballotLeaseMs, pagePromisesMax } from '../src/limits.js';
 import {
   bytes,
@@ -206,14 +206,10 @@ describe('rules 28 to 30: plain operations beside updates', () => {
     const none = new Uint8Array(0);
     const byRanges = async (reverse: boolean) => {
       const listed = [];
-      for (let rest = { from: none, before: none, reverse } as never; rest !== undefined;) {
-        const page = await b.coordinator.range({
-          ...(rest as object),
-          limit: 0,
-          consistency: 'quorum',
-        } as never);
+      for (let rest: KeyBounds | undefined = { from: none, before: none, reverse }; rest !== undefined;) {
+        const page: RangeResult = await b.coordinator.range({ ...rest, limit: 0, consistency: 'quorum' });
         listed.push(...page.entries);
-        rest = page.rest as never;
+        rest = page.rest;
       }
       return reverse ? listed.reverse() : listed;
     };

@@ -44,7 +44,12 @@ const recordOf = (key: string, value = 'v') =>
 const record = recordOf('k');
 const facts = { hlcTime: now, purgeFloor: zeroTimestamp, epoch: 1, incarnations: [] };
 const deadlineMs = 1_000;
-const membership = { judge: () => Promise.reject(new Error()), note: () => Promise.resolve() };
+const membership = {
+  judge: () => Promise.reject(new Error()),
+  note: () => Promise.resolve(),
+  areUpdatesAllowed: () => true,
+  allowUpdates: () => Promise.resolve(),
+};
 
 /** The way from a coordinator on member 1 to `replica` on member 2, without a network in between. */
 function remote(
