@@ -39,9 +39,8 @@ export function transitShortagesOf(joint: View, heartbeats: Heartbeats): Shortag
   const { layout, next = layout } = joint;
   const bytesEach = bytesPerPartition({ ...joint, next: undefined }, heartbeats);
   return exchangingMembers(layout, next).flatMap((member) => {
-    const held = shareOf(layout, member) + receivedBy(layout, next, member);
-    const bytesNeeded = Math.floor(held * bytesEach);
-    const bytesMax = heartbeats.get(member)?.memoryBytesMax ?? 0;
+    const { memoryBytes = 0, memoryBytesMax: bytesMax = 0 } = heartbeats.get(member) ?? {};
+    const bytesNeeded = Math.floor(memoryBytes + receivedBy(layout, next, member) * bytesEach);
     return bytesMax > 0 && bytesNeeded > bytesMax ? [{ member, bytesNeeded, bytesMax }] : [];
   });
 }

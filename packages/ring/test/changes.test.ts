@@ -4,8 +4,10 @@ import fc from 'fast-check';
 
 import {
   claim,
+  claimGroups,
   movedShares,
   preferenceList,
+  replicaSets,
   sharesByMember,
   type Assignment,
   type RingMember,
@@ -137,7 +139,10 @@ function perZoneMax(zoneSizes: readonly number[], width: number): number {
   return most;
 }
 
-describe('random changes of members, weights, zones and factor', () => {
+describe.each([
+  ['claim', claim, false],
+  ['claimGroups', claimGroups, true],
+])('%s through random changes of members, weights, zones and factor', (_, assign, hasFewSets) => {
   it('always: full rows, nobody twice, zones apart, equals even, primaries in proportion', () => {
     let crowdedZones = 0;
     fc.assert(
@@ -148,7 +153,8 @@ describe('random changes of members, weights, zones and factor', () => {
         for (let change = 1; change <= 25; change += 1) {
           cluster = randomChange(cluster, random, change);
           const { members, factor } = cluster;
-          now = claim(now, { members, partitions: 2 ** bits, replicationFactor: factor });
+          now = assign(now, { members, partitions: 2 ** bits, replicationFactor: factor });
+          if (hasFewSets) expect(replicaSets(now).length).toBeLessThanOrEqual(members.length);
 
           const zoneOf = new Map(members.map(({ number, id, zone }) => [number, zone ?? `alone ${id}`]));
           const sizes = new Map<string, number>();
@@ -196,7 +202,7 @@ describe('random changes of members, weights, zones and factor', () => {
     fc.assert(
       fc.property(fc.array(weight, { minLength: 8, maxLength: 30 }), (weights) => {
         const members = weights.map((weight, index) => ({ id: `m${index}`, number: index + 1, weight }));
-        const shares = sharesByMember(claim(undefined, { members, partitions: 256, replicationFactor: 3 }));
+        const shares = sharesByMember(assign(undefined, { members, partitions: 256, replicationFactor: 3 }));
         const total = weights.reduce((a, b) => a + b);
         members.forEach(({ number, weight }) => {
           expect(Math.abs(shares.get(number)!.replicas - (768 * weight) / total)).toBeLessThan(1);
