@@ -55,7 +55,7 @@ async function threeAsTyped() {
   return { first, second, third, client, acknowledged, grow };
 }
 
-it('a cluster goes from 1 to 3, 5 and 4 nodes under load, one killed and one replaced: nothing fails, nothing is lost', async () => {
+it('a cluster goes from 1 to 3, 7 and 6 nodes under load, one killed and one replaced: nothing fails, nothing is lost', async () => {
   const { first, second, third, client, acknowledged, grow } = await threeAsTyped();
   const load = { isOver: false };
   const writers = range(8).map(async (writer) => {
@@ -68,31 +68,30 @@ it('a cluster goes from 1 to 3, 5 and 4 nodes under load, one killed and one rep
   });
   const change = async () => {
     await grow();
-    const [fourth, fifth] = [
-      await stage.node('node4', '--join', second.address),
-      await stage.node('node5', '--join', third.address),
-    ];
-    await startAgain([fourth, fifth]);
+    const later: LocalNode[] = [];
+    for (const number of [4, 5, 6, 7])
+      later.push(await stage.node(`node${number}`, '--join', (number % 2 === 0 ? second : third).address));
+    await startAgain(later);
     await second.kill();
     await startAgain([second]);
-    await hasMembers(client, first, second, third, fourth, fifth);
+    await hasMembers(client, first, second, third, ...later);
 
     expect((await kv(second, 'plan', 'remove', 'node1')).stdout).toMatch(
-      /^node1 +61\d +0 [^]*1 member may fail/m,
+      /^node1 +43\d +0 [^]*1 member may fail/m,
     );
     const { exit } = first;
     expect(await kv(second, 'node', 'remove', 'node1')).toMatchObject({ exitCode: 0 });
     expect(await exit).toMatchObject({ exitCode: 0 });
 
     await third.kill();
-    const sixth = await stage.node('node6', '--join', second.address);
-    expect(await kv(second, 'node', 'replace', 'node3', `node6@${sixth.address}`)).toMatchObject({
+    const last = await stage.node('node8', '--join', second.address);
+    expect(await kv(second, 'node', 'replace', 'node3', `node8@${last.address}`)).toMatchObject({
       exitCode: 0,
     });
-    expect((await kv(second, 'status')).stdout).toContain('node6 waiting, down');
-    sixth.start();
-    await hasMembers(client, second, fourth, fifth, sixth);
-    return [second, fourth, fifth, sixth];
+    expect((await kv(second, 'status')).stdout).toContain('node8 waiting, down');
+    last.start();
+    await hasMembers(client, second, ...later, last);
+    return [second, ...later, last];
   };
   const [nodes] = await Promise.all([change().finally(() => (load.isOver = true)), ...writers]);
   expect(await inFlight(50, [...acknowledged.keys()], (key) => client.get(key))).toEqual([
@@ -103,7 +102,9 @@ it('a cluster goes from 1 to 3, 5 and 4 nodes under load, one killed and one rep
     held = await Promise.all(nodes.map(async ({ address }) => (await client.status(address)).keys));
     return held.reduce((sum, keys) => sum + keys) === 3 * acknowledged.size;
   });
-  expect(Math.max(...held) / ((3 * acknowledged.size) / 4)).toBeLessThanOrEqual(1.05);
+  expect(Math.max(...held) / ((3 * acknowledged.size) / 6)).toBeLessThanOrEqual(1.05);
+  const { partitions } = await client.describe();
+  expect(new Set(partitions.map((owners) => owners.toSorted().join())).size).toBe(2);
   await Promise.all(nodes.map((node) => node.kill()));
 });
 

@@ -67,5 +67,6 @@ export const changeNames = namesOf<MemberChange>({
   remove: true,
   replicationFactor: true,
   recover: true,
+  rebalance: true,
   dryRun: true,
 });

@@ -8,6 +8,7 @@ import { clusterFindings } from './cluster-findings.js';
 import { type Examined, type Finding, problem, type Silent } from './finding.js';
 import { memberFindings } from './member-findings.js';
 import { nodeFindings } from './node-findings.js';
+import { placementFindings } from './placement-findings.js';
 
 export type { Finding, Remedy } from './finding.js';
 
@@ -58,6 +59,7 @@ export async function diagnose(ports: DiagnosisPorts): Promise<Finding[]> {
     ...memberFindings(cluster, nodes, silent),
     ...changeFindings(cluster, nodes),
     ...clusterFindings(nodes),
+    ...placementFindings(cluster),
     ...nodes.flatMap((node) => [...nodeFindings(node)]),
   ].sort((a, b) => a.severity.localeCompare(b.severity));
 }

@@ -9,13 +9,14 @@ const lookEveryMs = 250;
 /** Tells how a change goes on until it has ended. Interrupting this does not end the change. */
 export async function followChange(
   { client, io, err, signal }: CommandContext,
-  { epoch, moves }: ChangePlan,
+  plan: ChangePlan,
 ): Promise<ExitCode> {
+  const { epoch } = plan;
   let told = '';
   for (;;) {
     const cluster = await client.describe({ signal });
     if (cluster.epoch > epoch || (cluster.epoch === epoch && cluster.isChanging !== true)) {
-      const isDone = moves.every(({ id, partitionsAfter }) => shareOf(cluster, id) === partitionsAfter);
+      const isDone = isAsPlanned(cluster, plan);
       await err.line(
         isDone
           ? 'done'
@@ -39,6 +40,15 @@ export function changeLineOf({ epoch, isChanging, members }: ClusterDescription)
   });
   if (isChanging === true) facts.unshift('partitions are moving');
   return facts.length === 0 ? undefined : shown(`epoch ${epoch}: ${facts.join('; ')}`);
+}
+
+/** A rebalance leaves every share as it was, so only the replica sets show that it took place. */
+function isAsPlanned(cluster: ClusterDescription, { moves, spreadAfter }: ChangePlan): boolean {
+  const sets = new Set(cluster.partitions.map((owners) => owners.toSorted().join())).size;
+  return (
+    sets === (spreadAfter?.replicaSets ?? sets) &&
+    moves.every(({ id, partitionsAfter }) => shareOf(cluster, id) === partitionsAfter)
+  );
 }
 
 function shareOf({ members, partitions }: ClusterDescription, id: string): number {

@@ -1,13 +1,15 @@
 import type { ChangePlan, MemberChange } from '@kv/client';
+import { hasCode, KvError } from '@kv/errors';
 import { Argument, type Command, InvalidArgumentError } from 'commander';
 
 import { type Act, type CommandContext, wholeNumber } from '../command.js';
-import { UsageError } from '../errors.js';
+import { messageOf, UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { formatBytes, shown } from '../format.js';
 import { counted } from '../storage/verdict.js';
 import { formatTable } from '../table.js';
 import { followChange } from './follow-change.js';
+import { spreadLines } from './format-spread.js';
 
 interface ChangeOptions {
   readonly zone?: string;
@@ -20,7 +22,9 @@ type Context = CommandContext<ChangeOptions>;
 
 export function addNodeCommands(program: Command, act: Act): void {
   addChanges(
-    program.command('node').description('add, remove or replace members, or set the replication factor'),
+    program
+      .command('node')
+      .description('add, remove or replace members, set the replication factor, or rebalance'),
     act,
     { dryRun: false },
   );
@@ -63,13 +67,24 @@ function addChanges(parent: Command, act: Act, { dryRun }: { readonly dryRun: bo
     .action(
       act<ChangeOptions>((context, factor) => run(context, { dryRun, replicationFactor: Number(factor) })),
     );
+  command(
+    'rebalance',
+    'move scattered partitions into few replica sets, which saves CPU time and risks fewer quorums',
+  ).action(act<ChangeOptions>((context) => run(context, { dryRun, rebalance: true })));
 }
 
 async function run(context: Context, change: MemberChange): Promise<ExitCode> {
   const { client, out, err, global, options, signal } = context;
-  const plan = await client.changeMembers(change, { signal });
-  await out.line(global.json ? JSON.stringify(plan) : formatPlan(plan));
-  if (change.dryRun === true) return exitCodes.ok;
+  const plan = await client.changeMembers(change, { signal }).catch((error: unknown) => {
+    throw change.rebalance === true && isUnknownChange(error) ? olderRelease(error) : error;
+  });
+  const isBalanced =
+    change.rebalance === true && plan.spreadAfter?.replicaSets === plan.spreadBefore?.replicaSets;
+  const text = isBalanced
+    ? `nothing to move: the partitions lie in ${counted(plan.spreadBefore?.replicaSets ?? 0, 'replica set')}`
+    : formatPlan(plan);
+  await out.line(global.json ? JSON.stringify(plan) : text);
+  if (change.dryRun === true || isBalanced) return exitCodes.ok;
   if (change.add === undefined) return options.wait === false ? exitCodes.ok : followChange(context, plan);
   const { members } = await client.describe({ signal });
   const member =
@@ -80,7 +95,18 @@ async function run(context: Context, change: MemberChange): Promise<ExitCode> {
   return exitCodes.ok;
 }
 
-function formatPlan({ moves, failuresTolerated }: ChangePlan): string {
+/** A node of an earlier release does not see the field `rebalance`, and takes the request for an empty one. */
+function isUnknownChange(error: unknown): boolean {
+  return hasCode(error, 'invalid-argument') && messageOf(error).includes('expected one change');
+}
+
+function olderRelease(cause: unknown): KvError {
+  const message = 'a rebalance needs a newer release of the nodes: upgrade them first';
+  return new KvError('unimplemented', message, { outcome: 'not-applied', cause });
+}
+
+function formatPlan(plan: ChangePlan): string {
+  const { moves, failuresTolerated } = plan;
   const rows = moves.map((move) => [
     shown(move.id),
     move.partitionsBefore,
@@ -90,7 +116,8 @@ function formatPlan({ moves, failuresTolerated }: ChangePlan): string {
   ]);
   const bytes = moves.reduce((sum, { bytesReceived }) => sum + bytesReceived, 0);
   const table = formatTable(['ID', 'PARTITIONS', 'AFTERWARDS', 'RECEIVES', 'BYTES'], rows);
-  return `${table}\nabout ${formatBytes(bytes)} move; ${counted(failuresTolerated, 'member')} may fail meanwhile`;
+  const total = `about ${formatBytes(bytes)} move; ${counted(failuresTolerated, 'member')} may fail meanwhile`;
+  return [table, ...spreadLines(plan), total].join('\n');
 }
 
 function newcomerOf(

@@ -1,7 +1,7 @@
 import { KvError } from '@kv/errors';
 import { ChangeRequest, type ChangeResponse } from '@kv/proto';
 
-/** One of: `add`; `remove`; both, which replaces one member; `replicationFactor`, a lower one also beside `remove`; `recover`. */
+/** One of: `add`; `remove`; both, which replaces one member; `replicationFactor`, a lower one also beside `remove`; `recover`; `rebalance`. */
 export interface MemberChange {
   /** It gets its partitions once a node with an empty directory runs under that id and address. */
   readonly add?: {
@@ -15,6 +15,8 @@ export interface MemberChange {
   readonly replicationFactor?: number;
   /** Goes on without a majority that is lost for good. `remove` has to name the members that a dry run called lost. */
   readonly recover?: boolean;
+  /** Moves scattered partitions into few replica sets. Nothing changes if the sets are few already. */
+  readonly rebalance?: boolean;
   /** Only says what would move. */
   readonly dryRun?: boolean;
 }

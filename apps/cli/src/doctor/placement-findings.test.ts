@@ -1,0 +1,47 @@
+import { describe, expect, it } from '@jest/globals';
+import type { ClusterDescription } from '@kv/client';
+import { firstView, ownerLists } from '@kv/membership';
+
+import { placementFindings } from './placement-findings.js';
+
+function findingsOf(hosts: readonly string[], { isGrouped = true, replicationFactor = 3 } = {}): string[] {
+  const founders = hosts.map((host, index) => ({ id: `n${index + 1}`, address: `${host}:${index + 1}` }));
+  const { members, layout } = firstView(founders, { partitions: 256, replicationFactor, isGrouped });
+  const cluster: ClusterDescription = {
+    ...{ epoch: 1, clusterId: '', replicationFactor, keyHash: { algorithm: 'xxh32', seed: 0, shift: 24 } },
+    members: members.map((member) => ({ ...member, state: 'up' })),
+    partitions: ownerLists(layout),
+  };
+  return [...placementFindings(cluster)].map(({ what, advice }) => `${what}\n${advice}`);
+}
+
+describe('the doctor, on where copies lie', () => {
+  it('tells what a rebalance gains', () => {
+    expect(findingsOf('a b c d e f g h i'.split(' '), { isGrouped: false })).toEqual([
+      expect.stringMatching(
+        /where about 3 would do\n.*kv node rebalance.*25 % of the cases instead of 100 %/,
+      ),
+    ]);
+  });
+
+  it('names each host that holds a majority of some partition', () => {
+    expect(findingsOf(['a', 'A', 'b', 'b', 'c', 'c'])).toEqual([
+      expect.stringMatching(/^128 of 256 partitions .* host a fails.* n1, n2\nRestart each node .* --zone/),
+      expect.stringMatching(/host c fails/),
+    ]);
+  });
+
+  it('says when zones cannot help, because the machines are too few', () => {
+    expect(findingsOf(['[::2]', '[::2]', '[::3]'])).toEqual([
+      expect.stringMatching(/host \[::2\] fails.*\n3 copies need 3 machines .* there are 2/),
+    ]);
+  });
+
+  it.each([
+    ['all nodes share one machine', ['localhost', '127.0.0.1', '[::1]'], 3],
+    ['every group spans the machines', ['a', 'b', 'c', 'a', 'b', 'c'], 3],
+    ['keys have one copy', ['a', 'a', 'b'], 1],
+  ])('finds nothing where %s', (_, hosts, replicationFactor) => {
+    expect(findingsOf(hosts, { replicationFactor })).toEqual([]);
+  });
+});

@@ -1,0 +1,14 @@
+import type { ChangePlan } from '@kv/client';
+
+/** How a change alters the replica sets. Nodes of an earlier release do not say. */
+export function spreadLines({ spreadBefore: before, spreadAfter: after }: ChangePlan): string[] {
+  if (before === undefined || after === undefined) return [];
+  return [
+    `replica sets: ${before.replicaSets} now, ${after.replicaSets} afterwards`,
+    `pairs of members whose loss costs some keys their quorum: ${formatPercent(before.fatalPairShare)} now, ${formatPercent(after.fatalPairShare)} afterwards`,
+  ];
+}
+
+export function formatPercent(share: number): string {
+  return `${Math.round(100 * share)} %`;
+}
