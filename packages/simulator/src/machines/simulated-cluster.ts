@@ -101,7 +101,10 @@ interface MachinesPorts extends Pick<SimulatedCluster, 'network' | 'evidence'> {
 
 function createMachines(plan: Plan, { world, network, evidence, bug, randomOf }: MachinesPorts): Machine[] {
   const { cluster } = plan;
-  const ids = Array.from({ length: cluster.nodes }, (_, index) => String.fromCharCode(97 + index));
+  const ids = Array.from(
+    { length: cluster.nodes },
+    (_, index) => String.fromCharCode(97 + (index % 26)) + (index < 26 ? '' : Math.floor(index / 26)),
+  );
   const founders = ids.slice(0, cluster.founders).map((id) => ({ id, address: `${id}:${firstPort}` }));
   const machines: Machine[] = ids.map(
     (id, index) =>

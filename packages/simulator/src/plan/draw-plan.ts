@@ -43,13 +43,17 @@ const fixedProfiles: Readonly<Partial<Record<number, ProfileName>>> = {
 /** The seeds with these remainders take the profiles of updates in turn. */
 const updateRemainders = [5, 7, 14];
 const updateProfileNames = Object.keys(updateProfiles) as readonly ProfileName[];
+/** A large cluster takes three times as long to run, so it has the last of every 64 seeds only. */
+const largeEvery = 64;
 const drawnProfiles = profileNames.filter(
-  (name) => !Object.values(fixedProfiles).includes(name) && !updateProfileNames.includes(name),
+  (name) =>
+    !Object.values(fixedProfiles).includes(name) && !updateProfileNames.includes(name) && name !== 'large',
 );
 
 /** The first thing that is drawn. */
 function drawProfile(random: SeededRandom, seed: number): ProfileName {
   const drawn = random.pick(drawnProfiles);
+  if (seed % largeEvery === largeEvery - 1) return 'large';
   const place = updateRemainders.indexOf(seed % fixedEvery);
   if (place < 0) return fixedProfiles[seed % fixedEvery] ?? drawn;
   const turn = Math.floor(seed / fixedEvery) * updateRemainders.length + place;
@@ -100,7 +104,7 @@ function drawCluster(
     lacksDiskReserve: profile.lacksDiskReserve,
     losesMajorities: profile.losesMajorities,
     replicationFactor: (founders ?? nodes) >= 5 && random.float() < 0.25 ? 5 : Math.min(3, nodes),
-    partitions: 16,
+    partitions: profile.partitions ?? 16,
     durability: random.pick(profile.durabilities ?? ['always']),
     snapshotIntervalMs: random.float() < 0.7 ? 2_000 + random.below(15_000) : 0,
     requestTimeoutMs: random.pick(profile.waitsLong === true ? [5_000] : [1_000, 2_000, 5_000]),

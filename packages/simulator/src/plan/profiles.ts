@@ -30,6 +30,8 @@ export interface Profile {
   readonly isAvailable?: boolean;
   /** Instead of three nodes most of the time. */
   readonly nodes?: readonly number[];
+  /** Instead of 16. */
+  readonly partitions?: number;
   /** Instead of all of them. */
   readonly founders?: number;
   /** Instead of `founders`: so many of the nodes are none. */
@@ -210,6 +212,17 @@ export const profiles = {
   },
   /** From one node on, and with fewer than three copies at times. */
   growth: { faults: {}, nodes: [4, 5], founders: 1, coldShare: 0.25, scanShare: 0.02, staged: changes },
+  /** Groups of owners, between which every change moves whole partitions, beside faults of all kinds. */
+  large: {
+    faults: {},
+    nodes: [14],
+    founders: 12,
+    partitions: 64,
+    coldShare: 0.4,
+    scanShare: 0.01,
+    stagesLong: true,
+    staged: changes,
+  },
   newcomers: {
     faults: {},
     nodes: [5],

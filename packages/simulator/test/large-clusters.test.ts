@@ -1,0 +1,17 @@
+import { expect, it } from '@jest/globals';
+
+import { drawPlan } from '../src/index.js';
+import { growCluster, type Join } from '../src/runner/grow.js';
+
+it('a cluster grows under load, with partitions that change all their owners at once', async () => {
+  const joins: Join[] = [];
+  const options = { seed: 1, founders: 6, nodes: 8, partitions: 64 };
+  expect(await growCluster({ ...options, onJoined: (join) => joins.push(join) })).toEqual([]);
+  expect(joins.map(({ partitionsHandedOver }) => partitionsHandedOver > 0)).toEqual([true, true]);
+}, 120_000);
+
+it('some seeds run twelve founders under faults and changes of members', () => {
+  const { cluster, faults } = drawPlan(63);
+  expect(cluster.founders).toBe(12);
+  expect(new Set(faults.map(({ kind }) => kind.startsWith('staged-'))).size).toBe(2);
+});
