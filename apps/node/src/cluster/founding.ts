@@ -8,7 +8,7 @@ import { clusterIdOf, type ClusterShape, groupedClusterIdOf } from './cluster-id
 
 export interface Founding {
   readonly clusterId: string;
-  readonly isGrouped: boolean;
+  readonly isGrouped: true | undefined;
 }
 
 /** Of a new cluster. With at most one member more than copies groups gain nothing, and every release founds the same cluster. */
@@ -22,7 +22,7 @@ export function foundingOf(shape: ClusterShape, clusterId: string): Founding | u
 }
 
 export function scatteredFounding(shape: ClusterShape): Founding {
-  return { clusterId: clusterIdOf(shape), isGrouped: false };
+  return { clusterId: clusterIdOf(shape), isGrouped: undefined };
 }
 
 function groupedFounding(shape: ClusterShape): Founding {

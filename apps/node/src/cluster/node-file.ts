@@ -23,7 +23,7 @@ export interface NodeIdentity extends ClusterShape {
   /** Absent where a list founded the cluster: number and cluster id follow from that. */
   readonly number?: number | undefined;
   /** The list founded the cluster with few replica sets. */
-  readonly isGrouped?: boolean | undefined;
+  readonly isGrouped?: true | undefined;
 }
 
 const name = 'node.json';

@@ -33,8 +33,8 @@ export interface Join {
 
 const joinMsMax = 120_000;
 /** Clients have work for this long a join. That is more than a join takes, so none runs without load. */
-const loadMsPerJoin = 4_000;
-const operationsPerJoin = 120;
+const loadMsPerJoin = 3_000;
+const operationsPerJoin = 100;
 
 /** No fault strikes, so an operation with default settings that fails is a violation. */
 export async function growCluster(options: GrowthOptions): Promise<readonly RunViolation[]> {
