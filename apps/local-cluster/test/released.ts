@@ -60,7 +60,8 @@ async function build(commit: string, folder: string): Promise<void> {
     await run(join(root, 'node_modules/.bin/pnpm'), 'install', '--frozen-lockfile');
     const projects = ['apps/local-cluster', 'apps/cli'].map((app) => `${app}/tsconfig.build.json`);
     await run(join(unfinished, 'node_modules/.bin/tsc'), '--build', '--noCheck', ...projects);
-    renameSync(unfinished, folder);
+    // Another test file may have built the same release meanwhile.
+    if (!existsSync(folder)) renameSync(unfinished, folder);
   } finally {
     rmSync(unfinished, { recursive: true, force: true });
   }
