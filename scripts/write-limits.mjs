@@ -10,6 +10,19 @@ What you can set or hit. \`npm run gen\` takes values and reasons from the \`lim
 everything else that is kept, queued or waited for stand too.
 `;
 
+const largestCluster = `## The largest cluster
+
+The simulator has grown a cluster to 96 nodes under load (\`benchmarks/members/grow.bench.mjs\`), and runs clusters of 12 to 14 under all
+faults. No limit on the number of members is enforced. These bound a larger cluster:
+
+- **Partitions.** Their number is fixed when the cluster is created. With 1,024 and three copies, each of 96 nodes holds 32, and nodes differ by
+  one partition, or 3 %. For more nodes, create the cluster with at least ten times as many \`--partitions\` as nodes.
+- **Changes.** Nodes join one at a time. Every change waits for all members, and sends each of them the owners of all partitions.
+- **Voters.** They hear from every member, and clients connect to every member.
+- **Founders.** All nodes of a \`--peers\` list vote until the members change for the first time. Found a large cluster with a few nodes, and
+  let the others \`--join\`.
+`;
+
 /** By package: names, and by which option or flag each is changed. */
 const shown = {
   'packages/client': {
@@ -72,7 +85,7 @@ const sections = Object.entries(shown).map(([folder, names]) => {
   );
 });
 
-writeFileSync(join(root, 'docs', 'LIMITS.md'), `${[introduction, ...sections].join('\n')}\n`);
+writeFileSync(join(root, 'docs', 'LIMITS.md'), `${[introduction, largestCluster, ...sections].join('\n')}\n`);
 
 /** @param {string} source */
 function limitsOf(source) {

@@ -39,8 +39,12 @@ export function transitShortagesOf(joint: View, heartbeats: Heartbeats): Shortag
   const { layout, next = layout } = joint;
   const bytesEach = bytesPerPartition({ ...joint, next: undefined }, heartbeats);
   return exchangingMembers(layout, next).flatMap((member) => {
-    const { memoryBytes = 0, memoryBytesMax: bytesMax = 0 } = heartbeats.get(member) ?? {};
-    const bytesNeeded = Math.floor(memoryBytes + receivedBy(layout, next, member) * bytesEach);
+    const heartbeat = heartbeats.get(member);
+    // A member with suspect partitions is still dropping or rebuilding them, so its present size says little.
+    const bytesHeld =
+      heartbeat?.suspects.size === 0 ? heartbeat.memoryBytes : shareOf(layout, member) * bytesEach;
+    const bytesNeeded = Math.floor(bytesHeld + receivedBy(layout, next, member) * bytesEach);
+    const bytesMax = heartbeat?.memoryBytesMax ?? 0;
     return bytesMax > 0 && bytesNeeded > bytesMax ? [{ member, bytesNeeded, bytesMax }] : [];
   });
 }

@@ -69,7 +69,7 @@ function addChanges(parent: Command, act: Act, { dryRun }: { readonly dryRun: bo
     );
   command(
     'rebalance',
-    'move scattered partitions into few replica sets, which saves CPU time and risks fewer quorums',
+    'move scattered partitions into few replica sets, which saves CPU time and makes double failures less harmful',
   ).action(act<ChangeOptions>((context) => run(context, { dryRun, rebalance: true })));
 }
 
