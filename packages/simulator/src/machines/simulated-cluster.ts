@@ -103,7 +103,7 @@ function createMachines(plan: Plan, { world, network, evidence, bug, randomOf }:
   const { cluster } = plan;
   const ids = Array.from(
     { length: cluster.nodes },
-    (_, index) => String.fromCharCode(97 + (index % 26)) + (index < 26 ? '' : Math.floor(index / 26)),
+    (_, index) => String.fromCharCode(97 + (index % 26)) + (index < 26 ? '' : String(Math.floor(index / 26))),
   );
   const founders = ids.slice(0, cluster.founders).map((id) => ({ id, address: `${id}:${firstPort}` }));
   const machines: Machine[] = ids.map(
