@@ -10,6 +10,7 @@ import {
 
 import type { NodeOptions } from '../options.js';
 import type { ClusterShape } from './cluster-identity.js';
+import { newFounding } from './founding.js';
 import { openDataDirectory } from './open-data-directory.js';
 
 const peers = ['a', 'b', 'c'].map((id, index) => ({ id, address: `h:${index + 1}` }));
@@ -23,7 +24,11 @@ let joined: ClusterShape;
 
 async function open(told: NodeOptions) {
   const findCluster = () =>
-    Promise.resolve(told.join === undefined ? undefined : ({ kind: 'founded', shape: joined } as const));
+    Promise.resolve(
+      told.join === undefined
+        ? undefined
+        : ({ kind: 'founded', shape: joined, founding: newFounding(joined) } as const),
+    );
   const directory = await openDataDirectory(told, { fileSystem, findCluster, describeAt, random });
   await directory.release();
   return directory.identity;
