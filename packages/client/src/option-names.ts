@@ -75,5 +75,6 @@ export const changeNames = namesOf<MemberChange>({
   remove: true,
   replicationFactor: true,
   recover: true,
+  rebalance: true,
   dryRun: true,
 });
