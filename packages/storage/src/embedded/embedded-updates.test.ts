@@ -194,7 +194,7 @@ describe('updates of the embedded store', () => {
 
   it('delete can still be handed to forEach', async () => {
     await store.put('k', 'v');
-    ['k'].forEach(store.delete.bind(store) as (key: string) => void);
+    ['k'].forEach(store.delete.bind(store));
     expect(store.has('k')).toBe(false);
   });
 });
