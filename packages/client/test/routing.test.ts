@@ -79,12 +79,6 @@ function askedFor(cluster: FakeCluster, method: string, from = 0): Set<string> {
   return new Set(sent(cluster, method, from).map(({ endpoint }) => endpoint));
 }
 
-/** Its first owner from this member on. */
-function ownerFrom(key: string, member: string): string {
-  const place = members.indexOf(member);
-  return [...members.slice(place), ...members.slice(0, place)].find((next) => ownersOf(key).includes(next))!;
-}
-
 function countsOf(calls: Iterable<{ readonly endpoint: string }>): Map<string, number> {
   const counts = new Map<string, number>();
   for (const { endpoint } of calls) counts.set(endpoint, (counts.get(endpoint) ?? 0) + 1);
@@ -100,7 +94,7 @@ function expectEven(counts: ReadonlyMap<string, number>): void {
 }
 
 describe('routing', () => {
-  it('sends the operations of a turn to one node, and what it does not own to the owner that comes next', async () => {
+  it('sends what a turn has for one replica set to one of its owners', async () => {
     const { cluster, client } = await routed();
     for (let turn = 0; turn < 8; turn += 1) {
       const from = cluster.calls.length;
@@ -108,9 +102,10 @@ describe('routing', () => {
       await cluster.settle(client.putMany(keys.map((key) => [key, 'v'] as const)));
       const puts = sent(cluster, 'put', from);
       expect(puts).toHaveLength(keys.length);
-      const [[preferred]] = [...countsOf(puts)].sort((a, b) => b[1] - a[1]) as [[string, number]];
-      for (const { key, endpoint } of puts) expect(endpoint).toBe(ownerFrom(key, preferred));
-      // Three of four own each key, so what is left goes to one.
+      for (const { key, endpoint } of puts) expect(ownersOf(key)).toContain(endpoint);
+      const routes = new Set(puts.map(({ key, endpoint }) => `${ownersOf(key).join()}>${endpoint}`));
+      expect(routes.size).toBe(owners.length);
+      // The sets overlap, and share their coordinators.
       expect(cluster.messages).toHaveLength(messagesBefore + 2);
     }
   });
@@ -133,8 +128,8 @@ describe('routing', () => {
     expectEven(countsOf(cluster.calls.slice(from)));
   });
 
-  it('spreads a burst within its turn, as one message to each node', async () => {
-    const { cluster, client } = await routed();
+  it('spreads a burst for a single replica set within its turn, as one message to each node', async () => {
+    const { cluster, client } = await routed({ describe: everythingEverywhere });
     // Until it begins so many at once.
     for (let round = 0; round < 4; round += 1) await cluster.settle(client.getMany(keys));
     const from = cluster.messages.length;

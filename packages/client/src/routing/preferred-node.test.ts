@@ -7,13 +7,14 @@ import { PreferredNode, shareOf } from './preferred-node.js';
 function favour(members: number) {
   const timers = createManualTimers(createManualClock());
   const loads = Array.from({ length: members }, () => 0);
-  const options = { members, place: 0, loadOf: (place: number) => loads[place]! };
+  const options = { members, rank: 0, loadOf: (place: number) => loads[place]! };
   const preferred = new PreferredNode(options, timers);
-  /** So many in one turn, none of which is answered. */
-  const turn = (count: number): number[] => {
-    const places = Array.from({ length: count }, () => {
+  const everybody = [loads.map((_, place) => place)];
+  /** So many in one turn, for each replica set alike, none of which is answered. */
+  const turn = (count: number, sets = everybody): number[] => {
+    const places = Array.from({ length: count }, (_, index) => {
       const underWay = loads.filter(Number.isFinite).reduce((sum, load) => sum + load, 0);
-      const place = preferred.next(underWay);
+      const place = preferred.next(sets[index % sets.length]!, underWay);
       loads[place]! += 1;
       return place;
     });
@@ -67,6 +68,26 @@ describe('the preferred', () => {
       const member = round % 3;
       answer(member);
       expect(counts(turn(100), 3)[member]).toBe(100);
+    }
+  });
+
+  it('is one owner for all that a turn has for one replica set, and each owner equally often', () => {
+    const groups = [0, 3, 6, 9].map((first) => [first, first + 1, first + 2]);
+    const { turn, answer } = favour(12);
+    const places: number[] = [];
+    for (let round = 0; round < 3; round += 1) {
+      const ofTurn = turn(2_000, groups);
+      expect(new Set(ofTurn).size).toBe(groups.length);
+      places.push(...ofTurn);
+      answer(...ofTurn);
+    }
+    expect(counts(places, 12)).toEqual(Array<number>(12).fill(500));
+  });
+
+  it('shares among the owners what one message would not hold', () => {
+    const groups = [0, 3, 6, 9].map((first) => [first, first + 1, first + 2]);
+    for (const count of counts(favour(12).turn(24_000, groups), 12)) {
+      expect(Math.abs(count - 2_000)).toBeLessThan(100);
     }
   });
 

@@ -1,55 +1,109 @@
 /**
- * The member that operations go to now, as far as it owns their keys. A message costs a node and a client as much as dozens
- * of operations, so those of one turn of the event loop belong into one message, to one node, and not into as many as there
- * are nodes. It changes
+ * Chooses the coordinator among the owners of a replica set. A message costs a node and a client as much as dozens of operations, so
+ * the operations of one turn of the event loop for one replica set are one batch, and go to one owner.
  *
- * - between turns, once it was given `preferredOperations`, so that work spreads; of few at a time it is given more, since these
- *   would find each node cold;
- * - as soon as it has more than its fair share of what is under way, so that a burst spreads within its turn, and a member
- *   that is slow gets no more than its part.
+ * All replica sets prefer the owner of the same rank, such as their second. So each owner coordinates an equal part of each of its
+ * sets, and sets that overlap often choose the same node. The rank changes
+ *
+ * - between turns, after `preferredOperations`, so that work spreads. With few in flight it changes later, since those operations would
+ *   find each node cold;
+ * - when a batch would begin at an owner that has more than its fair share in flight, so that a slow member gets no more than its part.
+ *
+ * Only a burst is split: when the coordinator has a full message already, or when the batch alone is more than one owner's share of
+ * everything in flight, as in a cluster with a single replica set. Otherwise the client would wait idly for one node.
  */
-import { preferredOperations, groupOperations, quietPreferredOperations } from '../limits.js';
+import {
+  groupOperations,
+  operationsPerBatchMax,
+  preferredOperations,
+  quietPreferredOperations,
+} from '../limits.js';
 import type { Timers } from '../ports.js';
 
 export interface PreferredNodeOptions {
   readonly members: number;
   /** Where it begins. */
-  readonly place: number;
-  /** Operations waiting for a member and under way to it; infinite while it does not answer. */
+  readonly rank: number;
+  /** Operations waiting for a member and in flight to it; infinite while it does not answer. */
   readonly loadOf: (place: number) => number;
+}
+
+/** What one replica set was given in its latest turn. */
+interface Batch {
+  turn: number;
+  operations: number;
+  /** Of its coordinator. */
+  place: number;
 }
 
 export class PreferredNode {
   readonly #options: PreferredNodeOptions;
   readonly #timers: Timers;
-  #place: number;
-  /** Since it became the preferred one. */
+  /** By the list of owners, which is one object for each replica set. */
+  readonly #batches = new Map<readonly number[], Batch>();
+  #rank: number;
+  /** Since the rank changed. */
   #given = 0;
   /** Before the last operation of the turn was issued. */
   #underWay = 0;
+  #turn = 0;
   #isTurn = false;
 
   constructor(options: PreferredNodeOptions, timers: Timers) {
     this.#options = options;
     this.#timers = timers;
-    this.#place = options.place;
+    this.#rank = options.rank;
   }
 
-  get place(): number {
-    return this.#place;
+  placeAmong(owners: readonly number[]): number {
+    return owners[this.#rank % owners.length] ?? 0;
   }
 
-  /** For an operation that is issued now. @param underWay operations under way, to all members */
-  next(underWay: number): number {
-    const { members, loadOf } = this.#options;
-    const share = shareOf(underWay, members);
-    // Wider within a turn than between turns: else the end of a turn would go to others in messages of its own.
-    const loadMax = this.#isTurn ? share + preferredOperations : Math.max(share, preferredOperations);
-    if (loadOf(this.#place) > loadMax) this.#moveOn(share);
+  /** The coordinator's place for an operation that is issued now. @param underWay operations in flight, to all members */
+  next(owners: readonly number[], underWay: number): number {
+    const batch = this.#batchOf(owners);
+    const isBurst =
+      batch.operations >= shareOf(underWay, owners.length) + preferredOperations ||
+      this.#options.loadOf(batch.place) >= operationsPerBatchMax;
+    if (batch.operations === 0 || isBurst) batch.place = this.#choose(owners, underWay);
+    batch.operations += 1;
     this.#beginTurn();
     this.#given += 1;
     this.#underWay = underWay;
-    return this.#place;
+    return batch.place;
+  }
+
+  #batchOf(owners: readonly number[]): Batch {
+    let batch = this.#batches.get(owners);
+    if (batch === undefined)
+      this.#batches.set(owners, (batch = { turn: -1, operations: 0, place: this.placeAmong(owners) }));
+    if (batch.turn !== this.#turn) {
+      batch.turn = this.#turn;
+      batch.operations = 0;
+    }
+    return batch;
+  }
+
+  #choose(owners: readonly number[], underWay: number): number {
+    const { members, loadOf } = this.#options;
+    const share = shareOf(underWay, members);
+    // Wider within a turn than between turns: else the end of a burst would go to others in messages of its own.
+    const loadMax = this.#isTurn ? share + preferredOperations : Math.max(share, preferredOperations);
+    if (loadOf(this.placeAmong(owners)) > loadMax) this.#moveOn(owners, share);
+    return this.placeAmong(owners);
+  }
+
+  /** To the next owner that has room, or at least answers. */
+  #moveOn(owners: readonly number[], share: number): void {
+    const loadAfter = (steps: number): number =>
+      this.#options.loadOf(owners[(this.#rank + steps) % owners.length]!);
+    let least = 0;
+    for (let steps = 1; steps < owners.length; steps += 1) {
+      const load = loadAfter(steps);
+      if (load < loadAfter(least)) least = steps;
+      if (load <= share) break;
+    }
+    if (least > 0) this.#advance(least);
   }
 
   #beginTurn(): void {
@@ -60,32 +114,15 @@ export class PreferredNode {
 
   readonly #endTurn = (): void => {
     this.#isTurn = false;
+    this.#turn += 1;
     const isQuiet = this.#underWay < preferredOperations;
     const enough = isQuiet ? quietPreferredOperations : preferredOperations;
-    if (this.#given >= enough) this.#prefer(this.#after(this.#place));
+    if (this.#given >= enough) this.#advance(1);
   };
 
-  /** To the next one that has room, or at least answers. */
-  #moveOn(share: number): void {
-    const { members, loadOf } = this.#options;
-    let least = this.#place;
-    let place = this.#place;
-    for (let passed = 1; passed < members; passed += 1) {
-      place = this.#after(place);
-      const load = loadOf(place);
-      if (load < loadOf(least)) least = place;
-      if (load <= share) break;
-    }
-    if (least !== this.#place) this.#prefer(least);
-  }
-
-  #prefer(place: number): void {
-    this.#place = place;
+  #advance(steps: number): void {
+    this.#rank += steps;
     this.#given = 0;
-  }
-
-  #after(place: number): number {
-    return (place + 1) % this.#options.members;
   }
 }
 

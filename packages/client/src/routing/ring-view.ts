@@ -12,7 +12,7 @@ export interface RingView {
   readonly addresses: readonly string[];
   /** Number of the member at this address; 0 = of none that is known. */
   memberAt(address: string): number;
-  /** Places of the owners of a key's partition, ascending. @param hash xxh32 of the key, seed 0 */
+  /** Places of the owners of a key's partition, ascending: one object for each replica set. @param hash xxh32 of the key, seed 0 */
   ownersOf(hash: number): readonly number[];
   /** The same in order of preference, with those that leave. The first that answers keeps the key's queue of updates. */
   preferenceListOf(hash: number): readonly number[];

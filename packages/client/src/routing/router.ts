@@ -1,6 +1,6 @@
 /**
- * To whom an operation is sent: an owner of its key, the preferred node of this turn if that is one, else the owner that comes
- * next; a hot key to its home. Any node takes any key, so this saves ways between nodes and messages, and spreads the work;
+ * To whom an operation is sent: the owner that its replica set prefers in this turn, or the next one if that does not
+ * answer; a hot key to its home. Any node takes any key, so this saves ways between nodes and messages, and spreads the work;
  * nothing depends on it, and whatever is not known, or does not answer, leads to the endpoint that is used anyway.
  */
 import { xxh32 } from '@kv/ring/xxh32';
@@ -78,7 +78,7 @@ export class Router {
       contact = this.#ownerFrom(0, ring.preferenceListOf(hash), Infinity, failed);
     else if (this.#hotKeys.goesHome(slot))
       contact = this.#ownerFrom(homeOf(hash, owners), owners, Infinity, failed);
-    else contact = this.#ownerFrom(preferred.next(this.#underWay), owners, this.#loadMax, failed);
+    else contact = this.#ownerFrom(preferred.next(owners, this.#underWay), owners, Infinity, failed);
     if (contact === undefined) return known;
     operation.slot = slot;
     this.#underWay += 1;
@@ -119,7 +119,8 @@ export class Router {
   another(key: Buffer, than: Contact): Contact | undefined {
     if (this.#routes === undefined) return undefined;
     const { ring, preferred } = this.#routes;
-    return this.#ownerFrom(preferred.place, ring.ownersOf(xxh32(key)), this.#loadMax, than);
+    const owners = ring.ownersOf(xxh32(key));
+    return this.#ownerFrom(preferred.placeAmong(owners), owners, this.#loadMax, than);
   }
 
   /** A member's part of what is under way, and some more. */
@@ -192,10 +193,10 @@ export class Router {
     const members = ring.addresses.map((address) => endpoints.member(address));
     // Met now, so that they can be asked once they are needed.
     for (const member of members) endpoints.reach(member);
-    // Many clients begin at many places.
-    const place = random.uint32() % members.length;
+    // Many clients begin at many owners.
+    const rank = random.uint32() % members.length;
     const loadOf = (of: number): number => endpoints.reach(members[of]!)?.queue.load ?? Infinity;
-    const preferred = new PreferredNode({ members: members.length, place, loadOf }, timers);
+    const preferred = new PreferredNode({ members: members.length, rank, loadOf }, timers);
     this.#routes = { ring, members, preferred };
   }
 }
