@@ -76,7 +76,7 @@ export function createBackgroundWork(timing: Timing, counters: BackgroundCounter
       peers: views.view.layout.members.filter((member) => member !== views.self),
       intervalMs: timing.purgeIntervalMs,
       delayMs: timing.purgeDelayMs,
-      awayAfterMs: timing.purgeDelayMs + timing.probeIntervalMs,
+      awayAfterMs: timing.purgeDelayMs,
       remainderBytesMax: parts.remainderBytesMax ?? engine.stats().memoryBytesMax * remainderShareMax,
     },
     { ...background, askForReport: (...call) => peers.askForReport(...call) },

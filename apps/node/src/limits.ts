@@ -148,7 +148,7 @@ export const adoptionLookMs = 50;
 export const reconnectMsFirst = 100;
 export const reconnectMsMax = 500;
 
-/** A peer that says nothing is asked after so long, and must answer within so long: else its connection is given up. */
+/** A peer that was sent something is asked for a sign of life after so long, and must answer within so long: else its connection is given up. */
 export const keepAliveMs = 5_000;
 export const keepAliveTimeoutMs = 3_000;
 
@@ -176,6 +176,12 @@ export const reachedByPeersMs = 3_000;
 
 /** Probes that may fail in a row before a member counts as down. */
 export const probeFailuresMax = 2;
+
+/** Voters that every member probes in every interval: as many as a cluster has once its members have changed. */
+export const watchedVotersMax = 5;
+
+/** A member that is not watched is probed at least once in this time: what its clock read counts for a minute (rule 17). */
+export const probeRotationMs = 45_000;
 
 /** How long what a member remembers of the others' logs may lag behind on disk. */
 export const memberMemoryIntervalMs = 5_000;

@@ -65,6 +65,7 @@ export async function openNodeParts(
         epochs.headroom.answered(member);
         epochs.current.background.purger.answered(member, floor);
       },
+      onSilence: (member) => epochs.current.background.purger.missed(member),
       onRival: (address) => changer.giveWay(address),
     },
   );

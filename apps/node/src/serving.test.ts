@@ -21,7 +21,7 @@ function start({ readyInMs = 0, members = [1], answering = [2, 3] }) {
       self: 1,
       isMember: true,
       listen: () => undefined,
-      view: { layout: { owners: members, copies: members.length } },
+      view: { layout: { owners: members, copies: members.length, voters: members } },
     },
     peers: {
       probed: () =>
@@ -34,7 +34,7 @@ function start({ readyInMs = 0, members = [1], answering = [2, 3] }) {
     hlc: { readyInMs: () => Math.max(0, readyAtMs - clock.monotonicMs()) },
     fence: { sample: () => undefined, verdict: () => 'ok' },
     membership: { isAdmitted: () => true },
-    changer: { leadsChange: () => false },
+    changer: { leadsChange: () => false, heartbeats: () => new Map() },
     ...{ clock, timers, logger: createRecordingLogger() },
   } as unknown as ServingPorts);
   serving.start((isServing) => told.push(isServing));

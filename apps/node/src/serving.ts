@@ -4,14 +4,15 @@ import { majorityOf, ownerLists } from '@kv/membership';
 
 import type { MemberLiveness } from './cluster/members.js';
 import { Probe, type ProbedPeer, type ProbeTiming } from './cluster/probe.js';
+import { WatchList, type WatchListPorts } from './cluster/watch-list.js';
 import { lookAgainMsMax, reachedByPeersMs } from './limits.js';
 import type { Logger, Timers } from './ports.js';
 import type { ViewKeeper } from './views/view-keeper.js';
 
-export interface ServingPorts {
-  readonly peers: { probed(): readonly ProbedPeer[] };
+export interface ServingPorts extends WatchListPorts {
+  readonly peers: WatchListPorts['peers'] & { probed(): readonly ProbedPeer[] };
   readonly views: Pick<ViewKeeper, 'self' | 'view' | 'isMember' | 'listen'>;
-  readonly changer: { leadsChange(): boolean };
+  readonly changer: WatchListPorts['changer'] & { leadsChange(): boolean };
   readonly hlc: HybridLogicalClock;
   readonly fence: ClockFence;
   /** Whether this member counts at all. */
@@ -56,6 +57,7 @@ export class Serving {
     this.#ports = ports;
     this.#clockSampleIntervalMs = options.clockSampleIntervalMs;
     this.#awaited = new Set(ports.peers.probed().map(({ number }) => number));
+    const watchList = new WatchList(ports);
     this.#probe = new Probe(options, {
       ...ports,
       onAnswer: ({ number }) => {
@@ -67,6 +69,7 @@ export class Serving {
         this.#look();
       },
       isSettled: () => this.#state === 'serving' && !ports.changer.leadsChange(),
+      watchList: () => watchList.now(),
     });
     this.#reached = new Promise((resolve, reject) => {
       this.#settle = { resolve, reject };

@@ -42,6 +42,8 @@ export interface ClockFence extends WallClock {
   forgetPeer(member: number): void;
   /** Samples, then judges. Anything but `ok`: refuse to timestamp, nothing was applied. */
   verdict(): ClockVerdict;
+  /** The verdict is `ok`, and no peer's clock disagrees. Otherwise it may soon change, and all peers should be asked often. */
+  isUndisputed(): boolean;
 }
 
 export type ClockVerdict = 'ok' | 'jumped' | 'disagrees';
@@ -80,6 +82,7 @@ class OffsetFence implements ClockFence {
   /** Present from the moment the offset left the bound until it is back or the new one is believed. */
   #jump: Jump | undefined;
   #disagrees = false;
+  #hasDissent = false;
   #voteDueMs = 0;
 
   // The latest sample. The monotonic clock is read before and after the wall clock: if the process was held up between
@@ -148,6 +151,10 @@ class OffsetFence implements ClockFence {
     return this.#disagrees || !this.#lead.isVouchedFor ? 'disagrees' : 'ok';
   }
 
+  isUndisputed(): boolean {
+    return this.verdict() === 'ok' && !this.#hasDissent;
+  }
+
   #sampleJumped(elapsedMs: number): void {
     const jump = this.#jump;
     const offset = this.#offsetNear(jump?.offsetMs ?? this.#trustedOffsetMs);
@@ -166,6 +173,7 @@ class OffsetFence implements ClockFence {
     this.#voteDueMs = this.#monotonicMs + voteEveryMs;
     const offset = this.#offsetNear(this.#jump?.offsetMs ?? this.#trustedOffsetMs);
     const { sampled, agreeing, disagreeing } = this.#peers.poll(offset, this.#monotonicMs);
+    this.#hasDissent = disagreeing > 0;
     this.#disagrees = disagreeing > this.#peers.known / 2;
     if (this.#jump !== undefined && this.#lead.believesClock({ agreeing, sampled })) this.#believe(offset);
     else this.#lead.look(this.#sight());

@@ -125,6 +125,7 @@ export class CallStream<Call extends StreamCall> {
       return;
     }
     call.stream = stream;
+    this.#connection.noteUse();
     stream.send(frame);
   }
 

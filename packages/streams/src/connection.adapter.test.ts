@@ -174,6 +174,18 @@ describe('a connection', () => {
     expect(connection.open).toBeUndefined();
   });
 
+  it('asks for no sign of life while it is unused, if it is told so', async () => {
+    const { port, sessions } = await serve();
+    const connection = connectionTo(port, { keepAliveMs: 1, restsWhileUnused: true });
+    await connection.connected(patient);
+    let pings = 0;
+    sessions[0]!.on('ping', () => (pings += 1));
+    await pause(30);
+    expect(pings).toBeLessThanOrEqual(1);
+    connection.noteUse();
+    await once(sessions[0]!, 'ping');
+  });
+
   it('stays where the other end answers', async () => {
     const { port } = await serve();
     const connection = connectionTo(port, { keepAliveMs: 1, keepAliveTimeoutMs: 4_000 });

@@ -23,6 +23,8 @@ export interface ConnectionLimits {
   /** An endpoint is asked for a sign of life so often, and must give it within so long. */
   readonly keepAliveMs: number;
   readonly keepAliveTimeoutMs: number;
+  /** It is asked only if something was sent since the last time: for an owner of many connections that are seldom used. Default false. */
+  readonly restsWhileUnused?: boolean;
   /**
    * It tries by itself until the endpoint can be reached again, and meanwhile everybody is told at once that it cannot;
    * pauses double from the first to the last. Undefined: it tries when somebody wants it.
@@ -60,6 +62,8 @@ export class Connection {
   /** Streams of the current session that were given up. */
   #resets = 0;
   #keepsProcessAlive = true;
+  /** Since the endpoint was last asked for a sign of life. */
+  #wasUsed = false;
 
   constructor(
     endpoint: Endpoint,
@@ -81,6 +85,7 @@ export class Connection {
   /** @throws KvError, not applied */
   connected({ timeoutMs }: { readonly timeoutMs: number }): Promise<ClientHttp2Session> {
     const { open } = this;
+    this.noteUse();
     if (open !== undefined) return Promise.resolve(open);
     if (this.#state === 'idle') this.#connect();
     if (this.#state !== 'connecting') return Promise.reject(this.#unreachable());
@@ -121,6 +126,11 @@ export class Connection {
     const { tls, headers } = this.#credentials;
     const maySend = tls === undefined || session.encrypted === true || this.#demanding.has(session);
     return maySend ? headers?.() : undefined;
+  }
+
+  /** A message is sent on a stream that is open already. */
+  noteUse(): void {
+    this.#wasUsed = true;
   }
 
   /** A stream was given up before its end. Peers count that, and end a connection with many such streams. */
@@ -196,7 +206,7 @@ export class Connection {
     this.#clearTimers();
     this.#state = 'open';
     session.setLocalWindowSize(this.#limits.windowBytes);
-    keepAlive(session, this.#limits, this.#timers);
+    keepAlive(session, this.#limits, this.#timers, () => this.#takeUse());
     const waiters = [...this.#waiters];
     this.#waiters.clear();
     for (const waiter of waiters) waiter.resolve(session);
@@ -206,6 +216,12 @@ export class Connection {
     this.#after('steady', redialPauses.lastMs, () => {
       this.#failures = 0;
     });
+  }
+
+  #takeUse(): boolean {
+    const wasUsed = this.#wasUsed;
+    this.#wasUsed = false;
+    return wasUsed || this.#limits.restsWhileUnused !== true;
   }
 
   #lost(session: ClientHttp2Session): void {
@@ -270,11 +286,12 @@ function destroyNext(session: Http2Session): void {
   setImmediate(() => session.destroy());
 }
 
-/** A peer that hangs, or a network that drops everything, closes no connection. */
+/** A peer that hangs, or a network that drops everything, closes no connection. @param isNeeded asked before each ping */
 export function keepAlive(
   session: Http2Session,
   { keepAliveMs, keepAliveTimeoutMs }: Pick<ConnectionLimits, 'keepAliveMs' | 'keepAliveTimeoutMs'>,
   timers: Timers,
+  isNeeded = (): boolean => true,
 ): void {
   let cancel = (): void => undefined;
   const ask = (): void => {
@@ -286,7 +303,7 @@ export function keepAlive(
     });
   };
   const wait = (): void => {
-    cancel = timers.after(keepAliveMs, ask);
+    cancel = timers.after(keepAliveMs, () => (isNeeded() ? ask() : wait()));
   };
   session.once('close', () => cancel());
   wait();

@@ -1,12 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
 import { createManualClock, createManualTimers, createRecordingLogger } from '@kv/testing';
 
+import { probeRotationMs } from '../limits.js';
 import { defaults } from '../options.js';
 import { Probe } from './probe.js';
 
 const { probeIntervalAtStartMs, probeIntervalMs } = defaults;
 
-function setUp() {
+function setUp(isWatched = (_member: number): boolean => true) {
   const timers = createManualTimers(createManualClock({ nowMs: 0 }));
   const logger = createRecordingLogger();
   const reachable = new Set([2, 3]);
@@ -27,6 +28,7 @@ function setUp() {
     onAnswer: ({ number }) => void answered.push(number),
     onSilence: () => undefined,
     isSettled: () => settled,
+    watchList: () => isWatched,
   });
   return { probe, peers, timers, logger, reachable, asked, answered, settle: () => (settled = true) };
 }
@@ -49,6 +51,22 @@ describe('the probe', () => {
     expect(probe.stateOf(2)).toBe('up');
     expect(logger.messages('warn')).toEqual(['peer is down']);
     expect(logger.messages('info')).toEqual(['peer is up', 'peer is up', 'peer is up']);
+  });
+
+  it('asks each of hundreds of peers that it does not watch before what their clocks read is too old', async () => {
+    const { probe, timers, settle } = setUp(() => false);
+    let asked: number[] = [];
+    const ping = (number: number) => () => Promise.resolve(void asked.push(number));
+    settle();
+    probe.watch(
+      Array.from({ length: 200 }, (_, number) => ({ id: `n${number}`, number, ping: ping(number) })),
+    );
+    asked = [];
+    await timers.advanceAsync(probeRotationMs + probeIntervalMs);
+    expect(new Set(asked).size).toBe(200);
+    expect(asked.length).toBeLessThan(2 * 200);
+    probe.stop();
+    expect(timers.pending).toBe(0);
   });
 
   it('asks more often until a quorum was seen', async () => {

@@ -2,10 +2,12 @@
  * Asks every peer again and again whether it is there. The answers tell people who is up, the clock fence what time it
  * is elsewhere, and the health service when a quorum was seen. No
  * coordinator skips a peer because of them.
+ *
+ * A peer that is not watched (`watch-list.ts`) rests after its answer: it is asked again when its turn comes, or when it is watched again.
  */
 import { hasCode } from '@kv/errors';
 
-import { probeFailuresMax } from '../limits.js';
+import { probeFailuresMax, probeRotationMs } from '../limits.js';
 import type { Timing } from '../options.js';
 import type { Logger, Timers } from '../ports.js';
 import type { MemberLiveness } from './members.js';
@@ -24,9 +26,11 @@ export interface ProbePorts {
   onSilence(peer: ProbedPeer): void;
   /** While false, peers are asked more often. */
   isSettled(): boolean;
+  /** Tells which peers have to be asked in every interval, as of now. */
+  watchList(): (member: number) => boolean;
 }
 
-interface Watched {
+interface Probed {
   readonly peer: ProbedPeer;
   state: MemberLiveness;
   failures: number;
@@ -39,7 +43,10 @@ export type ProbeTiming = Pick<Timing, 'probeIntervalMs' | 'probeIntervalAtStart
 export class Probe {
   readonly #timing: ProbeTiming;
   readonly #ports: ProbePorts;
-  #watched = new Map<number, Watched>();
+  #probed = new Map<number, Probed>();
+  /** The one that has rested longest comes first. */
+  readonly #resting = new Set<Probed>();
+  #cancelRotation: (() => void) | undefined;
 
   constructor(timing: ProbeTiming, ports: ProbePorts) {
     this.#timing = timing;
@@ -49,28 +56,31 @@ export class Probe {
   /** From now on these, beginning at once. What is known of them stays. */
   watch(peers: readonly ProbedPeer[]): void {
     this.stop();
-    const before = this.#watched;
-    this.#watched = new Map();
+    const before = this.#probed;
+    this.#probed = new Map();
     for (const peer of peers) {
       const { state = 'down', failures = 0 } = before.get(peer.number) ?? {};
-      const entry: Watched = { peer, state, failures, isStopped: false, cancelTimer: () => undefined };
-      this.#watched.set(peer.number, entry);
+      const entry: Probed = { peer, state, failures, isStopped: false, cancelTimer: () => undefined };
+      this.#probed.set(peer.number, entry);
       void this.#ask(entry);
     }
   }
 
   stateOf(member: number): MemberLiveness {
-    return this.#watched.get(member)?.state ?? 'down';
+    return this.#probed.get(member)?.state ?? 'down';
   }
 
   stop(): void {
-    for (const entry of this.#watched.values()) {
+    for (const entry of this.#probed.values()) {
       entry.isStopped = true;
       entry.cancelTimer();
     }
+    this.#resting.clear();
+    this.#cancelRotation?.();
+    this.#cancelRotation = undefined;
   }
 
-  async #ask(entry: Watched): Promise<void> {
+  async #ask(entry: Probed): Promise<void> {
     const { probeIntervalMs, probeIntervalAtStartMs } = this.#timing;
     try {
       await entry.peer.ping();
@@ -80,17 +90,51 @@ export class Probe {
     }
     if (entry.isStopped) return;
     const delayMs = this.#ports.isSettled() ? probeIntervalMs : probeIntervalAtStartMs;
-    entry.cancelTimer = this.#ports.timers.after(delayMs, () => void this.#ask(entry));
+    entry.cancelTimer = this.#ports.timers.after(delayMs, () => this.#askOrRest(entry));
+    // The answer may have told of others.
+    this.#wakeWatched();
   }
 
-  #answered(entry: Watched): void {
+  #askOrRest(entry: Probed): void {
+    if (!this.#ports.isSettled() || this.#ports.watchList()(entry.peer.number)) void this.#ask(entry);
+    else {
+      this.#resting.add(entry);
+      this.#scheduleRotation();
+    }
+  }
+
+  #wakeWatched(): void {
+    if (this.#resting.size === 0) return;
+    const isWatched = this.#ports.watchList();
+    this.#wake([...this.#resting].filter(({ peer }) => isWatched(peer.number)));
+  }
+
+  #scheduleRotation(): void {
+    const { probeIntervalMs } = this.#timing;
+    this.#cancelRotation ??= this.#ports.timers.after(probeIntervalMs, () => {
+      this.#cancelRotation = undefined;
+      const count = Math.ceil((this.#resting.size * probeIntervalMs) / probeRotationMs);
+      this.#wake([...this.#resting].slice(0, count));
+      this.#wakeWatched();
+      if (this.#resting.size > 0) this.#scheduleRotation();
+    });
+  }
+
+  #wake(entries: readonly Probed[]): void {
+    for (const entry of entries) {
+      this.#resting.delete(entry);
+      void this.#ask(entry);
+    }
+  }
+
+  #answered(entry: Probed): void {
     if (entry.state === 'down') this.#ports.logger.info({ peer: entry.peer.id }, 'peer is up');
     entry.state = 'up';
     entry.failures = 0;
     this.#ports.onAnswer(entry.peer);
   }
 
-  #silent(entry: Watched, error: unknown): void {
+  #silent(entry: Probed, error: unknown): void {
     const { logger } = this.#ports;
     const facts = { peer: entry.peer.id, reason: error instanceof Error ? error.message : String(error) };
     entry.failures += 1;

@@ -26,6 +26,7 @@ const connectionLimits: ConnectionLimits = {
   attemptMs: connectAttemptMs,
   keepAliveMs,
   keepAliveTimeoutMs,
+  restsWhileUnused: true,
   redialPauses: { firstMs: reconnectMsFirst, lastMs: reconnectMsMax },
 };
 

@@ -44,6 +44,7 @@ export interface PeersOptions extends HeaderOptions {
 export interface PeersPorts extends HeaderPorts {
   readonly transport: NodeTransport;
   readonly timers: Timers;
+  readonly engine: { readonly logSequence: number };
   readonly fence: ClockFence;
   /** The one that the fence reads: by any other an answer may seem to come from its future. */
   readonly instantClock: Clock;
@@ -51,6 +52,7 @@ export interface PeersPorts extends HeaderPorts {
   readonly views: ViewKeeper;
   /** A peer answered a probe, and what it knows of losses was taken over. */
   onAnswer(member: number, purgeFloor: Timestamp): void;
+  onSilence(member: number): void;
   /** A peer reaches another process of this member at that address. */
   onRival(address: string): void;
 }
@@ -74,6 +76,12 @@ export class Peers {
   >();
   readonly #rivals = new RivalWatch((member) => this.#openingOf(member));
   readonly #answering = new Set<number>();
+  /** Their last probe failed. */
+  readonly #silent = new Set<number>();
+  /** Since their last probe they were restarted, or another member has missed them. */
+  readonly #inDoubt = new Set<number>();
+  /** By member: the length of this member's log that it has accepted last. */
+  readonly #accepted = new Map<number, number>();
   readonly #catchingUp = new Map<number, Promise<void>>();
   /** A removed member tells it too. */
   #own = { address: '', moves: 0 };
@@ -95,6 +103,19 @@ export class Peers {
   /** Whether it answered its last probe, in whatever epoch. */
   answers(member: number): boolean {
     return this.#answering.has(member);
+  }
+
+  silent(): number[] {
+    return [...this.#silent].filter((member) => this.#connections.has(member));
+  }
+
+  isInDoubt(member: number): boolean {
+    return this.#inDoubt.has(member);
+  }
+
+  /** Whether that member knows how long this member's log is now. */
+  hasShownLog(member: number): boolean {
+    return this.#accepted.get(member) === this.#ports.engine.logSequence;
   }
 
   /** Probes them now, by default all. */
@@ -150,6 +171,7 @@ export class Peers {
     const { member } = shown;
     const known = this.#connections.get(member)?.address;
     const isElsewhere = ![known, ''].includes(told.address);
+    if (!this.#rivals.isKnown(shown)) this.#inDoubt.add(member);
     if (known !== undefined && (await this.#rivals.hasRival(shown, isElsewhere))) return known;
     await this.#ports.views.learnAddresses([{ number: member, address: told.address, moves: told.moves }]);
     return undefined;
@@ -207,13 +229,17 @@ export class Peers {
   }
 
   async #probe(member: number): Promise<void> {
+    this.#inDoubt.delete(member);
     try {
       await this.#ping(member, this.#connectionTo(member));
       this.#answering.add(member);
+      this.#silent.delete(member);
     } catch (error) {
       this.#answering.delete(member);
+      this.#silent.add(member);
       this.heartbeats.delete(member);
       this.#rivals.probed(member, 0);
+      this.#ports.onSilence(member);
       throw error;
     }
   }
@@ -239,6 +265,7 @@ export class Peers {
       return;
     }
     this.#rivals.probed(member, response.openingId);
+    for (const missed of response.silent) this.#inDoubt.add(missed);
     await views.learnAddresses(response.addresses);
     // The clock of one that owns nothing must not fence a single owner.
     if (views.view.layout.members.includes(member)) {
@@ -253,6 +280,7 @@ export class Peers {
     if (response.view !== undefined) await views.adopt(toView(response.view));
     const isAccepted =
       answer.verdict === 'accepted' && shown.incarnation === membership.directory().incarnation;
+    if (isAccepted) this.#accepted.set(member, shown.logSequence);
     if (response.heartbeat !== undefined && epoch === views.epoch && isAccepted)
       this.heartbeats.set(member, toHeartbeat(response.heartbeat, partitionsOf(views.view.layout)));
     this.#ports.onAnswer(member, purgeFloor);

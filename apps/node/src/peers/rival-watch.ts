@@ -20,6 +20,11 @@ export class RivalWatch {
     this.#openings.set(member, openingId);
   }
 
+  /** Whether this directory is shown by the process that answered its member's last probe. */
+  isKnown({ member, openingId }: Directory): boolean {
+    return this.#openings.get(member) === openingId;
+  }
+
   /** @param isElsewhere the caller names another address than the one that is known of its member */
   async hasRival({ member, openingId }: Directory, isElsewhere: boolean): Promise<boolean> {
     const isOther = (answered = 0): boolean => answered !== 0 && answered !== openingId;

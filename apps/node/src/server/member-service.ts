@@ -61,6 +61,7 @@ export function createMemberService(
         addresses: movedAddresses(views.view),
         openingId: membership.directory().openingId,
         rivalAddress,
+        silent: peers.silent(),
         areUpdatesAllowed: membership.areUpdatesAllowed(),
       };
     },

@@ -23,3 +23,17 @@ it('says of each member why purging waits for it, and since when', () => {
     { member: 5, reason: 'no-report', durationMs: 500 },
   ]);
 });
+
+it('takes a member for away by the probes that it missed, however seldom it is probed', () => {
+  const clock = createManualClock();
+  const membership = { isLeftOut: () => false, knowsRules: () => true };
+  const attendance = new Attendance({ peers: [2], awayAfterMs: 1_000 }, { clock, membership });
+  attendance.answered(2);
+  clock.advance(60_000);
+  attendance.missed(2);
+  clock.advance(1_000);
+  attendance.missed(2);
+  expect(attendance.isAway(2)).toBe(false);
+  clock.advance(1);
+  expect(attendance.isAway(2)).toBe(true);
+});

@@ -18,7 +18,9 @@ export class Attendance {
   readonly #awayAfterMs: number;
   readonly #ports: AttendancePorts;
   readonly #startedAtMs: number;
-  readonly #answeredAtMs: Map<number, number>;
+  readonly #peers: readonly number[];
+  /** Of those that have not answered since the start, or since a probe failed. Members that share no data are probed seldom. */
+  readonly #silentSinceMs: Map<number, number>;
   readonly #withoutReportSinceMs = new Map<number, number>();
 
   constructor(
@@ -28,11 +30,17 @@ export class Attendance {
     this.#awayAfterMs = options.awayAfterMs;
     this.#ports = ports;
     this.#startedAtMs = ports.clock.monotonicMs();
-    this.#answeredAtMs = new Map(options.peers.map((member) => [member, this.#startedAtMs]));
+    this.#peers = options.peers;
+    this.#silentSinceMs = new Map(options.peers.map((member) => [member, this.#startedAtMs]));
   }
 
   answered(member: number): void {
-    if (this.#answeredAtMs.has(member)) this.#answeredAtMs.set(member, this.#ports.clock.monotonicMs());
+    this.#silentSinceMs.delete(member);
+  }
+
+  missed(member: number): void {
+    if (this.#peers.includes(member) && !this.#silentSinceMs.has(member))
+      this.#silentSinceMs.set(member, this.#ports.clock.monotonicMs());
   }
 
   reported(member: number, isComplete: boolean): void {
@@ -42,18 +50,21 @@ export class Attendance {
   }
 
   isAway(member: number): boolean {
-    return this.#ports.clock.monotonicMs() - (this.#answeredAtMs.get(member) ?? Infinity) > this.#awayAfterMs;
+    return (
+      this.#ports.clock.monotonicMs() - (this.#silentSinceMs.get(member) ?? Infinity) > this.#awayAfterMs
+    );
   }
 
   blockers(): PurgeBlocker[] {
     const { clock, membership } = this.#ports;
-    return [...this.#answeredAtMs].flatMap(([member, answeredAtMs]) => {
+    return this.#peers.flatMap((member) => {
       const since = (atMs: number, reason: PurgeBlocker['reason']): PurgeBlocker => ({
         member,
         reason,
         durationMs: Math.floor(clock.monotonicMs() - atMs),
       });
-      if (this.isAway(member)) return since(answeredAtMs, membership.isLeftOut(member) ? 'left-out' : 'away');
+      if (this.isAway(member))
+        return since(this.#silentSinceMs.get(member)!, membership.isLeftOut(member) ? 'left-out' : 'away');
       if (!membership.knowsRules(member)) return since(this.#startedAtMs, 'older-release');
       const missedAtMs = this.#withoutReportSinceMs.get(member);
       return missedAtMs === undefined ? [] : since(missedAtMs, 'no-report');

@@ -7,20 +7,20 @@ import { settle } from '../../test/model/batch-world.js';
 import { epochMs } from '../../test/model/core-harness.js';
 import { Purger, type PurgerPorts } from './purger.js';
 
-it('asks its peers about a floor that the disk refuses once, and again when it is stored', async () => {
+it('asks the members that share data with it about a floor that the disk refuses once, and again when it is stored', async () => {
   const clock = createManualClock({ nowMs: epochMs });
   const fileSystem = createMemoryFileSystem();
   const timers = systemTimers({ keepAlive: false });
   const engine = await openEngine({ directory: 'data', partitions: 1 }, { fileSystem, clock, timers });
   const asked: number[] = [];
   const purger = new Purger(
-    { peers: [2], intervalMs: 1_000, delayMs: 1_000, awayAfterMs: 1_000, remainderBytesMax: Infinity },
+    { peers: [2, 3], intervalMs: 1_000, delayMs: 1_000, awayAfterMs: 1_000, remainderBytesMax: Infinity },
     {
       engine,
       clock,
       hlc: createHybridLogicalClock({}, { clock }),
       logger: createRecordingLogger(),
-      placement: { self: 1, owners: () => [] },
+      placement: { self: 1, owners: () => [1, 2] },
       membership: { isAdmitted: () => true, incarnations: () => [] },
       askForReport: (member: number) => {
         asked.push(member);

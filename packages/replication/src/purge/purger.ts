@@ -8,7 +8,7 @@
  *
  * 1. begin: a member that has remainders names a floor, a time some seconds ago
  * 2. enter: whoever hears of it promises to refuse writes below it, and takes its digests at that same moment
- * 3. report: each asks the others for theirs
+ * 3. report: each asks the members that share data with it for theirs; the one that began asks all, so that all enter at once
  * 4. purge: a partition whose owners all held the same below the floor drops what was dead by then (`proof.ts`)
  *
  * Old records that are still on their way are refused by their evidence (`evidence.ts`). A round that fails is not mended: the next
@@ -58,6 +58,7 @@ export class Purger {
   readonly #attendance: Attendance;
   /** But for those whose owners change: they wait for the final view. */
   readonly #owned: readonly number[];
+  readonly #coOwners: ReadonlySet<number>;
   /** The newest one that this process entered. Its report is undefined where this member did not count. */
   #round: { readonly floor: Timestamp; readonly report: Promise<Report | undefined> } | undefined;
   #roundsRunning = 0;
@@ -74,6 +75,7 @@ export class Purger {
       (partition) =>
         placement.owners(partition).includes(placement.self) && placement.joint?.(partition) === undefined,
     );
+    this.#coOwners = new Set(this.#owned.flatMap((partition) => placement.owners(partition)));
   }
 
   start(): void {
@@ -103,6 +105,11 @@ export class Purger {
     this.#enter(floor);
   }
 
+  /** A peer did not answer a probe. */
+  missed(member: number): void {
+    this.#attendance.missed(member);
+  }
+
   /** For a peer. @throws KvError `unavailable` if this member has none of that round */
   async report({ floor, incarnations }: ReportRequest): Promise<Report> {
     const { membership, placement } = this.#ports;
@@ -124,7 +131,7 @@ export class Purger {
     const floorMs = this.#nowMs() - delayMs;
     const restMs = this.#isUrgent() ? intervalMs : this.#periodMs();
     if (floorMs - physicalMs(engine.purging.floor) < restMs) return;
-    if (this.#mayLeaveOut() || this.#canProveAny()) this.#enter(timestampOf(floorMs));
+    if (this.#mayLeaveOut() || this.#canProveAny()) this.#enter(timestampOf(floorMs), { isOwn: true });
   }
 
   /** From round to round. It grows with the store, as the work of a round does. */
@@ -149,7 +156,7 @@ export class Purger {
 
   // Enter
 
-  #enter(floor: Timestamp): void {
+  #enter(floor: Timestamp, { isOwn } = { isOwn: false }): void {
     const { engine, hlc, logger } = this.#ports;
     const { purging } = engine;
     if (
@@ -166,7 +173,7 @@ export class Purger {
     const round = { floor, report: this.#takeReport(floor) };
     this.#round = round;
     this.#roundsRunning += 1;
-    const conclude = (): Promise<void> => this.#conclude(floor, round.report);
+    const conclude = (): Promise<void> => this.#conclude(floor, round.report, this.#askedIn({ isOwn }));
     // A retry asks nobody before it has stored the floor: members with full disks would make each other retry without end.
     (isRetry ? round.report.then(conclude) : conclude())
       .catch((error: unknown) => {
@@ -191,9 +198,20 @@ export class Purger {
 
   // Report
 
-  async #conclude(floor: Timestamp, ownReport: Promise<Report | undefined>): Promise<void> {
+  /** Proofs need the reports of co-owners only. Leaving a member out needs those of all (rule 35). */
+  #askedIn({ isOwn }: { readonly isOwn: boolean }): number[] {
+    const { peers } = this.#options;
+    const present = peers.filter((member) => !this.#attendance.isAway(member));
+    const asksAll = isOwn || (present.length < peers.length && this.#mayLeaveOut());
+    return asksAll ? present : present.filter((member) => this.#coOwners.has(member));
+  }
+
+  async #conclude(
+    floor: Timestamp,
+    ownReport: Promise<Report | undefined>,
+    asked: readonly number[],
+  ): Promise<void> {
     const { membership, placement } = this.#ports;
-    const asked = this.#options.peers.filter((member) => !this.#attendance.isAway(member));
     const request = { floor, incarnations: membership.incarnations() };
     const timeoutMs = this.#periodMs() + this.#ports.engine.stats().tombstones * purgeRestMsPerRecord;
     // At once, not after the own report: a key that is written between two entries spoils the proof of its partition.
@@ -206,7 +224,7 @@ export class Purger {
     const valid = new Map<number, Report>();
     for (const [index, member] of [placement.self, ...asked].entries()) {
       const report = reports[index];
-      this.#attendance.reported(member, report?.suspects.size === 0);
+      if (this.#coOwners.has(member)) this.#attendance.reported(member, report?.suspects.size === 0);
       if (report !== undefined && isValid(report, known)) valid.set(member, report);
     }
     if (this.#owned.length === 0) return;

@@ -290,6 +290,8 @@ export interface PingResponse {
   openingId: number;
   /** Another process answers as the sender's member at this address. The sender's directory was not judged, and it has to stop. */
   rivalAddress: string;
+  /** Members that did not answer the receiver's last probe. The sender probes them itself: it may otherwise ask them seldom. */
+  silent: number[];
   /** Every member has said that it knows updates. Members of older releases are refused from then on. */
   areUpdatesAllowed?: boolean | undefined;
 }
@@ -2166,6 +2168,7 @@ class PingResponseFields implements PingResponse {
   addresses: PingResponse["addresses"] = [];
   openingId: PingResponse["openingId"] = 0;
   rivalAddress: PingResponse["rivalAddress"] = "";
+  silent: PingResponse["silent"] = [];
   areUpdatesAllowed: PingResponse["areUpdatesAllowed"] = undefined;
 }
 
@@ -2208,6 +2211,11 @@ export const PingResponse = {
     if (message.rivalAddress !== "") {
       writer.uint32(90).string(message.rivalAddress);
     }
+    writer.uint32(98).fork();
+    for (const v of message.silent) {
+      writer.uint32(v);
+    }
+    writer.ldelim();
     if (message.areUpdatesAllowed !== undefined) {
       writer.uint32(104).bool(message.areUpdatesAllowed);
     }
@@ -2298,6 +2306,23 @@ export const PingResponse = {
 
           message.rivalAddress = reader.string();
           continue;
+        case 12:
+          if (tag === 96) {
+            message.silent.push(reader.uint32());
+
+            continue;
+          }
+
+          if (tag === 98) {
+            const end2 = reader.uint32() + reader.pos;
+            while (reader.pos < end2) {
+              message.silent.push(reader.uint32());
+            }
+
+            continue;
+          }
+
+          break;
         case 13:
           if (tag !== 104) {
             break;
@@ -2334,6 +2359,7 @@ export const PingResponse = {
     message.addresses = object.addresses?.map((e) => MemberAddress.fromPartial(e)) || [];
     message.openingId = object.openingId ?? 0;
     message.rivalAddress = object.rivalAddress ?? "";
+    message.silent = object.silent?.map((e) => e) || [];
     message.areUpdatesAllowed = object.areUpdatesAllowed ?? undefined;
     return message;
   },
