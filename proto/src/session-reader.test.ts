@@ -74,7 +74,7 @@ const unknownOf = (at: number): Wire =>
     ),
     group(at, concat(number(1), group(2, bytes(3)))),
   );
-const unknown = fc.integer({ min: 10, max: 5_000 }).chain(unknownOf);
+const unknown = fc.integer({ min: 13, max: 5_000 }).chain(unknownOf);
 
 /** Scalars in any order and number; each of the messages at most once. */
 function message(scalars: readonly Wire[], within: Wire = fc.constant([])): Wire {
@@ -107,7 +107,10 @@ const request = fc.oneof(
   delimited(7, message([bytes(1), boolean(2)])),
   delimited(
     8,
-    message([bytes(1), bytes(2), boolean(3), boolean(5), bytes(6), boolean(7), number(8)], version(4)),
+    message(
+      [bytes(1), bytes(2), boolean(3), boolean(5), bytes(6), boolean(7), number(8), longNumber(9)],
+      version(4),
+    ),
   ),
 );
 const operation = delimited(1, message([number(1), number(2)], request));
@@ -181,7 +184,8 @@ function flat({ id, timeoutMs, ...requests }: Operation): OperationFields {
   const asked = request === undefined ? {} : requests[request];
   // The version of a write to one replica is read as the ticket of others is.
   const ticket = requests.put?.ticket ?? requests.delete?.ticket ?? requests.replicaWrite?.version;
-  return plain({ ...defaults, ...asked, ticket, id, timeoutMs, request });
+  const ttlMs = requests.put?.ttlMs ?? requests.replicaWrite?.ttlMs ?? 0;
+  return plain({ ...defaults, ...asked, ttlMs, ticket, id, timeoutMs, request });
 }
 
 /** Fields and nothing else, to be compared. */

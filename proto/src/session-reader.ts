@@ -354,6 +354,9 @@ class OperationReader implements OperationFields {
         case 64:
           this.twin = wire.uint32();
           break;
+        case 72:
+          this.ttlMs = wire.int64();
+          break;
         default:
           wire.skip(tag);
       }

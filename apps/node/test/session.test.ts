@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { physicalMs, type Timestamp } from '@kv/hlc';
 import { type OperationResult, OutcomeMessage, PreviousState } from '@kv/proto';
 import { type Channel, ClientError, Status } from 'nice-grpc';
 
@@ -114,7 +115,9 @@ describe('a session over gRPC', () => {
     const { reserved } = put!.put!;
     expect(reserved!.timestamp).toBeGreaterThan(put!.put!.version!.timestamp);
     send({
-      operations: [{ id: 1, replicaWrite: { key, value: bytes('2'), version: reserved, leads: true } }],
+      operations: [
+        { id: 1, replicaWrite: { key, value: bytes('2'), version: reserved, leads: true, ttlMs: 60_000 } },
+      ],
     });
     const [stored] = await next(1);
     expect(stored!.replicaWrite).toMatchObject({
@@ -131,7 +134,8 @@ describe('a session over gRPC', () => {
       ],
     });
     const [get, old, none, wrong] = await next(4);
-    expect(get!.get).toMatchObject({ value: bytes('2'), version: reserved });
+    const expiresAtMs = physicalMs(reserved!.timestamp as Timestamp) + 60_000;
+    expect(get!.get).toMatchObject({ value: bytes('2'), version: reserved, expiresAtMs });
     expect(old!.replicaWrite).toMatchObject({ stored: false });
     for (const { error } of [none!, wrong!]) {
       expect(error).toMatchObject({ code: 'invalid-argument', outcome: OutcomeMessage.NOT_APPLIED });

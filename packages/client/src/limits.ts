@@ -137,6 +137,9 @@ export const breakerRestMs = 1_000;
 export const reservedVersionsMax = 32;
 export const reservedKeptMs = 1_000;
 
+/** A put that expires goes to two owners only if the client's clock, which then sets the expiry, is this close to the servers' time. */
+export const expiryClockMsMax = 20;
+
 /** The ring is fetched no more often than this, whatever fails meanwhile. */
 export const ringRefreshMs = 1_000;
 

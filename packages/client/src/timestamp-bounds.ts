@@ -5,10 +5,16 @@
  * outcome is unknown. Servers refuse timestamps far ahead of their clocks, hence the narrow window.
  */
 import { KvError } from '@kv/errors';
-import { isTimestamp, plusMs, type Timestamp } from '@kv/hlc';
+import { isTimestamp, physicalMs, plusMs, type Timestamp } from '@kv/hlc';
 import type { Version } from '@kv/proto';
 
-import { boundKeptMs, reservedKeptMs, reservedVersionsMax, timestampWindowMs } from './limits.js';
+import {
+  boundKeptMs,
+  expiryClockMsMax,
+  reservedKeptMs,
+  reservedVersionsMax,
+  timestampWindowMs,
+} from './limits.js';
 
 /** All times in milliseconds are by the monotonic clock. */
 export class TimestampBounds {
@@ -45,6 +51,12 @@ export class TimestampBounds {
     throw new KvError('unavailable', 'no node serves yet; `kv status` shows what they wait for', {
       outcome: 'not-applied',
     });
+  }
+
+  /** Whether this machine's wall clock shows the servers' time, closely enough to set an expiry. */
+  agreesWith(wallMs: number, nowMs: number): boolean {
+    if (this.#serverTime === undefined) return false;
+    return Math.abs(wallMs - physicalMs(this.serverTime(nowMs))) <= expiryClockMsMax;
   }
 
   /** What the next version of this key has to be above; 0 = no bound. */

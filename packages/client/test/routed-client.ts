@@ -34,9 +34,13 @@ export function ringOf(replicationFactor: number): DescribeResponse {
 }
 
 /** A client that knows the ring and has met every member. */
-export async function routed(options: KvClientOptions = {}, replicationFactor = 3) {
+export async function routed(
+  options: KvClientOptions = {},
+  replicationFactor = 3,
+  ring = ringOf(replicationFactor),
+) {
   const cluster = createFakeCluster();
-  cluster.describeResponse = ringOf(replicationFactor);
+  cluster.describeResponse = ring;
   cluster.stored.set('k', Buffer.from('v'));
   const client = new KvClient(['a:1'], options, cluster.ports);
   for (let round = 0; round < 3; round += 1) await cluster.settle(client.get('warm', { consistency: 'one' }));

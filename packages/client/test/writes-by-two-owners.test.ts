@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
+import { physicalMs, type Timestamp } from '@kv/hlc';
 import {
   PreviousState,
   type PutRequest,
@@ -13,13 +14,22 @@ import { type KvClientOptions, unknown } from '../src/index.js';
 import {
   breakerFailuresMax,
   breakerRestMs,
+  expiryClockMsMax,
   reservedKeptMs,
   twoOwnersBytesMax,
   twoOwnersOperationsMax,
   twoOwnersTimeoutMs,
 } from '../src/limits.js';
 import type { Fault } from './fake-cluster.js';
-import { askedSince, leavingAllToNodes, members, methodsOf, routed, type World } from './routed-client.js';
+import {
+  askedSince,
+  leavingAllToNodes,
+  members,
+  methodsOf,
+  ringOf,
+  routed,
+  type World,
+} from './routed-client.js';
 
 const given = ['replicaWrite', 'replicaWrite'];
 const coordinated = [...given, 'put'];
@@ -327,6 +337,33 @@ describe('the outcome of a write that two owners were given', () => {
   });
 });
 
+describe('a put with a time to live', () => {
+  /** Of a cluster whose members all know such writes. */
+  async function upgraded(): Promise<World> {
+    const world = await routed({}, 3, { ...ringOf(3), takesExpiringWrites: true });
+    await world.cluster.settle(world.client.put('first', 'v', { ttlMs: 1_000 }));
+    return world;
+  }
+
+  it('goes to two owners, and lives from now on although its version is older', async () => {
+    const world = await upgraded();
+    await world.cluster.timers.advanceAsync(700);
+    const expiresAtMs = world.cluster.nowMs() + 500;
+    await world.cluster.settle(world.client.put('k', 'v', { ttlMs: 500 }));
+    expect(methodsOf(world)).toEqual(['put', ...given]);
+    for (const { version, ttlMs } of requestsOf(world, 2))
+      expect(physicalMs(version!.timestamp as Timestamp) + ttlMs!).toBe(expiresAtMs);
+  });
+
+  it.each([1, -1])("is left to a node where the client's clock is off, in direction %d", async (sign) => {
+    const world = await upgraded();
+    (world.cluster.ports.clock as ManualClock).jump(sign * (expiryClockMsMax + 1));
+    await world.cluster.settle(world.client.put('k', 'v', { ttlMs: 500 }));
+    expect(methodsOf(world)).toEqual(['put', 'put']);
+    expect(lastPut(world).ttlMs).toBe(500);
+  });
+});
+
 describe('a client leaves a write to a node', () => {
   it.each(leavingAllToNodes)('%s', async (_what, options, replicationFactor) => {
     const world = await reserving(options, replicationFactor);
@@ -341,7 +378,7 @@ describe('a client leaves a write to a node', () => {
     expect(methodsOf(world)).not.toContain('replicaWrite');
   });
 
-  it('that expires, since it would expire earlier, and one that is large', async () => {
+  it('that expires while an owner may not know that, and one that is large', async () => {
     const world = await reserving();
     const { cluster, client } = world;
     await cluster.settle(client.put('k', 'v', { ttlMs: 1_000 }));

@@ -52,7 +52,7 @@ export function createClusterService(
   options: ClusterServiceOptions,
   ports: ClusterServicePorts,
 ): ClusterService {
-  const { clock, views, epochs, changes, members, vitals, explain } = ports;
+  const { clock, engine, views, epochs, changes, members, vitals, explain } = ports;
   const { identity } = options;
   const startedMs = clock.monotonicMs();
   const shift = 32 - Math.log2(identity.partitions);
@@ -74,6 +74,7 @@ export function createClusterService(
         replicationFactor: views.view.layout.copies,
         isChanging: isChanging(views.view),
         isRecovery: views.view.isRecovery,
+        takesExpiringWrites: engine.areUpdatesAllowed,
         members: members().map(({ state, role = '', partitionsLeft = 0, ...member }) => ({
           ...member,
           state: stateOf[state],

@@ -180,9 +180,9 @@ const kinds: Readonly<Record<OperationName, Kind>> = {
   replicaWrite: {
     submit: (operation, submit) => {
       const { key, reserved: version = noVersion, operationId } = operation;
-      const { wantPrevious, leads, secondReplica } = operation;
+      const { ttlMs, wantPrevious, leads, secondReplica } = operation;
       const value = valueOf(operation);
-      const request = { key, value, version, operationId, wantPrevious, leads, secondReplica };
+      const request = { key, value, ttlMs, version, operationId, wantPrevious, leads, secondReplica };
       return submit.replicaWrite(request, operation, operation);
     },
     result: (result: ReplicaWriteResult, { id }) => ({ id, replicaWrite: fromReplicaWriteResult(result) }),

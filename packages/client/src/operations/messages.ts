@@ -43,6 +43,7 @@ export class ReplicaWriteMessage implements ReplicaWriteRequest {
     readonly version: Version,
     readonly leads: boolean,
     readonly twin: number,
+    readonly ttlMs: number | undefined,
   ) {
     this.key = key;
     this.value = value ?? noBytes;

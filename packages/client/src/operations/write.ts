@@ -1,3 +1,4 @@
+import { physicalMs, type Timestamp } from '@kv/hlc';
 import {
   ConsistencyLevel,
   type DeleteRequest,
@@ -9,6 +10,7 @@ import {
 } from '@kv/proto';
 
 import type { Contact } from '../discovery/member.js';
+import { wallClockOf } from '../lifetime.js';
 import type { Bounds } from '../operation.js';
 import type { Router } from '../routing/router.js';
 import type { TimestampBounds } from '../timestamp-bounds.js';
@@ -23,7 +25,10 @@ type WriteResponse = PutResponse | DeleteResponse;
 
 /** What the writes of a client have in common. */
 export interface WriteContext<T> {
-  readonly ports: { readonly timestamps: TimestampBounds; readonly router: Pick<Router, 'memberOf'> };
+  readonly ports: {
+    readonly timestamps: TimestampBounds;
+    readonly router: Pick<Router, 'memberOf' | 'takesExpiringWrites'>;
+  };
   /** What the caller gets. @throws KvError */
   readonly decode: (response: WriteResponse) => T;
 }
@@ -68,23 +73,33 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
     return this.#context.ports.timestamps;
   }
 
-  /** Not if it expires: its time would count from the reserved version. */
   protected override get isForTwo(): boolean {
-    const ttlMs = 'ttlMs' in this.#request ? this.#request.ttlMs : 0;
-    return this.#request.consistency === ConsistencyLevel.QUORUM && ttlMs === 0 && !this.mayHaveEffect;
+    return this.#request.consistency === ConsistencyLevel.QUORUM && !this.mayHaveEffect;
   }
 
   /** As a version that was reserved for it; without one, the node that coordinates reserves one for the next. */
   protected override questionForTwo(second: Contact, nowMs: number): Question<WriteResponse> | undefined {
     const { timestamps, router } = this.#context.ports;
+    const expiresAtMs = this.#expiryForTwo(nowMs);
+    if (expiresAtMs === undefined) return undefined;
     const version = timestamps.takeReserved(this.key, nowMs);
     this.#request.reserve = true;
     if (version === undefined) return undefined;
+    // Owners count the time to live from the version, which was reserved before this put began.
+    const ttlMs =
+      expiresAtMs === 0 ? undefined : Math.max(1, expiresAtMs - physicalMs(version.timestamp as Timestamp));
     this.upper = version.timestamp;
     const value = 'value' in this.#request ? this.#request.value : undefined;
     // The first sends it on to the other owners, but for the second.
-    const first = new ReplicaWriteMessage(this.#request, value, version, true, router.memberOf(second));
-    const other = new ReplicaWriteMessage(this.#request, value, version, false, 0);
+    const first = new ReplicaWriteMessage(
+      this.#request,
+      value,
+      version,
+      true,
+      router.memberOf(second),
+      ttlMs,
+    );
+    const other = new ReplicaWriteMessage(this.#request, value, version, false, 0, ttlMs);
     return {
       messages: [{ replicaWrite: first }, { replicaWrite: other }],
       compare: (one, two) => {
@@ -92,6 +107,15 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
         return compareWrites(version, one, two);
       },
     };
+  }
+
+  /** Unix milliseconds; 0 = never. Undefined: a node has to set the expiry, because an owner is too old or this machine's clock is off. */
+  #expiryForTwo(nowMs: number): number | undefined {
+    const ttlMs = 'ttlMs' in this.#request ? this.#request.ttlMs : 0;
+    if (ttlMs === 0) return 0;
+    const { timestamps, router } = this.#context.ports;
+    const wallMs = Math.floor(wallClockOf(this.attempts!.ports.clock)());
+    return router.takesExpiringWrites && timestamps.agreesWith(wallMs, nowMs) ? wallMs + ttlMs : undefined;
   }
 
   protected prepare(nowMs: number): number {

@@ -8,6 +8,8 @@ export interface RingView {
   readonly epoch: number;
   /** So many owners are a majority of a key's. */
   readonly quorum: number;
+  /** Every owner knows the time to live of a write that it is given directly (protocol rule 25). */
+  readonly takesExpiringWrites: boolean;
   /** Of all members but those that wait for their first partitions. */
   readonly addresses: readonly string[];
   /** Number of the member at this address; 0 = of none that is known. */
@@ -45,6 +47,7 @@ export function ringViewOf(response: DescribeResponse): RingView | undefined {
   return {
     epoch,
     quorum: Math.floor(replicationFactor / 2) + 1,
+    takesExpiringWrites: response.takesExpiringWrites === true,
     addresses: members.map(({ address }) => address),
     memberAt: (address) => numbers.get(address) ?? 0,
     ownersOf: (hash) => owners[partitionOf(hash)]!,

@@ -110,6 +110,10 @@ export class Router {
     return this.#routes?.ring.quorum ?? 0;
   }
 
+  get takesExpiringWrites(): boolean {
+    return this.#routes?.ring.takesExpiringWrites === true;
+  }
+
   /** Number of the member that is reached so; 0 = not known. */
   memberOf({ endpoint }: Contact): number {
     return this.#routes?.ring.memberAt(endpoint) ?? 0;

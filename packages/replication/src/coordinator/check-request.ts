@@ -87,9 +87,11 @@ export function checkRange(request: RangeRequest): CheckedRange {
 
 /** @returns its operation id, if it has one. @throws as `checkPut` */
 export function checkReplicaWrite(request: ReplicaWriteRequest): Uint8Array | undefined {
-  const { key, value, version, operationId } = request;
+  const { key, value, ttlMs = 0, version, operationId } = request;
   checkKey(key, 'not-applied');
   if (value !== undefined) checkValue(value);
+  checkTtl(ttlMs);
+  if (value === undefined && ttlMs > 0) throw refused('a tombstone has no time to live');
   checkVersion(version, 'version');
   return checkedOperationId(operationId);
 }

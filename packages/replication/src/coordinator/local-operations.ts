@@ -133,10 +133,10 @@ export function writeLocally(
   caller: Caller<ReplicaWriteResult>,
 ): RunningOperation {
   const operationId = checkReplicaWrite(request);
-  const { key, value, version, wantPrevious, leads } = request;
+  const { key, value, ttlMs = 0, version, wantPrevious, leads } = request;
   checkTwoAreQuorum(context, key, 'not-applied');
   const { decisions, deferred } = context;
-  const records = context.records.encodeAll([recordOf({ key, value, ttlMs: 0, operationId }, version)]);
+  const records = context.records.encodeAll([recordOf({ key, value, ttlMs, operationId }, version)]);
   const operation = new LocalOperation(caller, (answer) =>
     decisions.leftNoTrace(answer) ? 'not-applied' : 'unknown',
   );

@@ -60,6 +60,8 @@ export interface ReplicaWriteRequest {
   readonly key: Uint8Array;
   /** Up to 1 MiB. Undefined = a tombstone. */
   readonly value: Uint8Array | undefined;
+  /** From the version's time; default 0 = for ever. */
+  readonly ttlMs?: number | undefined;
   /** Reserved for this write, and for no other. */
   readonly version: Version;
   readonly wantPrevious: boolean;

@@ -72,6 +72,8 @@ export interface DescribeResponse {
   isChanging: boolean;
   /** The change under way is a recovery from a lost majority. */
   isRecovery: boolean;
+  /** Every member knows ReplicaWriteRequest.ttl_ms. Once set, it stays set. */
+  takesExpiringWrites?: boolean | undefined;
 }
 
 export interface StatusRequest {
@@ -511,6 +513,7 @@ class DescribeResponseFields implements DescribeResponse {
   keyHash: DescribeResponse["keyHash"] = undefined;
   isChanging: DescribeResponse["isChanging"] = false;
   isRecovery: DescribeResponse["isRecovery"] = false;
+  takesExpiringWrites: DescribeResponse["takesExpiringWrites"] = undefined;
 }
 
 function createBaseDescribeResponse(): DescribeResponse {
@@ -542,6 +545,9 @@ export const DescribeResponse = {
     }
     if (message.isRecovery !== false) {
       writer.uint32(64).bool(message.isRecovery);
+    }
+    if (message.takesExpiringWrites !== undefined) {
+      writer.uint32(80).bool(message.takesExpiringWrites);
     }
     return writer;
   },
@@ -609,6 +615,13 @@ export const DescribeResponse = {
 
           message.isRecovery = reader.bool();
           continue;
+        case 10:
+          if (tag !== 80) {
+            break;
+          }
+
+          message.takesExpiringWrites = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -633,6 +646,7 @@ export const DescribeResponse = {
       : undefined;
     message.isChanging = object.isChanging ?? false;
     message.isRecovery = object.isRecovery ?? false;
+    message.takesExpiringWrites = object.takesExpiringWrites ?? undefined;
     return message;
   },
 };

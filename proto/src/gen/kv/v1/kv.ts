@@ -291,6 +291,11 @@ export interface ReplicaWriteRequest {
   leads: boolean;
   /** Number of the other one of the two, which is given it by the client; 0 = not known. */
   twin: number;
+  /**
+   * Milliseconds from the version's time after which the value is gone; absent = never. Older nodes would ignore it, so it is sent only
+   * where DescribeResponse.takes_expiring_writes is set.
+   */
+  ttlMs?: number | undefined;
 }
 
 export interface ReplicaWriteResponse {
@@ -2331,6 +2336,7 @@ class ReplicaWriteRequestFields implements ReplicaWriteRequest {
   operationId: ReplicaWriteRequest["operationId"] = noBytes;
   leads: ReplicaWriteRequest["leads"] = false;
   twin: ReplicaWriteRequest["twin"] = 0;
+  ttlMs: ReplicaWriteRequest["ttlMs"] = undefined;
 }
 
 function createBaseReplicaWriteRequest(): ReplicaWriteRequest {
@@ -2362,6 +2368,9 @@ export const ReplicaWriteRequest = {
     }
     if (message.twin !== 0) {
       writer.uint32(64).uint32(message.twin);
+    }
+    if (message.ttlMs !== undefined) {
+      writer.uint32(72).int64(message.ttlMs);
     }
     return writer;
   },
@@ -2429,6 +2438,13 @@ export const ReplicaWriteRequest = {
 
           message.twin = reader.uint32();
           continue;
+        case 9:
+          if (tag !== 72) {
+            break;
+          }
+
+          message.ttlMs = longToNumber(reader.int64() as Long);
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2453,6 +2469,7 @@ export const ReplicaWriteRequest = {
     message.operationId = object.operationId ?? noBytes;
     message.leads = object.leads ?? false;
     message.twin = object.twin ?? 0;
+    message.ttlMs = object.ttlMs ?? undefined;
     return message;
   },
 };
