@@ -2,28 +2,40 @@
  * Rates of this checkout, client and three nodes, divided by those of another one that is built: medians of 31 short turns, since a
  * machine's speed changes from second to second.
  *
- *     node benchmarks/release/against.bench.mjs OTHER_CHECKOUT
+ *     node benchmarks/release/against.bench.mjs OTHER_CHECKOUT [--in-flight 1024,256,64,8,1] [--durability interval]
  */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { parseArgs } from 'node:util';
 
 import { peakOf, quantile, temporaryDirectory } from '../shared/stage.mjs';
 
+const { values: options, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    'in-flight': { type: 'string', default: '1024,256,64,8,1' },
+    durability: { type: 'string', default: 'interval' },
+  },
+});
 const value = 'v'.repeat(100);
 const keyOf = (number) => `key:${(number * 7_919) % 10_000}`;
-const sides = [await open(resolve(import.meta.dirname, '../..')), await open(process.argv[2])];
-for (const inFlight of [1_024, 256, 64, 8, 1]) {
-  for (const kind of ['put', 'get', ...(inFlight === 256 ? ['putExpiring', 'getExpiring'] : [])]) {
-    const ratios = [];
+const sides = [await open(resolve(import.meta.dirname, '../..')), await open(positionals[0])];
+for (const inFlight of options['in-flight'].split(',').map(Number)) {
+  const expiring = { 256: ['putExpiring', 'getExpiring'], 1: ['putExpiring'] }[inFlight] ?? [];
+  for (const kind of ['put', 'get', ...expiring]) {
+    const [ratios, timesUs] = [[], []];
     for (const side of sides) await peakOf(side[kind], { inFlight, forMs: 5_000 });
     for (let round = 0; round < 31; round += 1) {
       const rates = [];
       for (const index of round % 2 === 0 ? [0, 1] : [1, 0])
         rates[index] = await peakOf(sides[index][kind], { inFlight, forMs: 250 });
       ratios.push(rates[0] / rates[1]);
+      timesUs.push((inFlight * 1e6) / rates[0]);
     }
     const [low, median, high] = [0.25, 0.5, 0.75].map((share) => quantile(ratios, share).toFixed(2));
-    console.log(`${kind}, ${inFlight} in flight: ${median} (quartiles ${low}–${high})`);
+    console.log(
+      `${kind}, ${inFlight} in flight: ${median} (quartiles ${low}–${high}); ${quantile(timesUs, 0.5).toFixed(0)} µs each`,
+    );
   }
 }
 for (const side of sides) await side.close();
@@ -37,7 +49,7 @@ async function open(root) {
   const cluster = await startLocalCluster({
     dataDirectory: temporaryDirectory(),
     basePort: 0,
-    durability: 'interval',
+    durability: options.durability,
   });
   const client = new KvClient(cluster.endpoints);
   return {
