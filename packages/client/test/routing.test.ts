@@ -119,6 +119,24 @@ describe('routing', () => {
     }
   });
 
+  it('gathers the operations of a busy turn into one message for each coordinator, however they are issued', async () => {
+    const { cluster, client } = await routed({ options: { hedging: false } });
+    const backlog = Array.from({ length: 130 }, (_, index) => {
+      cluster.faults.get.push({ slowMs: 10 });
+      return client.get(`slow${index}`);
+    });
+    await cluster.timers.advanceAsync(1);
+    const from = cluster.messages.length;
+    const reads: Promise<unknown>[] = [];
+    for (const key of keys) {
+      reads.push(client.get(key));
+      await Promise.resolve();
+    }
+    await cluster.settle(Promise.all([...backlog, ...reads]));
+    const endpoints = cluster.messages.slice(from).map(({ endpoint }) => endpoint);
+    expect(endpoints).toEqual([...new Set(endpoints)]);
+  });
+
   it('spreads turns over the nodes', async () => {
     const { cluster, client } = await routed();
     const from = cluster.calls.length;

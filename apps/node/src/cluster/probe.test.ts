@@ -7,7 +7,7 @@ import { Probe } from './probe.js';
 
 const { probeIntervalAtStartMs, probeIntervalMs } = defaults;
 
-function setUp(isWatched = (_member: number): boolean => true) {
+function setUp(isWatched = (): boolean => true) {
   const timers = createManualTimers(createManualClock({ nowMs: 0 }));
   const logger = createRecordingLogger();
   const reachable = new Set([2, 3]);

@@ -81,14 +81,18 @@ export class RequestQueue {
     return place >= this.#first && this.#waiting[place] === request;
   }
 
+  /** More requests will probably follow in this turn, so even an idle queue waits for its end. */
+  gather(): void {
+    if (this.#flushIsDue !== undefined) return;
+    this.#flushIsDue = 'next-turn';
+    this.#ports.timers.nextTurn(this.#flush);
+  }
+
   #scheduleFlush(): void {
     if (this.#flushIsDue !== undefined) return;
     // Whoever waits for answers has been resumed by them, all before this: they are under way together.
     if (this.#underWay === 0) this.#flushSoon();
-    else {
-      this.#flushIsDue = 'next-turn';
-      this.#ports.timers.nextTurn(this.#flush);
-    }
+    else this.gather();
   }
 
   #flushSoon(): void {

@@ -26,6 +26,16 @@ describe('hot keys', () => {
     expect(keys.goesHome(hot)).toBe(false);
   });
 
+  it('need more writes in a large cluster, where more of them meet by chance', () => {
+    const keys = new HotKeys();
+    keys.fitTo(12);
+    for (let count = 0; count < hotKeyWrites + 2; count += 1) {
+      expect(keys.goesHome(hot)).toBe(false);
+      keys.beginWrite(hot);
+    }
+    expect(keys.goesHome(hot)).toBe(true);
+  });
+
   it('take all others with them where many operations are of them, and as long', () => {
     const keys = withHotKey();
     const sample = (every: number): void => {

@@ -15,6 +15,15 @@ export class HotKeys {
   #operations = 0;
   #hotOperations = 0;
   #areMany = false;
+  #hotWrites = hotKeyWrites;
+
+  /**
+   * In a larger cluster a key needs one write more to be hot, for each doubling. With more operations in flight more of them meet by chance,
+   * and each that leaves its batch costs messages of its own.
+   */
+  fitTo(members: number): void {
+    this.#hotWrites = hotKeyWrites + Math.max(0, Math.ceil(Math.log2(members / smallClusterMembers)));
+  }
 
   /** Asked once for each operation, as it is issued. */
   goesHome(slot: number): boolean {
@@ -36,7 +45,7 @@ export class HotKeys {
 
   beginWrite(slot: number): void {
     const state = this.#states[slot]! + oneWrite;
-    this.#states[slot] = state === hotKeyWrites * oneWrite ? state | hot : state;
+    this.#states[slot] = state >= this.#hotWrites * oneWrite ? state | hot : state;
   }
 
   endWrite(slot: number): void {
@@ -44,6 +53,9 @@ export class HotKeys {
     this.#states[slot] = state === hot ? 0 : state;
   }
 }
+
+/** So many members get messages in every turn anyway. */
+const smallClusterMembers = 3;
 
 const hot = 1;
 const oneWrite = 2;

@@ -8,6 +8,7 @@ export interface RingView {
   readonly epoch: number;
   /** So many owners are a majority of a key's. */
   readonly quorum: number;
+  readonly replicaSets: number;
   /** Every owner knows the time to live of a write that it is given directly (protocol rule 25). */
   readonly takesExpiringWrites: boolean;
   /** Of all members but those that wait for their first partitions. */
@@ -47,6 +48,7 @@ export function ringViewOf(response: DescribeResponse): RingView | undefined {
   return {
     epoch,
     quorum: Math.floor(replicationFactor / 2) + 1,
+    replicaSets: new Set(owners).size,
     takesExpiringWrites: response.takesExpiringWrites === true,
     addresses: members.map(({ address }) => address),
     memberAt: (address) => numbers.get(address) ?? 0,

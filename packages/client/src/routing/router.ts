@@ -7,7 +7,13 @@ import { xxh32 } from '@kv/ring/xxh32';
 
 import type { Endpoints } from '../discovery/endpoints.js';
 import type { Contact, Member } from '../discovery/member.js';
-import { preferredOperations, ringAgeMsMax, ringLookOperations, ringRefreshMs } from '../limits.js';
+import {
+  groupOperations,
+  preferredOperations,
+  ringAgeMsMax,
+  ringLookOperations,
+  ringRefreshMs,
+} from '../limits.js';
 import type { SystemPorts } from '../ports.js';
 import { PreferredNode, shareOf } from './preferred-node.js';
 import { HotKeys, slotOf } from './hot-keys.js';
@@ -80,6 +86,8 @@ export class Router {
       contact = this.#ownerFrom(homeOf(hash, owners), owners, Infinity, failed);
     else contact = this.#ownerFrom(preferred.next(owners, this.#underWay), owners, Infinity, failed);
     if (contact === undefined) return known;
+    // The answers of other replica sets arrive in this turn too, and each brings a part of this batch.
+    if (ring.replicaSets > 1 && this.#underWay >= groupOperations) contact.queue.gather();
     operation.slot = slot;
     this.#underWay += 1;
     if (operation.isWrite) this.#hotKeys.beginWrite(slot);
@@ -201,6 +209,7 @@ export class Router {
     const rank = random.uint32() % members.length;
     const loadOf = (of: number): number => endpoints.reach(members[of]!)?.queue.load ?? Infinity;
     const preferred = new PreferredNode({ members: members.length, rank, loadOf }, timers);
+    this.#hotKeys.fitTo(members.length);
     this.#routes = { ring, members, preferred };
   }
 }
