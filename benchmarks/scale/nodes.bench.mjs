@@ -44,16 +44,16 @@ async function cpuTimes(nodes) {
   const client = new KvClient(cluster.endpoints, { timeoutMs: 60_000 });
   const cpuMs = () => cluster.nodes.reduce((sum, { pid }) => sum + processorMsOf(pid), 0);
   const { put, get } = operationsOf(client, 10_000);
-  const cpuUsOf = async (operation, forMs) => {
+  const cpuUsOf = async (operation, forMs, inFlight = inFlightPerNode * nodes) => {
     const [beforeMs, endMs] = [cpuMs(), performance.now() + forMs];
-    const count = await closedLoop(operation, nodes, () => performance.now() < endMs);
+    const count = await closedLoop(operation, inFlight, () => performance.now() < endMs);
     return (1_000 * (cpuMs() - beforeMs)) / count;
   };
   try {
-    // Each process compiles its own code, on the cores that all share.
-    for (let round = 0; round < 2; round += 1) {
-      await cpuUsOf(put, 800 * nodes);
-      await cpuUsOf(get, 300 * nodes);
+    // Each process compiles its own code, on the cores that all share. Small batches make the code that handles messages hot sooner.
+    for (const inFlight of [16 * nodes, inFlightPerNode * nodes]) {
+      await cpuUsOf(put, 1_000 * nodes, inFlight);
+      await cpuUsOf(get, 500 * nodes, inFlight);
     }
     const [putUs, getUs] = [await cpuUsOf(put, 3_000), await cpuUsOf(get, 3_000)];
     await sleep(1_000);
@@ -70,11 +70,10 @@ async function cpuTimes(nodes) {
 async function messages(nodes) {
   const cluster = await startSimulatedCluster(nodes);
   const { put, get } = operationsOf(cluster.client, 1_000 * nodes);
+  const inFlight = inFlightPerNode * nodes;
   const messagesOf = async (operation) => {
     const before = cluster.messages();
-    const count = await cluster.run(
-      closedLoop(operation, nodes, (begun) => begun < 6 * inFlightPerNode * nodes),
-    );
+    const count = await cluster.run(closedLoop(operation, inFlight, (begun) => begun < 6 * inFlight));
     return (cluster.messages() - before) / count;
   };
   const [putMessages, getMessages] = [await messagesOf(put), await messagesOf(get)];
@@ -97,7 +96,7 @@ function operationsOf(client, keys) {
 }
 
 /** @returns how many operations were done */
-async function closedLoop(operation, nodes, goesOn) {
+async function closedLoop(operation, inFlight, goesOn) {
   let begun = 0;
   const worker = async () => {
     while (goesOn(begun)) {
@@ -105,6 +104,6 @@ async function closedLoop(operation, nodes, goesOn) {
       await operation();
     }
   };
-  await Promise.all(Array.from({ length: inFlightPerNode * nodes }, worker));
+  await Promise.all(Array.from({ length: inFlight }, worker));
   return begun;
 }

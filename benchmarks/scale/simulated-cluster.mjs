@@ -30,8 +30,10 @@ export async function startSimulatedCluster(size) {
   await time.run(nodes.at(-1).dismissed());
   const client = new KvClient(peers[0].address, {}, { ...ports, transport: network.clientTransport });
   // The client meets the members with its first operations.
-  await time.run(client.get('key'));
-  await time.pass(3_000);
+  for (let round = 0; round < 3; round += 1) {
+    await time.run(client.get('key'));
+    await time.pass(1_000);
+  }
   return { client, ...time, ...network };
 }
 
