@@ -48,14 +48,7 @@ export async function openNodeParts(
   const { identity, engine, views, membership } = stores;
   const clocks = createClocks(stores, ports, composition);
   const { fence, hlc } = clocks;
-  const header: HeaderOptions = {
-    clusterId: Buffer.from(identity.clusterId, 'hex'),
-    epoch: () => views.epoch,
-    self: () => membership.node(),
-    incarnations: () => membership.incarnations(),
-    purgeFloor: () => engine.purging.durableFloor,
-    olderMemberRefusal: (member) => membership.rules.olderMemberRefusal(member),
-  };
+  const header = headerOptionsOf(stores);
   const shared = { ...ports, ...stores, ...clocks };
   const peers: Peers = new Peers(
     { ...header, timeoutMs: timing.probeTimeoutMs },
@@ -110,6 +103,17 @@ export async function openNodeParts(
     return views.close();
   });
   return { ...stores, ...clocks, header, peers, epochs, coordinator, changer, heartbeat, viewDecisions };
+}
+
+function headerOptionsOf({ identity, engine, views, membership }: Stores): HeaderOptions {
+  return {
+    clusterId: Buffer.from(identity.clusterId, 'hex'),
+    epoch: () => views.epoch,
+    self: () => membership.node(),
+    incarnations: () => membership.incarnations(),
+    purgeFloor: () => engine.purging.durableFloor,
+    olderMemberRefusal: (member) => membership.rules.olderMemberRefusal(member),
+  };
 }
 
 function createClocks(
