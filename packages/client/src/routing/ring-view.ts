@@ -8,11 +8,14 @@ export interface RingView {
   readonly epoch: number;
   /** So many owners are a majority of a key's. */
   readonly quorum: number;
+  readonly replicaSets: number;
+  /** Every owner knows the time to live of a write that it is given directly (protocol rule 25). */
+  readonly takesExpiringWrites: boolean;
   /** Of all members but those that wait for their first partitions. */
   readonly addresses: readonly string[];
   /** Number of the member at this address; 0 = of none that is known. */
   memberAt(address: string): number;
-  /** Places of the owners of a key's partition, ascending. @param hash xxh32 of the key, seed 0 */
+  /** Places of the owners of a key's partition, ascending: one object for each replica set. @param hash xxh32 of the key, seed 0 */
   ownersOf(hash: number): readonly number[];
   /** The same in order of preference, with those that leave. The first that answers keeps the key's queue of updates. */
   preferenceListOf(hash: number): readonly number[];
@@ -45,6 +48,8 @@ export function ringViewOf(response: DescribeResponse): RingView | undefined {
   return {
     epoch,
     quorum: Math.floor(replicationFactor / 2) + 1,
+    replicaSets: new Set(owners).size,
+    takesExpiringWrites: response.takesExpiringWrites === true,
     addresses: members.map(({ address }) => address),
     memberAt: (address) => numbers.get(address) ?? 0,
     ownersOf: (hash) => owners[partitionOf(hash)]!,
