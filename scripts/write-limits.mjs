@@ -18,7 +18,9 @@ under load. No limit on the number of members is enforced. These bound a larger 
 - **Partitions.** Their number is fixed when the cluster is created. With 1,024 and three copies, each of 96 nodes holds 32, and nodes differ by
   one partition, or 3 %. For more nodes, create the cluster with at least ten times as many \`--partitions\` as nodes.
 - **Changes.** Nodes join one at a time. Every change waits for all members, and sends each of them the owners of all partitions.
-- **Voters.** They hear from every member, and clients connect to every member.
+- **Probes.** Each voter is probed by every member once a second, and each answer lists the directories of all members. During a start or a change
+  all members probe each other.
+- **Connections.** Every member, and every client, keeps a connection to every member.
 - **Founders.** All nodes of a \`--peers\` list vote until the members change for the first time. Found a large cluster with a few nodes, and
   let the others \`--join\`.
 `;
