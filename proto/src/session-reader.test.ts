@@ -95,6 +95,12 @@ const bounds = (first: number): Wire[] => [
   timestamp(first + 3),
 ];
 
+/** Of all requests of updates together: each must skip those of the others. */
+const updateFields = [
+  ...[bytes(1), bytes(2), longNumber(3), boolean(4), timestamp(5), timestamp(6), boolean(7), boolean(9)],
+  ...[delimited(10, fc.array(fc.nat(127), { maxLength: 20 })), boolean(11), bytes(12)],
+];
+
 const request = fc.oneof(
   fc.constant([]),
   delimited(3, message([bytes(1), number(2)])),
@@ -112,6 +118,7 @@ const request = fc.oneof(
       version(4),
     ),
   ),
+  ...[9, 10, 11, 12].map((at) => delimited(at, message(updateFields, version(8)))),
 );
 const operation = delimited(1, message([number(1), number(2)], request));
 const packed = delimited(
@@ -153,12 +160,15 @@ function written({ operations, cancelled }: Read): Buffer {
   const requests = operations.map(({ id, timeoutMs, request, ...asked }) => ({
     id,
     timeoutMs,
-    ...(request === undefined ? {} : { [request]: { ...asked, version: asked.ticket } }),
+    ...(request === undefined
+      ? {}
+      : { [request]: { ...asked, version: asked.ticket, by: textOf(asked.by) } }),
   }));
   const message = SessionRequest.fromPartial({ operations: requests, cancelled: [...cancelled] });
   return Buffer.from(SessionRequest.encode(message).finish());
 }
 
+const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 const none = new Uint8Array(0);
 const defaults = {
   key: none,
@@ -175,17 +185,33 @@ const defaults = {
   stampAbove: 0,
   stampNotAfter: 0,
   ticket: undefined,
+  ifAbsent: false,
+  ifVersion: undefined,
+  keepTtl: false,
+  by: none,
 };
 
-const kinds = ['get', 'put', 'delete', 'ticket', 'replicaRead', 'replicaWrite'] as const;
+const kinds = [
+  'get',
+  'put',
+  'delete',
+  'ticket',
+  'replicaRead',
+  'replicaWrite',
+  'putIf',
+  'deleteIf',
+  'increment',
+  'set',
+] as const;
 
 function flat({ id, timeoutMs, ...requests }: Operation): OperationFields {
   const request = kinds.find((name) => requests[name] !== undefined);
   const asked = request === undefined ? {} : requests[request];
   // The version of a write to one replica is read as the ticket of others is.
   const ticket = requests.put?.ticket ?? requests.delete?.ticket ?? requests.replicaWrite?.version;
-  const ttlMs = requests.put?.ttlMs ?? requests.replicaWrite?.ttlMs ?? 0;
-  return plain({ ...defaults, ...asked, ttlMs, ticket, id, timeoutMs, request });
+  const { ttlMs = 0 } = asked as { ttlMs?: number };
+  const by = Buffer.from(requests.increment?.by ?? '');
+  return plain({ ...defaults, ...asked, ttlMs, by, ticket, id, timeoutMs, request });
 }
 
 /** Fields and nothing else, to be compared. */
@@ -208,6 +234,10 @@ function plain({ id, timeoutMs, request, ...asked }: OperationFields): Operation
     stampAbove: asked.stampAbove,
     stampNotAfter: asked.stampNotAfter,
     ticket: asked.ticket,
+    ifAbsent: asked.ifAbsent,
+    ifVersion: asked.ifVersion,
+    keepTtl: asked.keepTtl,
+    by: Uint8Array.from(Buffer.from(textOf(asked.by))),
   };
 }
 

@@ -206,6 +206,8 @@ function tellWrite(effect: WriteEffect): string {
       const before = previous.kind === 'value' ? tellRecord(previous.record) : previous.kind;
       return `acknowledged with timestamp ${tickOf(effect.version)}; previous value: ${before}`;
     }
+    case 'promised':
+      return 'join the queue of the key';
     case 'failed': {
       const { code, outcome, required, received } = effect.failure;
       return `failed: ${code}, ${outcome}, ${received} of ${required} acknowledged`;
@@ -229,6 +231,8 @@ function tellRead(effect: ReadEffect): string {
       if (result.kind === 'version') return `answer version ${result.version && tickOf(result.version)}`;
       return `answer not found${result.version === undefined ? '' : `, hidden by version ${tickOf(result.version)}`}`;
     }
+    case 'promised':
+      return 'join the queue of the key';
     case 'failed': {
       const { code, required, received } = effect.failure;
       return `failed: ${code}, ${received} of ${required}`;
