@@ -100,7 +100,7 @@ describe('reads of one replica', () => {
     ];
     const identities = [one, ...others].map((record) => Buffer.from(headOf(record).bytes).toString('hex'));
     expect(new Set(identities).size).toBe(identities.length);
-    expect(readRecordHead(headOf(one).bytes).version).toEqual(one.version);
+    expect(readRecordHead(headOf(one).bytes).stamp).toEqual(one.version);
   });
 
   it('rules 14, 15: are refused where the copy says nothing', async () => {

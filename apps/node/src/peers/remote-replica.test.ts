@@ -249,7 +249,7 @@ describe('a remote replica', () => {
     ]);
     expect(there.kind === 'found' && Buffer.from(there.record.bytes).equals(record)).toBe(true);
     expect(absent.kind).toBe('absent');
-    expect(head.kind === 'head' && head.head.version).toEqual(found.version);
+    expect(head.kind === 'head' && head.head.stamp).toEqual(found.version);
     const page = { prefix: Buffer.alloc(0), after: Buffer.alloc(0), limit: 5, bytesMax: 100, at, deadlineMs };
     const scanned = await replica.scanPartition({ ...page, partition: 3 });
     expect(scanned).toMatchObject({ kind: 'page', more: true });

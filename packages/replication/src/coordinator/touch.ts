@@ -36,7 +36,7 @@ export function createTouch(context: Context, operations: Promises): Touch {
 }
 
 /** What it returns tells whether the key has a value. */
-function createStoreAgain(context: Context, { get, put }: Promises) {
+function createStoreAgain(context: Context, { get, put }: Pick<Promises, 'get' | 'put'>) {
   let touches = 0;
   return async ({ key, ttlMs, admit }: TouchRequest, options: CallOptions): Promise<boolean> => {
     const { clock } = context;
