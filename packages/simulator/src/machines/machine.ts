@@ -318,7 +318,7 @@ export class Machine {
     this.#note('is asked to stop');
     const process = this.#process;
     const isLate = this.#ports.world.sleep(10_000).then(() => 'late' as const);
-    const how = await Promise.race([node.stop({ drainMs: 500 }).catch(() => 'failed' as const), isLate]);
+    const how = await Promise.race([node.stop({ drainMs: 2_000 }).catch(() => 'failed' as const), isLate]);
     // A paused process, or one killed meanwhile, never gets to its end.
     if (this.#process !== process) return;
     if (how === undefined) this.#end('has stopped');

@@ -10,6 +10,7 @@ import type { SimulatedProcess } from '../world/simulated-process.js';
 import { labels } from '../world/world.js';
 import type { Link } from './link.js';
 import type { Listening, Network } from './network.js';
+import { unreadAnswer } from './open-calls.js';
 import { isRepeatable, isUpdateCall } from './rpc.js';
 import { type Answering, Delivery, type OutgoingCall, RunningCall } from './running-call.js';
 
@@ -123,7 +124,16 @@ export class Connection {
   /** Its server's process ended, and the host says so. */
   peerEnded(process: SimulatedProcess): void {
     if (this.#peer?.process !== process || this.#state !== 'ready') return;
-    this.#fromPeer(() => this.break('reset by peer'));
+    const peer = this.#peer;
+    this.#fromPeer(() => (peer.state === 'drained' ? this.#leave(peer) : this.break('reset by peer')));
+  }
+
+  /** Its server stops gracefully. The calls in flight still get their answers; the next call connects again. */
+  #leave(peer: Listening): void {
+    if (this.#peer !== peer || this.#state !== 'ready') return;
+    this.#state = 'idle';
+    this.#era += 1;
+    this.onDisconnect?.();
   }
 
   #connect(): void {
@@ -216,6 +226,14 @@ export class Connection {
     const peer = this.#peer;
     this.#network.send(this.#there, () => {
       if (!this.#network.isPowered(this.to)) return;
+      if (peer !== undefined && peer.state !== 'serving') {
+        this.#fromPeer(() => {
+          this.#leave(peer);
+          if (answering === 'returned' && this.#running.delete(call))
+            call.fail({ kind: 'answered', answer: unreadAnswer() });
+        });
+        return;
+      }
       if (peer === undefined || this.#network.listeningOn(this.to) !== peer) {
         // A host that knows nothing of the connection says so.
         this.#fromPeer(() => this.#peer === peer && this.break('reset by peer'));

@@ -18,6 +18,8 @@ export interface Listening {
   readonly host: string;
   readonly process: SimulatedProcess;
   readonly handle: Handler;
+  /** A program that stops gracefully reads no further call, and answers those that it has begun. */
+  state: 'serving' | 'draining' | 'drained';
 }
 
 const packet = { process: undefined, label: labels.packet };

@@ -5,7 +5,8 @@ import type { SimulatedProcess } from '../world/simulated-process.js';
 import type { SimulatedTimers } from '../world/simulated-timers.js';
 import { asBuffer } from './bytes.js';
 import { Connection } from './connection.js';
-import type { Network } from './network.js';
+import type { Listening, Network } from './network.js';
+import { OpenCalls } from './open-calls.js';
 import { type CallFailure, kvErrorOf, type Method } from './rpc.js';
 import { type Answered, pathOf, serve, serviceMethods } from './serve.js';
 
@@ -26,13 +27,19 @@ export function createNodeTransport(host: string, ports: NodeTransportPorts): No
       if (network.listeningOn(host) !== undefined) {
         return Promise.reject(new StartFailure('address', `cannot listen on ${host}: in use`));
       }
-      const close = network.listen({ host, process, handle: serve(services, onAnswered) });
+      const calls = new OpenCalls();
+      const handle = serve(services, onAnswered);
+      const listening: Listening = { host, process, handle: (call) => handle(calls.watched(call)), state: 'serving' };
+      const close = network.listen(listening);
       const listener: Listener = {
         port,
         setServing: () => undefined,
-        close: () => {
+        close: async ({ drainMs }) => {
           close();
-          return Promise.resolve();
+          if (!process.isAlive) return;
+          listening.state = 'draining';
+          await calls.drain(drainMs, timers);
+          listening.state = 'drained';
         },
       };
       return Promise.resolve(listener);
