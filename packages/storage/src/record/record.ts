@@ -55,7 +55,7 @@ export interface RecordHead {
  * `operationId` are views of `bytes`, which in turn may be a view of a whole message: copy what you keep, and never
  * write through them.
  */
-export interface RecordView extends RecordHead {
+export interface RecordView extends Omit<RecordHead, 'version'> {
   /** Exactly this record. */
   readonly bytes: Uint8Array;
   /** What clients see. It is the stamp, unless the record is renewed. */
@@ -352,8 +352,10 @@ function faultOf(bytes: Uint8Array, start: number, length: number): string | und
   if ((flags & promiseFlag) !== 0 && (valueLength !== 0 || flags !== promiseFlag)) {
     return 'a promise has neither a value nor other flags';
   }
-  if ((flags & renewedFlag) !== 0 && !isTimestamp(readU64(bytes, start + versionOffset(flags)))) {
-    return 'its version is out of range';
+  if ((flags & renewedFlag) !== 0) {
+    const { version, stamp } = new LazyRecord(bytes, start, length);
+    if (!isTimestamp(version.timestamp)) return 'its version is out of range';
+    if (compareVersions(version, stamp) === 0) return 'it is renewed, but its version is its stamp';
   }
   const keyStart = start + keyOffset(flags);
   const keyEnd = keyStart + readU16(bytes, start + keyLengthOffset);
