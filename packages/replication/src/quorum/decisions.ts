@@ -98,6 +98,8 @@ export interface Decisions {
   readonly readsFirst: (facts: { readonly hasTried: boolean }) => boolean;
   /** Rule 31: the functions run on a base that is none of the batch's tries. */
   readonly runsAgain: (facts: { readonly isInDoubt: boolean }) => boolean;
+  /** Rule 31: an update that failed at one owner may be forwarded to the next. */
+  readonly forwardsAgain: (facts: { readonly isTraceless: boolean }) => boolean;
   /** Rule 32: a merge takes over the promises of its source. */
   readonly mergesPromises: (facts: { readonly areDigestsEqual: boolean }) => boolean;
 }
@@ -168,5 +170,6 @@ export const soundDecisions: Decisions = {
   writesState: () => true,
   readsFirst: ({ hasTried }) => !hasTried,
   runsAgain: ({ isInDoubt }) => !isInDoubt,
+  forwardsAgain: ({ isTraceless }) => isTraceless,
   mergesPromises: () => true,
 };

@@ -78,7 +78,7 @@ export class ForwardedUpdate extends Operation<never, never, UpdateResult> {
     const error = isAnswer
       ? thrown
       : new KvError('unavailable', 'the owner of the key did not answer', { cause: thrown });
-    const mayGoOn = request.update.kind === 'read' || (isTraceless && isOfThatMember(error));
+    const mayGoOn = request.update.kind === 'read' || (this.context.decisions.forwardsAgain({ isTraceless }) && isOfThatMember(error));
     if (mayGoOn && place + 1 < owners.length && !this.isOver && !this.isLate()) this.#ask(place + 1);
     else this.#fail(error, isTraceless ? 'not-applied' : 'unknown');
   }

@@ -22,6 +22,18 @@ function hidingPromise(
   });
 }
 
+/** An engine that tells nobody of the promises that it found at its start. */
+function forgettingPromises(engine: StorageEngine): Partial<StorageEngine> {
+  const { promises } = engine;
+  const lost = Array.from(promises.open(), ({ ballot }) => ballot);
+  const isLost = (ballot: Version): boolean => lost.some((each) => compareVersions(each, ballot) === 0);
+  const get: typeof promises.get = (key, keyHash) => {
+    const promise = promises.get(key, keyHash);
+    return promise && !isLost(promise.ballot) ? promise : undefined;
+  };
+  return { ...hidingPromise(({ promise }) => isLost(promise))(engine), promises: changed(promises, { get }) };
+}
+
 const withoutPromises = ({ promises }: StorageEngine): Partial<StorageEngine> => ({
   promises: changed(promises, { size: 0, open: () => [] }),
 });
@@ -33,13 +45,8 @@ export const promiseBugs: readonly DeliberateBug[] = [
     breaks: 'after a restart an owner acknowledges writes below a ballot that it had promised',
     rule: '26',
     checker: 'compare-and-set',
-    profile: 'updates-members',
-    composition: storing((engine) => {
-      const lost = Array.from(engine.promises.open(), ({ ballot }) => ballot);
-      return hidingPromise(({ promise }) => lost.some((each) => compareVersions(each, promise) === 0))(
-        engine,
-      );
-    }),
+    profile: 'updates-races',
+    composition: storing(forgettingPromises),
   },
   {
     name: 'renewal-is-a-new-version',
@@ -56,7 +63,7 @@ export const promiseBugs: readonly DeliberateBug[] = [
     breaks: 'an owner acknowledges a record below its promise, and the ballot then overwrites it',
     rule: '28',
     checker: 'compare-and-set',
-    profile: 'updates-rivals',
+    profile: 'updates-races',
     composition: keeping(hidingPromise(({ kind }) => kind === 'stored')),
   },
   {
@@ -74,7 +81,7 @@ export const promiseBugs: readonly DeliberateBug[] = [
     breaks: 'a read returns a record below a promise, and the ballot takes it back',
     rule: '29',
     checker: 'compare-and-set',
-    profile: 'updates-rivals',
+    profile: 'updates-races',
     composition: answering((ports, sound) => {
       const silent = replicaOver(ports, withoutPromises);
       return { readBatch: (batch) => (batch.ballots === undefined ? silent : sound).readBatch(batch) };
@@ -85,7 +92,7 @@ export const promiseBugs: readonly DeliberateBug[] = [
     breaks: 'a strong scan lists an entry below a promise, which never takes effect',
     rule: '29',
     checker: 'compare-and-set',
-    profile: 'updates-rivals',
+    profile: 'updates-races',
     composition: answering((ports) => {
       const silent = replicaOver(ports, withoutPromises);
       return {

@@ -44,7 +44,7 @@ export const updateBugs: readonly DeliberateBug[] = [
     breaks: 'an update finds an entry alive that has expired by the clock of an owner',
     rule: '27',
     checker: 'compare-and-set',
-    profile: 'updates-purging',
+    profile: 'updates-races',
     composition: deciding({ expiryTime: ({ ballot }) => ballot }),
   },
   {
@@ -53,7 +53,7 @@ export const updateBugs: readonly DeliberateBug[] = [
       'a ballot that changes nothing writes nothing, so an earlier try can take effect after its answers',
     rule: '27',
     checker: 'compare-and-set',
-    profile: 'updates-rivals',
+    profile: 'updates-races',
     composition: deciding({ writesState: ({ isChanged }) => isChanged }),
   },
   {
@@ -61,7 +61,7 @@ export const updateBugs: readonly DeliberateBug[] = [
     breaks: 'a read answers a batch whose try may still take effect',
     rule: '29',
     checker: 'compare-and-set',
-    profile: 'updates-rivals',
+    profile: 'updates-races',
     composition: deciding({ readsFirst: () => true }),
   },
   {
@@ -69,7 +69,15 @@ export const updateBugs: readonly DeliberateBug[] = [
     breaks: 'an update is applied again though another write may have built on its try',
     rule: '31',
     checker: 'compare-and-set',
-    profile: 'updates-rivals',
+    profile: 'updates-races',
     composition: deciding({ runsAgain: () => true }),
+  },
+  {
+    name: 'unknown-update-forwarded-again',
+    breaks: 'a node forwards an update to the next owner though the first may have applied it',
+    rule: '31',
+    checker: 'counters',
+    profile: 'updates-races',
+    composition: deciding({ forwardsAgain: () => true }),
   },
 ];

@@ -82,7 +82,10 @@ export const faultKinds = {
   'staged-rival-coordinators': { weight: 0, durationMsMax: 0 },
   'staged-lone-try': { weight: 0, durationMsMax: 0 },
   'staged-late-accept': { weight: 0, durationMsMax: 0 },
-  'staged-lost-promise': { weight: 0, durationMsMax: 0 },
+  'staged-passed-over-put': { weight: 0, durationMsMax: 0 },
+  'staged-lost-acceptance': { weight: 0, durationMsMax: 0 },
+  'staged-late-touch': { weight: 0, durationMsMax: 0 },
+  'staged-lost-answer': { weight: 0, durationMsMax: 0 },
   'staged-restart-under-load': { weight: 0, durationMsMax: 0 },
 } as const satisfies Record<string, { readonly weight: number; readonly durationMsMax: number }>;
 

@@ -24,6 +24,23 @@ export const updateProfiles = {
     hasWideSkews: true,
     staged: ['staged-rival-coordinators', 'staged-lone-try'],
   },
+  /** Most other faults would spoil what is staged, so clients take the brunt of them. */
+  'updates-races': {
+    ...updating,
+    faults: { ...soundClocks, staged: 0, 'client-pause': 100, 'network-client-cut-off': 100 },
+    nodes: [3],
+    waitsLong: true,
+    staged: [
+      'staged-passed-over-put',
+      'staged-passed-over-put',
+      'staged-passed-over-put',
+      'staged-passed-over-put',
+      'staged-lost-acceptance',
+      'staged-lost-acceptance',
+      'staged-late-touch',
+      'staged-lost-answer',
+    ],
+  },
   /** Clients route, and faults are of all kinds. */
   'updates-crashes': { ...updating, faults: { process: 2, power: 3, disk: 2 }, hasWideSkews: true },
   'updates-purging': {
@@ -45,8 +62,7 @@ export const updateProfiles = {
     lacksDiskReserve: true,
     nodes: [5],
     founders: 3,
-    isBound: true,
-    staged: ['staged-join', 'staged-replace', 'staged-factor', 'staged-suspect', 'staged-lost-promise'],
+    staged: ['staged-join', 'staged-replace', 'staged-factor', 'staged-suspect', 'staged-lone-try'],
   },
   /** No update may fail on a key that only updates change. */
   'updates-calm': {

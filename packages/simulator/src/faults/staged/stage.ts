@@ -133,6 +133,11 @@ export class Stage {
     });
   }
 
+  /** Its connections with these break, so it does not wait for answers that were lost. */
+  reset(machine: Machine, others: readonly Machine[]): void {
+    for (const other of others) this.#surroundings.network.reset(machine.host, other.host);
+  }
+
   slowDisk({ disk: { trouble } }: Machine, factor: number): Undo {
     trouble.slowFactor *= factor;
     return this.#lasts(() => {

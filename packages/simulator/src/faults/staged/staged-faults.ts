@@ -1,5 +1,6 @@
 import { type FaultSurroundings, type Inflict, nothingToUndo, type Undo } from '../fault.js';
 import type { FaultKind } from '../fault-kinds.js';
+import { loseAcceptance, loseAnswer, passOverPut, touchLate } from './ballot-races.js';
 import { fillMemory, joinTooSmall } from './full-memory.js';
 import { loseMajority, missJoin } from './lost-majority.js';
 import { changeFactor, compete, join, leave, loseNewcomers, replace } from './member-faults.js';
@@ -12,7 +13,7 @@ import {
 } from './majority-clocks.js';
 import { delayRequests, delayWriteBack, stayAway } from './purge-faults.js';
 import { Stage } from './stage.js';
-import { delayAccept, losePromise, restartUnderLoad, splitCoordinators, strandTry } from './update-faults.js';
+import { delayAccept, restartUnderLoad, splitCoordinators, strandTry } from './update-faults.js';
 import { lowerAndRaiseFactor, moveMember, restartRemovedFirst } from './upkeep.js';
 
 type StagedFault = Extract<FaultKind, `staged-${string}`>;
@@ -66,7 +67,10 @@ export const stagedFaults: Record<StagedFault, Inflict> = {
   'staged-rival-coordinators': staged(splitCoordinators),
   'staged-lone-try': staged(strandTry),
   'staged-late-accept': staged(delayAccept),
-  'staged-lost-promise': staged(losePromise),
+  'staged-passed-over-put': alone(passOverPut),
+  'staged-lost-acceptance': alone(loseAcceptance),
+  'staged-late-touch': alone(touchLate),
+  'staged-lost-answer': alone(loseAnswer),
   'staged-restart-under-load': alone(restartUnderLoad),
   'staged-clocks-together': staged(putRightTogether),
   'staged-clocks-in-turn': staged(putRightInTurn),

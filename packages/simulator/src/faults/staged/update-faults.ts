@@ -56,27 +56,6 @@ export async function delayAccept(stage: Stage): Promise<Undo> {
   return stage.end;
 }
 
-/**
- * Rules 26, 32: a ballot has the promises of two owners, and one of them restarts or loses its disk. Then it and the third owner take
- * writes below the ballot, whose record comes last.
- */
-export async function losePromise(stage: Stage): Promise<Undo> {
-  const [coordinator, loser, third] = stage.members;
-  if (third === undefined) return nothingToUndo;
-  stage.cut([coordinator!], [third]);
-  stage.slow(loser!, coordinator!, 40);
-  stage.burst(20);
-  await stage.sleep(30);
-  const late = stage.slow(coordinator!, loser!, stage.between(300, 900));
-  await stage.sleep(50);
-  await late();
-  await (stage.chance(0.5) && stage.mayLoseData(loser!) ? stage.lose(loser!) : stage.restart(loser!));
-  await stage.until(() => loser!.isServing, 2_000);
-  stage.burst(100, { paceMs: 30 });
-  await stage.sleep(900);
-  return stage.end;
-}
-
 /** A rolling restart in which clients are busy whenever a key's queue moves: when a node stops, and when it is back. */
 export async function restartUnderLoad(stage: Stage): Promise<Undo> {
   for (const machine of stage.cast) {

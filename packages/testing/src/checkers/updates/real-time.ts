@@ -35,10 +35,10 @@ export function checkRealTime(key: KeyHistory, facts: RegisterFacts, findings: F
       if (place === undefined) return;
       // A write of unknown outcome may take effect long after its end.
       if (!isWrite(operation) || operation.outcome === 'ok') placed.set(operation, place);
-      if (reached === undefined || place >= least) return;
-      const { by } = reached;
-      const tell = (): string => `no order fits: ${describeOperation(by)}; ${describeOperation(operation)}`;
-      findings.report(key.key, [by, operation], tell);
+      const other = place < least ? reached?.by : places.skipping(place);
+      if (other === undefined) return;
+      const tell = (): string => `no order fits: ${describeOperation(other)}; ${describeOperation(operation)}`;
+      findings.report(key.key, [other, operation], tell);
     },
     ended: (operation) => {
       const place = placed.get(operation) ?? initial;
@@ -52,7 +52,7 @@ class Places {
   readonly #ranks: ReadonlyMap<string, number>;
   readonly #effects: ReadonlyMap<WriteOperation, Version>;
   /** They lie between an update and the state that it was applied to, so the key never was there. */
-  readonly #skipped = new Set<number>();
+  readonly #skipped = new Map<number, WriteOperation>();
   readonly #toleranceMs: number;
 
   constructor({ writes }: KeyHistory, { effects, expiryToleranceMs = Infinity }: RegisterFacts) {
@@ -68,8 +68,13 @@ class Places {
       const before = isTried(write) ? write.tried.before : undefined;
       const from = before && this.#of(before.version, { isGone: before.value === undefined });
       const to = this.#of(version, { isGone: false }) ?? initial;
-      for (let place = (from ?? to) + 1; place < to; place += 1) this.#skipped.add(place);
+      for (let place = (from ?? to) + 1; place < to; place += 1) this.#skipped.set(place, write);
     }
+  }
+
+  /** The update that rules this place out. */
+  skipping(place: number): WriteOperation | undefined {
+    return this.#skipped.get(place);
   }
 
   /** A version of a write at QUORUM or ALL that was not acknowledged is ordered by its timestamp alone. */

@@ -154,6 +154,16 @@ export const compareAndSet: readonly KnownBad[] = [
       ]),
   },
   {
+    name: 'a touch prolongs an entry that a read has found expired meanwhile',
+    rejectedBy: ['compare-and-set'],
+    tell: (isBad) =>
+      mixed([
+        write(0, 1, { value: '1', stamps: [5], expires: true }),
+        update(10, 20, { request: touch, tries: [tried(['1', 5, 12], ['1', 11])] }),
+        read(13, 14, isBad ? 5 : ['1', 5]),
+      ]),
+  },
+  {
     name: 'not found, by a delete that an update has passed over',
     rejectedBy: ['compare-and-set'],
     tell: (isBad) =>

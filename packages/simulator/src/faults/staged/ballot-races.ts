@@ -1,0 +1,123 @@
+/**
+ * Races on one key that need every message in its place, and so hardly ever meet by chance. Each play has a new key, and a client at
+ * each of its three owners. The first owner keeps the key's queue.
+ */
+import { ownerLists } from '@kv/membership';
+
+import { partitionOf } from '../../history/partition-of.js';
+import type { Probe } from '../../history/probes.js';
+import type { Machine } from '../../machines/machine.js';
+import type { KeyUse } from '../../plan/plan.js';
+import type { Undo } from '../fault.js';
+import type { Stage } from './stage.js';
+
+interface Race {
+  readonly key: string;
+  readonly owners: readonly [Machine, Machine, Machine];
+  /** Runs an operation on the key through that owner. It is part of the history, and may fail. */
+  readonly via: (owner: Machine, probe: Omit<Probe, 'key'>) => Promise<unknown>;
+}
+
+/** Longer than clocks differ, so that a timestamp made after this is the higher one. */
+const skewMs = 300;
+
+/**
+ * Rules 26 to 29, 32: a put lies on the third owner when the first two promise a higher ballot. The put, or a read of it, must not count
+ * at the second owner, also if that restarts or loses its disk: the ballot has passed the put over, and its record is still to come.
+ */
+export function passOverPut(stage: Stage): Promise<Undo | undefined> {
+  return race(stage, 'mixed', async ({ key, owners: [first, second, third], via }) => {
+    const story = stage.pick(['put', 'get', 'scan', 'lone put', 'restart', 'lost disk'] as const);
+    await via(first, { kind: 'put', level: 'all' });
+    stage.cut([first], [third]);
+    const arrives = stage.slow(third, second, story === 'lone put' ? 4_000 : 2 * skewMs);
+    const put = via(third, { kind: 'put', abandonMs: story === 'put' ? 0 : 50 });
+    await stage.sleep(50);
+    await arrives();
+    await stage.sleep(skewMs);
+    stage.slow(second, first, 30);
+    const update = via(first, { kind: stage.pick(['increment', 'touch'] as const)! });
+    await stage.until(() => hasPromised(second, key), skewMs);
+    stage.slow(first, second, 2_500);
+    await stage.sleep(skewMs);
+    if (story === 'lost disk' && stage.mayLoseData(second)) await stage.lose(second);
+    if (story === 'restart') await stage.restart(second);
+    await stage.until(() => second.isServing, 1_000);
+    await put;
+    if (story !== 'put') await via(third, { kind: story === 'scan' ? 'scan' : 'get', timeoutMs: 1_500 });
+    await stage.end();
+    stage.reset(first, [second, third]);
+    await update;
+  });
+}
+
+/**
+ * Rules 29, 31: a majority has accepted a try, and it is read, but its coordinator never hears so. The next ballot finds the try itself,
+ * or a put that has replaced it.
+ */
+export function loseAcceptance(stage: Stage): Promise<Undo | undefined> {
+  return race(stage, 'mixed', async ({ key, owners: [first, second, third], via }) => {
+    const isReplaced = stage.chance(0.5);
+    stage.cut([first], [third]);
+    stage.slow(first, second, 30);
+    const update = via(first, { kind: isReplaced ? 'increment' : 'put-if-absent' });
+    await stage.until(() => hasPromised(second, key), skewMs);
+    await stage.sleep(20);
+    stage.slow(second, first, 4_000);
+    await stage.sleep(skewMs);
+    await via(third, { kind: 'get' });
+    if (isReplaced) await via(third, { kind: 'put' });
+    await stage.end();
+    stage.reset(first, [second, third]);
+    await update;
+  });
+}
+
+/** Rule 27: an entry expires, and is read so, while the ballot of a touch is on its way. */
+export function touchLate(stage: Stage): Promise<Undo | undefined> {
+  return race(stage, 'mixed', async ({ owners: [first, second, third], via }) => {
+    await via(first, { kind: 'put', level: 'all', ttlMs: skewMs });
+    for (const other of [second, third]) stage.slow(first, other, 3 * skewMs);
+    const touch = via(first, { kind: 'touch' });
+    await stage.sleep(50);
+    await stage.end();
+    stage.slow(first, second, skewMs);
+    await stage.sleep(2 * skewMs);
+    await Promise.all([touch, via(second, { kind: 'get' })]);
+  });
+}
+
+/** Rule 31: an increment has taken effect, and its coordinator dies before the node that forwarded it hears so. */
+export function loseAnswer(stage: Stage): Promise<Undo | undefined> {
+  return race(stage, 'counter', async ({ owners: [first, , third], via }) => {
+    stage.slow(first, third, skewMs);
+    const increment = via(third, { kind: 'increment' });
+    await stage.sleep(skewMs / 2);
+    await stage.end();
+    await stage.restart(first);
+    await increment;
+  });
+}
+
+function hasPromised({ engine }: Machine, key: string): boolean {
+  return engine?.promises.get(Buffer.from(key)) !== undefined;
+}
+
+async function race(stage: Stage, use: KeyUse, play: (race: Race) => Promise<void>): Promise<Undo | undefined> {
+  const key = `${use}-${Math.round(stage.nowMs)}`;
+  const lists = ownerLists(stage.view.layout);
+  const [first, second, third, ...others] = lists[partitionOf(key, lists.length)]!.map((number) =>
+    stage.members.find(({ member, isServing }) => member === number && isServing),
+  );
+  if (first === undefined || second === undefined || third === undefined || others.length > 0) return undefined;
+  const owners = [first, second, third] as const;
+  const clients = new Map(owners.map((owner) => [owner, stage.createClient([owner.host])]));
+  const via: Race['via'] = (owner, probe) => stage.probes.run([{ ...probe, key }], [clients.get(owner)!]);
+  // So each client is connected when its time comes.
+  await Promise.all(owners.map((owner) => via(owner, { kind: 'get' })));
+  await play({ key, owners, via });
+  await stage.end();
+  await via(second, { kind: 'get' });
+  for (const client of clients.values()) await client.close();
+  return stage.end;
+}
