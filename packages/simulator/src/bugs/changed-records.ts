@@ -16,7 +16,9 @@ export function rewritten(
   change: Partial<Pick<RecordView, 'version' | 'stamp' | 'expiresAtMs'>>,
 ): RecordView {
   const { key, value, tombstone, operationId, version, stamp, expiresAtMs } = record;
-  return readRecord(encodeRecord({ key, value, tombstone, operationId, version, stamp, expiresAtMs, ...change }));
+  return readRecord(
+    encodeRecord({ key, value, tombstone, operationId, version, stamp, expiresAtMs, ...change }),
+  );
 }
 
 type Records = Parameters<StorageEngine['apply']>[0];

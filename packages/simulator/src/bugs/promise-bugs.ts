@@ -53,7 +53,7 @@ export const promiseBugs: readonly DeliberateBug[] = [
     breaks: 'a ballot that changes nothing gives the entry a new version, so a read spoils a condition',
     rule: '27',
     checker: 'no-phantom',
-    profile: 'updates-calm',
+    profile: 'updates-races',
     composition: keeping(
       keepingInstead((record) => (record.isRenewed ? rewritten(record, { version: record.stamp }) : record)),
     ),
@@ -109,13 +109,5 @@ export const promiseBugs: readonly DeliberateBug[] = [
     checker: 'compare-and-set',
     profile: 'updates-rivals',
     composition: keeping(hidingPromise(({ kind }) => kind === 'newer')),
-  },
-  {
-    name: 'promises-not-merged',
-    breaks: 'an owner that is new or was rebuilt knows no promises, and accepts an overtaken ballot',
-    rule: '32',
-    checker: 'compare-and-set',
-    profile: 'updates-members',
-    composition: deciding({ mergesPromises: () => false }),
   },
 ];

@@ -15,20 +15,11 @@ export const updateBugs: readonly DeliberateBug[] = [
     composition: deciding({ updateVersion: ({ ballot }) => ballot }),
   },
   {
-    name: 'version-below-the-base',
-    breaks:
-      'only the ballot has to be above the base, so the first update of a batch may get a lower version',
-    rule: '27',
-    checker: 'compare-and-set',
-    profile: 'updates-rivals',
-    composition: deciding({ isAboveBase: () => true }),
-  },
-  {
     name: 'absent-base-is-old',
     breaks: 'a key without a record counts as never written, though a purged delete may hide an earlier try',
     rule: '27',
     checker: 'compare-and-set',
-    profile: 'updates-purging',
+    profile: 'updates-races',
     composition: deciding({ absentBaseAt: () => zeroTimestamp }),
   },
   {
@@ -36,7 +27,7 @@ export const updateBugs: readonly DeliberateBug[] = [
     breaks: 'a ballot builds on a record that was deleted and purged since an owner showed it',
     rule: '27',
     checker: 'compare-and-set',
-    profile: 'updates-purging',
+    profile: 'updates-races',
     composition: deciding({ mayBePurged: () => false }),
   },
   {

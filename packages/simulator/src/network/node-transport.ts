@@ -29,7 +29,12 @@ export function createNodeTransport(host: string, ports: NodeTransportPorts): No
       }
       const calls = new OpenCalls();
       const handle = serve(services, onAnswered);
-      const listening: Listening = { host, process, handle: (call) => handle(calls.watched(call)), state: 'serving' };
+      const listening: Listening = {
+        host,
+        process,
+        handle: (call) => handle(calls.watched(call)),
+        state: 'serving',
+      };
       const close = network.listen(listening);
       const listener: Listener = {
         port,

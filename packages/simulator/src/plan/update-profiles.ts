@@ -29,6 +29,7 @@ export const updateProfiles = {
     ...updating,
     faults: { ...soundClocks, staged: 0, 'client-pause': 100, 'network-client-cut-off': 100 },
     nodes: [3],
+    purging: 'with-all',
     waitsLong: true,
     staged: [
       'staged-passed-over-put',
@@ -37,6 +38,8 @@ export const updateProfiles = {
       'staged-passed-over-put',
       'staged-lost-acceptance',
       'staged-lost-acceptance',
+      'staged-lost-acceptance',
+      'staged-purged-base',
       'staged-late-touch',
       'staged-lost-answer',
     ],
@@ -58,11 +61,10 @@ export const updateProfiles = {
   },
   'updates-members': {
     ...updating,
-    faults: { disk: 2 },
-    lacksDiskReserve: true,
+    faults: { 'disk-wiped': 8, 'disk-rot': 4 },
     nodes: [5],
     founders: 3,
-    staged: ['staged-join', 'staged-replace', 'staged-factor', 'staged-suspect', 'staged-lone-try'],
+    staged: ['staged-join', 'staged-replace', 'staged-factor', 'staged-lone-try', 'staged-passed-over-put'],
   },
   /** No update may fail on a key that only updates change. */
   'updates-calm': {

@@ -21,6 +21,9 @@ interface Race {
 /** Longer than clocks differ, so that a timestamp made after this is the higher one. */
 const skewMs = 300;
 
+/** Longer than any operation waits. */
+const neverMs = 6_000;
+
 /**
  * Rules 26 to 29, 32: a put lies on the third owner when the first two promise a higher ballot. The put, or a read of it, must not count
  * at the second owner, also if that restarts or loses its disk: the ballot has passed the put over, and its record is still to come.
@@ -30,7 +33,7 @@ export function passOverPut(stage: Stage): Promise<Undo | undefined> {
     const story = stage.pick(['put', 'get', 'scan', 'lone put', 'restart', 'lost disk'] as const);
     await via(first, { kind: 'put', level: 'all' });
     stage.cut([first], [third]);
-    const arrives = stage.slow(third, second, story === 'lone put' ? 4_000 : 2 * skewMs);
+    const arrives = stage.slow(third, second, story === 'lone put' ? neverMs : 2 * skewMs);
     const put = via(third, { kind: 'put', abandonMs: story === 'put' ? 0 : 50 });
     await stage.sleep(50);
     await arrives();
@@ -52,24 +55,45 @@ export function passOverPut(stage: Stage): Promise<Undo | undefined> {
 }
 
 /**
- * Rules 29, 31: a majority has accepted a try, and it is read, but its coordinator never hears so. The next ballot finds the try itself,
- * or a put that has replaced it.
+ * Rules 27, 29, 31: a majority has accepted a try, and it is read, but its coordinator never hears so. The next ballot finds the try
+ * itself, a put that has replaced it, or nothing because it was deleted and purged.
  */
 export function loseAcceptance(stage: Stage): Promise<Undo | undefined> {
-  return race(stage, 'mixed', async ({ key, owners: [first, second, third], via }) => {
-    const isReplaced = stage.chance(0.5);
-    stage.cut([first], [third]);
+  return race(stage, 'mixed', async ({ key, owners, via }) => {
+    const [first, second, third] = owners;
+    const next = stage.pick(['get', 'put', 'delete'] as const)!;
+    stage.slow(first, third, neverMs);
     stage.slow(first, second, 30);
-    const update = via(first, { kind: isReplaced ? 'increment' : 'put-if-absent' });
+    const update = via(first, { kind: next === 'get' ? 'put-if-absent' : 'increment' });
     await stage.until(() => hasPromised(second, key), skewMs);
     await stage.sleep(20);
-    stage.slow(second, first, 4_000);
-    await stage.sleep(skewMs);
-    await via(third, { kind: 'get' });
-    if (isReplaced) await via(third, { kind: 'put' });
+    stage.slow(second, first, neverMs);
+    await stage.sleep(50);
     await stage.end();
+    await via(third, { kind: 'get' });
+    await via(third, { kind: next });
+    const isPurged = (): boolean => owners.every(({ engine }) => engine?.get(Buffer.from(key)) === undefined);
+    if (next === 'delete') await stage.until(isPurged, 4_000);
     stage.reset(first, [second, third]);
     await update;
+  });
+}
+
+/** Rule 27: the first owner has missed a delete and shows the value to a ballot. The others promise once that delete is purged. */
+export function purgeBase(stage: Stage): Promise<Undo | undefined> {
+  return race(stage, 'mixed', async ({ owners: [first, second, third], via }) => {
+    const lateMs = stage.between(900, 1_100);
+    await via(first, { kind: 'put', level: 'all' });
+    stage.slow(second, first, lateMs + 50);
+    const deleted = via(second, { kind: 'delete', level: 'all' });
+    await stage.sleep(30);
+    await stage.end();
+    await stage.sleep(lateMs - 30);
+    for (const other of [second, third]) stage.slow(first, other, lateMs);
+    const update = via(first, { kind: 'increment' });
+    await stage.sleep(30);
+    await stage.end();
+    await Promise.all([deleted, update]);
   });
 }
 
@@ -103,13 +127,18 @@ function hasPromised({ engine }: Machine, key: string): boolean {
   return engine?.promises.get(Buffer.from(key)) !== undefined;
 }
 
-async function race(stage: Stage, use: KeyUse, play: (race: Race) => Promise<void>): Promise<Undo | undefined> {
+async function race(
+  stage: Stage,
+  use: KeyUse,
+  play: (race: Race) => Promise<void>,
+): Promise<Undo | undefined> {
   const key = `${use}-${Math.round(stage.nowMs)}`;
   const lists = ownerLists(stage.view.layout);
   const [first, second, third, ...others] = lists[partitionOf(key, lists.length)]!.map((number) =>
     stage.members.find(({ member, isServing }) => member === number && isServing),
   );
-  if (first === undefined || second === undefined || third === undefined || others.length > 0) return undefined;
+  if (first === undefined || second === undefined || third === undefined || others.length > 0)
+    return undefined;
   const owners = [first, second, third] as const;
   const clients = new Map(owners.map((owner) => [owner, stage.createClient([owner.host])]));
   const via: Race['via'] = (owner, probe) => stage.probes.run([{ ...probe, key }], [clients.get(owner)!]);

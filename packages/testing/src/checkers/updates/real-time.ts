@@ -37,7 +37,8 @@ export function checkRealTime(key: KeyHistory, facts: RegisterFacts, findings: F
       if (!isWrite(operation) || operation.outcome === 'ok') placed.set(operation, place);
       const other = place < least ? reached?.by : places.skipping(place);
       if (other === undefined) return;
-      const tell = (): string => `no order fits: ${describeOperation(other)}; ${describeOperation(operation)}`;
+      const tell = (): string =>
+        `no order fits: ${describeOperation(other)}; ${describeOperation(operation)}`;
       findings.report(key.key, [other, operation], tell);
     },
     ended: (operation) => {
