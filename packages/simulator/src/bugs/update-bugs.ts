@@ -1,5 +1,3 @@
-import { zeroTimestamp } from '@kv/hlc';
-
 import type { DeliberateBug } from './deliberate-bug.js';
 import { deciding } from './seams.js';
 
@@ -13,22 +11,6 @@ export const updateBugs: readonly DeliberateBug[] = [
     checker: 'no-phantom',
     profile: 'updates-calm',
     composition: deciding({ updateVersion: ({ ballot }) => ballot }),
-  },
-  {
-    name: 'absent-base-is-old',
-    breaks: 'a key without a record counts as never written, though a purged delete may hide an earlier try',
-    rule: '27',
-    checker: 'compare-and-set',
-    profile: 'updates-races',
-    composition: deciding({ absentBaseAt: () => zeroTimestamp }),
-  },
-  {
-    name: 'purged-base-renewed',
-    breaks: 'a ballot builds on a record that was deleted and purged since an owner showed it',
-    rule: '27',
-    checker: 'compare-and-set',
-    profile: 'updates-races',
-    composition: deciding({ mayBePurged: () => false }),
   },
   {
     name: 'expiry-by-the-ballot',

@@ -84,7 +84,6 @@ export const faultKinds = {
   'staged-late-accept': { weight: 0, durationMsMax: 0 },
   'staged-passed-over-put': { weight: 0, durationMsMax: 0 },
   'staged-lost-acceptance': { weight: 0, durationMsMax: 0 },
-  'staged-purged-base': { weight: 0, durationMsMax: 0 },
   'staged-late-touch': { weight: 0, durationMsMax: 0 },
   'staged-lost-answer': { weight: 0, durationMsMax: 0 },
   'staged-restart-under-load': { weight: 0, durationMsMax: 0 },

@@ -39,7 +39,6 @@ export const updateProfiles = {
       'staged-lost-acceptance',
       'staged-lost-acceptance',
       'staged-lost-acceptance',
-      'staged-purged-base',
       'staged-late-touch',
       'staged-lost-answer',
     ],

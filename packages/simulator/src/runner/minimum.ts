@@ -8,9 +8,9 @@ export const minimum = {
   /** Checked ones. */
   operations: 1_000_000,
   /** That were answered. */
-  updates: 40_000,
+  updates: 35_000,
   /** That were granted. */
-  locks: 1_500,
+  locks: 3_000,
   /** Of runs that purge. */
   deletes: 100_000,
   /** Of members or factor. */

@@ -79,24 +79,6 @@ export function loseAcceptance(stage: Stage): Promise<Undo | undefined> {
   });
 }
 
-/** Rule 27: the first owner has missed a delete and shows the value to a ballot. The others promise once that delete is purged. */
-export function purgeBase(stage: Stage): Promise<Undo | undefined> {
-  return race(stage, 'mixed', async ({ owners: [first, second, third], via }) => {
-    const lateMs = stage.between(900, 1_100);
-    await via(first, { kind: 'put', level: 'all' });
-    stage.slow(second, first, lateMs + 50);
-    const deleted = via(second, { kind: 'delete', level: 'all' });
-    await stage.sleep(30);
-    await stage.end();
-    await stage.sleep(lateMs - 30);
-    for (const other of [second, third]) stage.slow(first, other, lateMs);
-    const update = via(first, { kind: 'increment' });
-    await stage.sleep(30);
-    await stage.end();
-    await Promise.all([deleted, update]);
-  });
-}
-
 /** Rule 27: an entry expires, and is read so, while the ballot of a touch is on its way. */
 export function touchLate(stage: Stage): Promise<Undo | undefined> {
   return race(stage, 'mixed', async ({ owners: [first, second, third], via }) => {

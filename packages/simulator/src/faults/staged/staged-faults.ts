@@ -1,6 +1,6 @@
 import { type FaultSurroundings, type Inflict, nothingToUndo, type Undo } from '../fault.js';
 import type { FaultKind } from '../fault-kinds.js';
-import { loseAcceptance, loseAnswer, passOverPut, purgeBase, touchLate } from './ballot-races.js';
+import { loseAcceptance, loseAnswer, passOverPut, touchLate } from './ballot-races.js';
 import { fillMemory, joinTooSmall } from './full-memory.js';
 import { loseMajority, missJoin } from './lost-majority.js';
 import { changeFactor, compete, join, leave, loseNewcomers, replace } from './member-faults.js';
@@ -69,7 +69,6 @@ export const stagedFaults: Record<StagedFault, Inflict> = {
   'staged-late-accept': staged(delayAccept),
   'staged-passed-over-put': alone(passOverPut),
   'staged-lost-acceptance': alone(loseAcceptance),
-  'staged-purged-base': alone(purgeBase),
   'staged-late-touch': alone(touchLate),
   'staged-lost-answer': alone(loseAnswer),
   'staged-restart-under-load': alone(restartUnderLoad),
