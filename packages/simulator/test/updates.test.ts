@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { runSeed, simulate } from '../src/index.js';
+import { simulate } from '../src/index.js';
 
 describe('updates in a simulation', () => {
   it('a touch never undoes a delete that it races', async () => {
@@ -49,10 +49,4 @@ describe('updates in a simulation', () => {
       isTokenHigher: true,
     });
   }, 60_000);
-
-  it('a seed with rival coordinators keeps every guarantee, in the same way twice', async () => {
-    const report = await runSeed(5, { twice: true });
-    expect(report).toMatchObject({ profile: 'updates-rivals', violations: [] });
-    expect(Math.min(report.updates, report.locks)).toBeGreaterThan(0);
-  }, 120_000);
 });

@@ -29,7 +29,7 @@ function collected(outcome: Outcome, { stampNotAfter = 6_000, isWritten = false 
   const request = DeleteRequest.fromPartial({ key, operationId, stampAbove: 4_000, stampNotAfter });
   const error = new KvError('clock-drift', 'refused', { outcome });
   evidence.answered({ method: 'kv.Delete', request, response: undefined, error });
-  if (isWritten) evidence.appended({ key: 'k', version, operationId: undefined });
+  if (isWritten) evidence.appended({ key: 'k', stamp: version, version, operationId: undefined });
   evidence.settle();
   write.ended({ outcome: 'unknown' });
   return recorder.history().operations.flatMap((one) => ('stamps' in one ? one.stamps : []));

@@ -22,7 +22,7 @@ function createTime() {
   return time;
 }
 
-const get = { id: 1, kind: 'get' } as PlannedOperation;
+const get = { id: 1, kind: 'get', key: 'k' } as PlannedOperation;
 
 describe('a burst', () => {
   it('wakes who sleeps, and lets nobody sleep long until it is over', async () => {
