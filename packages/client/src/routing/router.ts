@@ -1,13 +1,19 @@
 /**
- * To whom an operation is sent: an owner of its key, the preferred node of this turn if that is one, else the owner that comes
- * next; a hot key to its home. Any node takes any key, so this saves ways between nodes and messages, and spreads the work;
+ * To whom an operation is sent: the owner that its replica set prefers in this turn, or the next one if that does not
+ * answer; a hot key to its home. Any node takes any key, so this saves ways between nodes and messages, and spreads the work;
  * nothing depends on it, and whatever is not known, or does not answer, leads to the endpoint that is used anyway.
  */
 import { xxh32 } from '@kv/ring/xxh32';
 
 import type { Endpoints } from '../discovery/endpoints.js';
 import type { Contact, Member } from '../discovery/member.js';
-import { preferredOperations, ringAgeMsMax, ringLookOperations, ringRefreshMs } from '../limits.js';
+import {
+  groupOperations,
+  preferredOperations,
+  ringAgeMsMax,
+  ringLookOperations,
+  ringRefreshMs,
+} from '../limits.js';
 import type { SystemPorts } from '../ports.js';
 import { PreferredNode, shareOf } from './preferred-node.js';
 import { HotKeys, slotOf } from './hot-keys.js';
@@ -78,8 +84,10 @@ export class Router {
       contact = this.#ownerFrom(0, ring.preferenceListOf(hash), Infinity, failed);
     else if (this.#hotKeys.goesHome(slot))
       contact = this.#ownerFrom(homeOf(hash, owners), owners, Infinity, failed);
-    else contact = this.#ownerFrom(preferred.next(this.#underWay), owners, this.#loadMax, failed);
+    else contact = this.#ownerFrom(preferred.next(owners, this.#underWay), owners, Infinity, failed);
     if (contact === undefined) return known;
+    // The answers of other replica sets arrive in this turn too, and each brings a part of this batch.
+    if (ring.replicaSets > 1 && this.#underWay >= groupOperations) contact.queue.gather();
     operation.slot = slot;
     this.#underWay += 1;
     if (operation.isWrite) this.#hotKeys.beginWrite(slot);
@@ -110,6 +118,10 @@ export class Router {
     return this.#routes?.ring.quorum ?? 0;
   }
 
+  get takesExpiringWrites(): boolean {
+    return this.#routes?.ring.takesExpiringWrites === true;
+  }
+
   /** Number of the member that is reached so; 0 = not known. */
   memberOf({ endpoint }: Contact): number {
     return this.#routes?.ring.memberAt(endpoint) ?? 0;
@@ -119,7 +131,8 @@ export class Router {
   another(key: Buffer, than: Contact): Contact | undefined {
     if (this.#routes === undefined) return undefined;
     const { ring, preferred } = this.#routes;
-    return this.#ownerFrom(preferred.place, ring.ownersOf(xxh32(key)), this.#loadMax, than);
+    const owners = ring.ownersOf(xxh32(key));
+    return this.#ownerFrom(preferred.placeAmong(owners), owners, this.#loadMax, than);
   }
 
   /** A member's part of what is under way, and some more. */
@@ -192,10 +205,11 @@ export class Router {
     const members = ring.addresses.map((address) => endpoints.member(address));
     // Met now, so that they can be asked once they are needed.
     for (const member of members) endpoints.reach(member);
-    // Many clients begin at many places.
-    const place = random.uint32() % members.length;
+    // Many clients begin at many owners.
+    const rank = random.uint32() % members.length;
     const loadOf = (of: number): number => endpoints.reach(members[of]!)?.queue.load ?? Infinity;
-    const preferred = new PreferredNode({ members: members.length, place, loadOf }, timers);
+    const preferred = new PreferredNode({ members: members.length, rank, loadOf }, timers);
+    this.#hotKeys.fitTo(members.length);
     this.#routes = { ring, members, preferred };
   }
 }
