@@ -122,8 +122,8 @@ function drawClients(
 ): ClientPlan[] {
   const count = isBound === true ? Math.min(5, nodes) + random.below(3) : 2 + random.below(4);
   return Array.from({ length: count }, (_, index) => ({
-    // A client's wall clock is nobody's business; it may be hours off.
-    skewMs: (random.float() - 0.5) * 7_200_000,
+    // A client's wall clock may be hours off. The first one's is right, or none would send expiring puts to two owners.
+    skewMs: (random.float() - 0.5) * (index === 0 ? 10 : 7_200_000),
     rate: 1 + (random.float() - 0.5) * 0.002,
     sequences: sequencesLeast + random.below(3),
     endpoint: isBound === true ? index % nodes : undefined,
