@@ -190,8 +190,10 @@ export class Connection {
 
   #transmit(call: RunningCall): void {
     call.wasSent = true;
-    this.#running.add(call);
     const { world } = this.#network;
+    // A server that was not asked anything has not been silent.
+    if (this.#running.size === 0) this.#heardAtMs = world.nowMs;
+    this.#running.add(call);
     const { method, request, hasUpdates = isUpdateCall(method) } = call.outgoing;
     world.trace.word(request.length);
     world.trace.line(world.nowMs, this.from, () => `${method} to ${this.to} (${request.length} bytes)`);
