@@ -72,7 +72,7 @@ export const bugSeeds: Readonly<Record<string, number>> = {
   'scan-from-one-replica': 12,
   'second-round-after-the-end': 35,
   'staying-owner-not-merged': 239,
-  'stored-below-a-promise': 165,
+  'stored-below-a-promise': 7,
   'survivors-share-nothing': 21,
   'suspect-ack-counted': 12,
   'suspect-mark-lost': 37,
