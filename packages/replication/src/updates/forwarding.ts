@@ -78,7 +78,8 @@ export class ForwardedUpdate extends Operation<never, never, UpdateResult> {
     const error = isAnswer
       ? thrown
       : new KvError('unavailable', 'the owner of the key did not answer', { cause: thrown });
-    const mayGoOn = request.update.kind === 'read' || (isTraceless && isOfThatMember(error));
+    const isResent = this.context.decisions.forwardsAgain({ isTraceless }) && isOfThatMember(error);
+    const mayGoOn = request.update.kind === 'read' || isResent;
     if (mayGoOn && !this.isOver && !this.isLate()) this.#ask(place + 1);
     else this.#fail(error, isTraceless ? 'not-applied' : 'unknown');
   }

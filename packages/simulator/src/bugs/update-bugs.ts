@@ -1,5 +1,3 @@
-import { zeroTimestamp } from '@kv/hlc';
-
 import type { DeliberateBug } from './deliberate-bug.js';
 import { deciding } from './seams.js';
 
@@ -15,36 +13,11 @@ export const updateBugs: readonly DeliberateBug[] = [
     composition: deciding({ updateVersion: ({ ballot }) => ballot }),
   },
   {
-    name: 'version-below-the-base',
-    breaks:
-      'only the ballot has to be above the base, so the first update of a batch may get a lower version',
-    rule: '27',
-    checker: 'compare-and-set',
-    profile: 'updates-rivals',
-    composition: deciding({ isAboveBase: () => true }),
-  },
-  {
-    name: 'absent-base-is-old',
-    breaks: 'a key without a record counts as never written, though a purged delete may hide an earlier try',
-    rule: '27',
-    checker: 'compare-and-set',
-    profile: 'updates-purging',
-    composition: deciding({ absentBaseAt: () => zeroTimestamp }),
-  },
-  {
-    name: 'purged-base-renewed',
-    breaks: 'a ballot builds on a record that was deleted and purged since an owner showed it',
-    rule: '27',
-    checker: 'compare-and-set',
-    profile: 'updates-purging',
-    composition: deciding({ mayBePurged: () => false }),
-  },
-  {
     name: 'expiry-by-the-ballot',
     breaks: 'an update finds an entry alive that has expired by the clock of an owner',
     rule: '27',
     checker: 'compare-and-set',
-    profile: 'updates-purging',
+    profile: 'updates-races',
     composition: deciding({ expiryTime: ({ ballot }) => ballot }),
   },
   {
@@ -53,7 +26,7 @@ export const updateBugs: readonly DeliberateBug[] = [
       'a ballot that changes nothing writes nothing, so an earlier try can take effect after its answers',
     rule: '27',
     checker: 'compare-and-set',
-    profile: 'updates-rivals',
+    profile: 'updates-races',
     composition: deciding({ writesState: ({ isChanged }) => isChanged }),
   },
   {
@@ -61,7 +34,7 @@ export const updateBugs: readonly DeliberateBug[] = [
     breaks: 'a read answers a batch whose try may still take effect',
     rule: '29',
     checker: 'compare-and-set',
-    profile: 'updates-rivals',
+    profile: 'updates-races',
     composition: deciding({ readsFirst: () => true }),
   },
   {
@@ -69,7 +42,15 @@ export const updateBugs: readonly DeliberateBug[] = [
     breaks: 'an update is applied again though another write may have built on its try',
     rule: '31',
     checker: 'compare-and-set',
-    profile: 'updates-rivals',
+    profile: 'updates-races',
     composition: deciding({ runsAgain: () => true }),
+  },
+  {
+    name: 'unknown-update-forwarded-again',
+    breaks: 'a node forwards an update to the next owner though the first may have applied it',
+    rule: '31',
+    checker: 'counters',
+    profile: 'updates-races',
+    composition: deciding({ forwardsAgain: () => true }),
   },
 ];
