@@ -16,6 +16,8 @@ import { megabytes, peakOf, quantile, temporaryDirectory } from '../shared/stage
 const [turns = 9, locks = 1_000_000] = process.argv.slice(2).map(Number);
 const turnMs = 500;
 const warmUpMs = 4_000;
+/** On two cores V8 compiles the nodes' code for so long, and takes its time from the load. */
+const compileMs = 12_000;
 const purgeMsMax = 60_000;
 const value = 'v'.repeat(100);
 
@@ -28,6 +30,7 @@ const client = new KvClient(cluster.endpoints, { timeoutMs: 30_000 });
 try {
   const conditionalPut = onManyKeys(putIfUnchanged);
   if (turns > 0) {
+    await peakOf(conditionalPut, { inFlight: 256, forMs: compileMs });
     await besideEtcd(conditionalPut);
     await besideLinearizablePut(conditionalPut);
     await oneCounter();

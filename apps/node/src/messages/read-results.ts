@@ -145,6 +145,8 @@ function readReplies(
   facts: ReplyFacts,
   promises: readonly (Version | undefined)[] | undefined,
 ): readonly (ReadReply | undefined)[] {
+  // Field by field: a spread of the facts would cost more than the rest of a reply, and ballots look at each one.
+  const { hlcTime, purgeFloor, epoch, incarnations } = facts;
   let recordsAt = 0;
   let headsAt = 0;
   let refusalsAt = 0;
@@ -153,7 +155,7 @@ function readReplies(
       case ReadStatus.FOUND: {
         const record = readRecord(records, recordsAt);
         recordsAt += record.bytes.length;
-        return { kind: 'found', record, promise, ...facts };
+        return { kind: 'found', record, promise, hlcTime, purgeFloor, epoch, incarnations };
       }
       case ReadStatus.HEAD:
         headsAt += recordHeadBytes;
@@ -162,10 +164,13 @@ function readReplies(
           kind: 'head',
           head: readRecordHead(heads.subarray(headsAt - recordHeadBytes, headsAt)),
           promise,
-          ...facts,
+          hlcTime,
+          purgeFloor,
+          epoch,
+          incarnations,
         };
       case ReadStatus.ABSENT:
-        return { kind: 'absent', promise, ...facts };
+        return { kind: 'absent', promise, hlcTime, purgeFloor, epoch, incarnations };
       case ReadStatus.REFUSED:
         return { ...refusal(refusals[refusalsAt++]), ...facts };
       default:

@@ -24,5 +24,7 @@ export function versionAt(column: Buffer, index: number): Version {
 
 /** @throws as `versionAt` */
 export function toVersions(column: Buffer, count: number): Version[] {
-  return Array.from({ length: count }, (_, index) => versionAt(column, index));
+  const versions = [];
+  for (let index = 0; index < count; index += 1) versions.push(versionAt(column, index));
+  return versions;
 }

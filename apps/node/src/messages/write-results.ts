@@ -113,6 +113,7 @@ function readReplies(
   { statuses, records, newerVersions, refusals }: WriteResults,
   facts: ReplyFacts,
 ): readonly (WriteReply | undefined)[] {
+  const { hlcTime, purgeFloor, epoch, incarnations } = facts;
   let recordsAt = 0;
   let newerAt = 0;
   let refusalsAt = 0;
@@ -130,7 +131,7 @@ function readReplies(
       case 'promised':
         return { kind, version: versionAt(newerVersions, newerAt++), ...facts };
       case 'stored':
-        return { kind, previous, ...facts };
+        return { kind, previous, hlcTime, purgeFloor, epoch, incarnations };
       case 'refused':
         return { ...refusal(refusals[refusalsAt++]), ...facts };
       default:

@@ -1,6 +1,6 @@
 /** The way from this node's coordinator to one member: queues in front of a replica that takes batches. */
 import { type ErrorCode, isKvError } from '@kv/errors';
-import { type HybridLogicalClock, zeroTimestamp } from '@kv/hlc';
+import { type HybridLogicalClock, type Version, zeroTimestamp } from '@kv/hlc';
 import {
   type Bits,
   type Evidence,
@@ -128,7 +128,7 @@ function sendReads(replica: Replica, batch: readonly ReadRequest[], deadlineMs: 
     keys: keysOf(batch),
     wantValue: bitsOf(batch.map(({ keys, wantValues }) => ({ count: keys.length, isSet: wantValues }))),
     at: latest(batch),
-    ballots: batch[0]!.ballots && batch.flatMap(({ ballots = [] }) => ballots),
+    ballots: batch[0]!.ballots && ballotsOf(batch),
     deadlineMs,
   });
 }
@@ -139,6 +139,12 @@ function keysOf(batch: readonly ReadRequest[]): ReadRequest['keys'] {
   const keys: Uint8Array[] = [];
   for (const request of batch) for (const key of request.keys) keys.push(key);
   return keys;
+}
+
+function ballotsOf(batch: readonly ReadRequest[]): ReadRequest['ballots'] {
+  const ballots: Version[] = [];
+  for (const request of batch) ballots.push(...request.ballots!);
+  return ballots;
 }
 
 function recordsOf(batch: readonly WriteRequest[]): Buffer {

@@ -5,7 +5,6 @@
  * does not depend on it, since a refusal is no worse than a lost message. Without it two coordinators of one key, as in any restart,
  * would interrupt each other's tries, and updates would end `unknown` although nothing has failed.
  */
-import type { ErrorCode } from '@kv/errors';
 import { compareVersions, memberOf, physicalMs, type Version } from '@kv/hlc';
 import type { RecordView } from '@kv/storage';
 
@@ -42,35 +41,37 @@ export class LocalPromises {
     ballot: Version | undefined,
     { results, index }: { readonly results: ReadResults; readonly index: number },
   ): void {
-    const refusal = ballot && this.#consider(held, ballot);
-    if (refusal !== undefined) {
-      results.refuse(index, refusal);
-      return;
+    const { engine } = this.#ports;
+    const promise = engine.promises.get(held.key, held.keyHash);
+    if (ballot !== undefined && this.#grants(held, promise?.ballot, ballot)) {
+      const refusal =
+        this.#guard.admit(ballot.timestamp) ?? engine.promises.keep(held.key, ballot, held.keyHash);
+      if (refusal !== undefined) {
+        results.refuse(index, refusal);
+        return;
+      }
+      this.#beginLease(held.keyHash);
+      results.waitFor(engine.appended);
+      results.seePromise(index, ballot);
+    } else if (promise !== undefined) {
+      // A promise that is not durable yet only makes a reader more careful. A ballot that was sent twice would count it.
+      if (ballot !== undefined) results.waitFor(promise.position);
+      else if (!this.#concernsReaders(promise.ballot, held.record)) return;
+      results.seePromise(index, promise.ballot);
     }
-    const promise = this.#ports.engine.promises.get(held.key, held.keyHash);
-    if (promise === undefined) return;
-    // A promise that is not durable yet only makes a reader more careful.
-    if (ballot !== undefined) results.waitFor(promise.position);
-    else if (!this.#concernsReaders(promise.ballot, held.record)) return;
-    results.seePromise(index, promise.ballot);
   }
 
   /** A ballot that is too low, or meets a lease, is no error: the answer shows what is in its way. */
-  #consider({ key, keyHash, record }: HeldKey, ballot: Version): ErrorCode | undefined {
-    const { promises, purging } = this.#ports.engine;
-    const promised = promises.get(key, keyHash)?.ballot;
+  #grants({ keyHash, record }: HeldKey, promised: Version | undefined, ballot: Version): boolean {
     if (promised !== undefined && isAbove(promised, record)) {
       if (memberOf(promised.node) === memberOf(ballot.node)) this.#endLease(keyHash);
-      else if (this.#isLeased(keyHash)) return undefined;
+      else if (this.#isLeased(keyHash)) return false;
     }
-    const isHighest =
-      ballot.timestamp > purging.floor &&
+    return (
+      ballot.timestamp > this.#ports.engine.purging.floor &&
       isAbove(ballot, record) &&
-      (promised === undefined || compareVersions(ballot, promised) > 0);
-    if (!isHighest) return undefined;
-    const refusal = this.#guard.admit(ballot.timestamp) ?? promises.keep(key, ballot, keyHash);
-    if (refusal === undefined) this.#beginLease(keyHash);
-    return refusal;
+      (promised === undefined || compareVersions(ballot, promised) > 0)
+    );
   }
 
   /** A reader must know a promise that is above the record. A recent one tells a ticket that the key is being updated (rule 30). */

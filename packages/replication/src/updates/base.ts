@@ -14,7 +14,7 @@ export interface BaseEvidence {
   /** The lowest timestamp of the batch. */
   readonly first: Timestamp;
   /** The coordinator's own copy. It stands in for a record of which the owners showed the head. */
-  readonly own: RecordView | undefined;
+  readonly own: () => RecordView | undefined;
 }
 
 /** `again`: this ballot must not be used. `unseen`: the newest record is known by its head alone. */
@@ -31,8 +31,8 @@ export function chooseBase(evidence: BaseEvidence, decisions: Decisions): KeySta
   // The record may have been deleted and purged since it was shown. Its renewal would get past rule 9.
   if (decisions.mayBePurged(floor > Math.max(shownFloor, newest.stamp.timestamp))) return 'again';
 
-  const record = isSame(own, newest) ? own : holders.find((reply) => reply.kind === 'found')?.record;
-  if (record === undefined) return 'unseen';
+  const record = holders.find((reply) => reply.kind === 'found')?.record ?? own();
+  if (record === undefined || !isSame(record, newest)) return 'unseen';
   const replied = highest(promises, ({ hlcTime }) => hlcTime);
   return stateOf(record, physicalMs(decisions.expiryTime({ ballot: ballot.timestamp, replied })));
 }
@@ -42,5 +42,7 @@ function isSame(record: RecordHead | undefined, newest: RecordHead): boolean {
 }
 
 function highest(replies: readonly ReadReply[], timeOf: (reply: ReadReply) => Timestamp): Timestamp {
-  return Math.max(zeroTimestamp, ...replies.map(timeOf)) as Timestamp;
+  let time = zeroTimestamp;
+  for (const reply of replies) if (timeOf(reply) > time) time = timeOf(reply);
+  return time;
 }

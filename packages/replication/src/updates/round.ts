@@ -5,7 +5,7 @@ import type { ReplicaChannel } from '../messages/channel.js';
 import { notSent, perhapsSent, type Unreachable } from '../messages/replies.js';
 import { countOwners } from '../quorum/consistency-level.js';
 import { type Failure, judgeFailure } from '../quorum/failure.js';
-import { Incarnations, type Telling } from '../quorum/incarnations.js';
+import { incarnationOf, Incarnations, type Telling } from '../quorum/incarnations.js';
 
 export interface Question<Answer> {
   send(channel: ReplicaChannel, receiver: AnswersReceiver<Answers<Answer>>): void;
@@ -26,7 +26,8 @@ export class Round<Answer extends Telling & { readonly kind: string }> implement
   readonly #question: Question<Answer>;
   readonly #placed: ReturnType<typeof ownersOf>;
   readonly #required: number;
-  readonly #answers = new Map<number, Answer | Unreachable>();
+  /** In the order of the owners; undefined = silent. */
+  readonly #answers: (Answer | Unreachable | undefined)[];
   readonly #incarnations: Incarnations;
   #decide: ((isAgreed: boolean) => void) | undefined;
   #cancelTimer: (() => void) | undefined;
@@ -36,12 +37,13 @@ export class Round<Answer extends Telling & { readonly kind: string }> implement
     this.#context = context;
     this.#question = question;
     this.#placed = ownersOf(context, partitionOfKey(context, key));
+    this.#answers = this.#placed.owners.map(() => undefined);
     this.#required = requiredFor(context, 'quorum');
     this.#incarnations = new Incarnations(context.decisions);
     this.isAgreed = new Promise((resolve) => (this.#decide = resolve));
-    for (const member of this.#placed.owners) {
+    for (const [place, member] of this.#placed.owners.entries()) {
       const channel = context.replica(member);
-      if (channel === undefined) this.#answers.set(member, notSent);
+      if (channel === undefined) this.#answers[place] = notSent;
       else question.send(channel, this);
     }
     if (this.isComplete) this.#end(false);
@@ -49,11 +51,11 @@ export class Round<Answer extends Telling & { readonly kind: string }> implement
 
   /** So far. More may come until the round is complete. */
   get answers(): readonly (Answer | Unreachable)[] {
-    return [...this.#answers.values()];
+    return this.#answers.filter((answer) => answer !== undefined);
   }
 
   get isComplete(): boolean {
-    return this.#answers.size === this.#placed.owners.length;
+    return !this.#answers.includes(undefined);
   }
 
   get isContended(): boolean {
@@ -78,10 +80,22 @@ export class Round<Answer extends Telling & { readonly kind: string }> implement
 
   onAnswers(from: number, answers: Answers<Answer>, first: number): void {
     const answer = answers.answerAt(first);
-    this.#answers.set(from, answer);
-    if (this.#incarnations.hear(answer)) this.#incarnations.sift(this.#answers, perhapsSent);
+    this.#answers[this.#placed.owners.indexOf(from)] = answer;
+    if (this.#incarnations.hear(answer)) this.#sift();
     if (this.#decide !== undefined) this.#judge();
     if (this.isComplete) this.#onComplete?.();
+  }
+
+  /** Rule 15: the answer of an older incarnation counts for nothing. */
+  #sift(): void {
+    for (const [place, member] of this.#placed.owners.entries()) {
+      const answer: Telling | undefined = this.#answers[place];
+      if (
+        answer?.incarnations !== undefined &&
+        this.#incarnations.isOutdated(member, incarnationOf(member, answer))
+      )
+        this.#answers[place] = perhapsSent;
+    }
   }
 
   #judge(): void {
@@ -107,7 +121,7 @@ export class Round<Answer extends Telling & { readonly kind: string }> implement
   #count(counts: (answer: Answer | Unreachable | undefined) => boolean): number {
     const { owners, joint } = this.#placed;
     return countOwners(
-      owners.filter((member) => counts(this.#answers.get(member))),
+      owners.filter((_, place) => counts(this.#answers[place])),
       joint,
     );
   }

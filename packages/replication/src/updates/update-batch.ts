@@ -15,6 +15,7 @@
  */
 import { isKvError, KvError } from '@kv/errors';
 import { physicalMs, type Timestamp, type Version, zeroTimestamp } from '@kv/hlc';
+import type { RecordView } from '@kv/storage';
 
 import { type Context, ownCopy, serverTime } from '../coordinator/context.js';
 import type { GetResult } from '../coordinator/requests.js';
@@ -67,7 +68,9 @@ export class UpdateBatch {
     try {
       for (let failures = 0; this.#isAwaited(); failures += 1) {
         if (failures > 0) await this.#pause(failures);
-        if (await this.#answerByRead()) return;
+        const own = ownCopy(this.#ports.newest(), this.#key);
+        this.#meet(own?.stamp.timestamp ?? zeroTimestamp);
+        if (this.#readsFirst(own) && (await this.#answerByRead())) return;
         if (await this.#tryBallot()) return;
       }
     } catch (error) {
@@ -78,13 +81,15 @@ export class UpdateBatch {
   // Read
 
   /** Never after a try: the read could miss it, and it could take effect later. */
-  async #answerByRead(): Promise<boolean> {
+  #readsFirst(own: RecordView | undefined): boolean {
     const context = this.#ports.newest();
     if (!context.decisions.readsFirst({ hasTried: !this.#tries.isEmpty })) return false;
-    const own = ownCopy(context, this.#key);
     const guess = own === undefined ? nothingKnown : stateOf(own, physicalMs(serverTime(context)));
-    if (this.#dryRun(guess).changes.length > 0) return false;
-    const timeoutMs = this.#deadlineAtMs - context.clock.monotonicMs();
+    return this.#dryRun(guess).changes.length === 0;
+  }
+
+  async #answerByRead(): Promise<boolean> {
+    const timeoutMs = this.#deadlineAtMs - this.#ports.newest().clock.monotonicMs();
     const read = await this.#ports.read(this.#key, timeoutMs).catch(() => undefined);
     if (read === undefined) return false;
     const run = this.#dryRun(read.found ? read : tombstoneOf(read.version ?? nothingKnown.version));
@@ -103,7 +108,6 @@ export class UpdateBatch {
   /** @returns false if another ballot is needed */
   async #tryBallot(): Promise<boolean> {
     if (!this.#isAwaited()) return true;
-    this.#meet(ownCopy(this.#ports.newest(), this.#key)?.stamp.timestamp ?? zeroTimestamp);
     const timestamps = await timestampUpdates(this.#ports.newest(), this.#updates, this.#above);
     if (timestamps === undefined) return true;
     const context = this.#ports.newest();
@@ -127,7 +131,7 @@ export class UpdateBatch {
     if (round.failure() !== undefined) return undefined;
     const context = this.#ports.newest();
     const promises = round.answers.filter(isShown).filter((answer) => isPromised(ballot, answer));
-    const evidence = { promises, ballot: ballot.stamp, first, own: ownCopy(context, this.#key) };
+    const evidence = { promises, ballot: ballot.stamp, first, own: () => ownCopy(context, this.#key) };
     const base = chooseBase(evidence, context.decisions);
     if (base === 'unseen') this.#wantsValues = true;
     return typeof base === 'string' ? undefined : base;
@@ -245,7 +249,7 @@ export class UpdateBatch {
   // Between ballots
 
   #isAwaited(): boolean {
-    this.#updates = this.#updates.filter((update) => update.isAwaited());
+    if (!this.#updates.every(isAwaited)) this.#updates = this.#updates.filter(isAwaited);
     return this.#updates.length > 0;
   }
 
@@ -262,6 +266,10 @@ export class UpdateBatch {
   #fail(error: unknown): void {
     for (const update of this.#updates) update.fail(error);
   }
+}
+
+function isAwaited(update: QueuedUpdate): boolean {
+  return update.isAwaited();
 }
 
 const nothingKnown = tombstoneOf({ timestamp: zeroTimestamp, node: 0 } satisfies Version);

@@ -64,7 +64,7 @@ export function applyUpdate(update: Update, state: KeyState, version: Version): 
     case 'write': {
       const { value, ttlMs, condition, operationId } = update;
       if (!holds(condition, state)) return undefined;
-      if (value === undefined) return { ...tombstoneOf(version), operationId };
+      if (value === undefined) return tombstoneOf(version, operationId);
       const expiresAtMs = ttlMs === 'keep' ? state.expiresAtMs : expiryIn(ttlMs);
       return { value, version, expiresAtMs, operationId };
     }
@@ -80,12 +80,12 @@ export function applyUpdate(update: Update, state: KeyState, version: Version): 
 /** An expired record becomes a tombstone of the same version, so that no renewal brings it back to life. */
 export function stateOf(record: RecordView, atMs: number): KeyState {
   const { version, expiresAtMs, operationId } = record;
-  if (record.tombstone || isExpired(record, atMs)) return { ...tombstoneOf(version), operationId };
+  if (record.tombstone || isExpired(record, atMs)) return tombstoneOf(version, operationId);
   return { value: record.value, version, expiresAtMs, operationId };
 }
 
-export function tombstoneOf(version: Version): KeyState {
-  return { value: undefined, version, expiresAtMs: 0 };
+export function tombstoneOf(version: Version, operationId?: Uint8Array): KeyState {
+  return { value: undefined, version, expiresAtMs: 0, operationId };
 }
 
 function holds(condition: 'absent' | Version | undefined, { value, version }: KeyState): boolean {
