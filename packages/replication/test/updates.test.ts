@@ -78,6 +78,20 @@ describe('rule 26: one queue, one ballot', () => {
     expect(b.coordinator.counters().ballots).toBe(1);
   });
 
+  it('rule 26: a quorum is asked first, the third owner in place of one that hangs, and otherwise a moment later', async () => {
+    const { cluster, a, b, c } = await start();
+    await update(a, increment);
+    expect([b.arrived, c.arrived]).toMatchObject([
+      { read: 1, write: 1 },
+      { read: 0, write: 0 },
+    ]);
+    await cluster.timers.advanceAsync(20);
+    expect(textOf(c.engine.get(key)!.record.value)).toBe('1');
+    b.link = 'hangs';
+    expect(sumOf(await inTime(cluster, update(a, increment)))).toBe(2);
+    expect(sumOf(await update(a, increment))).toBe(3);
+  });
+
   it('rule 26: coordinators that compete for a key leave no update unknown', async () => {
     const { cluster, a } = await start({ updates: 'competing' });
     const count = async (member: Member) => {
@@ -223,6 +237,7 @@ describe('rules 28 to 30: plain operations beside updates', () => {
       await cluster.timers.advanceAsync(200);
       await abandonBallot(cluster.members, { keys });
       expect((await inTime(cluster, list())).map((entry) => textOf(entry.key))).toEqual(present.map(textOf));
+      await cluster.timers.advanceAsync(20);
       expect([...b.engine.promises.open()]).toEqual([]);
     }
   });

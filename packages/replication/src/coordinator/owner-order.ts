@@ -19,7 +19,11 @@ export class OwnerOrder {
   }
 
   /** @param operations of the batch */
-  of({ members, hasSelf, joint }: ReplicaSet, self: number, operations: number): readonly number[] {
+  of(
+    { members, hasSelf, joint }: Pick<ReplicaSet, 'members' | 'hasSelf' | 'joint'>,
+    self: number,
+    operations: number,
+  ): readonly number[] {
     const others = hasSelf ? members.filter((member) => member !== self) : members;
     const first = this.#turn % others.length || 0;
     this.#given += operations;

@@ -84,12 +84,6 @@ export interface Decisions {
 
   /** Rule 26: the version of the entry that an update makes. */
   readonly updateVersion: (stamps: { readonly version: Version; readonly ballot: Version }) => Version;
-  /** Rule 27: the timestamp of the tombstone that stands for no record. */
-  readonly absentBaseAt: (highestFloor: Timestamp) => Timestamp;
-  /** Rule 27: the base may have been deleted and purged since it was shown. */
-  readonly mayBePurged: (isBelowLaterFloor: boolean) => boolean;
-  /** Rule 27: the batch's first timestamp is above the base. */
-  readonly isAboveBase: (isAbove: boolean) => boolean;
   /** Rule 27: the time by which the expiry of the base is judged. */
   readonly expiryTime: (times: { readonly ballot: Timestamp; readonly replied: Timestamp }) => Timestamp;
   /** Rule 27: the last state of a ballot is written. */
@@ -100,8 +94,6 @@ export interface Decisions {
   readonly runsAgain: (facts: { readonly isInDoubt: boolean }) => boolean;
   /** Rule 31: an update that failed at one owner may be forwarded to the next. */
   readonly forwardsAgain: (facts: { readonly isTraceless: boolean }) => boolean;
-  /** Rule 32: a merge takes over the promises of its source. */
-  readonly mergesPromises: (facts: { readonly areDigestsEqual: boolean }) => boolean;
 }
 
 /** Owners of one partition from which a suspect one has merged everything. */
@@ -163,13 +155,9 @@ export const soundDecisions: Decisions = {
   countsForClient: isClean,
 
   updateVersion: ({ version }) => version,
-  absentBaseAt: (highestFloor) => highestFloor,
-  mayBePurged: (isBelowLaterFloor) => isBelowLaterFloor,
-  isAboveBase: (isAbove) => isAbove,
   expiryTime: ({ ballot, replied }) => (replied > ballot ? replied : ballot),
   writesState: () => true,
   readsFirst: ({ hasTried }) => !hasTried,
   runsAgain: ({ isInDoubt }) => !isInDoubt,
   forwardsAgain: ({ isTraceless }) => isTraceless,
-  mergesPromises: () => true,
 };

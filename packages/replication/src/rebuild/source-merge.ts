@@ -52,15 +52,14 @@ export class SourceMerge {
   }
 
   async run(): Promise<boolean> {
-    const { engine, decisions, isStandby } = this.#background;
+    const { engine, isStandby } = this.#background;
     const { partition, member, digest, facts } = this.#source;
     const replica = this.#background.replica(member);
     if (replica === undefined) return false;
     this.#adoptTime(facts.hlcTime);
     const areDigestsEqual = sameWords(digest.words, engine.digest(partition));
     // Nobody counts on a standby's copy, and its transfer will merge again.
-    const takesPromises =
-      digest.hasPromises === true && !isStandby && decisions.mergesPromises({ areDigestsEqual });
+    const takesPromises = digest.hasPromises === true && !isStandby;
     // A suspect answers no reads.
     if (!areDigestsEqual && !(await (digest.suspect ? this.#byPages() : this.#byLeaves(replica))))
       return false;

@@ -1,7 +1,7 @@
 /** The messages of one ballot (rules 26 and 27). They travel in the batches of reads and writes, with those of other keys. */
 import { compareVersions, type Timestamp, type Version, zeroTimestamp } from '@kv/hlc';
 
-import { type Context, partitionOfKey, readTime } from '../coordinator/context.js';
+import { type Context, ownersOf, partitionOfKey, readTime, requiredFor } from '../coordinator/context.js';
 import { ballotLeaseMs } from '../limits.js';
 import type { ReadRequest } from '../messages/channel.js';
 import {
@@ -12,7 +12,7 @@ import {
   tellsVersion,
   type WriteAnswer,
 } from '../messages/replies.js';
-import { Round } from './round.js';
+import { type Question, Round } from './round.js';
 import type { KeyState } from './update.js';
 
 export interface Ballot {
@@ -22,10 +22,30 @@ export interface Ballot {
   readonly deadlineAtMs: number;
 }
 
-/** @param wantValues false: the heads of the owners' records are enough */
-export function askForPromises(context: Context, ballot: Ballot, wantValues: boolean): Round<ReadAnswer> {
+type Asking = Pick<Question<unknown>, 'first'>;
+
+/**
+ * This member and as few other owners as make a quorum: messages and syncs are most of what a ballot costs. All keys of a turn choose
+ * the same ones. Undefined: all owners are asked.
+ */
+export function leastOwners(context: Context, key: Uint8Array): readonly number[] | undefined {
+  const { placement, ownerOrder } = context;
+  const { owners, joint } = ownersOf(context, partitionOfKey(context, key));
+  const required = requiredFor(context, 'quorum');
+  if (joint !== undefined || owners.length <= required || !owners.includes(placement.self)) return undefined;
+  const members = owners.toSorted((a, b) => a - b);
+  return ownerOrder.of({ members, hasSelf: true, joint }, placement.self, 1).slice(0, required);
+}
+
+/** @param asking `wantValues` false: the heads of the owners' records are enough */
+export function askForPromises(
+  context: Context,
+  ballot: Ballot,
+  { first, wantValues }: Asking & { readonly wantValues: boolean },
+): Round<ReadAnswer> {
   const request = promiseRequest(context, ballot, wantValues);
   return new Round<ReadAnswer>(context, ballot.key, {
+    first,
     send: (channel, receiver) => channel.read(request, receiver),
     agrees: (answer) => isPromised(ballot, answer),
     objects: (answer) => isShown(answer) && !isPromised(ballot, answer),
@@ -33,7 +53,12 @@ export function askForPromises(context: Context, ballot: Ballot, wantValues: boo
   });
 }
 
-export function askToAccept(context: Context, ballot: Ballot, state: KeyState): Round<WriteAnswer> {
+/** Owners that the quorum did not need get the record a moment later, as they do that of a plain write. */
+export function askToAccept(
+  context: Context,
+  ballot: Ballot,
+  { first, state }: Asking & { readonly state: KeyState },
+): Round<WriteAnswer> {
   const { key, stamp, deadlineAtMs } = ballot;
   const { value, version, expiresAtMs, operationId } = state;
   const tombstone = value === undefined;
@@ -48,13 +73,16 @@ export function askToAccept(context: Context, ballot: Ballot, state: KeyState): 
     deadlineAtMs,
     isAlone: false,
   };
-  return new Round<WriteAnswer>(context, key, {
+  const round = new Round<WriteAnswer>(context, key, {
+    first,
     send: (channel, receiver) => channel.write(request, receiver),
     agrees: tellsVersion,
     objects: ({ kind }) => kind === 'promised' || kind === 'below-floor',
     // An owner that is only slow still holds the lease, and its answer saves the batch from a race with another coordinator.
     patienceMs: ballotLeaseMs,
   });
+  void round.isAgreed.then(() => context.deferred.soon.add(records, 1, round.spared));
+  return round;
 }
 
 /** Ends the leases of a ballot that will not be accepted, by a ballot that nobody can promise. Nobody waits for the answers. */

@@ -22,14 +22,14 @@ export function chooseBase(evidence: BaseEvidence, decisions: Decisions): KeySta
   const { promises, ballot, first, own } = evidence;
   const floor = highest(promises, ({ purgeFloor }) => purgeFloor);
   const newest = newestRecord(promises.map(heldBy));
-  if (!decisions.isAboveBase(first > (newest?.stamp.timestamp ?? floor))) return 'again';
+  if (first <= (newest?.stamp.timestamp ?? floor)) return 'again';
   // A delete may have been purged, and may have hidden a try of this very batch.
-  if (newest === undefined) return tombstoneOf({ timestamp: decisions.absentBaseAt(floor), node: 0 });
+  if (newest === undefined) return tombstoneOf({ timestamp: floor, node: 0 });
 
   const holders = promises.filter((reply) => isSame(heldBy(reply), newest));
   const shownFloor = highest(holders, ({ purgeFloor }) => purgeFloor);
   // The record may have been deleted and purged since it was shown. Its renewal would get past rule 9.
-  if (decisions.mayBePurged(floor > Math.max(shownFloor, newest.stamp.timestamp))) return 'again';
+  if (floor > Math.max(shownFloor, newest.stamp.timestamp)) return 'again';
 
   const record = holders.find((reply) => reply.kind === 'found')?.record ?? own();
   if (record === undefined || !isSame(record, newest)) return 'unseen';

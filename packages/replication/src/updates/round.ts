@@ -1,5 +1,6 @@
-/** One question to all owners of a key: for their promises, or to accept a record. */
+/** One question to the owners of a key: for their promises, or to accept a record. */
 import { type Context, ownersOf, partitionOfKey, requiredFor } from '../coordinator/context.js';
+import type { Waiting } from '../coordinator/soft-timeouts.js';
 import type { Answers, AnswersReceiver } from '../messages/answers.js';
 import type { ReplicaChannel } from '../messages/channel.js';
 import { notSent, perhapsSent, type Unreachable } from '../messages/replies.js';
@@ -9,6 +10,8 @@ import { incarnationOf, Incarnations, type Telling } from '../quorum/incarnation
 
 export interface Question<Answer> {
   send(channel: ReplicaChannel, receiver: AnswersReceiver<Answers<Answer>>): void;
+  /** These are asked at once, and the others only if one of these is late or does not agree. Undefined: all at once. */
+  readonly first: readonly number[] | undefined;
   /** It counts towards the quorum. */
   agrees(answer: Answer | Unreachable): boolean;
   /** Something newer is in the way, so another ballot may do better. */
@@ -17,11 +20,13 @@ export interface Question<Answer> {
   readonly patienceMs: number;
 }
 
-export class Round<Answer extends Telling & { readonly kind: string }> implements AnswersReceiver<
-  Answers<Answer>
-> {
+export class Round<Answer extends Telling & { readonly kind: string }>
+  implements Waiting, AnswersReceiver<Answers<Answer>>
+{
   /** Whether a quorum has agreed. Never rejects. */
   readonly isAgreed: Promise<boolean>;
+  /** The owners that were not asked. */
+  spared: readonly number[];
   readonly #context: Context;
   readonly #question: Question<Answer>;
   readonly #placed: ReturnType<typeof ownersOf>;
@@ -41,12 +46,16 @@ export class Round<Answer extends Telling & { readonly kind: string }> implement
     this.#required = requiredFor(context, 'quorum');
     this.#incarnations = new Incarnations(context.decisions);
     this.isAgreed = new Promise((resolve) => (this.#decide = resolve));
-    for (const [place, member] of this.#placed.owners.entries()) {
-      const channel = context.replica(member);
-      if (channel === undefined) this.#answers[place] = notSent;
-      else question.send(channel, this);
-    }
-    if (this.isComplete) this.#end(false);
+    const { owners } = this.#placed;
+    const { first = owners } = question;
+    this.spared = owners.filter((member) => !first.includes(member));
+    if (this.spared.length > 0) context.softTimeouts.watch(this, context.clock.monotonicMs());
+    this.#ask(first);
+    if (this.#answers.includes(notSent)) this.#judge();
+  }
+
+  get isOver(): boolean {
+    return this.#decide === undefined;
   }
 
   /** So far. More may come until the round is complete. */
@@ -81,9 +90,34 @@ export class Round<Answer extends Telling & { readonly kind: string }> implement
   onAnswers(from: number, answers: Answers<Answer>, first: number): void {
     const answer = answers.answerAt(first);
     this.#answers[this.#placed.owners.indexOf(from)] = answer;
+    if (answers.isNone) this.#context.ownerOrder.wasLate(from);
     if (this.#incarnations.hear(answer)) this.#sift();
     if (this.#decide !== undefined) this.#judge();
     if (this.isComplete) this.#onComplete?.();
+  }
+
+  onSoftTimeout(): void {
+    if (this.spared.length === 0) return;
+    for (const [place, member] of this.#placed.owners.entries()) {
+      if (this.#answers[place] === undefined && !this.spared.includes(member))
+        this.#context.ownerOrder.wasLate(member);
+    }
+    this.#askSpared();
+  }
+
+  #askSpared(): void {
+    const { spared } = this;
+    this.spared = [];
+    this.#ask(spared);
+    if (!this.isOver) this.#judge();
+  }
+
+  #ask(members: readonly number[]): void {
+    for (const member of members) {
+      const channel = this.#context.replica(member);
+      if (channel !== undefined) this.#question.send(channel, this);
+      else this.#answers[this.#placed.owners.indexOf(member)] = notSent;
+    }
   }
 
   /** Rule 15: the answer of an older incarnation counts for nothing. */
@@ -103,8 +137,11 @@ export class Round<Answer extends Telling & { readonly kind: string }> implement
     if (this.#count((answer) => answer !== undefined && question.agrees(answer)) >= this.#required)
       this.#end(true);
     else if (this.isComplete) this.#end(false);
-    else if (this.#isInDoubt())
+    else if (this.spared.length > 0) {
+      if (this.answers.some((answer) => !question.agrees(answer))) this.#askSpared();
+    } else if (this.#isInDoubt()) {
       this.#cancelTimer ??= this.#context.timers.after(question.patienceMs, () => this.#end(false));
+    }
   }
 
   #isInDoubt(): boolean {

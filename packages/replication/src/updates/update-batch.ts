@@ -22,7 +22,15 @@ import type { GetResult } from '../coordinator/requests.js';
 import { quorumError } from '../errors.js';
 import { ballotLeaseMs, ballotPauseMsMax } from '../limits.js';
 import { isShown, type ReadAnswer, tellsVersion, type WriteAnswer } from '../messages/replies.js';
-import { askForPromises, askToAccept, type Ballot, highestTold, isPromised, withdraw } from './ballot.js';
+import {
+  askForPromises,
+  askToAccept,
+  type Ballot,
+  highestTold,
+  isPromised,
+  leastOwners,
+  withdraw,
+} from './ballot.js';
 import { chooseBase } from './base.js';
 import type { QueuedUpdate } from './queued-update.js';
 import type { Round } from './round.js';
@@ -71,7 +79,7 @@ export class UpdateBatch {
         const own = ownCopy(this.#ports.newest(), this.#key);
         this.#meet(own?.stamp.timestamp ?? zeroTimestamp);
         if (this.#readsFirst(own) && (await this.#answerByRead())) return;
-        if (await this.#tryBallot()) return;
+        if (await this.#tryBallot({ isFirst: failures === 0 })) return;
       }
     } catch (error) {
       this.#fail(error);
@@ -106,7 +114,7 @@ export class UpdateBatch {
   // Timestamp, promise
 
   /** @returns false if another ballot is needed */
-  async #tryBallot(): Promise<boolean> {
+  async #tryBallot({ isFirst }: { readonly isFirst: boolean }): Promise<boolean> {
     if (!this.#isAwaited()) return true;
     const timestamps = await timestampUpdates(this.#ports.newest(), this.#updates, this.#above);
     if (timestamps === undefined) return true;
@@ -114,10 +122,12 @@ export class UpdateBatch {
     const ballot = { key: this.#key, stamp: timestamps.ballot, deadlineAtMs: this.#deadlineAtMs };
     this.#meet(ballot.stamp.timestamp);
     context.counters.ballots += 1;
-    const round = askForPromises(context, ballot, this.#wantsValues);
+    const first = isFirst && !this.#updates.some(waitsForAll) ? leastOwners(context, this.#key) : undefined;
+    const round = askForPromises(context, ballot, { first, wantValues: this.#wantsValues });
     const base = (await round.isAgreed) ? this.#baseOf(round, ballot, timestamps) : undefined;
     const run = base && this.#apply(base, timestamps);
-    if (run !== undefined && (await this.#accept(ballot, run))) return true;
+    const promisers = round.spared.length > 0 && context === this.#ports.newest() ? first : undefined;
+    if (run !== undefined && (await this.#accept(ballot, run, promisers))) return true;
     const mayHaveLeases = !round.isComplete || round.answers.some((answer) => isPromised(ballot, answer));
     if (run === undefined && mayHaveLeases) withdraw(context, ballot);
     for (const answer of round.answers) this.#meet(highestTold(answer));
@@ -193,15 +203,16 @@ export class UpdateBatch {
 
   // Accept
 
-  async #accept(ballot: Ballot, run: Try): Promise<boolean> {
+  /** @param promisers if these alone were asked for their promises */
+  async #accept(ballot: Ballot, run: Try, promisers: readonly number[] | undefined): Promise<boolean> {
     let context = this.#ports.newest();
     if (!context.decisions.writesState({ isChanged: run.changes.length > 0 })) {
       for (const update of this.#updates) this.#answer(update, run);
       return true;
     }
     let isTraceless = true;
-    for (;;) {
-      const round = askToAccept(context, ballot, run.state);
+    for (let first = promisers; ; first = undefined) {
+      const round = askToAccept(context, ballot, { first, state: run.state });
       if (await round.isAgreed) return this.#release(run, round, context);
       for (const answer of round.answers) this.#meet(highestTold(answer));
       isTraceless &&= round.isComplete && round.answers.every(context.decisions.leftNoTrace);
@@ -225,8 +236,8 @@ export class UpdateBatch {
 
   /** @returns whether all were answered */
   #release(run: Try, round: Round<WriteAnswer>, { options }: Context): boolean {
-    const forAll = this.#updates.filter((update) => update.request.waitsForAll === true);
-    for (const update of this.#updates) if (update.request.waitsForAll !== true) this.#answer(update, run);
+    const forAll = this.#updates.filter(waitsForAll);
+    for (const update of this.#updates) if (!waitsForAll(update)) this.#answer(update, run);
     if (forAll.length === 0) return true;
     // The next batch does not wait with them. An owner that has promised its ballot meanwhile holds the record all the same.
     void round.complete().then(() => {
@@ -270,6 +281,10 @@ export class UpdateBatch {
 
 function isAwaited(update: QueuedUpdate): boolean {
   return update.isAwaited();
+}
+
+function waitsForAll({ request }: QueuedUpdate): boolean {
+  return request.waitsForAll === true;
 }
 
 const nothingKnown = tombstoneOf({ timestamp: zeroTimestamp, node: 0 } satisfies Version);
