@@ -16,11 +16,10 @@ import { asBuffer, noBytes } from './wire-bytes.js';
 
 type WriteFields = Pick<OperationFields, 'ttlMs' | 'keepTtl' | 'ifAbsent' | 'ifVersion'>;
 
-/** Undefined for an operation that is no conditional write or increment. @throws KvError `invalid-argument`, not applied */
-export function updateOf(fields: OperationFields): Update | undefined {
+/** Of a conditional write or an increment. @throws KvError `invalid-argument`, not applied */
+export function updateOf(fields: OperationFields): Update {
   const { request, value, ifAbsent, ifVersion } = fields;
   if (request === 'increment') return toIncrement(fields.by, fields.ttlMs);
-  if (request !== 'putIf' && request !== 'deleteIf') return undefined;
   if (ifAbsent === (ifVersion !== undefined))
     throw refused(request === 'putIf' ? 'give either if_absent or if_version' : 'if_version is missing');
   return toWrite(request === 'putIf' ? value : undefined, fields);

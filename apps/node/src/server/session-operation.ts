@@ -272,7 +272,7 @@ class Submitted implements SessionOperation, PutRequest, CallOptions, Caller<unk
     this.reserved = toVersion(fields.ticket, this.name === 'replicaWrite' ? 'version' : 'ticket');
     this.leads = fields.leads;
     this.secondReplica = fields.twin;
-    this.update = updateOf(fields);
+    this.update = kind.submit === submitUpdate ? updateOf(fields) : undefined;
     this.#reserves = fields.reserve;
     this.#kind = kind;
     this.#host = host;

@@ -1,5 +1,5 @@
 import { type ErrorCode, isKvError, KvError } from '@kv/errors';
-import { physicalMs, plusMs, type Timestamp, timestampOf, type Version, zeroTimestamp } from '@kv/hlc';
+import { physicalMs, plusMs, type Timestamp, timestampOf, zeroTimestamp } from '@kv/hlc';
 import { hashKey, type RecordView, type StoredRecord, viewRecords } from '@kv/storage';
 
 import { comparedRecordsMax, expiryAheadMs } from '../limits.js';
@@ -149,12 +149,13 @@ export class LocalReads {
     let fetched = keys.length === 1 ? 1 : 0;
     for (let index = 0; index < keys.length; index += 1) {
       if (index === fetched) fetched = engine.fetchAhead(results.keyHashes, index);
-      this.#lookAt(keys[index]!, index, results, ballots?.[index]);
+      this.#lookAt(keys[index]!, index, results);
     }
+    if (ballots !== undefined || engine.promises.size > 0) this.#lookAtPromises({ keys, ballots }, results);
     return results;
   }
 
-  #lookAt(key: Uint8Array, index: number, results: ReadResults, ballot: Version | undefined): void {
+  #lookAt(key: Uint8Array, index: number, results: ReadResults): void {
     const { engine } = this.#ports;
     const guard = this.#guard;
     const keyHash = results.keyHashes[index]!;
@@ -167,10 +168,17 @@ export class LocalReads {
     try {
       const stored = engine.get(key, keyHash);
       if (stored !== undefined) results.see(index, stored);
-      if (ballot !== undefined || engine.promises.size > 0)
-        this.#promises.look({ key, keyHash, record: stored?.record }, ballot, { results, index });
     } catch (error) {
       results.refuse(index, codeOf(error));
+    }
+  }
+
+  /** In the same turn as the look at the records, so that no write comes in between. */
+  #lookAtPromises({ keys, ballots }: Pick<ReadBatch, 'keys' | 'ballots'>, results: ReadResults): void {
+    for (const [index, key] of keys.entries()) {
+      if (results.refusalAt(index) !== undefined) continue;
+      const held = { key, keyHash: results.keyHashes[index]!, record: results.records[index] };
+      this.#promises.look(held, ballots?.[index], { results, index });
     }
   }
 
