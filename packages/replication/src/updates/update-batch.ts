@@ -14,7 +14,7 @@
  * same reason a state is written even if nothing changed: an earlier try that lies on one owner must not take effect afterwards.
  */
 import { isKvError, KvError } from '@kv/errors';
-import { physicalMs, type Timestamp, type Version, zeroTimestamp } from '@kv/hlc';
+import { physicalMs, type Timestamp, zeroTimestamp } from '@kv/hlc';
 import type { RecordView } from '@kv/storage';
 
 import { type Context, ownCopy, serverTime } from '../coordinator/context.js';
@@ -82,7 +82,7 @@ export class UpdateBatch {
         if (await this.#tryBallot({ isFirst: failures === 0 })) return;
       }
     } catch (error) {
-      this.#fail(error);
+      for (const update of this.#updates) update.fail(error);
     }
   }
 
@@ -203,7 +203,10 @@ export class UpdateBatch {
 
   // Accept
 
-  /** @param promisers if these alone were asked for their promises */
+  /**
+   * @param promisers the owners that were asked for their promises, unless all were
+   * @returns whether the updates are answered
+   */
   async #accept(ballot: Ballot, run: Try, promisers: readonly number[] | undefined): Promise<boolean> {
     let context = this.#ports.newest();
     if (!context.decisions.writesState({ isChanged: run.changes.length > 0 })) {
@@ -213,7 +216,10 @@ export class UpdateBatch {
     let isTraceless = true;
     for (let first = promisers; ; first = undefined) {
       const round = askToAccept(context, ballot, { first, state: run.state });
-      if (await round.isAgreed) return this.#release(run, round, context);
+      if (await round.isAgreed) {
+        this.#release(run, round, context);
+        return true;
+      }
       for (const answer of round.answers) this.#meet(highestTold(answer));
       isTraceless &&= round.isComplete && round.answers.every(context.decisions.leftNoTrace);
       if (context === this.#ports.newest()) {
@@ -234,11 +240,10 @@ export class UpdateBatch {
     for (const { caller, after } of changes) if (after.value !== undefined) caller.leave(error);
   }
 
-  /** @returns whether all were answered */
-  #release(run: Try, round: Round<WriteAnswer>, { options }: Context): boolean {
+  #release(run: Try, round: Round<WriteAnswer>, { options }: Context): void {
     const forAll = this.#updates.filter(waitsForAll);
     for (const update of this.#updates) if (!waitsForAll(update)) this.#answer(update, run);
-    if (forAll.length === 0) return true;
+    if (forAll.length === 0) return;
     // The next batch does not wait with them. An owner that has promised its ballot meanwhile holds the record all the same.
     void round.complete().then(() => {
       const holds = (answer: WriteAnswer): boolean => tellsVersion(answer) || answer.kind === 'promised';
@@ -248,7 +253,6 @@ export class UpdateBatch {
         else update.fail(quorumError(failure, undefined));
       }
     });
-    return true;
   }
 
   #answer(update: QueuedUpdate, { results }: Try): void {
@@ -273,10 +277,6 @@ export class UpdateBatch {
     const pauseMs = this.#ports.random() * Math.min(2 ** (failures - 1), ballotPauseMsMax);
     return new Promise((resolve) => this.#ports.newest().timers.after(pauseMs, resolve));
   }
-
-  #fail(error: unknown): void {
-    for (const update of this.#updates) update.fail(error);
-  }
 }
 
 function isAwaited(update: QueuedUpdate): boolean {
@@ -287,4 +287,4 @@ function waitsForAll({ request }: QueuedUpdate): boolean {
   return request.waitsForAll === true;
 }
 
-const nothingKnown = tombstoneOf({ timestamp: zeroTimestamp, node: 0 } satisfies Version);
+const nothingKnown = tombstoneOf({ timestamp: zeroTimestamp, node: 0 });
