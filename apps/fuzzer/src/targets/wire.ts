@@ -16,7 +16,18 @@ import type { SeededRandom } from '@kv/testing';
 import { cut, edges, mutate, some, someBytes } from '../mutate.js';
 import { type Target, unlessRefused } from '../target.js';
 
-const requests = ['get', 'put', 'delete', 'ticket', 'replicaRead', 'replicaWrite'] as const;
+const requests = [
+  'get',
+  'put',
+  'delete',
+  'ticket',
+  'replicaRead',
+  'replicaWrite',
+  'putIf',
+  'deleteIf',
+  'increment',
+  'set',
+] as const;
 
 /** An operation or a result: each takes the fields that it has. */
 function item(random: SeededRandom) {
@@ -32,6 +43,8 @@ function item(random: SeededRandom) {
     serverTime: time,
     version,
     ticket: version,
+    ifVersion: version,
+    by: String(random.pick(edges)),
   };
   return { id: random.pick(edges), timeoutMs: random.pick(edges), [random.pick(requests)]: fields };
 }
@@ -71,11 +84,10 @@ export const sessionRequest: Target = {
         fields.request === undefined ? {} : operation[fields.request]!,
       )) {
         const own = fields[(name === 'version' ? 'ticket' : name) as keyof OperationFields];
-        equal(
-          JSON.stringify(own instanceof Uint8Array ? Buffer.from(own) : own),
-          JSON.stringify(value),
-          name,
-        );
+        // The reader gives text as its bytes, and an absent time to live as 0.
+        const asGenerated = own instanceof Uint8Array ? Buffer.from(own) : own;
+        const told = name === 'by' ? Buffer.from(fields.by).toString() : asGenerated;
+        equal(JSON.stringify(told), JSON.stringify(name === 'ttlMs' ? (value ?? 0) : value), name);
       }
     }
     return true;
