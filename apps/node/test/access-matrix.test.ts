@@ -1,5 +1,5 @@
 /** Every way into a node × every kind of caller × keys at the edges of a prefix, against a running node. */
-import { afterAll, describe, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { type KvError, toKvError } from '@kv/errors';
 import {
   ChangeRequest,
@@ -96,11 +96,13 @@ const node = await startSecuredNode({
   writer: { write: ['app:'] },
   admin: { admin: ['app:'] },
 });
-const client = rawClient(node);
-afterAll(() => {
-  client.close();
-  return node.stop({ drainMs: 0 });
+// A connection for each test: together they refuse or cancel more calls than HTTP/2 allows on one.
+let client: ReturnType<typeof rawClient>;
+beforeEach(() => {
+  client = rawClient(node);
 });
+afterEach(() => client.close());
+afterAll(() => node.stop({ drainMs: 0 }));
 
 /** Before an increment: other operations leave values that are no counters. */
 const clearKeys = () =>
