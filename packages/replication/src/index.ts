@@ -49,6 +49,7 @@ export {
   type OpenPromises,
   type PartitionDigest,
   perhapsSent,
+  promiseOf,
   type ReadAnswer,
   type ReadReply,
   type Refusal,
@@ -111,5 +112,5 @@ export { createPacer } from './repair/pacer.js';
 export { type Decisions, soundDecisions } from './quorum/decisions.js';
 export { createWriteCore } from './quorum/write-core.js';
 export { createReadCore } from './quorum/read-core.js';
-export { newestRecord } from './quorum/newest-record.js';
+export { isAbove, newestRecord } from './quorum/newest-record.js';
 export { recordsReturnedMax } from './limits.js';

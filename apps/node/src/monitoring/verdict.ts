@@ -1,7 +1,7 @@
 /** Which copy of a key wins, by the rule that reads use, and why, in words. */
-import { compareVersions, physicalMs } from '@kv/hlc';
+import { physicalMs } from '@kv/hlc';
 import { ExplainedReplica, type ExplainResponse } from '@kv/proto';
-import { newestRecord, quorumOf, type ReadAnswer } from '@kv/replication';
+import { isAbove, newestRecord, promiseOf, quorumOf, type ReadAnswer } from '@kv/replication';
 import { compareRecords, headOf, isExpired, type RecordHead } from '@kv/storage';
 
 export interface Copy {
@@ -62,8 +62,8 @@ export function judgeCopies(
 }
 
 function hasPromiseAbove(answer: ReadAnswer, winner: RecordHead | undefined): boolean {
-  const promise = 'promise' in answer ? answer.promise : undefined;
-  return promise !== undefined && (winner === undefined || compareVersions(promise, winner.stamp) > 0);
+  const promise = promiseOf(answer);
+  return promise !== undefined && isAbove(promise, winner);
 }
 
 /** Only heads are compared: a megabyte from each owner would tell no more. */

@@ -1,7 +1,7 @@
-import type { Timestamp, Version } from '@kv/hlc';
+import type { Version } from '@kv/hlc';
 
 import type { ReadableMemory } from '../memory/readable-memory.js';
-import { nodeWord, timestampAt } from '../memory/record-words.js';
+import { stampAt } from '../memory/record-words.js';
 import { wordOf } from '../memory/segment.js';
 import type { AnyEncoding, DecodedBy } from './encodings.js';
 import type { ValueEntry } from './store.js';
@@ -20,9 +20,7 @@ export function entryAt<ValueEncoding extends AnyEncoding>(
 
 /** Read from the header, since a view of the record would keep its memory from being used again. */
 export function versionAt(memory: ReadableMemory, location: number): Version {
-  const words = memory.wordsAt(location);
-  const record = wordOf(location);
-  return { timestamp: timestampAt(words, record) as Timestamp, node: words[record + nodeWord]! >>> 0 };
+  return stampAt(memory.wordsAt(location), wordOf(location));
 }
 
 /** Not a copy: the next write may change these bytes. */
