@@ -37,7 +37,6 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
   /** So many owners have to answer. */
   readonly required: number;
   readonly wantsVersion: boolean;
-  readonly heedsPromises: boolean;
   readonly #batcher: Batcher;
   readonly #read: CheckedRead;
 
@@ -47,7 +46,6 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
     this.#read = read;
     this.key = read.key;
     this.wantsVersion = read.wantsVersion ?? false;
-    this.heedsPromises = read.level !== 'one' && read.onPromise !== 'ignore';
     this.required = this.context.decisions.readReplies(requiredFor(this.context, read.level));
   }
 
@@ -71,7 +69,7 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
       at,
       valueFrom,
       wantsVersion: this.wantsVersion,
-      heedsPromises: this.heedsPromises,
+      heedsPromises: this.#read.level !== 'one' && this.#read.onPromise !== 'ignore',
       decisions: context.decisions,
     });
     this.runBy(core, { kind: 'start' });
