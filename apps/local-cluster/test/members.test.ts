@@ -7,6 +7,7 @@ import { KvClient } from '@kv/client';
 import type { LocalNode } from '../src/index.js';
 import { eventually } from './eventually.js';
 import { inFlight, range } from './in-flight.js';
+import { keepWritingDuring } from './keep-writing.js';
 import { runKv } from './run-command.js';
 import { createStage } from './stage.js';
 import { startAgain } from './start-again.js';
@@ -57,15 +58,6 @@ async function threeAsTyped() {
 
 it('a cluster goes from 1 to 3, 7 and 6 nodes under load, one killed and one replaced: nothing fails, nothing is lost', async () => {
   const { first, second, third, client, acknowledged, grow } = await threeAsTyped();
-  const load = { isOver: false };
-  const writers = range(8).map(async (writer) => {
-    for (let round = 0; !load.isOver; round += 1) {
-      const key = `${writer}/${round % 500}`;
-      await client.put(key, String(round));
-      acknowledged.set(key, String(round));
-      expect(await client.get(key)).toBe(String(round));
-    }
-  });
   const change = async () => {
     await grow();
     const later: LocalNode[] = [];
@@ -93,7 +85,7 @@ it('a cluster goes from 1 to 3, 7 and 6 nodes under load, one killed and one rep
     await hasMembers(client, second, ...later, last);
     return [second, ...later, last];
   };
-  const [nodes] = await Promise.all([change().finally(() => (load.isOver = true)), ...writers]);
+  const nodes = await keepWritingDuring(change, { client, writers: 8, acknowledged });
   expect(await inFlight(50, [...acknowledged.keys()], (key) => client.get(key))).toEqual([
     ...acknowledged.values(),
   ]);

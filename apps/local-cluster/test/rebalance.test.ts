@@ -3,6 +3,7 @@ import { describe, expect, it, jest } from '@jest/globals';
 import { createLocalNode, findFreePorts, type LocalNode } from '../src/index.js';
 import { eventually } from './eventually.js';
 import { range } from './in-flight.js';
+import { keepWritingDuring } from './keep-writing.js';
 import { firstRelease, isInHistory, loadReleased } from './released.js';
 import { runKv } from './run-command.js';
 import { createStage } from './stage.js';
@@ -45,15 +46,6 @@ const stage = createStage();
       const client = new released.client.KvClient([older.address, todays[0]!.address], { timeoutMs: 20_000 });
       stage.atEnd(() => client.close());
       const acknowledged = new Map<string, string>();
-      const load = { isOver: false };
-      const writers = range(4).map(async (writer) => {
-        for (let round = 0; !load.isOver; round += 1) {
-          const key = `${writer}/${round % 500}`;
-          await client.put(key, String(round));
-          acknowledged.set(key, String(round));
-          expect(await client.get(key)).toBe(String(round));
-        }
-      });
       const operate = async (): Promise<void> => {
         expect((await kv('node', 'rebalance')).stderr).toContain('upgrade the others');
         await older.stop();
@@ -70,7 +62,7 @@ const stage = createStage();
           'nothing to move: the partitions lie in 4 replica sets\n',
         );
       };
-      await Promise.all([operate().finally(() => (load.isOver = true)), ...writers]);
+      await keepWritingDuring(operate, { client, writers: 4, acknowledged });
       expect(await client.getMany([...acknowledged.keys()])).toEqual([...acknowledged.values()]);
     });
   },
