@@ -109,6 +109,9 @@ importers:
       '@kv/unstorage':
         specifier: ./dist/node_modules/@kv/unstorage
         version: link:dist/node_modules/@kv/unstorage
+      '@kv/watch':
+        specifier: ./dist/node_modules/@kv/watch
+        version: link:dist/node_modules/@kv/watch
       '@peculiar/x509':
         specifier: 3.1.0
         version: 3.1.0(@peculiar/asn1-schema@3.1.1(asn1js@4.1.0))(asn1js@4.1.0)
@@ -377,6 +380,9 @@ importers:
       '@kv/streams':
         specifier: workspace:*
         version: link:../../packages/streams
+      '@kv/watch':
+        specifier: workspace:*
+        version: link:../../packages/watch
       commander:
         specifier: 'catalog:'
         version: 14.0.3
@@ -468,6 +474,9 @@ importers:
       '@kv/unstorage':
         specifier: workspace:*
         version: link:../../packages/unstorage
+      '@kv/watch':
+        specifier: workspace:*
+        version: link:../../packages/watch
 
   benchmarks:
     dependencies:
@@ -613,6 +622,9 @@ importers:
       '@kv/streams':
         specifier: workspace:*
         version: link:../streams
+      '@kv/watch':
+        specifier: workspace:*
+        version: link:../watch
     devDependencies:
       '@jest/globals':
         specifier: 'catalog:'
@@ -734,6 +746,9 @@ importers:
       '@kv/storage':
         specifier: workspace:*
         version: link:../storage
+      '@kv/watch':
+        specifier: workspace:*
+        version: link:../watch
     devDependencies:
       '@jest/globals':
         specifier: 'catalog:'
@@ -846,6 +861,9 @@ importers:
       '@kv/ring':
         specifier: workspace:*
         version: link:../ring
+      '@kv/watch':
+        specifier: workspace:*
+        version: link:../watch
     devDependencies:
       '@jest/globals':
         specifier: 'catalog:'
@@ -906,6 +924,25 @@ importers:
       unstorage:
         specifier: 1.17.6
         version: 1.17.6
+
+  packages/watch:
+    dependencies:
+      '@kv/arguments':
+        specifier: workspace:*
+        version: link:../arguments
+      '@kv/errors':
+        specifier: workspace:*
+        version: link:../errors
+      '@kv/hlc':
+        specifier: workspace:*
+        version: link:../hlc
+    devDependencies:
+      '@jest/globals':
+        specifier: 'catalog:'
+        version: 30.5.2(supports-color@8.1.1)
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
 
   proto:
     dependencies:

@@ -60,6 +60,8 @@ export {
   TouchRequest,
   TouchResponse,
   Version,
+  WatchRequest,
+  WatchResponse,
 } from './gen/kv/v1/kv.js';
 
 // The same bytes as the messages' own methods, for less.

@@ -5,6 +5,7 @@ export {
   ReplicaDefinition,
   type ReplicaServiceImplementation,
 } from './gen/kv/internal/v1/link.js';
+export { NoticesRequest, NoticesResponse } from './gen/kv/internal/v1/notice.js';
 export {
   CompareRequest,
   CompareResponse,

@@ -1,3 +1,4 @@
+import { NoticesRequest, NoticesResponse } from './gen/kv/internal/v1/notice.js';
 import {
   CompareRequest,
   CompareResponse,
@@ -41,6 +42,7 @@ export const replicaMethods = {
   vote: method('Vote', VoteRequest, VoteResponse),
   join: method('Join', JoinRequest, JoinResponse),
   update: method('Update', UpdateRequest, UpdateResponse),
+  notices: method('Notices', NoticesRequest, NoticesResponse),
 } as const;
 
 function method<RequestType, ResponseType>(

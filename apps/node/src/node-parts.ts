@@ -1,6 +1,13 @@
 import { createClockFence, createHybridLogicalClock, physicalMs } from '@kv/hlc';
 import { type Heartbeat, soundViewDecisions } from '@kv/membership';
-import { createCoordinator, createTimestampIssuer, soundDecisions } from '@kv/replication';
+import {
+  type Coordinator,
+  createCoordinator,
+  createTimestampIssuer,
+  Notifier,
+  soundDecisions,
+  Watches,
+} from '@kv/replication';
 import {
   DiskReserve,
   drawingOnReserve,
@@ -102,7 +109,39 @@ export async function openNodeParts(
     epochs.current.background.stop();
     return views.close();
   });
-  return { ...stores, ...clocks, header, peers, epochs, coordinator, changer, heartbeat, viewDecisions };
+  const watching = createWatching({ ...shared, peers, coordinator });
+  return {
+    ...stores,
+    ...clocks,
+    ...watching,
+    header,
+    peers,
+    epochs,
+    coordinator,
+    changer,
+    heartbeat,
+    viewDecisions,
+  };
+}
+
+/** The watches that this node serves, and the notices that it gives to those of all nodes. */
+function createWatching(
+  parts: Stores & NodePorts & { readonly peers: Peers; readonly coordinator: Coordinator },
+) {
+  const { views, peers, membership, coordinator, timers } = parts;
+  const notifier = new Notifier(parts);
+  const watches = new Watches({
+    ...{ coordinator, timers },
+    askForNotices: async (member, request, timeoutMs) =>
+      member === views.self
+        ? { ...(await notifier.answer(request)), epoch: views.epoch }
+        : peers.askForNotices(member, request, timeoutMs),
+    silentMembers: () => peers.silent(),
+    epoch: () => views.epoch,
+    refusal: () => membership.updatesRefusal(),
+  });
+  views.listen({ onView: () => watches.onView() });
+  return { notifier, watches };
 }
 
 function headerOptionsOf({ identity, engine, views, membership }: Stores): HeaderOptions {

@@ -140,6 +140,11 @@ async function bringOnline(
   const httpPort = await http?.openHttpPort(options, ports, { ...sources, ...served, listener, teardown });
   startWork(parts, serving);
   serving.start((isServing) => listener.setServing(isServing));
+  // Before the listener drains, because these calls would never end by themselves.
+  teardown.defer(() => {
+    parts.watches.close();
+    parts.notifier.close();
+  });
   teardown.defer(() => serving.stop());
   const stop: Node['stop'] = (told = {}) => {
     stopDrainMs = told.drainMs ?? drainMs;

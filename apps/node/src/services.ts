@@ -13,8 +13,10 @@ import { type Admission, createAdmission } from './server/admission.js';
 import { createClusterService } from './server/cluster-service.js';
 import { createKvService } from './server/kv-service.js';
 import { createMemberService } from './server/member-service.js';
+import { createNoticeService } from './server/notice-service.js';
 import { createReplicaService } from './server/replica-service.js';
 import { createUpdateService } from './server/update-service.js';
+import { createWatchService } from './server/watch-service.js';
 import type { ClusterService, NodeServices } from './transport.js';
 import { softwareVersion } from './version.js';
 import { ChangeRequests } from './views/change-requests.js';
@@ -73,11 +75,15 @@ export function createServices(options: NodeOptions, ports: NodePorts, sources: 
     { ...parts, changes, clock, members, isServing, vitals, explain },
   );
   const services = {
-    kv: createKvService({ requestTimeoutMs }, { coordinator, admission, meter, timers, logger }),
+    kv: {
+      ...createKvService({ requestTimeoutMs }, { coordinator, admission, meter, timers, logger }),
+      ...createWatchService(parts),
+    },
     cluster,
     replica: {
       ...createReplicaService(header, { ...parts, clock }),
       ...createUpdateService(parts, { clock }),
+      ...createNoticeService(parts, { clock }),
       ...createMemberService(parts, { changes, clock }),
     },
   };

@@ -19,6 +19,8 @@ import type {
   StatusResponse,
   TouchRequest,
   TouchResponse,
+  WatchRequest,
+  WatchResponse,
 } from '@kv/proto';
 import type { LinkRequest, LinkResponse, replicaMethods } from '@kv/proto/internal';
 import type { ConnectionTable, ConnectionTableLimits } from '@kv/streams';
@@ -83,6 +85,7 @@ export interface KvService {
   readonly touch: Unary<TouchRequest, TouchResponse>;
   readonly range: Unary<RangeRequest, RangeResponse>;
   readonly scan: (request: ScanRequest, context: CallContext) => AsyncIterable<ScanResponse>;
+  readonly watch: (request: WatchRequest, context: CallContext) => AsyncIterable<WatchResponse>;
   /** Begins a session with one client: every read and write is an operation of one. What arrives is `receive`d, results are emitted. */
   readonly session: (ports: SessionPorts) => Session;
 }
@@ -133,10 +136,15 @@ export type Call<Request, Response> = (request: Request, options: { timeoutMs: n
  * `sent` is false only if the request certainly never left. A call is given up after its `timeoutMs`.
  */
 export type PeerConnection = {
-  readonly [Name in Exclude<ReplicaCall, 'update'>]: Call<ReplicaRequest<Name>, ReplicaResponse<Name>>;
+  readonly [Name in Exclude<ReplicaCall, 'update' | 'notices'>]: Call<
+    ReplicaRequest<Name>,
+    ReplicaResponse<Name>
+  >;
 } & {
   /** Without it each node runs the ballots of its own clients' updates, which is slower on a contended key. */
   readonly update?: Call<ReplicaRequest<'update'>, ReplicaResponse<'update'>>;
+  /** Without it the peer is no source of watches. */
+  readonly notices?: Call<ReplicaRequest<'notices'>, ReplicaResponse<'notices'>>;
   readonly describe: Call<DescribeRequest, DescribeResponse>;
   /** This and `vitals`: only the HTTP port asks for them. */
   readonly status?: Call<StatusRequest, StatusResponse>;

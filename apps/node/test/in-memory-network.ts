@@ -72,6 +72,7 @@ export function createInMemoryNetwork(): InMemoryNetwork {
       vote: call(methods.vote, ({ replica }) => replica.vote),
       join: call(methods.join, ({ replica }) => replica.join),
       update: call(methods.update, ({ replica }) => replica.update),
+      notices: call(methods.notices, ({ replica }) => replica.notices),
       describe: call(ClusterDefinition.methods.describe, ({ cluster }) => cluster.describe),
       close: () => {
         isClosed = true;

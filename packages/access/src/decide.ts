@@ -26,6 +26,7 @@ export const actions = {
   replicaRead: 'read',
   scan: 'read',
   range: 'read',
+  watch: 'read',
   put: 'write',
   delete: 'write',
   touch: 'write',
@@ -68,6 +69,6 @@ export function refusalOf(who: Identity, action: Action, key?: Uint8Array): Refu
   if (key === undefined ? who.grants.prefixes(need).length > 0 : who.grants.covers(need, key))
     return undefined;
   const keys =
-    key === undefined ? 'any key' : action === 'scan' || action === 'range' ? 'these keys' : 'this key';
+    key === undefined ? 'any key' : ['scan', 'range', 'watch'].includes(action) ? 'these keys' : 'this key';
   return { code: 'permission-denied', message: `user ${who.name} has no ${need} right on ${keys}` };
 }

@@ -40,7 +40,12 @@ export function conditionOf(options: object): Condition | undefined {
   const needsAbsence = isSet(ifAbsent, 'ifAbsent');
   if (needsAbsence && ifVersion !== undefined) throw refused('ifAbsent and ifVersion: give only one of them');
   if (!needsAbsence && 'ifVersion' in options) {
-    return { ifVersion: checkedVersion(ifVersion), keepTtl: keepsTtl };
+    if (ifVersion === undefined || ifVersion === null) {
+      throw new TypeError(
+        `ifVersion: a version is needed, not ${nameOfType(ifVersion)}; an absent key has none, so put it with ifAbsent: true`,
+      );
+    }
+    return { ifVersion: checkedVersion(ifVersion, 'ifVersion'), keepTtl: keepsTtl };
   }
   if (keepsTtl) throw refused('keepTtl: it needs ifVersion, which names the entry whose expiry is kept');
   return needsAbsence ? ifAbsentCondition : undefined;
@@ -62,21 +67,16 @@ function isSet(flag: unknown, name: string): boolean {
 }
 
 /** A copy, since the caller may change its object while the write is in flight. */
-function checkedVersion(version: unknown): VersionFields {
-  if (version === undefined || version === null) {
-    throw new TypeError(
-      `ifVersion: a version is needed, not ${nameOfType(version)}; an absent key has none, so put it with ifAbsent: true`,
-    );
-  }
-  const { timestamp, node } = version as Partial<Record<keyof VersionFields, unknown>>;
+export function checkedVersion(version: unknown, option: string): VersionFields {
+  const { timestamp, node } = (version ?? {}) as Partial<Record<keyof VersionFields, unknown>>;
   if (typeof timestamp !== 'number' || typeof node !== 'number') {
-    const given = typeof version === 'object' ? 'another object' : nameOfType(version);
+    const given = typeof version === 'object' && version !== null ? 'another object' : nameOfType(version);
     throw new TypeError(
-      `ifVersion: the version of an entry or of a write is needed, { timestamp, node } with two numbers, not ${given}`,
+      `${option}: the version of an entry or of a write is needed, { timestamp, node } with two numbers, not ${given}`,
     );
   }
   if (Number.isSafeInteger(timestamp) && timestamp > 0 && node === node >>> 0) return { timestamp, node };
-  throw refused(`ifVersion: { timestamp: ${timestamp}, node: ${node} } is not a version that a store issues`);
+  throw refused(`${option}: { timestamp: ${timestamp}, node: ${node} } is not a version that a store issues`);
 }
 
 function refused(message: string): KvError {

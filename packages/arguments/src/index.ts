@@ -14,4 +14,11 @@ export { checkOptionsObject } from './options-object.js';
 export { type AnyStore, type Lifetime, lifetimeOf, lifetimeUntil, PrefixedStore } from './prefixed-store.js';
 export { savedText } from './saved-text.js';
 export { addToCounter, checkedBy, counterMax, counterMin, parseCounter, sumAsNumber } from './counters.js';
-export { type Condition, conditionOf, refuseConditions, type VersionFields } from './conditions.js';
+export {
+  checkedVersion,
+  type Condition,
+  conditionOf,
+  refuseConditions,
+  type VersionFields,
+} from './conditions.js';
+export { checkedSignal, listenToMany } from './signals.js';

@@ -2,8 +2,7 @@
  * The attempts of all operations under way: each has one at a time, and what may do better elsewhere or later is tried again until its
  * deadline, after pauses that grow.
  */
-import { setMaxListeners } from 'node:events';
-
+import { listenToMany } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
 import type { BusyPoll } from './batching/busy-poll.js';
@@ -273,10 +272,4 @@ export class Attempts {
     this.settle(operation, reason, this.ports.clock.monotonicMs());
     operation.reject(reason);
   }
-}
-
-/** One signal for a thousand operations is ordinary use: node would warn of a leak from the eleventh on. */
-export function listenToMany(signal: AbortSignal, listener: () => void): void {
-  if (signal instanceof EventTarget) setMaxListeners(Infinity, signal);
-  signal.addEventListener('abort', listener, { once: true });
 }

@@ -20,6 +20,8 @@ export type Encodable<E extends AnyEncoding> = TypeBy<E, EncodableTypes>;
 export type Decoded<E extends AnyEncoding> = TypeBy<E, DecodedTypes>;
 
 export interface Codec<E extends AnyEncoding> {
+  /** The encoding is `utf8`. */
+  readonly isText: boolean;
   /** Bytes of the client's own: the caller may change what it passed in, while retries still send this. */
   encode(input: Encodable<E>, subject: Subject): Uint8Array;
   /** A copy: received bytes are a window into the whole message and would keep it in memory. */
@@ -30,6 +32,7 @@ export interface Codec<E extends AnyEncoding> {
 export function codecOf<E extends AnyEncoding>(option: string, encoding: E): Codec<E> {
   const codec = codecFor<Encodable<E>, Decoded<E>>(option, encoding);
   return {
+    isText: encoding === 'utf8',
     encode(input, subject) {
       const plain = codec.plain(input, subject);
       return typeof plain === 'string' ? bytesOf(plain, subject) : Buffer.from(plain);

@@ -18,6 +18,7 @@ export {
   type IncrementOptions,
   type KvClientOptions,
   type LockOptions,
+  type MirrorOptions,
   type PutIfOptions,
   type PutOptions,
   type KeyRange,
@@ -31,6 +32,8 @@ export {
   type WriteOptions,
 } from './options.js';
 export { type Lock } from './locks/held-lock.js';
+export { type Mirror } from './watches/mirror.js';
+export type { Watch, WatchEvent, WatchOptions } from '@kv/watch';
 export { type Change } from './updates/updater.js';
 export { type AnyEncoding, type Decoded, type Encodable, type Encoding } from './encoding.js';
 export { type CustomEncoding, type DecodedTypes, type EncodableTypes } from '@kv/arguments';

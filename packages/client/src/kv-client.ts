@@ -1,6 +1,7 @@
-import { checkNames, refuseConditions } from '@kv/arguments';
+import { checkedSignal, checkNames, refuseConditions } from '@kv/arguments';
 import { isKvError, KvError } from '@kv/errors';
 import type { DescribeResponse, ExplainResponse, ScanRequest, StatusResponse } from '@kv/proto';
+import type { Watch, WatchOptions } from '@kv/watch';
 
 import { Attempts } from './attempts.js';
 import { BusyPoll } from './batching/busy-poll.js';
@@ -48,7 +49,6 @@ import {
   checkedBoolean,
   type ClearOptions,
   checkedScanLimit,
-  checkedSignal,
   checkedTimeoutMs,
   type DeleteIfOptions,
   type IncrementOptions,
@@ -56,6 +56,7 @@ import {
   type KvClientPorts,
   levelMessageOf,
   type LockOptions,
+  type MirrorOptions,
   type PutIfOptions,
   type PutOptions,
   type RangeOptions,
@@ -77,6 +78,9 @@ import { TwoOwners } from './two-owners.js';
 import { StoredEntries } from './updates/stored-entries.js';
 import { type Change, Updater } from './updates/updater.js';
 import { Waits } from './updates/waits.js';
+import type { Mirror } from './watches/mirror.js';
+import { Watches } from './watches/watches.js';
+import { Watching } from './watches/watching.js';
 
 /**
  * A client of one cluster, for as long as the application runs. The constructor only reads the files of `tls`; connections are made when they
@@ -93,7 +97,9 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
   readonly #waits: Waits;
   readonly #updater: Updater<K, V>;
   readonly #locks: Locks<K>;
-  readonly #lockTimers = backgroundTimers();
+  readonly #watches: Watches;
+  readonly #watching: Watching<K, V>;
+  readonly #backgroundTimers = backgroundTimers();
 
   /**
    * @param addresses `host:port` of some nodes, as an array or a list with commas; any of them serves every key, more let it fail over
@@ -141,7 +147,10 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     const entries = new StoredEntries(this.#attempts, { timestamps, hedges });
     const loopPorts = { ...shared, entries, waits: this.#waits };
     this.#updater = new Updater(this.#options, loopPorts);
-    this.#locks = new Locks(this.#options, { ...loopPorts, timers: ports.timers ?? this.#lockTimers });
+    const background = { ...shared, timers: ports.timers ?? this.#backgroundTimers };
+    this.#watches = new Watches({ ...background, attempts: this.#attempts, endpoints });
+    this.#watching = new Watching(this.#options, this.#watches, shared);
+    this.#locks = new Locks(this.#options, { ...loopPorts, ...background, watches: this.#watches });
   }
 
   /** Resolves once an endpoint says that it serves; until then it asks again. */
@@ -351,6 +360,19 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     return this.#ranges.values(options);
   }
 
+  /**
+   * Keeps a copy of a key or a prefix current: tells the entries as `put`, then `synced`, then changes and a `synced` every second. It is
+   * no log, so states in between may be skipped. After `stale` it reconnects and finds what has changed meanwhile.
+   */
+  watch(options: WatchOptions<Encodable<K>>): Watch<Decoded<K>, Decoded<V>> {
+    return this.#watching.watch(options);
+  }
+
+  /** A read-only map of a prefix in this process, which a watch keeps current. It resolves once it is synced. */
+  mirror(options: MirrorOptions<K>): Promise<Mirror<Encodable<K>, Decoded<K>, Decoded<V>>> {
+    return this.#watching.mirror(options);
+  }
+
   /** Members, partitions and their owners. If the endpoints belong to different clusters, it describes the largest. */
   async describe(options: CallerOptions = {}): Promise<ClusterDescription> {
     checkNames(options, callerOptionNames);
@@ -394,15 +416,16 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     return this.#call('changeMembers', options, { send, isRetried: false });
   }
 
-  /** From now on only operations under way keep the process alive, and no open connection or held lock. */
+  /** From now on only operations under way keep the process alive, and no open connection, held lock, watch or mirror. */
   unref(): this {
     this.#endpoints.unref();
-    this.#lockTimers.unref();
+    this.#backgroundTimers.unref();
     return this;
   }
 
-  /** Ends what is under way with the code `closed`, aborts held locks and frees the connections. Calling it again does nothing. */
+  /** Ends what is under way with the code `closed`, ends held locks, watches and mirrors, and frees the connections. Calling it again does nothing. */
   close(): Promise<void> {
+    this.#watches.close();
     this.#attempts.close();
     this.#waits.close();
     this.#endpoints.close();

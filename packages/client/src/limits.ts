@@ -246,11 +246,35 @@ export const extensionsPerLease = 3;
 /** After a failed extension the holder waits this share of the remaining lease, so it asks more often towards the end. */
 export const extensionPauseShare = 1 / 16;
 
-/** A waiter asks for a lock at least this often, so a lock that was released stays free no longer. */
+/** A watch wakes the waiter for a lock. While that watch is stale or refused, the waiter asks for the lock at least this often. */
 export const lockPollMsMax = 500;
+
+/** It also asks this often while its watch shows a holder, in case a new holder has a shorter lease than the last one that it met. */
+export const lockWatchedPollMs = 5_000;
 
 /** Requests in a row that may end `unknown` before acquiring or releasing a lock fails. */
 export const lockRequestsMax = 5;
 
 /** A request for a lock gets at least this time, even shortly before a deadline. With less it would probably end `unknown`. */
 export const lockRequestMsMin = 250;
+
+/** A watch that has waited so long for a mark is reported as stale, and calls another node. Marks come every second. */
+export const markSilenceMsMax = 5_000;
+
+/** The same for each page of its listing. The first page of a large store waits until the nodes have put their keys in order. */
+export const listingSilenceMsMax = 15_000;
+
+/** The pause before a watch calls again doubles up to this. */
+export const watchBackoffMsMax = 3_000;
+
+/** Watches on one connection; further ones get another. A node allows 512 streams, and operations need some of them. */
+export const connectionWatchesMax = 256;
+
+/** Keys and values that a mirror may hold, as they are stored. Beyond it the mirror ends with the code `memory-full`. */
+export const mirrorBytesMaxDefault = 64 * 1024 * 1024;
+
+/** Each entry of a mirror counts for so many bytes more, which is about what its objects take. */
+export const mirrorEntryOverheadBytes = 256;
+
+/** `mirror` rejects if its copy is not synced for the first time within this. */
+export const mirrorTimeoutMsDefault = 30_000;

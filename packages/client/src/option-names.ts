@@ -8,6 +8,7 @@ import type {
   KvClientOptions,
   KvClientPorts,
   LockOptions,
+  MirrorOptions,
   PutIfAbsentOptions,
   PutIfVersionOptions,
   RangeOptions,
@@ -69,6 +70,12 @@ export const rangeOptionNames = namesOf<RangeOptions>({ ...read, ...range, rever
 export const scanOptionNames = namesOf<ScanOptions>({
   ...read,
   ...{ prefix: true, after: true, ordered: true, reverse: true, limit: true },
+});
+export const mirrorOptionNames = namesOf<MirrorOptions>({
+  ...caller,
+  prefix: true,
+  key: true,
+  bytesMax: true,
 });
 export const changeNames = namesOf<MemberChange>({
   add: true,

@@ -2,6 +2,7 @@ import { checkNames, type CustomEncoding, nameOfType } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 import type { Version } from '@kv/hlc';
 import { ConsistencyLevel as LevelMessage } from '@kv/proto';
+import type { WatchedKeys } from '@kv/watch';
 
 import { type AnyEncoding, codecOf, type Encodable } from './encoding.js';
 import {
@@ -144,6 +145,15 @@ export interface IncrementOptions extends CallerOptions, Lifetime {}
 /** Without a lifetime the key keeps its expiry; `ttlMs: 0` removes it. */
 export interface UpdateOptions extends CallerOptions, Lifetime {}
 
+export type MirrorOptions<K extends AnyEncoding = 'utf8'> = WatchedKeys<Encodable<K>> & {
+  /** Of the stored keys and values, and 256 more for each entry. Beyond it the mirror ends with `memory-full`. Default 64 MiB. */
+  readonly bytesMax?: number | undefined;
+  /** Until the mirror is synced for the first time. Default 30,000. */
+  readonly timeoutMs?: number | undefined;
+  /** Ends the mirror, also after it was synced. */
+  readonly signal?: AbortSignal | undefined;
+};
+
 export interface LockOptions {
   /** How long the lock outlives a holder that has died, in milliseconds. Default 10,000; at least 2,000. */
   readonly ttlMs?: number | undefined;
@@ -243,13 +253,6 @@ export function checkedTimeoutMs(timeoutMs: number): number {
 /** 0 = no limit, as on the wire. */
 export function checkedScanLimit(limit: number | undefined): number {
   return limit === undefined ? 0 : checkedWhole(limit, { name: 'limit', min: 1, max: scanLimitMax });
-}
-
-export function checkedSignal(signal: AbortSignal | undefined): AbortSignal | undefined {
-  if (signal === undefined) return undefined;
-  // Not instanceof: a signal of another realm, or of a polyfill, works as well.
-  if (typeof (signal as Partial<AbortSignal> | null)?.addEventListener === 'function') return signal;
-  throw new TypeError(`signal: an AbortSignal is needed, not ${nameOfType(signal)}`);
 }
 
 export function checkedBoolean(value: boolean, name: string): boolean {

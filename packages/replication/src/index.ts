@@ -29,6 +29,9 @@ export type {
 } from './coordinator/requests.js';
 export type { Forwarder } from './updates/forwarding.js';
 export type { KeyState, Update, UpdateRequest, UpdateResult } from './updates/update.js';
+export type { Notices, NoticesReply, NoticesRequest } from './watches/notices.js';
+export { Notifier } from './watches/notifier.js';
+export { Watches } from './watches/watches.js';
 export { type ConsistencyLevel, quorumOf } from './quorum/consistency-level.js';
 
 // For whoever carries operations to replicas: the node's transport adapter and internal service.

@@ -170,3 +170,42 @@ export const forwardedReadMs = 250;
 
 /** Keys with open promises that one page names; the page ends at the last of them. */
 export const pagePromisesMax = 256;
+
+/** Watches that one node serves at a time. Each holds an HTTP/2 stream and gets a mark every second. A further one is refused at once. */
+export const watchesMax = 8_192;
+
+/** Keys that have changed and that one watch has not read yet. Beyond it the call ends, and the client lists again. */
+export const notedBytesMax = 16 * 1024 * 1024;
+
+/** The same for all watches of a node together. Beyond it the call of the watch that is furthest behind ends. */
+export const allNotedBytesMax = 256 * 1024 * 1024;
+
+/** Keys that have changed at an owner and that a watching node has not fetched yet. Beyond it the watches of that node list again. */
+export const unsentNoticeBytesMax = 16 * 1024 * 1024;
+
+/** A key counts for so many bytes more than it has in these sets. */
+export const noticeOverheadBytes = 48;
+
+/** A node reads a key for its watches at most once in this time, so a key that changes faster skips states. */
+export const watchRestMs = 10;
+
+/** Between two marks of a watch. */
+export const markIntervalMs = 1_000;
+
+/** An owner that takes longer to answer a ping ends the calls of the watches that rely on it. */
+export const sourceSilenceMsMax = 2_000;
+
+/** A call waits so long at an owner for a notice. Pings find a broken stream sooner. */
+export const noticesWaitMs = 10_000;
+
+/** An owner ends a stream of notices that has had no call for so long: five pings. */
+export const noticeStreamIdleMs = 5_000;
+
+/** Noted keys that a watch reads at once. It begins with few, since each may have a value of 1 MiB, … */
+export const watchReadsFirst = 16;
+
+/** … and doubles them up to this number while their results fit into a page. */
+export const watchReadsMax = 512;
+
+/** A watch remembers what it has sent of so many keys, in order not to send it twice. */
+export const watchResultsKeptMax = 256;

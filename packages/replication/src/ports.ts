@@ -28,6 +28,11 @@ export interface Timers {
   after(delayMs: number, callback: () => void): () => void;
 }
 
+export interface TurnTimers extends Timers {
+  /** Calls back in a later turn of the event loop. */
+  nextTurn(callback: () => void): void;
+}
+
 export interface Random {
   /** 0 <= x < 1. */
   float(): number;

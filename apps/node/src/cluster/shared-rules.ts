@@ -4,7 +4,7 @@
  *
  *     level  allows                                                       is durable in
  *     1      remainders, purging, comparisons by leaves, views, leads     members.json, or an epoch above 1
- *     2      updates                                                      the format of the store, which older releases refuse to open
+ *     2      updates, watches                                             the format of the store, which older releases refuse to open
  *
  * A member of an older release would ignore promises. So from the second level on its requests are refused and its replies ignored.
  */
@@ -85,7 +85,9 @@ export class SharedRules {
   updatesRefusal(): KvError | undefined {
     if (this.#ports.engine.areUpdatesAllowed) return undefined;
     const refusal = (code: ErrorCode, reason: string): KvError =>
-      new KvError(code, `conditional writes, counters and locks ${reason}`, { outcome: 'not-applied' });
+      new KvError(code, `conditional writes, counters, locks and watches ${reason}`, {
+        outcome: 'not-applied',
+      });
     if (this.#areUpdatesProven()) {
       void this.agree();
       return refusal('unavailable', 'wait until this node has raised the format of its data directory');

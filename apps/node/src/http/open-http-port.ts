@@ -71,5 +71,6 @@ async function figuresOf(
     admitted: admission.load(),
     connections: listener.connections,
     refusedCalls: security.gate.refusedCalls,
+    watches: parts.watches.size,
   };
 }

@@ -3,13 +3,14 @@ import { toKvError } from '@kv/errors';
 import type { CallContext, KvService, NodeServices } from '../transport.js';
 import type { CallMeter, CallTotals } from './call-meter.js';
 
-/** The same services, with every call counted. A session counts its operations itself. */
+/** The same services, with every call counted. A session counts its operations itself. The time of a watch, or of a wait for notices, says nothing. */
 export function meteredServices({ kv, cluster, replica }: NodeServices, meter: CallMeter): NodeServices {
-  const { session, scan, ...unary } = kv;
+  const { session, scan, watch, ...unary } = kv;
+  const { notices, ...calls } = replica;
   return {
-    kv: { ...metered('kv', unary, meter), session, scan: meteredScan(scan, meter) },
+    kv: { ...metered('kv', unary, meter), session, watch, scan: meteredScan(scan, meter) },
     cluster: metered('cluster', cluster, meter),
-    replica: metered('replica', replica, meter),
+    replica: { ...metered('replica', calls, meter), notices },
   };
 }
 

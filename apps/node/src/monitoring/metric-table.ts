@@ -20,6 +20,7 @@ export interface Figures {
   readonly admitted: { readonly requests: number; readonly bytes: number };
   readonly connections: Listener['connections'];
   readonly refusedCalls: number;
+  readonly watches: number;
   readonly process: ReturnType<ProcessWatch['figures']>;
 }
 
@@ -75,6 +76,11 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     'Plain operations that met an update and queued with it.',
     ({ coordinator: c }) => ({ read: c.queuedReads, write: c.queuedWrites }),
     'kind',
+  ],
+  kv_watches: ['Watches that this node serves.', (f) => f.watches],
+  kv_watch_reads_total: [
+    'Reads of changed keys, each shared by all their watches.',
+    (f) => f.coordinator.watchReads,
   ],
   kv_read_repairs_total: [
     'Repairs that reads left to the background.',

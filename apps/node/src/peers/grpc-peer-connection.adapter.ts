@@ -42,6 +42,8 @@ export function connectGrpc(
   const cluster = link();
   // An update waits for calls in the other direction. On a shared link two members could fill it for each other.
   const updates = link();
+  // A stream of notices breaks if its pings wait behind pages.
+  const notices = link();
 
   function callOn<Name extends ReplicaCall>(
     on: Link,
@@ -70,6 +72,7 @@ export function connectGrpc(
     vote: callOn(cluster, 'vote'),
     join: callOn(cluster, 'join'),
     update: callOn(updates, 'update'),
+    notices: callOn(notices, 'notices'),
     describe: publicCall(ClusterDefinition.methods.describe, { connection, address }),
     status: publicCall(ClusterDefinition.methods.status, { connection, address }),
     vitals: publicCall(ClusterDefinition.methods.vitals, { connection, address }),

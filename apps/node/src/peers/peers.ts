@@ -12,6 +12,8 @@ import { PingRequest } from '@kv/proto/internal';
 import {
   type Directory,
   type Incarnation,
+  type NoticesReply,
+  type NoticesRequest,
   type ReplicaChannel,
   ReplicaUnreachable,
   type Report,
@@ -29,6 +31,7 @@ import {
   openReplyHeader,
   requestHeader,
 } from '../messages/message-header.js';
+import { fromNoticesRequest, toNotices } from '../messages/notice-messages.js';
 import { toReport } from '../messages/reply-messages.js';
 import { fromUpdateRequest, toUpdateResult } from '../messages/update-messages.js';
 import { fromView, toHeartbeat, toView, toVotes } from '../messages/view-messages.js';
@@ -204,6 +207,19 @@ export class Peers {
       throw new ReplicaUnreachable('the transport forwards no updates', { sent: false });
     openReplyHeader(response.header, member, this.#options);
     return toUpdateResult(response);
+  }
+
+  /** A call of this node's stream of notices at a peer. Rejects as the calls of its connection do. */
+  async askForNotices(member: number, request: NoticesRequest, timeoutMs: number): Promise<NoticesReply> {
+    const header = requestHeader(this.#options, this.#ports, { deadlineMs: timeoutMs });
+    const response = await this.#connectionTo(member).notices?.(fromNoticesRequest(request, header), {
+      timeoutMs,
+    });
+    if (response === undefined)
+      throw new ReplicaUnreachable('the transport carries no notices', { sent: false });
+    const { epoch } = openReplyHeader(response.header, member, this.#options);
+    if (epoch > this.#options.epoch()) void this.catchUp(member, epoch);
+    return { ...toNotices(response), epoch };
   }
 
   async askForVote(member: number, epoch: number, { ballot, value }: Ballot): Promise<VoteReply> {

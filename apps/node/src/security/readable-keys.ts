@@ -1,10 +1,11 @@
 /**
- * Scans and ranges of a user who may read some prefixes only. The request is narrowed to one of them at a time. Filtering the answers
+ * Scans, ranges and watches of a user who may read some prefixes only. The request is narrowed to one of them at a time. Filtering the answers
  * would not do: the place at which to go on would name other people's keys, and limits would count them.
  */
 import { type Identity, startsWith } from '@kv/access';
 import { KvError } from '@kv/errors';
 import type { Coordinator, RangeRequest, RangeResult, ScanPage, ScanRequest } from '@kv/replication';
+import { type KeySelector, selectorName, type WatchPage } from '@kv/watch';
 
 import { noBytes } from '../messages/wire-bytes.js';
 import { authorize, type Principal } from './principal.js';
@@ -15,10 +16,7 @@ export async function* scanReadable(
   scan: Coordinator['scan'],
 ): AsyncGenerator<ScanPage, void, undefined> {
   const { prefix: wanted = noBytes, after = noBytes, limit = 0 } = request;
-  const who = principal.identity();
-  const within = readablePrefixes(who).filter((prefix) => startsWith(prefix, wanted));
-  if (within.length === 0) authorize(who, 'scan', wanted);
-  const prefixes = within.length === 0 ? [wanted] : within;
+  const prefixes = narrowed(principal.identity(), 'scan', wanted);
   const first =
     prefixes.length === 1 || after.length === 0
       ? 0
@@ -61,6 +59,38 @@ export async function rangeReadable(
     entries,
     rest: next && (reverse ? { from, before: next.before, reverse } : { from: next.from, before, reverse }),
   };
+}
+
+/** The rights are checked again before each page. A watch has one every second, and ends when what it may read has changed. */
+export async function* watchReadable(
+  principal: Principal,
+  wanted: KeySelector,
+  watch: (selectors: readonly KeySelector[]) => AsyncIterable<WatchPage>,
+): AsyncGenerator<WatchPage, void, undefined> {
+  const selectorsOf = (who: Identity): readonly KeySelector[] => {
+    if (wanted.isPrefix)
+      return narrowed(who, 'watch', wanted.bytes).map((bytes) => ({ bytes, isPrefix: true }));
+    authorize(who, 'watch', wanted.bytes);
+    return [wanted];
+  };
+  const namesOf = (selectors: readonly KeySelector[]): string => JSON.stringify(selectors.map(selectorName));
+  let checked = principal.identity();
+  const selectors = selectorsOf(checked);
+  for await (const page of watch(selectors)) {
+    const who = principal.identity();
+    if (who !== checked && namesOf(selectorsOf(who)) !== namesOf(selectors))
+      throw new KvError('unavailable', 'the rights of the user have changed: watch again');
+    checked = who;
+    yield page;
+  }
+}
+
+/** The parts of a prefix that may be read. @throws as `authorize` if there is none */
+function narrowed(who: Identity, action: 'scan' | 'watch', wanted: Uint8Array): readonly Uint8Array[] {
+  const within = readablePrefixes(who).filter((prefix) => startsWith(prefix, wanted));
+  if (within.length > 0) return within;
+  authorize(who, action, wanted);
+  return [wanted];
 }
 
 function readablePrefixes(who: Identity): readonly Uint8Array[] {

@@ -13,7 +13,7 @@ import { createSessionService, type SessionServicePorts } from './session-servic
 export function createKvService(
   options: { readonly requestTimeoutMs: number },
   ports: SessionServicePorts & { readonly coordinator: Coordinator },
-): KvService {
+): Omit<KvService, 'watch'> {
   const { coordinator, admission } = ports;
   return {
     session: createSessionService(options, ports),
@@ -78,7 +78,7 @@ function fromScanPage(page: { entries: readonly ScanEntry[]; next: Uint8Array | 
   return { entries: page.entries.map(fromEntry), next };
 }
 
-function fromEntry({ key, value, version, expiresAtMs }: ScanEntry): ScanEntryMessage {
+export function fromEntry({ key, value, version, expiresAtMs }: ScanEntry): ScanEntryMessage {
   return { key: forEncoding(key), value: forEncoding(value), version, expiresAtMs };
 }
 

@@ -42,7 +42,7 @@ export interface ReplicaServicePorts extends HeaderPorts {
 export function createReplicaService(
   options: HeaderOptions,
   ports: ReplicaServicePorts,
-): Omit<ReplicaService, keyof MemberService | 'update'> {
+): Omit<ReplicaService, keyof MemberService | 'update' | 'notices'> {
   const { open, noteIncarnation, ofOneIncarnation, reply } = stepsOf(options, ports);
   return {
     write: async ({ header, records, wantPrevious, expected: column }) => {

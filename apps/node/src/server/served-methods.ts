@@ -48,6 +48,7 @@ export function servedMethods(
     [pathOf(KVDefinition, touch), 'touch', method(touch, kv.touch)],
     [pathOf(KVDefinition, range), 'range', method(range, kv.range)],
     [pathOf(KVDefinition, scan), 'scan', method(scan, kv.scan)],
+    [pathOf(KVDefinition, KVDefinition.methods.watch), 'watch', method(KVDefinition.methods.watch, kv.watch)],
     [pathOf(KVDefinition, session), 'session', { ...client, partsOf }],
     [
       pathOf(ClusterDefinition, describe),

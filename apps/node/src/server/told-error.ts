@@ -34,7 +34,7 @@ export function failureOf(error: unknown, call: Parameters<typeof toldError>[1])
   return { status: grpcStatusOf(told.code), details: told.message, trailer: kvErrorToTrailer(told) };
 }
 
-const { get, scan, range } = KVDefinition.methods;
+const { get, scan, range, watch } = KVDefinition.methods;
 const { describe, status, vitals, explain } = ClusterDefinition.methods;
 
 /** As if it were a call of its own, for the reads of a session. */
@@ -44,6 +44,7 @@ const readPaths: ReadonlySet<string> = new Set([
   readPath,
   pathOf(KVDefinition, scan),
   pathOf(KVDefinition, range),
+  pathOf(KVDefinition, watch),
   pathOf(ClusterDefinition, vitals),
   pathOf(ClusterDefinition, explain),
   pathOf(ClusterDefinition, describe),

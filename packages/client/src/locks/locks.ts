@@ -1,5 +1,5 @@
 /** `lock` and `tryLock`: how a lock is waited for and acquired. `held-lock.ts` keeps it from then on. */
-import { checkNames } from '@kv/arguments';
+import { checkedSignal, checkNames } from '@kv/arguments';
 import { isKvError, KvError } from '@kv/errors';
 
 import { keyBytes } from '../bounded-bytes.js';
@@ -14,24 +14,22 @@ import {
   lockRequestsMax,
   lockTtlMsDefault,
   lockTtlMsMin,
+  lockWatchedPollMs,
   timeoutMsMax,
 } from '../limits.js';
 import { lockOptionNames } from '../option-names.js';
-import {
-  checkedSignal,
-  checkedTimeoutMs,
-  checkedWhole,
-  type LockOptions,
-  type ResolvedOptions,
-} from '../options.js';
+import { checkedTimeoutMs, checkedWhole, type LockOptions, type ResolvedOptions } from '../options.js';
 import type { Timers } from '../ports.js';
 import { KeyQueues } from '../updates/key-queues.js';
 import { lateError, type WaitBounds, type Waits } from '../updates/waits.js';
+import type { Watches } from '../watches/watches.js';
 import { Claim, type ClaimPorts, type Holder, mayHaveApplied } from './claim.js';
 import { HeldLock, type Lock } from './held-lock.js';
+import { ReleaseWatch } from './release-watch.js';
 
 export interface LocksPorts extends ClaimPorts {
   readonly waits: Waits;
+  readonly watches: Pick<Watches, 'follow'>;
   /** For work that no caller waits for. After the client's `unref()` they do not keep the process alive. */
   readonly timers: Timers;
 }
@@ -55,7 +53,7 @@ export class Locks<K extends AnyEncoding> {
     const name = claim.key.toString('latin1');
     await this.#queues.enter(name, bounds);
     try {
-      await this.#poll(claim, bounds);
+      await this.#acquire(claim, bounds);
       return this.#hold(claim, () => this.#queues.leave(name));
     } catch (error) {
       this.#queues.leave(name);
@@ -90,16 +88,24 @@ export class Locks<K extends AnyEncoding> {
   }
 
   /** The first request shows whether the cluster can be used at all. Later the caller is waiting anyway, and outlasts an outage. */
-  async #poll(claim: Claim, bounds: WaitBounds): Promise<void> {
+  async #acquire(claim: Claim, bounds: WaitBounds): Promise<void> {
     let holder = await this.#ask(claim, bounds);
-    for (let polls = 0; holder.is === 'other'; polls += 1) {
-      // An entry expires by the clock of a node, so a poll at that very time may come too early.
-      const pauseMs = Math.min(this.#backoffMs(polls), Math.max(0, holder.expiresInMs) + 1);
-      await this.#ports.waits.pause(pauseMs, bounds);
-      holder = await this.#ask(claim, bounds).catch((error: unknown) => {
-        if (!isTransient(error)) throw error;
-        return { is: 'other', expiresInMs: Infinity } as const;
-      });
+    if (holder.is === 'own') return;
+    const watch = new ReleaseWatch(claim.key, this.#ports.watches);
+    try {
+      for (let polls = 0; holder.is === 'other'; polls += 1) {
+        if (watch.showsHolder) polls = 0;
+        // The watch tells an expiry late. And an entry expires by the clock of a node, so a request at that very time may come too early.
+        const expiryMs = Math.max(0, holder.expiresInMs) + 1;
+        const pauseMs = watch.showsHolder ? lockWatchedPollMs : this.#backoffMs(polls);
+        await this.#ports.waits.pause(Math.min(pauseMs, expiryMs), bounds, watch);
+        holder = await this.#ask(claim, bounds).catch((error: unknown) => {
+          if (!isTransient(error)) throw error;
+          return { is: 'other', expiresInMs: Infinity } as const;
+        });
+      }
+    } finally {
+      watch.close();
     }
   }
 

@@ -1,4 +1,5 @@
 import {
+  checkedSignal,
   checkedBy,
   checkNames,
   type Condition,
@@ -31,7 +32,6 @@ import {
 import { checkedLifetimeMs, type Lifetime, wallClockOf } from '../lifetime.js';
 import {
   type CallerOptions,
-  checkedSignal,
   checkedTimeoutMs,
   type IncrementOptions,
   levelMessageOf,

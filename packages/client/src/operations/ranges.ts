@@ -1,4 +1,4 @@
-import { checkNames } from '@kv/arguments';
+import { checkedSignal, checkNames } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 import type { RangeResponse, ScanEntry } from '@kv/proto';
 
@@ -7,7 +7,6 @@ import { scanTimeoutMsDefault } from '../limits.js';
 import { rangeOptionNames } from '../option-names.js';
 import {
   checkedBoolean,
-  checkedSignal,
   checkedTimeoutMs,
   checkedWhole,
   levelMessageOf,

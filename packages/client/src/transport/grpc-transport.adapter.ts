@@ -27,12 +27,15 @@ import {
   StatusResponse,
   TouchRequest,
   TouchResponse,
+  WatchRequest,
+  WatchResponse,
 } from '@kv/proto';
 import { call, Connection, type ConnectionLimits, type Credentials } from '@kv/streams';
 
 import { hostAndPort } from '../endpoint.js';
 import {
   connectAttemptMs,
+  connectionWatchesMax,
   connectSoftTimeoutMs,
   keepAliveMs,
   keepAliveTimeoutMs,
@@ -67,6 +70,7 @@ const methods = {
   touch: [`/${KVDefinition.fullName}/Touch`, TouchRequest, TouchResponse],
   range: [`/${KVDefinition.fullName}/Range`, RangeRequest, RangeResponse],
   scan: [`/${KVDefinition.fullName}/Scan`, ScanRequest, ScanResponse],
+  watch: [`/${KVDefinition.fullName}/Watch`, WatchRequest, WatchResponse],
   describe: [`/${ClusterDefinition.fullName}/Describe`, DescribeRequest, DescribeResponse],
   status: [`/${ClusterDefinition.fullName}/Status`, StatusRequest, StatusResponse],
   vitals: [`/${ClusterDefinition.fullName}/Vitals`, VitalsRequest, VitalsResponse],
@@ -83,13 +87,19 @@ type Method<Request, Response> = readonly [
 class GrpcConnection implements ClientConnection {
   readonly #connection: Connection;
   readonly #session: GrpcSession;
+  readonly #connect: () => Connection;
+  /** How many watches each connection carries. Those beside the first are made for watches alone, and closed with their last one. */
+  readonly #watches = new Map<Connection, number>();
+  #keepsProcessAlive = true;
   #onDisconnect: (() => void) | undefined;
   /** The HTTP/2 session of the latest call. */
-  #watched: ClientHttp2Session | undefined;
+  #latest: ClientHttp2Session | undefined;
 
   constructor(endpoint: string, credentials: Credentials) {
     const timers = systemTimers({ keepAlive: false });
-    this.#connection = new Connection(hostAndPort(endpoint), connectionLimits, { timers, credentials });
+    this.#connect = () => new Connection(hostAndPort(endpoint), connectionLimits, { timers, credentials });
+    this.#connection = this.#connect();
+    this.#watches.set(this.#connection, 0);
     this.#session = new GrpcSession(this.#connection);
   }
 
@@ -107,6 +117,17 @@ class GrpcConnection implements ClientConnection {
 
   scan(request: ScanRequest, options: CallOptions): AsyncIterable<ScanResponse> {
     return this.#call(methods.scan, request, options);
+  }
+
+  async *watch(request: WatchRequest, options: CallOptions): AsyncGenerator<WatchResponse, void, undefined> {
+    if (options.signal.aborted) return;
+    const [connection = this.#connect()] =
+      [...this.#watches].find(([, count]) => count < connectionWatchesMax) ?? [];
+    if (!this.#keepsProcessAlive) connection.unref();
+    this.#countWatches(connection, 1);
+    // The signal, and not the end of this generator: its reader may never come back.
+    options.signal.addEventListener('abort', () => this.#countWatches(connection, -1), { once: true });
+    yield* this.#call(methods.watch, request, options, connection);
   }
 
   describe(request: DescribeRequest, options: CallOptions): Promise<DescribeResponse> {
@@ -134,21 +155,30 @@ class GrpcConnection implements ClientConnection {
   }
 
   unref(): void {
-    this.#connection.unref();
+    this.#keepsProcessAlive = false;
+    for (const connection of this.#watches.keys()) connection.unref();
   }
 
   close(): void {
-    this.#connection.close();
+    for (const connection of this.#watches.keys()) connection.close();
     this.#session.close();
   }
 
-  /** Calls alone need to watch: the client makes a health check before it sends a batch. */
-  #watch(session: ClientHttp2Session): void {
-    if (session === this.#watched) return;
-    if (this.#watched !== undefined) this.#onDisconnect?.();
-    this.#watched = session;
+  #countWatches(connection: Connection, by: number): void {
+    const count = (this.#watches.get(connection) ?? 0) + by;
+    this.#watches.set(connection, count);
+    if (count > 0 || connection === this.#connection) return;
+    this.#watches.delete(connection);
+    connection.close();
+  }
+
+  /** Only calls need this: the client makes a health check before it sends a batch. */
+  #noteLossOf(session: ClientHttp2Session): void {
+    if (session === this.#latest) return;
+    if (this.#latest !== undefined) this.#onDisconnect?.();
+    this.#latest = session;
     const lost = (): void => {
-      if (this.#watched === session) this.#onDisconnect?.();
+      if (this.#latest === session) this.#onDisconnect?.();
     };
     session.once('goaway', lost).once('close', lost);
   }
@@ -171,11 +201,12 @@ class GrpcConnection implements ClientConnection {
     [path, encoder, decoder]: Method<Request, Response>,
     request: Request,
     { signal, timeoutMs }: CallOptions,
+    connection = this.#connection,
   ): AsyncGenerator<Response, void, undefined> {
-    const session = await this.#connection.connected({ timeoutMs: connectSoftTimeoutMs });
-    this.#watch(session);
+    const session = await connection.connected({ timeoutMs: connectSoftTimeoutMs });
+    if (connection === this.#connection) this.#noteLossOf(session);
     const headers = timeoutMs === undefined ? undefined : { 'kv-timeout-ms': String(Math.ceil(timeoutMs)) };
-    const answers = call(this.#connection, session, {
+    const answers = call(connection, session, {
       path,
       headers,
       messageBytesMax: messageBytesReceivedMax,

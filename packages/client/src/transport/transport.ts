@@ -18,6 +18,8 @@ import type {
   StatusResponse,
   TouchRequest,
   TouchResponse,
+  WatchRequest,
+  WatchResponse,
 } from '@kv/proto';
 
 /**
@@ -60,12 +62,14 @@ export interface ClientConnection {
    * share what it has: the transport neither orders them nor waits for one before it sends the next.
    */
   exchange(operations: readonly Operation[], sink: ExchangeSink): Exchange;
-  /** This and the next three: left out, it is not offered, and refused as `unimplemented`. */
+  /** Left out, this and the other optional calls are not offered, and refused as `unimplemented`. */
   touch?(request: TouchRequest, options: CallOptions): Promise<TouchResponse>;
   range?(request: RangeRequest, options: CallOptions): Promise<RangeResponse>;
   vitals?(request: VitalsRequest, options: CallOptions): Promise<VitalsResponse>;
   change?(request: ChangeRequest, options: CallOptions): Promise<ChangeResponse>;
   explain?(request: ExplainRequest, options: CallOptions): Promise<ExplainResponse>;
+  /** The caller aborts the signal when the call is over, however it has ended. */
+  watch?(request: WatchRequest, options: CallOptions): AsyncIterable<WatchResponse>;
   scan(request: ScanRequest, options: CallOptions): AsyncIterable<ScanResponse>;
   describe(request: DescribeRequest, options: CallOptions): Promise<DescribeResponse>;
   status(request: StatusRequest, options: CallOptions): Promise<StatusResponse>;

@@ -1,5 +1,5 @@
 /** `update`: reads a key, calls the application's function, and writes its result on condition that the key has not changed. */
-import { checkNames, nameOfType } from '@kv/arguments';
+import { checkedSignal, checkNames, nameOfType } from '@kv/arguments';
 import { isKvError, KvError } from '@kv/errors';
 
 import { keyBytes, valueBytes } from '../bounded-bytes.js';
@@ -9,7 +9,7 @@ import { checkedLifetimeMs, type Lifetime, wallClockOf } from '../lifetime.js';
 import { updateReserveShare } from '../limits.js';
 import type { Bounds } from '../operation.js';
 import { lifetimeOptionNames } from '../option-names.js';
-import { checkedSignal, checkedTimeoutMs, type ResolvedOptions, type UpdateOptions } from '../options.js';
+import { checkedTimeoutMs, type ResolvedOptions, type UpdateOptions } from '../options.js';
 import type { Clock } from '../ports.js';
 import { KeyQueues } from './key-queues.js';
 import type { StoredEntries, StoredEntry } from './stored-entries.js';

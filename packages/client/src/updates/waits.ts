@@ -1,7 +1,7 @@
 /** The waiting that `update` and `lock` do between their operations. A caller's signal, a deadline or `close()` ends it. */
+import { listenToMany } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
-import { listenToMany } from '../attempts.js';
 import { closedError } from '../failure.js';
 import { overloadedRetryMs } from '../limits.js';
 import type { TimePorts } from '../ports.js';
@@ -66,8 +66,17 @@ export class Waits {
     });
   }
 
-  pause(pauseMs: number, bounds: WaitBounds): Promise<void> {
-    return this.until((done) => this.#ports.timers.after(pauseMs, done), bounds);
+  /** @param alarm its `wake` is set to what ends the pause early */
+  pause(pauseMs: number, bounds: WaitBounds, alarm?: { wake: (() => void) | undefined }): Promise<void> {
+    return this.until((done) => {
+      const cancel = this.#ports.timers.after(pauseMs, done);
+      if (alarm !== undefined)
+        alarm.wake = () => {
+          cancel();
+          done();
+        };
+      return cancel;
+    }, bounds);
   }
 
   /** Refuses a new call if it was aborted, the client is closed, or as many calls wait as operations may be under way. */

@@ -1,9 +1,9 @@
 /** Replaces what a page shows of its doubtful keys by strong reads of them (rule 29). */
 import { encodeRecord, readRecord, type RecordView } from '@kv/storage';
+import { nameOf } from '@kv/watch';
 
 import { recordsReturnedMax, scanPageBytesMax } from '../limits.js';
 import type { Context } from './context.js';
-import { nameOf } from './key-name.js';
 import type { MergedPage, PageRequest } from './page.js';
 import type { CallOptions } from './requests.js';
 

@@ -1,3 +1,5 @@
+import type { KeySelector } from '@kv/watch';
+
 import { deferredLaterMs, deferredSoonMs } from '../limits.js';
 import { type CoordinatorOptions, readyOptions } from '../options.js';
 import { soundDecisions } from '../quorum/decisions.js';
@@ -8,12 +10,13 @@ import { rangeAcrossEpochs, scanAcrossEpochs } from './across-epochs.js';
 import { Batcher } from './batcher.js';
 import { checkKey, checkRange, checkScan } from './check-request.js';
 import { Comparisons } from './comparisons.js';
-import type { Context, CoordinatorPorts, Lasting } from './context.js';
+import { type Context, type CoordinatorPorts, type Lasting, partitionOfKey } from './context.js';
 import { type CoordinatorCounters, createCounters } from './counters.js';
 import { DeferredReplication } from './deferred-replication.js';
 import { OwnerOrder } from './owner-order.js';
 import { PageQueue } from './page-queue.js';
 import { Read } from './read.js';
+import { createReader, type Reader, type ReaderPorts } from './reader.js';
 import { RecordArena } from './record-arena.js';
 import type {
   CallOptions,
@@ -55,6 +58,10 @@ export interface Coordinator extends Promises {
   touch(request: TouchRequest, options?: CallOptions): Promise<boolean>;
   /** The same, with what a client needs for the bounds of its next write. */
   readonly touchEntry: Touch;
+  /** The members that hold a selected key, or may. */
+  ownersOf(selector: KeySelector): readonly number[];
+  /** Its reads fail once the view has changed. */
+  readerAmong(members: readonly number[], ports: ReaderPorts): Reader;
   /** Goes on in another view. Operations that replicas refuse for their epoch begin again in it. */
   enter(view: CoordinatedView): void;
   /** Running totals, as of now. */
@@ -93,6 +100,10 @@ export function createCoordinator(options: CoordinatorOptions, ports: Coordinato
       const { records: entries, rest } = await rangeAcrossEpochs(newest, checkRange(request), call);
       return { entries, rest };
     },
+    ownersOf: ({ bytes, isPrefix }) =>
+      isPrefix ? newest().ownership.members : newest().placement.owners(partitionOfKey(newest(), bytes)),
+    readerAmong: (members, readerPorts) =>
+      createReader((get) => openEpoch(contextAmong(newest(), members, get)), readerPorts),
     enter: ({ replicationFactor, ...view }) => {
       const { batcher } = current;
       current = openEpoch(createContext({ ...options, replicationFactor }, { ...ports, ...view }, lasting));
@@ -120,6 +131,12 @@ function openEpoch(context: Context) {
       context.deferred.later.close();
     },
   };
+}
+
+function contextAmong(context: Context, members: readonly number[], get: Lasting['get']): Context {
+  const replica: Context['replica'] = (member) =>
+    members.includes(member) ? context.replica(member) : undefined;
+  return createContext(context.options, { ...context, replica }, { ...context, get });
 }
 
 function createContext(

@@ -28,6 +28,8 @@ const zeros = {
   /** Reads and plain writes that joined the queue of their key (rules 29, 30). */
   queuedReads: 0,
   queuedWrites: 0,
+  /** Reads of single keys for watches, each of which may serve many (rule 45). */
+  watchReads: 0,
 };
 
 /** While they are counted. */

@@ -30,6 +30,8 @@ export interface CheckedRead {
   readonly wantsVersion?: boolean;
   /** What a strong read does if a promise is in its way (rule 29). Default: it joins the queue of its key. */
   readonly onPromise?: 'ignore' | 'fail';
+  /** Is told when it joins that queue. */
+  readonly onQueued?: (key: Uint8Array) => void;
 }
 
 export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
@@ -139,6 +141,7 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
   }
 
   #joinQueue(): void {
+    this.#read.onQueued?.(this.key);
     if (this.#read.onPromise === 'fail') this.reject(new KvError('unavailable', 'the key is being updated'));
     else this.handOver((options, caller) => queueRead(this.context, this.key, options, caller));
   }

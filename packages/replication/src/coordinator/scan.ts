@@ -68,7 +68,7 @@ async function readFew(
   held: ReadAhead,
 ): Promise<readonly RecordView[] | undefined> {
   const found: RecordView[] = [];
-  let rest: KeyBounds | undefined = boundsOf(prefix);
+  let rest: KeyBounds | undefined = boundsOfPrefix(prefix);
   // Where few are wanted of many, the first partitions have them: looking for all would be most of the work.
   let left = Math.min(sortedScanRecordsMax, Math.max(sortedScanRecordsMin, 4 * limit));
   for (let pages = 0; rest !== undefined; pages += 1) {
@@ -99,7 +99,7 @@ async function readFew(
 }
 
 /** Keys that begin so. */
-function boundsOf(prefix: Uint8Array): KeyBounds {
+export function boundsOfPrefix(prefix: Uint8Array): KeyBounds {
   const last = prefix.findLastIndex((byte) => byte !== 0xff);
   const before = Uint8Array.from(prefix.subarray(0, last + 1));
   if (last >= 0) before[last]! += 1;

@@ -1,5 +1,6 @@
+import { nameOf } from '@kv/watch';
+
 import type { Caller, RunningOperation } from '../coordinator/caller.js';
-import { nameOf } from '../coordinator/key-name.js';
 import type { CallOptions } from '../coordinator/requests.js';
 import { batchOperationsMax } from '../limits.js';
 import { QueuedUpdate } from './queued-update.js';

@@ -35,6 +35,7 @@ export function createClientTransport(host: string, ports: ClientTransportPorts)
         ['kv', 'touch'],
         ['kv', 'range'],
         ['kv', 'scan'],
+        ['kv', 'watch'],
         ['cluster', 'describe'],
         ['cluster', 'status'],
         ['cluster', 'vitals'],

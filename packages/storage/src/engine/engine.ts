@@ -1,7 +1,9 @@
 import type { ErrorCode } from '@kv/errors';
 import type { Timestamp, Version } from '@kv/hlc';
+import type { KeySelector } from '@kv/watch';
 
 import type { HashRange } from '../memory/hash-range.js';
+import type { KeyListener } from '../memory/key-changes.js';
 import type { Promises } from '../promises/promises.js';
 import type { Purging } from '../purge/purging.js';
 import type { RecordView } from '../record/record.js';
@@ -184,6 +186,13 @@ export interface StorageEngine {
   readRange(range: ScanOptions, bounds: RangePageBounds): Promise<RangePage | undefined>;
   /** For comparing copies, which needs no order of keys. More than `recordsMax` only where the last ones have one hash. */
   readHashes(range: HashRange, recordsMax: number): HashPage;
+  /**
+   * Tells the listener each selected key whose record is replaced or removed, or loses its value: at once, and so before the change is
+   * durable. Promises are no change.
+   *
+   * @returns what ends that
+   */
+  listen(selector: KeySelector, listener: KeyListener): () => void;
   readonly purging: Purging;
   readonly promises: Promises;
   /** Whether promises and renewed records are taken. It outlives restarts, goes with backups, and never ends. */

@@ -1,5 +1,6 @@
 import { isKvError, KvError } from '@kv/errors';
 import type { Timestamp } from '@kv/hlc';
+import type { KeySelector } from '@kv/watch';
 
 import { Admission } from './admission.js';
 import { RecordApplier } from './apply-records.js';
@@ -27,6 +28,7 @@ import { Cleaner } from '../memory/cleaner.js';
 import { ExpirySweep } from '../memory/expiry-sweep.js';
 import { fetchedAhead } from '../memory/fetch-ahead.js';
 import { type HashRange, locationsIn } from '../memory/hash-range.js';
+import { KeyChanges, type KeyListener } from '../memory/key-changes.js';
 import { KeyOrders } from '../memory/key-orders.js';
 import { KeyRange } from '../memory/key-range.js';
 import { KeyView } from '../memory/key-view.js';
@@ -73,6 +75,7 @@ export class LocalEngine implements StorageEngine {
   readonly #orders: KeyOrders;
   readonly #rangePages: RangePages;
   readonly #snapshots: Snapshots;
+  readonly #changes: KeyChanges;
   readonly #admission: Admission;
   readonly #applier: RecordApplier;
   readonly #maintenance: Maintenance;
@@ -92,6 +95,7 @@ export class LocalEngine implements StorageEngine {
     this.#orders = new KeyOrders(memory);
     this.#rangePages = new RangePages({ memory, orders: this.#orders, timers: ports.timers });
     this.#snapshots = new Snapshots(memory);
+    this.#changes = new KeyChanges(memory);
     this.purging = new LocalPurging({
       ...{ memory, log, checkpoints, floors: files.floors },
       betweenSlices: async () => {
@@ -274,6 +278,10 @@ export class LocalEngine implements StorageEngine {
     this.throwIfClosed();
     const { locations, rest } = locationsIn(this.memory, range, recordsMax);
     return { records: locations.map((location) => this.memory.viewAt(location)), rest };
+  }
+
+  listen(selector: KeySelector, listener: KeyListener): () => void {
+    return this.#changes.listen(selector, listener);
   }
 
   /** The records of a snapshot in order. @throws KvError `corrupt` if a partition is not served */

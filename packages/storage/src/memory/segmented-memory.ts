@@ -334,6 +334,7 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     this.space.receive(to, length);
     this.#live.remove(segment, record << 2);
     this.#live.add(to, offset);
+    this.observers.tellValueDropped(locationOf(to, offset));
   }
 
   /** Takes in the promise that is staged behind the segment's last record, if it is higher. @returns whether it did */

@@ -390,6 +390,26 @@ export interface RangeResponse {
   next: Buffer;
 }
 
+/** At most one of the two. Neither: all keys. */
+export interface WatchRequest {
+  /** The keys that begin with it. */
+  prefix: Buffer;
+  /** This key alone. */
+  key: Buffer;
+}
+
+/**
+ * A message names each key at most once, with the result of a strong read. That may be what an earlier message said. The first message of
+ * a call is empty, and tells that the node has accepted the watch.
+ */
+export interface WatchResponse {
+  entries: ScanEntry[];
+  /** Keys that have no entry. */
+  gone: Buffer[];
+  /** A mark: the messages up to this one reflect every strong write that was acknowledged before this time. Unix milliseconds; 0 = no mark. */
+  syncedAtMs: number;
+}
+
 /** One operation of a session. */
 export interface Operation {
   /** The client's choice; no two operations of a stream that are not answered yet may have the same. */
@@ -3235,6 +3255,140 @@ export const RangeResponse = {
   },
 };
 
+class WatchRequestFields implements WatchRequest {
+  prefix: WatchRequest["prefix"] = noBytes;
+  key: WatchRequest["key"] = noBytes;
+}
+
+function createBaseWatchRequest(): WatchRequest {
+  return new WatchRequestFields();
+}
+
+export const WatchRequest = {
+  encode(message: WatchRequest, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.prefix.length !== 0) {
+      writer.uint32(10).bytes(message.prefix);
+    }
+    if (message.key.length !== 0) {
+      writer.uint32(18).bytes(message.key);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): WatchRequest {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseWatchRequest();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.prefix = reader.bytes() as Buffer;
+          continue;
+        case 2:
+          if (tag !== 18) {
+            break;
+          }
+
+          message.key = reader.bytes() as Buffer;
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<WatchRequest>): WatchRequest {
+    return WatchRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<WatchRequest>): WatchRequest {
+    const message = createBaseWatchRequest();
+    message.prefix = object.prefix ?? noBytes;
+    message.key = object.key ?? noBytes;
+    return message;
+  },
+};
+
+class WatchResponseFields implements WatchResponse {
+  entries: WatchResponse["entries"] = [];
+  gone: WatchResponse["gone"] = [];
+  syncedAtMs: WatchResponse["syncedAtMs"] = 0;
+}
+
+function createBaseWatchResponse(): WatchResponse {
+  return new WatchResponseFields();
+}
+
+export const WatchResponse = {
+  encode(message: WatchResponse, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    for (const v of message.entries) {
+      ScanEntry.encode(v!, writer.uint32(10).fork()).ldelim();
+    }
+    for (const v of message.gone) {
+      writer.uint32(18).bytes(v!);
+    }
+    if (message.syncedAtMs !== 0) {
+      writer.uint32(24).int64(message.syncedAtMs);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): WatchResponse {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseWatchResponse();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.entries.push(ScanEntry.decode(reader, reader.uint32()));
+          continue;
+        case 2:
+          if (tag !== 18) {
+            break;
+          }
+
+          message.gone.push(reader.bytes() as Buffer);
+          continue;
+        case 3:
+          if (tag !== 24) {
+            break;
+          }
+
+          message.syncedAtMs = longToNumber(reader.int64() as Long);
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<WatchResponse>): WatchResponse {
+    return WatchResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<WatchResponse>): WatchResponse {
+    const message = createBaseWatchResponse();
+    message.entries = object.entries?.map((e) => ScanEntry.fromPartial(e)) || [];
+    message.gone = object.gone?.map((e) => e) || [];
+    message.syncedAtMs = object.syncedAtMs ?? 0;
+    return message;
+  },
+};
+
 class OperationFields implements Operation {
   id: Operation["id"] = 0;
   timeoutMs: Operation["timeoutMs"] = 0;
@@ -3856,7 +4010,20 @@ export const KVDefinition = {
       options: {},
     },
     /**
-     * The calls above but Scan, Range and Touch, and reads and writes of single replicas, many to a message and many messages at once over one long
+     * Keeps a copy of a key or a prefix current: first the entries, then a mark, then changes and a mark every second. It is no log: states
+     * in between may be skipped. The call fails whenever a change could be missed. Then call again, at any node, and at the first mark
+     * remove the keys from the copy that the new call has not named.
+     */
+    watch: {
+      name: "Watch",
+      requestType: WatchRequest,
+      requestStream: false,
+      responseType: WatchResponse,
+      responseStream: true,
+      options: {},
+    },
+    /**
+     * The calls above but Scan, Range, Touch and Watch, and reads and writes of single replicas, many to a message and many messages at once over one long
      * stream: a fraction of the cost of a call each. Operations are independent of each other, are answered in any order, and their failures are results:
      * the stream itself ends only with the connection, or when a message is no SessionRequest.
      */
@@ -3908,7 +4075,16 @@ export interface KVServiceImplementation<CallContextExt = {}> {
    */
   range(request: RangeRequest, context: CallContext & CallContextExt): Promise<DeepPartial<RangeResponse>>;
   /**
-   * The calls above but Scan, Range and Touch, and reads and writes of single replicas, many to a message and many messages at once over one long
+   * Keeps a copy of a key or a prefix current: first the entries, then a mark, then changes and a mark every second. It is no log: states
+   * in between may be skipped. The call fails whenever a change could be missed. Then call again, at any node, and at the first mark
+   * remove the keys from the copy that the new call has not named.
+   */
+  watch(
+    request: WatchRequest,
+    context: CallContext & CallContextExt,
+  ): ServerStreamingMethodResult<DeepPartial<WatchResponse>>;
+  /**
+   * The calls above but Scan, Range, Touch and Watch, and reads and writes of single replicas, many to a message and many messages at once over one long
    * stream: a fraction of the cost of a call each. Operations are independent of each other, are answered in any order, and their failures are results:
    * the stream itself ends only with the connection, or when a message is no SessionRequest.
    */
@@ -3952,7 +4128,13 @@ export interface KVClient<CallOptionsExt = {}> {
    */
   range(request: DeepPartial<RangeRequest>, options?: CallOptions & CallOptionsExt): Promise<RangeResponse>;
   /**
-   * The calls above but Scan, Range and Touch, and reads and writes of single replicas, many to a message and many messages at once over one long
+   * Keeps a copy of a key or a prefix current: first the entries, then a mark, then changes and a mark every second. It is no log: states
+   * in between may be skipped. The call fails whenever a change could be missed. Then call again, at any node, and at the first mark
+   * remove the keys from the copy that the new call has not named.
+   */
+  watch(request: DeepPartial<WatchRequest>, options?: CallOptions & CallOptionsExt): AsyncIterable<WatchResponse>;
+  /**
+   * The calls above but Scan, Range, Touch and Watch, and reads and writes of single replicas, many to a message and many messages at once over one long
    * stream: a fraction of the cost of a call each. Operations are independent of each other, are answered in any order, and their failures are results:
    * the stream itself ends only with the connection, or when a message is no SessionRequest.
    */

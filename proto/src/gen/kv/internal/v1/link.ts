@@ -8,6 +8,7 @@
 import type { CallContext, CallOptions } from "nice-grpc-common";
 import _m0 from "protobufjs/minimal.js";
 import { Error } from "../../v1/error.js";
+import { NoticesRequest, NoticesResponse } from "./notice.js";
 import {
   CompareRequest,
   CompareResponse,
@@ -85,6 +86,10 @@ export interface LinkRequest {
   update?:
     | UpdateRequest
     | undefined;
+  /** Which of the keys that the sender watches have changed at the receiver. */
+  notices?:
+    | NoticesRequest
+    | undefined;
   /**
    * How long the caller still waits, in milliseconds: what cannot be done by then is not begun. 0 = no bound.
    * Fixed in size, and the last field: a message that waited in line is told anew without being encoded anew.
@@ -108,6 +113,7 @@ export interface LinkResponse {
   vote?: VoteResponse | undefined;
   join?: JoinResponse | undefined;
   update?: UpdateResponse | undefined;
+  notices?: NoticesResponse | undefined;
 }
 
 class LinkRequestFields implements LinkRequest {
@@ -124,6 +130,7 @@ class LinkRequestFields implements LinkRequest {
   vote: LinkRequest["vote"] = undefined;
   join: LinkRequest["join"] = undefined;
   update: LinkRequest["update"] = undefined;
+  notices: LinkRequest["notices"] = undefined;
   deadlineMs: LinkRequest["deadlineMs"] = 0;
 }
 
@@ -171,6 +178,9 @@ export const LinkRequest = {
     }
     if (message.update !== undefined) {
       UpdateRequest.encode(message.update, writer.uint32(106).fork()).ldelim();
+    }
+    if (message.notices !== undefined) {
+      NoticesRequest.encode(message.notices, writer.uint32(114).fork()).ldelim();
     }
     if (message.deadlineMs !== 0) {
       writer.uint32(125).fixed32(message.deadlineMs);
@@ -276,6 +286,13 @@ export const LinkRequest = {
 
           message.update = UpdateRequest.decode(reader, reader.uint32());
           continue;
+        case 14:
+          if (tag !== 114) {
+            break;
+          }
+
+          message.notices = NoticesRequest.decode(reader, reader.uint32());
+          continue;
         case 15:
           if (tag !== 125) {
             break;
@@ -334,6 +351,9 @@ export const LinkRequest = {
     message.update = (object.update !== undefined && object.update !== null)
       ? UpdateRequest.fromPartial(object.update)
       : undefined;
+    message.notices = (object.notices !== undefined && object.notices !== null)
+      ? NoticesRequest.fromPartial(object.notices)
+      : undefined;
     message.deadlineMs = object.deadlineMs ?? 0;
     return message;
   },
@@ -354,6 +374,7 @@ class LinkResponseFields implements LinkResponse {
   vote: LinkResponse["vote"] = undefined;
   join: LinkResponse["join"] = undefined;
   update: LinkResponse["update"] = undefined;
+  notices: LinkResponse["notices"] = undefined;
 }
 
 function createBaseLinkResponse(): LinkResponse {
@@ -403,6 +424,9 @@ export const LinkResponse = {
     }
     if (message.update !== undefined) {
       UpdateResponse.encode(message.update, writer.uint32(114).fork()).ldelim();
+    }
+    if (message.notices !== undefined) {
+      NoticesResponse.encode(message.notices, writer.uint32(122).fork()).ldelim();
     }
     return writer;
   },
@@ -512,6 +536,13 @@ export const LinkResponse = {
 
           message.update = UpdateResponse.decode(reader, reader.uint32());
           continue;
+        case 15:
+          if (tag !== 122) {
+            break;
+          }
+
+          message.notices = NoticesResponse.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -563,6 +594,9 @@ export const LinkResponse = {
       : undefined;
     message.update = (object.update !== undefined && object.update !== null)
       ? UpdateResponse.fromPartial(object.update)
+      : undefined;
+    message.notices = (object.notices !== undefined && object.notices !== null)
+      ? NoticesResponse.fromPartial(object.notices)
       : undefined;
     return message;
   },

@@ -1,0 +1,33 @@
+import type {
+  NoticesRequest as RequestMessage,
+  NoticesResponse,
+  ReplyHeader,
+  RequestHeader,
+} from '@kv/proto/internal';
+import type { Notices, NoticesRequest } from '@kv/replication';
+import { keyNamed, type KeySelector, nameOf } from '@kv/watch';
+
+import { fromKeys, toKeys } from './key-column.js';
+import { asBuffer } from './wire-bytes.js';
+
+export function fromNoticesRequest(request: NoticesRequest, header: RequestHeader): RequestMessage {
+  const { subscribe, unsubscribe } = request;
+  return {
+    ...request,
+    header,
+    subscribe: subscribe.map(fromSelector),
+    unsubscribe: unsubscribe.map(fromSelector),
+  };
+}
+
+export function fromNotices({ stream, keys, through }: Notices, header: ReplyHeader): NoticesResponse {
+  return { header, stream, keys: fromKeys(keys.map(keyNamed)), through };
+}
+
+export function toNotices({ stream, keys, through }: NoticesResponse): Notices {
+  return { stream, keys: toKeys(keys).map(nameOf), through };
+}
+
+function fromSelector({ bytes, isPrefix }: KeySelector) {
+  return { bytes: asBuffer(bytes), isPrefix };
+}

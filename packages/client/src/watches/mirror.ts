@@ -1,0 +1,232 @@
+import { listenToMany } from '@kv/arguments';
+import { KvError, toKvError } from '@kv/errors';
+import { decodedEvent, type EventDecoders, type StoredEvent, type WatchEvent } from '@kv/watch';
+
+import { mirrorEntryOverheadBytes } from '../limits.js';
+import type { ValueEntry } from '../operations/entry.js';
+import type { TimePorts } from '../ports.js';
+
+/**
+ * A read-only copy of some keys in this process, which a watch keeps current. It answers at once, also in an outage. Values are shared
+ * by all readers, so do not change them. Entries come in no particular order.
+ *
+ * Once it has ended, every read throws the reason: it was closed, it has outgrown `bytesMax`, or the right to read has gone.
+ */
+export interface Mirror<Key, K, V> extends Iterable<[key: K, value: V]>, Disposable {
+  /** By the whole key, with its prefix. */
+  get(key: Key): V | undefined;
+  getEntry(key: Key): ValueEntry<V> | undefined;
+  has(key: Key): boolean;
+  readonly size: number;
+  keys(): IterableIterator<K>;
+  values(): IterableIterator<V>;
+  entries(): IterableIterator<[key: K, value: V]>;
+  /** Changes may be missing, because the cluster cannot be followed at the moment. The mirror recovers by itself. */
+  readonly isStale: boolean;
+  /** While it is stale: the time up to which it has every acknowledged write, in Unix milliseconds. */
+  readonly staleSinceMs: number | undefined;
+  /**
+   * Calls the listener after each change of the mirror (`put`, `gone`), when it becomes `stale`, and when it is `synced` again. If it
+   * ends by an error, the last event is `stale` with that error.
+   *
+   * @returns what removes the listener
+   */
+  onChange(listener: (event: WatchEvent<K, V>) => void): () => void;
+  /** Ends the watch and frees the copy. Calling it again does nothing. */
+  close(): void;
+}
+
+export interface MirrorOptions<Key, K, V> {
+  readonly bytesMax: number;
+  /** Until it is synced for the first time. */
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal | undefined;
+  readonly decoders: EventDecoders<K, V>;
+  /** What a key is filed under, as callers give it and as it is stored. */
+  readonly nameOfKey: (key: Key) => string;
+  readonly nameOfStored: (key: Uint8Array) => string;
+}
+
+type Follow = (signal: AbortSignal) => AsyncIterable<readonly StoredEvent[]>;
+
+interface Held<K, V> extends ValueEntry<V> {
+  readonly key: K;
+  readonly bytes: number;
+}
+
+/** Resolves once the copy is synced. */
+export function openMirror<Key, K, V>(
+  follow: Follow,
+  options: MirrorOptions<Key, K, V>,
+  ports: Pick<TimePorts, 'timers'>,
+): Promise<Mirror<Key, K, V>> {
+  return new Promise((resolve, reject) => {
+    const { signal, timeoutMs } = options;
+    if (signal?.aborted === true) throw signal.reason;
+    let gap: KvError | undefined;
+    const cancel = ports.timers.after(timeoutMs, () => {
+      const message = `the mirror was not synced within ${timeoutMs} ms${gap ? `: ${gap.message}` : ''}`;
+      mirror.end(new KvError('timeout', message, { cause: gap }));
+    });
+    const onAbort = (): void => mirror.end(signal!.reason);
+    const mirror = new WatchedMirror(options, (reason) => {
+      cancel();
+      signal?.removeEventListener('abort', onAbort);
+      // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- A signal's reason may be anything.
+      reject(reason);
+    });
+    if (signal !== undefined) listenToMany(signal, onAbort);
+    const stop = mirror.onChange((event) => {
+      if (event.type === 'stale') gap = event.error;
+      if (event.type !== 'synced') return;
+      stop();
+      cancel();
+      resolve(mirror);
+    });
+    void mirror.follow(follow);
+  });
+}
+
+class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
+  readonly #options: MirrorOptions<Key, K, V>;
+  readonly #onEnd: (reason: unknown) => void;
+  readonly #held = new Map<string, Held<K, V>>();
+  readonly #listeners = new Set<{ readonly listener: (event: WatchEvent<K, V>) => void }>();
+  readonly #end = new AbortController();
+  #hasEnded = false;
+  #bytes = 0;
+  #isStale = true;
+  #syncedAtMs = 0;
+
+  constructor(options: MirrorOptions<Key, K, V>, onEnd: (reason: unknown) => void) {
+    this.#options = options;
+    this.#onEnd = onEnd;
+  }
+
+  get(key: Key): V | undefined {
+    return this.#copy.get(this.#options.nameOfKey(key))?.value;
+  }
+
+  getEntry(key: Key): ValueEntry<V> | undefined {
+    const held = this.#copy.get(this.#options.nameOfKey(key));
+    return held && { value: held.value, version: held.version, expiresAtMs: held.expiresAtMs };
+  }
+
+  has(key: Key): boolean {
+    return this.#copy.has(this.#options.nameOfKey(key));
+  }
+
+  get size(): number {
+    return this.#copy.size;
+  }
+
+  *keys(): IterableIterator<K> {
+    for (const { key } of this.#copy.values()) yield key;
+  }
+
+  *values(): IterableIterator<V> {
+    for (const { value } of this.#copy.values()) yield value;
+  }
+
+  *entries(): IterableIterator<[K, V]> {
+    for (const { key, value } of this.#copy.values()) yield [key, value];
+  }
+
+  [Symbol.iterator](): IterableIterator<[K, V]> {
+    return this.entries();
+  }
+
+  get isStale(): boolean {
+    return this.#isStale;
+  }
+
+  get staleSinceMs(): number | undefined {
+    return this.#isStale ? this.#syncedAtMs : undefined;
+  }
+
+  onChange(listener: (event: WatchEvent<K, V>) => void): () => void {
+    if (typeof listener !== 'function') throw new TypeError('onChange: a function is needed');
+    const registration = { listener };
+    this.#listeners.add(registration);
+    return () => void this.#listeners.delete(registration);
+  }
+
+  close(): void {
+    this.#listeners.clear();
+    this.end(new KvError('closed', 'the mirror was closed'));
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
+  async follow(follow: Follow): Promise<void> {
+    try {
+      for await (const events of follow(this.#end.signal))
+        for (const event of events) if (!this.#hasEnded) this.#apply(event);
+    } catch (error) {
+      this.end(error);
+    }
+  }
+
+  end(reason: unknown): void {
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
+    this.#isStale = true;
+    this.#held.clear();
+    this.#end.abort(reason);
+    this.#onEnd(reason);
+    this.#tell({ type: 'stale', error: toKvError(reason) });
+    this.#listeners.clear();
+  }
+
+  /** A copy that will never be current again must not pass for one. */
+  get #copy(): ReadonlyMap<string, Held<K, V>> {
+    if (this.#hasEnded) throw this.#end.signal.reason;
+    return this.#held;
+  }
+
+  #apply(stored: StoredEvent): void {
+    const event = decodedEvent(stored, this.#options.decoders);
+    if (event === undefined) return;
+    if (stored.type === 'put' || stored.type === 'gone') {
+      const name = this.#options.nameOfStored(stored.key);
+      if (stored.type === 'put' && event.type === 'put' && event.error === undefined) {
+        const { key, value, version, expiresAtMs } = event;
+        const bytes = stored.key.length + stored.value.length + mirrorEntryOverheadBytes;
+        this.#replace(name, { key, value, version, expiresAtMs, bytes });
+      } else this.#replace(name, undefined);
+    } else {
+      const wasStale = this.#isStale;
+      this.#isStale = stored.type === 'stale';
+      if (stored.type === 'synced') this.#syncedAtMs = stored.atMs;
+      if (!wasStale && !this.#isStale) return;
+    }
+    this.#tell(event);
+  }
+
+  #replace(name: string, next: Held<K, V> | undefined): void {
+    const { bytesMax } = this.#options;
+    this.#bytes += (next?.bytes ?? 0) - (this.#held.get(name)?.bytes ?? 0);
+    if (this.#bytes > bytesMax) {
+      const advice = 'raise bytesMax, or mirror a longer prefix';
+      throw new KvError(
+        'memory-full',
+        `the mirrored keys and values take more than ${bytesMax} bytes: ${advice}`,
+      );
+    }
+    if (next === undefined) this.#held.delete(name);
+    else this.#held.set(name, next);
+  }
+
+  /** What a listener throws becomes an unhandled rejection, and disturbs neither the mirror nor other listeners. */
+  #tell(event: WatchEvent<K, V>): void {
+    for (const { listener } of this.#listeners) {
+      try {
+        listener(event);
+      } catch (error) {
+        void Promise.reject(error as Error);
+      }
+    }
+  }
+}

@@ -1,0 +1,72 @@
+import { isKvError, KvError } from '@kv/errors';
+import type { WatchRequest, WatchResponse } from '@kv/proto';
+import type { WatchPage } from '@kv/watch';
+
+import type { Contact } from '../discovery/member.js';
+import { listingSilenceMsMax, markSilenceMsMax } from '../limits.js';
+import { versionOf } from '../operations/entry.js';
+import type { TimePorts } from '../ports.js';
+
+/** One call of a watch at one node. It fails when the node says too little for too long (rule 44). */
+export class WatchCall {
+  readonly contact: Contact;
+  readonly #ports: TimePorts;
+  readonly #end = new AbortController();
+  readonly #answers: AsyncIterator<WatchResponse, unknown> | undefined;
+  /** Rejects the wait for an answer. */
+  #interrupt: ((reason: unknown) => void) | undefined;
+  /** Spent waiting since the last mark; undefined before the first. The time of a slow reader does not count against the node. */
+  #waitedMs: number | undefined;
+
+  constructor(contact: Contact, request: WatchRequest, ports: TimePorts) {
+    this.contact = contact;
+    this.#ports = ports;
+    this.#answers = contact.connection.watch?.(request, { signal: this.#end.signal })[Symbol.asyncIterator]();
+  }
+
+  /** Resolves once the node has accepted the watch. */
+  async accepted(): Promise<this> {
+    if (this.#answers === undefined) throw new KvError('unimplemented', 'the transport offers no watches');
+    try {
+      await this.#answer();
+    } catch (error) {
+      if (!isKvError(error) || error.code !== 'unimplemented') throw error;
+      throw new KvError('unimplemented', `watches need a newer release on all nodes: ${error.message}`);
+    }
+    return this;
+  }
+
+  async next(): Promise<WatchPage> {
+    const { clock, timers } = this.#ports;
+    const beganAtMs = clock.monotonicMs();
+    const leftMs = this.#waitedMs === undefined ? listingSilenceMsMax : markSilenceMsMax - this.#waitedMs;
+    const cancel = timers.after(Math.max(0, leftMs), () => {
+      this.end(new KvError('timeout', 'the node has stopped confirming that the watch is current'));
+    });
+    const { entries, gone, syncedAtMs } = await this.#answer().finally(cancel);
+    if (syncedAtMs !== 0) this.#waitedMs = 0;
+    else if (this.#waitedMs !== undefined) this.#waitedMs += clock.monotonicMs() - beganAtMs;
+    return {
+      entries: entries.map((entry) => ({ ...entry, version: versionOf(entry.version) })),
+      gone,
+      syncedAtMs,
+    };
+  }
+
+  /** What the call still brings is dropped, because a later call may already have told something newer. */
+  end(reason?: unknown): void {
+    this.#end.abort(reason);
+    this.#interrupt?.(this.#end.signal.reason);
+  }
+
+  #answer(): Promise<WatchResponse> {
+    return new Promise((resolve, reject) => {
+      this.#end.signal.throwIfAborted();
+      this.#interrupt = reject;
+      this.#answers!.next().then((result) => {
+        if (result.done === true) reject(new KvError('unavailable', 'the watch was cut short'));
+        else resolve(result.value);
+      }, reject);
+    });
+  }
+}

@@ -1,0 +1,81 @@
+import { type KeyName, keyNamed } from '@kv/watch';
+
+import type { GetResult } from '../coordinator/requests.js';
+import { watchRestMs } from '../limits.js';
+import type { TurnTimers } from '../ports.js';
+
+export interface SharedReadsPorts {
+  readonly get: (key: Uint8Array) => Promise<GetResult>;
+  /** Hands a notice on to the watches. */
+  readonly note: (key: KeyName) => void;
+  readonly timers: TurnTimers;
+}
+
+interface WaitingRead {
+  readonly result: Promise<GetResult>;
+  readonly resolve: (result: Promise<GetResult>) => void;
+}
+
+/**
+ * Keeps watchers from multiplying reads (rule 45). Watches that ask for a key share a read that has not begun, and after a read has begun
+ * its key rests. The notices of a resting key are held back until the rest ends, so that watches go on with other keys meanwhile.
+ */
+export class SharedReads {
+  readonly #ports: SharedReadsPorts;
+  readonly #waiting = new Map<KeyName, WaitingRead>();
+  readonly #resting = new Set<KeyName>();
+  readonly #held = new Set<KeyName>();
+  #isDue = false;
+
+  constructor(ports: SharedReadsPorts) {
+    this.#ports = ports;
+  }
+
+  notice(key: KeyName): void {
+    if (this.#resting.has(key)) this.#held.add(key);
+    else this.#ports.note(key);
+  }
+
+  /** Hands on the notices that are held back. A mark must not pass them (rule 43). */
+  release(): void {
+    for (const key of this.#held) this.#ports.note(key);
+    this.#held.clear();
+  }
+
+  /** A strong read that begins after this call. */
+  read(key: KeyName): Promise<GetResult> {
+    const shared = this.#waiting.get(key);
+    if (shared !== undefined) return shared.result;
+    let resolve!: WaitingRead['resolve'];
+    const result = new Promise<GetResult>((settle) => (resolve = settle));
+    this.#waiting.set(key, { result, resolve });
+    this.#beginSoon();
+    return result;
+  }
+
+  /** In the next turn, when all watches that one notice has woken have asked. */
+  #beginSoon(): void {
+    if (this.#isDue || this.#waiting.size === 0) return;
+    this.#isDue = true;
+    this.#ports.timers.nextTurn(() => {
+      this.#isDue = false;
+      this.#begin([...this.#waiting.keys()].filter((key) => !this.#resting.has(key)));
+    });
+  }
+
+  #begin(keys: readonly KeyName[]): void {
+    if (keys.length === 0) return;
+    for (const key of keys) {
+      this.#waiting.get(key)!.resolve(this.#ports.get(keyNamed(key)));
+      this.#waiting.delete(key);
+      this.#resting.add(key);
+    }
+    this.#ports.timers.after(watchRestMs, () => {
+      for (const key of keys) {
+        this.#resting.delete(key);
+        if (this.#held.delete(key)) this.#ports.note(key);
+      }
+      this.#beginSoon();
+    });
+  }
+}

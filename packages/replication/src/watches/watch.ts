@@ -1,0 +1,173 @@
+/**
+ * One call of a watch, step by step:
+ *
+ * 1. subscribe: at all reachable owners, its sources (`watches.ts`). From then on a notice puts its key into the set of noted keys
+ * 2. list: the entries of its prefixes, page by page
+ * 3. follow: take noted keys out of the set, then read them, and send the results. A mark follows the keys that were noted before it
+ *
+ * Each step happens only when the reader asks for the next page. So a slow reader costs its noted keys and one page, and skips states.
+ * Whatever could make it miss a change ends the call, and the client begins again (rules 41 to 45).
+ */
+import { KvError } from '@kv/errors';
+import { compareVersions, type Version } from '@kv/hlc';
+import {
+  type KeyName,
+  keyNamed,
+  type KeySelector,
+  nameOf,
+  type WatchedEntry,
+  type WatchPage,
+} from '@kv/watch';
+
+import type { CallOptions, GetResult } from '../coordinator/requests.js';
+import { boundsOfPrefix } from '../coordinator/scan.js';
+import {
+  notedBytesMax,
+  scanPageBytesMax,
+  watchReadsFirst,
+  watchReadsMax,
+  watchResultsKeptMax,
+} from '../limits.js';
+import type { KeyBounds } from '../messages/replica.js';
+import { noticeBytes } from './notices.js';
+import type { WatchGroup } from './watch-group.js';
+
+export class Watch {
+  readonly selectors: readonly KeySelector[];
+  /** Of the noted keys. */
+  notedBytes = 0;
+  readonly #onNoted: (bytes: number) => void;
+  readonly #noted = new Set<KeyName>();
+  /** What was sent of a few keys since the last mark; undefined = gone. Every source sends a notice of a change, and one result is enough. */
+  readonly #sent = new Map<KeyName, Version | undefined>();
+  readonly #releases: (() => void)[] = [];
+  /** The time of the latest mark, and whether it waits to be sent. */
+  #markMs = 0;
+  #isMarkDue = false;
+  #failure: KvError | undefined;
+  #wake = (): void => undefined;
+
+  /** @param onNoted is told by how much the noted keys have grown or shrunk */
+  constructor(selectors: readonly KeySelector[], onNoted: (bytes: number) => void) {
+    this.selectors = selectors;
+    this.#onNoted = onNoted;
+  }
+
+  /** It is called when the watch ends. */
+  defer(release: () => void): void {
+    this.#releases.push(release);
+  }
+
+  note(key: KeyName): void {
+    if (this.#failure !== undefined || this.#noted.has(key)) return;
+    this.#noted.add(key);
+    this.#wake();
+    this.#account(noticeBytes(key));
+    if (this.notedBytes > notedBytesMax) this.end(fellBehind());
+  }
+
+  /** Every write that was acknowledged before this time has been listed or noted, or will be listed. */
+  mark(atMs: number): void {
+    this.#markMs = Math.max(this.#markMs, atMs);
+    this.#isMarkDue = true;
+    this.#wake();
+  }
+
+  /** Frees everything at once, although its reader may learn of that much later. */
+  end(failure: KvError): void {
+    if (this.#failure !== undefined) return;
+    this.#failure = failure;
+    this.#noted.clear();
+    this.#sent.clear();
+    this.#account(-this.notedBytes);
+    for (const release of this.#releases.splice(0).reverse()) release();
+    this.#wake();
+  }
+
+  throwIfEnded(): void {
+    if (this.#failure !== undefined) throw this.#failure;
+  }
+
+  async *pages(group: WatchGroup, options: CallOptions): AsyncGenerator<WatchPage, never> {
+    for (const { bytes, isPrefix } of this.selectors) {
+      if (isPrefix) yield* this.#list(group, boundsOfPrefix(bytes), options);
+      else this.note(nameOf(bytes));
+    }
+    group.mark([this]);
+    for (;;) {
+      this.throwIfEnded();
+      if (this.#noted.size > 0 || this.#isMarkDue) yield* this.#follow(group);
+      else await new Promise<void>((resolve) => (this.#wake = resolve));
+    }
+  }
+
+  async *#list(group: WatchGroup, all: KeyBounds, options: CallOptions): AsyncGenerator<WatchPage, void> {
+    for (let bounds: KeyBounds | undefined = all; bounds !== undefined;) {
+      this.throwIfEnded();
+      const { entries, rest } = await group.range(bounds, options);
+      this.throwIfEnded();
+      if (entries.length > 0) yield { entries, gone: [], syncedAtMs: 0 };
+      bounds = rest;
+    }
+  }
+
+  /** The keys that are noted now, and behind them the mark that is due now. */
+  async *#follow(group: WatchGroup): AsyncGenerator<WatchPage, void> {
+    const syncedAtMs = this.#isMarkDue ? this.#markMs : 0;
+    this.#isMarkDue = false;
+    const keys = [...this.#noted];
+    for (let first = 0, count = watchReadsFirst; first < keys.length;) {
+      const { page, keysRead } = await this.#read(group, keys.slice(first, first + count));
+      if (page.entries.length + page.gone.length > 0) yield page;
+      this.throwIfEnded();
+      first += keysRead;
+      count = Math.min(2 * keysRead, watchReadsMax);
+    }
+    if (syncedAtMs === 0) return;
+    this.#sent.clear();
+    yield { entries: [], gone: [], syncedAtMs };
+  }
+
+  /** The sizes of values are not known beforehand. Keys whose results do not fit into the page are noted again. */
+  async #read(group: WatchGroup, keys: readonly KeyName[]): Promise<{ page: WatchPage; keysRead: number }> {
+    // Before the reads, so that a notice which arrives meanwhile notes its key again.
+    for (const key of keys) if (this.#noted.delete(key)) this.#account(-noticeBytes(key));
+    const results = await Promise.all(keys.map((key) => group.reads.read(key)));
+    this.throwIfEnded();
+    const entries: WatchedEntry[] = [];
+    const gone: Uint8Array[] = [];
+    let keysRead = 0;
+    for (let bytes = 0; keysRead < keys.length && bytes < scanPageBytesMax; keysRead += 1) {
+      const [key, result] = [keys[keysRead]!, results[keysRead]!];
+      if (!this.#isNews(key, result)) continue;
+      if (result.found) {
+        const { value, version, expiresAtMs } = result;
+        entries.push({ key: keyNamed(key), value, version, expiresAtMs });
+      } else gone.push(keyNamed(key));
+      bytes += key.length + (result.found ? result.value.length : 0);
+    }
+    for (const key of keys.slice(keysRead)) this.note(key);
+    return { page: { entries, gone, syncedAtMs: 0 }, keysRead };
+  }
+
+  #isNews(key: KeyName, result: GetResult): boolean {
+    const version = result.found ? result.version : undefined;
+    if (this.#sent.has(key) && isSame(this.#sent.get(key), version)) return false;
+    if (this.#sent.size === watchResultsKeptMax) this.#sent.clear();
+    this.#sent.set(key, version);
+    return true;
+  }
+
+  #account(bytes: number): void {
+    this.notedBytes += bytes;
+    this.#onNoted(bytes);
+  }
+}
+
+export function fellBehind(): KvError {
+  return new KvError('overloaded', 'the watch has fallen too far behind the changes of its keys');
+}
+
+function isSame(a: Version | undefined, b: Version | undefined): boolean {
+  return a === undefined || b === undefined ? a === b : compareVersions(a, b) === 0;
+}

@@ -1,0 +1,86 @@
+import { listenToMany } from '@kv/arguments';
+import { toKvError } from '@kv/errors';
+
+import type { StoredEvent, WatchEvent } from './events.js';
+
+/** The events of one watch. It begins when the first event is asked for. Leaving its loop, or `return()`, frees everything. */
+export interface Watch<K, V> extends AsyncIterableIterator<WatchEvent<K, V>, undefined> {
+  /** Ends the watch at once, also while it waits for an event. */
+  return(): Promise<IteratorReturnResult<undefined>>;
+}
+
+/** They throw if the bytes do not fit the encoding. */
+export interface EventDecoders<K, V> {
+  readonly key: (bytes: Uint8Array) => K;
+  readonly value: (bytes: Uint8Array) => V;
+}
+
+/**
+ * @param open gives the events, some at a time. When its signal aborts it frees what it holds, even while nobody reads, and throws.
+ */
+export function watchOf<K, V>(
+  open: (signal: AbortSignal) => AsyncIterable<readonly StoredEvent[]>,
+  decoders: EventDecoders<K, V>,
+  signal: AbortSignal | undefined,
+): Watch<K, V> {
+  const end = new AbortController();
+  const onAbort = (): void => end.abort(signal!.reason);
+  let hasLeft = false;
+
+  async function* run(): AsyncGenerator<WatchEvent<K, V>, undefined> {
+    if (signal?.aborted === true) throw signal.reason;
+    if (signal !== undefined) listenToMany(signal, onAbort);
+    try {
+      for await (const events of open(end.signal)) {
+        for (const stored of events) {
+          end.signal.throwIfAborted();
+          const event = decodedEvent(stored, decoders);
+          if (event !== undefined) yield event;
+        }
+      }
+    } catch (error) {
+      if (!hasLeft) throw error;
+    } finally {
+      signal?.removeEventListener('abort', onAbort);
+    }
+    return undefined;
+  }
+
+  const events = run();
+  const watch: Watch<K, V> = {
+    [Symbol.asyncIterator]: () => watch,
+    next: () => events.next(),
+    // A generator alone would return only after the event that it waits for.
+    return: async () => {
+      hasLeft = true;
+      end.abort();
+      await events.return(undefined);
+      return { done: true, value: undefined };
+    },
+  };
+  return watch;
+}
+
+/**
+ * One bad entry must not end a watch, or any writer could end those of all readers. So a value that does not fit its encoding is told as
+ * an error. A key that does not fit is left out, because the reader could not name it in any other call either.
+ */
+export function decodedEvent<K, V>(
+  event: StoredEvent,
+  decoders: EventDecoders<K, V>,
+): WatchEvent<K, V> | undefined {
+  if (event.type === 'synced' || event.type === 'stale') return event;
+  let key: K;
+  try {
+    key = decoders.key(event.key);
+  } catch {
+    return undefined;
+  }
+  if (event.type === 'gone') return { type: 'gone', key };
+  const { version, expiresAtMs } = event;
+  try {
+    return { type: 'put', key, value: decoders.value(event.value), version, expiresAtMs };
+  } catch (error) {
+    return { type: 'put', key, value: undefined, version, expiresAtMs, error: toKvError(error) };
+  }
+}
