@@ -27,6 +27,7 @@ const methods: Record<string, Need> = {
   '/kv.v1.KV/Get': 'read',
   '/kv.v1.KV/Scan': 'read',
   '/kv.v1.KV/Range': 'read',
+  '/kv.v1.KV/Watch': 'read',
   '/kv.v1.KV/Put': 'write',
   '/kv.v1.KV/Delete': 'write',
   '/kv.v1.KV/Ticket': 'write',
@@ -179,8 +180,8 @@ describe.each(callers)('$name', ({ headers, has }) => {
           () => 'ok',
           (error: unknown) => toKvError(error).code,
         );
-        // A scan of a shorter prefix is narrowed to the user's.
-        const judged = path.endsWith('Scan') && key === 'app' ? 'app:' : key;
+        // A scan or watch of a shorter prefix is narrowed to the user's.
+        const judged = /KV\/(Scan|Watch)$/.test(path) && key === 'app' ? 'app:' : key;
         expect([path, key, got]).toEqual([path, key, expected(has, need, judged)]);
       }
     }

@@ -1,10 +1,11 @@
-import { afterAll, expect, it } from '@jest/globals';
+import { afterAll, describe, expect, it } from '@jest/globals';
 import { Grants, type Identity } from '@kv/access';
+import { toKvError } from '@kv/errors';
 import type { KeyBounds } from '@kv/replication';
 import fc from 'fast-check';
 
 import { startGrpcNode } from '../../test/grpc-node.js';
-import { rangeReadable, scanReadable } from './readable-keys.js';
+import { rangeReadable, scanReadable, watchReadable } from './readable-keys.js';
 
 const { node } = await startGrpcNode({ partitions: 4 });
 afterAll(() => node.stop());
@@ -84,4 +85,49 @@ it('a scan ends when the right is taken away', async () => {
   await pages.next();
   who = reader(['a']);
   await expect(pages.next()).rejects.toMatchObject(denied);
+});
+
+describe('a watch', () => {
+  /** Its pages name the selectors that it was given, as keys that are gone. */
+  function watch(wanted: string, isPrefix: boolean, identity: () => Identity) {
+    const pages = watchReadable(
+      { identity },
+      { bytes: Buffer.from(wanted), isPrefix },
+      async function* (selectors) {
+        for (;;)
+          yield await Promise.resolve({
+            entries: [],
+            gone: selectors.map(({ bytes }) => bytes),
+            syncedAtMs: 1,
+          });
+      },
+    );
+    return async () => (await pages.next()).value!.gone.map(text);
+  }
+
+  it('is narrowed to the prefixes that its user may read', async () => {
+    const who = () => reader(['ab', 'ac', 'b']);
+    expect(await watch('a', true, who)()).toEqual(['ab', 'ac']);
+    expect(await watch('bc', true, who)()).toEqual(['bc']);
+    await expect(watch('c', true, who)()).rejects.toMatchObject(denied);
+    await expect(watch('a', false, who)()).rejects.toMatchObject(denied);
+  });
+
+  it.each([
+    [['ab', 'ac', 'c'], undefined],
+    [['ab'], 'unavailable'],
+    [['a'], 'unavailable'],
+    [['c'], 'permission-denied'],
+  ])('goes on, must begin again, or is refused when the rights become %j', async (read, code) => {
+    let who = reader(['ab', 'ac']);
+    const next = watch('a', true, () => who);
+    await next();
+    who = reader(read);
+    expect(
+      await next().then(
+        () => undefined,
+        (error: unknown) => toKvError(error).code,
+      ),
+    ).toBe(code);
+  });
 });

@@ -35,7 +35,7 @@ export interface VitalsResponse {
   security:
     | SecurityVitals
     | undefined;
-  /** Why the node refuses conditional writes, counters and locks, if it does: above all during an upgrade. */
+  /** Why the node refuses conditional writes, counters, locks and watches, if it does: above all during an upgrade. */
   updatesRefusal?: string | undefined;
 }
 

@@ -1,0 +1,384 @@
+import { describe, expect, it } from '@jest/globals';
+import { KvError } from '@kv/errors';
+import type { Timestamp } from '@kv/hlc';
+
+import type { Watch, WatchEvent } from '../src/index.js';
+import { listingSilenceMsMax, markSilenceMsMax } from '../src/limits.js';
+import { watchingClient } from './fake-watches.js';
+import { twoClients } from './two-clients.js';
+
+/** Reads a watch in the background. */
+function read<K, V>(watch: Watch<K, V>) {
+  const events: WatchEvent<K, V>[] = [];
+  const ended = (async () => {
+    for await (const event of watch) events.push(event);
+  })();
+  ended.catch(() => undefined);
+  const take = () =>
+    events.splice(0).map((event) => ('key' in event ? `${event.type} ${String(event.key)}` : event.type));
+  return { events, ended, take };
+}
+
+describe('a watch', () => {
+  it('tells entries with their version and expiry, marks with their time, and keys that have gone', async () => {
+    const { client, nextCall } = watchingClient({ valueEncoding: 'json' });
+    const { events } = read(client.watch({ prefix: 'a/' }));
+    const call = await nextCall();
+    expect(call.request).toEqual({ prefix: Buffer.from('a/'), key: Buffer.alloc(0) });
+    const entry = { key: Buffer.from('a/1'), value: Buffer.from('[1]'), version: { timestamp: 5, node: 1 } };
+    await call.send({}, { entries: [{ ...entry, expiresAtMs: 99 }], syncedAtMs: 7 });
+    await call.send({}, { gone: [entry.key] });
+    expect(events).toEqual([
+      { type: 'put', key: 'a/1', value: [1], version: entry.version, expiresAtMs: 99 },
+      { type: 'synced', atMs: 7 },
+      { type: 'gone', key: 'a/1' },
+    ]);
+  });
+
+  it('says once that it is stale, calls another node, and tells just what has changed meanwhile', async () => {
+    const { client, nextCall } = watchingClient();
+    const { take } = read(client.watch({ prefix: '' }));
+    const first = await nextCall();
+    await first.send({ same: ['v', 1], changed: ['v', 1], deleted: ['v', 1] }, { syncedAtMs: 1 });
+    take();
+    await first.fail();
+    const second = await nextCall();
+    expect(second.endpoint).not.toBe(first.endpoint);
+    await second.fail();
+    await (await nextCall()).send({ same: ['v', 1], changed: ['w', 2] }, { syncedAtMs: 2 });
+    expect(take()).toEqual(['stale', 'put changed', 'gone deleted', 'synced']);
+  });
+
+  it('resumes from saved versions', async () => {
+    const { client, nextCall } = watchingClient();
+    const version = { timestamp: 1 as Timestamp, node: 1 };
+    const { take } = read(
+      client.watch({
+        prefix: '',
+        known: new Map([
+          ['same', version],
+          ['deleted', version],
+        ]),
+      }),
+    );
+    await (await nextCall()).send({ same: ['v', 1], new: ['v', 2] }, { syncedAtMs: 1 });
+    expect(take()).toEqual(['put new', 'gone deleted', 'synced']);
+  });
+
+  it('is stale when marks cease, whatever else comes, and drops what the old call still brings', async () => {
+    const { client, nextCall, pass } = watchingClient();
+    const { take } = read(client.watch({ prefix: '' }));
+    const call = await nextCall();
+    await call.mark();
+    await pass(markSilenceMsMax - 1);
+    await call.send({ a: ['v', 1] });
+    expect(take()).toEqual(['synced', 'put a']);
+    await pass(1);
+    await call.send({ a: ['late', 2] });
+    expect([take(), call.signal.aborted]).toEqual([['stale'], true]);
+  });
+
+  it('waits for a long listing as long as pages come', async () => {
+    const { client, nextCall, pass } = watchingClient();
+    const { take } = read(client.watch({ prefix: '' }));
+    const call = await nextCall();
+    for (const key of ['a', 'b'])
+      await pass(listingSilenceMsMax - 1).then(() => call.send({ [key]: ['v', 1] }));
+    expect(take()).toEqual(['put a', 'put b']);
+    await pass(listingSilenceMsMax);
+    expect(take()).toEqual(['stale']);
+  });
+
+  it('does not hold the pauses of its reader against the node', async () => {
+    const { client, nextCall, pass } = watchingClient();
+    const watch = client.watch({ key: 'a' });
+    const first = watch.next();
+    const call = await nextCall();
+    await call.mark();
+    await first;
+    await pass(10 * markSilenceMsMax);
+    await call.send({ a: ['v', 1] });
+    expect((await watch.next()).value).toMatchObject({ type: 'put' });
+  });
+
+  it('pauses longer after each call that fails soon, also if it was synced', async () => {
+    const { client, nextCall, cluster } = watchingClient();
+    read(client.watch({ prefix: '' }));
+    const pausesMs: number[] = [];
+    for (let call = await nextCall(); pausesMs.length < 7;) {
+      await call.mark().then(() => call.fail());
+      const failedAtMs = cluster.nowMs();
+      call = await nextCall();
+      pausesMs.push(cluster.nowMs() - failedAtMs);
+    }
+    expect(pausesMs.at(-1)).toBeGreaterThan(10 * pausesMs[0]!);
+  });
+
+  it('begins in an outage as stale, and is synced when it is over', async () => {
+    const { client, cluster, nextCall, pass } = watchingClient();
+    for (const endpoint of ['a:1', 'b:1']) cluster.node(endpoint).up = false;
+    const { take } = read(client.watch({ prefix: '' }));
+    await pass(60_000);
+    cluster.node('b:1').up = true;
+    await (await nextCall()).mark();
+    expect(take()).toEqual(['stale', 'synced']);
+  });
+
+  it('tells a value that does not fit the encoding with its key, leaves out such a key, and goes on', async () => {
+    const { client, nextCall } = watchingClient({ valueEncoding: 'json' });
+    const { events } = read(client.watch({ prefix: '' }));
+    await (await nextCall()).send({ bad: ['{', 1], '\xff': ['1', 1], good: ['2', 1] });
+    expect(events).toMatchObject([
+      { type: 'put', key: 'bad', value: undefined, error: { code: 'invalid-argument' } },
+      { type: 'put', key: 'good', value: 2 },
+    ]);
+  });
+});
+
+describe('a watch ends', () => {
+  it('when its loop is left, or `return` is called while it waits, and leaves no timer', async () => {
+    const { client, cluster, calls, nextCall, pass } = watchingClient();
+    const left = (async () => {
+      for await (const { type } of client.watch({ key: 'a' })) if (type === 'synced') break;
+    })();
+    await (await nextCall()).mark();
+    await left;
+    const waiting = client.watch({ key: 'a' });
+    const { ended } = read(waiting);
+    await nextCall();
+    await Promise.all([waiting.return(), ended]);
+    await pass(60_000);
+    expect(calls.map(({ signal }) => signal.aborted)).toEqual([true, true]);
+    expect(cluster.timers.pending).toBe(0);
+  });
+
+  it('with the reason of its signal, and frees its call although nobody reads', async () => {
+    const { client, nextCall } = watchingClient();
+    const abort = new AbortController();
+    const watch = client.watch({ prefix: '', signal: abort.signal });
+    const first = watch.next();
+    const call = await nextCall();
+    await call.send({ a: ['v', 1], b: ['v', 1] });
+    await first;
+    abort.abort('enough');
+    expect(call.signal.aborted).toBe(true);
+    await expect(watch.next()).rejects.toBe('enough');
+    await expect(client.watch({ prefix: '', signal: abort.signal }).next()).rejects.toBe('enough');
+  });
+
+  it('with `closed` when the client is closed, in a call, in a pause, and before it began', async () => {
+    const { client, nextCall } = watchingClient();
+    const calling = read(client.watch({ key: 'a' }));
+    await nextCall();
+    const pausing = read(client.watch({ key: 'b' }));
+    await (await nextCall()).fail();
+    await client.close();
+    for (const { ended } of [calling, pausing, read(client.watch({ key: 'c' }))])
+      await expect(ended).rejects.toMatchObject({ code: 'closed' });
+  });
+
+  it('when its right has gone', async () => {
+    const { client, nextCall } = watchingClient();
+    const { ended } = read(client.watch({ prefix: '' }));
+    await (await nextCall()).fail(new KvError('permission-denied', 'no right'));
+    await expect(ended).rejects.toMatchObject({ code: 'permission-denied' });
+  });
+
+  it.each([
+    ['unimplemented', /watches need a newer release on all nodes: the reason/],
+    ['overloaded', /the reason/],
+    ['unauthenticated', /the reason/],
+  ] as const)('without an event when a few nodes refuse it as %s', async (code, message) => {
+    const { client, cluster, refusals } = watchingClient();
+    refusals.push(...Array.from({ length: 3 }, () => new KvError(code, 'the reason')));
+    const { ended, events } = read(client.watch({ prefix: '' }));
+    await expect(cluster.settle(ended)).rejects.toMatchObject({
+      code,
+      message: expect.stringMatching(message),
+    });
+    expect(events).toEqual([]);
+  });
+
+  it('not for nodes that have no room, once it has run', async () => {
+    const { client, refusals, nextCall, pass } = watchingClient();
+    const { take } = read(client.watch({ prefix: '' }));
+    const call = await nextCall();
+    refusals.push(...Array.from({ length: 6 }, () => new KvError('overloaded', 'too many watches')));
+    await call.fail();
+    await pass(0);
+    await (await nextCall()).mark();
+    expect(take()).toEqual(['stale', 'synced']);
+  });
+
+  it('when the transport has no watches', async () => {
+    const { client, settle } = twoClients();
+    await expect(settle(client.watch({ key: 'a' }).next())).rejects.toMatchObject({ code: 'unimplemented' });
+  });
+});
+
+it.each([
+  [undefined, /options/],
+  [{}, /exactly one of them; prefix: '' means all keys/],
+  [{ key: undefined }, /exactly one/],
+  [{ key: 'a', prefix: 'a' }, /exactly one/],
+  [{ key: '' }, /the key is empty/],
+  [{ prefix: 5 }, /prefix/],
+  [{ prefx: 'a' }, /did you mean prefix/],
+  [{ prefix: 'a', signal: {} }, /AbortSignal/],
+  [{ prefix: 'a', known: { a: 1 } }, /known: pairs of a key and its version/],
+  [{ prefix: 'a', known: [['a', 'value']] }, /known: the version of an entry/],
+])('watch(%j) is refused at once', (options, message) => {
+  expect(() => watchingClient().client.watch(options as never)).toThrow(message);
+});
+
+describe('a mirror', () => {
+  async function mirrored(options: { bytesMax?: number; signal?: AbortSignal } = {}) {
+    const stage = watchingClient({ valueEncoding: 'json' });
+    const opening = stage.client.mirror({ prefix: 'a/', ...options });
+    const call = await stage.nextCall();
+    await call.send({ 'a/1': ['1', 1], 'a/2': ['2', 1] }, { syncedAtMs: 10 });
+    const mirror = await opening;
+    const told: string[] = [];
+    mirror.onChange((event) =>
+      told.push(`${event.type} ${'key' in event ? event.key : String(mirror.isStale)}`),
+    );
+    return { ...stage, call, mirror, told };
+  }
+
+  it('answers by whole keys, and tells each change after it has taken it', async () => {
+    const { mirror, call, told } = await mirrored();
+    expect([mirror.get('a/1'), mirror.get(Buffer.from('a/2')), mirror.get('1'), mirror.has('a/2')]).toEqual([
+      1,
+      2,
+      undefined,
+      true,
+    ]);
+    expect(mirror.getEntry('a/1')).toEqual({
+      value: 1,
+      version: { timestamp: 1, node: 1 },
+      expiresAtMs: undefined,
+    });
+    const seen: unknown[] = [];
+    const stop = mirror.onChange(() => seen.push(mirror.get('a/1')));
+    await call.send({ 'a/1': ['3', 2] }, { syncedAtMs: 11 });
+    stop();
+    await call.send({}, { gone: [Buffer.from('a/2')] });
+    expect([seen, told]).toEqual([[3], ['put a/1', 'gone a/2']]);
+    expect([[...mirror], [...mirror.keys()], [...mirror.values()], mirror.size]).toEqual([
+      [['a/1', 3]],
+      ['a/1'],
+      [3],
+      1,
+    ]);
+  });
+
+  it('keeps answering in an outage, and says since when it is stale', async () => {
+    const { mirror, call, told, nextCall } = await mirrored();
+    await call.mark(20);
+    expect([mirror.isStale, mirror.staleSinceMs]).toEqual([false, undefined]);
+    await call.fail();
+    expect([mirror.isStale, mirror.staleSinceMs, mirror.get('a/2')]).toEqual([true, 20, 2]);
+    await (await nextCall()).send({ 'a/1': ['1', 1] }, { syncedAtMs: 30 });
+    expect([told, [...mirror]]).toEqual([['stale true', 'gone a/2', 'synced false'], [['a/1', 1]]]);
+  });
+
+  it('holds no value for a key whose new one does not fit the encoding', async () => {
+    const { mirror, call, told } = await mirrored();
+    await call.send({ 'a/1': ['{', 2] });
+    expect([mirror.has('a/1'), told]).toEqual([false, ['put a/1']]);
+  });
+
+  it('finds keys of other encodings by their bytes', async () => {
+    const { client, nextCall } = watchingClient({ keyEncoding: 'json' });
+    const opening = client.mirror({ prefix: '["user",' });
+    await (await nextCall()).send({ '["user",1]': ['Ada', 1] }, { syncedAtMs: 1 });
+    const mirror = await opening;
+    expect([mirror.get(['user', 1]), mirror.has('["user",1]'), [...mirror.keys()]]).toEqual([
+      'Ada',
+      false,
+      [['user', 1]],
+    ]);
+  });
+
+  it('ends with a clear error when it outgrows its bound; what it has freed does not count', async () => {
+    const { mirror, call, told } = await mirrored({ bytesMax: 1_000 });
+    for (const timestamp of [2, 3, 4]) await call.send({ 'a/1': [`"${'x'.repeat(400)}"`, timestamp] });
+    expect(mirror.isStale).toBe(false);
+    await call.send({ 'a/3': ['3', 5] });
+    expect(() => mirror.get('a/1')).toThrow(/more than 1000 bytes: raise bytesMax/);
+    expect([told.at(-1), call.signal.aborted]).toEqual(['stale true', true]);
+  });
+
+  it('is refused if its first listing is too large', async () => {
+    const { client, nextCall } = watchingClient();
+    const refusal = expect(client.mirror({ prefix: '', bytesMax: 100 })).rejects.toMatchObject({
+      code: 'memory-full',
+    });
+    await (await nextCall()).send({ a: ['v', 1] });
+    await refusal;
+  });
+
+  it('is refused with the cause if it is not synced in time', async () => {
+    const { client, cluster } = watchingClient();
+    for (const endpoint of ['a:1', 'b:1']) cluster.node(endpoint).up = false;
+    await expect(cluster.settle(client.mirror({ prefix: '', timeoutMs: 8_000 }))).rejects.toMatchObject({
+      code: 'timeout',
+      message: expect.stringMatching(/not synced within 8000 ms: .*no connection/),
+    });
+  });
+
+  it('answers no more after `close`, its signal, or the close of its client', async () => {
+    const abort = new AbortController();
+    const [closed, aborted, orphan] = [
+      await mirrored(),
+      await mirrored({ signal: abort.signal }),
+      await mirrored(),
+    ];
+    closed.mirror.close();
+    closed.mirror.close();
+    abort.abort(new Error('enough'));
+    await orphan.client.close().then(() => orphan.pass(0));
+    expect(() => closed.mirror.has('a/1')).toThrow('the mirror was closed');
+    expect(() => aborted.mirror.size).toThrow('enough');
+    expect(() => [...orphan.mirror]).toThrow('the client was closed');
+    expect([closed, aborted, orphan].map(({ call }) => call.signal.aborted)).toEqual([true, true, true]);
+    expect(closed.told).toEqual([]);
+  });
+});
+
+describe('the waiter for a lock', () => {
+  async function waiting() {
+    const stage = watchingClient();
+    const held = await stage.cluster.settle(stage.client.lock('l', { ttlMs: 60_000 }));
+    const state = { hasLock: false };
+    void stage
+      .connect()
+      .lock('l')
+      .then(() => (state.hasLock = true));
+    const call = await stage.nextCall();
+    await call.send({ l: ['holder', 1] }, { syncedAtMs: 1 });
+    await stage.pass(100);
+    const requests = () => stage.cluster.calls.filter(({ method }) => method === 'putIf').length;
+    return { ...stage, held, state, call, requests };
+  }
+
+  it('does not poll while its watch shows a holder, and is woken by the release', async () => {
+    const { cluster, held, state, call, requests, pass } = await waiting();
+    const before = requests();
+    await pass(3_000);
+    expect(requests()).toBe(before);
+    await cluster.settle(held.release());
+    await call.send({}, { gone: [Buffer.from('l')] });
+    await pass(0);
+    expect([state.hasLock, call.signal.aborted]).toEqual([true, true]);
+  });
+
+  it('polls while its watch is stale', async () => {
+    const { cluster, held, state, call, pass } = await waiting();
+    await call.fail();
+    await pass(200);
+    await cluster.settle(held.release());
+    await pass(500);
+    expect(state.hasLock).toBe(true);
+  });
+});
