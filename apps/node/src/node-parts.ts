@@ -4,6 +4,7 @@ import {
   type Coordinator,
   createCoordinator,
   createTimestampIssuer,
+  type Decisions,
   Notifier,
   soundDecisions,
   Watches,
@@ -40,21 +41,22 @@ export type NodeParts = Awaited<ReturnType<typeof openNodeParts>>;
 
 type Stores = Awaited<ReturnType<typeof openStores>>;
 
+/** What coordinators and watches are made of. */
+type Foundation = NodePorts & Stores & ReturnType<typeof createClocks> & { readonly peers: Peers };
+
 /** Everything of a node but what answers to others. Parts hear of a new view in the order in which they are made. */
 export async function openNodeParts(
   options: NodeOptions,
   ports: NodePorts,
   { composition, teardown }: { readonly composition: NodeComposition; readonly teardown: Teardown },
 ) {
-  const { clock, timers } = ports;
   const { observer } = composition;
   const timing = timingOf(options);
   const decisions = { ...soundDecisions, ...composition.decisions };
   const viewDecisions = { ...soundViewDecisions, ...composition.viewDecisions };
   const stores = await openStores(options, ports, { composition, teardown });
-  const { identity, engine, views, membership } = stores;
+  const { engine, views, membership } = stores;
   const clocks = createClocks(stores, ports, composition);
-  const { fence, hlc } = clocks;
   const header = headerOptionsOf(stores);
   const shared = { ...ports, ...stores, ...clocks };
   const peers: Peers = new Peers(
@@ -71,27 +73,11 @@ export async function openNodeParts(
   );
   teardown.defer(() => peers.close());
   const epochs = new Epochs(timing, { ...shared, peers, decisions, observer }, composition);
-  observer?.opened?.({ engine, hlc, placement: epochs.current.placement });
+  observer?.opened?.({ engine, hlc: clocks.hlc, placement: epochs.current.placement });
   observer?.adopted?.(views.view);
   views.listen({ onView: (view) => observer?.adopted?.(view) });
 
-  const { replicationFactor, ...coordinated } = epochs.current.coordinated;
-  const { requestTimeoutMs = defaults.requestTimeoutMs } = options;
-  const coordinator = createCoordinator(
-    { node: () => membership.node(), replicationFactor, partitions: identity.partitions, requestTimeoutMs },
-    {
-      ...{ ...coordinated, clock, timers, hlc, decisions, observer },
-      random: ports.random,
-      forwarder: peers,
-      updatesRefusal: () => membership.updatesRefusal(),
-      peek: (key) => engine.peek(key),
-      purgeFloor: () => engine.purging.floor,
-      timestamps: createTimestampIssuer({
-        ...{ hlc, fence, ceilings: engine, decisions },
-        isAdmitted: () => membership.isAdmitted(),
-      }),
-    },
-  );
+  const coordinator = coordinatorOf(options, { ...shared, peers, epochs, decisions, observer });
   teardown.defer(() => coordinator.close());
   views.listen({ onView: () => coordinator.enter(epochs.current.coordinated) });
   views.listen({ onView: () => membership.reconsider() });
@@ -124,10 +110,31 @@ export async function openNodeParts(
   };
 }
 
+function coordinatorOf(
+  { requestTimeoutMs = defaults.requestTimeoutMs }: NodeOptions,
+  parts: Foundation &
+    Pick<NodeComposition, 'observer'> & { readonly epochs: Epochs; readonly decisions: Decisions },
+): Coordinator {
+  const { identity, engine, membership, clock, timers, random, hlc, fence, decisions, observer } = parts;
+  const { replicationFactor, ...coordinated } = parts.epochs.current.coordinated;
+  return createCoordinator(
+    { node: () => membership.node(), replicationFactor, partitions: identity.partitions, requestTimeoutMs },
+    {
+      ...{ ...coordinated, clock, timers, random, hlc, decisions, observer },
+      forwarder: parts.peers,
+      updatesRefusal: () => membership.updatesRefusal(),
+      peek: (key) => engine.peek(key),
+      purgeFloor: () => engine.purging.floor,
+      timestamps: createTimestampIssuer({
+        ...{ hlc, fence, ceilings: engine, decisions },
+        isAdmitted: () => membership.isAdmitted(),
+      }),
+    },
+  );
+}
+
 /** The watches that this node serves, and the notices that it gives to those of all nodes. */
-function createWatching(
-  parts: Stores & NodePorts & { readonly peers: Peers; readonly coordinator: Coordinator },
-) {
+function createWatching(parts: Foundation & { readonly coordinator: Coordinator }) {
   const { views, peers, membership, coordinator, timers } = parts;
   const notifier = new Notifier(parts);
   const watches = new Watches({
@@ -141,7 +148,11 @@ function createWatching(
     refusal: () => membership.updatesRefusal(),
   });
   views.listen({ onView: () => watches.onView() });
-  return { notifier, watches };
+  const endWatches = (): void => {
+    watches.close();
+    notifier.close();
+  };
+  return { notifier, watches, endWatches };
 }
 
 function headerOptionsOf({ identity, engine, views, membership }: Stores): HeaderOptions {

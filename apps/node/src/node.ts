@@ -141,10 +141,7 @@ async function bringOnline(
   startWork(parts, serving);
   serving.start((isServing) => listener.setServing(isServing));
   // Before the listener drains, because these calls would never end by themselves.
-  teardown.defer(() => {
-    parts.watches.close();
-    parts.notifier.close();
-  });
+  teardown.defer(parts.endWatches);
   teardown.defer(() => serving.stop());
   const stop: Node['stop'] = (told = {}) => {
     stopDrainMs = told.drainMs ?? drainMs;

@@ -67,6 +67,7 @@ export async function serve({ clusterId = 'c', answer, range, scan }: Methods, p
     putIf: unimplemented,
     deleteIf: unimplemented,
     increment: unimplemented,
+    watch: unimplemented,
     range: range ?? unimplemented,
     scan: scan ?? unimplemented,
     session: (requests, context) => serveSession(requests, context, answer ?? unimplemented),

@@ -225,7 +225,8 @@ class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
       try {
         listener(event);
       } catch (error) {
-        void Promise.reject(error as Error);
+        // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- It is passed on as it was thrown.
+        void Promise.reject(error);
       }
     }
   }
