@@ -342,7 +342,8 @@ describe('a mirror', () => {
     expect(() => aborted.mirror.size).toThrow('enough');
     expect(() => [...orphan.mirror]).toThrow('the client was closed');
     expect([closed, aborted, orphan].map(({ call }) => call.signal.aborted)).toEqual([true, true, true]);
-    expect(closed.told).toEqual([]);
+    // A listener that reads the mirror would throw.
+    expect([closed, aborted, orphan].flatMap(({ told }) => told)).toEqual([]);
   });
 });
 

@@ -1,5 +1,5 @@
 import { listenToMany } from '@kv/arguments';
-import { KvError, toKvError } from '@kv/errors';
+import { hasCode, KvError, toKvError } from '@kv/errors';
 import { decodedEvent, type EventDecoders, type StoredEvent, type WatchEvent } from '@kv/watch';
 
 import { mirrorEntryOverheadBytes } from '../limits.js';
@@ -152,7 +152,6 @@ class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
   }
 
   close(): void {
-    this.#listeners.clear();
     this.end(new KvError('closed', 'the mirror was closed'));
   }
 
@@ -176,7 +175,9 @@ class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
     this.#held.clear();
     this.#end.abort(reason);
     this.#onEnd(reason);
-    this.#tell({ type: 'stale', error: toKvError(reason) });
+    // Whoever ends it on purpose needs no event, and a listener that reads the mirror would throw in the midst of a shutdown.
+    const isWanted = hasCode(reason, 'closed') || this.#options.signal?.aborted === true;
+    if (!isWanted) this.#tell({ type: 'stale', error: toKvError(reason) });
     this.#listeners.clear();
   }
 
