@@ -17,6 +17,9 @@ import { checkCounters } from './updates/counters.js';
 import { checkFencing } from './updates/fencing.js';
 import { type CheckerFigures, type CheckerName, checkerNames, type Verdict } from './verdict.js';
 import { checkVisible } from './visible.js';
+import { checkWatchConverges } from './watches/watch-converges.js';
+import { checkWatchEvents } from './watches/watch-events.js';
+import { checkWatchMarks } from './watches/watch-marks.js';
 
 export interface CheckOptions {
   /** Violations told in words for each checker; all are counted. Default 20. */
@@ -47,6 +50,9 @@ export function check(history: History, options: CheckOptions = {}): Verdict {
   checkCompareAndSet(indexed, found['compare-and-set']);
   checkCounters(history, found.counters);
   checkFencing(history, found.fencing);
+  checkWatchEvents(indexed, found['watch-events']);
+  checkWatchMarks(indexed, found['watch-marks']);
+  checkWatchConverges(indexed, found['watch-converges']);
   const all = Object.values(found);
   const figures = Object.fromEntries(
     checkerNames.map((name) => [name, { judged: found[name].judged, violations: found[name].count }]),

@@ -1,5 +1,6 @@
 import type { History, Operation } from './history.js';
 import type { UpdateOperation } from './updates/update-history.js';
+import type { WatchedChange } from './watches/watch-history.js';
 
 /** From this moment on, a key may lack what was written or read before: an operator gave up a majority of its replicas. */
 export interface Loss {
@@ -26,14 +27,18 @@ export function erasOf(history: History, losses: readonly Loss[]): History[] {
 function weakened(history: History, losses: readonly Loss[]): History {
   const isLost = ({ beganMs, key }: Pick<Operation, 'beganMs' | 'key'>): boolean =>
     losses.some((loss) => beganMs <= loss.atMs && loss.includes(key));
-  const weaken = <Each extends Operation | UpdateOperation>(operation: Each): Each =>
+  const weaken = <Each extends Operation | UpdateOperation | WatchedChange>(operation: Each): Each =>
     isLost(operation) ? { ...operation, level: 'one' } : operation;
-  const { operations, updates = [], locks = [] } = history;
+  const { operations, updates = [], locks = [], watches = [] } = history;
   return {
     ...history,
     operations: operations.map(weaken),
     updates: updates.map(weaken),
     locks: locks.filter((lock) => !isLost(lock)),
+    watches: watches.map((watch) => ({
+      ...watch,
+      events: watch.events.map((event) => (event.kind === 'change' ? weaken(event) : event)),
+    })),
   };
 }
 
@@ -51,7 +56,11 @@ function cutAt(history: History, endMs: number): History {
         : { ...update, endedMs: Infinity, outcome: 'unknown', answer: undefined },
     );
   const locks = (history.locks ?? []).filter(({ endedMs }) => endedMs < endMs);
-  return { ...history, operations, scans, updates, locks, evidence: {} };
+  const watches = (history.watches ?? []).map((watch) => ({
+    ...watch,
+    events: watch.events.filter(({ endedMs }) => endedMs < endMs),
+  }));
+  return { ...history, operations, scans, updates, locks, watches, evidence: {} };
 }
 
 function unanswered(operation: Operation): Operation {

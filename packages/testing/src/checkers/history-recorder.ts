@@ -22,6 +22,7 @@ import {
   UpdateRecorder,
   type UpdateStart,
 } from './updates/update-recorder.js';
+import { type RecordedWatch, WatchRecorder, type WatchStart } from './watches/watch-recorder.js';
 
 export interface WriteStart {
   readonly client: number;
@@ -69,6 +70,7 @@ export interface HistoryRecorder {
   read(start: ReadStart): RecordedRead;
   update(start: UpdateStart): RecordedUpdate;
   lock(start: LockStart): RecordedLock;
+  watch(start: WatchStart): RecordedWatch;
   /** Of all keys. One that is never ended is no part of the history. */
   scan(start: { client: number; level: Level; range?: ScannedRange | undefined }): RecordedScan;
   acknowledged(acknowledgement: Acknowledgement): void;
@@ -112,6 +114,7 @@ class Recorder implements HistoryRecorder {
   readonly #finals: FinalState[] = [];
   readonly #scans: Scan[] = [];
   readonly #updates = new UpdateRecorder({ nextId: () => this.#ids++, moment: () => this.#moment() });
+  readonly #watches = new WatchRecorder(() => this.#moment());
   #ids = 0;
   #expiryToleranceMs: number | undefined;
   #lastMs = -Infinity;
@@ -190,6 +193,10 @@ class Recorder implements HistoryRecorder {
     return this.#updates.lock(start);
   }
 
+  watch(start: WatchStart): RecordedWatch {
+    return this.#watches.watch(start);
+  }
+
   scan({
     client,
     level,
@@ -242,6 +249,7 @@ class Recorder implements HistoryRecorder {
       scans: [...this.#scans],
       updates: [...this.#updates.updates],
       locks: [...this.#updates.locks],
+      watches: this.#watches.watches,
       expiryToleranceMs: this.#expiryToleranceMs,
     };
   }

@@ -13,6 +13,7 @@
  * - A version is what clients see. A renewal writes a record again under a newer stamp, and is no write of the history.
  */
 import type { LockOperation, UpdateOperation } from './updates/update-history.js';
+import type { WatchHistory } from './watches/watch-history.js';
 
 /** Ordered by timestamp, then node. */
 export interface Version {
@@ -167,6 +168,7 @@ export interface History {
   readonly scans?: readonly Scan[];
   readonly updates?: readonly UpdateOperation[];
   readonly locks?: readonly LockOperation[];
+  readonly watches?: readonly WatchHistory[];
   /**
    * How much too early or too late a record may expire, given how far clocks were apart while this history was made. Left
    * out: that is not judged.

@@ -39,6 +39,14 @@ export type {
   UpdateRequest,
 } from './updates/update-history.js';
 export type { LockStart, RecordedLock, RecordedUpdate, UpdateStart } from './updates/update-recorder.js';
+export type {
+  WatchedChange,
+  WatchedEvent,
+  WatchedKeys,
+  WatchedMark,
+  WatchHistory,
+} from './watches/watch-history.js';
+export type { RecordedWatch, WatchStart } from './watches/watch-recorder.js';
 
 // Judging it.
 export { check, type CheckOptions } from './check.js';

@@ -1,8 +1,9 @@
 import type { History, Operation, WriteOperation } from './history.js';
 import { isWrite, KeyHistory } from './key-history.js';
 import { plainOperationsOf } from './updates/plain-operations.js';
+import { readsOfWatches } from './watches/watch-reads.js';
 
-/** A history, prepared once for all checkers. Its keys have the updates too, as plain operations. */
+/** A history, prepared once for all checkers. Its keys have the updates and the events of watches too, as plain operations. */
 export interface IndexedHistory {
   readonly history: History;
   readonly keys: ReadonlyMap<string, KeyHistory>;
@@ -14,7 +15,7 @@ export interface IndexedHistory {
 /** Throws where a history breaks the rules for recording one: nothing could be concluded from it. */
 export function indexHistory(history: History): IndexedHistory {
   const byKey = new Map<string, Operation[]>();
-  const operations = history.operations.concat(plainOperationsOf(history));
+  const operations = history.operations.concat(plainOperationsOf(history), readsOfWatches(history));
   for (const operation of operations) {
     requireSound(operation);
     const ofKey = byKey.get(operation.key);

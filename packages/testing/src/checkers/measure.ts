@@ -17,6 +17,10 @@ export interface HistoryFigures {
   /** Scans, and what they told. */
   readonly scans: number;
   readonly scannedEntries: number;
+  /** What watches told: `put` and `gone`, `synced`, and `stale`. */
+  readonly watchEvents: number;
+  readonly watchMarks: number;
+  readonly watchGaps: number;
 }
 
 export function measureHistory(history: History): HistoryFigures {
@@ -27,7 +31,7 @@ export function measureHistory(history: History): HistoryFigures {
     else if (operation.answer !== undefined) checkedReads += 1;
   }
   let concurrentPairs = 0;
-  for (const { began, ended } of indexHistory(history).keys.values()) {
+  for (const { began, ended } of indexHistory({ ...history, watches: [] }).keys.values()) {
     const running = { reads: 0, writes: 0 };
     const count = (operation: Operation, by: number): void => {
       if (isWrite(operation)) running.writes += by;
@@ -44,11 +48,15 @@ export function measureHistory(history: History): HistoryFigures {
   const scans = history.scans ?? [];
   const scannedEntries = scans.reduce((sum, { entries }) => sum + entries.length, 0);
   const figures = { writes, checkedReads, concurrentPairs, scans: scans.length, scannedEntries };
-  const { operations, updates = [], locks = [] } = history;
+  const { operations, updates = [], locks = [], watches = [] } = history;
+  const told = watches.flatMap(({ events }) => events);
   return {
     operations: operations.length + updates.length + locks.length,
     updates: updates.filter(({ outcome }) => outcome === 'ok').length,
     locks: locks.filter(({ token }) => token !== undefined).length,
+    watchEvents: told.filter(({ kind }) => kind === 'change').length,
+    watchMarks: told.filter(({ kind }) => kind === 'synced').length,
+    watchGaps: told.filter(({ kind }) => kind === 'stale').length,
     ...figures,
   };
 }

@@ -1,4 +1,4 @@
-/** Those that have something to judge in a history without updates. */
+/** Those that have something to judge in a history without updates and watches. */
 export const plainCheckerNames = [
   'durable',
   'visible',
@@ -14,7 +14,15 @@ export const plainCheckerNames = [
   'expiry',
 ] as const;
 
-export const checkerNames = [...plainCheckerNames, 'compare-and-set', 'counters', 'fencing'] as const;
+export const checkerNames = [
+  ...plainCheckerNames,
+  'compare-and-set',
+  'counters',
+  'fencing',
+  'watch-events',
+  'watch-marks',
+  'watch-converges',
+] as const;
 
 export type CheckerName = (typeof checkerNames)[number];
 

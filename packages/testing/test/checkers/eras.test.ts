@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 
 import { check, erasOf, type Loss } from '../../src/checkers/index.js';
 import { history, read, type Told, write } from './story.js';
+import { put, synced, watched } from './watch-story.js';
 
 const lossAt = (atMs: number, lostKey = 'k'): Loss => ({ atMs, includes: (key) => key === lostKey });
 
@@ -34,6 +35,15 @@ describe('a history with a loss', () => {
   it('is judged in full up to the loss, and between two losses', () => {
     expect(objections([a, b, staleRead], [lossAt(70)])).toEqual(['visible']);
     expect(objections([a, b, staleRead], [lossAt(15), lossAt(70)])).toEqual(['visible']);
+  });
+
+  it('lets a watch go back to what has survived, and only then', () => {
+    const events = [put(35, 'b', 25), put(60, 'a', 5), synced(65, 70)];
+    const violationsWith = (loss: Loss) =>
+      erasOf(watched([a, b], events), [loss]).flatMap((era) => check(era).violations);
+    expect(violationsWith(lossAt(40))).toEqual([]);
+    for (const loss of [lossAt(40, 'other'), lossAt(80)])
+      expect(violationsWith(loss).map(({ checker }) => checker)).toEqual(['watch-events', 'watch-marks']);
   });
 
   it('must not show what nobody wrote', () => {

@@ -16,6 +16,7 @@ import { once } from './known-bad/once.js';
 import { previous } from './known-bad/previous.js';
 import { scans } from './known-bad/scans.js';
 import { visible } from './known-bad/visible.js';
+import { watches } from './known-bad/watches.js';
 import type { KnownBad } from './known-bad/known-bad.js';
 
 const knownBad: readonly KnownBad[] = [
@@ -34,6 +35,7 @@ const knownBad: readonly KnownBad[] = [
   ...compareAndSet,
   ...counters,
   ...fencing,
+  ...watches,
 ];
 
 function rejectedBy(history: History): string[] {

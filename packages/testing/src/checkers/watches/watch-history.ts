@@ -1,0 +1,47 @@
+import type { Level, Version } from '../history.js';
+
+/** One key, or all keys that begin with a prefix. */
+export type WatchedKeys = { readonly key: string } | { readonly prefix: string };
+
+/** A client keeps a copy of some keys. A watch that resumes with the copy of an earlier one is the same watch. */
+export interface WatchHistory {
+  /** Unique among the watches of the history. */
+  readonly id: number;
+  readonly client: number;
+  readonly keys: WatchedKeys;
+  readonly beganMs: number;
+  /** In the order in which they came. */
+  readonly events: readonly WatchedEvent[];
+  /** It was still open when the final states of the evidence were taken, and had time to catch up afterwards. */
+  readonly lastsToEnd: boolean;
+}
+
+export type WatchedEvent = WatchedChange | WatchedMark | { readonly kind: 'stale'; readonly endedMs: number };
+
+/** A `put` or a `gone`. It is the result of a read, which lies between its two times. */
+export interface WatchedChange {
+  readonly kind: 'change';
+  readonly key: string;
+  /** Undefined = the key is gone. */
+  readonly entry: { readonly value: string; readonly version: Version } | undefined;
+  /** `quorum`, unless a loss of the key has weakened it: see `erasOf`. */
+  readonly level: Level;
+  /** The time that the last mark before it vouched for, or the beginning of the watch. */
+  readonly beganMs: number;
+  readonly endedMs: number;
+}
+
+export interface WatchedMark {
+  readonly kind: 'synced';
+  /** The time that it names, on the clock of the history. A recorder that knows it only roughly gives the earliest that it may be. */
+  readonly vouchedMs: number;
+  readonly endedMs: number;
+}
+
+export function selects(keys: WatchedKeys, key: string): boolean {
+  return 'key' in keys ? key === keys.key : key.startsWith(keys.prefix);
+}
+
+export function changesOf({ events }: WatchHistory): WatchedChange[] {
+  return events.filter((event) => event.kind === 'change');
+}
