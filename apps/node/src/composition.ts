@@ -2,11 +2,13 @@ import type { HybridLogicalClock, LeadDecisions } from '@kv/hlc';
 import type { View, ViewDecisions } from '@kv/membership';
 import type {
   CoordinatedView,
+  Coordinator,
   CoordinatorObserver,
   Decisions,
   LocalReplicaPorts,
   Replica,
   ReplicaObserver,
+  WatchesPorts,
 } from '@kv/replication';
 import type { StorageEngine } from '@kv/storage';
 
@@ -29,6 +31,8 @@ export interface NodeComposition {
   readonly localReplica?: ((ports: LocalReplicaPorts) => Replica) | undefined;
   /** Called once, with the engine that was opened; its result is used instead. */
   readonly engine?: ((engine: StorageEngine) => StorageEngine) | undefined;
+  /** Called once, with what the node's watches rely on; its result is used instead. */
+  readonly watchesPorts?: ((ports: NodeWatchesPorts) => NodeWatchesPorts) | undefined;
   /** False: deletes and expired records are dropped without a proof. Default true. */
   readonly retainTombstones?: boolean | undefined;
   /** How far ahead of its wall clock a node lets other times be. Default 500. */
@@ -40,6 +44,10 @@ export interface NodeComposition {
   /** Of the room that is kept for a full disk; 0 = none. Default 64 MiB. */
   readonly diskReserveBytesMax?: number | undefined;
   readonly observer?: NodeObserver | undefined;
+}
+
+export interface NodeWatchesPorts extends WatchesPorts {
+  readonly coordinator: Coordinator;
 }
 
 /** Called before what it tells of leaves the process. Must not throw, and decides nothing. */

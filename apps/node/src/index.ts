@@ -9,7 +9,7 @@ export { softwareVersion } from './version.js';
 
 // For simulators.
 export { memberMemoryIntervalMs } from './limits.js';
-export type { NodeComposition, NodeObserver, OpenedEvent } from './composition.js';
+export type { NodeComposition, NodeWatchesPorts, NodeObserver, OpenedEvent } from './composition.js';
 export type { FixedPlacement } from './cluster/placement.js';
 
 // What it touches: the interfaces, for simulated ones, and the real ones.

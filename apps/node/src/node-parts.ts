@@ -23,7 +23,7 @@ import { openMemberMemory } from './cluster/member-memory.js';
 import { memberNumberOf } from './cluster/members.js';
 import { MembershipStatus } from './cluster/membership-status.js';
 import { dataDirectoryFailure, openDataDirectory } from './cluster/open-data-directory.js';
-import type { NodeComposition } from './composition.js';
+import type { NodeComposition, NodeWatchesPorts } from './composition.js';
 import { createInstantClock } from './instant-clock.js';
 import type { HeaderOptions } from './messages/message-header.js';
 import { defaults, memoryDirectory, type NodeOptions, timingOf } from './options.js';
@@ -95,7 +95,7 @@ export async function openNodeParts(
     epochs.current.background.stop();
     return views.close();
   });
-  const watching = createWatching({ ...shared, peers, coordinator });
+  const watching = createWatching({ ...shared, peers, coordinator }, composition);
   return {
     ...stores,
     ...clocks,
@@ -134,10 +134,13 @@ function coordinatorOf(
 }
 
 /** The watches that this node serves, and the notices that it gives to those of all nodes. */
-function createWatching(parts: Foundation & { readonly coordinator: Coordinator }) {
+function createWatching(
+  parts: Foundation & { readonly coordinator: Coordinator },
+  { watchesPorts }: NodeComposition,
+) {
   const { views, peers, membership, coordinator, timers } = parts;
   const notifier = new Notifier(parts);
-  const watches = new Watches({
+  const ports: NodeWatchesPorts = {
     ...{ coordinator, timers },
     askForNotices: async (member, request, timeoutMs) =>
       member === views.self
@@ -146,7 +149,8 @@ function createWatching(parts: Foundation & { readonly coordinator: Coordinator 
     silentMembers: () => peers.silent(),
     epoch: () => views.epoch,
     refusal: () => membership.updatesRefusal(),
-  });
+  };
+  const watches = new Watches(watchesPorts?.(ports) ?? ports);
   views.listen({ onView: () => watches.onView() });
   const endWatches = (): void => {
     watches.close();

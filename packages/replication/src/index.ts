@@ -31,7 +31,7 @@ export type { Forwarder } from './updates/forwarding.js';
 export type { KeyState, Update, UpdateRequest, UpdateResult } from './updates/update.js';
 export type { Notices, NoticesReply, NoticesRequest } from './watches/notices.js';
 export { Notifier } from './watches/notifier.js';
-export { Watches } from './watches/watches.js';
+export { Watches, type WatchesPorts } from './watches/watches.js';
 export { type ConsistencyLevel, quorumOf } from './quorum/consistency-level.js';
 
 // For whoever carries operations to replicas: the node's transport adapter and internal service.

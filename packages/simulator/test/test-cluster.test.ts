@@ -37,6 +37,40 @@ describe('a test cluster', () => {
     await cluster.stop();
   });
 
+  it('keeps a watch and a mirror current across the restart of each node', async () => {
+    const cluster = await testCluster({ nodes: 3 });
+    const [reader, writer] = [cluster.client(), cluster.client()];
+    await writer.put('flags/old', 'on');
+    const mirror = await reader.mirror({ prefix: 'flags/' });
+    expect([...mirror]).toEqual([['flags/old', 'on']]);
+    const watch = reader.watch({ key: 'flags/last' });
+    const told: string[] = [];
+    const readUntil = async (wanted: string): Promise<void> => {
+      do {
+        const event = (await watch.next()).value!;
+        told.push(event.type === 'put' ? `put ${event.value}` : event.type);
+      } while (told.at(-1) !== wanted);
+    };
+    await readUntil('synced');
+    for (const node of cluster.nodes) {
+      await node.stop();
+      await writer.put('flags/last', node.id);
+      await readUntil(`put ${node.id}`);
+      await node.start();
+      await node.serving();
+    }
+    expect(told).toContain('stale');
+    const isLastLeft = new Promise<void>((resolve) => {
+      mirror.onChange(() => mirror.size === 1 && mirror.get('flags/last') === 'c' && resolve());
+    });
+    await writer.delete('flags/old');
+    await isLastLeft;
+    await writer.delete('flags/last');
+    await readUntil('gone');
+    await cluster.stop();
+    await expect(readUntil('never')).rejects.toMatchObject({ code: 'closed' });
+  }, 120_000);
+
   it('fails as a cluster without a quorum does', async () => {
     const cluster = await testCluster({ nodes: 3 });
     const client = cluster.client({ timeoutMs: 500 });

@@ -9,6 +9,7 @@ import { readBugs } from './read-bugs.js';
 import { rebuildBugs } from './rebuild-bugs.js';
 import { retryBugs } from './retry-bugs.js';
 import { updateBugs } from './update-bugs.js';
+import { watchBugs } from './watch-bugs.js';
 import { wayOutBugs } from './way-out-bugs.js';
 import { writeBugs } from './write-bugs.js';
 
@@ -26,6 +27,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...wayOutBugs,
   ...updateBugs,
   ...promiseBugs,
+  ...watchBugs,
 ];
 
 export function bugNamed(name: string): DeliberateBug | undefined {

@@ -1,4 +1,5 @@
 import type { Finding } from '@kv/cli/doctor';
+import type { ClientTransport } from '@kv/client';
 import type { NodeComposition } from '@kv/node';
 
 import type { Announcement } from '../history/loss-watch.js';
@@ -18,6 +19,8 @@ export interface DeliberateBug {
   readonly profile?: ProfileName;
   /** Made anew for each node that starts, so that a bug may have a state. */
   readonly composition: () => NodeComposition;
+  /** Called for each client; its result is used instead. */
+  readonly clientTransport?: (transport: ClientTransport) => ClientTransport;
   /** Every disk says that it synced, and did not. */
   readonly disksLie?: boolean;
   /** What `kv doctor` says instead. */

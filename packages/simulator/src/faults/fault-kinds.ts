@@ -87,6 +87,8 @@ export const faultKinds = {
   'staged-late-touch': { weight: 0, durationMsMax: 0 },
   'staged-lost-answer': { weight: 0, durationMsMax: 0 },
   'staged-restart-under-load': { weight: 0, durationMsMax: 0 },
+  // With a watch of its own.
+  'staged-watch-race': { weight: 0, durationMsMax: 0 },
 } as const satisfies Record<string, { readonly weight: number; readonly durationMsMax: number }>;
 
 export type FaultKind = keyof typeof faultKinds;

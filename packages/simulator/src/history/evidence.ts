@@ -14,6 +14,7 @@ import type { RunCheckerName, RunViolation } from '../runner/run-violation.js';
 import { epochMs } from '../world/simulated-clock.js';
 import type { World } from '../world/world.js';
 import { LossWatch } from './loss-watch.js';
+import { MarkTimes } from './mark-times.js';
 import { PurgeWatch } from './purge-watch.js';
 import { markOnWire, standsForNothing, UpdateWatch } from './update-watch.js';
 import { ViewWatch } from './view-watch.js';
@@ -82,6 +83,7 @@ export class EvidenceCollector {
   readonly losses: LossWatch;
   readonly purges: PurgeWatch;
   readonly views: ViewWatch;
+  readonly marks: MarkTimes;
   readonly updates = new UpdateWatch((operationId, version) =>
     this.#writes.get(operationId)?.write.stamped(version, { isTry: true }),
   );
@@ -96,6 +98,7 @@ export class EvidenceCollector {
     this.losses = new LossWatch(this, world);
     this.purges = new PurgeWatch(this, this.losses);
     this.views = new ViewWatch(this, this);
+    this.marks = new MarkTimes(world);
   }
 
   /** What was seen that no history shows. */

@@ -1,4 +1,4 @@
-import { isKvError, KvClient, unknown } from '@kv/client';
+import { type ClientTransport, isKvError, KvClient, unknown } from '@kv/client';
 import type {
   DeleteRequest,
   GetRequest,
@@ -25,6 +25,7 @@ import { createSimulatedProcess, type SimulatedProcess } from '../world/simulate
 import { createSimulatedTimers, type SimulatedTimers } from '../world/simulated-timers.js';
 import type { World } from '../world/world.js';
 import { ClientUpdates, type Limits } from './client-updates.js';
+import { ClientWatcher, type Watching } from './client-watcher.js';
 import type { EvidenceCollector } from './evidence.js';
 import { valueOf } from './planned-value.js';
 import { isSameVersion, ReadResponses } from './read-responses.js';
@@ -35,6 +36,8 @@ export interface SimulatedClientPorts {
   readonly random: SeededRandom;
   readonly recorder: HistoryRecorder;
   readonly evidence: EvidenceCollector;
+  /** Of a deliberate bug. */
+  readonly changeTransport?: ((transport: ClientTransport) => ClientTransport) | undefined;
 }
 
 /** Why an operation failed. */
@@ -75,12 +78,13 @@ export class SimulatedClient {
     this.process = createSimulatedProcess(this.host);
     this.clock = new SimulatedClock(world, plan);
     this.#timers = createSimulatedTimers(world, this);
-    const transport = createClientTransport(this.host, {
+    const sound = createClientTransport(this.host, {
       network,
       process: this.process,
       onRequest: (method, request) => this.#onRequest(method, request),
       onResponse: (method, response, request) => this.#onResponse(method, response, request),
     });
+    const transport = ports.changeTransport?.(sound) ?? sound;
     const clientPorts = { transport, clock: this.clock, timers: this.#timers, random: ports.random };
     // One that asks one node only must not be led to others by what it learns of them.
     const routes = plan.endpoint === undefined;
@@ -111,6 +115,13 @@ export class SimulatedClient {
     } finally {
       cancel?.();
     }
+  }
+
+  /** Begins a watch, and records its events until it is closed. */
+  watch(watching: Watching): ClientWatcher {
+    const sleep = (delayMs: number): Promise<void> => this.sleep(delayMs);
+    const ports = { ...this.#ports, client: this.#client, sleep };
+    return new ClientWatcher({ ...watching, client: this.#number, host: this.host }, ports);
   }
 
   close(): Promise<void> {

@@ -67,7 +67,14 @@ export function createSimulatedCluster(
     clientCount += 1;
     return new SimulatedClient(
       { number, plan: clientPlan, endpoints },
-      { world, network, recorder, evidence, random: randomOf(200 + number) },
+      {
+        world,
+        network,
+        recorder,
+        evidence,
+        random: randomOf(200 + number),
+        changeTransport: bug?.clientTransport,
+      },
     );
   };
   // Where a member that has moved may be the only survivor, nobody is left to tell clients its address.
@@ -128,7 +135,7 @@ function createMachines(plan: Plan, { world, network, evidence, bug, randomOf }:
           onAppended: evidence.appended,
           onAnswered: evidence.answered,
           composition: (machine): NodeComposition => ({
-            ...bug?.composition(),
+            ...evidence.marks.observed(bug?.composition() ?? {}),
             remainderBytesMax: cluster.purging === 'without-absent' ? 0 : undefined,
             diskReserveBytesMax: cluster.lacksDiskReserve === true ? 0 : undefined,
             observer: {

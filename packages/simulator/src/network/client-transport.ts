@@ -5,8 +5,9 @@ import type { SimulatedProcess } from '../world/simulated-process.js';
 import { asBuffer } from './bytes.js';
 import { clientFailure } from './client-failure.js';
 import { Connection } from './connection.js';
+import { ReaderWindow } from './flow-control.js';
 import type { Network } from './network.js';
-import type { Method } from './rpc.js';
+import { type Method, watchPath } from './rpc.js';
 import { pathOf, serviceMethods } from './serve.js';
 import { sessionBatches, type Ways } from './session-batches.js';
 
@@ -102,6 +103,7 @@ function streamCall({ connection, method, path, onRequest }: SimulatedCall) {
       metadata: metadataOf(options),
       onReply: (response) => {
         messages.push(method.responseType.decode(asBuffer(response)));
+        window?.holds(messages.length);
         wake();
       },
       onEnd: () => {
@@ -113,6 +115,8 @@ function streamCall({ connection, method, path, onRequest }: SimulatedCall) {
         wake();
       },
     });
+    // Only the readers of watches are slow here.
+    const window = path === watchPath ? new ReaderWindow((message) => call.tell(message)) : undefined;
     const giveUp = (): void => {
       call.cancel();
       end = new KvError('timeout', 'the call was given up');
@@ -123,6 +127,7 @@ function streamCall({ connection, method, path, onRequest }: SimulatedCall) {
     try {
       for (;;) {
         while (messages.length > 0) yield messages.shift();
+        window?.holds(0);
         const state = end as 'open' | 'ended' | KvError;
         if (state === 'ended') return;
         if (state !== 'open') throw state;

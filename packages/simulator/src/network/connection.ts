@@ -11,7 +11,7 @@ import { labels } from '../world/world.js';
 import type { Link } from './link.js';
 import type { Listening, Network } from './network.js';
 import { unreadAnswer } from './open-calls.js';
-import { isRepeatable, isUpdateCall } from './rpc.js';
+import { isRepeatable, isUpdateCall, watchPath } from './rpc.js';
 import { type Answering, Delivery, type OutgoingCall, RunningCall } from './running-call.js';
 
 export type { OutgoingCall };
@@ -197,7 +197,8 @@ export class Connection {
     const { method, request, hasUpdates = isUpdateCall(method) } = call.outgoing;
     world.trace.word(request.length);
     world.trace.line(world.nowMs, this.from, () => `${method} to ${this.to} (${request.length} bytes)`);
-    if (hasUpdates || !this.#network.isDuplicated(this.#there)) this.#deliver(call, 'returned');
+    const comesOnce = hasUpdates || method === watchPath;
+    if (comesOnce || !this.#network.isDuplicated(this.#there)) this.#deliver(call, 'returned');
     else if (isRepeatable(method)) this.#sendTwice(call, ['returned', 'returned']);
     else {
       // Its answer never comes. A second answer to a write might refuse what the first copy did: "not applied" would lie.

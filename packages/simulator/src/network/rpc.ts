@@ -69,6 +69,9 @@ export function isUpdateCall(method: string): boolean {
   return updateCalls.has(method);
 }
 
+/** The answers of two copies of a watch would mix into one stream, which no transport does. */
+export const watchPath = 'kv.Watch';
+
 const updateCalls: ReadonlySet<string> = new Set([
   'kv.PutIf',
   'kv.DeleteIf',

@@ -3,6 +3,7 @@ import { replicaMethods } from '@kv/proto/internal';
 import type { NodeServices } from '@kv/node';
 
 import { asBuffer } from './bytes.js';
+import { SenderWindow } from './flow-control.js';
 import { failureAnswerOf, type Handler, type IncomingCall, type Method } from './rpc.js';
 import { serveSession, sessionPath } from './serve-session.js';
 
@@ -93,8 +94,10 @@ async function answer(call: IncomingCall, { method, handler, onAnswered }: Servi
       call.reply(method.responseType.encode(response).finish(), { isLast: true });
       return;
     }
+    const window = new SenderWindow(call);
     for await (const message of result as AsyncIterable<unknown>) {
       call.reply(method.responseType.encode(message).finish(), { isLast: false });
+      if (window.isClosed) await window.opened();
     }
     call.end();
   } catch (error) {

@@ -2,6 +2,7 @@ import { createSeededRandom, type SeededRandom } from '@kv/testing';
 
 import { drawFaults } from './draw-faults.js';
 import { drawOperations } from './draw-operations.js';
+import { drawWatchers, hasWatchers, hasWatchRaces } from './draw-watchers.js';
 import type { ClientPlan, ClusterPlan, Plan } from './plan.js';
 import { type Profile, profileNames, type ProfileName, profiles } from './profiles.js';
 import { updateProfiles } from './update-profiles.js';
@@ -47,13 +48,17 @@ const updateProfileNames = Object.keys(updateProfiles) as readonly ProfileName[]
 const largeEvery = 64;
 const drawnProfiles = profileNames.filter(
   (name) =>
-    !Object.values(fixedProfiles).includes(name) && !updateProfileNames.includes(name) && name !== 'large',
+    name !== 'watch-races' &&
+    !Object.values(fixedProfiles).includes(name) &&
+    !updateProfileNames.includes(name) &&
+    name !== 'large',
 );
 
 /** The first thing that is drawn. */
 function drawProfile(random: SeededRandom, seed: number): ProfileName {
   const drawn = random.pick(drawnProfiles);
   if (seed % largeEvery === largeEvery - 1) return 'large';
+  if (hasWatchRaces(seed)) return 'watch-races';
   const place = updateRemainders.indexOf(seed % fixedEvery);
   if (place < 0) return fixedProfiles[seed % fixedEvery] ?? drawn;
   const turn = Math.floor(seed / fixedEvery) * updateRemainders.length + place;
@@ -70,7 +75,10 @@ export function drawPlan(seed: number, options: DrawOptions = {}): Plan {
   const clients = drawClients(random, profile, cluster);
   const operations = drawOperations(random, { clients, safetyMs, count: operationsPerRun, profile });
   const faults = drawFaults(random, { safetyMs, profile });
-  return { seed, profile: profileName, cluster, clients, operations, faults, safetyMs };
+  const watchers = hasWatchers(seed)
+    ? drawWatchers(random, { profile: profileName, clients, operations })
+    : [];
+  return { seed, profile: profileName, cluster, clients, operations, watchers, faults, safetyMs };
 }
 
 function purgingOf(seed: number): ClusterPlan['purging'] {

@@ -1,4 +1,4 @@
-import type { Level } from '@kv/testing/checkers';
+import type { Level, WatchedKeys } from '@kv/testing/checkers';
 import type { Durability } from '@kv/storage';
 
 import type { FaultKind } from '../faults/fault-kinds.js';
@@ -11,6 +11,7 @@ export interface Plan {
   readonly cluster: ClusterPlan;
   readonly clients: readonly ClientPlan[];
   readonly operations: readonly PlannedOperation[];
+  readonly watchers: readonly PlannedWatcher[];
   readonly faults: readonly PlannedFault[];
   /** Of the safety phase: what has not begun by then is left out, faults end. */
   readonly safetyMs: number;
@@ -72,6 +73,19 @@ export interface PlannedOperation {
   /** After so long the application gives it up; 0 = it waits. */
   readonly abandonMs: number;
   readonly wantPrevious: boolean;
+}
+
+/** A watch of one of the clients. It lasts from its beginning to the end of the run. */
+export interface PlannedWatcher {
+  readonly client: number;
+  readonly keys: WatchedKeys;
+  /** From the beginning of the safety phase. */
+  readonly atMs: number;
+  /** How long its reader takes for each change; 0 = no time. */
+  readonly readMs: number;
+  /** It leaves after so many marks, and resumes with its copy after `awayMs`; 0 = it stays. */
+  readonly marksPerVisit: number;
+  readonly awayMs: number;
 }
 
 /** A condition names the version that its client saw last. */

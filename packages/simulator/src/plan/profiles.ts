@@ -287,6 +287,15 @@ export const profiles = {
     staged: ['staged-factor-down-and-up', 'staged-move', 'staged-removed-first'],
   },
   ...updateProfiles,
+  /** Most other faults would spoil what is staged, so clients take the brunt of them. */
+  'watch-races': {
+    faults: { clock: 0, 'machine-sleep': 0, 'client-pause': 100, 'network-client-cut-off': 100 },
+    nodes: [4],
+    deleteShare: 0.25,
+    ttlShare: 0.3,
+    coldShare: 0.2,
+    staged: ['staged-watch-race'],
+  },
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;

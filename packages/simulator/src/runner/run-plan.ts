@@ -19,6 +19,7 @@ import { Bursts } from './bursts.js';
 import { runFaults } from './run-faults.js';
 import { runLiveness } from './liveness.js';
 import { runClients } from './run-clients.js';
+import { runWatchers } from './run-watchers.js';
 import { type RunViolation, violationOf, violationsOf } from './run-violation.js';
 import { startCluster, stopCluster } from './start-and-stop.js';
 
@@ -95,6 +96,7 @@ async function perform(plan: Plan, options: RunOptions) {
     const startedMs = world.nowMs;
     const bursts = new Bursts(world);
     const faults = runFaults(plan, { ...cluster, world, faultsByKind, bursts });
+    const watchers = runWatchers(plan, { ...cluster, world });
     const failures = await runClients(plan, {
       ...{ clients: cluster.clients, world, bursts },
       endMs: startedMs + plan.safetyMs,
@@ -102,8 +104,10 @@ async function perform(plan: Plan, options: RunOptions) {
     problems.push(...failures);
     await world.sleep(startedMs + plan.safetyMs - world.nowMs);
     await faults.stop();
+    watchers.hurry();
     await cluster.operator.finish();
     problems.push(...(await runLiveness(plan, { ...cluster, world })));
+    problems.push(...(await watchers.finish()));
     problems.push(...judgeLosses(cluster.machines));
     problems.push(...(await stopCluster(cluster, world)));
   };

@@ -23,6 +23,10 @@ export interface SeedReport {
   /** Updates that were answered, and locks that were granted. */
   readonly updates: number;
   readonly locks: number;
+  /** What watches told: `put` and `gone`, `synced`, and `stale`. */
+  readonly watchEvents: number;
+  readonly watchMarks: number;
+  readonly watchGaps: number;
   /** Of runs that purge. */
   readonly deletes: number;
   /** Deletes and expired puts that were purged before something replaced them. */
@@ -56,11 +60,13 @@ export async function runSeed(seed: number, options: SeedOptions): Promise<SeedR
   const again = options.twice ? await retrace(plan, { bug }) : undefined;
   const violations = [...result.violations, ...differenceOf(result, again)];
   const { operations, checkedReads, concurrentPairs, scannedEntries, updates, locks } = result.figures;
+  const { watchEvents, watchMarks, watchGaps } = result.figures;
   return {
     seed,
     profile: plan.profile,
     nodes: plan.cluster.nodes,
     ...{ operations, checkedReads, concurrentPairs, scannedEntries, updates, locks },
+    ...{ watchEvents, watchMarks, watchGaps },
     deletes:
       result.history.purges === true
         ? result.history.operations.filter(({ kind }) => kind === 'delete').length
@@ -86,6 +92,7 @@ export function reportOfLostSeed(seed: number, options: DrawOptions, message: st
   return {
     ...{ seed, profile, nodes: cluster.nodes },
     ...{ operations: 0, checkedReads: 0, concurrentPairs: 0, scannedEntries: 0, updates: 0, locks: 0 },
+    ...{ watchEvents: 0, watchMarks: 0, watchGaps: 0 },
     ...{ deletes: 0, purged: 0, changes: 0, recoveries: 0 },
     ...{ faultsByKind: {}, traceHash: '', events: 0, simulatedMs: 0 },
     ...{ linearizableClusters: 0, quorumClusters: 0, quorumClustersViolating: 0 },

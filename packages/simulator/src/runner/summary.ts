@@ -17,6 +17,10 @@ export interface Summary {
   /** Updates that were answered, and locks that were granted. */
   readonly updates: number;
   readonly locks: number;
+  /** What watches told: `put` and `gone`, `synced`, and `stale`. */
+  readonly watchEvents: number;
+  readonly watchMarks: number;
+  readonly watchGaps: number;
   /** Of runs that purge. */
   readonly deletes: number;
   /** Deletes and expired puts that were purged before something replaced them. */
@@ -74,6 +78,9 @@ export function summarise(
     scannedEntries: sum(({ scannedEntries }) => scannedEntries),
     updates: sum(({ updates }) => updates),
     locks: sum(({ locks }) => locks),
+    watchEvents: sum(({ watchEvents }) => watchEvents),
+    watchMarks: sum(({ watchMarks }) => watchMarks),
+    watchGaps: sum(({ watchGaps }) => watchGaps),
     deletes: sum(({ deletes }) => deletes),
     purged: sum(({ purged }) => purged),
     changes: sum(({ changes }) => changes),

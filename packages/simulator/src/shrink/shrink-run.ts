@@ -28,7 +28,7 @@ async function endingWithViolation(plan: Plan, { checker, bug }: Failing): Promi
   const { violations, history } = await runPlan(plan, { bug });
   const ends = violations
     .filter((violation) => violation.checker === checker)
-    .map(({ operations }) => Math.max(...operations.map((id) => history.operations[id]!.endedMs)));
+    .map(({ operations }) => Math.max(...operations.map((id) => history.operations[id]?.endedMs ?? 0)));
   const endMs = Math.min(...ends.filter((ms) => ms > 0));
   if (!(endMs < plan.safetyMs)) return undefined;
   return { ...plan, safetyMs: endMs, faults: plan.faults.filter(({ atMs }) => atMs < endMs) };

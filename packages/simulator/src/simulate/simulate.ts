@@ -108,7 +108,7 @@ function planOf(seed: number, options: DrawOptions): Plan {
     memoryBytesMax: undefined,
     losesMajorities: false,
   };
-  return { ...drawn, cluster, operations: [], clients: [], faults };
+  return { ...drawn, cluster, operations: [], clients: [], watchers: [], faults };
 }
 
 function surroundingsOf(

@@ -15,6 +15,7 @@ import { delayRequests, delayWriteBack, stayAway } from './purge-faults.js';
 import { Stage } from './stage.js';
 import { delayAccept, restartUnderLoad, splitCoordinators, strandTry } from './update-faults.js';
 import { lowerAndRaiseFactor, moveMember, restartRemovedFirst } from './upkeep.js';
+import { raceWithWatch } from './watch-races.js';
 
 type StagedFault = Extract<FaultKind, `staged-${string}`>;
 
@@ -72,6 +73,7 @@ export const stagedFaults: Record<StagedFault, Inflict> = {
   'staged-late-touch': alone(touchLate),
   'staged-lost-answer': alone(loseAnswer),
   'staged-restart-under-load': alone(restartUnderLoad),
+  'staged-watch-race': alone(raceWithWatch),
   'staged-clocks-together': staged(putRightTogether),
   'staged-clocks-in-turn': staged(putRightInTurn),
   'staged-clocks-while-down': staged(putRightWhileDown),

@@ -1,0 +1,178 @@
+import type { ClientConnection, ClientTransport } from '@kv/client';
+import type { NodeComposition, NodeWatchesPorts } from '@kv/node';
+import type { WatchResponse } from '@kv/proto';
+import type { Coordinator } from '@kv/replication';
+import type { ApplyOptions } from '@kv/storage';
+
+import { latin1 } from '../disk/record-scan.js';
+import type { DeliberateBug } from './deliberate-bug.js';
+import { pingingAQuorum, pingingPastNotices, reconnectingQuietly, subscribingLate } from './notice-bugs.js';
+import { changed, storing } from './seams.js';
+
+const common = { checker: 'watch-marks', profile: 'watch-races' } as const;
+
+/** Mistakes of those who serve watches, give notices to them, or follow them. */
+export const watchBugs: readonly DeliberateBug[] = [
+  {
+    ...common,
+    name: 'listed-before-subscribing',
+    breaks: 'a watch lists its keys before the owners have its subscription, and misses a write in between',
+    rule: '41',
+    composition: asking(subscribingLate),
+  },
+  {
+    ...common,
+    name: 'no-notice-of-a-repair',
+    breaks: 'an owner gives no notice of a record that it gets by repair or merge',
+    rule: '41',
+    composition: noticing((applying) => applying?.isRepair !== true),
+  },
+  {
+    ...common,
+    name: 'no-notice-of-an-expiry',
+    breaks: 'an owner gives no notice when it drops an expired value or purges a record',
+    rule: '41',
+    composition: noticing((applying) => applying !== undefined),
+  },
+  {
+    ...common,
+    name: 'notice-delivered-unconfirmed',
+    breaks: 'a watch tells what one owner holds of a noticed key, which a later event takes back',
+    rule: '41',
+    checker: 'watch-events',
+    composition: reading((reader, { coordinator }) => ({
+      ...reader,
+      get: (key) => coordinator.get({ key, consistency: 'one' }),
+    })),
+  },
+  {
+    ...common,
+    name: 'noted-key-cleared-after-its-read',
+    breaks: 'a notice that arrives while its key is being read is lost',
+    rule: '42',
+    composition: watching(deafWhileReading),
+  },
+  {
+    ...common,
+    name: 'read-among-non-sources',
+    breaks: 'a read for a watch counts the reply of an owner that gives it no notices',
+    rule: '42',
+    composition: reading((reader, { coordinator }) => ({
+      ...reader,
+      get: (key) => coordinator.get({ key, consistency: 'quorum' }),
+    })),
+  },
+  {
+    ...common,
+    name: 'mark-after-a-quorum',
+    breaks: 'a mark follows when two of three sources have answered their pings',
+    rule: '43',
+    composition: asking(pingingAQuorum),
+  },
+  {
+    ...common,
+    name: 'mark-ahead-of-notices',
+    breaks: 'the answer to a ping overtakes the notices of what the owner had stored',
+    rule: '43',
+    composition: asking(pingingPastNotices),
+  },
+  {
+    ...common,
+    name: 'source-reconnected-quietly',
+    breaks: 'a broken stream of notices is opened again without ending the calls that rely on it',
+    rule: '44',
+    composition: asking(reconnectingQuietly),
+  },
+  {
+    ...common,
+    name: 'unnamed-keys-kept',
+    breaks: 'a client keeps the keys that a new call does not name, so it misses the deletes of a gap',
+    rule: '44',
+    composition: () => ({}),
+    clientTransport: keepingUnnamedKeys,
+  },
+];
+
+function watching(change: (ports: NodeWatchesPorts) => Partial<NodeWatchesPorts>): () => NodeComposition {
+  return () => ({ watchesPorts: (ports) => ({ ...ports, ...change(ports) }) });
+}
+
+function asking(ask: (ports: NodeWatchesPorts) => NodeWatchesPorts['askForNotices']): () => NodeComposition {
+  return watching((ports) => ({ askForNotices: ask(ports) }));
+}
+
+type Reader = ReturnType<Coordinator['readerAmong']>;
+
+function reading(change: (reader: Reader, ports: NodeWatchesPorts) => Reader): () => NodeComposition {
+  return watching((ports) => ({ coordinator: withReaders(ports, (reader) => change(reader, ports)) }));
+}
+
+function withReaders({ coordinator }: NodeWatchesPorts, change: (reader: Reader) => Reader): Coordinator {
+  return changed(coordinator, { readerAmong: (...given) => change(coordinator.readerAmong(...given)) });
+}
+
+/** @param tells gets the options of the `apply` that changes the key; undefined if the engine changes it by itself */
+function noticing(tells: (applying: ApplyOptions | undefined) => boolean): () => NodeComposition {
+  return storing((engine) => {
+    let applying: ApplyOptions | undefined;
+    return {
+      apply: (records, options) => {
+        applying = options ?? {};
+        try {
+          return engine.apply(records, options);
+        } finally {
+          applying = undefined;
+        }
+      },
+      listen: (selector, listener) =>
+        engine.listen(selector, (key) => {
+          if (tells(applying)) listener(key);
+        }),
+    };
+  });
+}
+
+function deafWhileReading(ports: NodeWatchesPorts): Partial<NodeWatchesPorts> {
+  const beingRead = new Set<string>();
+  return {
+    coordinator: withReaders(ports, (reader) => ({
+      ...reader,
+      get: (key) => {
+        beingRead.add(latin1(key));
+        return reader.get(key).finally(() => beingRead.delete(latin1(key)));
+      },
+    })),
+    askForNotices: async (...asked) => {
+      const reply = await ports.askForNotices(...asked);
+      return { ...reply, keys: reply.keys.filter((key) => !beingRead.has(key)) };
+    },
+  };
+}
+
+type Watch = NonNullable<ClientConnection['watch']>;
+type Entries = Map<string, WatchResponse['entries'][number]>;
+
+/** The first mark of each call brings along the entries that earlier calls have named, and this one has not. */
+function keepingUnnamedKeys(transport: ClientTransport): ClientTransport {
+  const bySelector = new Map<string, Entries>();
+  const keeping = (watch: Watch): Watch =>
+    async function* (request, options) {
+      const selector = JSON.stringify(request);
+      const known: Entries = bySelector.get(selector) ?? (new Map() as Entries);
+      bySelector.set(selector, known);
+      const unnamed = new Map(known);
+      for await (const page of watch(request, options)) {
+        for (const entry of page.entries) known.set(latin1(entry.key), entry);
+        for (const key of page.gone) known.delete(latin1(key));
+        for (const key of [...page.entries.map(({ key }) => key), ...page.gone]) unnamed.delete(latin1(key));
+        yield page.syncedAtMs === 0 ? page : { ...page, entries: [...page.entries, ...unnamed.values()] };
+        if (page.syncedAtMs !== 0) unnamed.clear();
+      }
+    };
+  return {
+    connect: (...given) => {
+      const connection = transport.connect(...given);
+      return { ...connection, watch: keeping(connection.watch!) };
+    },
+  };
+}

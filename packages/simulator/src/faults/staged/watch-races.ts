@@ -1,0 +1,152 @@
+/**
+ * Races between a write and a watch that need every message in its place. Each play has a new key with three owners, and a watch at a
+ * fourth member, so that all of its notices and reads cross the network. The writer asks the first owner.
+ */
+import { ownerLists } from '@kv/membership';
+import type { WatchedKeys } from '@kv/testing/checkers';
+
+import { partitionOf } from '../../history/partition-of.js';
+import type { ClientWatcher } from '../../history/client-watcher.js';
+import type { Probe } from '../../history/probes.js';
+import type { Machine } from '../../machines/machine.js';
+import type { Undo } from '../fault.js';
+import type { Stage } from './stage.js';
+
+interface Race {
+  readonly key: string;
+  readonly owners: readonly [Machine, Machine, Machine];
+  /** It serves the watch. */
+  readonly server: Machine;
+  /** Resolves at the first mark, or when that takes too long. */
+  readonly watch: (keys?: WatchedKeys) => Promise<void>;
+  /** Of the key, unless it names another. It is part of the history, and may fail. */
+  readonly run: (probe: Omit<Probe, 'key'> & { readonly key?: string }) => Promise<unknown>;
+}
+
+/** Longer than the time between two marks, and shorter than a source may be silent. */
+const lateMs = 1_700;
+
+/** A member that is cut off is taken for silent after this. */
+const silentMs = 3_000;
+
+type Play = (stage: Stage, race: Race) => Promise<void>;
+
+const plays: readonly Play[] = [
+  writeWhileListing,
+  overtakeRead,
+  (stage, race) => completeQuorumLate(stage, race, 'slow notice'),
+  (stage, race) => delayNotices(stage, race, 'slow'),
+  (stage, race) => completeQuorumLate(stage, race, 'repair'),
+  (stage, race) => delayNotices(stage, race, 'lost'),
+  (stage, race) => completeQuorumLate(stage, race, 'no source'),
+];
+
+/** By the machines of a run. */
+const playsBegun = new WeakMap<Stage['machines'], number>();
+
+/** A run has time for about eight plays. They take turns, because a draw would leave some out. */
+export function raceWithWatch(stage: Stage): Promise<Undo | undefined> {
+  const turn = playsBegun.get(stage.machines) ?? 0;
+  playsBegun.set(stage.machines, turn + 1);
+  return race(stage, plays[turn % plays.length]!);
+}
+
+/** Rule 41: new keys are written all the time while a watch subscribes and lists over slow links. */
+async function writeWhileListing(stage: Stage, { key, owners, server, watch, run }: Race): Promise<void> {
+  for (const owner of owners) stage.slow(server, owner, 150);
+  const synced = watch({ prefix: key });
+  for (let index = 0; index < 16; index += 1) {
+    await run({ kind: 'put', key: `${key}/${index}` });
+    await stage.sleep(40);
+  }
+  await synced;
+}
+
+/** Rule 42: the owners have answered the read for one write, and the notices of the next write overtake these answers. */
+async function overtakeRead(stage: Stage, { owners, server, watch, run }: Race): Promise<void> {
+  await watch();
+  for (const owner of owners) stage.slow(server, owner, 100);
+  await run({ kind: 'put', level: 'all' });
+  await stage.sleep(40);
+  for (const owner of owners) stage.slow(owner, server, 600);
+  await stage.sleep(250);
+  await stage.end();
+  await run({ kind: stage.pick(['put', 'delete'] as const)!, level: 'all' });
+  await stage.sleep(600);
+}
+
+/**
+ * Rules 41 to 43: a write lies on the first owner alone, whose notice leads to a read of the other two. Only then the third owner gets it,
+ * from the writer or by repair. That owner's notice is slow, or it is no source because it was silent when the watch began.
+ */
+async function completeQuorumLate(
+  stage: Stage,
+  { owners: [first, second, third], server, watch, run }: Race,
+  story: 'slow notice' | 'no source' | 'repair',
+): Promise<void> {
+  await run({ kind: 'put', level: 'all' });
+  if (story === 'no source') {
+    stage.cut([server], [third]);
+    await stage.sleep(silentMs);
+  }
+  await watch();
+  await stage.end();
+  stage.reset(server, [third]);
+  if (story === 'no source') await stage.sleep(lateMs);
+  stage.cut([first], story === 'repair' ? [second, third] : [second]);
+  stage.cut([second], [third]);
+  stage.slow(first, third, 400);
+  stage.slow(server, first, 200);
+  const put = run({ kind: 'put', level: story === 'repair' ? 'one' : 'quorum' });
+  await stage.sleep(300);
+  if (story === 'slow notice') stage.slow(third, server, lateMs);
+  await put;
+  await stage.sleep(story === 'repair' ? 0 : lateMs);
+}
+
+/** Rules 43, 44: all notices of a write are slower than the next pings, or are lost with their connections. */
+async function delayNotices(
+  stage: Stage,
+  { owners, server, watch, run }: Race,
+  story: 'slow' | 'lost',
+): Promise<void> {
+  await watch();
+  await stage.sleep(100);
+  for (const owner of owners) stage.slow(owner, server, lateMs);
+  await run({ kind: 'put', level: 'all' });
+  await stage.sleep(20);
+  await stage.end();
+  if (story === 'lost') stage.reset(server, owners);
+}
+
+async function race(stage: Stage, play: Play): Promise<Undo | undefined> {
+  const key = `watched-${Math.round(stage.nowMs)}`;
+  const lists = ownerLists(stage.view.layout);
+  const numbers = lists[partitionOf(key, lists.length)]!;
+  const serving = stage.members.filter(({ isServing }) => isServing);
+  const [first, second, third] = numbers.map((number) => serving.find(({ member }) => member === number));
+  const server = serving.find(({ member }) => !numbers.includes(member));
+  if (first === undefined || second === undefined || third === undefined || server === undefined)
+    return undefined;
+  const [writer, reader] = [stage.createClient([first.host]), stage.createClient([server.host])];
+  let watcher: ClientWatcher | undefined;
+  const nextMark = async (): Promise<void> => {
+    const { nowMs } = stage;
+    await stage.until(() => watcher!.vouchedMs > nowMs, silentMs);
+  };
+  const watch: Race['watch'] = (keys = { key }) => {
+    watcher = reader.watch({ keys });
+    return nextMark();
+  };
+  const run: Race['run'] = (probe) => stage.probes.run([{ key, ...probe }], [writer]);
+  // So the writer is connected when its time comes.
+  await run({ kind: 'get' });
+  await play(stage, { key, owners: [first, second, third], server, watch, run });
+  await stage.end();
+  // This read repairs what the play has left, and the next mark has to reflect its result.
+  await run({ kind: 'get', timeoutMs: lateMs });
+  await nextMark();
+  watcher?.close({ isAtEnd: false });
+  await Promise.all([writer.close(), reader.close()]);
+  return stage.end;
+}

@@ -1,0 +1,102 @@
+/** A watch of a simulated client: how its reader behaves, and how its events are written down. */
+import type { WatchEvent } from '@kv/client';
+import type { Version } from '@kv/hlc';
+import type { RecordedWatch } from '@kv/testing/checkers';
+
+import { keyUseOf, type PlannedWatcher } from '../plan/plan.js';
+import type { ClientUpdatesPorts } from './client-updates.js';
+
+export type Watching = Pick<PlannedWatcher, 'keys'> &
+  Partial<Pick<PlannedWatcher, 'readMs' | 'marksPerVisit' | 'awayMs'>>;
+
+type Options = Watching & { readonly client: number; readonly host: string };
+
+export class ClientWatcher {
+  /** The true time that its latest mark vouched for. */
+  vouchedMs = -Infinity;
+  readonly #options: Options;
+  readonly #ports: ClientUpdatesPorts;
+  readonly #recorded: RecordedWatch;
+  readonly #copy = new Map<string, Version>();
+  readonly #end = new AbortController();
+  #isHurried = false;
+
+  constructor(options: Options, ports: ClientUpdatesPorts) {
+    this.#options = options;
+    this.#ports = ports;
+    this.#recorded = ports.recorder.watch({ client: options.client, keys: options.keys });
+    this.#run().catch((error: unknown) => {
+      if (!this.#end.signal.aborted) this.#object('liveness', `has ended by itself: ${String(error)}`);
+    });
+  }
+
+  /** From now on it reads at once, and does not leave again. */
+  hurry(): void {
+    this.#isHurried = true;
+  }
+
+  /** @param isAtEnd the run is over, and its copy has to equal the cluster */
+  close({ isAtEnd }: { readonly isAtEnd: boolean }): void {
+    if (isAtEnd) this.#recorded.lastedToEnd();
+    this.#end.abort();
+  }
+
+  async #run(): Promise<never> {
+    for (;;) {
+      await this.#visit();
+      await this.#ports.sleep(this.#options.awayMs ?? 0);
+    }
+  }
+
+  async #visit(): Promise<void> {
+    const { keys, readMs = 0, marksPerVisit = 0 } = this.#options;
+    let marks = 0;
+    for await (const event of this.#ports.client.watch({
+      ...keys,
+      known: this.#copy,
+      signal: this.#end.signal,
+    })) {
+      this.#record(event);
+      if (this.#isHurried) continue;
+      if (event.type !== 'synced' && readMs > 0) await this.#ports.sleep(readMs);
+      if (event.type === 'synced' && (marks += 1) === marksPerVisit) return;
+    }
+  }
+
+  #record(event: WatchEvent<string, string>): void {
+    const { world } = this.#ports;
+    world.trace.text(event.type);
+    world.trace.line(world.nowMs, this.#options.host, () => `${this.#name}: ${textOf(event)}`);
+    if (event.type === 'stale') this.#recorded.stale();
+    else if (event.type === 'synced') this.#synced(event.atMs);
+    else {
+      if (event.type === 'put') this.#copy.set(event.key, event.version);
+      else this.#copy.delete(event.key);
+      const entry = event.type === 'put' ? { value: event.value!, version: event.version } : undefined;
+      // The history lacks the writes of locks.
+      if (keyUseOf(event.key) !== 'lock') this.#recorded.changed(event.key, entry);
+    }
+  }
+
+  #synced(atMs: number): void {
+    const trueMs = this.#ports.evidence.marks.trueMsOf(atMs);
+    if (trueMs === undefined) this.#object('watch-marks', `has a mark for ${atMs}, which no node has noted`);
+    this.vouchedMs = Math.max(this.vouchedMs, trueMs ?? -Infinity);
+    this.#recorded.synced(this.vouchedMs);
+  }
+
+  #object(checker: 'liveness' | 'watch-marks', what: string): void {
+    this.#ports.evidence.object(checker, undefined, `the ${this.#name} of ${this.#options.host} ${what}`);
+  }
+
+  get #name(): string {
+    return `watch ${JSON.stringify(this.#options.keys)}`;
+  }
+}
+
+function textOf(event: WatchEvent<string, string>): string {
+  if (event.type === 'stale') return `stale: ${event.error.message}`;
+  if (event.type === 'synced') return `synced ${event.atMs}`;
+  if (event.type === 'gone') return `gone ${event.key}`;
+  return `put ${event.key} ${event.version.timestamp}@${event.version.node}`;
+}
