@@ -23,6 +23,7 @@ import type {
   WatchResponse,
 } from '@kv/proto';
 import type { LinkRequest, LinkResponse, replicaMethods } from '@kv/proto/internal';
+import type { WatchScope } from '@kv/replication';
 import type { ConnectionTable, ConnectionTableLimits } from '@kv/streams';
 
 import type { Principal } from './security/principal.js';
@@ -85,7 +86,12 @@ export interface KvService {
   readonly touch: Unary<TouchRequest, TouchResponse>;
   readonly range: Unary<RangeRequest, RangeResponse>;
   readonly scan: (request: ScanRequest, context: CallContext) => AsyncIterable<ScanResponse>;
-  readonly watch: (request: WatchRequest, context: CallContext) => AsyncIterable<WatchResponse>;
+  /** Only callers within the process give a scope. */
+  readonly watch: (
+    request: WatchRequest,
+    context: CallContext,
+    scope?: WatchScope,
+  ) => AsyncIterable<WatchResponse>;
   /** Begins a session with one client: every read and write is an operation of one. What arrives is `receive`d, results are emitted. */
   readonly session: (ports: SessionPorts) => Session;
 }

@@ -31,6 +31,7 @@ export type { Forwarder } from './updates/forwarding.js';
 export type { KeyState, Update, UpdateRequest, UpdateResult } from './updates/update.js';
 export type { Notices, NoticesReply, NoticesRequest } from './watches/notices.js';
 export { Notifier } from './watches/notifier.js';
+export type { WatchScope } from './watches/watch.js';
 export { Watches } from './watches/watches.js';
 export { type ConsistencyLevel, quorumOf } from './quorum/consistency-level.js';
 
@@ -116,4 +117,5 @@ export { type Decisions, soundDecisions } from './quorum/decisions.js';
 export { createWriteCore } from './quorum/write-core.js';
 export { createReadCore } from './quorum/read-core.js';
 export { isAbove, newestRecord } from './quorum/newest-record.js';
-export { recordsReturnedMax } from './limits.js';
+export { boundsOfPrefix } from './coordinator/scan.js';
+export { keyBytesMax, recordsReturnedMax } from './limits.js';

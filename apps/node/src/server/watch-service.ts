@@ -18,9 +18,9 @@ export function createWatchService({
   readonly coordinator: Pick<Coordinator, 'check'>;
 }): Pick<KvService, 'watch'> {
   return {
-    watch: async function* (request, { principal = localPrincipal, signal }) {
+    watch: async function* (request, { principal = localPrincipal, signal }, scope) {
       const pages = watchReadable(principal, selectorOf(request, coordinator), (selectors) =>
-        watches.watch(selectors, { signal, client: principal.client }),
+        watches.watch(selectors, { ...scope, signal, client: principal.client }),
       );
       for await (const { entries, gone, syncedAtMs } of pages)
         yield { entries: entries.map(fromEntry), gone: gone.map(forEncoding), syncedAtMs };

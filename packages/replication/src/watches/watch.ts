@@ -32,11 +32,20 @@ import type { KeyBounds } from '../messages/replica.js';
 import { noticeBytes } from './notices.js';
 import type { WatchGroup } from './watch-group.js';
 
+export interface WatchScope {
+  /**
+   * For a caller that reads a part of a large prefix itself, after the first mark. Prefixes are not listed, and a changed key is read
+   * only if this returns true when its notice arrives.
+   */
+  readonly onlyChangesOf?: ((key: KeyName) => boolean) | undefined;
+}
+
 export class Watch {
   readonly selectors: readonly KeySelector[];
   /** Of the noted keys. */
   notedBytes = 0;
   readonly #onNoted: (bytes: number) => void;
+  readonly #onlyChangesOf: WatchScope['onlyChangesOf'];
   readonly #noted = new Set<KeyName>();
   /** What was sent of a few keys since the last mark; undefined = gone. Every source sends a notice of a change, and one result is enough. */
   readonly #sent = new Map<KeyName, Version | undefined>();
@@ -48,9 +57,10 @@ export class Watch {
   #wake = (): void => undefined;
 
   /** @param onNoted is told by how much the noted keys have grown or shrunk */
-  constructor(selectors: readonly KeySelector[], onNoted: (bytes: number) => void) {
+  constructor(selectors: readonly KeySelector[], onNoted: (bytes: number) => void, scope: WatchScope = {}) {
     this.selectors = selectors;
     this.#onNoted = onNoted;
+    this.#onlyChangesOf = scope.onlyChangesOf;
   }
 
   /** It is called when the watch ends. */
@@ -59,7 +69,7 @@ export class Watch {
   }
 
   note(key: KeyName): void {
-    if (this.#failure !== undefined || this.#noted.has(key)) return;
+    if (this.#failure !== undefined || this.#noted.has(key) || this.#onlyChangesOf?.(key) === false) return;
     this.#noted.add(key);
     this.#wake();
     this.#account(noticeBytes(key));
@@ -90,8 +100,8 @@ export class Watch {
 
   async *pages(group: WatchGroup, options: CallOptions): AsyncGenerator<WatchPage, never> {
     for (const { bytes, isPrefix } of this.selectors) {
-      if (isPrefix) yield* this.#list(group, boundsOfPrefix(bytes), options);
-      else this.note(nameOf(bytes));
+      if (!isPrefix) this.note(nameOf(bytes));
+      else if (this.#onlyChangesOf === undefined) yield* this.#list(group, boundsOfPrefix(bytes), options);
     }
     group.mark([this]);
     for (;;) {

@@ -8,7 +8,7 @@ import { allNotedBytesMax, watchesMax } from '../limits.js';
 import type { TurnTimers } from '../ports.js';
 import type { NoticesReply, NoticesRequest } from './notices.js';
 import { Source, viewChanged } from './source.js';
-import { fellBehind, Watch } from './watch.js';
+import { fellBehind, Watch, type WatchScope } from './watch.js';
 import { WatchGroup } from './watch-group.js';
 
 export interface WatchesPorts {
@@ -51,9 +51,9 @@ export class Watches {
    */
   async *watch(
     selectors: readonly KeySelector[],
-    { signal, client }: Pick<CallOptions, 'signal' | 'client'> = {},
+    { signal, client, ...scope }: Pick<CallOptions, 'signal' | 'client'> & WatchScope = {},
   ): AsyncGenerator<WatchPage, never> {
-    const watch = this.#accept(selectors);
+    const watch = this.#accept(selectors, scope);
     const leave = (): void => watch.end(new KvError('closed', 'the caller has ended the watch'));
     signal?.addEventListener('abort', leave);
     try {
@@ -81,12 +81,12 @@ export class Watches {
     for (const watch of this.#watches) watch.end(stopping());
   }
 
-  #accept(selectors: readonly KeySelector[]): Watch {
+  #accept(selectors: readonly KeySelector[], scope: WatchScope): Watch {
     const refusal = this.#isClosed ? stopping() : this.#ports.refusal();
     if (refusal !== undefined) throw refusal;
     if (this.#watches.size >= watchesMax)
       throw new KvError('overloaded', `this node serves ${watchesMax} watches already, which is its limit`);
-    const watch = new Watch(selectors, (bytes) => this.#onNoted(bytes));
+    const watch = new Watch(selectors, (bytes) => this.#onNoted(bytes), scope);
     this.#watches.add(watch);
     watch.defer(() => this.#watches.delete(watch));
     return watch;
