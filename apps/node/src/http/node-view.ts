@@ -1,9 +1,8 @@
-import { actions } from '@kv/access';
-import type { Activity, NodeView, StatusView } from '@kv/console';
+import type { NodeView, StatusView } from '@kv/console';
 import { physicalMs, type Timestamp } from '@kv/hlc';
-import type { VitalsResponse, StatusResponse } from '@kv/proto';
+import type { StatusResponse } from '@kv/proto';
 
-import { latencyBoundsMs } from '../monitoring/call-meter.js';
+import { activityOf } from '../monitoring/activity.js';
 import type { SurveyedMember } from '../monitoring/survey.js';
 
 /** A member as the console shows it. */
@@ -30,24 +29,5 @@ function statusView(
   return {
     ...status,
     clockOffsetMs: Math.round(wallMs - Math.min(Math.max(wallMs, askedAtMs), answeredAtMs)),
-  };
-}
-
-const needs: Readonly<Record<string, string>> = actions;
-
-function activityOf({ clock, operations, repairPasses, repairedRecords }: VitalsResponse): Activity {
-  const sum = (counts: readonly number[]): number => counts.reduce((a, b) => a + b, 0);
-  const count = (need: string): number =>
-    sum(operations.flatMap(({ name, latencies }) => (needs[name] === need ? latencies : [])));
-  return {
-    clock,
-    reads: count('read'),
-    writes: count('write'),
-    errors: sum(operations.map(({ errors }) => errors)),
-    latencies: [...latencyBoundsMs, Infinity].map((_, bucket) =>
-      sum(operations.map(({ latencies }) => latencies[bucket] ?? 0)),
-    ),
-    repairPasses,
-    repairedRecords,
   };
 }
