@@ -61,7 +61,7 @@ export interface Purging {
   readonly blockers: readonly { readonly id: string; readonly reason: string; readonly durationMs: number }[];
 }
 
-/** Totals since the node started. */
+/** Totals since the node started. They are its share of the clients' operations, so they may be fractions. */
 export interface Activity {
   readonly clock: string;
   readonly reads: number;
@@ -73,7 +73,41 @@ export interface Activity {
   readonly repairedRecords: number;
 }
 
-/** `POST api/get`, with `{ key }`; `api/put` takes `{ key, value }`, and `api/delete` `{ key }`. */
+/** A key that cannot be read or typed as it is has `\xNN` for some of its bytes, and `\\` for a backslash. */
+export interface KeyText {
+  readonly key: string;
+  readonly isEscaped?: boolean | undefined;
+}
+
+/** `POST api/list` */
+export interface ListRequest {
+  readonly prefix: string;
+  /** `next` of the page before. */
+  readonly after?: string | undefined;
+}
+
+/**
+ * A line of its answer. The first is a page, and each further page replaces it. `live` comes every second while the latest page is current.
+ * `stale` is the last line.
+ */
+export type ListLine =
+  ({ readonly type: 'page' } & KeyPage) | { readonly type: 'live' } | ({ readonly type: 'stale' } & Failure);
+
+export interface KeyPage {
+  readonly rows: readonly KeyRow[];
+  /** Undefined on the last page. */
+  readonly next?: string | undefined;
+}
+
+export interface KeyRow extends KeyText {
+  /** The beginning of the value, on one line. */
+  readonly preview: string;
+  readonly bytes: number;
+  /** 0 = never. */
+  readonly expiresAtMs: number;
+}
+
+/** `POST api/get`, with a `KeyText`. `api/delete` takes the same, and `api/put` a `value` besides. */
 export interface ValueView {
   readonly found: boolean;
   /** Base64 of what is no UTF-8. */
@@ -86,7 +120,7 @@ export interface ValueView {
   readonly expiresAtMs: number;
 }
 
-/** `POST api/explain`, with `{ key }` */
+/** `POST api/explain`, with a `KeyText` */
 export interface Explanation {
   readonly partition: number;
   readonly verdict: string;

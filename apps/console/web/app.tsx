@@ -1,7 +1,9 @@
 import { useLayoutEffect, useState } from 'preact/hooks';
 
+import type { KeyText } from '../src/api.js';
 import { Chart, type Line } from './chart.js';
 import { formatTime } from './format.js';
+import { KeyList } from './key-list.js';
 import { KeyPanel } from './key-panel.js';
 import { NodeTable } from './node-table.js';
 import { RingPanel } from './ring-panel.js';
@@ -11,6 +13,7 @@ import { useCluster } from './use-cluster.js';
 export function App() {
   const { cluster, failure } = useCluster();
   const [partition, setPartition] = useState(0);
+  const [opened, setOpened] = useState<KeyText | undefined>(undefined);
   return (
     <>
       <header>
@@ -36,8 +39,11 @@ export function App() {
             ))}
           </div>
           <div class="halves">
-            <KeyPanel onPartition={setPartition} />
-            <RingPanel {...cluster} partition={partition} onPartition={setPartition} />
+            <KeyList nowMs={cluster.overview.nowMs} opened={opened} onOpen={setOpened} />
+            <div class="stack">
+              <KeyPanel opened={opened} onPartition={setPartition} />
+              <RingPanel {...cluster} partition={partition} onPartition={setPartition} />
+            </div>
           </div>
           <NodeTable {...cluster} />
         </main>
@@ -49,7 +55,7 @@ export function App() {
 const [blue, green, amber, red] = ['#3b82f6', '#0d9f7e', '#d08700', '#e5484d'] as const;
 
 const charts: Readonly<Record<string, readonly Line[]>> = {
-  'Requests a second': [
+  'Operations a second': [
     ['reads', blue],
     ['writes', green],
     ['errors', red],

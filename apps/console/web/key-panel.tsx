@@ -1,21 +1,33 @@
-import { useRef, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 
-import type { Explanation, ValueView } from '../src/api.js';
+import type { Explanation, KeyText, ValueView } from '../src/api.js';
 import { KeyResult, type Lookup } from './key-result.js';
 import { request } from './request.js';
 
-export function KeyPanel({ onPartition }: { readonly onPartition: (partition: number) => void }) {
+interface KeyPanelProps {
+  /** The key that was chosen in the list; a new object for each click. */
+  readonly opened: KeyText | undefined;
+  readonly onPartition: (partition: number) => void;
+}
+
+export function KeyPanel({ opened, onPartition }: KeyPanelProps) {
+  const panel = useRef<HTMLElement>(null);
   const key = useRef<HTMLInputElement>(null);
+  const isEscaped = useRef<HTMLInputElement>(null);
   const value = useRef<HTMLTextAreaElement>(null);
+  const latest = useRef<KeyText | undefined>(undefined);
   const [result, setResult] = useState<Lookup | Error | 'waiting' | undefined>(undefined);
 
   async function submit(action: string): Promise<void> {
-    const fields = { key: key.current!.value, value: value.current!.value };
-    if (result === 'waiting' || (action === 'delete' && !confirm(`Delete the key "${fields.key}"?`))) return;
+    const asked = { key: key.current!.value, isEscaped: isEscaped.current!.checked };
+    if (action === 'delete' && !confirm(`Delete the key "${asked.key}"?`)) return;
+    latest.current = asked;
     setResult('waiting');
     try {
-      if (action !== 'get') await request(action, fields);
-      const lookup = await lookUp(fields.key);
+      if (action !== 'get') await request(action, { ...asked, value: value.current!.value });
+      const lookup = await lookUp(asked);
+      // Another key was opened meanwhile.
+      if (latest.current !== asked) return;
       if (!(lookup.explanation instanceof Error)) onPartition(lookup.explanation.partition);
       setResult({ ...lookup, done: { put: 'Stored.', delete: 'Deleted.' }[action] });
     } catch (error) {
@@ -23,17 +35,30 @@ export function KeyPanel({ onPartition }: { readonly onPartition: (partition: nu
     }
   }
 
+  useEffect(() => {
+    if (opened === undefined) return;
+    key.current!.value = opened.key;
+    isEscaped.current!.checked = opened.isEscaped === true;
+    // On a narrow screen the panel lies below the list.
+    panel.current!.scrollIntoView({ block: 'nearest' });
+    void submit('get');
+  }, [opened]);
+
   const onSubmit = (event: SubmitEvent): void => {
     event.preventDefault();
-    void submit(event.submitter?.getAttribute('value') ?? 'get');
+    if (result !== 'waiting') void submit(event.submitter?.getAttribute('value') ?? 'get');
   };
   return (
-    <section class="card">
-      <h2>Keys</h2>
+    <section class="card" aria-label="One key" ref={panel}>
+      <h2>One key</h2>
       <form class="stack" onSubmit={onSubmit}>
         <label>
           Key
           <input ref={key} required autocomplete="off" autocapitalize="off" spellcheck={false} />
+        </label>
+        <label class="choice muted">
+          <input ref={isEscaped} type="checkbox" />
+          Escaped: \xNN is a byte, \\ is a backslash
         </label>
         <label>
           Value to put
@@ -57,8 +82,8 @@ export function KeyPanel({ onPartition }: { readonly onPartition: (partition: nu
 }
 
 /** The copies first, because a read repairs them. Either may fail alone: for want of a right, or of a quorum. */
-async function lookUp(key: string): Promise<Lookup> {
+async function lookUp(asked: KeyText): Promise<Lookup> {
   const failure = (error: unknown) => error as Error;
-  const explanation = await request<Explanation>('explain', { key }).catch(failure);
-  return { key, explanation, value: await request<ValueView>('get', { key }).catch(failure) };
+  const explanation = await request<Explanation>('explain', asked).catch(failure);
+  return { key: asked.key, explanation, value: await request<ValueView>('get', asked).catch(failure) };
 }

@@ -1,9 +1,25 @@
 import type { Failure } from '../src/api.js';
 
-const timeoutMs = 10_000;
+/** The node counts as not answering after so long. */
+export const timeoutMs = 10_000;
+
+export const noAnswer = 'The node does not answer.';
 
 /** A GET, or a POST of the body. Rejects with a sentence for people. */
 export async function request<Answer>(name: string, body?: object): Promise<Answer> {
+  let response: Response;
+  let answer: unknown;
+  try {
+    response = await send(name, body, AbortSignal.timeout(timeoutMs));
+    answer = await response.json();
+  } catch (cause) {
+    throw new Error(`${noAnswer}${name === 'put' || name === 'delete' ? unknownOutcome : ''}`, { cause });
+  }
+  if (response.ok) return answer as Answer;
+  throw new Error(sentenceOf(answer as Failure));
+}
+
+export function send(name: string, body: object | undefined, signal: AbortSignal): Promise<Response> {
   // Not a relative URL: it would inherit a user and password from the page's, and fetch refuses those.
   const url = new URL(`api/${name}`, location.origin + location.pathname);
   const post = body && {
@@ -11,19 +27,11 @@ export async function request<Answer>(name: string, body?: object): Promise<Answ
     headers: { 'content-type': 'application/json' },
     body: JSON.stringify(body),
   };
-  let response: Response;
-  let answer: unknown;
-  try {
-    response = await fetch(url, { ...post, signal: AbortSignal.timeout(timeoutMs) });
-    answer = await response.json();
-  } catch (cause) {
-    throw new Error(`The node does not answer.${name === 'put' || name === 'delete' ? unknownOutcome : ''}`, {
-      cause,
-    });
-  }
-  if (response.ok) return answer as Answer;
-  const { code, message, outcome } = answer as Failure;
-  throw new Error(`${code}: ${message}.${outcome === 'unknown' ? unknownOutcome : ''}`);
+  return fetch(url, { ...post, signal });
+}
+
+export function sentenceOf({ code, message, outcome }: Failure): string {
+  return `${code}: ${message}.${outcome === 'unknown' ? unknownOutcome : ''}`;
 }
 
 const unknownOutcome = ' The write may have taken effect.';

@@ -1,4 +1,7 @@
+import { isDeepStrictEqual } from 'node:util';
+
 import { beforeAll, describe, expect, it } from '@jest/globals';
+import { KvClient } from '@kv/client';
 import type { Overview } from '@kv/console';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 
@@ -17,12 +20,13 @@ if (chromiumPath === undefined)
   let browser: Browser;
   let cluster: LocalCluster;
   let url: string;
-  let tokens: Record<'ops' | 'reader', string>;
+  let tokens: Record<'ops' | 'reader' | 'app', string>;
 
   beforeAll(async () => {
     const { path, token } = await trialSecurity(stage);
     const { stdout } = await runKv(['users', 'add', path('users.yaml'), 'reader', '--read', '']);
-    tokens = { ops: token, reader: stdout };
+    const app = await runKv(['users', 'add', path('users.yaml'), 'app', '--read', 'app:']);
+    tokens = { ops: token, reader: stdout, app: app.stdout };
     cluster = await stage.cluster({
       httpPort: 0,
       extraArguments: ['--users', path('users.yaml'), '--cluster-secret', path('cluster.secret')],
@@ -42,6 +46,22 @@ if (chromiumPath === undefined)
     return page;
   }
   const shows = (page: Page, text: string | RegExp) => page.getByText(text).first().waitFor();
+  const click = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
+
+  async function list(page: Page, prefix: string): Promise<void> {
+    await page.getByLabel('Prefix').fill(prefix);
+    await click(page, 'List');
+  }
+  const lists = (page: Page, keys: readonly string[]) =>
+    eventually(`the list is ${keys.join()}`, async () =>
+      isDeepStrictEqual(await page.locator('.keys button').allTextContents(), keys),
+    );
+  const ask = (path: string) =>
+    fetch(url + path, { headers: { authorization: `Bearer ${tokens.ops.trim()}` } });
+  const hasWatches = (count: number) =>
+    eventually(`the node serves ${count} watches`, async () =>
+      (await (await ask('metrics')).text()).includes(`\nkv_watches ${count}\n`),
+    );
 
   it('is small, asks no other host, and charts what clients do', async () => {
     const page = await newPage('ops');
@@ -63,6 +83,151 @@ if (chromiumPath === undefined)
     expect(complaints).toEqual([]);
   });
 
+  it('counts an operation once, whichever way it travels', async () => {
+    const client = stage.client(cluster.endpoints, { token: tokens.ops });
+    const coordinated = stage.client([cluster.endpoints[0]!], { token: tokens.ops });
+    const total = async (kind: 'reads' | 'writes'): Promise<number> => {
+      const { nodes } = (await (await ask('api/overview')).json()) as Overview;
+      return nodes.reduce((sum, { activity }) => sum + (activity?.[kind] ?? NaN), 0);
+    };
+    await client.put('counted', 'value', { consistency: 'all' });
+    const ways = {
+      'a get from two owners': ['reads', () => client.get('counted')],
+      'a coordinated get': ['reads', () => coordinated.get('counted')],
+      'a put to two owners': ['writes', (key) => client.put(key, '')],
+      'a delete at two owners': ['writes', (key) => client.delete(key)],
+      'a coordinated put': ['writes', (key) => coordinated.put(key, '')],
+      'a put with a ticket': ['writes', (key) => client.put(key, '', { consistency: 'linearizable' })],
+      'a conditional put': ['writes', (key) => client.put(key, '', { ifAbsent: true })],
+      'an increment': ['writes', (key) => client.increment(key)],
+      'a touch': ['writes', () => client.touch('counted')],
+    } satisfies Record<string, ['reads' | 'writes', (key: string) => Promise<unknown>]>;
+    for (const [way, [kind, operate]] of Object.entries(ways)) {
+      let made = 0;
+      // On a busy machine the client makes second attempts, which count. A round without one must come.
+      await eventually(`${way} counts once`, async () => {
+        const before = await total(kind);
+        for (let count = 0; count < 10; count += 1) await operate(`counted: ${way} ${(made += 1)}`);
+        return (await total(kind)) - before === 10;
+      });
+    }
+    const metrics = await (await ask('metrics')).text();
+    for (const call of ['replicaRead', 'replicaWrite'])
+      expect(metrics).toMatch(new RegExp(`_count{service="kv",call="${call}"} [1-9]`));
+  });
+
+  it('lists a prefix in pages, follows what another client does, and frees its watch', async () => {
+    const client = stage.client(cluster.endpoints, { token: tokens.ops });
+    const keys = Array.from({ length: 45 }, (_, index) => `flags/checkout/${index + 10}`);
+    await Promise.all(
+      ['flags', 'flags0', ...keys].map((key, index) =>
+        client.put(
+          key,
+          JSON.stringify({ enabled: true, percent: index }),
+          index % 4 === 0 ? { ttlMs: 3e7 } : {},
+        ),
+      ),
+    );
+    const page = await newPage('ops', { viewport: { width: 1_280, height: 800 } });
+    await page.goto(url);
+    await list(page, 'flags/');
+    await lists(page, keys.slice(0, 20));
+    await click(page, 'Next');
+    await lists(page, keys.slice(20, 40));
+    await page.keyboard.press('Enter');
+    await lists(page, keys.slice(40));
+    expect(await page.getByRole('button', { name: 'Next' }).isDisabled()).toBe(true);
+    await click(page, 'Previous');
+    await lists(page, keys.slice(20, 40));
+    await shows(page, /^Live$/);
+    await click(page, keys[22]!);
+    await shows(page, 'value, wins');
+    expect(await page.locator('pre').textContent()).toBe('{"enabled":true,"percent":24}');
+    await saveScreenshot(page, 'list-desktop-light');
+
+    await client.put(keys[20]!, 'changed elsewhere');
+    await shows(page, 'changed elsewhere');
+    await client.delete(keys[21]!);
+    const left = [keys[20]!, ...keys.slice(22, 41)];
+    await lists(page, left);
+    const brief = `${keys[19]!} brief`;
+    await client.put(brief, '', { ttlMs: 600_000 });
+    await lists(page, [brief, ...left.slice(0, -1)]);
+    await shows(page, /^in (9|10) min$/);
+    await client.touch(brief, { ttlMs: 1 });
+    await lists(page, left);
+
+    await list(page, 'nothing');
+    await shows(page, 'No key begins with this prefix.');
+    await shows(page, /^Live$/);
+    await hasWatches(1);
+    const setHidden = (isHidden: boolean) =>
+      page.evaluate(`Object.defineProperty(document, 'hidden', { value: ${isHidden}, configurable: true });
+        document.dispatchEvent(new Event('visibilitychange'))`);
+    await setHidden(true);
+    await hasWatches(0);
+    await setHidden(false);
+    await hasWatches(1);
+    await page.close();
+    await hasWatches(0);
+  });
+
+  it('lists and opens keys that are binary, long, or look like HTML, as text that fits a phone', async () => {
+    const client = new KvClient([...cluster.endpoints], {
+      token: tokens.ops,
+      timeoutMs: 20_000,
+      keyEncoding: 'binary',
+    });
+    stage.atEnd(() => client.close());
+    const long = `odd/${'long'.repeat(255)}`;
+    const html = '<img src=x onerror=alert(1)>';
+    const cases = [
+      ['odd/\n\u001b[31m', 'odd/\\x0a\\x1b[31m'],
+      [`odd/${html}`, `odd/${html}`],
+      ['odd/\\xff', 'odd/\\xff'],
+      [long, long],
+      ['odd/\u202egpj.exe', 'odd/\\xe2\\x80\\xaegpj.exe'],
+      ['odd/日本語', 'odd/日本語'],
+      [Buffer.from('odd/\xff', 'latin1'), 'odd/\\xff'],
+    ] as const;
+    const valueOf = (index: number): string => `${index} </td>${html}\n${'wide '.repeat(50)}`;
+    for (const [index, [key]] of cases.entries()) await client.put(Buffer.from(key), valueOf(index));
+    const page = await newPage('ops', { viewport: { width: 360, height: 740 }, colorScheme: 'dark' });
+    await page.goto(url);
+    await list(page, 'odd/');
+    await lists(
+      page,
+      cases.map(([, text]) => text),
+    );
+    for (const index of cases.keys()) {
+      await page.locator('.keys button').nth(index).click();
+      await page.locator('pre', { hasText: `${index} </td>` }).waitFor();
+      expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
+    }
+    expect(await page.locator('.keys .preview').first().textContent()).toContain(`0 </td>${html} wide`);
+    expect(await page.locator('img').count()).toBe(0);
+    await saveScreenshot(page, 'odd-phone-dark');
+    page.once('dialog', (dialog) => void dialog.accept());
+    await click(page, 'Delete');
+    await lists(
+      page,
+      cases.slice(0, -1).map(([, text]) => text),
+    );
+  });
+
+  it('lists only the keys that a user may read, and says when there are none', async () => {
+    await stage.client(cluster.endpoints, { token: tokens.ops }).put('app:mine', 'yes');
+    const page = await newPage('app', { viewport: { width: 360, height: 740 } });
+    await page.goto(url);
+    await list(page, '');
+    await lists(page, ['app:mine']);
+    await list(page, 'flags/');
+    expect(await page.getByText('permission-denied').innerText()).toBe(
+      'permission-denied: user app has no read right on these keys.',
+    );
+    await saveScreenshot(page, 'no-right-phone-light');
+  });
+
   it('puts, explains and deletes by keyboard alone, and what was typed stays text', async () => {
     const page = await newPage('ops');
     const [key, value] = [' <img src=x> é&amp;', '</pre><b>007</b>\n  "ü"'];
@@ -72,9 +237,9 @@ if (chromiumPath === undefined)
     };
     await page.goto(url);
     await shows(page, 'Look up');
-    await press('Tab', 'Tab');
+    await press('Tab', 'Tab', 'Tab', 'Tab');
     await page.keyboard.insertText(key);
-    await press('Tab');
+    await press('Tab', 'Tab');
     await page.keyboard.insertText(value);
     await press('Tab', 'Tab', 'Enter');
     await shows(page, 'value, wins');
@@ -129,14 +294,37 @@ if (chromiumPath === undefined)
     },
   );
 
+  it('says that its list is stale while its node restarts, and catches up by itself', async () => {
+    const client = stage.client(cluster.endpoints, { token: tokens.ops });
+    await client.put('restart/before', '');
+    const page = await newPage('ops', { viewport: { width: 1_280, height: 800 }, colorScheme: 'dark' });
+    await page.goto(url);
+    await list(page, 'restart/');
+    await shows(page, /^Live$/);
+    await cluster.nodes[0]!.stop();
+    await shows(page, 'Not live, the list may be out of date. The node does not answer.');
+    await lists(page, ['restart/before']);
+    await saveScreenshot(page, 'stale-desktop-dark');
+    await client.delete('restart/before');
+    await client.put('restart/meanwhile', '');
+    cluster.nodes[0]!.start();
+    await shows(page, /^Live$/);
+    await lists(page, ['restart/meanwhile']);
+  });
+
   it('follows the theme, shows a node that is down, and says when its own node is', async () => {
     const page = await newPage('ops', { colorScheme: 'dark' });
     const background = () => page.evaluate('getComputedStyle(document.body).backgroundColor');
     const safeToRestart = async () => (await fetch(`${url}safe-to-restart`)).status;
     await page.goto(url);
     await eventually('a restart is safe', async () => (await safeToRestart()) === 200);
+    await list(page, 'owner/');
+    await shows(page, /^Live$/);
     await cluster.nodes[2]!.kill();
     await shows(page, 'missing: node3');
+    await stage.client(cluster.endpoints, { token: tokens.ops }).put('owner/is down', '');
+    await lists(page, ['owner/is down']);
+    await shows(page, /^Live$/);
     expect(await safeToRestart()).toBe(503);
     await saveScreenshot(page, 'dark');
     const dark = await background();

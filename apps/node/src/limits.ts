@@ -93,11 +93,20 @@ export const httpConnectionsMax = 512;
 /** Unanswered requests on one of them; with more it is closed. Browsers and scrapers send one at a time. */
 export const httpPipelinedMax = 4;
 
-/** An HTTP request must have arrived, and its answer have left, by then. */
+/** An HTTP request must have arrived, and its answer have left, by then. A streamed answer has as long for each line. */
 export const httpRequestMs = 30_000;
 
 /** The console shows no more of a value. */
 export const consoleValueBytesMax = 64 * kibibyte;
+
+/** Keys on one page of the console's list. */
+export const consolePageKeysMax = 20;
+
+/** That list shows no more of a value. */
+export const consolePreviewBytesMax = 120;
+
+/** Lists that a node keeps live for consoles. Each holds a connection to the HTTP port. A further list is shown, but is not live. */
+export const consoleLiveListsMax = 64;
 
 /** A member that has not told its status by then counts as down, for the console and for `/safe-to-restart`. */
 export const surveyTimeoutMs = 1_500;

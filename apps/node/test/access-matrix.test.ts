@@ -67,6 +67,7 @@ const routes: Record<string, Need> = {
   '/api/ring': 'identity',
   '/api/overview': 'identity',
   '/api/get': 'read',
+  '/api/list': 'read',
   '/api/put': 'write',
   '/api/delete': 'write',
   '/api/explain': 'admin',
@@ -202,14 +203,19 @@ describe.each(callers)('$name', ({ headers, has }) => {
       for (const key of isOnKeys(need) ? keys : ['']) {
         const response = await fetch(`http://127.0.0.1:${node.httpPort!}${path}`, {
           headers: { ...headers, 'content-type': 'application/json' },
-          ...(isOnKeys(need) ? { method: 'POST', body: JSON.stringify({ key, value: '' }) } : {}),
+          ...(isOnKeys(need)
+            ? { method: 'POST', body: JSON.stringify({ key, prefix: key, value: '' }) }
+            : {}),
         });
-        const body = await response.text();
+        // A list never ends, and one of a shorter prefix is narrowed to the user's.
+        const isList = path === '/api/list';
+        if (isList && response.ok) await response.body!.cancel();
+        const body = response.bodyUsed ? '' : await response.text();
         const got = response.ok || body.startsWith('not safe') ? 'ok' : (JSON.parse(body) as KvError).code;
         expect([path, key, got]).toEqual([
           path,
           key,
-          expected(has.includes('membership') ? [] : has, need, key),
+          expected(has.includes('membership') ? [] : has, need, isList && key === 'app' ? 'app:' : key),
         ]);
       }
     }

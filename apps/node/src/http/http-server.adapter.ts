@@ -63,13 +63,19 @@ async function serve(
   }: Accepted & Pick<HttpServerOptions, 'answer'> & Pick<Ports, 'timers'>,
 ): Promise<void> {
   const gone = new AbortController();
-  const cancel = timers.after(httpRequestMs, () => socket.destroy());
-  entry.callBegan();
-  response.once('close', () => {
-    cancel();
+  const startDeadline = () => timers.after(httpRequestMs, () => socket.destroy());
+  let cancelDeadline = startDeadline();
+  const end = (): void => {
+    socket.off('close', end);
+    if (gone.signal.aborted) return;
+    cancelDeadline();
     gone.abort();
     entry.callEnded();
-  });
+  };
+  entry.callBegan();
+  response.once('close', end);
+  // A response that waits behind another one is not told when the connection closes.
+  socket.once('close', end);
   const { status, headers, body } = await answer({
     method: request.method ?? '',
     path: (request.url ?? '').replace(/\?.*/, ''),
@@ -78,7 +84,31 @@ async function serve(
     header: (name) => request.headers[name]?.toString(),
     body: () => bodyOf(request, entry),
   });
-  response.writeHead(status, { ...headers, 'content-length': Buffer.byteLength(body) }).end(body);
+  if (typeof body === 'string' || body instanceof Uint8Array) {
+    response.writeHead(status, { ...headers, 'content-length': Buffer.byteLength(body) }).end(body);
+    return;
+  }
+  response.writeHead(status, headers);
+  for await (const part of body) {
+    await write(response, part, gone.signal);
+    if (gone.signal.aborted) return;
+    cancelDeadline();
+    cancelDeadline = startDeadline();
+  }
+  response.end();
+}
+
+/** Resolves when the part has left, so that nothing piles up for a slow reader, or when the reader is gone. */
+function write(response: ServerResponse, part: string, gone: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const done = (): void => {
+      gone.removeEventListener('abort', done);
+      resolve();
+    };
+    gone.addEventListener('abort', done);
+    if (gone.aborted) done();
+    else response.write(part, done);
+  });
 }
 
 async function bodyOf(request: IncomingMessage, entry: Accepted['entry']): Promise<Buffer> {

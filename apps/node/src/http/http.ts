@@ -31,6 +31,7 @@ export interface HttpRequest {
   /** Without the query. */
   readonly path: string;
   readonly remote: RemoteEnd;
+  /** Aborted when the request is over: its answer has left, or its caller is gone. */
   readonly signal: AbortSignal;
   readonly header: (name: string) => string | undefined;
   /** Reads it only now. @throws KvError `invalid-argument` if it is too large */
@@ -40,7 +41,8 @@ export interface HttpRequest {
 export interface HttpResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
-  readonly body: string | Uint8Array;
+  /** An iterable is streamed: each part is asked for when the one before has left. It never rejects. */
+  readonly body: string | Uint8Array | AsyncIterable<string>;
 }
 
 export interface Route {

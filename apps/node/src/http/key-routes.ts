@@ -3,13 +3,13 @@ import { isUtf8 } from 'node:buffer';
 
 import type { Action } from '@kv/access';
 import type { Explanation, ValueView } from '@kv/console';
-import { KvError } from '@kv/errors';
 import { physicalMs, type Timestamp } from '@kv/hlc';
 import { DeleteRequest, type ExplainResponse, GetRequest, type GetResponse, PutRequest } from '@kv/proto';
 
 import { consoleValueBytesMax } from '../limits.js';
 import { runOperation } from '../server/single-call.js';
 import type { CallContext, NodeServices } from '../transport.js';
+import { type Field, fieldsOf } from './fields.js';
 import { json, type Route, type Routes } from './http.js';
 
 export function keyRoutes({ kv, cluster }: NodeServices): Routes {
@@ -37,29 +37,12 @@ export function keyRoutes({ kv, cluster }: NodeServices): Routes {
   };
 }
 
-type Field = (name: 'key' | 'value') => Buffer;
-
 /** Also for reads: a key in a URL would reach histories and the logs of proxies. */
 function post(action: Action, answer: (field: Field, context: CallContext) => Promise<object>): Route {
   return {
     method: 'POST',
     action,
     answer: async (request, context) => json(await answer(fieldsOf(await request.body()), context)),
-  };
-}
-
-function fieldsOf(body: Buffer): Field {
-  let fields: Record<string, unknown> | null;
-  try {
-    fields = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(body)) as typeof fields;
-  } catch (cause) {
-    throw new KvError('invalid-argument', 'expected JSON in UTF-8', { cause });
-  }
-  return (name) => {
-    const value = fields?.[name];
-    // Half of a surrogate pair would be stored as another character.
-    if (typeof value === 'string' && !/\p{Surrogate}/u.test(value)) return Buffer.from(value);
-    throw new KvError('invalid-argument', `${name}: expected text`);
   };
 }
 

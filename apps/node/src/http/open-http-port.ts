@@ -39,7 +39,7 @@ export async function openHttpPort(
       meter?.all() ?? [],
       timers,
     );
-  const routes = createRoutes({ ...sources, survey, clock, metrics, files: await http.files() });
+  const routes = createRoutes({ ...sources, survey, clock, logger, metrics, files: await http.files() });
   const ownNames = [host, parseEndpoint(sources.address())?.host ?? host].map((name) => name.toLowerCase());
   const server = await http.listen(
     { host, port: httpPort },

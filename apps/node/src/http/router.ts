@@ -25,6 +25,8 @@ export function createRouter(
     const problem = foreignness(request, found, ownNames);
     if (problem !== undefined) throw new KvError('permission-denied', problem);
     const { principal, leave } = gate.enter({ remote, authorization: header('authorization') }, found.action);
+    // A streamed answer outlasts this function.
+    signal.addEventListener('abort', leave, { once: true });
     try {
       const method = request.method === 'HEAD' ? 'GET' : request.method;
       if (found !== notFound && method !== found.method)
@@ -32,8 +34,6 @@ export function createRouter(
       return await found.answer(request, { principal, signal, metadata: { get: () => undefined } });
     } catch (cause) {
       throw signal.aborted ? new KvError('closed', 'the caller is gone', { cause }) : cause;
-    } finally {
-      leave();
     }
   };
   return async (request) => {

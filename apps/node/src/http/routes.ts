@@ -6,10 +6,11 @@ import { metricsContentType } from '../monitoring/metrics.js';
 import { isSafeToRestart } from '../monitoring/safe-to-restart.js';
 import { standingsIn, type Survey } from '../monitoring/survey.js';
 import type { NodeParts } from '../node-parts.js';
-import type { Clock } from '../ports.js';
+import type { Clock, Logger } from '../ports.js';
 import type { CallContext, NodeServices } from '../transport.js';
 import { json, type Route, type Routes, type StaticFile, text } from './http.js';
 import { keyRoutes } from './key-routes.js';
+import { listRoute } from './list-route.js';
 import { nodeView } from './node-view.js';
 
 export interface RouteSources {
@@ -17,6 +18,7 @@ export interface RouteSources {
   readonly services: NodeServices;
   readonly survey: Survey;
   readonly clock: Clock;
+  readonly logger: Logger;
   readonly files: ReadonlyMap<string, StaticFile>;
   readonly isServing: () => boolean;
   readonly metrics: (context: CallContext) => Promise<string>;
@@ -28,6 +30,7 @@ export function createRoutes({
   services,
   survey,
   clock,
+  logger,
   files,
   isServing,
   metrics,
@@ -61,6 +64,7 @@ export function createRoutes({
         partitions: partitionCounts(replicaSetsOf(parts.views.view), standingsIn(surveyed)),
       } satisfies Overview);
     }),
+    '/api/list': listRoute(services.kv, logger),
     ...keyRoutes(services),
     ...Object.fromEntries([...files].map(([path, file]) => [path, fileRoute(file)])),
   };

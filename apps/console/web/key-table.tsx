@@ -1,0 +1,58 @@
+import type { KeyRow, KeyText } from '../src/api.js';
+import { formatBytes, formatDuration, formatTime } from './format.js';
+
+export interface KeyTableProps {
+  readonly rows: readonly KeyRow[];
+  /** By the node's clock, which decides when keys expire. */
+  readonly nowMs: number;
+  readonly opened: KeyText | undefined;
+  readonly onOpen: (key: KeyText) => void;
+}
+
+export function KeyTable({ rows, nowMs, opened, onOpen }: KeyTableProps) {
+  return (
+    <table class="keys">
+      <thead>
+        <tr>
+          <th>Key</th>
+          <th>Value</th>
+          <th class="number">Size</th>
+          <th class="number">Expires</th>
+        </tr>
+      </thead>
+      <tbody>
+        {rows.map(({ preview, bytes, expiresAtMs, ...key }) => (
+          <tr key={idOf(key)} aria-current={opened !== undefined && idOf(opened) === idOf(key)}>
+            <th scope="row">
+              <button title={key.key} onClick={() => onOpen({ ...key })}>
+                <span>{key.key}</span>
+              </button>
+              {key.isEscaped === true && <small class="muted">escaped</small>}
+            </th>
+            <td class="preview" title={preview}>
+              {preview}
+            </td>
+            <td class="number muted">{formatBytes(bytes)}</td>
+            <Expiry expiresAtMs={expiresAtMs} nowMs={nowMs} />
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
+/** The watch tells of an expiry about two seconds late, so a row says "now" for a few seconds. */
+function Expiry({ expiresAtMs, nowMs }: Readonly<Record<'expiresAtMs' | 'nowMs', number>>) {
+  if (expiresAtMs === 0) return <td class="number muted expiry never">never</td>;
+  const leftMs = expiresAtMs - nowMs;
+  return (
+    <td class="number expiry" title={formatTime(expiresAtMs)}>
+      {leftMs < 2_000 ? 'now' : `in ${formatDuration(leftMs)}`}
+    </td>
+  );
+}
+
+/** An escaped key and a plain one may have the same text. */
+function idOf({ key, isEscaped }: KeyText): string {
+  return `${isEscaped === true ? 'escaped' : 'plain'} ${key}`;
+}

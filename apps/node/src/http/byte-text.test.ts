@@ -1,0 +1,37 @@
+import { expect, it } from '@jest/globals';
+
+import { consolePreviewBytesMax } from '../limits.js';
+import { escaped, keyText, previewOf, unescaped } from './byte-text.js';
+
+const binary = (text: string): Buffer => Buffer.from(text, 'latin1');
+
+it.each(['a b', 'C:\\x41', '<b>é</b>', '日本語'])('shows the key %j as it is', (key) => {
+  expect(keyText(Buffer.from(key))).toEqual({ key });
+});
+
+it.each([
+  [Buffer.from('é\n\\'), 'é\\x0a\\\\'],
+  [Buffer.from(' a b '), '\\x20a b\\x20'],
+  [Buffer.from('a\u00a0\u202e'), 'a\\xc2\\xa0\\xe2\\x80\\xae'],
+  [Buffer.from('\ufeffa'), '\\xef\\xbb\\xbfa'],
+  [binary('a\xff\\\0'), 'a\\xff\\\\\\x00'],
+])('escapes a key that cannot be read or typed, and finds it again: %j', (bytes, key) => {
+  expect(keyText(bytes)).toEqual({ key, isEscaped: true });
+  expect(unescaped(key, 'key')).toEqual(bytes);
+});
+
+it('finds every key of two bytes again', () => {
+  const keys = Array.from({ length: 65_536 }, (_, number) => Buffer.of(number >> 8, number & 0xff));
+  expect(keys.filter((key) => !unescaped(escaped(key), 'key').equals(key))).toEqual([]);
+});
+
+it.each(['\\', '\\n', '\\x4', '\\xg0'])('refuses the escape %j', (text) => {
+  expect(() => unescaped(text, 'key')).toThrow('key: expected \\xNN or \\\\ at each backslash');
+});
+
+it('previews a value on one line, and never shows half of a character', () => {
+  expect(previewOf(Buffer.from('{\n  "a": "\u001b"\n}\n'))).toBe('{ "a": "\\x1b" }');
+  expect(previewOf(binary('\x89PNG'))).toBe('\\x89PNG');
+  const head = 'a'.repeat(consolePreviewBytesMax - 1);
+  expect(previewOf(Buffer.from(`${head}é`))).toBe(`${head}…`);
+});

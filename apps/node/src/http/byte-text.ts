@@ -1,0 +1,62 @@
+/** Keys and values are bytes. This is how the console shows them on one line, and how it names a key that cannot be typed. */
+import { isUtf8 } from 'node:buffer';
+import { StringDecoder } from 'node:string_decoder';
+
+import type { KeyText } from '@kv/console';
+import { KvError } from '@kv/errors';
+
+import { consolePreviewBytesMax } from '../limits.js';
+
+/** Characters that show as nothing, look like a space, break the line or reorder the text around them; and a space at either end. */
+const unseen = /[\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}]|[^\P{Z} ]|^ | $/gu;
+
+export function keyText(key: Buffer): KeyText {
+  const text = key.toString();
+  return isUtf8(key) && text.search(unseen) < 0 ? { key: text } : { key: escaped(key), isEscaped: true };
+}
+
+export function escaped(bytes: Buffer): string {
+  return isUtf8(bytes)
+    ? withUnseenEscaped(bytes.toString().replaceAll('\\', '\\\\'))
+    : withBinaryEscaped(bytes);
+}
+
+/** @param name of the field, for the error @throws KvError `invalid-argument` */
+export function unescaped(text: string, name: string): Buffer {
+  const replace = (_: string, escape: string | undefined): string => {
+    if (escape === undefined)
+      throw new KvError('invalid-argument', `${name}: expected \\xNN or \\\\ at each backslash`);
+    return escape === '\\' ? escape : String.fromCharCode(parseInt(escape.slice(1), 16));
+  };
+  const bytes = Buffer.from(text).toString('latin1');
+  return Buffer.from(bytes.replace(/\\(\\|x[\da-fA-F]{2})?/g, replace), 'latin1');
+}
+
+/** For the eye only: white space is folded, so it cannot be turned back into the value. */
+export function previewOf(value: Buffer): string {
+  const head = value.subarray(0, consolePreviewBytesMax);
+  // The decoder leaves out a character that the cut has split.
+  const text = isUtf8(value)
+    ? withUnseenEscaped(
+        new StringDecoder()
+          .write(head)
+          .replace(/[ \t\r\n]+/g, ' ')
+          .trim(),
+      )
+    : withBinaryEscaped(head);
+  return head.length < value.length ? `${text}…` : text;
+}
+
+function withUnseenEscaped(text: string): string {
+  return text.replace(unseen, (character) => hexOf(Buffer.from(character)));
+}
+
+function withBinaryEscaped(bytes: Buffer): string {
+  return bytes
+    .toString('latin1')
+    .replace(/[^!-~]|\\/g, (byte) => (byte === '\\' ? '\\\\' : hexOf(Buffer.from(byte, 'latin1'))));
+}
+
+function hexOf(bytes: Buffer): string {
+  return bytes.toString('hex').replace(/../g, '\\x$&');
+}
