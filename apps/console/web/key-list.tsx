@@ -89,9 +89,16 @@ function State({ state, page, reason }: Listing) {
       return <p class="state good">Live</p>;
     case 'stale':
       return page === undefined ? (
-        <p class="alert">The keys cannot be listed. {reason} Trying again.</p>
+        <p class="alert">
+          The keys cannot be listed. Trying again.
+          <br />
+          {reason}
+        </p>
       ) : (
-        <p class="state warn">Not live, the list may be out of date. {reason} Trying again.</p>
+        <>
+          <p class="state warn">Not live: the list may be out of date. Trying again.</p>
+          <p class="muted">{reason}</p>
+        </>
       );
     case 'refused':
       return <p class="alert">{reason}</p>;

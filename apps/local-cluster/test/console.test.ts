@@ -124,7 +124,7 @@ if (chromiumPath === undefined)
         client.put(
           key,
           JSON.stringify({ enabled: true, percent: index }),
-          index % 4 === 0 ? { ttlMs: 3e7 } : {},
+          index % 4 === 0 ? { ttlMs: 7e6 } : {},
         ),
       ),
     );
@@ -191,7 +191,8 @@ if (chromiumPath === undefined)
       [Buffer.from('odd/\xff', 'latin1'), 'odd/\\xff'],
     ] as const;
     const valueOf = (index: number): string => `${index} </td>${html}\n${'wide '.repeat(50)}`;
-    for (const [index, [key]] of cases.entries()) await client.put(Buffer.from(key), valueOf(index));
+    for (const [index, [key]] of cases.entries())
+      await client.put(Buffer.from(key), valueOf(index), index === 1 ? { ttlMs: 7e6 } : {});
     const page = await newPage('ops', { viewport: { width: 360, height: 740 }, colorScheme: 'dark' });
     await page.goto(url);
     await list(page, 'odd/');
@@ -302,7 +303,8 @@ if (chromiumPath === undefined)
     await list(page, 'restart/');
     await shows(page, /^Live$/);
     await cluster.nodes[0]!.stop();
-    await shows(page, 'Not live, the list may be out of date. The node does not answer.');
+    await shows(page, 'Not live: the list may be out of date.');
+    await shows(page, /^The node does not answer\.$/);
     await lists(page, ['restart/before']);
     await saveScreenshot(page, 'stale-desktop-dark');
     await client.delete('restart/before');
