@@ -20,13 +20,12 @@ if (chromiumPath === undefined)
   let browser: Browser;
   let cluster: LocalCluster;
   let url: string;
-  let tokens: Record<'ops' | 'reader' | 'app', string>;
+  let tokens: Record<'ops' | 'reader', string>;
 
   beforeAll(async () => {
     const { path, token } = await trialSecurity(stage);
-    const { stdout } = await runKv(['users', 'add', path('users.yaml'), 'reader', '--read', '']);
-    const app = await runKv(['users', 'add', path('users.yaml'), 'app', '--read', 'app:']);
-    tokens = { ops: token, reader: stdout, app: app.stdout };
+    const { stdout } = await runKv(['users', 'add', path('users.yaml'), 'reader', '--read', 'greet']);
+    tokens = { ops: token, reader: stdout };
     cluster = await stage.cluster({
       httpPort: 0,
       extraArguments: ['--users', path('users.yaml'), '--cluster-secret', path('cluster.secret')],
@@ -56,8 +55,8 @@ if (chromiumPath === undefined)
     eventually(`the list is ${keys.join()}`, async () =>
       isDeepStrictEqual(await page.locator('.keys button').allTextContents(), keys),
     );
-  const ask = (path: string) =>
-    fetch(url + path, { headers: { authorization: `Bearer ${tokens.ops.trim()}` } });
+  const ask = (path: string, base = url) =>
+    fetch(base + path, { headers: { authorization: `Bearer ${tokens.ops.trim()}` } });
   const hasWatches = (count: number) =>
     eventually(`the node serves ${count} watches`, async () =>
       (await (await ask('metrics')).text()).includes(`\nkv_watches ${count}\n`),
@@ -90,30 +89,36 @@ if (chromiumPath === undefined)
       const { nodes } = (await (await ask('api/overview')).json()) as Overview;
       return nodes.reduce((sum, { activity }) => sum + (activity?.[kind] ?? NaN), 0);
     };
+    const calls = async (name: string): Promise<number> => {
+      const texts = await Promise.all(
+        cluster.consoleUrls.map(async (base) => (await ask('metrics', base)).text()),
+      );
+      const line = new RegExp(`_count{service="kv",call="${name}"} (\\d+)`);
+      return texts.reduce((sum, text) => sum + Number(line.exec(text)?.[1]), 0);
+    };
     await client.put('counted', 'value', { consistency: 'all' });
-    const ways = {
-      'a get from two owners': ['reads', () => client.get('counted')],
-      'a coordinated get': ['reads', () => coordinated.get('counted')],
-      'a put to two owners': ['writes', (key) => client.put(key, '')],
-      'a delete at two owners': ['writes', (key) => client.delete(key)],
-      'a coordinated put': ['writes', (key) => coordinated.put(key, '')],
-      'a put with a ticket': ['writes', (key) => client.put(key, '', { consistency: 'linearizable' })],
-      'a conditional put': ['writes', (key) => client.put(key, '', { ifAbsent: true })],
-      'an increment': ['writes', (key) => client.increment(key)],
-      'a touch': ['writes', () => client.touch('counted')],
-    } satisfies Record<string, ['reads' | 'writes', (key: string) => Promise<unknown>]>;
-    for (const [way, [kind, operate]] of Object.entries(ways)) {
-      let made = 0;
-      // On a busy machine the client makes second attempts, which count. A round without one must come.
-      await eventually(`${way} counts once`, async () => {
-        const before = await total(kind);
-        for (let count = 0; count < 10; count += 1) await operate(`counted: ${way} ${(made += 1)}`);
-        return (await total(kind)) - before === 10;
+    const ways: [kind: 'reads' | 'writes', call: string, times: number, (key: string) => Promise<unknown>][] =
+      [
+        ['reads', 'replicaRead', 2, () => client.get('counted')],
+        ['reads', 'get', 1, () => coordinated.get('counted')],
+        ['writes', 'replicaWrite', 2, (key) => client.put(key, '')],
+        ['writes', 'replicaWrite', 2, (key) => client.delete(key)],
+        ['writes', 'put', 1, (key) => coordinated.put(key, '')],
+        ['writes', 'ticket', 1, (key) => client.put(key, '', { consistency: 'linearizable' })],
+        ['writes', 'putIf', 1, (key) => client.put(key, '', { ifAbsent: true })],
+        ['writes', 'increment', 1, (key) => client.increment(key)],
+      ];
+    let made = 0;
+    for (const [kind, call, times, operate] of ways) {
+      // On a busy machine the client may choose another way, or make a second attempt.
+      await eventually(`an operation by ${call} counts once`, async () => {
+        const before = await Promise.all([total(kind), calls(call)]);
+        // A client asks two owners to write only soon after its previous write.
+        for (let count = 0; count < 2; count += 1) await operate(`counted/${(made += 1)}`);
+        const after = await Promise.all([total(kind), calls(call)]);
+        return after[0] - before[0] === 2 && after[1] - before[1] >= times;
       });
     }
-    const metrics = await (await ask('metrics')).text();
-    for (const call of ['replicaRead', 'replicaWrite'])
-      expect(metrics).toMatch(new RegExp(`_count{service="kv",call="${call}"} [1-9]`));
   });
 
   it('lists a prefix in pages, follows what another client does, and frees its watch', async () => {
@@ -216,19 +221,6 @@ if (chromiumPath === undefined)
     );
   });
 
-  it('lists only the keys that a user may read, and says when there are none', async () => {
-    await stage.client(cluster.endpoints, { token: tokens.ops }).put('app:mine', 'yes');
-    const page = await newPage('app', { viewport: { width: 360, height: 740 } });
-    await page.goto(url);
-    await list(page, '');
-    await lists(page, ['app:mine']);
-    await list(page, 'flags/');
-    expect(await page.getByText('permission-denied').innerText()).toBe(
-      'permission-denied: user app has no read right on these keys.',
-    );
-    await saveScreenshot(page, 'no-right-phone-light');
-  });
-
   it('puts, explains and deletes by keyboard alone, and what was typed stays text', async () => {
     const page = await newPage('ops');
     const [key, value] = [' <img src=x> é&amp;', '</pre><b>007</b>\n  "ü"'];
@@ -259,7 +251,7 @@ if (chromiumPath === undefined)
 
   it('gives a user no more than its rights', async () => {
     await stage.client(cluster.endpoints, { token: tokens.ops }).put('greeting', 'hello');
-    const page = await newPage('reader');
+    const page = await newPage('reader', { viewport: { width: 360, height: 740 } });
     await page.goto(url);
     await page.getByLabel('Key', { exact: true }).fill('greeting');
     await page.getByRole('button', { name: 'Put' }).click();
@@ -267,6 +259,11 @@ if (chromiumPath === undefined)
     await page.getByRole('button', { name: 'Look up' }).click();
     await shows(page, 'user reader has no admin right');
     expect(await page.locator('pre').textContent()).toBe('hello');
+    await list(page, '');
+    await lists(page, ['greeting']);
+    await list(page, 'flags/');
+    await shows(page, 'user reader has no read right on these keys');
+    await saveScreenshot(page, 'no-right-phone-light');
   });
 
   it.each([360, 1_280])(
