@@ -1,4 +1,7 @@
+import { isDeepStrictEqual } from 'node:util';
+
 import { beforeAll, describe, expect, it } from '@jest/globals';
+import { KvClient } from '@kv/client';
 import type { Overview } from '@kv/console';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 
@@ -21,7 +24,7 @@ if (chromiumPath === undefined)
 
   beforeAll(async () => {
     const { path, token } = await trialSecurity(stage);
-    const { stdout } = await runKv(['users', 'add', path('users.yaml'), 'reader', '--read', '']);
+    const { stdout } = await runKv(['users', 'add', path('users.yaml'), 'reader', '--read', 'greet']);
     tokens = { ops: token, reader: stdout };
     cluster = await stage.cluster({
       httpPort: 0,
@@ -42,6 +45,22 @@ if (chromiumPath === undefined)
     return page;
   }
   const shows = (page: Page, text: string | RegExp) => page.getByText(text).first().waitFor();
+  const click = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
+
+  async function list(page: Page, prefix: string): Promise<void> {
+    await page.getByLabel('Prefix').fill(prefix);
+    await click(page, 'List');
+  }
+  const lists = (page: Page, keys: readonly string[]) =>
+    eventually(`the list is ${keys.join()}`, async () =>
+      isDeepStrictEqual(await page.locator('.keys button').allTextContents(), keys),
+    );
+  const ask = (path: string, base = url) =>
+    fetch(base + path, { headers: { authorization: `Bearer ${tokens.ops.trim()}` } });
+  const hasWatches = (count: number) =>
+    eventually(`the node serves ${count} watches`, async () =>
+      (await (await ask('metrics')).text()).includes(`\nkv_watches ${count}\n`),
+    );
 
   it('is small, asks no other host, and charts what clients do', async () => {
     const page = await newPage('ops');
@@ -63,6 +82,145 @@ if (chromiumPath === undefined)
     expect(complaints).toEqual([]);
   });
 
+  it('counts an operation once, whichever way it travels', async () => {
+    const client = stage.client(cluster.endpoints, { token: tokens.ops });
+    const coordinated = stage.client([cluster.endpoints[0]!], { token: tokens.ops });
+    const total = async (kind: 'reads' | 'writes'): Promise<number> => {
+      const { nodes } = (await (await ask('api/overview')).json()) as Overview;
+      return nodes.reduce((sum, { activity }) => sum + (activity?.[kind] ?? NaN), 0);
+    };
+    const calls = async (name: string): Promise<number> => {
+      const texts = await Promise.all(
+        cluster.consoleUrls.map(async (base) => (await ask('metrics', base)).text()),
+      );
+      const line = new RegExp(`_count{service="kv",call="${name}"} (\\d+)`);
+      return texts.reduce((sum, text) => sum + Number(line.exec(text)?.[1]), 0);
+    };
+    await client.put('counted', 'value', { consistency: 'all' });
+    const ways: [kind: 'reads' | 'writes', call: string, times: number, (key: string) => Promise<unknown>][] =
+      [
+        ['reads', 'replicaRead', 2, () => client.get('counted')],
+        ['reads', 'get', 1, () => coordinated.get('counted')],
+        ['writes', 'replicaWrite', 2, (key) => client.put(key, '')],
+        ['writes', 'replicaWrite', 2, (key) => client.delete(key)],
+        ['writes', 'put', 1, (key) => coordinated.put(key, '')],
+        ['writes', 'ticket', 1, (key) => client.put(key, '', { consistency: 'linearizable' })],
+        ['writes', 'putIf', 1, (key) => client.put(key, '', { ifAbsent: true })],
+        ['writes', 'increment', 1, (key) => client.increment(key)],
+      ];
+    let made = 0;
+    for (const [kind, call, times, operate] of ways) {
+      // On a busy machine the client may choose another way, or make a second attempt.
+      await eventually(`an operation by ${call} counts once`, async () => {
+        const before = await Promise.all([total(kind), calls(call)]);
+        // A client asks two owners to write only soon after its previous write.
+        for (let count = 0; count < 2; count += 1) await operate(`counted/${(made += 1)}`);
+        const after = await Promise.all([total(kind), calls(call)]);
+        return after[0] - before[0] === 2 && after[1] - before[1] >= times;
+      });
+    }
+  });
+
+  it('lists a prefix in pages, follows what another client does, and frees its watch', async () => {
+    const client = stage.client(cluster.endpoints, { token: tokens.ops });
+    const keys = Array.from({ length: 45 }, (_, index) => `flags/checkout/${index + 10}`);
+    await Promise.all(
+      ['flags', 'flags0', ...keys].map((key, index) =>
+        client.put(
+          key,
+          JSON.stringify({ enabled: true, percent: index }),
+          index % 4 === 0 ? { ttlMs: 7e6 } : {},
+        ),
+      ),
+    );
+    const page = await newPage('ops', { viewport: { width: 1_280, height: 800 } });
+    await page.goto(url);
+    await list(page, 'flags/');
+    await lists(page, keys.slice(0, 20));
+    await click(page, 'Next');
+    await lists(page, keys.slice(20, 40));
+    await page.keyboard.press('Enter');
+    await lists(page, keys.slice(40));
+    expect(await page.getByRole('button', { name: 'Next' }).isDisabled()).toBe(true);
+    await click(page, 'Previous');
+    await lists(page, keys.slice(20, 40));
+    await shows(page, /^Live$/);
+    await click(page, keys[22]!);
+    await shows(page, 'value, wins');
+    expect(await page.locator('pre').textContent()).toBe('{"enabled":true,"percent":24}');
+    await saveScreenshot(page, 'list-desktop-light');
+
+    await client.put(keys[20]!, 'changed elsewhere');
+    await shows(page, 'changed elsewhere');
+    await client.delete(keys[21]!);
+    const left = [keys[20]!, ...keys.slice(22, 41)];
+    await lists(page, left);
+    const brief = `${keys[19]!} brief`;
+    await client.put(brief, '', { ttlMs: 600_000 });
+    await lists(page, [brief, ...left.slice(0, -1)]);
+    await shows(page, /^in (9|10) min$/);
+    await client.touch(brief, { ttlMs: 1 });
+    await lists(page, left);
+
+    await list(page, 'nothing');
+    await shows(page, 'No key begins with this prefix.');
+    await shows(page, /^Live$/);
+    await hasWatches(1);
+    const setHidden = (isHidden: boolean) =>
+      page.evaluate(`Object.defineProperty(document, 'hidden', { value: ${isHidden}, configurable: true });
+        document.dispatchEvent(new Event('visibilitychange'))`);
+    await setHidden(true);
+    await hasWatches(0);
+    await setHidden(false);
+    await hasWatches(1);
+    await page.close();
+    await hasWatches(0);
+  });
+
+  it('lists and opens keys that are binary, long, or look like HTML, as text that fits a phone', async () => {
+    const client = new KvClient([...cluster.endpoints], {
+      token: tokens.ops,
+      timeoutMs: 20_000,
+      keyEncoding: 'binary',
+    });
+    stage.atEnd(() => client.close());
+    const long = `odd/${'long'.repeat(255)}`;
+    const html = '<img src=x onerror=alert(1)>';
+    const cases = [
+      ['odd/\n\u001b[31m', 'odd/\\x0a\\x1b[31m'],
+      [`odd/${html}`, `odd/${html}`],
+      ['odd/\\xff', 'odd/\\xff'],
+      [long, long],
+      ['odd/\u202egpj.exe', 'odd/\\xe2\\x80\\xaegpj.exe'],
+      ['odd/日本語', 'odd/日本語'],
+      [Buffer.from('odd/\xff', 'latin1'), 'odd/\\xff'],
+    ] as const;
+    const valueOf = (index: number): string => `${index} </td>${html}\n${'wide '.repeat(50)}`;
+    for (const [index, [key]] of cases.entries())
+      await client.put(Buffer.from(key), valueOf(index), index === 1 ? { ttlMs: 7e6 } : {});
+    const page = await newPage('ops', { viewport: { width: 360, height: 740 }, colorScheme: 'dark' });
+    await page.goto(url);
+    await list(page, 'odd/');
+    await lists(
+      page,
+      cases.map(([, text]) => text),
+    );
+    for (const index of cases.keys()) {
+      await page.locator('.keys button').nth(index).click();
+      await page.locator('pre', { hasText: `${index} </td>` }).waitFor();
+      expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
+    }
+    expect(await page.locator('.keys .preview').first().textContent()).toContain(`0 </td>${html} wide`);
+    expect(await page.locator('img').count()).toBe(0);
+    await saveScreenshot(page, 'odd-phone-dark');
+    page.once('dialog', (dialog) => void dialog.accept());
+    await click(page, 'Delete');
+    await lists(
+      page,
+      cases.slice(0, -1).map(([, text]) => text),
+    );
+  });
+
   it('puts, explains and deletes by keyboard alone, and what was typed stays text', async () => {
     const page = await newPage('ops');
     const [key, value] = [' <img src=x> é&amp;', '</pre><b>007</b>\n  "ü"'];
@@ -72,9 +230,9 @@ if (chromiumPath === undefined)
     };
     await page.goto(url);
     await shows(page, 'Look up');
-    await press('Tab', 'Tab');
+    await press('Tab', 'Tab', 'Tab', 'Tab');
     await page.keyboard.insertText(key);
-    await press('Tab');
+    await press('Tab', 'Tab');
     await page.keyboard.insertText(value);
     await press('Tab', 'Tab', 'Enter');
     await shows(page, 'value, wins');
@@ -93,7 +251,7 @@ if (chromiumPath === undefined)
 
   it('gives a user no more than its rights', async () => {
     await stage.client(cluster.endpoints, { token: tokens.ops }).put('greeting', 'hello');
-    const page = await newPage('reader');
+    const page = await newPage('reader', { viewport: { width: 360, height: 740 } });
     await page.goto(url);
     await page.getByLabel('Key', { exact: true }).fill('greeting');
     await page.getByRole('button', { name: 'Put' }).click();
@@ -101,6 +259,11 @@ if (chromiumPath === undefined)
     await page.getByRole('button', { name: 'Look up' }).click();
     await shows(page, 'user reader has no admin right');
     expect(await page.locator('pre').textContent()).toBe('hello');
+    await list(page, '');
+    await lists(page, ['greeting']);
+    await list(page, 'flags/');
+    await shows(page, 'user reader has no read right on these keys');
+    await saveScreenshot(page, 'no-right-phone-light');
   });
 
   it.each([360, 1_280])(
@@ -129,14 +292,38 @@ if (chromiumPath === undefined)
     },
   );
 
+  it('says that its list is stale while its node restarts, and catches up by itself', async () => {
+    const client = stage.client(cluster.endpoints, { token: tokens.ops });
+    await client.put('restart/before', '');
+    const page = await newPage('ops', { viewport: { width: 1_280, height: 800 }, colorScheme: 'dark' });
+    await page.goto(url);
+    await list(page, 'restart/');
+    await shows(page, /^Live$/);
+    await cluster.nodes[0]!.stop();
+    await shows(page, 'Not live: the list may be out of date.');
+    await shows(page, /^The node does not answer\.$/);
+    await lists(page, ['restart/before']);
+    await saveScreenshot(page, 'stale-desktop-dark');
+    await client.delete('restart/before');
+    await client.put('restart/meanwhile', '');
+    cluster.nodes[0]!.start();
+    await shows(page, /^Live$/);
+    await lists(page, ['restart/meanwhile']);
+  });
+
   it('follows the theme, shows a node that is down, and says when its own node is', async () => {
     const page = await newPage('ops', { colorScheme: 'dark' });
     const background = () => page.evaluate('getComputedStyle(document.body).backgroundColor');
     const safeToRestart = async () => (await fetch(`${url}safe-to-restart`)).status;
     await page.goto(url);
     await eventually('a restart is safe', async () => (await safeToRestart()) === 200);
+    await list(page, 'owner/');
+    await shows(page, /^Live$/);
     await cluster.nodes[2]!.kill();
     await shows(page, 'missing: node3');
+    await stage.client(cluster.endpoints, { token: tokens.ops }).put('owner/is down', '');
+    await lists(page, ['owner/is down']);
+    await shows(page, /^Live$/);
     expect(await safeToRestart()).toBe(503);
     await saveScreenshot(page, 'dark');
     const dark = await background();
