@@ -69,6 +69,7 @@ const shown = {
     connectionBytesMax: '',
     answerBytesMax: '',
     httpConnectionsMax: '',
+    consoleLiveListsMax: '',
     concurrentStreamsMax: '',
     resetsPerConnectionMax: '',
     drainMs: '',
