@@ -144,6 +144,10 @@ export const connectAttemptMs = 5_000;
 export const adoptionMsMax = 1_000;
 export const adoptionLookMs = 50;
 
+/** Pauses between tries to store a view that the disk refused double from the first to the last: each try reopens the old epoch. */
+export const viewRetryMsFirst = 100;
+export const viewRetryMsMax = 2_000;
+
 /** Pauses between attempts to connect to a peer, or to open a stream that it ended, double from the first to the last. */
 export const reconnectMsFirst = 100;
 export const reconnectMsMax = 500;

@@ -32,10 +32,11 @@ import {
 import { toReport } from '../messages/reply-messages.js';
 import { fromUpdateRequest, toUpdateResult } from '../messages/update-messages.js';
 import { fromView, toHeartbeat, toView, toVotes } from '../messages/view-messages.js';
-import type { Clock, Timers } from '../ports.js';
+import type { Clock, Logger, Timers } from '../ports.js';
 import { answerWithinMs } from '../server/call-options.js';
 import type { NodeTransport, PeerConnection } from '../transport.js';
 import type { ViewKeeper } from '../views/view-keeper.js';
+import { ViewLearner } from '../views/view-learner.js';
 import { createMemberChannel } from './member-channel.js';
 import { createRemoteReplica } from './remote-replica.js';
 import { RivalWatch } from './rival-watch.js';
@@ -48,6 +49,7 @@ export interface PeersOptions extends HeaderOptions {
 export interface PeersPorts extends HeaderPorts {
   readonly transport: NodeTransport;
   readonly timers: Timers;
+  readonly logger: Logger;
   readonly engine: { readonly logSequence: number };
   readonly fence: ClockFence;
   /** The one that the fence reads: by any other an answer may seem to come from its future. */
@@ -74,6 +76,7 @@ export class Peers {
   readonly heartbeats = new Map<number, Heartbeat>();
   readonly #options: PeersOptions;
   readonly #ports: PeersPorts;
+  readonly #learner: ViewLearner;
   readonly #connections = new Map<
     number,
     { readonly address: string; readonly connection: PeerConnection }
@@ -93,6 +96,7 @@ export class Peers {
   constructor(options: PeersOptions, ports: PeersPorts) {
     this.#options = options;
     this.#ports = ports;
+    this.#learner = new ViewLearner(ports);
     this.#follow(ports.views.view);
     ports.views.listen({ onView: (view) => this.#follow(view) });
   }
@@ -177,7 +181,7 @@ export class Peers {
     const isElsewhere = ![known, ''].includes(told.address);
     if (!this.#rivals.isKnown(shown)) this.#inDoubt.add(member);
     if (known !== undefined && (await this.#rivals.hasRival(shown, isElsewhere))) return known;
-    await this.#ports.views.learnAddresses([{ number: member, address: told.address, moves: told.moves }]);
+    await this.#learner.learnAddresses([{ number: member, address: told.address, moves: told.moves }]);
     return undefined;
   }
 
@@ -282,7 +286,7 @@ export class Peers {
     }
     this.#rivals.probed(member, response.openingId);
     for (const missed of response.silent) this.#inDoubt.add(missed);
-    await views.learnAddresses(response.addresses);
+    await this.#learner.learnAddresses(response.addresses);
     // The clock of one that owns nothing must not fence a single owner.
     if (views.view.layout.members.includes(member)) {
       const peer = { member, peerWallMs: response.header?.wallTimeMs ?? 0, peerLeadMs: response.leadMs };
@@ -293,7 +297,7 @@ export class Peers {
     await membership.rules.hear(member, { epoch, rules, areUpdatesAllowed });
     const answer = toJudgedAnswer(response);
     await membership.judged(member, shown, answer);
-    if (response.view !== undefined) await views.adopt(toView(response.view));
+    if (response.view !== undefined) await this.#learner.learnView(toView(response.view));
     const isAccepted =
       answer.verdict === 'accepted' && shown.incarnation === membership.directory().incarnation;
     if (isAccepted) this.#accepted.set(member, shown.logSequence);

@@ -103,12 +103,14 @@ export class ViewKeeper {
     });
   }
 
+  lacksAddresses(told: readonly MemberAddress[]): boolean {
+    return this.#withAddresses(told) !== this.view;
+  }
+
   /** Takes over the addresses that are newer than those known here (rule 46). */
-  async learnAddresses(told: readonly MemberAddress[]): Promise<void> {
-    const learned = (): View => withAddresses(this.view, this.#defended(told));
-    if (learned() === this.view) return;
-    await this.#inTurn(async () => {
-      const view = learned();
+  learnAddresses(told: readonly MemberAddress[]): Promise<void> {
+    return this.#inTurn(async () => {
+      const view = this.#withAddresses(told);
       if (view !== this.view) await this.#betweenViews(() => this.#store({ view }));
     });
   }
@@ -135,6 +137,10 @@ export class ViewKeeper {
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.#writing;
+  }
+
+  #withAddresses(told: readonly MemberAddress[]): View {
+    return withAddresses(this.view, this.#defended(told));
   }
 
   #defended(told: readonly MemberAddress[]): MemberAddress[] {

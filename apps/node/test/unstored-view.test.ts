@@ -1,0 +1,37 @@
+/** A member whose disk is full, and that has no reserve, learns of a newer view. */
+import { afterEach, expect, it } from '@jest/globals';
+
+import { changeOnceReady, cluster, foundAt, grown, keys, settled, start } from './changing-cluster.js';
+import { until } from './in-memory-cluster.js';
+
+afterEach(() => cluster.stop());
+
+it('a member that cannot store a view pauses between its tries, says why, and follows once there is room', async () => {
+  await grown('b', 'c', 'd');
+  const disk = cluster.disk('c');
+  let opened = 0;
+  const adopted = (): void => {
+    opened += 1;
+    // Trying without a pause would starve the timers of this test.
+    if (opened > 100) disk.capacityBytes = Infinity;
+  };
+  await cluster.node('c').stop({ drainMs: 0 });
+  await (await start('c', {}, { diskReserveBytesMax: 0, observer: { adopted } })).serving();
+  await settled(['a', 'b', 'c', 'd'], 3);
+  disk.capacityBytes = 0;
+  await changeOnceReady('a', { add: { id: 'e', address: 'e:1', zone: '', weight: 1 } });
+
+  const pausesMs = () =>
+    cluster
+      .logger('c')
+      .entries.filter(({ message }) => message.includes('cannot store'))
+      .map(({ fields }) => (fields as { pauseMs: number }).pauseMs);
+  await until(() => pausesMs().length >= 3 || opened > 100);
+  expect(pausesMs().slice(0, 3)).toEqual([100, 200, 400]);
+  // Once at its start, and once for each try.
+  expect(opened).toBe(1 + pausesMs().length);
+
+  disk.capacityBytes = Infinity;
+  await until(() => cluster.node('c').members().length === 5);
+  expect(await foundAt('c')).toBe(keys.length);
+}, 120_000);
