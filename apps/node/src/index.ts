@@ -9,6 +9,8 @@ export { softwareVersion } from './version.js';
 
 // For simulators.
 export { memberMemoryIntervalMs } from './limits.js';
+export { scatteredFounding } from './cluster/founding.js';
+export { writeNodeFile } from './cluster/node-file.js';
 export type { NodeComposition, NodeObserver, OpenedEvent } from './composition.js';
 export type { FixedPlacement } from './cluster/placement.js';
 

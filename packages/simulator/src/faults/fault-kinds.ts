@@ -56,6 +56,7 @@ export const faultKinds = {
   'staged-factor': { weight: 0, durationMsMax: 0 },
   'staged-two-operators': { weight: 0, durationMsMax: 0 },
   'staged-lost-newcomers': { weight: 0, durationMsMax: 0 },
+  'staged-rebalance': { weight: 0, durationMsMax: 0 },
   // One node at a time, and only where nothing else goes wrong: no operation may fail then.
   'staged-rolling-restart': { weight: 0, durationMsMax: 0 },
   'staged-slow-link': { weight: 0, durationMsMax: 0 },

@@ -34,6 +34,8 @@ export interface MachineOptions {
   /** Where it looks for the cluster if it is no founder, or none any more. */
   readonly others: () => NodeOptions['peers'];
   readonly clock: ClockSetting;
+  /** Fills its disk before the first start. */
+  readonly prepare?: ((files: MemoryFileSystem) => Promise<void>) | undefined;
 }
 
 export interface MachinePorts {
@@ -206,6 +208,11 @@ export class Machine {
     return this.process === undefined ? 0 : (this.#hlc?.readyInMs() ?? 0);
   }
 
+  /** Before the first start. */
+  async prepare(): Promise<void> {
+    await this.#options.prepare?.(this.disk.files);
+  }
+
   start(): void {
     this.#isHeldDown = false;
     if (this.process !== undefined || this.isGone || (this.isSpare && !this.#isStray)) return;
@@ -223,7 +230,10 @@ export class Machine {
       createNode(this.#nodeOptions, this.#nodePorts(process), this.#composition(process)).then(
         (node) => {
           if (process.isAlive) this.#node = node;
-          void node.dismissed().then(() => this.#retire(process));
+          void node.dismissed().then(({ reason }) => {
+            if (reason === 'refounded') this.#endAndRestart(process);
+            else this.#retire(process);
+          });
         },
         (error: unknown) => this.#startFailed(process, error),
       );

@@ -11,6 +11,7 @@ import { Operator } from '../operator/operator.js';
 import type { ClientPlan, Plan } from '../plan/plan.js';
 import type { World } from '../world/world.js';
 import { firstPort, Machine, type MachineFlags, secondPort } from './machine.js';
+import { writeReleasedDirectory } from './released-directory.js';
 
 /** Of a node in a simulation; fills no disk, and is never reached by accident. */
 const memoryBytesMax = 64 * 1024 * 1024;
@@ -121,6 +122,10 @@ function createMachines(plan: Plan, { world, network, evidence, bug, randomOf }:
               .filter((other) => other.id !== id)
               .map((other) => ({ id: other.id, address: other.host })),
           clock: { skewMs: cluster.skewsMs[index]!, rate: cluster.rates[index]! },
+          prepare:
+            cluster.isScattered === true && index < founders.length
+              ? (files) => writeReleasedDirectory(files, nodeOptions(plan, id, founders), index)
+              : undefined,
         },
         {
           ...{ world, network },

@@ -43,17 +43,19 @@ const fixedProfiles: Readonly<Partial<Record<number, ProfileName>>> = {
 /** The seeds with these remainders take the profiles of updates in turn. */
 const updateRemainders = [5, 7, 14];
 const updateProfileNames = Object.keys(updateProfiles) as readonly ProfileName[];
-/** A large cluster takes three times as long to run, so it has the last of every 64 seeds only. */
+/** Large clusters take up to three times as long to run, so each of their profiles has one of 64 seeds only. */
 const largeEvery = 64;
+const largeProfiles: Readonly<Partial<Record<number, ProfileName>>> = { 31: 'rebalance', 63: 'large' };
 const drawnProfiles = profileNames.filter(
   (name) =>
-    !Object.values(fixedProfiles).includes(name) && !updateProfileNames.includes(name) && name !== 'large',
+    ![...Object.values(fixedProfiles), ...Object.values(largeProfiles), ...updateProfileNames].includes(name),
 );
 
 /** The first thing that is drawn. */
 function drawProfile(random: SeededRandom, seed: number): ProfileName {
   const drawn = random.pick(drawnProfiles);
-  if (seed % largeEvery === largeEvery - 1) return 'large';
+  const large = largeProfiles[seed % largeEvery];
+  if (large !== undefined) return large;
   const place = updateRemainders.indexOf(seed % fixedEvery);
   if (place < 0) return fixedProfiles[seed % fixedEvery] ?? drawn;
   const turn = Math.floor(seed / fixedEvery) * updateRemainders.length + place;
@@ -100,6 +102,7 @@ function drawCluster(
   return {
     nodes,
     founders,
+    isScattered: profile.isScattered,
     memoryBytesMax: profile.memoryBytesMax,
     lacksDiskReserve: profile.lacksDiskReserve,
     losesMajorities: profile.losesMajorities,

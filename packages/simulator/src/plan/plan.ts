@@ -20,6 +20,8 @@ export interface ClusterPlan {
   readonly nodes: number;
   /** So many of them create the cluster, the others are spare. Default: all. */
   readonly founders?: number | undefined;
+  /** The founders' directories are as an earlier release left them, so the partitions are scattered. */
+  readonly isScattered?: boolean | undefined;
   /** Of each node. Default: a limit that is never reached. */
   readonly memoryBytesMax?: number | undefined;
   /** Staged faults lose more than the guarantees cover, so no other fault loses any data. */

@@ -36,6 +36,7 @@ export interface Profile {
   readonly founders?: number;
   /** Instead of `founders`: so many of the nodes are none. */
   readonly spares?: number;
+  readonly isScattered?: ClusterPlan['isScattered'];
   readonly losesMajorities?: ClusterPlan['losesMajorities'];
   /** Instead of one that is never reached. */
   readonly memoryBytesMax?: number;
@@ -222,6 +223,19 @@ export const profiles = {
     scanShare: 0.01,
     stagesLong: true,
     staged: changes,
+  },
+  /** A cluster of an earlier release moves to groups, beside faults of all kinds. */
+  rebalance: {
+    faults: {},
+    // With five copies, six founders have few replica sets from the start.
+    nodes: [8, 8, 10],
+    spares: 1,
+    isScattered: true,
+    partitions: 32,
+    coldShare: 0.4,
+    scanShare: 0.01,
+    stagesLong: true,
+    staged: ['staged-rebalance'],
   },
   newcomers: {
     faults: {},

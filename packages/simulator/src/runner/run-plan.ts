@@ -9,6 +9,7 @@ import {
 
 import type { DeliberateBug } from '../bugs/deliberate-bug.js';
 import type { FaultKind } from '../faults/fault-kinds.js';
+import { isScattered } from '../faults/staged/rebalance.js';
 import { createSimulatedCluster } from '../machines/simulated-cluster.js';
 import type { Plan } from '../plan/plan.js';
 import type { TraceLine } from '../world/trace.js';
@@ -41,6 +42,8 @@ export interface RunResult {
   readonly changes: number;
   /** By `kv recover`. */
   readonly recoveries: number;
+  /** 1 if the partitions were scattered at first, and are in groups in the end. */
+  readonly rebalances: number;
   readonly faultsByKind: Readonly<Partial<Record<FaultKind, number>>>;
   readonly traceHash: string;
   readonly events: number;
@@ -56,7 +59,7 @@ const bounds: RunBounds = { eventsMax: 3_000_000, timeMsMax: 600_000, eventsAtOn
 
 /** Runs a plan from the first node's start to the verdict. The same plan gives the same result, whatever the machine. */
 export async function runPlan(plan: Plan, options: RunOptions = {}): Promise<RunResult> {
-  const { world, cluster, problems, faultsByKind, history } = await perform(plan, options);
+  const { world, cluster, problems, faultsByKind, history, wasScattered } = await perform(plan, options);
   const verdicts = erasOf(history, cluster.evidence.losses.losses).map((era) => check(era));
   return {
     seed: plan.seed,
@@ -67,6 +70,7 @@ export async function runPlan(plan: Plan, options: RunOptions = {}): Promise<Run
     purged: cluster.evidence.purges.purged,
     changes: cluster.evidence.views.changes,
     recoveries: cluster.evidence.losses.recoveries,
+    rebalances: Number(wasScattered && !isScattered(cluster.evidence.views.newest!)),
     faultsByKind,
     traceHash: world.trace.hash,
     events: world.events,
@@ -86,12 +90,14 @@ async function perform(plan: Plan, options: RunOptions) {
   const cluster = createSimulatedCluster(plan, { world, bug: options.bug });
   const problems: RunViolation[] = [];
   const faultsByKind: Partial<Record<FaultKind, number>> = {};
+  let wasScattered = false as boolean;
   const main = async (): Promise<void> => {
     const started = await startCluster(cluster.machines, world);
     if (!started) {
       problems.push(violationOf('liveness', 'the cluster did not start'));
       return;
     }
+    wasScattered = isScattered(cluster.evidence.views.newest!);
     const startedMs = world.nowMs;
     const bursts = new Bursts(world);
     const faults = runFaults(plan, { ...cluster, world, faultsByKind, bursts });
@@ -115,5 +121,5 @@ async function perform(plan: Plan, options: RunOptions) {
   cluster.recorder.expiresWithin(cluster.evidence.expiryToleranceMs);
   const history = cluster.recorder.history();
   world.trace.text(JSON.stringify(history.operations.map(({ endedMs }) => endedMs)));
-  return { world, cluster, problems, faultsByKind, history };
+  return { world, cluster, problems, faultsByKind, history, wasScattered };
 }

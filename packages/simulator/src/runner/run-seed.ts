@@ -31,6 +31,8 @@ export interface SeedReport {
   readonly changes: number;
   /** By `kv recover`. */
   readonly recoveries: number;
+  /** From scattered partitions to groups. */
+  readonly rebalances: number;
   readonly faultsByKind: Readonly<Partial<Record<FaultKind, number>>>;
   readonly violationsByChecker: Readonly<Partial<Record<RunCheckerName, number>>>;
   /** The first few. */
@@ -68,6 +70,7 @@ export async function runSeed(seed: number, options: SeedOptions): Promise<SeedR
     purged: result.purged,
     changes: result.changes,
     recoveries: result.recoveries,
+    rebalances: result.rebalances,
     faultsByKind: result.faultsByKind,
     violationsByChecker: countByChecker(violations),
     violations: firstOfEach(violations),
@@ -86,7 +89,7 @@ export function reportOfLostSeed(seed: number, options: DrawOptions, message: st
   return {
     ...{ seed, profile, nodes: cluster.nodes },
     ...{ operations: 0, checkedReads: 0, concurrentPairs: 0, scannedEntries: 0, updates: 0, locks: 0 },
-    ...{ deletes: 0, purged: 0, changes: 0, recoveries: 0 },
+    ...{ deletes: 0, purged: 0, changes: 0, recoveries: 0, rebalances: 0 },
     ...{ faultsByKind: {}, traceHash: '', events: 0, simulatedMs: 0 },
     ...{ linearizableClusters: 0, quorumClusters: 0, quorumClustersViolating: 0 },
     violationsByChecker: { watchdog: 1 },

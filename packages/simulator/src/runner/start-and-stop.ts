@@ -9,6 +9,7 @@ const lookEveryMs = 50;
 
 /** Returns whether every node serves. */
 export async function startCluster(machines: readonly Machine[], world: World): Promise<boolean> {
+  for (const machine of machines) await machine.prepare();
   for (const machine of machines) machine.start();
   return waitUntil(() => inUse(machines).every(({ isServing }) => isServing), {
     withinMs: startMsMax,

@@ -25,6 +25,8 @@ export interface Summary {
   readonly changes: number;
   /** By `kv recover`. */
   readonly recoveries: number;
+  /** From scattered partitions to groups. */
+  readonly rebalances: number;
   readonly faults: number;
   readonly faultKinds: number;
   readonly faultsByKind: Readonly<Partial<Record<FaultKind, number>>>;
@@ -78,6 +80,7 @@ export function summarise(
     purged: sum(({ purged }) => purged),
     changes: sum(({ changes }) => changes),
     recoveries: sum(({ recoveries }) => recoveries),
+    rebalances: sum(({ rebalances }) => rebalances),
     faults: total(faultsByKind),
     faultKinds: Object.keys(faultsByKind).length,
     faultsByKind,

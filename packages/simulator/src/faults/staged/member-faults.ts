@@ -66,7 +66,7 @@ export async function loseNewcomers(stage: Stage): Promise<Undo | undefined> {
 }
 
 /** One owner misses the writes before the change, others are on their way throughout, and at times a member restarts in between. */
-async function underWrites(stage: Stage, begin?: () => Promise<unknown>): Promise<Undo> {
+export async function underWrites(stage: Stage, begin?: () => Promise<unknown>): Promise<Undo> {
   const [behind, ...others] = stage.cast.filter(({ isOwner, isSpare }) => isOwner && !isSpare);
   if (behind !== undefined && stage.view.layout.copies > 2) {
     const mend = stage.cut([behind], others);

@@ -12,6 +12,7 @@ import {
   startWithWrongClock,
 } from './majority-clocks.js';
 import { delayRequests, delayWriteBack, stayAway } from './purge-faults.js';
+import { rebalance } from './rebalance.js';
 import { Stage } from './stage.js';
 import { delayAccept, restartUnderLoad, splitCoordinators, strandTry } from './update-faults.js';
 import { lowerAndRaiseFactor, moveMember, restartRemovedFirst } from './upkeep.js';
@@ -52,6 +53,7 @@ export const stagedFaults: Record<StagedFault, Inflict> = {
   'staged-factor': staged(changeFactor),
   'staged-two-operators': staged(compete),
   'staged-lost-newcomers': staged(loseNewcomers),
+  'staged-rebalance': alone(rebalance),
   'staged-machines-gone': alone((stage) => loseMajority(stage, ['gone'])),
   'staged-disks-lost': alone((stage) => loseMajority(stage, ['emptied'])),
   'staged-gone-and-lost': alone((stage) => loseMajority(stage, ['gone', 'emptied'])),
