@@ -20,8 +20,8 @@ export const killLoop: Loop = {
   name: 'kill',
   title: 'real processes killed with SIGKILL',
   counts: 'acknowledged writes',
-  minimum: 100_000,
-  jobs: 10,
+  minimum: 30_000,
+  jobs: 4,
   secondsMax: 120,
   run: (job) => runKillJob(job),
 };

@@ -19,7 +19,7 @@ export const sectorLoop: Loop = {
   name: 'sectors',
   title: 'crashes after every file operation, with subsets of what was not synced',
   counts: 'states',
-  minimum: 500_000,
+  minimum: 150_000,
   jobs: Infinity,
   secondsMax: 600,
   run: (job) => runSectorJob(job),

@@ -9,7 +9,7 @@ import { createProgress } from './progress.js';
 import { runPlan } from './run-plan.js';
 import type { SeedReport } from './run-seed.js';
 import { runSeeds } from './run-seeds.js';
-import { type BugVerdict, catches, searchBug } from './search-bug.js';
+import { type BugVerdict, catches, searchBug, sharingSoundRuns } from './search-bug.js';
 import { storeSeeds } from './store-seeds.adapter.js';
 import { summarise } from './summary.js';
 import { runWorker } from './worker.adapter.js';
@@ -130,9 +130,10 @@ async function explainSeed({ seed, violations }: SeedReport, command: Command): 
 
 async function proveBugs({ tries, store }: Command, { workers, own }: Surroundings): Promise<number> {
   const startedMs = realPerformance.now();
+  const run = sharingSoundRuns((task) => workers.run(task));
   const verdicts = await Promise.all(
     deliberateBugs.map(async (bug) => {
-      const verdict = await searchBug(bug, (task) => workers.run(task), { triesMax: tries });
+      const verdict = await searchBug(bug, run, { triesMax: tries });
       own.stdout.write(`${sentenceOf(verdict)}\n`);
       return verdict;
     }),

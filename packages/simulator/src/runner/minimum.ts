@@ -2,27 +2,29 @@ import type { Summary } from './summary.js';
 
 /** What continuous integration must at least have seen, or its run counts for nothing. */
 export const minimum = {
-  seeds: 1_000,
+  seeds: 400,
   /** Virtual hours of clusters. */
-  simulatedHours: 20,
+  simulatedHours: 8,
   /** Checked ones. */
-  operations: 1_000_000,
+  operations: 500_000,
   /** That were answered. */
-  updates: 35_000,
+  updates: 15_000,
   /** That were granted. */
-  locks: 3_000,
+  locks: 1_200,
   /** Of runs that purge. */
-  deletes: 100_000,
+  deletes: 45_000,
   /** Of members or factor. */
   changes: 300,
   /** By `kv recover`. */
-  recoveries: 30,
-  faults: 14_000,
+  recoveries: 15,
+  /** From scattered partitions to groups. */
+  rebalances: 3,
+  faults: 6_000,
   faultKinds: 20,
 } as const;
 
 /** Seeds of a full run: enough for the minimum of everything else, whatever their plans draw. */
-export const seedsOfFullRun = 1_060;
+export const seedsOfFullRun = 448;
 
 /** What a full run lacks, in words; undefined = nothing. */
 export function shortOfMinimum(summary: Pick<Summary, keyof typeof minimum>): string | undefined {

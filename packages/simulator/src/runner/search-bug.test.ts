@@ -5,7 +5,7 @@ import { bugSeeds } from '../bugs/bug-seeds.js';
 import { profileOf } from '../plan/draw-plan.js';
 import type { SeedReport } from './run-seed.js';
 import type { RunCheckerName } from './run-violation.js';
-import { searchBug } from './search-bug.js';
+import { searchBug, sharingSoundRuns } from './search-bug.js';
 import type { SeedTask } from './worker.adapter.js';
 
 const bug = deliberateBugs.find(({ profile }) => profile === 'lost-disks')!;
@@ -54,6 +54,13 @@ describe('the search for a seed that shows a bug', () => {
     const verdict = await searchBug(bug, run, { triesMax: 4 });
     expect(verdict).toEqual({ bug: bug.name, checker: bug.checker, seed: fourth, tried: 4 });
     expect((await searchBug(bug, run, { triesMax: 3 })).seed).toBeUndefined();
+  });
+
+  it('runs a seed without a bug once, however many searches need it', async () => {
+    const tasks: SeedTask[] = [];
+    const run = sharingSoundRuns(reporting({ [bugSeeds[bug.name]!]: { planted: bug.checker } }, tasks));
+    await Promise.all([searchBug(bug, run, { triesMax: 1 }), searchBug(bug, run, { triesMax: 1 })]);
+    expect(tasks.map((task) => task.bug)).toEqual([bug.name, bug.name, undefined]);
   });
 
   it('has a stored seed for each bug', () => {

@@ -1,7 +1,6 @@
 import { bugSeeds } from '../bugs/bug-seeds.js';
 import type { DeliberateBug } from '../bugs/deliberate-bug.js';
 import { profileOf } from '../plan/draw-plan.js';
-import { seedsOfFullRun } from './minimum.js';
 import type { SeedReport } from './run-seed.js';
 import type { SeedTask } from './worker.adapter.js';
 
@@ -14,8 +13,13 @@ export interface BugVerdict {
   readonly tried: number;
 }
 
+type Run = (task: SeedTask) => Promise<SeedReport>;
+
 /** A bug that none of so many seeds shows is missed. */
 export const bugSeedsMax = 200;
+
+/** The seeds that a search chooses from: enough to have a dozen of the rarest profile. */
+const seedsSearched = 1_024;
 
 /**
  * Looks for a seed under which the named checker objects to the bug, and to nothing without it. It begins with the seed that
@@ -26,7 +30,7 @@ export const bugSeedsMax = 200;
  */
 export async function searchBug(
   bug: DeliberateBug,
-  run: (task: SeedTask) => Promise<SeedReport>,
+  run: Run,
   { triesMax }: { readonly triesMax: number },
 ): Promise<BugVerdict> {
   const { name, checker } = bug;
@@ -41,12 +45,23 @@ export async function searchBug(
   return { bug: name, checker, seed: undefined, tried };
 }
 
+/** Many bugs are shown by the same seed, whose run without a bug is the same for all of them. */
+export function sharingSoundRuns(run: Run): Run {
+  const sound = new Map<number, Promise<SeedReport>>();
+  return (task) => {
+    if (task.bug !== undefined) return run(task);
+    const report = sound.get(task.seed) ?? run(task);
+    sound.set(task.seed, report);
+    return report;
+  };
+}
+
 export function catches({ violationsByChecker }: SeedReport, { checker }: DeliberateBug): boolean {
   return (violationsByChecker[checker] ?? 0) > 0;
 }
 
 function seedsFor({ name, profile }: DeliberateBug): number[] {
-  const all = Array.from({ length: seedsOfFullRun }, (_, index) => index + 1);
+  const all = Array.from({ length: seedsSearched }, (_, index) => index + 1);
   const suits = (seed: number): boolean => profile !== undefined && profileOf(seed) === profile;
   const stored = bugSeeds[name];
   return [
