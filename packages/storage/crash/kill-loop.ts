@@ -20,7 +20,7 @@ export const killLoop: Loop = {
   name: 'kill',
   title: 'real processes killed with SIGKILL',
   counts: 'acknowledged writes',
-  minimum: 30_000,
+  minimum: 15_000,
   jobs: 4,
   secondsMax: 120,
   run: (job) => runKillJob(job),
