@@ -12,8 +12,11 @@ everything else that is kept, queued or waited for stand too.
 
 const largestCluster = `## The largest cluster
 
-The simulator runs clusters of 12 to 14 nodes under all faults. \`node benchmarks/members/grow.bench.mjs NODES\` grows a larger one
-under load. No limit on the number of members is enforced. These bound a larger cluster:
+The largest cluster that was shown has 96 simulated nodes. \`node benchmarks/members/grow.bench.mjs\` grew it from three, one join at a time, under load and
+without faults. No checker objected, and each join took under two seconds of virtual time. The simulator runs clusters of 12 to 14 nodes under all
+faults, and up to 12 real processes were measured.
+
+No limit on the number of members is enforced. These bound a larger cluster:
 
 - **Partitions.** Their number is fixed when the cluster is created. With 1,024 and three copies, each of 96 nodes holds 32, and nodes differ by
   one partition, or 3 %. For more nodes, create the cluster with at least ten times as many \`--partitions\` as nodes.
