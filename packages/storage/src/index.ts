@@ -26,6 +26,7 @@ export type {
 } from './embedded/encodings.js';
 export type { CustomEncoding } from '@kv/arguments';
 export type { Version } from '@kv/hlc';
+export type { Watch, WatchEvent, WatchOptions } from '@kv/watch';
 
 // The engine, for replication.
 export { openEngine } from './engine/open-engine.js';

@@ -200,3 +200,18 @@ export const updateTimeoutMsDefault = 5_000;
 
 /** The longest delay that a timer of Node.js takes. */
 export const updateTimeoutMsMax = 2 ** 31 - 1;
+
+/** Between two `synced` events of an embedded watch, as in a cluster. */
+export const watchMarkIntervalMs = 1_000;
+
+/** Keys that have changed and that an embedded watch has not read yet. Beyond it the watch reports `stale`, and lists again. */
+export const watchNotedBytesMax = 16 * mebibyte;
+
+/** A noted key counts for so many bytes more than it has, which is about what its string and its place in a map take. */
+export const watchNotedOverheadBytes = 48;
+
+/** Keys and values that a watch copies at a time, and holds until its reader has taken them. One entry may be larger. */
+export const watchPageBytesMax = mebibyte;
+
+/** Keys of such a page. A watch reads one page in a turn of the event loop, so with fewer it would not keep up with large batches. */
+export const watchPageKeysMax = 4_096;

@@ -1,6 +1,7 @@
 import { conditionOf } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 import { maxTimestamp, physicalMs, type Timestamp, timestampOf, zeroTimestamp } from '@kv/hlc';
+import type { Watch, WatchOptions } from '@kv/watch';
 
 import { refuseTooLong } from '../engine/apply-records.js';
 import type { EngineStats } from '../engine/engine.js';
@@ -25,6 +26,7 @@ import {
 import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
 import { EmbeddedUpdates } from './embedded-updates.js';
 import { EmbeddedView } from './embedded-view.js';
+import { EmbeddedWatches, type WatchPorts } from './embedded-watches.js';
 import { RangeReader } from './range-reader.js';
 import { quiet, quietly, quietRejection, refusalOf } from './refusals.js';
 import type {
@@ -67,6 +69,7 @@ export class EmbeddedStore<
   readonly #ranges: RangeReader<KeyEncoding, ValueEncoding>;
   readonly #updates: EmbeddedUpdates<ValueEncoding>;
   readonly #updater: Updater<ValueEncoding>;
+  readonly #watches: EmbeddedWatches<KeyEncoding, ValueEncoding>;
   readonly #ports: { readonly clock: Clock; readonly timers: Timers };
   readonly #clock: Clock;
   /** Undefined while it is in use. */
@@ -77,7 +80,7 @@ export class EmbeddedStore<
   constructor(
     engine: LocalEngine,
     options: ResolvedStoreOptions<KeyEncoding, ValueEncoding>,
-    ports: { readonly clock: Clock; readonly timers: Timers },
+    ports: WatchPorts,
   ) {
     this.#engine = engine;
     this.#memory = engine.memory;
@@ -99,6 +102,7 @@ export class EmbeddedStore<
       },
     });
     this.#updater = new Updater(this.#updates, this.#codecs, ports);
+    this.#watches = new EmbeddedWatches(engine, this.#codecs, ports);
     this.#ports = ports;
     this.#clock = ports.clock;
     this.#newest = engine.newestTimestamp;
@@ -272,6 +276,12 @@ export class EmbeddedStore<
     return new EmbeddedView(this.#engine, this.#codecs, this.#ports);
   }
 
+  watch(
+    options: WatchOptions<EncodableBy<KeyEncoding>>,
+  ): Watch<DecodedBy<KeyEncoding>, DecodedBy<ValueEncoding>> {
+    return this.#watches.watch(options);
+  }
+
   snapshot(): Promise<void> {
     return this.#engine.snapshot();
   }
@@ -285,10 +295,12 @@ export class EmbeddedStore<
   }
 
   unref(): this {
+    this.#watches.unref();
     return this;
   }
 
   close(): Promise<void> {
+    this.#watches.close();
     return this.#engine.close();
   }
 

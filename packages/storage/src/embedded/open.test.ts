@@ -52,4 +52,9 @@ describe('a store in an application', () => {
       await store.close();
     },
   );
+
+  it('stays alive while it waits for a watch, but not for a forgotten one, nor after unref', async () => {
+    const program = fileURLToPath(new URL('../../test/watching-store.mjs', import.meta.url));
+    expect((await run(process.execPath, [program], { timeout: 30_000 })).stdout).toBe('waited');
+  }, 40_000);
 });

@@ -33,5 +33,6 @@ export async function open<
     { ...resolved.engine, directory, partitions: storePartitions, retainTombstones: false },
     { bootId: systemBootId(), ...ports, clock, timers, fileSystem },
   );
-  return new EmbeddedStore(engine, resolved, { clock, timers });
+  const keepAliveTimers = ports.timers ?? systemTimers();
+  return new EmbeddedStore(engine, resolved, { clock, timers, keepAliveTimers });
 }

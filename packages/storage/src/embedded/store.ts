@@ -1,4 +1,5 @@
 import type { Version } from '@kv/hlc';
+import type { Watch, WatchOptions } from '@kv/watch';
 
 import type { EngineStats } from '../engine/engine.js';
 import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
@@ -182,6 +183,13 @@ export interface KvStore<
   clear(range?: RangeOptions<EncodableBy<KeyEncoding>>): Promise<number>;
   /** Everything as it is now, to be read later. Close it. @throws KvError `closed` */
   view(): KvView<KeyEncoding, ValueEncoding>;
+  /**
+   * Keeps a copy of a key or a prefix current: tells the entries as `put`, then `synced`, then changes and a `synced` every second. It is
+   * no log, so states in between may be skipped. A change is told once it is as durable as an acknowledged write.
+   */
+  watch(
+    options: WatchOptions<EncodableBy<KeyEncoding>>,
+  ): Watch<DecodedBy<KeyEncoding>, DecodedBy<ValueEncoding>>;
   /** Writes everything to a new checkpoint and lets the log before it go. */
   snapshot(): Promise<void>;
   /**
@@ -191,10 +199,10 @@ export interface KvStore<
    */
   backup(directory: string): Promise<void>;
   stats(): EngineStats;
-  /** An open store never keeps the process alive, so this changes nothing; it is here as on servers, sockets and `KvClient`. */
+  /** From now on a watch that waits for an event does not keep the process alive. An open store alone never does. */
   unref(): this;
   /**
-   * Makes everything durable, whatever the level, and gives the directory free. May be called again. Rejects, once all is
+   * Makes everything durable, whatever the level, ends all watches, and gives the directory free. May be called again. Rejects, once all is
    * closed, with KvError `disk-full` (outcome unknown) if there was no room for a write that was taken in.
    */
   close(): Promise<void>;

@@ -286,8 +286,7 @@ export class LocalEngine implements StorageEngine {
 
   /** The records of a snapshot in order. @throws KvError `corrupt` if a partition is not served */
   viewAt(snapshot: Snapshot, options: ScanOptions): KeyView {
-    this.throwIfClosed();
-    for (const partition of this.#refused) this.#throwIfRefused(partition);
+    this.throwUnlessAllServed();
     return new KeyView(snapshot, () => this.#orders.whole(), new KeyRange(options));
   }
 
@@ -403,6 +402,12 @@ export class LocalEngine implements StorageEngine {
 
   throwIfClosed(): void {
     if (this.#closing !== undefined) throw new KvError('closed', 'the store was closed');
+  }
+
+  /** A range has keys in every partition. */
+  throwUnlessAllServed(): void {
+    this.throwIfClosed();
+    for (const partition of this.#refused) this.#throwIfRefused(partition);
   }
 
   async #close(): Promise<void> {

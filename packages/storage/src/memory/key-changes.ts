@@ -5,7 +5,7 @@ import type { ReadableMemory } from './readable-memory.js';
 import { keyBytesAt } from './record-words.js';
 import { wordOf } from './segment.js';
 
-/** Is called in the midst of a change of the memory, so it must neither throw nor use the engine. */
+/** Is called in the midst of a change of the memory, so it must neither throw nor read or write records. It may remove itself. */
 export type KeyListener = (key: KeyName) => void;
 
 /** Tells listeners which of their keys have changed. It observes the memory only while there are listeners. */

@@ -1,0 +1,113 @@
+/** The watches of a store. A watch is a series of feeds: after a gap it reports `stale`, and compares a new listing with what it knew. */
+import { bytesOf, plainBytes } from '@kv/arguments';
+import { hasCode, KvError, toKvError } from '@kv/errors';
+import {
+  type CheckedWatch,
+  checkedWatch,
+  type StoredEvent,
+  type Watch,
+  WatchedCopy,
+  watchOf,
+  type WatchOptions,
+} from '@kv/watch';
+
+import type { LocalEngine } from '../engine/local-engine.js';
+import { watchMarkIntervalMs } from '../limits.js';
+import type { Clock, Timers } from '../ports.js';
+import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
+import type { StoreCodecs } from './store-codecs.js';
+import { WatchFeed, type WatchFeedParts } from './watch-feed.js';
+
+export interface WatchPorts {
+  readonly clock: Clock;
+  readonly timers: Timers;
+  /** Unlike the store's other timers, these keep the process alive. One runs only while a reader waits for an event. */
+  readonly keepAliveTimers: Timers;
+}
+
+export class EmbeddedWatches<KeyEncoding extends AnyEncoding, ValueEncoding extends AnyEncoding> {
+  readonly #codecs: StoreCodecs<KeyEncoding, ValueEncoding>;
+  readonly #parts: WatchFeedParts;
+  readonly #feeds = new Set<WatchFeed>();
+  #keepsAlive = true;
+  /** On the monotonic clock. */
+  #nextSweepAtMs = -Infinity;
+
+  constructor(
+    engine: LocalEngine,
+    codecs: StoreCodecs<KeyEncoding, ValueEncoding>,
+    { clock, timers, keepAliveTimers }: WatchPorts,
+  ) {
+    this.#codecs = codecs;
+    this.#parts = {
+      engine,
+      clock,
+      timers: {
+        after: (delayMs, callback) => (this.#keepsAlive ? keepAliveTimers : timers).after(delayMs, callback),
+        nextTurn: (callback) => timers.nextTurn(callback),
+      },
+      beforeMark: () => this.#sweep(),
+      onEnd: (feed) => void this.#feeds.delete(feed),
+    };
+  }
+
+  watch(
+    options: WatchOptions<EncodableBy<KeyEncoding>>,
+  ): Watch<DecodedBy<KeyEncoding>, DecodedBy<ValueEncoding>> {
+    const codecs = this.#codecs;
+    const checked = checkedWatch(options, {
+      key: (key) => codecs.encodeKey(key),
+      prefix: (prefix) => new Uint8Array(bytesOf(plainBytes(prefix, 'prefix'), 'prefix')),
+    });
+    return watchOf(
+      (signal) => this.#follow(checked, signal),
+      { key: (bytes) => codecs.decodeKey(bytes), value: (bytes) => codecs.decodeValue(bytes) },
+      checked.signal,
+    );
+  }
+
+  unref(): void {
+    this.#keepsAlive = false;
+    // A reader that waits already has a timer of the other kind.
+    for (const feed of this.#feeds) feed.wake();
+  }
+
+  close(): void {
+    for (const feed of this.#feeds) feed.end(new KvError('closed', 'the store was closed'));
+  }
+
+  async *#follow(
+    { selector, known }: CheckedWatch,
+    signal: AbortSignal,
+  ): AsyncGenerator<readonly StoredEvent[], never> {
+    const copy = new WatchedCopy(known);
+    for (let isStale = false, pauseMs = 0; ;) {
+      signal.throwIfAborted();
+      this.#parts.engine.throwIfClosed();
+      const feed = new WatchFeed(selector, signal, this.#parts);
+      this.#feeds.add(feed);
+      copy.beginListing();
+      try {
+        for await (const page of feed.pages({ pauseMs })) {
+          if (page.syncedAtMs !== 0) isStale = false;
+          yield copy.eventsOf(page);
+        }
+      } catch (error) {
+        signal.throwIfAborted();
+        // A reader can catch up, and a disk can have room again. Nothing else passes while the store is open.
+        if (!hasCode(error, 'overloaded') && !hasCode(error, 'disk-full')) throw error;
+        pauseMs = hasCode(error, 'disk-full') ? watchMarkIntervalMs : 0;
+        if (!isStale) yield [{ type: 'stale', error: toKvError(error) }];
+        isStale = true;
+      }
+    }
+  }
+
+  /** Only the sweep tells listeners of an expiry, and by itself it comes too seldom for a watch. All watches share one a second. */
+  #sweep(): void {
+    const { engine, clock } = this.#parts;
+    if (clock.monotonicMs() < this.#nextSweepAtMs) return;
+    this.#nextSweepAtMs = clock.monotonicMs() + watchMarkIntervalMs;
+    if (engine.nextExpiryMs <= clock.nowMs()) engine.dropExpired(clock.nowMs());
+  }
+}
