@@ -4,6 +4,7 @@ import { createMemoryFileSystem, type MemoryFileSystem } from '@kv/testing';
 import type { Network } from '../network/network.js';
 import { createNodeTransport } from '../network/node-transport.js';
 import { createSimulatedProcess, type SimulatedProcess } from '../world/simulated-process.js';
+import { callTimers } from './call-timers.js';
 
 /** One member of a test cluster. Its files are in memory, and survive `stop` and `kill`. */
 export interface TestNode {
@@ -31,6 +32,7 @@ export class InProcessNode implements TestNode {
   #files: MemoryFileSystem = createMemoryFileSystem();
   #process: SimulatedProcess | undefined;
   #node: Node | undefined;
+  #expireCalls = (): void => undefined;
 
   constructor(options: NodeOptions & { readonly id: string }, ports: TestNodePorts) {
     this.id = options.id;
@@ -45,7 +47,9 @@ export class InProcessNode implements TestNode {
 
   async start(): Promise<void> {
     if (this.#process !== undefined) return;
-    const { network, timers } = this.#ports;
+    const { network } = this.#ports;
+    const timers = callTimers(this.#ports.timers);
+    this.#expireCalls = () => timers.expire();
     const process = createSimulatedProcess(this.id);
     this.#process = process;
     const transport = createNodeTransport(this.endpoint, {
@@ -84,5 +88,6 @@ export class InProcessNode implements TestNode {
     process.isAlive = false;
     this.#process = undefined;
     this.#ports.network.processEnded(process);
+    this.#expireCalls();
   }
 }
