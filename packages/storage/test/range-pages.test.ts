@@ -3,6 +3,7 @@ import { createMemoryFileSystem } from '@kv/testing';
 import fc from 'fast-check';
 
 import type { ScanOptions, StorageEngine } from '../src/engine/engine.js';
+import { KeyOrder } from '../src/memory/key-order.js';
 import { readRecords } from '../src/record/record.js';
 import { bytesOf, openOn, recordOf, textOf } from './engine-harness.js';
 
@@ -112,6 +113,33 @@ describe('pages of all partitions in key order', () => {
     });
     await engine.readRange({}, bounds);
     expect(await engine.readRange({}, { ...bounds, isFew: true })).toMatchObject({ count: 10, more: true });
+    await engine.close();
+  });
+
+  it('that are refused leave nothing behind that collects every later key', async () => {
+    const { engine } = await openOn(createMemoryFileSystem());
+    fill(engine, numbered(2_000));
+    const observed = jest.spyOn(KeyOrder.prototype, 'changed');
+    expect(await engine.readRange({}, { recordsMax: 10, bytesMax: 1e6, isFew: true })).toBeUndefined();
+    fill(engine, ['later']);
+    expect(observed).not.toHaveBeenCalled();
+    observed.mockRestore();
+    await engine.close();
+  });
+
+  it('come although thousands of keys are added in every turn', async () => {
+    const { engine } = await openOn(createMemoryFileSystem());
+    fill(engine, numbered(2_000));
+    const state = { isRead: false };
+    void engine.readRange({}, { recordsMax: 1, bytesMax: 1e6 }).then(() => (state.isRead = true));
+    for (let turn = 0; turn < 30 && !state.isRead; turn += 1) {
+      fill(
+        engine,
+        numbered(1_100).map((key) => `${turn}${key}`),
+      );
+      await new Promise(setImmediate);
+    }
+    expect(state.isRead).toBe(true);
     await engine.close();
   });
 

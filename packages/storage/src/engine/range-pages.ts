@@ -32,7 +32,7 @@ export class RangePages {
 
   async read(range: KeyRange, bounds: RangePageBounds): Promise<RangePage | undefined> {
     const { memory, orders } = this.#parts;
-    if (!orders.whole().isReady) {
+    if (!orders.isWholeReady) {
       const search = new KeySearch(memory, range);
       await this.#inTurns(() => search.search());
       if (search.isInVain && bounds.isFew === true) return undefined;

@@ -25,6 +25,8 @@ export class KeyOrder implements KeyObserver {
   readonly #runs: Run[] = [];
   /** Keys that came or went since the start, in order; only until it is ready. */
   #missed: Missed[] = [];
+  /** How many of them there were after the last slice. */
+  #missedBefore = 0;
   #changesUnused = 0;
 
   constructor(memory: ReadableMemory, hashes: { readonly first: number; readonly last: number }) {
@@ -51,16 +53,18 @@ export class KeyOrder implements KeyObserver {
     switch (this.#state) {
       case 'collecting':
         this.#collect();
-        return false;
+        break;
       case 'merging':
         this.#merge();
-        return false;
+        break;
       case 'catching up':
         this.#catchUp();
-        return false;
+        break;
       case 'ready':
         return true;
     }
+    this.#missedBefore = this.#missed.length;
+    return false;
   }
 
   /** Ready for use, whatever that takes. */
@@ -158,8 +162,10 @@ export class KeyOrder implements KeyObserver {
     return this.#arena.compareRefs(a.refs[a.at]!, b.refs[b.at]!) < 0;
   }
 
+  /** A slice takes more than has come since the last one, or it would never catch up with a writer of large batches. */
   #catchUp(): void {
-    for (const { key, came } of this.#missed.splice(0, caughtUpAtOnce)) {
+    const count = this.#missed.length - this.#missedBefore + caughtUpAtOnce;
+    for (const { key, came } of this.#missed.splice(0, count)) {
       if (came) this.#keys.insert(key);
       else this.#keys.delete(key);
     }

@@ -23,6 +23,11 @@ export class KeyOrders implements KeyObserver {
     return bytes;
   }
 
+  /** Asking begins no order. One that is begun and never prepared would keep every key that comes or goes, for ever. */
+  get isWholeReady(): boolean {
+    return this.#whole?.isReady === true;
+  }
+
   whole(): KeyOrder {
     this.#observe();
     return (this.#whole ??= new KeyOrder(this.#memory, allHashes));
