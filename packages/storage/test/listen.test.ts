@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { timestampOf } from '@kv/hlc';
 import { createMemoryFileSystem } from '@kv/testing';
 
-import type { LocalEngine } from '../src/engine/local-engine.js';
+import { LocalEngine } from '../src/engine/local-engine.js';
 import { Cleaner } from '../src/memory/cleaner.js';
 import { bytesOf, epochMs, openOn, read, recordOf, stamp, store, storeDurably } from './engine-harness.js';
 
@@ -58,8 +58,9 @@ describe('a listener of the engine', () => {
 
   it('hears nothing when the cleaner moves a record', async () => {
     const { engine, taken } = await listening();
-    const { memory } = engine as LocalEngine;
-    const location = (): number => (engine as LocalEngine).find(bytesOf('a'));
+    if (!(engine instanceof LocalEngine)) throw new Error('the test needs the memory of the engine');
+    const { memory } = engine;
+    const location = (): number => engine.find(bytesOf('a'));
     store(engine, { key: 'a', value: 'v', order: 1 });
     const first = location();
     // Overwrites fill the first segment with dead records, until the next one is begun.

@@ -1,4 +1,5 @@
 /** An embedded store on virtual time, and a reader of its watches. */
+import { isKvError } from '@kv/errors';
 import {
   createFaultyFileSystem,
   createManualClock,
@@ -42,7 +43,7 @@ export function reading<K, V>(watch: Watch<K, V>) {
     }
   })().then(
     () => texts.push('ended'),
-    (error: Error & { code?: string }) => texts.push(`threw ${error.code ?? error.message}`),
+    (error: unknown) => texts.push(`threw ${isKvError(error) ? error.code : (error as Error).message}`),
   );
   return { events, taken: () => texts.splice(0) };
 }

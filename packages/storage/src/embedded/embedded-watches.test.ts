@@ -18,7 +18,8 @@ async function watching() {
 }
 
 const puts = (keys: readonly string[]) => keys.map((key) => ({ type: 'put', key, value: 'v' }) as const);
-const numbered = (count: number, prefix: string) => Array.from({ length: count }, (_, at) => `${prefix}${at}`);
+const numbered = (count: number, prefix: string) =>
+  Array.from({ length: count }, (_, at) => `${prefix}${at}`);
 
 describe('a watch of the embedded store', () => {
   it('tells the entries of its prefix, then changes, and a mark every second', async () => {
@@ -94,6 +95,13 @@ describe('a watch of the embedded store', () => {
     expect(taken()).toEqual(['changed=w', 'gone deleted', 'synced']);
   });
 
+  it('of a few keys does not make writers keep all keys in order', async () => {
+    const [watched, plain] = [await watching(), await storeToWatch()];
+    await plain.done(plain.store.put('a0', 'old'));
+    for (const { store, done } of [watched, plain]) await done(store.batch(puts(numbered(100, 'b'))));
+    expect(watched.store.stats().memoryBytes).toBe(plain.store.stats().memoryBytes);
+  });
+
   it('refuses wrong options at once', async () => {
     const { store } = await storeToWatch();
     expect(() => store.watch({} as never)).toThrow('give exactly one of them');
@@ -114,7 +122,9 @@ describe('a watch and the disk', () => {
     const known = [['a0', store.getEntry('a0')!.version]] as const;
     fileSystem.inject({ on: 'sync', times: Infinity, effect: { delayMs: 300 } });
     void store.delete('a0');
-    const late = [{ prefix: 'a' }, { key: 'a0' }].map((keys) => reading(store.watch({ ...keys, known })).taken);
+    const late = [{ prefix: 'a' }, { key: 'a0' }].map(
+      (keys) => reading(store.watch({ ...keys, known })).taken,
+    );
     await pass(299);
     expect([taken, ...late].flatMap((each) => each())).toEqual([]);
     await pass(1);
@@ -155,7 +165,8 @@ describe('a watch and the disk', () => {
     const { store, disk, done } = await storeToWatch();
     await done(store.put('a', 'v').then(() => store.snapshot()));
     await done(store.close());
-    for (const name of await disk.list('/data')) if (name.includes('snap')) await disk.remove(`/data/${name}`);
+    for (const name of await disk.list('/data'))
+      if (name.includes('snap')) await disk.remove(`/data/${name}`);
     const again = await storeToWatch({}, disk);
     const { taken } = reading(again.store.watch({ prefix: '' }));
     await again.pass();
@@ -217,7 +228,11 @@ describe('a slow reader of a watch', () => {
       (key) => store.delete(key),
       (key) => store.increment(key),
       (key) => store.update(key, (text) => (text === undefined ? '1' : undefined)),
-      (key) => store.batch([{ type: 'put', key, value: '2' }, { type: 'delete', key: random.pick(keys) }]),
+      (key) =>
+        store.batch([
+          { type: 'put', key, value: '2' },
+          { type: 'delete', key: random.pick(keys) },
+        ]),
     ];
     const copy = new Map<string, string>();
     const marks: { readonly atMs: number; readonly entries: string[] }[] = [];
@@ -246,7 +261,8 @@ describe('a slow reader of a watch', () => {
       const since = history.slice(history.findLastIndex(({ atMs }) => atMs < mark.atMs));
       for (const [index, entry] of mark.entries.entries()) {
         const states = since.map((state) => state.entries[index] as string);
-        if (entry !== '0' || !states.some((state) => state.includes('expiresAtMs'))) expect(states).toContain(entry);
+        if (entry !== '0' || !states.some((state) => state.includes('expiresAtMs')))
+          expect(states).toContain(entry);
       }
     }
   });
@@ -260,7 +276,8 @@ describe('the end of a watch', () => {
     await done(store.close());
     await pass();
     expect([taken(), timers.pending]).toEqual([['threw closed'], 0]);
-    for (const watch of [idle, unread]) await expect(done(watch.next())).rejects.toMatchObject({ code: 'closed' });
+    for (const watch of [idle, unread])
+      await expect(done(watch.next())).rejects.toMatchObject({ code: 'closed' });
   });
 
   it('comes at once by return or a signal, also while the disk hangs', async () => {

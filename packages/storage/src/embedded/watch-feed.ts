@@ -9,7 +9,14 @@
  * A page is held back until what it tells is durable. It waits for no later write, or a backlog would shrink by one page for each sync.
  */
 import { KvError } from '@kv/errors';
-import { type KeyName, keyNamed, type KeySelector, nameOf, type WatchedEntry, type WatchPage } from '@kv/watch';
+import {
+  type KeyName,
+  keyNamed,
+  type KeySelector,
+  nameOf,
+  type WatchedEntry,
+  type WatchPage,
+} from '@kv/watch';
 
 import type { LogPosition } from '../engine/engine.js';
 import type { LocalEngine } from '../engine/local-engine.js';
@@ -103,7 +110,7 @@ export class WatchFeed {
 
   async *#list(prefix: Uint8Array): AsyncGenerator<WatchPage, void> {
     const { engine, clock } = this.#parts;
-    const bounds = { recordsMax: watchPageKeysMax, bytesMax: watchPageBytesMax };
+    const bounds = { recordsMax: watchPageKeysMax, bytesMax: watchPageBytesMax, isAlone: true };
     // A key may be missing from the listing because of a delete that came before the listener.
     await this.#until(engine.durable(engine.appended));
     for (let after: Uint8Array | undefined, more = true; more;) {

@@ -102,6 +102,8 @@ export interface RangePageBounds {
   readonly bytesMax: number;
   /** Only if the range has few keys, or all keys are in order anyway. Default false. */
   readonly isFew?: boolean | undefined;
+  /** No other range is expected. If this one has few keys and one page, the keys are not put in order, which would cost writers. Default false. */
+  readonly isAlone?: boolean | undefined;
   /** A record with a large value is given with an empty one, and must not be stored. Default false. */
   readonly omitValues?: boolean | undefined;
 }

@@ -36,10 +36,12 @@ export class RangePages {
       const search = new KeySearch(memory, range);
       await this.#inTurns(() => search.search());
       if (search.isInVain && bounds.isFew === true) return undefined;
+      const found = search.isInVain ? undefined : this.#pageOf(search.found(), bounds);
+      if (found?.more === false && bounds.isAlone === true) return found;
       const prepared = this.#prepare();
       // Nobody may wait for it; whoever does is told.
       prepared.catch(() => undefined);
-      if (!search.isInVain) return this.#pageOf(search.found(), bounds);
+      if (found !== undefined) return found;
       await prepared;
     }
     return this.#pageOf(range.in(orders.whole().keys(), undefined), bounds);
