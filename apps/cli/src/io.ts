@@ -15,6 +15,7 @@ export type CliClient = Pick<
   | 'tryLock'
   | 'scan'
   | 'keys'
+  | 'watch'
   | 'clear'
   | 'status'
   | 'describe'

@@ -24,6 +24,7 @@ import { addUsersCommand } from './security/users-command.js';
 import { addStatusCommand } from './status-command.js';
 import { addStorageCommand } from './storage/storage-command.js';
 import { softwareVersion } from './version.js';
+import { addWatchCommand } from './watch-command.js';
 
 const commands = [
   addPutCommand,
@@ -32,6 +33,7 @@ const commands = [
   addIncrementCommand,
   addLockCommand,
   addScanCommand,
+  addWatchCommand,
   addStatusCommand,
   addRingCommand,
   addNodeCommands,

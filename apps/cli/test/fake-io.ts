@@ -50,6 +50,9 @@ export class FakeStore {
       increment: unimplemented,
       lock: unimplemented,
       tryLock: unimplemented,
+      watch: () => {
+        throw new KvError('unimplemented', 'an earlier release');
+      },
       put: (key, value, options) => this.#put(nameOf(key), asBytes(value), options),
       delete: (key) => Promise.resolve(this.#write(nameOf(key), undefined)),
       getEntry: (key) => Promise.resolve(this.entries.get(nameOf(key))),
