@@ -11,7 +11,14 @@ export {
 export { refuseSeconds } from './expiry.js';
 export { checkNames, namesOf } from './option-names.js';
 export { checkOptionsObject } from './options-object.js';
-export { type AnyStore, type Lifetime, lifetimeOf, lifetimeUntil, PrefixedStore } from './prefixed-store.js';
+export {
+  type AnyStore,
+  type KeyEvent,
+  type Lifetime,
+  lifetimeOf,
+  lifetimeUntil,
+  PrefixedStore,
+} from './prefixed-store.js';
 export { savedText } from './saved-text.js';
 export { addToCounter, checkedBy, counterMax, counterMin, parseCounter, sumAsNumber } from './counters.js';
 export {

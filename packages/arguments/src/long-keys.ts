@@ -36,3 +36,13 @@ export function unpackEntry(packed: string): [key: string, value: string] {
   const end = packed.indexOf('\n');
   return [JSON.parse(packed.slice(0, end)) as string, packed.slice(end + 1)];
 }
+
+/** The whole key in a value; undefined if `packEntry` did not make the value. One foreign entry must not end a watch. */
+export function packedKey(packed: string | undefined): string | undefined {
+  try {
+    const [key] = unpackEntry(packed ?? '');
+    return typeof key === 'string' ? key : undefined;
+  } catch {
+    return undefined;
+  }
+}

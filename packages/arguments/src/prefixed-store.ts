@@ -1,10 +1,10 @@
 import { Buffer } from 'node:buffer';
 
-import { hasCode } from '@kv/errors';
+import { hasCode, KvError } from '@kv/errors';
 
 import { isBytes, nameOfType } from './bytes.js';
 import { refuseConditions } from './conditions.js';
-import { hashedKey, isHashed, isLong, packEntry, unpackEntry } from './long-keys.js';
+import { hashedKey, isHashed, isLong, packedKey, packEntry, unpackEntry } from './long-keys.js';
 
 export interface Lifetime {
   readonly ttlMs?: number | undefined;
@@ -21,7 +21,20 @@ export interface AnyStore {
   keys(range: { readonly prefix: string }): AsyncIterable<unknown>;
   entries(range: { readonly prefix: string }): AsyncIterable<[key: unknown, value: unknown]>;
   clear(range: { readonly prefix: string }): Promise<unknown>;
+  /** Clients and stores of earlier releases have none. */
+  watch?(options: { readonly prefix: string; readonly signal: AbortSignal }): AsyncIterable<AnyWatchEvent>;
 }
+
+type AnyWatchEvent =
+  | { readonly type: 'put'; readonly key: unknown; readonly value: unknown }
+  | { readonly type: 'gone'; readonly key: unknown }
+  | WatchState;
+
+type WatchState =
+  { readonly type: 'synced'; readonly atMs: number } | { readonly type: 'stale'; readonly error: KvError };
+
+/** An event of the store's watch, without the value. */
+export type KeyEvent = { readonly type: 'put' | 'gone'; readonly key: string } | WatchState;
 
 /** The part of a store whose keys begin with a prefix, which is added and taken away here. Keys may have any length. */
 export class PrefixedStore {
@@ -97,6 +110,30 @@ export class PrefixedStore {
 
   async clear(base = ''): Promise<void> {
     await this.#store.clear(this.#rangeOf(base));
+  }
+
+  /** The keys that are there as `put`, then `synced`, then changes, until the signal aborts. It throws what the store's watch throws. */
+  async *watch(signal: AbortSignal): AsyncGenerator<KeyEvent, void, undefined> {
+    if (this.#store.watch === undefined)
+      throw new KvError('unimplemented', 'watch: the client or the store is of an earlier release');
+    // Only its value holds a long key, and `gone` comes without one.
+    const longKeys = new Map<string, string>();
+    for await (const event of this.#store.watch({ prefix: this.#prefix, signal })) {
+      if (event.type === 'synced' || event.type === 'stale') {
+        yield event;
+        continue;
+      }
+      const stored = textOf(event.key)!;
+      if (!isHashed(stored)) {
+        yield { type: event.type, key: stored.slice(this.#prefix.length) };
+        continue;
+      }
+      const key = longKeys.get(stored) ?? (event.type === 'put' ? packedKey(textOf(event.value)) : undefined);
+      if (key === undefined) continue;
+      if (event.type === 'put') longKeys.set(stored, key);
+      else longKeys.delete(stored);
+      yield { type: event.type, key };
+    }
   }
 
   /** Calls the store with the name under which it keeps the key. */

@@ -1,8 +1,12 @@
-import { type AnyStore, checkNames, lifetimeOf, namesOf, PrefixedStore } from '@kv/arguments';
+import { type AnyStore, checkNames, lifetimeOf, nameOfType, namesOf, PrefixedStore } from '@kv/arguments';
+
+import { ItemWatches, type WatchCallback } from './item-watches.js';
 
 export interface KvDriverOptions {
   /** Stands before every key, so that `clear()` deletes nothing else. Default `storage:`. */
   readonly prefix?: string;
+  /** Is told what has ended a running watch, and what a watch's callback has thrown. Default: a warning of the process. */
+  readonly onWatchError?: (error: unknown) => void;
 }
 
 export interface ItemOptions {
@@ -21,14 +25,21 @@ export interface KvDriver {
   removeItem(key: string): Promise<void>;
   getKeys(base?: string): Promise<string[]>;
   clear(base?: string): Promise<void>;
+  /** Absent over a client or a store of an earlier release. Then unstorage reports its own writes by itself. */
+  watch?(callback: WatchCallback): Promise<() => void>;
+  /** Ends the watches. */
+  dispose?(): void;
 }
 
-const optionNames = namesOf<KvDriverOptions>({ prefix: true });
+const optionNames = namesOf<KvDriverOptions>({ prefix: true, onWatchError: true });
 
 /** `createStorage({ driver: kvDriver(client) })`. Whoever opened the client or the store closes it. */
 export function kvDriver(store: AnyStore, options: KvDriverOptions = {}): KvDriver {
-  const { prefix = 'storage:' } = checkNames(options, optionNames);
+  const { prefix = 'storage:', onWatchError } = checkNames(options, optionNames);
+  if (onWatchError !== undefined && typeof onWatchError !== 'function')
+    throw new TypeError(`onWatchError: a function is needed, not ${nameOfType(onWatchError)}`);
   const items = new PrefixedStore(store, prefix);
+  const watches = new ItemWatches(items, onWatchError);
   return {
     name: 'kv',
     options,
@@ -39,5 +50,7 @@ export function kvDriver(store: AnyStore, options: KvDriverOptions = {}): KvDriv
     removeItem: (key) => items.delete(key),
     getKeys: (base) => items.keys(base),
     clear: (base) => items.clear(base),
+    ...(store.watch === undefined ? {} : { watch: (callback) => watches.watch(callback) }),
+    dispose: () => watches.endAll(),
   };
 }
