@@ -3,5 +3,6 @@ export { UnreadableInputError } from '../../cli/dist/errors.js';
 export { parseRecordLine, recordFields } from '../../cli/dist/record-line.js';
 export { readRecords as readImport } from '../../cli/dist/records.js';
 export { fromKeys, toKeys } from '../../node/dist/messages/key-column.js';
+export { fromNotices, toNotices } from '../../node/dist/messages/notice-messages.js';
 export { fromReadAnswers, toReadAnswers } from '../../node/dist/messages/read-results.js';
 export { fromWriteAnswers, toWriteAnswers } from '../../node/dist/messages/write-results.js';

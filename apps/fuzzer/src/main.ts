@@ -6,12 +6,17 @@ import { keys, readAnswers, writeAnswers } from './targets/columns.js';
 import { checkpoint, intake, log } from './targets/files.js';
 import { ndjsonFile, ndjsonLine } from './targets/ndjson.js';
 import { record } from './targets/records.js';
+import { noticesRequest, noticesResponse, watchRequest, watchResponse } from './targets/watches.js';
 import { frames, sessionRequest, sessionResponse } from './targets/wire.js';
 
 const targets = {
   frames,
   sessionRequest,
   sessionResponse,
+  watchRequest,
+  watchResponse,
+  noticesRequest,
+  noticesResponse,
   keys,
   readAnswers,
   writeAnswers,

@@ -29,9 +29,12 @@ const requests = [
   'set',
 ] as const;
 
+/** Numbers of 64 bits: none, one that needs the high word, and one that a changed bit takes beyond the safe integers. */
+export const times = [0, 2 ** 32, 0x1f_7f_ff_ff_7f_ff_ff];
+
 /** An operation or a result: each takes the fields that it has. */
 function item(random: SeededRandom) {
-  const time = random.pick([0, 2 ** 32, 0x1f_7f_ff_ff_7f_ff_ff]);
+  const time = random.pick(times);
   const version = { timestamp: time, node: random.pick(edges) };
   const fields = {
     key: someBytes(random),
@@ -101,20 +104,28 @@ export const sessionResponse: Target = {
       encodeDirectly(SessionResponse, SessionResponse.create({ results: some(random, () => item(random)) })),
       random,
     );
-    const direct = unlessRefused(
-      () => decodeDirectly(SessionResponse, bytes),
-      (error) => !(error instanceof TypeError),
-    );
-    deepEqual(
-      direct,
-      unlessRefused(
-        () => SessionResponse.decode(bytes),
-        () => true,
-      ),
-    );
-    return direct !== undefined;
+    return readAlike(SessionResponse, bytes) !== undefined;
   },
 };
+
+/** The message, if the direct reader and the generated one both take it; undefined if both refuse it. */
+export function readAlike<Message>(
+  type: Parameters<typeof decodeDirectly<Message>>[0],
+  bytes: Buffer,
+): Message | undefined {
+  const direct = unlessRefused(
+    () => decodeDirectly(type, bytes),
+    (error) => !(error instanceof TypeError),
+  );
+  deepEqual(
+    direct,
+    unlessRefused(
+      () => type.decode(bytes),
+      () => true,
+    ),
+  );
+  return direct;
+}
 
 const bytesMax = 64;
 
