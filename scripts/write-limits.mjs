@@ -52,6 +52,7 @@ const shown = {
     ttlMsMax: '',
     atomicBatchBytesMax: '',
     updateTimeoutMsDefault: '`timeoutMs`',
+    watchNotedBytesMax: '',
     memoryShareDefault: '`memoryBytesMax`',
     memoryReserveShare: '',
     memoryReserveBytesMin: '',

@@ -37,11 +37,11 @@ export function unpackEntry(packed: string): [key: string, value: string] {
   return [JSON.parse(packed.slice(0, end)) as string, packed.slice(end + 1)];
 }
 
-/** The whole key in a value; undefined if `packEntry` did not make the value. One foreign entry must not end a watch. */
-export function packedKey(packed: string | undefined): string | undefined {
+/** Undefined if `packEntry` did not make the value. One foreign entry must not end a watch. */
+export function tryUnpackEntry(packed: string | undefined): [key: string, value: string] | undefined {
   try {
-    const [key] = unpackEntry(packed ?? '');
-    return typeof key === 'string' ? key : undefined;
+    const entry = unpackEntry(packed ?? '');
+    return typeof entry[0] === 'string' ? entry : undefined;
   } catch {
     return undefined;
   }

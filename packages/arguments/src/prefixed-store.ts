@@ -4,7 +4,7 @@ import { hasCode, KvError } from '@kv/errors';
 
 import { isBytes, nameOfType } from './bytes.js';
 import { refuseConditions } from './conditions.js';
-import { hashedKey, isHashed, isLong, packedKey, packEntry, unpackEntry } from './long-keys.js';
+import { hashedKey, isHashed, isLong, packEntry, tryUnpackEntry, unpackEntry } from './long-keys.js';
 
 export interface Lifetime {
   readonly ttlMs?: number | undefined;
@@ -33,8 +33,9 @@ type AnyWatchEvent =
 type WatchState =
   { readonly type: 'synced'; readonly atMs: number } | { readonly type: 'stale'; readonly error: KvError };
 
-/** An event of the store's watch, without the value. */
-export type KeyEvent = { readonly type: 'put' | 'gone'; readonly key: string } | WatchState;
+/** An event of the store's watch. Only a `put` whose value is text has a value. */
+export type KeyEvent =
+  { readonly type: 'put' | 'gone'; readonly key: string; readonly value: string | undefined } | WatchState;
 
 /** The part of a store whose keys begin with a prefix, which is added and taken away here. Keys may have any length. */
 export class PrefixedStore {
@@ -124,15 +125,16 @@ export class PrefixedStore {
         continue;
       }
       const stored = textOf(event.key)!;
+      const text = event.type === 'put' ? textOf(event.value) : undefined;
       if (!isHashed(stored)) {
-        yield { type: event.type, key: stored.slice(this.#prefix.length) };
+        yield { type: event.type, key: stored.slice(this.#prefix.length), value: text };
         continue;
       }
-      const key = longKeys.get(stored) ?? (event.type === 'put' ? packedKey(textOf(event.value)) : undefined);
+      const [key = longKeys.get(stored), value] = tryUnpackEntry(text) ?? [];
       if (key === undefined) continue;
       if (event.type === 'put') longKeys.set(stored, key);
       else longKeys.delete(stored);
-      yield { type: event.type, key };
+      yield { type: event.type, key, value };
     }
   }
 

@@ -51,6 +51,21 @@ describe.each([
     expect(errors).toEqual([]);
   });
 
+  it('tells its own writes once, before they resolve', async () => {
+    const [store, prefix] = [await opened(), `${name} 3:`];
+    const { storage, told, next } = await watched(store, prefix);
+    const long = 'k'.repeat(2_000);
+    for (const key of ['a', long]) await storage.setItem(key, 1);
+    await storage.removeItem('absent');
+    expect(told.splice(0)).toEqual(['update a', `update ${long}`, 'remove absent']);
+    const writer = writerOf(store, prefix);
+    await writer.setItem('absent', 1);
+    expect(await next()).toEqual(['update absent']);
+    await writer.removeItem('a');
+    expect(await next()).toEqual(['remove a']);
+    await store.close();
+  });
+
   it('ends by unwatch, by dispose, and quietly when the store is closed', async () => {
     const [store, prefix] = [await opened(), `${name} 2:`];
     const [unwatched, disposed, last] = [
@@ -65,7 +80,6 @@ describe.each([
       expect(await last.next()).toEqual([`update ${key}`]);
     }
     await store.close();
-    await expect(watched(store, prefix)).rejects.toMatchObject({ code: 'closed' });
     expect([unwatched, disposed, last].flatMap(({ told, errors }) => [...told, ...errors])).toEqual([]);
   });
 });
@@ -119,6 +133,38 @@ it('what ends a running watch is reported', async () => {
     (onWatchError) => void kvDriver(store, { onWatchError }).watch!(() => undefined),
   );
   expect(await reported).toBe(refusal);
+});
+
+it.each([
+  ['refuse watches', [], ['unimplemented']],
+  ['cannot be reached', [{ type: 'stale' }], []],
+])('where the nodes %s, watch resolves and tells own writes', async (_, events, codes) => {
+  async function* watch() {
+    yield* events;
+    if (events.length > 0) await new Promise(() => undefined);
+    throw Object.assign(new Error('an older release'), { code: 'unimplemented' });
+  }
+  const store = { put: () => Promise.resolve(), watch } as unknown as AnyStore;
+  const { storage, told, errors } = await watched(store, '');
+  await storage.setItem('a', 1);
+  expect([told, errors]).toMatchObject([['update a'], codes.map((code) => ({ code }))]);
+});
+
+it('an own item that another writer removed before the store had told it is told as removed', async () => {
+  let mark = (): void => undefined;
+  async function* watch() {
+    for (;;) {
+      yield { type: 'synced', atMs: 1 } as const;
+      await new Promise<void>((resolve) => (mark = resolve));
+    }
+  }
+  const { storage, told } = await watched({ put: () => Promise.resolve(), watch } as unknown as AnyStore, '');
+  await storage.setItem('a', 1);
+  for (const wanted of [['update a'], ['update a', 'remove a'], ['update a', 'remove a']]) {
+    await new Promise(setImmediate).then(() => mark());
+    await new Promise(setImmediate);
+    expect(told).toEqual(wanted);
+  }
 });
 
 it('over a store of an earlier release unstorage still tells its own writes', async () => {
