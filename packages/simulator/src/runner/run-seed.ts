@@ -35,6 +35,8 @@ export interface SeedReport {
   readonly changes: number;
   /** By `kv recover`. */
   readonly recoveries: number;
+  /** From scattered partitions to groups. */
+  readonly rebalances: number;
   readonly faultsByKind: Readonly<Partial<Record<FaultKind, number>>>;
   readonly violationsByChecker: Readonly<Partial<Record<RunCheckerName, number>>>;
   /** The first few. */
@@ -74,6 +76,7 @@ export async function runSeed(seed: number, options: SeedOptions): Promise<SeedR
     purged: result.purged,
     changes: result.changes,
     recoveries: result.recoveries,
+    rebalances: result.rebalances,
     faultsByKind: result.faultsByKind,
     violationsByChecker: countByChecker(violations),
     violations: firstOfEach(violations),
@@ -93,7 +96,7 @@ export function reportOfLostSeed(seed: number, options: DrawOptions, message: st
     ...{ seed, profile, nodes: cluster.nodes },
     ...{ operations: 0, checkedReads: 0, concurrentPairs: 0, scannedEntries: 0, updates: 0, locks: 0 },
     ...{ watchEvents: 0, watchMarks: 0, watchGaps: 0 },
-    ...{ deletes: 0, purged: 0, changes: 0, recoveries: 0 },
+    ...{ deletes: 0, purged: 0, changes: 0, recoveries: 0, rebalances: 0 },
     ...{ faultsByKind: {}, traceHash: '', events: 0, simulatedMs: 0 },
     ...{ linearizableClusters: 0, quorumClusters: 0, quorumClustersViolating: 0 },
     violationsByChecker: { watchdog: 1 },
