@@ -172,7 +172,7 @@ function keepingUnnamedKeys(transport: ClientTransport): ClientTransport {
   return {
     connect: (...given) => {
       const connection = transport.connect(...given);
-      return { ...connection, watch: keeping(connection.watch!) };
+      return { ...connection, watch: keeping(connection.watch!.bind(connection)) };
     },
   };
 }

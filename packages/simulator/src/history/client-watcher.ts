@@ -79,13 +79,16 @@ export class ClientWatcher {
   }
 
   #synced(atMs: number): void {
-    const trueMs = this.#ports.evidence.marks.trueMsOf(atMs);
-    if (trueMs === undefined) this.#object('watch-marks', `has a mark for ${atMs}, which no node has noted`);
-    this.vouchedMs = Math.max(this.vouchedMs, trueMs ?? -Infinity);
+    const { evidence } = this.#ports;
+    const trueMs = evidence.marks.trueMsOf(atMs);
+    if (trueMs === undefined) throw new Error(`no node has noted ${atMs} as the time of a mark`);
+    const aheadMs = evidence.tooFarAheadMs(atMs, trueMs);
+    if (aheadMs !== undefined) this.#object('drift', `has a mark ${aheadMs} ms ahead of true time`);
+    this.vouchedMs = Math.max(this.vouchedMs, trueMs);
     this.#recorded.synced(this.vouchedMs);
   }
 
-  #object(checker: 'liveness' | 'watch-marks', what: string): void {
+  #object(checker: 'liveness' | 'drift', what: string): void {
     this.#ports.evidence.object(checker, undefined, `the ${this.#name} of ${this.#options.host} ${what}`);
   }
 

@@ -115,6 +115,12 @@ export class EvidenceCollector {
     this.#aheadMsMax += byMs;
   }
 
+  /** By how much this time lay ahead of true time at that moment, if that is more than any clock may; otherwise undefined. */
+  tooFarAheadMs(unixMs: number, trueMs: number): number | undefined {
+    const aheadMs = unixMs - (epochMs + trueMs);
+    return aheadMs > this.#aheadMsMax ? Math.round(aheadMs) : undefined;
+  }
+
   /** A client sent a request of this operation. */
   requested(operationId: Uint8Array, write: RecordedWrite): void {
     const known = this.#writes.get(hex(operationId));
@@ -134,9 +140,9 @@ export class EvidenceCollector {
   /** Some replica wrote a record to its disk. */
   readonly appended = ({ key, stamp, version, operationId }: FoundRecord): void => {
     const name = nameOf(key, version);
-    const aheadMs = physicalMs(stamp.timestamp) - (epochMs + this.#world.nowMs);
-    if (aheadMs > this.#aheadMsMax) {
-      this.object('drift', key, `a replica stores a version ${Math.round(aheadMs)} ms ahead of true time`);
+    const aheadMs = this.tooFarAheadMs(physicalMs(stamp.timestamp), this.#world.nowMs);
+    if (aheadMs !== undefined) {
+      this.object('drift', key, `a replica stores a version ${aheadMs} ms ahead of true time`);
     }
     if (this.#appended.has(name) || !isOfHistory({ key, version })) return;
     this.#appended.add(name);

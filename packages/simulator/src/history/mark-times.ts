@@ -4,7 +4,7 @@ import type { NodeComposition, NodeWatchesPorts } from '@kv/node';
 import { changed } from '../bugs/seams.js';
 
 /**
- * A mark names a time by the clock of its node, which may be hours off in a simulation. This notes the true time at which the node read
+ * A mark names a time by the clock of its node, which may be far off in a simulation. This notes the true time at which the node read
  * that clock. So marks are judged exactly, without a tolerance for drift that would hide most races.
  */
 export class MarkTimes {
@@ -22,8 +22,11 @@ export class MarkTimes {
   }
 
   observed(composition: NodeComposition): NodeComposition {
-    const { watchesPorts = (ports) => ports } = composition;
-    return { ...composition, watchesPorts: (ports) => watchesPorts(this.#observed(ports)) };
+    const watchesPorts = (sound: NodeWatchesPorts): NodeWatchesPorts => {
+      const ports = this.#observed(sound);
+      return composition.watchesPorts?.(ports) ?? ports;
+    };
+    return { ...composition, watchesPorts };
   }
 
   #observed(ports: NodeWatchesPorts): NodeWatchesPorts {

@@ -11,6 +11,9 @@ export const minimum = {
   updates: 15_000,
   /** That were granted. */
   locks: 1_200,
+  /** What watches told: `put` and `gone`, and `synced`. */
+  watchEvents: 30_000,
+  watchMarks: 9_000,
   /** Of runs that purge. */
   deletes: 45_000,
   /** Of members or factor. */
