@@ -1,3 +1,4 @@
+import { KvError } from '@kv/errors';
 import { createClockFence, createHybridLogicalClock, physicalMs } from '@kv/hlc';
 import { type Heartbeat, soundViewDecisions } from '@kv/membership';
 import {
@@ -148,7 +149,7 @@ function createWatching(
         : peers.askForNotices(member, request, timeoutMs),
     silentMembers: () => peers.silent(),
     epoch: () => views.epoch,
-    refusal: () => membership.updatesRefusal(),
+    refusal: () => membership.updatesRefusal() ?? clockRefusal(parts),
   };
   const watches = new Watches(watchesPorts?.(ports) ?? ports);
   views.listen({ onView: () => watches.onView() });
@@ -157,6 +158,15 @@ function createWatching(
     notifier.close();
   };
   return { notifier, watches, endWatches };
+}
+
+/** A mark names a time, so it needs a clock that the peers have confirmed, as a timestamp does (rule 43). */
+function clockRefusal({ fence, membership }: Foundation): KvError | undefined {
+  if (fence.verdict() !== 'ok')
+    return new KvError('unavailable', "this node's clock jumped, or disagrees with the other nodes' clocks");
+  return membership.isAdmitted()
+    ? undefined
+    : new KvError('unavailable', 'this node has not heard its peers yet');
 }
 
 function headerOptionsOf({ identity, engine, views, membership }: Stores): HeaderOptions {

@@ -289,3 +289,13 @@ it('rule 33: a watch is refused while a member runs an older release', async () 
   await pass(0);
   expect([watch.pages, watch.error]).toEqual([[], state.refusal]);
 });
+
+it('rule 43: a call ends instead of a mark once its node cannot trust its clock', async () => {
+  const { state, follow, pass } = await createWatchingCluster();
+  const watch = follow(prefix('a'));
+  await pass(100);
+  const pages = watch.pages.length;
+  state.refusal = new KvError('unavailable', 'the clock has jumped');
+  await pass(1_000);
+  expect([watch.pages.length, watch.error]).toEqual([pages, state.refusal]);
+});

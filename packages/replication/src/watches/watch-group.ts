@@ -12,6 +12,8 @@ import type { Watch } from './watch.js';
 
 export interface WatchGroupPorts {
   readonly coordinator: Pick<Coordinator, 'readerAmong' | 'submit'>;
+  /** Why this node cannot vouch for a time, if it cannot. */
+  readonly refusal: () => KvError | undefined;
   readonly timers: TurnTimers;
   /** Its last watch has left. */
   readonly onEnd: () => void;
@@ -59,6 +61,11 @@ export class WatchGroup implements SourceListener {
 
   /** Pings all sources. When all have answered, every write that was acknowledged before now has been noted by these watches. */
   mark(watches: Iterable<Watch>): void {
+    const refusal = this.#ports.refusal();
+    if (refusal !== undefined) {
+      this.onGap(refusal);
+      return;
+    }
     const atMs = physicalMs(this.#ports.coordinator.submit.serverTime());
     Promise.all(this.#sources.map((source) => source.ping())).then(
       () => {

@@ -22,7 +22,7 @@ export interface WatchesPorts {
   /** The members whose last probe failed. Every new watch would wait for them in vain. */
   readonly silentMembers: () => readonly number[];
   readonly epoch: () => number;
-  /** Why watches are not offered yet, if they are not (rule 33). */
+  /** Why this node serves no watches at the moment, if it does not (rules 33, 43). It is asked again before each mark. */
   readonly refusal: () => KvError | undefined;
   readonly timers: TurnTimers;
 }
