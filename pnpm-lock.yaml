@@ -344,6 +344,9 @@ importers:
       playwright-core:
         specifier: 1.66.1
         version: 1.66.1
+      protobufjs:
+        specifier: 'catalog:'
+        version: 7.6.6
 
   apps/node:
     dependencies:

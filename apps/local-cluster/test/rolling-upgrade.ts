@@ -11,6 +11,7 @@ import { inFlight, range } from './in-flight.js';
 import type { Released } from './released.js';
 import type { Stage } from './stage.js';
 import { scannedKeys } from './use-everything.js';
+import { expectWatchesRefused } from './watching.js';
 
 /** Three running nodes of a release. */
 export interface ReleasedCluster {
@@ -48,7 +49,7 @@ export function withClients(
 
 /**
  * Upgrades as OPERATING.md says, without any further pause, and adds a fourth node. Meanwhile clients of both releases write and
- * read: no operation may fail, no write be lost, and no member be rebuilt. Updates are refused until the last node is upgraded.
+ * read: no operation may fail, no write be lost, and no member be rebuilt. Updates and watches are refused until the last node is upgraded.
  *
  * @param afterEach called when a node serves with today's code
  * @returns the node that was upgraded last
@@ -75,7 +76,10 @@ export async function upgradeUnderLoad(
       stage.atEnd(() => after.kill());
       after.start();
       await untilServing(todaysClient, after);
-      await expectUpdatesToWaitFor(nodes.slice(index + 1), stage.client([nodes[0]!.address], credentials));
+      await expectUpdatesAndWatchesToWaitFor(
+        nodes.slice(index + 1),
+        stage.client([nodes[0]!.address], credentials),
+      );
       for (const client of clients) expect(await scannedKeys(client, orderedPrefix)).toEqual(ordered);
       await afterEach?.(after, index + 1);
     }
@@ -105,17 +109,25 @@ export async function upgradeUnderLoad(
   return { node: last, directoryBefore };
 }
 
-async function expectUpdatesToWaitFor(older: readonly LocalNode[], client: KvClient): Promise<void> {
+async function expectUpdatesAndWatchesToWaitFor(
+  older: readonly LocalNode[],
+  client: KvClient,
+): Promise<void> {
   const increment = client.increment('upgraded');
   if (older.length === 0) {
     expect(await increment).toBe(1);
+    const mirror = await client.mirror({ prefix: orderedPrefix });
+    expect([...mirror.keys()].sort()).toEqual(ordered);
+    mirror.close();
     return;
   }
+  const reason = `an older release runs on ${older.map(({ id }) => id).join(', ')}`;
   await expect(increment).rejects.toMatchObject({
     code: 'unimplemented',
     outcome: 'not-applied',
-    message: expect.stringContaining(`an older release runs on ${older.map(({ id }) => id).join(', ')}`),
+    message: expect.stringContaining(reason),
   });
+  await expectWatchesRefused(client, reason);
 }
 
 /** Asks for the node's status, since the health check of `waitUntilServing` speaks no TLS. */

@@ -26,6 +26,7 @@ import { runCommand } from './run-command.js';
 import { expectKeysToBeShared } from './shared-keys.js';
 import { createStage } from './stage.js';
 import { orderedKeys, useEverything } from './use-everything.js';
+import { expectWatchesRefused } from './watching.js';
 
 // The first run builds the release.
 jest.setTimeout(600_000);
@@ -63,6 +64,9 @@ const entriesOf = (prefix: string) => keysOf(prefix).map((key) => [key, key] as 
     });
 
     it('clients of today use its nodes', () => useEverything(cluster.todaysClient, 'client of today'));
+
+    it('its nodes refuse a watch, and say that it needs a newer release', () =>
+      expectWatchesRefused(cluster.todaysClient, 'watches need a newer release'));
 
     it('a node is rolled back while the others still run the release', async () => {
       const { nodes, flags, todaysClient } = cluster;

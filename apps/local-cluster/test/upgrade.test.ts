@@ -14,6 +14,7 @@ import {
 import { expectKeysToBeShared } from './shared-keys.js';
 import { createStage } from './stage.js';
 import { orderedKeys, useEverything } from './use-everything.js';
+import { expectWatchesRefused } from './watching.js';
 
 // The first run builds the release.
 jest.setTimeout(600_000);
@@ -49,6 +50,9 @@ const stage = createStage();
         message: expect.stringContaining('upgrade all nodes'),
       });
     });
+
+    it('its nodes refuse a watch, and say that it needs a newer release', () =>
+      expectWatchesRefused(cluster.todaysClient, 'watches need a newer release'));
 
     it('its cluster is upgraded node by node under load, and grows: nothing is refused, lost or rebuilt', async () => {
       upgraded = await upgradeUnderLoad(stage, cluster, async ({ address }, count) => {
