@@ -7,10 +7,12 @@ import { testCluster } from '@kv/simulator';
 
 import { createWeather } from './cache.mjs';
 import { createUsers } from './cache-aside.mjs';
+import { openFlags, setFlag } from './feature-flags.mjs';
 import { createOnce } from './idempotency-key.mjs';
 import { whileLeader } from './leader-election.mjs';
 import { createNotes } from './notes.mjs';
 import { createRateLimiter } from './rate-limiter.mjs';
+import { addressesOf, register } from './service-discovery.mjs';
 import { createVisits } from './sessions.mjs';
 
 let cluster;
@@ -103,4 +105,39 @@ it('leader-election.mjs: processes lead one after the other, with rising tokens'
   await Promise.all([1, 2, 3].map(() => whileLeader(cluster.client(), 'scheduler', lead)));
   expect(new Set(terms).size).toBe(3);
   expect(terms).toEqual(terms.toSorted((a, b) => a - b));
+});
+
+it('feature-flags.mjs: a feature reaches more users as its percentage grows, without a restart', async () => {
+  const [admin, client] = [1, 2].map(() => cluster.client({ valueEncoding: 'json' }));
+  const flags = await openFlags(client);
+  const users = Array.from({ length: 200 }, (_, index) => `user${index}`);
+  const chosen = () => users.filter((user) => flags.isOn('search', user));
+  async function chosenAt(percent) {
+    const changed = new Promise((resolve) => flags.onChange(({ type }) => type === 'put' && resolve()));
+    await Promise.all([changed, setFlag(admin, 'search', { percent })]);
+    return chosen();
+  }
+  expect(chosen()).toEqual([]);
+  const quarter = await chosenAt(25);
+  expect(quarter.length / users.length).toBeCloseTo(0.25, 1);
+  expect(await chosenAt(50)).toEqual(expect.arrayContaining(quarter));
+  expect(await chosenAt(100)).toEqual(users);
+  flags.close();
+});
+
+it('service-discovery.mjs: an instance is listed until it dies or leaves', async () => {
+  const [living, dying] = [cluster.client(), cluster.client()];
+  const lists = addressesOf(cluster.client(), 'search');
+  const next = async () => (await lists.next()).value;
+  expect(await next()).toEqual([]);
+  // The first instance has the same time to live, so only its renewals let it outlast the second.
+  const instance = await register(living, 'search', 'living:80', { ttlMs: 3_000 });
+  expect(await next()).toEqual(['living:80']);
+  await register(dying, 'search', 'dying:80', { ttlMs: 3_000 });
+  expect(await next()).toEqual(['dying:80', 'living:80']);
+  await dying.close();
+  expect(await next()).toEqual(['living:80']);
+  await instance.leave();
+  expect(await next()).toEqual([]);
+  await lists.return();
 });

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { readFile, writeFile } from 'node:fs/promises';
+import { copyFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -105,12 +105,35 @@ describe('npm install git+file:///path/to/clone in an empty folder', () => {
     }
   });
 
-  it.each(['cache.mjs', 'cache-aside.mjs', 'rate-limiter.mjs', 'idempotency-key.mjs', 'leader-election.mjs'])(
-    'runs examples/%s',
-    async (file) => {
-      await runExample(file, await readFile(join(workspace, 'examples', file), 'utf8'));
-    },
-  );
+  it.each([
+    'cache.mjs',
+    'cache-aside.mjs',
+    'rate-limiter.mjs',
+    'idempotency-key.mjs',
+    'leader-election.mjs',
+    'feature-flags.mjs',
+    'service-discovery.mjs',
+  ])('runs examples/%s', async (file) => {
+    await runExample(file, await readFile(join(workspace, 'examples', file), 'utf8'));
+  });
+
+  it('gives watch and mirror to ES modules and to CommonJS, with types that compile', async () => {
+    const [sources, compiled] = [
+      ['watching.mts', 'watching.cts'],
+      ['watching.mjs', 'watching.cjs'],
+    ];
+    for (const file of sources)
+      await copyFile(join(import.meta.dirname, 'watching-application.ts'), join(installation.folder, file));
+    await installation.run(join(workspace, 'node_modules/.bin/tsc'), [
+      ...['--strict', '--module', 'node16', '--target', 'es2022'],
+      ...['--typeRoots', join(workspace, 'node_modules/@types'), '--types', 'node'],
+      ...sources,
+    ]);
+    for (const file of compiled) {
+      const output = await installation.run(process.execPath, [file, cluster.endpoints, `${file}/`]);
+      expect(output).toBe(`put ${file}/limit 1\nsynced\ngone ${file}/limit\nmirrored 1, then 0 keys\n`);
+    }
+  });
 
   it('gives a cluster that Ctrl-C stops, with its data beside the application', async () => {
     expect(await cluster.stop()).toBe(0);
