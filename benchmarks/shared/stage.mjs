@@ -55,6 +55,22 @@ export function steadyLoad(operation, perSecond) {
   };
 }
 
+/** The results of two measurements that take turns, each going first in every other turn. */
+export async function inTurns(sides, turns) {
+  const results = [[], []];
+  for (let turn = 0; turn < turns; turn += 1)
+    for (const index of turn % 2 === 0 ? [0, 1] : [1, 0]) results[index].push(await sides[index]());
+  return results;
+}
+
+/** Prints the figures of the first side divided by those of the second, turn by turn. Without a format they are rates. */
+export function printRatio(title, figures, format = (rate) => `${Math.round(rate)} a second`) {
+  const ratios = figures[0].map((figure, turn) => figure / figures[1][turn]);
+  const [low, median, high] = [0.25, 0.5, 0.75].map((share) => quantile(ratios, share).toFixed(2));
+  const [first, second] = figures.map((each) => format(quantile(each, 0.5)));
+  console.log(`${title}: ${median} (quartiles ${low}–${high}; ${first} and ${second})`);
+}
+
 export function quantile(numbers, share) {
   return Float64Array.from(numbers).sort()[Math.floor(numbers.length * share)] ?? NaN;
 }

@@ -11,7 +11,7 @@ import { startLocalCluster } from '@kv/local-cluster';
 
 import { etcdVersion, startEtcd } from '../dist/peers/etcd-servers.js';
 import { openEtcdTransactions } from '../dist/peers/etcd.js';
-import { megabytes, peakOf, quantile, temporaryDirectory } from '../shared/stage.mjs';
+import { inTurns, megabytes, peakOf, printRatio, temporaryDirectory } from '../shared/stage.mjs';
 
 const [turns = 9, locks = 1_000_000] = process.argv.slice(2).map(Number);
 const turnMs = 500;
@@ -142,12 +142,6 @@ function onManyKeys(write) {
 async function compare(title, sides) {
   const rateOf = ({ operation, inFlight }, forMs) => peakOf(operation, { inFlight, forMs });
   for (const side of sides) await rateOf(side, warmUpMs);
-  const rates = [[], []];
-  for (let turn = 0; turn < turns; turn += 1)
-    for (const index of turn % 2 === 0 ? [0, 1] : [1, 0])
-      rates[index].push(await rateOf(sides[index], turnMs));
-  const ratios = rates[0].map((rate, turn) => rate / rates[1][turn]);
-  const [low, median, high] = [0.25, 0.5, 0.75].map((share) => quantile(ratios, share).toFixed(2));
-  const [first, second] = rates.map((each) => Math.round(quantile(each, 0.5)));
-  console.log(`${title}: ${median} (quartiles ${low}–${high}; ${first} and ${second} a second)`);
+  const measurements = sides.map((side) => () => rateOf(side, turnMs));
+  printRatio(title, await inTurns(measurements, turns));
 }

@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+
 import { Client, credentials, type ServiceError } from '@grpc/grpc-js';
 import protobuf from 'protobufjs';
 
@@ -17,6 +19,10 @@ const { root } = protobuf.parse(
   message RequestOp { PutRequest request_put = 2; }
   message TxnRequest { repeated Compare compare = 1; repeated RequestOp success = 2; }
   message TxnResponse { ResponseHeader header = 1; bool succeeded = 2; }
+  message WatchCreateRequest { bytes key = 1; }
+  message WatchRequest { WatchCreateRequest create_request = 1; }
+  message Event { KeyValue kv = 2; }
+  message WatchResponse { repeated Event events = 11; }
   message StatusRequest {}
   message StatusResponse { ResponseHeader header = 1; uint64 leader = 4; }
 `,
@@ -32,6 +38,7 @@ interface Method {
 const range = method('/etcdserverpb.KV/Range', 'RangeRequest', 'RangeResponse');
 const put = method('/etcdserverpb.KV/Put', 'PutRequest', 'PutResponse');
 const txn = method('/etcdserverpb.KV/Txn', 'TxnRequest', 'TxnResponse');
+const watch = method('/etcdserverpb.Watch/Watch', 'WatchRequest', 'WatchResponse');
 const status = method('/etcdserverpb.Maintenance/Status', 'StatusRequest', 'StatusResponse');
 
 interface RangeResponse {
@@ -94,6 +101,30 @@ export async function openEtcdTransactions(endpoints: readonly string[]): Promis
       return Number(header.revision.toString());
     },
     close: () => client.close(),
+  };
+}
+
+interface WatchResponse {
+  readonly events: readonly { readonly kv: { readonly value: Buffer } }[];
+}
+
+/** Follows one key, on a connection of its own to the leader, which applies a put first. Resolves with what ends the watch. */
+export async function watchEtcd(
+  endpoints: readonly string[],
+  key: string,
+  onValue: (value: string) => void,
+): Promise<() => void> {
+  const client = await connectToLeader(endpoints);
+  const stream = client.makeBidiStreamRequest(watch.path, watch.serialize, watch.deserialize);
+  stream.write({ create_request: { key: Buffer.from(key) } });
+  // The first answer confirms the watch.
+  await once(stream, 'data');
+  stream.on('data', ({ events }: WatchResponse) => {
+    for (const { kv } of events) onValue(kv.value.toString());
+  });
+  return () => {
+    stream.on('error', () => undefined).cancel();
+    client.close();
   };
 }
 
