@@ -27,6 +27,7 @@ const methods: Record<string, Need> = {
   '/kv.v1.KV/Get': 'read',
   '/kv.v1.KV/Scan': 'read',
   '/kv.v1.KV/Range': 'read',
+  '/kv.v1.KV/Watch': 'read',
   '/kv.v1.KV/Put': 'write',
   '/kv.v1.KV/Delete': 'write',
   '/kv.v1.KV/Ticket': 'write',
@@ -67,6 +68,7 @@ const routes: Record<string, Need> = {
   '/api/ring': 'identity',
   '/api/overview': 'identity',
   '/api/get': 'read',
+  '/api/list': 'read',
   '/api/put': 'write',
   '/api/delete': 'write',
   '/api/explain': 'admin',
@@ -179,8 +181,8 @@ describe.each(callers)('$name', ({ headers, has }) => {
           () => 'ok',
           (error: unknown) => toKvError(error).code,
         );
-        // A scan of a shorter prefix is narrowed to the user's.
-        const judged = path.endsWith('Scan') && key === 'app' ? 'app:' : key;
+        // A scan or watch of a shorter prefix is narrowed to the user's.
+        const judged = /KV\/(Scan|Watch)$/.test(path) && key === 'app' ? 'app:' : key;
         expect([path, key, got]).toEqual([path, key, expected(has, need, judged)]);
       }
     }
@@ -202,14 +204,19 @@ describe.each(callers)('$name', ({ headers, has }) => {
       for (const key of isOnKeys(need) ? keys : ['']) {
         const response = await fetch(`http://127.0.0.1:${node.httpPort!}${path}`, {
           headers: { ...headers, 'content-type': 'application/json' },
-          ...(isOnKeys(need) ? { method: 'POST', body: JSON.stringify({ key, value: '' }) } : {}),
+          ...(isOnKeys(need)
+            ? { method: 'POST', body: JSON.stringify({ key, prefix: key, value: '' }) }
+            : {}),
         });
-        const body = await response.text();
+        // A list never ends, and one of a shorter prefix is narrowed to the user's.
+        const isList = path === '/api/list';
+        if (isList && response.ok) await response.body!.cancel();
+        const body = response.bodyUsed ? '' : await response.text();
         const got = response.ok || body.startsWith('not safe') ? 'ok' : (JSON.parse(body) as KvError).code;
         expect([path, key, got]).toEqual([
           path,
           key,
-          expected(has.includes('membership') ? [] : has, need, key),
+          expected(has.includes('membership') ? [] : has, need, isList && key === 'app' ? 'app:' : key),
         ]);
       }
     }

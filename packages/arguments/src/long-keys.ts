@@ -36,3 +36,13 @@ export function unpackEntry(packed: string): [key: string, value: string] {
   const end = packed.indexOf('\n');
   return [JSON.parse(packed.slice(0, end)) as string, packed.slice(end + 1)];
 }
+
+/** Undefined if `packEntry` did not make the value. One foreign entry must not end a watch. */
+export function tryUnpackEntry(packed: string | undefined): [key: string, value: string] | undefined {
+  try {
+    const entry = unpackEntry(packed ?? '');
+    return typeof entry[0] === 'string' ? entry : undefined;
+  } catch {
+    return undefined;
+  }
+}
