@@ -274,7 +274,7 @@ export const connectionWatchesMax = 256;
 export const mirrorBytesMaxDefault = 64 * 1024 * 1024;
 
 /** Each entry of a mirror counts for so many bytes more, which is about what its objects take. */
-export const mirrorEntryOverheadBytes = 256;
+export const mirrorEntryOverheadBytes = 384;
 
 /** `mirror` rejects if its copy is not synced for the first time within this. */
 export const mirrorTimeoutMsDefault = 30_000;

@@ -146,7 +146,7 @@ export interface IncrementOptions extends CallerOptions, Lifetime {}
 export interface UpdateOptions extends CallerOptions, Lifetime {}
 
 export type MirrorOptions<K extends AnyEncoding = 'utf8'> = WatchedKeys<Encodable<K>> & {
-  /** Of the stored keys and values, and 256 more for each entry. Beyond it the mirror ends with `memory-full`. Default 64 MiB. */
+  /** Of the stored keys and values, and 384 more for each entry. Beyond it the mirror ends with `memory-full`. Default 64 MiB. */
   readonly bytesMax?: number | undefined;
   /** Until the mirror is synced for the first time. Default 30,000. */
   readonly timeoutMs?: number | undefined;

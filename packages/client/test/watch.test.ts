@@ -301,11 +301,11 @@ describe('a mirror', () => {
   });
 
   it('ends with a clear error when it outgrows its bound; what it has freed does not count', async () => {
-    const { mirror, call, told } = await mirrored({ bytesMax: 1_000 });
+    const { mirror, call, told } = await mirrored({ bytesMax: 1_400 });
     for (const timestamp of [2, 3, 4]) await call.send({ 'a/1': [`"${'x'.repeat(400)}"`, timestamp] });
     expect(mirror.isStale).toBe(false);
     await call.send({ 'a/3': ['3', 5] });
-    expect(() => mirror.get('a/1')).toThrow(/more than 1000 bytes: raise bytesMax/);
+    expect(() => mirror.get('a/1')).toThrow(/more than 1400 bytes: raise bytesMax/);
     expect([told.at(-1), call.signal.aborted]).toEqual(['stale true', true]);
   });
 
