@@ -3,6 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import { check, createHistoryRecorder, describeOperation, measureHistory } from '../../src/checkers/index.js';
 import { createManualClock } from '../../src/index.js';
 import { appended, final, history, read, v, write } from './story.js';
+import { put, stale, synced, watched } from './watch-story.js';
 
 describe('a verdict', () => {
   it('counts what each checker judged: nothing proves nothing', () => {
@@ -143,6 +144,17 @@ describe('figures of a history', () => {
       scans: 0,
       scannedEntries: 0,
       concurrentPairs: 4,
+      watchEvents: 0,
+      watchMarks: 0,
+      watchGaps: 0,
+    });
+  });
+
+  it('the events of watches are counted apart from operations', () => {
+    const events = [put(5, 'a', 5), synced(6, 7), synced(8, 9), stale(20)];
+    expect(measureHistory(watched([write(0, 10, { value: 'a', stamps: [5] })], events))).toMatchObject({
+      ...{ operations: 1, checkedReads: 0, concurrentPairs: 0 },
+      ...{ watchEvents: 1, watchMarks: 2, watchGaps: 1 },
     });
   });
 
