@@ -17,8 +17,8 @@ interface WaitingRead {
 }
 
 /**
- * Keeps watchers from multiplying reads (rule 45). Watches that ask for a key share a read that has not begun, and after a read has begun
- * its key rests. The notices of a resting key are held back until the rest ends, so that watches go on with other keys meanwhile.
+ * Keeps watchers from multiplying reads (rule 45). Watches that ask for a key share a read that has not begun, and a key rests while it is read,
+ * and for a moment after that. The notices of a resting key are held back until the rest ends, so that watches go on with other keys meanwhile.
  */
 export class SharedReads {
   readonly #ports: SharedReadsPorts;
@@ -55,27 +55,28 @@ export class SharedReads {
 
   /** In the next turn, when all watches that one notice has woken have asked. */
   #beginSoon(): void {
-    if (this.#isDue || this.#waiting.size === 0) return;
+    if (this.#isDue) return;
     this.#isDue = true;
     this.#ports.timers.nextTurn(() => {
       this.#isDue = false;
-      this.#begin([...this.#waiting.keys()].filter((key) => !this.#resting.has(key)));
+      for (const [key, { resolve }] of this.#waiting) if (!this.#resting.has(key)) resolve(this.#begin(key));
     });
   }
 
-  #begin(keys: readonly KeyName[]): void {
-    if (keys.length === 0) return;
-    for (const key of keys) {
-      this.#waiting.get(key)!.resolve(this.#ports.get(keyNamed(key)));
-      this.#waiting.delete(key);
-      this.#resting.add(key);
-    }
-    this.#ports.timers.after(watchRestMs, () => {
-      for (const key of keys) {
-        this.#resting.delete(key);
-        if (this.#held.delete(key)) this.#ports.note(key);
-      }
-      this.#beginSoon();
-    });
+  /** The rest counts from the end of the read, so that it covers the notices of the owners which that read has repaired. */
+  #begin(key: KeyName): Promise<GetResult> {
+    const { get, timers } = this.#ports;
+    this.#waiting.delete(key);
+    this.#resting.add(key);
+    const result = get(keyNamed(key));
+    const rest = (): void => void timers.after(watchRestMs, () => this.#endRest(key));
+    result.then(rest, rest);
+    return result;
+  }
+
+  #endRest(key: KeyName): void {
+    this.#resting.delete(key);
+    if (this.#held.delete(key)) this.#ports.note(key);
+    if (this.#waiting.has(key)) this.#beginSoon();
   }
 }
