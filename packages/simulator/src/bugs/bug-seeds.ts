@@ -41,7 +41,7 @@ export const bugSeeds: Readonly<Record<string, number>> = {
   'no-write-back': 23,
   'noted-key-cleared-after-its-read': 146,
   'nothing-freed': 4,
-  'notice-delivered-unconfirmed': 146,
+  'notice-delivered-unconfirmed': 236,
   'number-given-twice': 9,
   'old-evidence-accepted': 109,
   'old-incarnation-counted': 106,
