@@ -27,7 +27,7 @@ export interface Mirror<Key, K, V> extends Iterable<[key: K, value: V]>, Disposa
   readonly staleSinceMs: number | undefined;
   /**
    * Calls the listener after each change of the mirror (`put`, `gone`), when it becomes `stale`, and when it is `synced` again. If it
-   * ends by an error, the last event is `stale` with that error.
+   * ends by an error, and not on purpose, the last event is `stale` with that error.
    *
    * @returns what removes the listener
    */
