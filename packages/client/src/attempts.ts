@@ -5,6 +5,7 @@
 import { listenToMany } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
+import { backoffMs } from './backoff.js';
 import type { BusyPoll } from './batching/busy-poll.js';
 import { channels, type OperationEvent, type RetryEvent } from './diagnostics.js';
 import type { Endpoints } from './discovery/endpoints.js';
@@ -228,13 +229,12 @@ export class Attempts {
     this.#schedule.set(operation, Math.min(nowMs + pauseMs, operation.endsAtMs), nowMs);
   }
 
-  /** Between half and all of a time that doubles, so that clients do not return in step; at least as long as a node asked for. */
+  /** At least as long as a node asked for. */
   #pauseMs({ failures }: Operation, { code, retryAfterMs = 0 }: KvError): number {
     const { random, router } = this.ports;
-    const longestMs = Math.min(backoffMsMax, backoffMsFirst * 2 ** Math.min(failures - 1, 20));
     // A node that is overloaded speaks for its cluster; one that cannot serve yet speaks for itself.
     const isOfAll = code === 'overloaded' || !router.hasAlternatives;
-    return Math.max(isOfAll ? retryAfterMs : 0, longestMs * (0.5 + random.float() / 2));
+    return Math.max(isOfAll ? retryAfterMs : 0, backoffMs(failures - 1, { maxMs: backoffMsMax, random }));
   }
 
   #due(operation: Operation, nowMs: number): void {

@@ -7,6 +7,7 @@
 import { KvError } from '@kv/errors';
 import { isTimestamp, physicalMs, plusMs, type Timestamp } from '@kv/hlc';
 import type { Version } from '@kv/proto';
+import { nameOf } from '@kv/watch';
 
 import {
   boundKeptMs,
@@ -124,8 +125,3 @@ export function roomInMs(lower: number, upper: number): number {
 }
 
 const timestampsPerMs = 4_096;
-
-/** One character per byte: a Map compares strings by content, bytes by identity. */
-function nameOf(key: Uint8Array): string {
-  return Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('latin1');
-}

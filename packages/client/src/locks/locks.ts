@@ -2,11 +2,11 @@
 import { checkedSignal, checkNames } from '@kv/arguments';
 import { isKvError, KvError } from '@kv/errors';
 
+import { backoffMs } from '../backoff.js';
 import { keyBytes } from '../bounded-bytes.js';
 import type { AnyEncoding, Encodable } from '../encoding.js';
 import { attemptsMax, beforeWrite, closedError } from '../failure.js';
 import {
-  backoffMsFirst,
   boundKeptMs,
   leaseMarginMs,
   lockPollMsMax,
@@ -128,10 +128,8 @@ export class Locks<K extends AnyEncoding> {
     }
   }
 
-  /** Between half and all of a time that doubles, so that waiters do not ask in step. */
   #backoffMs(round: number): number {
-    const longestMs = Math.min(lockPollMsMax, backoffMsFirst * 2 ** Math.min(round, 20));
-    return longestMs * (0.5 + this.#ports.random.float() / 2);
+    return backoffMs(round, { maxMs: lockPollMsMax, random: this.#ports.random });
   }
 
   #hold(claim: Claim, onEnd?: () => void): Lock {

@@ -36,7 +36,7 @@ export interface Mirror<Key, K, V> extends Iterable<[key: K, value: V]>, Disposa
   close(): void;
 }
 
-export interface MirrorOptions<Key, K, V> {
+export interface CheckedMirror<Key, K, V> {
   readonly bytesMax: number;
   /** Until it is synced for the first time. */
   readonly timeoutMs: number;
@@ -57,7 +57,7 @@ interface Held<K, V> extends ValueEntry<V> {
 /** Resolves once the copy is synced. */
 export function openMirror<Key, K, V>(
   follow: Follow,
-  options: MirrorOptions<Key, K, V>,
+  options: CheckedMirror<Key, K, V>,
   ports: Pick<TimePorts, 'timers'>,
 ): Promise<Mirror<Key, K, V>> {
   return new Promise((resolve, reject) => {
@@ -88,7 +88,7 @@ export function openMirror<Key, K, V>(
 }
 
 class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
-  readonly #options: MirrorOptions<Key, K, V>;
+  readonly #options: CheckedMirror<Key, K, V>;
   readonly #onEnd: (reason: unknown) => void;
   readonly #held = new Map<string, Held<K, V>>();
   readonly #listeners = new Set<{ readonly listener: (event: WatchEvent<K, V>) => void }>();
@@ -98,7 +98,7 @@ class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
   #isStale = true;
   #syncedAtMs = 0;
 
-  constructor(options: MirrorOptions<Key, K, V>, onEnd: (reason: unknown) => void) {
+  constructor(options: CheckedMirror<Key, K, V>, onEnd: (reason: unknown) => void) {
     this.#options = options;
     this.#onEnd = onEnd;
   }

@@ -4,10 +4,11 @@ import type { WatchRequest } from '@kv/proto';
 import { type CheckedWatch, type KeySelector, type StoredEvent, WatchedCopy } from '@kv/watch';
 
 import type { Attempts } from '../attempts.js';
+import { backoffMs } from '../backoff.js';
 import type { Endpoints } from '../discovery/endpoints.js';
 import { asBuffer } from '../encoding.js';
 import { closedError, failedAt } from '../failure.js';
-import { backoffMsFirst, fewAttempts, markSilenceMsMax, watchBackoffMsMax } from '../limits.js';
+import { fewAttempts, markSilenceMsMax, watchBackoffMsMax } from '../limits.js';
 import { Call, type CallRequest } from '../operations/call.js';
 import type { SystemPorts } from '../ports.js';
 import { WatchCall } from './watch-call.js';
@@ -141,14 +142,14 @@ class WatchLoop {
     );
   }
 
-  /** Between half and all of a time that doubles, so that the clients of a lost node do not all list at once. */
+  /** The pause is random, so that the clients of a lost node do not all list at once. */
   #pause(): Promise<void> {
     const { timers, random } = this.#ports;
-    const longestMs = Math.min(watchBackoffMsMax, backoffMsFirst * 2 ** Math.min(this.#failures, 20));
-    this.#failures += 1;
     this.#signal.throwIfAborted();
+    const pauseMs = backoffMs(this.#failures, { maxMs: watchBackoffMsMax, random });
+    this.#failures += 1;
     return new Promise((resolve) => {
-      const cancel = timers.after(longestMs * (0.5 + random.float() / 2), resolve);
+      const cancel = timers.after(pauseMs, resolve);
       this.#interrupt = () => {
         cancel();
         resolve();

@@ -3,6 +3,7 @@
  * key. One copy tells a sum for each leaf; the other answers with the keys and heads of the leaves whose sums differ.
  */
 import { copyHead, headOf, recordHeadBytes, type RecordView } from '@kv/storage';
+import { nameOf } from '@kv/watch';
 
 import type { Differences } from '../messages/replies.js';
 import { compareHeld } from '../quorum/newest-record.js';
@@ -47,8 +48,4 @@ export function reconcile(
     if (order >= 0) send.delete(name);
   }
   return { fetch, send: [...send.values()] };
-}
-
-function nameOf(key: Uint8Array): string {
-  return Buffer.from(key).toString('latin1');
 }
