@@ -106,7 +106,8 @@ const mayImport = {
     'testing',
   ],
   'apps/cli': ['access', 'arguments', 'errors', 'client', 'membership', 'storage'],
-  'apps/local-cluster': ['errors', 'client', 'node'],
+  'apps/redis': ['client'],
+  'apps/local-cluster': ['errors', 'client', 'node', 'redis'],
 };
 
 const direction = (allowed) => ({

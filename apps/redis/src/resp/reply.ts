@@ -1,0 +1,32 @@
+/**
+ * The answer to a command, before it is written in either version of the protocol. `null` is the absent value, numbers are integers, and
+ * bytes are a bulk string. Each character of a status or an error stands for one byte (latin1), because both can quote what a client sent.
+ */
+export type Reply =
+  null | number | bigint | Uint8Array | StatusReply | ErrorReply | readonly Reply[] | MapReply | NullArray;
+
+export interface StatusReply {
+  readonly status: string;
+}
+
+export interface ErrorReply {
+  /** Begins with its code in capitals, such as `ERR`. */
+  readonly error: string;
+}
+
+/** RESP2 has no maps, and gets names and values in turn. */
+export interface MapReply {
+  readonly map: readonly (readonly [name: Reply, value: Reply])[];
+}
+
+/** The answer of an EXEC whose watched key has changed. RESP2 writes it differently from `null`. */
+export interface NullArray {
+  readonly nullArray: true;
+}
+
+export const ok: StatusReply = { status: 'OK' };
+export const nullArray: NullArray = { nullArray: true };
+
+export function isError(reply: Reply): reply is ErrorReply {
+  return typeof reply === 'object' && reply !== null && 'error' in reply;
+}
