@@ -1,0 +1,132 @@
+/** Converts between replies and Lua values by the rules of Redis 7.0 for RESP2, which is what its scripts see by default. */
+import type { Reply } from '../resp/reply.js';
+import { registryIndex } from './c-api.js';
+import { scriptReplyDepthMaxLevels } from './limits.js';
+import { OutputBudget } from './output-budget.js';
+import type { Stack } from './stack.js';
+
+export function pushReply(stack: Stack, reply: Reply): void {
+  const pushText = (text: string): void => stack.pushString(text);
+  const pushElement = (element: Reply): void => pushReply(stack, element);
+  if (reply === null) stack.pushBoolean(false);
+  else if (typeof reply !== 'object') stack.pushNumber(Number(reply));
+  else if (ArrayBuffer.isView(reply)) stack.pushString(reply);
+  else if ('length' in reply) stack.pushArray(reply, pushElement);
+  else if ('status' in reply) stack.pushRecord({ ok: reply.status }, pushText);
+  else if ('error' in reply) stack.pushRecord({ err: reply.error }, pushText);
+  else if ('map' in reply) stack.pushArray(reply.map.flat(), pushElement);
+  else stack.pushBoolean(false);
+}
+
+/** Takes the value on top of the stack. No code of the script runs for it, since metamethods are ignored. */
+export function popReply(stack: Stack): Reply {
+  return new ReplyReader(stack).pop(0);
+}
+
+/** The registry holds `string.format` under this key, because a script may replace the one in `string`. */
+export const formatKey = 1;
+
+/** Writes the number at a positive index as C's `%.17g` does. Lua's own 14 digits would round a timestamp in microseconds. */
+export function exactNumber(stack: Stack, index: number): string {
+  const value = stack.number(index);
+  if (Number.isSafeInteger(value) && value !== 0) return String(value);
+  stack.c.lua_rawgeti(stack.state, registryIndex, formatKey);
+  stack.pushString('%.17g');
+  stack.pushNumber(value);
+  stack.c.lua_call(stack.state, 2, 1);
+  const text = stack.text(-1);
+  stack.pop();
+  return text;
+}
+
+/** A line break would end a status or an error early, and the rest would pass for the next reply. */
+export function oneLine(text: string): string {
+  return text.replace(/[\r\n]/g, ' ');
+}
+
+class ReplyReader {
+  private readonly budget = new OutputBudget('its reply');
+
+  constructor(private readonly stack: Stack) {}
+
+  pop(depth: number): Reply {
+    this.budget.spendElement();
+    const reply = this.read(depth);
+    this.stack.pop();
+    return reply;
+  }
+
+  private read(depth: number): Reply {
+    const { stack } = this;
+    switch (stack.type(-1)) {
+      case 'string':
+        return this.budget.copy(stack.view(-1));
+      case 'number':
+        return truncated(stack.number(-1));
+      case 'boolean':
+        return stack.boolean(-1) ? 1 : null;
+      case 'table':
+        if (depth >= scriptReplyDepthMaxLevels) return { error: 'ERR reached lua stack limit' };
+        stack.reserve();
+        return this.tagged(depth + 1) ?? this.array(depth + 1);
+      default:
+        return null;
+    }
+  }
+
+  /** Reads a table such as `{ok='OK'}`, whose field names the type of the reply. */
+  private tagged(depth: number): Reply | undefined {
+    const { stack } = this;
+    return (
+      this.field('err', 'string', () => ({ error: this.line() })) ??
+      this.field('ok', 'string', () => ({ status: this.line() })) ??
+      this.field('double', 'number', () => Buffer.from(exactNumber(stack, stack.top))) ??
+      this.field('map', 'table', () => ({ map: this.pairs(depth) }))
+    );
+  }
+
+  private field(name: string, type: string, read: () => Reply): Reply | undefined {
+    const reply = this.stack.pushField(name) === type ? read() : undefined;
+    this.stack.pop();
+    return reply;
+  }
+
+  /** Redis reads these as C strings, which end at a NUL. */
+  private line(): string {
+    const text = this.stack.text(-1);
+    this.budget.spend(text.length);
+    return oneLine(text.split('\0', 1)[0]!);
+  }
+
+  private pairs(depth: number): [Reply, Reply][] {
+    const { c, state } = this.stack;
+    const pairs: [Reply, Reply][] = [];
+    c.lua_pushnil(state);
+    while (c.lua_next(state, -2) !== 0) {
+      const value = this.pop(depth);
+      c.lua_pushvalue(state, -1);
+      pairs.push([this.pop(depth), value]);
+    }
+    return pairs;
+  }
+
+  private array(depth: number): Reply[] {
+    const { stack } = this;
+    const elements: Reply[] = [];
+    while (true) {
+      stack.c.lua_rawgeti(stack.state, -1, elements.length + 1);
+      if (stack.type(-1) === 'nil') break;
+      elements.push(this.pop(depth));
+    }
+    stack.pop();
+    return elements;
+  }
+}
+
+/** Casts to 64 bits as Redis does on x86, where NaN and everything out of range become the smallest integer. */
+function truncated(value: number): number | bigint {
+  // Adding zero turns -0 into 0.
+  const integer = Math.trunc(value) + 0;
+  if (Number.isSafeInteger(integer)) return integer;
+  return Math.abs(integer) < 2 ** 63 ? BigInt(integer) : -(2n ** 63n);
+}
