@@ -6,3 +6,6 @@ export { fromKeys, toKeys } from '../../node/dist/messages/key-column.js';
 export { fromNotices, toNotices } from '../../node/dist/messages/notice-messages.js';
 export { fromReadAnswers, toReadAnswers } from '../../node/dist/messages/read-results.js';
 export { fromWriteAnswers, toWriteAnswers } from '../../node/dist/messages/write-results.js';
+export { ProtocolError } from '../../redis/dist/resp/errors.js';
+export { Parser } from '../../redis/dist/resp/parser.js';
+export { Writer } from '../../redis/dist/resp/writer.js';

@@ -6,6 +6,7 @@ import { keys, readAnswers, writeAnswers } from './targets/columns.js';
 import { checkpoint, intake, log } from './targets/files.js';
 import { ndjsonFile, ndjsonLine } from './targets/ndjson.js';
 import { record } from './targets/records.js';
+import { resp } from './targets/resp.js';
 import { noticesRequest, noticesResponse, watchRequest, watchResponse } from './targets/watches.js';
 import { frames, sessionRequest, sessionResponse } from './targets/wire.js';
 
@@ -26,6 +27,7 @@ const targets = {
   checkpoint,
   ndjsonLine,
   ndjsonFile,
+  resp,
 };
 
 const { values } = parseArgs({

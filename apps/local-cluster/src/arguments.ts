@@ -9,6 +9,8 @@ interface Flags {
   readonly dataDir: string;
   readonly httpPort: number;
   readonly http: boolean;
+  readonly redisPort?: number;
+  readonly allowNonAtomic?: true;
 }
 
 /**
@@ -29,14 +31,22 @@ export function parseArguments(words: readonly string[], invocation: Invocation)
       0,
     )
     .option('--no-http', 'without the console and metrics')
+    .option(
+      '--redis-port <port>',
+      'also start a gateway for Redis clients there; 0 = a free port',
+      wholeNumber,
+    )
+    .option('--allow-non-atomic', 'let that gateway run MSET and MULTI over several keys, and FLUSHDB')
     .argument('[words...]')
     .usage('[options]')
     .configureOutput({ outputError: (text, write) => write(text.replace(/^error: /, '')) })
     .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2));
   command.parse(words, { from: 'user' });
   if (command.args.length > 0) command.error(bareWord(command.args, invocation));
-  const { nodes, basePort, dataDir, httpPort, http } = command.opts<Flags>();
-  return { nodes, basePort, dataDirectory: dataDir, httpPort: http ? httpPort : undefined };
+  const { nodes, basePort, dataDir, httpPort, http, redisPort, allowNonAtomic } = command.opts<Flags>();
+  if (allowNonAtomic && redisPort === undefined) command.error('--allow-non-atomic needs --redis-port');
+  const redis = redisPort === undefined ? undefined : { port: redisPort, allowNonAtomic };
+  return { nodes, basePort, dataDirectory: dataDir, httpPort: http ? httpPort : undefined, redis };
 }
 
 /** npm keeps options for itself and passes on only what follows them, unless `--` stands before. */

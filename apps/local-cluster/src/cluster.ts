@@ -1,5 +1,7 @@
 import { join } from 'node:path';
 
+import { startGateway } from '@kv/redis';
+
 import { prepareDirectory, readShape, requireSameShape } from './data-directory.js';
 import { createLocalNode, type LocalNode } from './node-process.js';
 import { type LocalClusterOptions, resolveOptions } from './options.js';
@@ -12,6 +14,8 @@ export interface LocalCluster {
   readonly endpoints: readonly string[];
   /** Of the console of each, if `httpPort` was given. */
   readonly consoleUrls: readonly string[];
+  /** `redis://127.0.0.1:PORT`, if `redis` was given. */
+  readonly redisUrl?: string | undefined;
   /** Ends every node in order (SIGTERM, later SIGKILL); the data stays. */
   stop(): Promise<void>;
 }
@@ -32,6 +36,7 @@ export async function startLocalCluster(options: LocalClusterOptions): Promise<L
   const shape = { nodes: count, basePort };
   requireSameShape(dataDirectory, old, shape);
   await requireFreePorts(basePort, count);
+  if (options.redis?.port) await requireFreePorts(options.redis.port, 1, '--redis-port');
   const httpPorts =
     options.httpPort === undefined ? [] : portsFrom(await chooseHttpPort(options.httpPort, shape), count);
   const httpFlags = httpPorts.map((port) => ['--http-port', String(port)]);
@@ -52,11 +57,15 @@ export async function startLocalCluster(options: LocalClusterOptions): Promise<L
       execArguments: resolved.execArguments,
     }),
   );
+  const endpoints = nodes.map(({ address }) => address);
+  const gateway = options.redis && (await startGateway({ ...options.redis, endpoints }));
   const cluster: LocalCluster = {
     nodes,
-    endpoints: nodes.map(({ address }) => address),
+    endpoints,
+    redisUrl: gateway && `redis://${gateway.host}:${gateway.port}`,
     consoleUrls: httpPorts.map((port) => `http://127.0.0.1:${port}/`),
     async stop() {
+      await gateway?.stop();
       await Promise.all(nodes.map((node) => node.stop()));
     },
   };

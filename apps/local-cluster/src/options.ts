@@ -13,6 +13,8 @@ export interface LocalClusterOptions {
   readonly basePort?: number;
   /** Port of node1 for the console and metrics; the others follow. 0 = whatever ports are free. Default: none. */
   readonly httpPort?: number | undefined;
+  /** A gateway for Redis clients on 127.0.0.1, in this process. Port 0 = a free one. Default: none. */
+  readonly redis?: { readonly port: number; readonly allowNonAtomic?: boolean | undefined } | undefined;
   /** Default 3, or the number of nodes if that is smaller. */
   readonly replicationFactor?: number;
   /** Default: the node's own, which is `always`. */
@@ -42,6 +44,7 @@ export function resolveOptions(options: LocalClusterOptions): ResolvedOptions {
   checkRange('nodes', nodes, 1, nodesMax);
   if (basePort !== 0) checkRange('base-port', basePort, 1, portMax - nodes + 1);
   checkRange('http-port', options.httpPort ?? 0, 0, portMax - nodes + 1);
+  checkRange('redis-port', options.redis?.port ?? 0, 0, portMax);
   if (options.dataDirectory === '') {
     throw new KvError('invalid-argument', '--data-dir must name a directory, it is empty');
   }

@@ -42,6 +42,7 @@ async function run(invocation: Invocation): Promise<void> {
   );
   const [url] = cluster.consoleUrls;
   if (url !== undefined) process.stderr.write(`The console is at ${url} and metrics at ${url}metrics\n`);
+  if (cluster.redisUrl !== undefined) process.stderr.write(`Redis clients connect to ${cluster.redisUrl}\n`);
   process.stderr.write(`The data is in ${resolve(options.dataDirectory)}. Ctrl-C stops the cluster.\n`);
   const allEnded = Promise.all(
     nodes.map(async ({ id, exit }) => {

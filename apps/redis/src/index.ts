@@ -1,1 +1,3 @@
-export type { Reply } from './resp/reply.js';
+export { type Gateway, startGateway } from './gateway.js';
+export type { GatewayOptions, ListenTls } from './options.js';
+export type { GatewayPorts } from './ports.js';

@@ -27,6 +27,14 @@ export interface NullArray {
 export const ok: StatusReply = { status: 'OK' };
 export const nullArray: NullArray = { nullArray: true };
 
+export function isArray(reply: Reply): reply is readonly Reply[] {
+  return Array.isArray(reply);
+}
+
 export function isError(reply: Reply): reply is ErrorReply {
   return typeof reply === 'object' && reply !== null && 'error' in reply;
+}
+
+export function bulk(text: string): Buffer {
+  return Buffer.from(text, 'latin1');
 }

@@ -1,0 +1,94 @@
+import { CommandError, quoted, replyTo } from '../resp/errors.js';
+import { keyOf, keywordOf, syntaxError, type Words } from './arguments.js';
+import { entryOf, expiryOf, type ExpiryUnit, isExpiryUnit, persisted } from './expiry.js';
+import { type Entry, hints, type Outcome, type Plan, planOf } from './step.js';
+
+/** Whether the expiry may be replaced. A key without one expires at infinity. */
+type Condition = (currentMs: number, nextMs: number) => boolean;
+
+const conditions = new Map<string, Condition>([
+  ['nx', (currentMs) => currentMs === Infinity],
+  ['xx', (currentMs) => currentMs !== Infinity],
+  ['gt', (currentMs, nextMs) => nextMs > currentMs],
+  ['lt', (currentMs, nextMs) => nextMs < currentMs],
+]);
+
+/** EXPIRE, PEXPIRE, EXPIREAT and PEXPIREAT. */
+export function expire(unit: ExpiryUnit): (words: Words) => Plan {
+  return ([name, key, time, ...options]) => {
+    const required = conditionsOf(options);
+    const expiry = expiryOf(time, unit, { command: keywordOf(name), mayBeNegative: true });
+    return change(key, (entry, nowMs) => {
+      const nextMs = expiry(nowMs);
+      if (!required.every((holds) => holds(entry.expiresAtMs ?? Infinity, nextMs)))
+        return { reply: 0, entry };
+      return { reply: 1, entry: entryOf(entry.value, nextMs, nowMs) };
+    });
+  };
+}
+
+export function persist(words: Words): Plan {
+  return change(words[1], (entry) => ({
+    reply: Number(entry.expiresAtMs !== undefined),
+    entry: persisted(entry),
+  }));
+}
+
+export function getex(words: Words): Plan {
+  const { lifetime, time } = getexOptionsOf(words);
+  const apply = (entry: Entry, nowMs: number): Outcome => {
+    const { value } = entry;
+    if (lifetime === undefined) return { reply: value, entry };
+    if (lifetime === 'persist') return { reply: value, entry: persisted(entry) };
+    // Redis looks at the time only once it has found the key.
+    try {
+      const expiry = expiryOf(time, lifetime, { command: 'getex' });
+      return { reply: value, entry: entryOf(value, expiry(nowMs), nowMs) };
+    } catch (error) {
+      return { reply: replyTo(error), entry };
+    }
+  };
+  return change(words[1], apply, null);
+}
+
+/** The plan of a command that leaves an absent key alone. */
+function change(
+  key: Buffer | undefined,
+  apply: (entry: Entry, nowMs: number) => Outcome,
+  ifAbsent: 0 | null = 0,
+): Plan {
+  return planOf({
+    key: keyOf(key),
+    hint: hints.changes,
+    apply: (entry, nowMs) => (entry === undefined ? { reply: ifAbsent, entry } : apply(entry, nowMs)),
+  });
+}
+
+function conditionsOf(options: Words): Condition[] {
+  const unknown = options.find((option) => !conditions.has(keywordOf(option)));
+  if (unknown !== undefined) throw new CommandError(`ERR Unsupported option ${quoted(unknown)}`);
+  const names = new Set(options.map(keywordOf));
+  if (names.has('nx') && names.size > 1) {
+    throw new CommandError('ERR NX and XX, GT or LT options at the same time are not compatible');
+  }
+  if (names.has('gt') && names.has('lt')) {
+    throw new CommandError('ERR GT and LT options at the same time are not compatible');
+  }
+  return [...names].map((name) => conditions.get(name)!);
+}
+
+function getexOptionsOf(words: Words): {
+  lifetime: ExpiryUnit | 'persist' | undefined;
+  time: Buffer | undefined;
+} {
+  let lifetime: ExpiryUnit | 'persist' | undefined;
+  let time: Buffer | undefined;
+  for (let at = 2; at < words.length; at += 1) {
+    const option = keywordOf(words[at]);
+    if ((lifetime ?? option) !== option) throw syntaxError();
+    if (isExpiryUnit(option) && at + 1 < words.length) time = words[++at];
+    else if (option !== 'persist') throw syntaxError();
+    lifetime = option;
+  }
+  return { lifetime, time };
+}

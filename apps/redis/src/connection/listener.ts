@@ -1,0 +1,84 @@
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { createServer as createTlsServer } from 'node:tls';
+
+import { KvError } from '@kv/client';
+
+import { handshakeMs, lingerMs } from '../limits.js';
+import type { ListenTls, ResolvedOptions } from '../options.js';
+
+export interface Listener {
+  readonly port: number;
+  /** Sockets that are open, with those in their TLS handshake. */
+  readonly sockets: ReadonlySet<Socket>;
+  /** Takes no further connection. */
+  close(): void;
+}
+
+/** A client may close its side after its last command and still wait for the replies. Keep-alive finds those that have vanished. */
+const socketOptions = { allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: 60_000 };
+
+/** Refused clients that are being told so. Further ones are cut off without a word. */
+const refusedMax = 64;
+
+/** @throws KvError `invalid-argument` for TLS material, `unavailable` for the address */
+export async function listen(
+  { host, port, connectionsMax }: ResolvedOptions,
+  tls: ListenTls | undefined,
+  onConnection: (socket: Socket) => void,
+): Promise<Listener> {
+  const sockets = new Set<Socket>();
+  const server = serverOf(tls, (socket) => {
+    if (sockets.size <= connectionsMax && server.listening) onConnection(socket);
+    else refuse(socket);
+  });
+  server.maxConnections = connectionsMax + refusedMax;
+  server.prependListener('connection', (socket) => {
+    sockets.add(socket);
+    socket.once('close', () => sockets.delete(socket));
+  });
+  try {
+    await once(server.listen({ host, port }), 'listening');
+  } catch (cause) {
+    const { code = 'unknown' } = cause as NodeJS.ErrnoException;
+    const why = code === 'EADDRINUSE' ? 'is in use by another process' : `cannot be listened on (${code})`;
+    throw new KvError('unavailable', `port ${port} of ${host} ${why}`, { cause });
+  }
+  // Such as too many open files. The connection that was not accepted is the client's to repeat.
+  server.on('error', () => undefined);
+  return { port: (server.address() as AddressInfo).port, sockets, close: () => void server.close() };
+}
+
+function serverOf(tls: ListenTls | undefined, onSocket: (socket: Socket) => void): Server {
+  if (tls === undefined) return createServer(socketOptions, onSocket);
+  const { cert, key, ca } = tls;
+  // Node passes over text that is no certificate, and would then turn every client away without saying why.
+  for (const [name, pem] of Object.entries({ cert, ca })) {
+    if (pem?.includes('-----BEGIN CERTIFICATE-----') !== false) continue;
+    throw new KvError('invalid-argument', `--listen-tls-${name} holds no certificate in PEM`);
+  }
+  try {
+    const options = {
+      ...socketOptions,
+      cert,
+      key,
+      ca,
+      requestCert: ca !== undefined,
+      handshakeTimeout: handshakeMs,
+    };
+    return createTlsServer(options, onSocket).on('tlsClientError', (_, socket) => socket.destroy());
+  } catch (cause) {
+    const problem = (cause as Error).message;
+    throw new KvError(
+      'invalid-argument',
+      `--listen-tls-cert and --listen-tls-key are no certificate with its key: ${problem}`,
+      { cause },
+    );
+  }
+}
+
+function refuse(socket: Socket): void {
+  socket.on('error', () => undefined).resume();
+  socket.end('-ERR max number of clients reached\r\n');
+  setTimeout(() => socket.destroy(), lingerMs).unref();
+}

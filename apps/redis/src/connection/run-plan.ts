@@ -1,0 +1,69 @@
+import type { Entry, Plan, Step } from '../commands/step.js';
+import type { ErrorReply, Reply } from '../resp/reply.js';
+import { partlyApplied } from '../store/failures.js';
+import type { Job } from '../store/job.js';
+import type { Store } from '../store/store.js';
+import type { Slot } from './pipeline.js';
+
+/** Runs the steps of a command side by side, and ends its slot when all have ended. */
+export function runPlan(plan: Plan, slot: Slot, store: Store): void {
+  if (plan.steps.length === 0) return slot.pipeline.end(slot, plan.combine([]));
+  const run = new Run(plan, slot);
+  plan.steps.forEach((step, index) => store.submit(new StepJob(step, run, index)));
+}
+
+class Run {
+  readonly #replies: Reply[];
+  #left: number;
+  #failure: ErrorReply | undefined;
+  #mayHaveWritten = false;
+
+  constructor(
+    readonly plan: Plan,
+    readonly slot: Slot,
+  ) {
+    this.#left = plan.steps.length;
+    this.#replies = new Array<Reply>(this.#left);
+  }
+
+  succeed(index: number, reply: Reply): void {
+    this.#replies[index] = reply;
+    this.#mayHaveWritten ||= this.plan.steps[index]!.hint.kind !== 'reads';
+    if (ArrayBuffer.isView(reply)) this.slot.pipeline.hold(this.slot, reply.length);
+    this.#count();
+  }
+
+  fail(failure: ErrorReply): void {
+    this.#failure ??= failure;
+    this.#mayHaveWritten ||= failure.error.startsWith('UNKNOWN ');
+    this.#count();
+  }
+
+  #count(): void {
+    if (--this.#left > 0) return;
+    const failure = this.#failure && (this.#mayHaveWritten ? partlyApplied(this.#failure) : this.#failure);
+    this.slot.pipeline.end(this.slot, failure ?? this.plan.combine(this.#replies));
+  }
+}
+
+class StepJob implements Job {
+  isHeld = false;
+  seen: Entry | undefined = undefined;
+  readonly turn: Slot;
+
+  constructor(
+    readonly step: Step,
+    readonly run: Run,
+    readonly index: number,
+  ) {
+    this.turn = run.slot;
+  }
+
+  succeed(reply: Reply): void {
+    this.run.succeed(this.index, reply);
+  }
+
+  fail(reply: ErrorReply): void {
+    this.run.fail(reply);
+  }
+}

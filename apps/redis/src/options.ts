@@ -1,0 +1,71 @@
+import { BlockList, isIP } from 'node:net';
+
+import { KvError, type SecurityOptions } from '@kv/client';
+
+import { connectionsMaxDefault } from './limits.js';
+
+/** `tls` and `token` are the gateway's own, towards the cluster. A connection that sends AUTH uses its password as the token instead. */
+export interface GatewayOptions extends SecurityOptions {
+  /** `host:port` of some nodes, as for a client. */
+  readonly endpoints: string | readonly string[];
+  /** Default 127.0.0.1. */
+  readonly host?: string | undefined;
+  /** Default 6379; 0 = a free one. */
+  readonly port?: number | undefined;
+  /** Redis clients must connect by TLS. */
+  readonly listenTls?: ListenTls | undefined;
+  /** Permits MSET and MULTI over several keys, and FLUSHDB. They are carried out key by key. */
+  readonly allowNonAtomic?: boolean | undefined;
+  /** Lets every client that reaches the port use the gateway's own token or certificate, also beyond loopback. */
+  readonly shareCredentials?: boolean | undefined;
+  /** Default 10,000. */
+  readonly connectionsMax?: number | undefined;
+}
+
+/** Each as PEM. */
+export interface ListenTls {
+  readonly cert: string;
+  readonly key: string;
+  /** Redis clients must show a certificate that this authority has signed. */
+  readonly ca?: string | undefined;
+}
+
+export interface ResolvedOptions {
+  readonly host: string;
+  readonly port: number;
+  readonly connectionsMax: number;
+}
+
+/** @throws KvError `invalid-argument` */
+export function resolveOptions(options: GatewayOptions): ResolvedOptions {
+  const { host = '127.0.0.1', port = 6379, connectionsMax = connectionsMaxDefault } = options;
+  if (host === '') throw new KvError('invalid-argument', '--host is empty; 0.0.0.0 means all interfaces');
+  checkRange('--port', port, 0, 65_535);
+  checkRange('--max-connections', connectionsMax, 1, 1_000_000);
+  const tls = typeof options.tls === 'object' ? options.tls : {};
+  const hasCredentials = (options.token ?? tls.cert ?? tls.certFile) !== undefined;
+  const knowsItsClients = isLoopback(host) || options.listenTls?.ca !== undefined;
+  if (hasCredentials && !knowsItsClients && options.shareCredentials !== true) {
+    throw new KvError(
+      'invalid-argument',
+      `the gateway has a token or a certificate of its own, and on ${host} unauthenticated clients could use it. ` +
+        'Listen on loopback, demand client certificates with --listen-tls-ca, or allow it with --share-credentials',
+    );
+  }
+  return { host, port, connectionsMax };
+}
+
+function isLoopback(host: string): boolean {
+  const loopback = new BlockList();
+  loopback.addSubnet('127.0.0.0', 8, 'ipv4');
+  loopback.addAddress('::1', 'ipv6');
+  return host === 'localhost' || loopback.check(host, isIP(host) === 6 ? 'ipv6' : 'ipv4');
+}
+
+function checkRange(name: string, value: number, least: number, most: number): void {
+  if (Number.isInteger(value) && value >= least && value <= most) return;
+  throw new KvError(
+    'invalid-argument',
+    `${name} must be a whole number from ${least} to ${most}, not ${value}`,
+  );
+}

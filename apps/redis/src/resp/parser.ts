@@ -1,0 +1,155 @@
+import { commandBytesMax, lineBytesMax, wordsMax } from '../limits.js';
+import { ProtocolError } from './errors.js';
+import { splitInline } from './inline.js';
+
+const lf = 0x0a;
+const cr = 0x0d;
+const dollar = 0x24;
+const asterisk = 0x2a;
+const minus = 0x2d;
+const zero = 0x30;
+
+/** A count or a length, with its mark and its line break. */
+const headerBytesMax = 32;
+const nothing = Buffer.alloc(0);
+
+/**
+ * Cuts the bytes of a connection into commands: arrays of bulk strings, or inline commands. The work grows with the input alone, however that
+ * is cut. The words are views of the input, which is never overwritten.
+ */
+export class Parser {
+  /** The input lies from `#start` to `#end`; behind it may be room for more. */
+  #buffer: Buffer = nothing;
+  #start = 0;
+  #end = 0;
+  /** So many bytes from `#start` on hold no line break. */
+  #searched = 0;
+
+  // Of the array that has begun.
+  #words: Buffer[] = [];
+  #wordsLeft = 0;
+  #bytes = 0;
+  #bulkLength: number | undefined;
+
+  get heldBytes(): number {
+    return this.#buffer.length + this.#bytes;
+  }
+
+  push(chunk: Buffer): void {
+    const left = this.#end - this.#start;
+    if (left === 0) {
+      this.#use(chunk, chunk.length);
+      return;
+    }
+    if (this.#end + chunk.length > this.#buffer.length) {
+      const grown = Buffer.allocUnsafe(2 * left + chunk.length);
+      this.#buffer.copy(grown, 0, this.#start, this.#end);
+      this.#use(grown, left);
+    }
+    this.#end += chunk.copy(this.#buffer, this.#end);
+  }
+
+  /**
+   * The words of the next command, at least one; undefined if it has not arrived whole.
+   *
+   * @throws ProtocolError, after which the parser is of no use
+   */
+  next(): Buffer[] | undefined {
+    while (this.#wordsLeft === 0) {
+      if (this.#start === this.#end) {
+        this.#use(nothing, 0);
+        return undefined;
+      }
+      if (this.#buffer[this.#start] === asterisk) {
+        if (!this.#beginArray()) return undefined;
+      } else {
+        const words = this.#inline();
+        if (words?.length !== 0) return words;
+      }
+    }
+    while (this.#wordsLeft > 0) if (!this.#takeBulk()) return undefined;
+    const words = this.#words;
+    this.#words = [];
+    this.#bytes = 0;
+    return words;
+  }
+
+  #use(buffer: Buffer, end: number): void {
+    this.#buffer = buffer;
+    this.#start = 0;
+    this.#end = end;
+  }
+
+  #beginArray(): boolean {
+    const count = this.#header('invalid multibulk length');
+    if (count === undefined) return false;
+    if (count > wordsMax) throw new ProtocolError(`a command may have ${wordsMax} words, not ${count}`);
+    // Redis passes over an empty or a null array.
+    this.#wordsLeft = Math.max(count, 0);
+    return true;
+  }
+
+  #takeBulk(): boolean {
+    this.#bulkLength ??= this.#bulkHeader();
+    if (this.#bulkLength === undefined) return false;
+    const end = this.#start + this.#bulkLength;
+    if (end + 2 > this.#end) return false;
+    if (this.#buffer[end] !== cr || this.#buffer[end + 1] !== lf) {
+      throw new ProtocolError('a bulk string is longer than its length says');
+    }
+    this.#words.push(this.#buffer.subarray(this.#start, end));
+    this.#bytes += this.#bulkLength;
+    this.#wordsLeft -= 1;
+    this.#bulkLength = undefined;
+    this.#start = end + 2;
+    return true;
+  }
+
+  #bulkHeader(): number | undefined {
+    if (this.#start === this.#end) return undefined;
+    const mark = this.#buffer[this.#start]!;
+    if (mark !== dollar) throw new ProtocolError(`expected '$', got '${String.fromCharCode(mark)}'`);
+    const length = this.#header('invalid bulk length');
+    if (length === undefined) return undefined;
+    if (length < 0) throw new ProtocolError('invalid bulk length');
+    if (this.#bytes + length > commandBytesMax) {
+      throw new ProtocolError(`a command may have ${commandBytesMax} bytes, and this one has more`);
+    }
+    return length;
+  }
+
+  /** The number behind the mark at `#start`. */
+  #header(problem: string): number | undefined {
+    const buffer = this.#buffer;
+    const isNegative = this.#start + 1 < this.#end && buffer[this.#start + 1] === minus;
+    const first = this.#start + (isNegative ? 2 : 1);
+    let value = 0;
+    for (let at = first; at < this.#end; at += 1) {
+      const digit = buffer[at]! - zero;
+      if (digit >= 0 && digit <= 9 && at - this.#start < headerBytesMax) {
+        value = value * 10 + digit;
+        continue;
+      }
+      if (buffer[at] !== cr || at === first) throw new ProtocolError(problem);
+      if (at + 1 === this.#end) return undefined;
+      if (buffer[at + 1] !== lf) throw new ProtocolError(problem);
+      this.#start = at + 2;
+      return isNegative ? -value : value;
+    }
+    return undefined;
+  }
+
+  /** No words: a blank line. */
+  #inline(): Buffer[] | undefined {
+    const input = this.#buffer.subarray(this.#start, this.#end);
+    const length = input.indexOf(lf, this.#searched);
+    if ((length < 0 ? input.length : length) > lineBytesMax)
+      throw new ProtocolError('too big inline request');
+    this.#searched = length < 0 ? input.length : 0;
+    if (length < 0) return undefined;
+    this.#start += length + 1;
+    const words = splitInline(input.subarray(0, length));
+    if (words.length <= wordsMax) return words;
+    throw new ProtocolError(`a command may have ${wordsMax} words, not ${words.length}`);
+  }
+}

@@ -1,0 +1,81 @@
+import { isArray, type Reply } from './reply.js';
+
+export type Protocol = 2 | 3;
+
+const chunkBytes = 16 * 1024;
+/** A longer value is passed on as it is: a reply may hold the same one thousands of times. */
+const copiedBytesMax = 4 * 1024;
+
+/** Encodes replies, and collects them until they are sent together. */
+export class Writer {
+  #chunks: Uint8Array[] = [];
+  /** What lies between `#start` and `#end` has not been taken yet. */
+  #buffer = Buffer.alloc(0);
+  #start = 0;
+  #end = 0;
+
+  write(reply: Reply, protocol: Protocol): void {
+    if (reply === null) this.#line(protocol === 3 ? '_' : '$-1');
+    else if (typeof reply !== 'object') this.#line(`:${reply}`);
+    else if (ArrayBuffer.isView(reply)) this.#bulk(reply);
+    else if (isArray(reply)) {
+      this.#line(`*${reply.length}`);
+      for (const each of reply) this.write(each, protocol);
+    } else if ('status' in reply) this.#line(`+${oneLine(reply.status)}`);
+    else if ('error' in reply) this.#line(`-${oneLine(reply.error)}`);
+    else if ('nullArray' in reply) this.#line(protocol === 3 ? '_' : '*-1');
+    else {
+      this.#line(protocol === 3 ? `%${reply.map.length}` : `*${2 * reply.map.length}`);
+      for (const pair of reply.map) for (const each of pair) this.write(each, protocol);
+    }
+  }
+
+  /** The bytes of all replies since the last call. */
+  take(): readonly Uint8Array[] {
+    this.#cut();
+    const chunks = this.#chunks;
+    this.#chunks = [];
+    return chunks;
+  }
+
+  #bulk(bytes: Uint8Array): void {
+    this.#line(`$${bytes.length}`);
+    if (bytes.length > copiedBytesMax) {
+      this.#cut();
+      this.#chunks.push(bytes);
+    } else {
+      this.#reserve(bytes.length);
+      this.#buffer.set(bytes, this.#end);
+      this.#end += bytes.length;
+    }
+    this.#line('');
+  }
+
+  #line(text: string): void {
+    this.#reserve(text.length + 2);
+    const buffer = this.#buffer;
+    let end = this.#end;
+    // Most lines have a few characters, for which a call of Buffer.write costs more than the loop.
+    for (let at = 0; at < text.length; at += 1) buffer[end++] = text.charCodeAt(at);
+    buffer[end++] = 0x0d;
+    buffer[end++] = 0x0a;
+    this.#end = end;
+  }
+
+  #reserve(bytes: number): void {
+    if (this.#end + bytes <= this.#buffer.length) return;
+    this.#cut();
+    this.#buffer = Buffer.allocUnsafe(Math.max(chunkBytes, bytes));
+    this.#start = this.#end = 0;
+  }
+
+  #cut(): void {
+    if (this.#end > this.#start) this.#chunks.push(this.#buffer.subarray(this.#start, this.#end));
+    this.#start = this.#end;
+  }
+}
+
+/** Statuses and errors can quote a client's bytes. A line break in them would begin a reply that nobody asked for. */
+function oneLine(text: string): string {
+  return text.replace(/[\r\n]|[^\0-\xff]/g, ' ');
+}

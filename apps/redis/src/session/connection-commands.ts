@@ -1,0 +1,138 @@
+import { isKvError } from '@kv/client';
+
+import {
+  keywordOf,
+  notAnInteger,
+  parseInteger,
+  syntaxError,
+  type Words,
+  wrongArity,
+} from '../commands/arguments.js';
+import { checkArity } from '../commands/key-commands.js';
+import { answer, type Plan } from '../commands/step.js';
+import { nameBytesMax } from '../limits.js';
+import { CommandError, quoted } from '../resp/errors.js';
+import { bulk, ok, type Reply } from '../resp/reply.js';
+import type { Protocol } from '../resp/writer.js';
+import type { Turn } from '../store/job.js';
+import type { Lease } from '../store/stores.js';
+import { redisVersion } from '../version.js';
+import type { Alone } from './command.js';
+import type { Session } from './session.js';
+
+export function ping(words: Words): Plan {
+  if (words.length > 2) throw wrongArity('ping');
+  return answer(words[1] ?? { status: 'PONG' });
+}
+
+export function echo(words: Words): Plan {
+  return answer(words[1]!);
+}
+
+export function quit(_: Words, session: Session): Plan {
+  session.hasQuit = true;
+  return answer(ok);
+}
+
+export function select(words: Words, session: Session): Plan {
+  const database = parseInteger(words[1]!);
+  session.hasWrongDatabase = database !== 0n;
+  if (database === undefined) throw new CommandError(notAnInteger);
+  if (database !== 0n) throw new CommandError('ERR DB index is out of range: there is only database 0');
+  return answer(ok);
+}
+
+export function client(words: Words, session: Session): Plan {
+  switch (keywordOf(words[1])) {
+    case 'getname':
+      checkArity('client|getname', 2, words);
+      return answer(session.name ?? null);
+    case 'setname':
+      checkArity('client|setname', 3, words);
+      session.name = nameOf(words[2]!);
+      return answer(ok);
+    case 'setinfo':
+      checkArity('client|setinfo', 4, words);
+      if (['lib-name', 'lib-ver'].includes(keywordOf(words[2]))) return answer(ok);
+      throw new CommandError(`ERR Unrecognized option '${quoted(words[2]!)}'`);
+    default:
+      throw unknownSubcommand(words);
+  }
+}
+
+/** The password is a user's token, which names its user, so a user name before it is passed over. */
+export function auth(words: Words, session: Session): Alone {
+  if (words.length > 3) throw syntaxError();
+  return async (turn) => {
+    await logIn(words.at(-1)!, session, turn);
+    return answer(ok);
+  };
+}
+
+export function hello(words: Words, session: Session): Alone {
+  const protocol = words.length === 1 ? session.protocol : protocolOf(words[1]!);
+  let password: Buffer | undefined;
+  let { name } = session;
+  for (let at = 2; at < words.length; at += 1) {
+    const option = keywordOf(words[at]);
+    if (option === 'auth' && at + 2 < words.length) password = words[(at += 2)];
+    else if (option === 'setname' && at + 1 < words.length) name = nameOf(words[++at]!);
+    else throw new CommandError(`ERR Syntax error in HELLO option '${quoted(words[at]!)}'`);
+  }
+  return async (turn) => {
+    if (password !== undefined) await logIn(password, session, turn);
+    session.protocol = protocol;
+    session.name = name;
+    const facts: Record<string, Reply> = {
+      server: bulk('redis'),
+      version: bulk(redisVersion),
+      proto: protocol,
+      id: session.id,
+      mode: bulk('standalone'),
+      role: bulk('master'),
+      modules: [],
+    };
+    return answer({ map: Object.entries(facts).map(([fact, value]) => [bulk(fact), value]) });
+  };
+}
+
+export function unknownSubcommand(words: Words): CommandError {
+  const command = keywordOf(words[0]).toUpperCase();
+  return new CommandError(
+    `ERR unknown subcommand '${quoted(words[1]!)}' of ${command}, which kv-redis does not offer`,
+  );
+}
+
+async function logIn(password: Buffer, session: Session, turn: Turn): Promise<void> {
+  let lease: Lease | undefined;
+  try {
+    lease = session.shared.stores.lease(password.toString('latin1'));
+    await lease.store.authenticate(session.timeoutMsOf(turn));
+    session.use(lease);
+  } catch (error) {
+    lease?.release();
+    const isWrong =
+      isKvError(error) && error.code === (lease === undefined ? 'invalid-argument' : 'unauthenticated');
+    throw isWrong
+      ? new CommandError("WRONGPASS the password must be the token of one of the cluster's users")
+      : error;
+  }
+}
+
+function protocolOf(word: Buffer): Protocol {
+  const version = parseInteger(word);
+  if (version === undefined) throw new CommandError('ERR Protocol version is not an integer or out of range');
+  if (version !== 2n && version !== 3n) throw new CommandError('NOPROTO unsupported protocol version');
+  return version === 2n ? 2 : 3;
+}
+
+/** An empty name removes the name. */
+function nameOf(word: Buffer): Buffer | undefined {
+  if (word.length > nameBytesMax)
+    throw new CommandError(`ERR a client's name may have ${nameBytesMax} bytes`);
+  if (word.some((byte) => byte < 0x21 || byte > 0x7e)) {
+    throw new CommandError('ERR Client names cannot contain spaces, newlines or special characters.');
+  }
+  // A copy, because the word is a view of all the input that came with it.
+  return word.length === 0 ? undefined : Buffer.from(word);
+}

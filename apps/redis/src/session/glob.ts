@@ -1,0 +1,61 @@
+/** A pattern of MATCH: `*`, `?`, classes such as `[a-z]` and `[^x]`, and `\` before a character that stands for itself. */
+export class Glob {
+  /** Every key that matches begins with it. */
+  readonly prefix: Buffer;
+  readonly #tokens: Token[] = [];
+
+  constructor(pattern: Buffer) {
+    for (let at = 0; at < pattern.length; at += 1) {
+      const byte = pattern[at]!;
+      if (byte === asterisk) this.#tokens.push('many');
+      else if (byte === questionMark) this.#tokens.push(anyByte);
+      else if (byte === openBracket) at = this.#addClass(pattern, at + 1);
+      else this.#tokens.push(byte === backslash && at + 1 < pattern.length ? pattern[++at]! : byte);
+    }
+    const literals = this.#tokens.findIndex((token) => typeof token !== 'number');
+    this.prefix = Buffer.from(this.#tokens.slice(0, literals < 0 ? undefined : literals) as number[]);
+  }
+
+  /** After a mismatch only the latest `*` takes more, so no pattern costs more than its length times the key's. */
+  matches(key: Uint8Array): boolean {
+    const tokens = this.#tokens;
+    let token = 0;
+    let retry: { token: number; at: number } | undefined;
+    for (let at = 0; at < key.length;) {
+      const next = tokens[token];
+      if (next === 'many') retry = { token: ++token, at };
+      else if (typeof next === 'number' ? next === key[at] : next?.[key[at]!] === 1) {
+        token += 1;
+        at += 1;
+      } else if (retry === undefined) return false;
+      else {
+        token = retry.token;
+        at = ++retry.at;
+      }
+    }
+    while (tokens[token] === 'many') token += 1;
+    return token === tokens.length;
+  }
+
+  /** @returns where the class ends; one that is not closed ends with the pattern, as in Redis */
+  #addClass(pattern: Buffer, start: number): number {
+    const isNegated = pattern[start] === caret;
+    const bytes = new Uint8Array(256).fill(Number(isNegated));
+    let at = start + Number(isNegated);
+    for (; at < pattern.length && pattern[at] !== closeBracket; at += 1) {
+      const isEscaped = pattern[at] === backslash && at + 1 < pattern.length;
+      const from = pattern[isEscaped ? ++at : at]!;
+      const to =
+        !isEscaped && pattern[at + 1] === dash && at + 2 < pattern.length ? pattern[(at += 2)]! : from;
+      bytes.fill(Number(!isNegated), Math.min(from, to), Math.max(from, to) + 1);
+    }
+    this.#tokens.push(bytes);
+    return at;
+  }
+}
+
+/** One byte, any of a set of bytes, or any number of any. */
+type Token = number | Uint8Array | 'many';
+
+const anyByte = new Uint8Array(256).fill(1);
+const [asterisk, questionMark, openBracket, closeBracket, backslash, caret, dash] = Buffer.from('*?[]\\^-');

@@ -1,0 +1,44 @@
+import type { ErrorCode, KvError } from '@kv/client';
+
+import type { ErrorReply } from '../resp/reply.js';
+
+const codes: Readonly<Record<ErrorCode, string>> = {
+  unavailable: 'TRYAGAIN',
+  timeout: 'TRYAGAIN',
+  overloaded: 'TRYAGAIN',
+  'clock-drift': 'TRYAGAIN',
+  'wrong-epoch': 'TRYAGAIN',
+  closed: 'TRYAGAIN',
+  'memory-full': 'OOM',
+  'disk-full': 'MISCONF',
+  unauthenticated: 'NOAUTH',
+  'permission-denied': 'NOPERM',
+  'invalid-argument': 'ERR',
+  unimplemented: 'ERR',
+  corrupt: 'ERR',
+  internal: 'ERR',
+};
+
+export const overdue: ErrorReply = {
+  error: 'TRYAGAIN the command was not carried out, because it has waited too long for others',
+};
+
+/** Every code but UNKNOWN promises that the command has changed nothing. */
+export function failureReply(error: KvError, { mayWrite }: { readonly mayWrite: boolean }): ErrorReply {
+  const message = Buffer.from(error.message).toString('latin1');
+  if (mayWrite && error.outcome === 'unknown') {
+    return { error: `UNKNOWN the command may or may not take effect: ${message}` };
+  }
+  return { error: `${codes[error.code]} ${message}` };
+}
+
+/** Of a command on several keys that has failed on one, and may have written another. */
+export function partlyApplied({ error }: ErrorReply): ErrorReply {
+  return error.startsWith('UNKNOWN ')
+    ? { error }
+    : { error: `UNKNOWN the command may have been carried out in part: ${error}` };
+}
+
+export function isPassing(error: KvError): boolean {
+  return codes[error.code] === 'TRYAGAIN';
+}
