@@ -14,6 +14,8 @@ export interface CApi {
   lua_checkstack(state: number, slots: number): number;
   lua_gettop(state: number): number;
   lua_settop(state: number, index: number): void;
+  lua_replace(state: number, index: number): void;
+  lua_tocfunction(state: number, index: number): number;
   lua_type(state: number, index: number): number;
   lua_toboolean(state: number, index: number): number;
   lua_tonumber(state: number, index: number): number;

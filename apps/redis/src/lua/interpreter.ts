@@ -11,6 +11,8 @@ import { type Call, redisLibrary } from './redis-library.js';
 import { formatKey, oneLine, popReply } from './replies.js';
 import { shebangError } from './shebang.js';
 import { Stack } from './stack.js';
+import type { TimeLimit } from './time-limit.js';
+import { wideFormat, wideToNumber } from './wide-integers.js';
 
 /** The handler of errors stays at the bottom of the stack. */
 const handlerIndex = 1;
@@ -22,8 +24,11 @@ export class Interpreter {
   private readonly restore: () => void;
   private call: Call | undefined;
 
-  constructor(binaries: Binaries, checkTime: () => void) {
-    this.machine = new Machine(binaries, checkTime);
+  constructor(
+    binaries: Binaries,
+    private readonly timeLimit: TimeLimit,
+  ) {
+    this.machine = new Machine(binaries, () => timeLimit.check());
     this.stack = new Stack(this.machine, this.machine.c.luaL_newstate());
     this.openLibraries();
     this.restore = this.machine.snapshot();
@@ -39,10 +44,11 @@ export class Interpreter {
     this.restore();
   }
 
-  /** Leaves the script as a function on the stack, unless it returns an error. */
+  /** Starts the clock, and leaves the script as a function on the stack, unless it returns an error. */
   compile({ source }: Script): ErrorReply | undefined {
+    this.timeLimit.start();
     let body = source;
-    if (source[0] === 0x23 && source[1] === 0x21) {
+    if (source.toString('latin1', 0, 2) === '#!') {
       const lineEnd = source.indexOf('\n');
       const error = shebangError(lineEnd < 0 ? undefined : source.toString('latin1', 0, lineEnd));
       if (error !== undefined) return error;
@@ -67,7 +73,12 @@ export class Interpreter {
     const { stack } = this;
     const { c, state } = stack;
     c.luaL_openlibs(state);
-    stack.load(prelude, '=prelude');
+    c.lua_pushvalue(state, globalsIndex);
+    stack.wrapField('tonumber', wideToNumber);
+    stack.pushField('string');
+    stack.wrapField('format', wideFormat);
+    c.lua_settop(state, 0);
+    stack.load(Buffer.from(prelude), '=prelude');
     const redis = redisLibrary((words) => this.call!(words));
     for (const library of [redis, { encode: encodeJson, decode: decodeJson }, bitLibrary])
       stack.pushRecord(library, (run) => stack.pushFunction(run));
@@ -102,8 +113,7 @@ function lineOf(bytes: Buffer): string {
 /** `loadstring`, for source text only. */
 function loadText(stack: Stack): number {
   stack.c.luaL_checklstring(stack.state, 1, 0);
-  const source = stack.text(1);
-  if (stack.load(source, stack.type(2) === 'string' ? stack.text(2) : source)) return 1;
+  if (stack.load(Buffer.from(stack.view(1)), stack.text(stack.type(2) === 'string' ? 2 : 1))) return 1;
   stack.c.lua_pushnil(stack.state);
   stack.c.lua_pushvalue(stack.state, -2);
   return 2;

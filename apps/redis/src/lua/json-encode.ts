@@ -18,6 +18,8 @@ const escapes = Array.from({ length: 0x80 }, (_, code) =>
 escapes[0x2f] = '\\/';
 escapes[0x7f] = '\\u007f';
 
+const pieceBytes = 65_536;
+
 class Encoder {
   private readonly budget = new OutputBudget('a JSON text');
 
@@ -115,5 +117,3 @@ class Encoder {
     return `{${json}}`;
   }
 }
-
-const pieceBytes = 65_536;

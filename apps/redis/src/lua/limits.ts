@@ -12,6 +12,9 @@ export const scriptOutputMaxBytes = 16 * mebibyte;
 /** What each element of a reply or of a command counts beside its bytes, because a million empty elements take memory too. */
 export const scriptElementCostBytes = 64;
 
+/** A status, an error or a `#!lua` line is cut here. Such a line is for people to read, and no limit could stop its cleaning midway. */
+export const scriptLineMaxBytes = 64 * 1024;
+
 /** Tables within tables in a reply. A table that holds itself ends here, long before the stack of the gateway or of a client does. */
 export const scriptReplyDepthMaxLevels = 100;
 

@@ -36,7 +36,7 @@ export class LuaLoader {
   /** Loads the library at the first call, and again after loading has failed. */
   get(): Promise<Lua> {
     this.lua ??= compileBinaries().then(
-      (binaries) => new Sandbox(binaries, new TimeLimit(this.clock)),
+      (binaries) => new Sandbox(binaries, this.clock),
       (error: unknown) => {
         this.lua = undefined;
         throw error;
@@ -51,7 +51,7 @@ class Sandbox implements Lua {
 
   constructor(
     private readonly binaries: Binaries,
-    private readonly timeLimit: TimeLimit,
+    private readonly clock: Clock,
   ) {}
 
   check(script: Script): ErrorReply | undefined {
@@ -66,8 +66,8 @@ class Sandbox implements Lua {
     script: Script,
     work: (interpreter: Interpreter) => T,
   ): { reply: T | ErrorReply; isAborted: boolean } {
-    const interpreter = this.takeInterpreter();
-    this.timeLimit.start();
+    const interpreter = this.idle ?? new Interpreter(this.binaries, new TimeLimit(this.clock));
+    this.idle = undefined;
     try {
       const reply = work(interpreter);
       // Only an interpreter that came to its end is put back.
@@ -81,14 +81,5 @@ class Sandbox implements Lua {
       if (reason === undefined) throw thrown;
       return { reply: { error: `ERR Script aborted: ${reason}. script: ${script.sha}` }, isAborted: true };
     }
-  }
-
-  private takeInterpreter(): Interpreter {
-    const { idle } = this;
-    this.idle = undefined;
-    if (idle !== undefined) return idle;
-    // Setting up runs Lua code too, which must not inherit the time of the last script.
-    this.timeLimit.start();
-    return new Interpreter(this.binaries, () => this.timeLimit.check());
   }
 }

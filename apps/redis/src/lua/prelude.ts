@@ -50,10 +50,8 @@ setmetatable(globals, {
 
 -- Returns the message and the place of an error. The place is the innermost line that is not of a library.
 local function describeError(raised)
-  local message = type(raised) == 'table' and rawget(raised, 'err') or 'ERR ' .. tostring(raised)
-  if type(message) ~= 'string' or (type(raised) == 'table' and not rawget(raised, 'err')) then
-    message = 'ERR unknown error'
-  end
+  local message = type(raised) ~= 'table' and 'ERR ' .. tostring(raised) or rawget(raised, 'err')
+  if type(message) ~= 'string' then message = 'ERR unknown error' end
   for level = 2, 10 do
     local frame = getinfo(level, 'Sl')
     if frame and frame.currentline > 0 and frame.source ~= '=prelude' then

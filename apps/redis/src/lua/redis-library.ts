@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 
 import { isError, type Reply } from '../resp/reply.js';
 import { OutputBudget } from './output-budget.js';
-import { exactNumber, pushReply } from './replies.js';
+import { exactNumber, pushReply, withoutFinalBreaks } from './replies.js';
 import type { HostFunction, Stack } from './stack.js';
 
 export type Call = (words: readonly Buffer[]) => Reply;
@@ -58,9 +58,7 @@ function hasOneString(stack: Stack): boolean {
 /** The first word of a message is its code. A single word gets `ERR` before it. */
 function withCode(text: string): string {
   const message = text.startsWith('-') ? text.slice(1) : text;
-  let end = message.length;
-  while (message[end - 1] === '\r' || message[end - 1] === '\n') end--;
-  return (message.includes(' ') ? '' : 'ERR ') + message.slice(0, end);
+  return (message.includes(' ') ? '' : 'ERR ') + withoutFinalBreaks(message);
 }
 
 function sha1hex(stack: Stack): Reply {

@@ -1,7 +1,7 @@
 /** Converts between replies and Lua values by the rules of Redis 7.0 for RESP2, which is what its scripts see by default. */
 import type { Reply } from '../resp/reply.js';
-import { registryIndex } from './c-api.js';
-import { scriptReplyDepthMaxLevels } from './limits.js';
+import { registryIndex, type TypeName } from './c-api.js';
+import { scriptLineMaxBytes, scriptReplyDepthMaxLevels } from './limits.js';
 import { OutputBudget } from './output-budget.js';
 import type { Stack } from './stack.js';
 
@@ -39,9 +39,18 @@ export function exactNumber(stack: Stack, index: number): string {
   return text;
 }
 
-/** A line break would end a status or an error early, and the rest would pass for the next reply. */
+/** A line break would end a status or an error early, and the rest would pass for the next reply. A NUL ends the text, as in Redis. */
 export function oneLine(text: string): string {
-  return text.replace(/[\r\n]/g, ' ');
+  return text
+    .slice(0, scriptLineMaxBytes)
+    .split('\0', 1)[0]!
+    .replace(/[\r\n]/g, ' ');
+}
+
+export function withoutFinalBreaks(text: string): string {
+  let end = text.length;
+  while (text[end - 1] === '\r' || text[end - 1] === '\n') end--;
+  return text.slice(0, end);
 }
 
 class ReplyReader {
@@ -78,24 +87,25 @@ class ReplyReader {
   private tagged(depth: number): Reply | undefined {
     const { stack } = this;
     return (
-      this.field('err', 'string', () => ({ error: this.line() })) ??
-      this.field('ok', 'string', () => ({ status: this.line() })) ??
+      this.field('err', 'string', () => ({ error: oneLine(withoutFinalBreaks(this.text())) })) ??
+      this.field('ok', 'string', () => ({ status: oneLine(this.text()) })) ??
       this.field('double', 'number', () => Buffer.from(exactNumber(stack, stack.top))) ??
-      this.field('map', 'table', () => ({ map: this.pairs(depth) }))
+      this.field('map', 'table', () => ({ map: this.pairs(depth) })) ??
+      this.field('set', 'table', () => this.pairs(depth).map(([member]) => member)) ??
+      this.field('big_number', 'string', () => this.read(depth))
     );
   }
 
-  private field(name: string, type: string, read: () => Reply): Reply | undefined {
+  private field(name: string, type: TypeName, read: () => Reply): Reply | undefined {
     const reply = this.stack.pushField(name) === type ? read() : undefined;
     this.stack.pop();
     return reply;
   }
 
-  /** Redis reads these as C strings, which end at a NUL. */
-  private line(): string {
+  private text(): string {
     const text = this.stack.text(-1);
     this.budget.spend(text.length);
-    return oneLine(text.split('\0', 1)[0]!);
+    return text;
   }
 
   private pairs(depth: number): [Reply, Reply][] {

@@ -4,12 +4,9 @@ import { oneLine } from './replies.js';
 /** These flags allow or forbid what does not exist here. `no-writes` is missing, because ignoring it would break its promise. */
 const ignoredFlags = new Set(['allow-oom', 'allow-stale', 'no-cluster', 'allow-cross-slot-keys']);
 
-/** Far more than all flags together. It keeps a line of megabytes from being split and quoted. */
-const lineMaxBytes = 1024;
-
 /** Checks a first line such as `#!lua flags=allow-oom`. The line is `undefined` if it has no end. */
 export function shebangError(line: string | undefined): ErrorReply | undefined {
-  if (line === undefined || line.length > lineMaxBytes) return { error: 'ERR Invalid script shebang' };
+  if (line === undefined) return { error: 'ERR Invalid script shebang' };
   const [engine, ...options] = oneLine(line).trim().split(/\s+/);
   if (engine !== '#!lua') return { error: `ERR Unexpected engine in script shebang: ${engine!}` };
   for (const option of options) {

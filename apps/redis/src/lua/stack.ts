@@ -73,6 +73,20 @@ export class Stack {
     this.machine.c.free(pointer);
   }
 
+  replaceByString(index: number, bytes: Bytes): void {
+    this.pushString(bytes);
+    this.c.lua_replace(this.state, index);
+  }
+
+  /** Replaces a C function in the table on top. The original runs in the wrapper's frame, so its errors keep their name and line. */
+  wrapField(name: string, wrap: (original: HostFunction) => HostFunction): void {
+    this.pushField(name);
+    const original = this.machine.c.__indirect_function_table.get(this.c.lua_tocfunction(this.state, -1));
+    this.replaceByString(-2, name);
+    this.pushFunction(wrap(({ state }) => original(state) as number));
+    this.c.lua_rawset(this.state, -3);
+  }
+
   pushFunction(run: HostFunction): void {
     // A coroutine has a stack of its own, so the state is taken from each call.
     const pointer = this.machine.addFunction((state) => run(new Stack(this.machine, state)));
@@ -106,10 +120,10 @@ export class Stack {
   }
 
   /** Compiles the source and pushes it as a function. If that fails, it pushes the message and returns `false`. */
-  load(source: Bytes, name: string): boolean {
+  load(source: Uint8Array, name: string): boolean {
+    // Lua takes a source that begins with ESC for bytecode, which it does not verify. After a space, ESC is a syntax error.
+    if (source[0] === 0x1b) return this.load(Buffer.from(' \x1b'), name);
     const pointer = this.copyIn(source);
-    // Lua takes a source that begins with ESC for bytecode, which it does not verify. Another control character is a syntax error.
-    if (source.length > 0 && this.machine.memory[pointer] === 0x1b) this.machine.memory[pointer] = 0x1a;
     const namePointer = this.copyIn(`${name}\0`);
     const status = this.c.luaL_loadbuffer(this.state, pointer, source.length, namePointer);
     this.machine.c.free(namePointer);

@@ -24,7 +24,8 @@ const unmeasuredMs = 2;
  * would charge the script for other threads, such as the one that compiles WebAssembly.
  */
 export class TimeLimit {
-  private startMs = 0;
+  /** Until `start`, there is no limit. */
+  private startMs = Infinity;
   private startCpuMs: number | undefined;
 
   constructor(private readonly clock: Clock) {}
