@@ -1,13 +1,15 @@
-/** Writes docs/LIMITS.md: the limits that a user can set or hit, with value and reason as `limits.ts` of their package has them. */
+/** Writes docs/LIMITS.md: the limits that a user can set or hit, with the values that `src/limits.ts` of their package has. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+
+import ts from 'typescript';
 
 import { root } from './run/workspace.mjs';
 
 const introduction = `# Limits
 
-What you can set or hit. \`npm run gen\` takes values and reasons from the \`limits.ts\` of each package, where the bounds of
-everything else that is kept, queued or waited for stand too.
+These are the limits that you can set or hit. Where a limit has an option or a flag, the value is its default. \`npm run gen\` takes the values from
+\`src/limits.ts\` of each package, where the internal limits and the reasons for the values stand too.
 `;
 
 const largestCluster = `## The largest cluster
@@ -28,97 +30,272 @@ No limit on the number of members is enforced. These bound a larger cluster:
   let the others \`--join\`.
 `;
 
-/** By package: names, and by which option or flag each is changed. */
+/** By the folder of a package: the name of each limit, its description, and the option or flag that sets it, if any. */
 const shown = {
-  'packages/client': {
-    keyBytesMax: '',
-    valueBytesMax: '',
-    ttlMsMax: '',
-    timeoutMsDefault: '`timeoutMs`',
-    scanTimeoutMsDefault: '`timeoutMs`',
-    operationsMaxDefault: '`operationsMax`',
-    bytesMaxDefault: '`bytesMax`',
-    lockTtlMsDefault: '`ttlMs`',
-    lockTtlMsMin: '',
-    leaseMarginMs: '',
-    lockPollMsMax: '',
-    markSilenceMsMax: '',
-    mirrorBytesMaxDefault: '`bytesMax` of `mirror`',
-    mirrorTimeoutMsDefault: '`timeoutMs` of `mirror`',
-  },
-  'packages/storage': {
-    keyBytesMaxDefault: '`keyBytesMax`',
-    valueBytesMaxDefault: '`valueBytesMax`',
-    ttlMsMax: '',
-    atomicBatchBytesMax: '',
-    updateTimeoutMsDefault: '`timeoutMs`',
-    watchNotedBytesMax: '',
-    memoryShareDefault: '`memoryBytesMax`',
-    memoryReserveShare: '',
-    memoryReserveBytesMin: '',
-    missedReserveShare: '',
-    diskReserveBytesMax: '',
-    durabilityIntervalMsDefault: '`durabilityIntervalMs`',
-    snapshotIntervalMsDefault: '`snapshotIntervalMs`',
-  },
-  'apps/node': {
-    publicRequestBytesMax: '',
-    admittedBytesMax: '',
-    clientBytesMax: '',
-    operationsPerTurnMax: '',
-    clientRequestsMaxDefault: '`--max-client-requests`',
-    connectionsMaxDefault: '`--max-connections`',
-    handshakeTimeoutMsDefault: '`--handshake-timeout-ms`',
-    idleTimeoutMsDefault: '`--idle-timeout-ms`',
-    connectionBytesMax: '',
-    answerBytesMax: '',
-    httpConnectionsMax: '',
-    consoleLiveListsMax: '',
-    concurrentStreamsMax: '',
-    resetsPerConnectionMax: '',
-    drainMs: '',
-    stopMs: '',
-  },
-  'packages/replication': {
-    pagesMax: '',
-    clientPagesMax: '',
-    readAheadBytesMax: '',
-    ballotLeaseMs: '',
-    watchesMax: '',
-    notedBytesMax: '',
-    allNotedBytesMax: '',
-    unsentNoticeBytesMax: '',
-    watchRestMs: '',
-    sourceSilenceMsMax: '',
-  },
-  'packages/hlc': { maxDriftMsDefault: '', followedMsMax: '' },
-  'packages/ring': { partitionsDefault: '`--partitions`', partitionsMax: '' },
+  'packages/client': [
+    ['keyBytesMax', 'The longest key. A key has at least one byte.'],
+    [
+      'valueBytesMax',
+      'The largest value. A value is copied several times on its way, so keep larger data in an object store.',
+    ],
+    ['ttlMsMax', 'The longest time to live.'],
+    ['timeoutMsDefault', 'The time-out of an operation, including its retries.', '`timeoutMs`'],
+    [
+      'scanTimeoutMsDefault',
+      'The time-out for each page of a scan or a range. It is longer because a node may have to sort its keys first.',
+      '`timeoutMs`',
+    ],
+    [
+      'operationsMaxDefault',
+      'The operations that one client may have in flight. Further ones fail with `overloaded`.',
+      '`operationsMax`',
+    ],
+    [
+      'bytesMaxDefault',
+      'The total size of those operations. Further ones fail with `overloaded`.',
+      '`bytesMax`',
+    ],
+    ['lockTtlMsDefault', 'How long a lock outlives a holder that has died.', '`ttlMs` of `lock`'],
+    [
+      'lockTtlMsMin',
+      'The shortest time to live of a lock. A shorter one would leave no time to retry a failed extension.',
+    ],
+    [
+      'leaseMarginMs',
+      'A holder that cannot extend its lock gives it up this long before it expires, to allow for clock drift.',
+    ],
+    [
+      'lockPollMsMax',
+      'A client that waits for a lock polls at least this often while its watch of the lock is stale or refused.',
+    ],
+    [
+      'markSilenceMsMax',
+      'A watch that gets no `synced` for this long reports `stale`, and connects to another node.',
+    ],
+    [
+      'mirrorBytesMaxDefault',
+      'The keys and values that a mirror may hold. A mirror that grows beyond this ends with `memory-full`.',
+      '`bytesMax` of `mirror`',
+    ],
+    [
+      'mirrorTimeoutMsDefault',
+      'How long `mirror()` waits for its first complete copy.',
+      '`timeoutMs` of `mirror`',
+    ],
+  ],
+  'packages/storage': [
+    ['keyBytesMaxDefault', 'The longest key of an embedded store.', '`keyBytesMax`'],
+    [
+      'valueBytesMaxDefault',
+      'The largest value of an embedded store. A value is written and held in one piece.',
+      '`valueBytesMax`',
+    ],
+    ['ttlMsMax', 'The longest time to live in an embedded store.'],
+    ['atomicBatchBytesMax', 'The largest `batch` of an embedded store.'],
+    [
+      'updateTimeoutMsDefault',
+      'How long the asynchronous function of an embedded `update` may run. Other updates of the key wait for it.',
+      '`timeoutMs` of `update`',
+    ],
+    [
+      'watchNotedBytesMax',
+      'The changed keys that an embedded watch has yet to read. Beyond this it reports `stale`, and lists its keys again.',
+    ],
+    [
+      'memoryShareDefault',
+      'The share of the memory of the machine or container that records may take. Beyond it puts fail with `memory-full`.',
+      '`memoryBytesMax`',
+    ],
+    [
+      'memoryReserveShare',
+      'A full node still takes records that another replica has stored. The reserve for them is this share of its memory limit.',
+    ],
+    ['memoryReserveBytesMin', 'The smallest size of that memory reserve.'],
+    [
+      'missedReserveShare',
+      'Once a full node has missed puts worth this share of its memory reserve, the other replicas refuse puts too.',
+    ],
+    [
+      'diskReserveBytesMax',
+      'The most disk space that a node keeps back for deletes, repairs and small files, in case puts fill the disk.',
+    ],
+    [
+      'durabilityIntervalMsDefault',
+      'The time between two fsyncs at durability `interval`.',
+      '`durabilityIntervalMs`',
+    ],
+    ['snapshotIntervalMsDefault', 'The time between two checkpoints.', '`snapshotIntervalMs`'],
+  ],
+  'apps/node': [
+    ['publicRequestBytesMax', 'The largest request message of a client.'],
+    [
+      'admittedBytesMax',
+      'The total size of the client requests in flight at a node. Further ones fail with `overloaded`.',
+    ],
+    [
+      'clientBytesMax',
+      'The keys and values in flight on one connection. Further requests fail with `overloaded`, which leaves room for other clients.',
+    ],
+    [
+      'operationsPerTurnMax',
+      'The operations that a node begins or refuses in one turn of its event loop. If more are waiting, connections take turns.',
+    ],
+    [
+      'clientRequestsMaxDefault',
+      'The requests in flight on one connection. Further ones fail with `overloaded`.',
+      '`--max-client-requests`',
+    ],
+    [
+      'connectionsMaxDefault',
+      'The client connections to the gRPC port. Calls on further ones fail with `overloaded`. Other nodes are not counted.',
+      '`--max-connections`',
+    ],
+    [
+      'handshakeTimeoutMsDefault',
+      'A connection that has not finished its handshake within this time is closed.',
+      '`--handshake-timeout-ms`',
+    ],
+    [
+      'idleTimeoutMsDefault',
+      'A connection without an open call is closed after this time. The `Session` stream of a client counts as a call.',
+      '`--idle-timeout-ms`',
+    ],
+    [
+      'connectionBytesMax',
+      'The memory for the streams, unfinished requests and unread replies of all clients. Beyond it a node drops unauthenticated clients first, and then the client that holds most.',
+    ],
+    [
+      'answerBytesMax',
+      'The replies that wait to be sent on one `Session` stream. Beyond this, reads of large values fail with `overloaded`.',
+    ],
+    [
+      'httpConnectionsMax',
+      'The connections to the HTTP port, which serves metrics, health checks and the console.',
+    ],
+    [
+      'consoleLiveListsMax',
+      'The lists of keys that a node keeps live for consoles. A further list is shown, but does not update itself.',
+    ],
+    [
+      'concurrentStreamsMax',
+      'The HTTP/2 streams that one connection may have open. Further calls wait in the client.',
+    ],
+    [
+      'resetsPerConnectionMax',
+      'After this many calls that were cancelled, or still may be, a client is told to open a new connection. The HTTP/2 library would end the old one at 1,000.',
+    ],
+    ['drainMs', 'How long a stopping node lets requests in flight finish.'],
+    ['stopMs', 'How long a stop may take in all. Then the process exits regardless.'],
+  ],
+  'packages/replication': [
+    ['pagesMax', 'The pages of scans and ranges that a node fetches at once. Further ones wait.'],
+    ['clientPagesMax', 'The pages that a node fetches at once for one connection.'],
+    [
+      'readAheadBytesMax',
+      'The records that all scans of a node may read ahead. Beyond this, scans fetch one page at a time.',
+    ],
+    [
+      'ballotLeaseMs',
+      'How long the updates and strong reads of a key wait if a node dies in the midst of updating it.',
+    ],
+    ['watchesMax', 'The watches that one node serves at a time. Further ones fail with `overloaded`.'],
+    [
+      'notedBytesMax',
+      'The changed keys that one watch has yet to read. Beyond this it reports `stale`, and lists its keys again.',
+    ],
+    [
+      'allNotedBytesMax',
+      'The changed keys that all watches of a node have yet to read. Beyond this the watch that is furthest behind lists its keys again.',
+    ],
+    [
+      'unsentNoticeBytesMax',
+      'The changed keys that a replica keeps for a watching node which has not fetched them. Beyond this the watches of that node list their keys again.',
+    ],
+    [
+      'watchRestMs',
+      'A node reads a key for its watches at most once in this time, so watches skip states of a key that changes faster.',
+    ],
+    [
+      'sourceSilenceMsMax',
+      'If a replica does not answer for this long, the watches that rely on it report `stale`.',
+    ],
+  ],
+  'packages/hlc': [
+    [
+      'maxDriftMsDefault',
+      'How far the clocks of the nodes may differ. A node whose clock is further off stops coordinating.',
+    ],
+    [
+      'followedMsMax',
+      'How far ahead of its wall clock a timestamp from a client can move the logical clock of a node.',
+    ],
+  ],
+  'packages/ring': [
+    [
+      'partitionsDefault',
+      'The number of partitions of a new cluster. It cannot be changed later.',
+      '`--partitions`',
+    ],
+    ['partitionsMax', 'The largest number of partitions.'],
+  ],
 };
 
-const limitPattern = /(?:\/\*\*((?:(?!\*\/).)*)\*\/\s*)?^export const (\w+) =\s*([^;]+);/gms;
+const byteUnits = { GiB: 2 ** 30, MiB: 2 ** 20, KiB: 2 ** 10, bytes: 1 };
+const timeUnits = { h: 3_600_000, min: 60_000, s: 1_000, ms: 1 };
+const yearMs = 365.25 * 24 * timeUnits.h;
 
-const sections = Object.entries(shown).map(([folder, names]) => {
+const sections = await Promise.all(Object.keys(shown).map(sectionOf));
+writeFileSync(join(root, 'docs', 'LIMITS.md'), [introduction, ...sections, largestCluster].join('\n'));
+
+/** @param {keyof typeof shown} folder */
+async function sectionOf(folder) {
   const { name } = JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8'));
-  const limits = limitsOf(readFileSync(join(root, folder, 'src', 'limits.ts'), 'utf8'));
-  const rows = Object.entries(names).map(([limit, changedBy]) => {
-    if (!limits.has(limit))
-      throw new Error(`${folder}/src/limits.ts has no ${limit}: mend the list in this script`);
-    const { value, reason } = limits.get(limit);
-    return `| \`${limit}\` | \`${value}\` | ${changedBy} | ${reason.replaceAll('|', '\\|')} |`;
+  const limits = await limitsOf(folder);
+  const rows = shown[folder].map(([limit, description, setBy = '']) => {
+    if (typeof limits[limit] !== 'number')
+      throw new Error(`${folder}/src/limits.ts exports no number ${limit}: mend the list in this script`);
+    return `| \`${limit}\` | ${withUnit(limit, limits[limit])} | ${setBy} | ${description} |\n`;
   });
-  return [`## ${name}`, '', '| limit | value | set by | why |', '| --- | --- | --- | --- |', ...rows].join(
-    '\n',
-  );
-});
+  return `## ${name}\n\n| limit | value | set by | meaning |\n| --- | --- | --- | --- |\n${rows.join('')}`;
+}
 
-writeFileSync(join(root, 'docs', 'LIMITS.md'), `${[introduction, largestCluster, ...sections].join('\n')}\n`);
+/**
+ * Runs the source, because the last build may be older. So a `limits.ts` must import nothing.
+ *
+ * @param {string} folder
+ */
+function limitsOf(folder) {
+  const source = readFileSync(join(root, folder, 'src', 'limits.ts'), 'utf8');
+  const script = ts.transpile(source, { module: ts.ModuleKind.ESNext });
+  return import(`data:text/javascript,${encodeURIComponent(script)}`);
+}
 
-/** @param {string} source */
-function limitsOf(source) {
-  return new Map(
-    [...source.matchAll(limitPattern)].map(([, comment, name, value]) => [
-      name,
-      { value: value.replace(/\s+/g, ' '), reason: (comment ?? '').replace(/\s*\n\s*\*/g, '').trim() },
-    ]),
-  );
+/**
+ * The unit is a word of the limit's name. A name without one is a count.
+ *
+ * @param {string} name
+ * @param {number} value
+ */
+function withUnit(name, value) {
+  const words = name.split(/(?=[A-Z])/).map((word) => word.toLowerCase());
+  if (words.includes('share')) return `${formatNumber(value * 100)} %`;
+  if (words.includes('bytes')) return inLargestUnit(value, byteUnits);
+  if (!words.includes('ms')) return formatNumber(value);
+  return value >= 2 * yearMs ? `${Math.floor(value / yearMs)} years` : inLargestUnit(value, timeUnits);
+}
+
+/**
+ * Takes the largest unit that needs no rounding.
+ *
+ * @param {number} value
+ * @param {Record<string, number>} units largest first
+ */
+function inLargestUnit(value, units) {
+  const [unit, size] = Object.entries(units).find(([, size]) => value % size === 0 || size === 1);
+  return `${formatNumber(value / size)} ${unit}`;
+}
+
+/** @param {number} value */
+function formatNumber(value) {
+  return value.toLocaleString('en-US');
 }
