@@ -8,6 +8,15 @@ import { projectFiles, workspace } from './project-files.js';
 const read = (file: string): string => readFileSync(join(workspace, file), 'utf8');
 const documents = projectFiles().filter((file) => file.endsWith('.md'));
 
+/** The anchors that GitHub gives the headings of a document. */
+const anchorsOf = (document: string): string[] =>
+  [...read(document).matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) =>
+    heading
+      .toLowerCase()
+      .replaceAll(/[^\p{L}\d _-]/gu, '')
+      .replaceAll(' ', '-'),
+  );
+
 describe('documentation', () => {
   it.each(documents)('%s: every link inside the project leads somewhere', (document) => {
     const links = [...read(document).matchAll(/\]\((?!https?:)([^)#]+)(?:#[^)]*)?\)/g)].map(
@@ -15,6 +24,14 @@ describe('documentation', () => {
     );
     const broken = links.filter((link) => !existsSync(join(workspace, dirname(document), link)));
     expect(broken).toEqual([]);
+  });
+
+  it.each(documents)('%s: every section that it links to exists', (document) => {
+    const broken = [...read(document).matchAll(/\]\((?!https?:)([^)#]+\.md)?#([^)]+)\)/g)].filter(
+      ([, file, anchor = '']) =>
+        !anchorsOf(file === undefined ? document : join(dirname(document), file)).includes(anchor),
+    );
+    expect(broken.map(([link]) => link)).toEqual([]);
   });
 
   it.each(documents)('%s: every npm script that it shows exists', (document) => {
