@@ -1,0 +1,131 @@
+import { execFile, spawn, spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+
+import { describe, expect, test } from '@jest/globals';
+import { createSeededRandom } from '@kv/testing';
+
+import { RandomCommands } from './random-commands.js';
+import { encode, RawClient, type Word } from './raw-client.js';
+import { createStage, until } from './stage.js';
+
+const stage = createStage();
+const versionOf = (program: string): string =>
+  (spawnSync(program, ['--version'], { encoding: 'utf8' }).stdout as string | null) ?? '';
+const serverVersion = versionOf('redis-server');
+
+async function connectToRedis(): Promise<RawClient> {
+  const directory = await mkdtemp(join(tmpdir(), 'kv-redis-'));
+  const socket = join(directory, 'socket');
+  const server = spawn('redis-server', [
+    '--port',
+    '0',
+    '--unixsocket',
+    socket,
+    '--save',
+    '',
+    '--dir',
+    directory,
+  ]);
+  stage.atEnd(() => rm(directory, { recursive: true }));
+  stage.atEnd(() => server.kill('SIGKILL'));
+  await until(() => existsSync(socket) || server.exitCode !== null);
+  return RawClient.connect(socket);
+}
+
+/** Other versions of Redis word some errors differently, so there only the codes are compared. */
+function comparable(reply: string): string {
+  return serverVersion.includes('v=7.0.') ? reply : reply.replace(/(-[A-Z]+) .*/s, '$1');
+}
+
+/** Takes a time to live from the reply of Redis where ours is within a thousandth of it, or two seconds. No counter here is in that range. */
+function withTimesOf(expected: string, got: string): string {
+  const time = /(?<=:)\d{3,12}\b/g;
+  const times = expected.match(time) ?? [];
+  return got.replace(time, (ours) => {
+    const theirs = times.shift() ?? '';
+    return Math.abs(Number(ours) - Number(theirs)) <= 2 + Number(theirs) / 1000 ? theirs : ours;
+  });
+}
+
+(serverVersion === '' ? describe.skip : describe)('beside a real Redis (needs redis-server)', () => {
+  test.each([2, 3])('seeded random commands get the same replies in RESP%d', async (protocol) => {
+    const [ours, theirs] = await Promise.all([(await stage.scene()).connect(), connectToRedis()]);
+    await Promise.all([ours, theirs].map((client) => client.send('HELLO', protocol)));
+    const random = createSeededRandom(Number(process.env['KV_TEST_SEED'] ?? 0) + protocol);
+    const commands = new RandomCommands(random);
+    const marks = new Set<string>();
+    for (let round = 0; round < 150; round += 1) {
+      const sent = Array.from({ length: random.pick([1, 3, 20]) }, () => commands.next()).flat();
+      const [got, expected] = await Promise.all([ours.pipeline(...sent), theirs.pipeline(...sent)]);
+      const labelled = (reply: string, at: number): string =>
+        `${JSON.stringify(sent[at])} ${comparable(reply)}`;
+      expect(got.map((reply, at) => labelled(withTimesOf(expected[at]!, reply), at))).toEqual(
+        expected.map(labelled),
+      );
+      for (const reply of got) marks.add(reply[0]!);
+    }
+    expect([...marks]).toEqual(expect.arrayContaining(['+', '-', ':', '$', '*']));
+  });
+
+  test('MATCH selects the same keys', async () => {
+    const [ours, theirs] = await Promise.all([(await stage.scene()).connect(), connectToRedis()]);
+    const random = createSeededRandom(1);
+    const text = (letters: string, most: number): string =>
+      Array.from({ length: 1 + random.below(most) }, () => random.pick(letters.split(''))).join('');
+    const sets = Array.from({ length: 60 }, () => ['SET', text('abc*]-^\\', 3), 1]);
+    const scans = Array.from({ length: 300 }, () => [
+      'SCAN',
+      0,
+      'COUNT',
+      1000,
+      'MATCH',
+      text('aabc**?[[]]-^\\', 5),
+    ]);
+    const replies = await Promise.all([ours, theirs].map((client) => client.pipeline(...sets, ...scans)));
+    const [got, expected] = replies.map((all) =>
+      all.slice(sets.length).map((reply, at) => [scans[at]![5], reply.split(' ').sort().join(' ')]),
+    );
+    expect(got).toEqual(expected);
+  });
+
+  test('inline commands are split alike', async () => {
+    const lines = [
+      'ECHO "a\\x41\\n\\q b"',
+      "ECHO 'it\\'s \\n'",
+      '  ECHO\ta"b c"  ',
+      'ECHO ""',
+      'ECHO "a"b',
+      "ECHO 'a",
+    ];
+    const scene = await stage.scene();
+    for (const line of lines) {
+      const clients = await Promise.all([scene.connect(), connectToRedis()]);
+      for (const { socket } of clients) socket.write(`\r\n\n${line}\r\n`);
+      const [got, expected] = await Promise.all(clients.map((client) => client.reply()));
+      expect(got).toBe(expected);
+    }
+  });
+});
+
+(versionOf('redis-cli') === '' ? describe.skip : describe)('redis-cli (needs redis-cli)', () => {
+  test('sends commands, loads keys with --pipe, and lists them with --scan', async () => {
+    const { gateway } = await stage.scene();
+    const cli = async (words: string[], input?: Buffer): Promise<string> => {
+      const run = promisify(execFile)('redis-cli', ['-h', '127.0.0.1', '-p', String(gateway.port), ...words]);
+      run.child.stdin?.on('error', () => undefined).end(input);
+      return (await run).stdout;
+    };
+    const keys = Array.from({ length: 1500 }, (_, index) => `user:${index}`);
+
+    expect(await cli(['set', 'greeting', 'hello'])).toBe('OK\n');
+    expect(await cli(['-3', 'get', 'greeting'])).toBe('hello\n');
+    expect(await cli(['--pipe'], Buffer.concat(keys.map((key) => encode(['SET', key, 1]))))).toContain(
+      'errors: 0, replies: 1500',
+    );
+    expect((await cli(['--scan', '--pattern', 'user:*'])).trim().split('\n')).toEqual(keys.sort());
+  });
+});

@@ -1,0 +1,119 @@
+import { afterAll, afterEach, beforeAll, expect } from '@jest/globals';
+import { testCluster, type TestCluster } from '@kv/simulator';
+
+import { type Gateway, type GatewayOptions, startGateway } from '../src/index.js';
+import type { Client } from '../src/ports.js';
+import { RawClient } from './raw-client.js';
+
+/** Stands between the gateway and the cluster. `proceed` makes the real call. */
+export type Interceptor = (call: Call, proceed: () => Promise<unknown>) => Promise<unknown>;
+
+export interface Call {
+  readonly method: 'getEntry' | 'put' | 'delete' | 'increment' | 'ready';
+  readonly key: string;
+  readonly options: Readonly<Record<string, unknown>>;
+  readonly token: string | undefined;
+}
+
+export interface Scene {
+  readonly gateway: Gateway;
+  readonly calls: Call[];
+  intercept: Interceptor;
+  /** Added to the gateway's monotonic clock. */
+  skippedMs: number;
+  connect(): Promise<RawClient>;
+}
+
+/** A cluster in this process for the file, and gateways that are stopped after each test. */
+export function createStage() {
+  let cluster: TestCluster;
+  const acts: (() => unknown)[] = [];
+  const defects: unknown[] = [];
+  beforeAll(async () => {
+    cluster = await testCluster({ nodes: 3 });
+  });
+  afterEach(async () => {
+    for (const act of acts.splice(0).reverse()) await act();
+    await cluster.client().clear();
+    expect(defects.splice(0)).toEqual([]);
+  });
+  afterAll(() => cluster.stop());
+
+  async function scene(options: Partial<GatewayOptions> = {}): Promise<Scene> {
+    const connect = ({ token }: { token?: string | undefined }): Client =>
+      intercepted(
+        cluster.client({ keyEncoding: 'binary', valueEncoding: 'binary' }),
+        token,
+        (call, proceed) => {
+          made.calls.push(call);
+          return made.intercept(call, proceed);
+        },
+      );
+    // The clock stands still, so that no command is overdue on a slow machine.
+    const clock = { nowMs: () => Date.now(), monotonicMs: () => made.skippedMs };
+    const made = { calls: [], skippedMs: 0, intercept: (_, proceed) => proceed() } as Omit<
+      Scene,
+      'gateway' | 'connect'
+    >;
+    const ports = { connect, clock, report: (error: unknown) => defects.push(error) };
+    const gateway = await startGateway({ endpoints: cluster.endpoints, port: 0, ...options }, ports);
+    acts.push(() => gateway.stop());
+    return Object.assign(made, {
+      gateway,
+      async connect() {
+        const client = await RawClient.connect(gateway.port);
+        acts.push(() => client.socket.destroy());
+        return client;
+      },
+    });
+  }
+
+  return { scene, kv: () => cluster.client(), atEnd: (act: () => unknown) => acts.push(act) };
+}
+
+/** No test is about how fast the machine is. */
+const patient = { timeoutMs: 60_000, signal: undefined };
+
+function intercepted(client: Client, token: string | undefined, intercept: Interceptor): Client {
+  const wrap = (method: Call['method']) => [
+    method,
+    (...words: unknown[]) => {
+      const key = method === 'ready' ? '' : String(words[0]);
+      const call = { method, key, token, options: words.at(-1) as Call['options'] };
+      return intercept(call, () =>
+        (client[method] as (...all: unknown[]) => Promise<unknown>)(...words.slice(0, -1), {
+          ...call.options,
+          ...patient,
+        }),
+      );
+    },
+  ];
+  return {
+    ...(Object.fromEntries(
+      (['getEntry', 'put', 'delete', 'increment', 'ready'] as const).map(wrap),
+    ) as Client),
+    keys: (range) => client.keys({ ...range, ...patient }),
+    clear: (range) => client.clear({ ...range, ...patient }),
+    close: () => client.close(),
+  };
+}
+
+/** Holds back the calls that `isHeld` picks until `release`. */
+export function holdBack(scene: Scene, isHeld: (call: Call) => boolean) {
+  let release!: () => void;
+  let reach!: () => void;
+  const released = new Promise<void>((resolve) => (release = resolve));
+  const reached = new Promise<void>((resolve) => (reach = resolve));
+  scene.intercept = async (call, proceed) => {
+    if (isHeld(call)) {
+      reach();
+      await released;
+    }
+    return proceed();
+  };
+  return { reached, release };
+}
+
+export async function until(isTrue: () => unknown): Promise<void> {
+  while (!(await isTrue())) await new Promise((resolve) => setTimeout(resolve, 5));
+}
