@@ -220,6 +220,45 @@ const shown = {
       'If a replica does not answer for this long, the watches that rely on it report `stale`.',
     ],
   ],
+  'apps/redis': [
+    ['answerWithinMs', 'The time that a command has. Then it is answered with `TRYAGAIN` or `UNKNOWN`.'],
+    [
+      'connectionsMaxDefault',
+      'The connections of one gateway. Further clients get an error.',
+      '`--max-connections`',
+    ],
+    ['wordsMax', 'The words of one command. More close the connection.'],
+    [
+      'commandBytesMax',
+      'The size of one command, and of one transaction. A larger command closes the connection.',
+    ],
+    ['lineBytesMax', 'The size of an inline command.'],
+    ['queuedCommandsMax', 'The commands of one transaction, and the keys that one connection watches.'],
+    [
+      'pipelinedKeysMax',
+      'The keys that the commands of one connection have in flight. The gateway reads on when some are answered.',
+    ],
+    ['pipelinedBytesMax', 'Likewise, the size of these commands and of their waiting replies.'],
+    [
+      'unreadBytesMax',
+      'The replies that a client has not read yet. The gateway reads no further command until it does.',
+    ],
+    [
+      'heldBytesMax',
+      'The commands and replies of all connections together. Beyond this the connections that hold most are closed.',
+    ],
+    ['tokensMax', 'The different tokens that connections use at one time.'],
+    ['scriptBytesMax', 'The size of one Lua script.'],
+    ['cachedScriptsMax', 'The scripts in the cache. The one used longest ago is forgotten.'],
+    ['cachedScriptBytesMax', 'The size of all scripts in the cache.'],
+    [
+      'scriptsPerTurnMs',
+      'When scripts have run for this long without a pause, the next ones get `TRYAGAIN`.',
+    ],
+    ['cursorsMax', 'The unused SCAN cursors that a gateway remembers.'],
+    ['scannedKeysMax', 'The keys that one SCAN returns, whatever its COUNT.'],
+    ['patternBytesMax', 'The size of a MATCH pattern.'],
+  ],
   'packages/hlc': [
     [
       'maxDriftMsDefault',

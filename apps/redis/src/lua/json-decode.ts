@@ -1,4 +1,4 @@
-import { scriptJsonDepthMaxLevels } from './limits.js';
+import { scriptJsonDepthMax } from './limits.js';
 import type { Stack } from './stack.js';
 
 /**
@@ -57,7 +57,7 @@ class Decoder {
 
   private pushTable(isArray: boolean, depth: number): void {
     const { stack } = this;
-    if (depth > scriptJsonDepthMaxLevels)
+    if (depth > scriptJsonDepthMax)
       stack.raise(`Found too many nested data structures (${depth}) at character ${this.offset}`);
     stack.reserve();
     stack.c.lua_createtable(stack.state, 0, 0);

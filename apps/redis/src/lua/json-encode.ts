@@ -1,4 +1,4 @@
-import { scriptJsonDepthMaxLevels } from './limits.js';
+import { scriptJsonDepthMax } from './limits.js';
 import { OutputBudget } from './output-budget.js';
 import type { Stack } from './stack.js';
 
@@ -48,7 +48,7 @@ class Encoder {
       case 'string':
         return this.quoted(stack.view(-1));
       case 'table': {
-        if (depth > scriptJsonDepthMaxLevels) stack.raise(`Cannot serialise, excessive nesting (${depth})`);
+        if (depth > scriptJsonDepthMax) stack.raise(`Cannot serialise, excessive nesting (${depth})`);
         stack.reserve();
         const length = this.arrayLength();
         return length > 0 ? this.array(length, depth + 1) : this.object(depth + 1);

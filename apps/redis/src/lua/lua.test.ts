@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 
 import { type ErrorReply, nullArray, type Reply } from '../resp/reply.js';
-import { scriptLineMaxBytes, scriptReplyDepthMaxLevels } from './limits.js';
+import { scriptLineBytesMax, scriptReplyDepthMax } from './limits.js';
 import { LuaLoader, type Script, type ScriptRun } from './lua.js';
 
 /** The clocks advance by these steps at each reading, so that no test depends on the speed of the machine. */
@@ -177,11 +177,11 @@ describe('the limits', () => {
 
   test('end a table that holds itself with an error in its innermost array', () => {
     let expected: Reply = { error: 'ERR reached lua stack limit' };
-    for (let level = 0; level < scriptReplyDepthMaxLevels; level++) expected = [expected];
+    for (let level = 0; level < scriptReplyDepthMax; level++) expected = [expected];
     expect(run('local t = {} t[1] = t return t')).toEqual({ reply: expected, isAborted: false });
   });
 
   test('cut a very long error', () => {
-    expect(errorOf(`${megabyte} return {err = s}`)).toHaveLength(scriptLineMaxBytes);
+    expect(errorOf(`${megabyte} return {err = s}`)).toHaveLength(scriptLineBytesMax);
   });
 });

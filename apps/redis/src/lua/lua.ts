@@ -2,7 +2,7 @@ import type { ErrorReply, Reply } from '../resp/reply.js';
 import { abortReason } from './abort.js';
 import { type Binaries, compileBinaries } from './binaries.js';
 import { Interpreter } from './interpreter.js';
-import { type Clock, systemClock, TimeLimit } from './time-limit.js';
+import { type ProcessClock, processClock, TimeLimit } from './time-limit.js';
 
 export interface Script {
   /** The SHA-1 of the source, in lower-case hex. */
@@ -31,7 +31,7 @@ export interface Lua {
 export class LuaLoader {
   private lua: Promise<Lua> | undefined;
 
-  constructor(private readonly clock: Clock = systemClock) {}
+  constructor(private readonly clock: ProcessClock = processClock) {}
 
   /** Loads the library at the first call, and again after loading has failed. */
   get(): Promise<Lua> {
@@ -51,7 +51,7 @@ class Sandbox implements Lua {
 
   constructor(
     private readonly binaries: Binaries,
-    private readonly clock: Clock,
+    private readonly clock: ProcessClock,
   ) {}
 
   check(script: Script): ErrorReply | undefined {

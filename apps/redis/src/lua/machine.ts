@@ -1,7 +1,7 @@
 import { Abort } from './abort.js';
 import { type Binaries, refillImport } from './binaries.js';
 import type { CApi } from './c-api.js';
-import { scriptClockIntervalSteps, scriptMemoryMaxBytes } from './limits.js';
+import { scriptClockIntervalSteps, scriptMemoryBytesMax } from './limits.js';
 import {
   pageBytes,
   type WasmFunction,
@@ -137,9 +137,9 @@ export class Machine {
   }
 
   private grow(neededBytes: number): number {
-    if (neededBytes > scriptMemoryMaxBytes) throw outOfMemory();
+    if (neededBytes > scriptMemoryBytesMax) throw outOfMemory();
     // Pages take no memory of the machine until they are written, so one step to the limit costs no more than several.
-    this.c.memory.grow((scriptMemoryMaxBytes - this.memory.length) / pageBytes);
+    this.c.memory.grow((scriptMemoryBytesMax - this.memory.length) / pageBytes);
     this.memory = Buffer.from(this.c.memory.buffer);
     this.hasGrown = true;
     return 1;
@@ -158,5 +158,5 @@ export class Machine {
 }
 
 export function outOfMemory(): Abort {
-  return new Abort(`it needed more than ${scriptMemoryMaxBytes / 1024 / 1024} MiB of memory`);
+  return new Abort(`it needed more than ${scriptMemoryBytesMax / 1024 / 1024} MiB of memory`);
 }

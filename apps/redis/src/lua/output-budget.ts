@@ -1,5 +1,5 @@
 import { Abort } from './abort.js';
-import { scriptElementCostBytes, scriptOutputMaxBytes } from './limits.js';
+import { scriptElementCostBytes, scriptOutputBytesMax } from './limits.js';
 
 /** Bounds what is copied out of the interpreter for one reply, one command or one JSON text. */
 export class OutputBudget {
@@ -13,8 +13,8 @@ export class OutputBudget {
 
   spend(bytes: number): void {
     this.spentBytes += bytes;
-    if (this.spentBytes > scriptOutputMaxBytes)
-      throw new Abort(`${this.what} was larger than ${scriptOutputMaxBytes / 1024 / 1024} MiB`);
+    if (this.spentBytes > scriptOutputBytesMax)
+      throw new Abort(`${this.what} was larger than ${scriptOutputBytesMax / 1024 / 1024} MiB`);
   }
 
   copy(view: Buffer): Buffer {

@@ -1,7 +1,7 @@
 /** Converts between replies and Lua values by the rules of Redis 7.0 for RESP2, which is what its scripts see by default. */
 import type { Reply } from '../resp/reply.js';
 import { registryIndex, type TypeName } from './c-api.js';
-import { scriptLineMaxBytes, scriptReplyDepthMaxLevels } from './limits.js';
+import { scriptLineBytesMax, scriptReplyDepthMax } from './limits.js';
 import { OutputBudget } from './output-budget.js';
 import type { Stack } from './stack.js';
 
@@ -42,7 +42,7 @@ export function exactNumber(stack: Stack, index: number): string {
 /** A line break would end a status or an error early, and the rest would pass for the next reply. A NUL ends the text, as in Redis. */
 export function oneLine(text: string): string {
   return text
-    .slice(0, scriptLineMaxBytes)
+    .slice(0, scriptLineBytesMax)
     .split('\0', 1)[0]!
     .replace(/[\r\n]/g, ' ');
 }
@@ -75,7 +75,7 @@ class ReplyReader {
       case 'boolean':
         return stack.boolean(-1) ? 1 : null;
       case 'table':
-        if (depth >= scriptReplyDepthMaxLevels) return { error: 'ERR reached lua stack limit' };
+        if (depth >= scriptReplyDepthMax) return { error: 'ERR reached lua stack limit' };
         stack.reserve();
         return this.tagged(depth + 1) ?? this.array(depth + 1);
       default:

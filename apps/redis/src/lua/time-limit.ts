@@ -1,14 +1,14 @@
 import { Abort } from './abort.js';
-import { scriptTimeMaxMs } from './limits.js';
+import { scriptMsMax } from './limits.js';
 
-export interface Clock {
+export interface ProcessClock {
   /** Monotonic. */
   nowMs(): number;
   /** CPU time of the whole process. */
   cpuMs(): number;
 }
 
-export const systemClock: Clock = {
+export const processClock: ProcessClock = {
   nowMs: () => performance.now(),
   cpuMs() {
     const { user, system } = process.cpuUsage();
@@ -28,7 +28,7 @@ export class TimeLimit {
   private startMs = Infinity;
   private startCpuMs: number | undefined;
 
-  constructor(private readonly clock: Clock) {}
+  constructor(private readonly clock: ProcessClock) {}
 
   start(): void {
     this.startMs = this.clock.nowMs();
@@ -41,11 +41,8 @@ export class TimeLimit {
       if (nowMs - this.startMs < unmeasuredMs) return;
       this.startMs = nowMs;
       this.startCpuMs = this.clock.cpuMs();
-    } else if (
-      nowMs - this.startMs > scriptTimeMaxMs &&
-      this.clock.cpuMs() - this.startCpuMs > scriptTimeMaxMs
-    ) {
-      throw new Abort(`it ran for more than ${scriptTimeMaxMs} ms`);
+    } else if (nowMs - this.startMs > scriptMsMax && this.clock.cpuMs() - this.startCpuMs > scriptMsMax) {
+      throw new Abort(`it ran for more than ${scriptMsMax} ms`);
     }
   }
 }

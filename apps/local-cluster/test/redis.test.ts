@@ -1,0 +1,276 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+
+import { describe, expect, it } from '@jest/globals';
+import { Redis, type RedisOptions } from 'ioredis';
+
+import { eventually } from './eventually.js';
+import { range } from './in-flight.js';
+import { untilServing } from './rolling-upgrade.js';
+import { root, runCommand, runKv, type Started, startCommand } from './run-command.js';
+import { createStage } from './stage.js';
+import { trialSecurity } from './trial-security.js';
+
+const stage = createStage();
+const redisMain = join(createRequire(import.meta.url).resolve('@kv/redis/package.json'), '../dist/main.js');
+
+async function portOf(started: Started, pattern: RegExp): Promise<number> {
+  stage.atEnd(() => started.child.kill('SIGKILL'));
+  const found = () => pattern.exec(Object.values(started.output()).join(''))?.[1];
+  await eventually('the gateway listens', () => found() !== undefined || started.child.exitCode !== null);
+  if (found() === undefined) throw new Error(`it has ended: ${started.output().stderr}`);
+  return Number(found());
+}
+
+async function startGateway(endpoints: readonly string[], ...flags: string[]) {
+  const started = startCommand(process.execPath, [
+    redisMain,
+    '--endpoints',
+    endpoints.join(),
+    '--port',
+    '0',
+    ...flags,
+  ]);
+  return { ...started, port: await portOf(started, /ready: port (\d+)/) };
+}
+
+function connect(port: number, options: Pick<RedisOptions, 'tls' | 'password'> = {}): Redis {
+  const redis = new Redis({
+    host: '127.0.0.1',
+    port,
+    retryStrategy: () => null,
+    disconnectTimeout: 1,
+    ...options,
+  });
+  stage.atEnd(() => redis.disconnect());
+  return redis.on('error', () => undefined);
+}
+
+/** The reply, or the code of an error. */
+function replyOf<T>(command: Promise<T>): Promise<T | string> {
+  return command.catch((error: unknown) => (error as Error).message.split(' ')[0]!);
+}
+
+/** For commands that can be repeated. On a slow machine any of them may take the gateway's three seconds. */
+async function settled<T>(command: () => Promise<T>): Promise<T | string> {
+  let reply!: T | string;
+  await eventually('the command is answered', async () => {
+    reply = await replyOf(command());
+    return reply !== 'TRYAGAIN' && reply !== 'UNKNOWN';
+  });
+  return reply;
+}
+
+it('loses nothing that it acknowledged when a node is killed under a counter and a lock', async () => {
+  const { nodes, endpoints } = await stage.cluster();
+  const gateways = await Promise.all([startGateway(endpoints), startGateway(endpoints)]);
+  const unlock = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end";
+  // Several names, so that the node which dies leads the updates of some of them.
+  const counters = range(6).map((index) => ({ key: `counter:${index}`, sums: [] as number[], unknown: 0 }));
+  const holdings = [0, 0, 0];
+  const state = { isOver: false };
+
+  const count = async (redis: Redis, counter: (typeof counters)[number]): Promise<void> => {
+    while (!state.isOver) {
+      const reply = await replyOf(redis.incr(counter.key));
+      if (typeof reply === 'number') counter.sums.push(reply);
+      else if (reply === 'UNKNOWN') counter.unknown += 1;
+      else expect(reply).toBe('TRYAGAIN');
+    }
+  };
+  const hold = async (redis: Redis, index: number, holder: string): Promise<void> => {
+    const [lock, total] = [`lock:${index}`, `total:${index}`];
+    while (!state.isOver) {
+      const before = await settled(() => redis.call('SET', lock, holder, 'NX', 'GET', 'PX', 600_000));
+      if (before !== null && before !== holder) continue;
+      const next = Number(await settled(() => redis.get(total))) + 1;
+      await settled(() => redis.set(total, next));
+      holdings[index]! += 1;
+      await settled(() => redis.eval(unlock, 1, lock, holder));
+    }
+  };
+  const work = gateways.flatMap(({ port }) => [
+    ...counters.map((counter) => count(connect(port), counter)),
+    ...holdings.map((_, index) => hold(connect(port), index, `gateway ${port}`)),
+  ]);
+  const progress = () => [...counters.map(({ sums }) => sums.length), ...holdings];
+  const advance = (from: number[]) =>
+    eventually('all of them advance', () => progress().every((done, index) => done >= from[index]! + 10));
+
+  await advance(progress());
+  await nodes[0]!.kill();
+  await advance(progress());
+  state.isOver = true;
+  await Promise.all(work);
+
+  const client = stage.client(endpoints);
+  for (const { key, sums, unknown } of counters) {
+    expect(new Set(sums).size).toBe(sums.length);
+    const stored = Number(await client.get(key));
+    expect(stored).toBeGreaterThanOrEqual(Math.max(...sums));
+    expect(stored).toBeLessThanOrEqual(sums.length + unknown);
+  }
+  expect(await client.getMany(holdings.map((_, index) => `total:${index}`))).toEqual(holdings.map(String));
+
+  await nodes[1]!.kill();
+  const redis = connect(gateways[0].port);
+  expect(await Promise.all([replyOf(redis.get('total:0')), replyOf(redis.ping())])).toEqual([
+    'TRYAGAIN',
+    'PONG',
+  ]);
+});
+
+it('answers every command that it has begun before SIGTERM ends it', async () => {
+  const { endpoints } = await stage.cluster({ nodes: 1 });
+  const gateway = await startGateway(endpoints);
+  const redis = connect(gateway.port);
+  const replies: (number | string)[] = [];
+  const count = async (): Promise<void> => {
+    while (redis.status !== 'end') replies.push(await replyOf(redis.incr('n')));
+  };
+
+  const work = Promise.all(range(50).map(count));
+  await eventually('it counts', () => replies.length > 500);
+  gateway.child.kill('SIGTERM');
+  await work;
+
+  expect(await gateway.outcome).toMatchObject({ exitCode: 0, stderr: '' });
+  const acknowledged = replies.filter((reply) => typeof reply === 'number').length;
+  const surplus = Number(await stage.client(endpoints).get('n')) - acknowledged;
+  expect(range(1 + replies.filter((reply) => reply === 'UNKNOWN').length)).toContain(surplus);
+});
+
+it('says OOM when memory is full, evicts nothing, and goes on after a delete', async () => {
+  const extraArguments = ['--memory-limit', String(16 * 2 ** 20)];
+  const cluster = await stage.cluster({ nodes: 1, extraArguments, redis: { port: 0 } });
+  stage.atEnd(() => cluster.stop());
+  const redis = connect(Number(new URL(cluster.redisUrl!).port));
+  const value = Buffer.alloc(2 ** 19);
+  const keys: string[] = [];
+
+  while ((await settled(() => redis.set(`k${keys.length}`, value))) === 'OK') keys.push(`k${keys.length}`);
+
+  expect(await settled(() => redis.set('more', value))).toBe('OOM');
+  expect(await settled(() => redis.exists(keys))).toBe(keys.length);
+  expect(typeof (await settled(() => redis.del(keys)))).toBe('number');
+  await eventually('there is room', async () => (await replyOf(redis.set('more', value))) === 'OK');
+});
+
+it('speaks TLS on both sides, and lets the cluster decide the rights', async () => {
+  const { path, tls, token } = await trialSecurity(stage);
+  const shop = await runKv([
+    'users',
+    'add',
+    path('users.yaml'),
+    'shop',
+    '--read',
+    'shop:',
+    '--write',
+    'shop:',
+    '--read',
+    'price:',
+  ]);
+  const identity = (prefix: string, name: string) => [
+    `${prefix}-cert`,
+    path(`${name}.crt`),
+    `${prefix}-key`,
+    path(`${name}.key`),
+    `${prefix}-ca`,
+    path('ca.crt'),
+  ];
+  const node = await stage.node(
+    'alone',
+    ...identity('--tls', 'node'),
+    '--tls-client-auth',
+    '--users',
+    path('users.yaml'),
+  );
+  node.start();
+  const ops = stage.client([node.address], { tls, token });
+  await untilServing(ops, node);
+  await ops.putMany([
+    ['price:tea', '3'],
+    ['secret', 'x'],
+  ]);
+  // As PowerShell saves it.
+  await writeFile(path('token'), `\ufeff${shop.stdout.trim()}\r\n`, 'utf16le');
+  const [open, own] = await Promise.all([
+    startGateway([node.address], ...identity('--tls', 'client'), ...identity('--listen-tls', 'node')),
+    startGateway([node.address], ...identity('--tls', 'client'), '--token-file', path('token')),
+  ]);
+  const [ca, cert, key] = await Promise.all(
+    [tls.caFile, tls.certFile, tls.keyFile].map((file) => readFile(file)),
+  );
+  const redis = connect(open.port, { tls: { ca, cert, key } });
+  const codesOf = async (...commands: string[]): Promise<unknown[]> => {
+    const replies = [];
+    for (const [name, ...words] of commands.map((command) => command.split(' ')))
+      replies.push(await settled(() => redis.call(name!, words)));
+    return replies;
+  };
+
+  expect(await codesOf('GET price:tea', 'EVAL return 0', 'AUTH wrong', 'AUTH ü')).toEqual([
+    'NOAUTH',
+    'NOAUTH',
+    'WRONGPASS',
+    'WRONGPASS',
+  ]);
+  expect(
+    await codesOf(
+      `AUTH ${shop.stdout.trim()}`,
+      'SET shop:1 a',
+      'GET price:tea',
+      'INCR price:tea',
+      'GET secret',
+    ),
+  ).toEqual(['OK', 'OK', '3', 'NOPERM', 'NOPERM']);
+  expect(await codesOf('SCAN 0')).toEqual([['0', ['price:tea', 'shop:1']]]);
+  expect(
+    await settled(() => connect(open.port, { tls: { ca, cert, key }, password: token.trim() }).get('secret')),
+  ).toBe('x');
+  await expect(connect(open.port, { tls: { ca } }).ping()).rejects.toThrow();
+  await expect(connect(open.port).ping()).rejects.toThrow();
+  expect(await settled(() => connect(own.port).mget('price:tea', 'shop:1'))).toEqual(['3', 'a']);
+});
+
+it('runs beside a local cluster with --redis-port', async () => {
+  const flags = [
+    '--nodes',
+    '1',
+    '--base-port',
+    '0',
+    '--data-dir',
+    await stage.directory(),
+    '--redis-port',
+    '0',
+    '--allow-non-atomic',
+  ];
+  const started = startCommand(process.execPath, [join(root, 'apps/local-cluster/dist/main.js'), ...flags]);
+  const redis = connect(await portOf(started, /redis:\/\/127\.0\.0\.1:(\d+)/));
+
+  expect(await settled(() => redis.mset('a', 1, 'b', 2))).toBe('OK');
+  started.child.kill('SIGINT');
+  expect(await started.outcome).toMatchObject({ exitCode: 0 });
+});
+
+describe('kv-redis refuses to start', () => {
+  it.each([
+    [['--host', '0.0.0.0'], { KV_TOKEN: 'secret' }, /unauthenticated clients.*--share-credentials/],
+    [['--token-file', 'secret'], {}, /--token-file cannot be read \(ENOENT\)/],
+    [
+      ['--listen-tls-cert', 'package.json', '--listen-tls-key', 'package.json'],
+      {},
+      /--listen-tls-cert holds no certificate/,
+    ],
+    [['--port', '70000'], {}, /--port must be a whole number from 0 to 65535/],
+  ])('with %j', async (flags, env, cause) => {
+    const { exitCode, stderr } = await runCommand(process.execPath, [redisMain, '--port', '0', ...flags], {
+      env,
+    });
+
+    expect(exitCode).toBe(2);
+    expect(stderr).toMatch(cause);
+    expect(stderr).not.toContain('secret');
+  });
+});
