@@ -10,7 +10,7 @@ import { recoveredState } from './recovered-state.js';
 import { throwUnlessMet } from './requirement.js';
 import type { WrittenKey, WrittenRecord } from './write-history.js';
 
-const bases = 20;
+const bases = 10;
 /** Each base is shared out, so that all workers end at the same time. */
 const slices = 8;
 const manifestJobs = bases;

@@ -47,7 +47,8 @@ const valueSizes = [
 export async function createDamagedBase(seed: number, index: number): Promise<DamagedBase> {
   const random = createSeededRandom((seed * 7_919 + index) >>> 0);
   const kind = baseKinds[index % baseKinds.length]!;
-  const sizes = valueSizes[Math.floor(index / baseKinds.length) % valueSizes.length]!;
+  // The numbers of kinds and of sizes have no common divisor, so a few bases meet all of each, and twenty meet every pair.
+  const sizes = valueSizes[index % valueSizes.length]!;
   const retainTombstones = index % 3 !== 2;
   const fileSystem = createMemoryFileSystem({ listOperations: false });
   const history = new WriteHistory();

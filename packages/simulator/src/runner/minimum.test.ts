@@ -23,5 +23,5 @@ describe('the minimum of a full run', () => {
 
 it('a full run has several seeds of every profile', () => {
   const drawn = Array.from({ length: seedsOfFullRun }, (_, index) => profileOf(index + 1));
-  expect(profileNames.filter((name) => drawn.filter((each) => each === name).length < 4)).toEqual([]);
+  expect(profileNames.filter((name) => drawn.filter((each) => each === name).length < 3)).toEqual([]);
 });

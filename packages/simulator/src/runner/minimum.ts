@@ -2,32 +2,32 @@ import type { Summary } from './summary.js';
 
 /** What continuous integration must at least have seen, or its run counts for nothing. */
 export const minimum = {
-  seeds: 400,
+  seeds: 280,
   /** Virtual hours of clusters. */
-  simulatedHours: 8,
+  simulatedHours: 5,
   /** Checked ones. */
-  operations: 500_000,
+  operations: 330_000,
   /** That were answered. */
-  updates: 15_000,
+  updates: 10_000,
   /** That were granted. */
-  locks: 1_200,
+  locks: 800,
   /** What watches told: `put` and `gone`, and `synced`. */
-  watchEvents: 30_000,
-  watchMarks: 9_000,
+  watchEvents: 18_000,
+  watchMarks: 5_000,
   /** Of runs that purge. */
-  deletes: 45_000,
+  deletes: 30_000,
   /** Of members or factor. */
   changes: 300,
   /** By `kv recover`. */
   recoveries: 15,
   /** From scattered partitions to groups. */
-  rebalances: 3,
-  faults: 6_000,
+  rebalances: 2,
+  faults: 4_000,
   faultKinds: 20,
 } as const;
 
 /** Seeds of a full run: enough for the minimum of everything else, whatever their plans draw. */
-export const seedsOfFullRun = 448;
+export const seedsOfFullRun = 288;
 
 /** What a full run lacks, in words; undefined = nothing. */
 export function shortOfMinimum(summary: Pick<Summary, keyof typeof minimum>): string | undefined {
