@@ -39,7 +39,7 @@ function crash(folder: string, words: string): Promise<Outcome> {
 describe('the crash loops', () => {
   it.each([
     'damage --job 0',
-    'damage --job 160',
+    'damage --job 80',
     'sectors --states 4000',
     'faults --job 1',
     'faults --job 4',
