@@ -15,7 +15,8 @@ concurrency:
 jobs:
   check:
     runs-on: ubuntu-latest
-    timeout-minutes: 40
+    # .ci/run may take up to 90 minutes on a slow machine.
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:

@@ -1,0 +1,58 @@
+# Three nodes on one machine, for development and tests: docker compose -f deploy/compose.yaml up --build --wait
+#
+# A client sends each operation to the owners of its key, at the addresses by which the nodes know each other. Names such as
+# node1 mean nothing on the host. So the nodes share one network namespace, whose ports are published under the same numbers:
+# 127.0.0.1:50051 is then the first node both for the other nodes and for the host.
+name: kv
+
+x-container: &container
+  image: kv:0.1.0
+  pull_policy: never # It is built here; an image of that name in a registry would be somebody else's.
+  restart: unless-stopped
+  read_only: true
+  cap_drop: [ALL]
+  security_opt: ['no-new-privileges:true']
+
+x-node: &node
+  <<: *container
+  network_mode: service:network
+  depends_on: [network]
+  stop_grace_period: 15s # A node takes up to nine seconds to stop.
+  mem_limit: 1g # A node refuses puts at 60 % of this. Without it, each of the three would count on the whole machine.
+
+x-environment: &environment
+  KV_PEERS: node1@127.0.0.1:50051,node2@127.0.0.1:50052,node3@127.0.0.1:50053
+  KV_HTTP_HOST: 0.0.0.0
+
+services:
+  # It only holds the namespace, so that any node can be stopped without cutting off the other two.
+  network:
+    <<: *container
+    build: { context: .., dockerfile: deploy/Dockerfile }
+    entrypoint: [sleep, infinity]
+    init: true
+    healthcheck: { disable: true }
+    # The cluster has neither TLS nor users, so only the host itself may reach it.
+    ports:
+      - 127.0.0.1:50051-50053:50051-50053
+      - 127.0.0.1:8051-8053:8051-8053
+
+  node1:
+    <<: *node
+    environment: { <<: *environment, KV_ID: node1, KV_HTTP_PORT: '8051' }
+    volumes: [node1:/data]
+
+  node2:
+    <<: *node
+    environment: { <<: *environment, KV_ID: node2, KV_HTTP_PORT: '8052' }
+    volumes: [node2:/data]
+
+  node3:
+    <<: *node
+    environment: { <<: *environment, KV_ID: node3, KV_HTTP_PORT: '8053' }
+    volumes: [node3:/data]
+
+volumes:
+  node1:
+  node2:
+  node3:

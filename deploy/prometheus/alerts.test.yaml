@@ -1,0 +1,249 @@
+# promtool test rules deploy/prometheus/alerts.test.yaml
+# Each series has a sample a minute: 1x5 is six times 1, and 0+60x5 is 0, 60, ... 300.
+rule_files: [alerts.yaml]
+
+tests:
+  - name: the targets disappear
+    interval: 1m
+    input_series:
+      - { series: 'up{job="kv", instance="a"}', values: 1x4 stale }
+    alert_rule_test:
+      - { alertname: KvNotScraped, eval_time: 9m, exp_alerts: [] }
+      - alertname: KvNotScraped
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { job: kv, severity: warning }
+            exp_annotations:
+              summary: Prometheus has no target in the job kv, so it notices no outage. Check its scrape configuration.
+
+  - name: one node stays down, another only restarts, and at last all are down
+    interval: 1m
+    input_series:
+      - { series: 'up{job="kv", instance="a"}', values: 1 0x12 }
+      - { series: 'up{job="kv", instance="b"}', values: 1 1 0 1x6 0x3 }
+    alert_rule_test:
+      - alertname: KvNodeDown
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: { job: kv, instance: a, severity: warning }
+            exp_annotations:
+              summary: a does not answer Prometheus. Read its log, and start it again.
+      - { alertname: KvAllNodesDown, eval_time: 9m, exp_alerts: [] }
+      - alertname: KvAllNodesDown
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { job: kv, severity: critical }
+            exp_annotations:
+              summary: No node answers Prometheus. Read their logs, and start them again.
+
+  - name: one node crashes again and again, another is upgraded
+    interval: 1m
+    input_series:
+      - { series: 'kv_uptime_seconds{job="kv", instance="a"}', values: 900 20 80 10 70 5 }
+      - { series: 'kv_uptime_seconds{job="kv", instance="b"}', values: 900 20+60x4 }
+    alert_rule_test:
+      - alertname: KvNodeRestarting
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { job: kv, instance: a, severity: warning }
+            exp_annotations:
+              summary: a has restarted 3 times in 30 minutes. Read its log and its exit code.
+
+  - name: one node never begins to serve
+    interval: 1m
+    input_series:
+      - { series: 'kv_serving{job="kv", instance="a"}', values: 0x5 }
+      - { series: 'kv_serving{job="kv", instance="b"}', values: 0 0 1x3 }
+    alert_rule_test:
+      - { alertname: KvNodeNotServing, eval_time: 1m, exp_alerts: [] }
+      - alertname: KvNodeNotServing
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { job: kv, instance: a, severity: warning }
+            exp_annotations:
+              summary: a runs, but has not begun to serve. Run kv doctor.
+
+  - name: one member of three is lost, and later a second one
+    interval: 1m
+    input_series:
+      - { series: 'kv_member_up{job="kv", instance="a", member="a"}', values: 1x10 }
+      - { series: 'kv_member_up{job="kv", instance="a", member="b"}', values: 1x7 0x2 }
+      - { series: 'kv_member_up{job="kv", instance="a", member="c"}', values: 0x10 }
+      - { series: 'kv_member_up{job="kv", instance="b", member="a"}', values: 1x7 stale }
+      - { series: 'kv_member_up{job="kv", instance="b", member="b"}', values: 1x7 stale }
+      - { series: 'kv_member_up{job="kv", instance="b", member="c"}', values: 0x7 stale }
+    alert_rule_test:
+      - alertname: KvMemberUnreachable
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { job: kv, member: c, severity: warning }
+            exp_annotations:
+              summary: 2 node(s) cannot reach c. Run kv doctor.
+      - { alertname: KvMajorityUnreachable, eval_time: 7m, exp_alerts: [] }
+      - alertname: KvMajorityUnreachable
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: { job: kv, instance: a, severity: critical }
+            exp_annotations:
+              summary: a does not reach a majority of the members. Run kv doctor.
+
+  - name: callers are refused for their own mistakes, and later the cluster fails them
+    interval: 1m
+    input_series:
+      - { series: 'kv_call_duration_seconds_count{job="kv", instance="a", service="kv"}', values: 0+100x20 }
+      - { series: 'kv_call_errors_total{job="kv", instance="a", service="kv", code="permission-denied"}', values: 0+50x20 }
+      - { series: 'kv_call_errors_total{job="kv", instance="a", service="replica", code="timeout"}', values: 0+50x20 }
+      - { series: 'kv_call_errors_total{job="kv", instance="a", service="kv", code="unavailable"}', values: 0x9 0+25x10 }
+    alert_rule_test:
+      - { alertname: KvRequestsFailing, eval_time: 10m, exp_alerts: [] }
+      - alertname: KvRequestsFailing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { job: kv, severity: critical }
+            exp_annotations:
+              summary: 25% of the requests fail. Run kv doctor.
+
+  - name: a tenth of the requests to one node are slow
+    interval: 1m
+    input_series:
+      - { series: 'kv_call_duration_seconds_bucket{job="kv", instance="a", service="kv", le="0.5"}', values: 0+90x15 }
+      - { series: 'kv_call_duration_seconds_bucket{job="kv", instance="a", service="kv", le="1"}', values: 0+100x15 }
+      - { series: 'kv_call_duration_seconds_bucket{job="kv", instance="a", service="kv", le="+Inf"}', values: 0+100x15 }
+      - { series: 'kv_call_duration_seconds_bucket{job="kv", instance="b", service="kv", le="0.5"}', values: 0+100x15 }
+      - { series: 'kv_call_duration_seconds_bucket{job="kv", instance="b", service="kv", le="1"}', values: 0+100x15 }
+      - { series: 'kv_call_duration_seconds_bucket{job="kv", instance="b", service="kv", le="+Inf"}', values: 0+100x15 }
+    alert_rule_test:
+      - alertname: KvRequestsSlow
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { job: kv, instance: a, severity: warning }
+            exp_annotations:
+              summary: Over 1 % of the requests to a take more than 500 ms. Check its disk and its CPU.
+
+  - name: one clock stays wrong
+    interval: 1m
+    input_series:
+      - { series: 'kv_clock_ok{job="kv", instance="a"}', values: 0x2 }
+      - { series: 'kv_clock_ok{job="kv", instance="b"}', values: 1 1 0 }
+    alert_rule_test:
+      - alertname: KvClockWrong
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { job: kv, instance: a, severity: critical }
+            exp_annotations:
+              summary: a refuses writes, because its clock disagrees with the other nodes. Check NTP.
+
+  - name: memory fills up to just below the limit
+    interval: 1m
+    input_series:
+      - { series: 'kv_memory_bytes{job="kv", instance="a"}', values: 900x10 999x1 }
+      - { series: 'kv_memory_limit_bytes{job="kv", instance="a"}', values: 1000x12 }
+      - { series: 'kv_memory_bytes{job="kv", instance="b"}', values: 800x12 }
+      - { series: 'kv_memory_limit_bytes{job="kv", instance="b"}', values: 1000x12 }
+    alert_rule_test:
+      - alertname: KvMemoryHigh
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { job: kv, instance: a, severity: warning }
+            exp_annotations:
+              summary: a uses 90% of its memory limit. Add a node, or raise the limit.
+      - { alertname: KvMemoryFull, eval_time: 10m, exp_alerts: [] }
+      - alertname: KvMemoryFull
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: { job: kv, instance: a, severity: critical }
+            exp_annotations:
+              summary: a is at its memory limit, where it refuses puts. Delete keys, add a node, or raise the limit.
+
+  - name: a disk is full
+    interval: 1m
+    input_series:
+      - { series: 'kv_disk_full{job="kv", instance="a"}', values: 1x1 }
+      - { series: 'kv_disk_full{job="kv", instance="b"}', values: 0x1 }
+    alert_rule_test:
+      - alertname: KvDiskFull
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { job: kv, instance: a, severity: critical }
+            exp_annotations:
+              summary: a refuses puts, because its disk is full. Enlarge the disk.
+
+  - name: a node refuses repairs for a while
+    interval: 1m
+    input_series:
+      - { series: 'kv_repair_refused_records_total{job="kv", instance="a"}', values: 0 0 7x20 }
+    alert_rule_test:
+      - alertname: KvRepairsRefused
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { job: kv, instance: a, severity: critical }
+            exp_annotations:
+              summary: a has no room for records that it missed. Raise its memory limit, or enlarge its disk.
+      - { alertname: KvRepairsRefused, eval_time: 20m, exp_alerts: [] }
+
+  - name: one rebuild is stuck, another ends
+    interval: 1m
+    input_series:
+      - { series: 'kv_rebuilding_partitions{job="kv", instance="a"}', values: 12x60 }
+      - { series: 'kv_rebuilding_partitions{job="kv", instance="b"}', values: 12x30 0x30 }
+    alert_rule_test:
+      - { alertname: KvRebuildUnfinished, eval_time: 30m, exp_alerts: [] }
+      - alertname: KvRebuildUnfinished
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: { job: kv, instance: a, severity: warning }
+            exp_annotations:
+              summary: a has been rebuilding for an hour, and 12 partitions still lack its copy. Run kv doctor.
+
+  - name: two nodes wait for the same member to purge
+    interval: 1m
+    input_series:
+      - { series: 'kv_purge_blocked_seconds{job="kv", instance="a", member="c"}', values: 3500+60x2 }
+      - { series: 'kv_purge_blocked_seconds{job="kv", instance="b", member="c"}', values: 3500+60x2 }
+    alert_rule_test:
+      - { alertname: KvPurgeBlocked, eval_time: 1m, exp_alerts: [] }
+      - alertname: KvPurgeBlocked
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { job: kv, member: c, severity: warning }
+            exp_annotations:
+              summary: Purging has waited for c for over an hour. kv status says why.
+
+  - name: one node has many watches
+    interval: 1m
+    input_series:
+      - { series: 'kv_watches{job="kv", instance="a"}', values: 7500x10 }
+      - { series: 'kv_watches{job="kv", instance="b"}', values: 6000x10 }
+    alert_rule_test:
+      - alertname: KvWatchesHigh
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { job: kv, instance: a, severity: warning }
+            exp_annotations:
+              summary: a serves 7500 watches, close to its limit. Add a node, or watch prefixes instead of keys.
+
+  - name: one certificate has 13 days left, another 15
+    interval: 1m
+    input_series:
+      - { series: 'kv_certificate_expiry_time_seconds{job="kv", instance="a"}', values: 1123200x1 }
+      - { series: 'kv_certificate_expiry_time_seconds{job="kv", instance="b"}', values: 1296000x1 }
+    alert_rule_test:
+      - alertname: KvCertificateExpiring
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { job: kv, instance: a, severity: warning }
+            exp_annotations:
+              summary: The certificate of a has less than 14 days left. Replace the file; no restart is needed.
+
+  - name: one users file stays broken, another is mended
+    interval: 1m
+    input_series:
+      - { series: 'kv_stale_files{job="kv", instance="a"}', values: 1x5 }
+      - { series: 'kv_stale_files{job="kv", instance="b"}', values: 1 1 0x3 }
+    alert_rule_test:
+      - alertname: KvSecurityFileUnusable
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { job: kv, instance: a, severity: warning }
+            exp_annotations:
+              summary: a cannot use a changed certificate, secret or users file, and keeps the old content. Read its log.

@@ -1,0 +1,143 @@
+# Alert rules for a cluster that Prometheus scrapes as the job "kv". docs/MONITORING.md lists them.
+groups:
+  - name: kv-availability
+    rules:
+      - alert: KvNotScraped
+        expr: absent(up{job="kv"})
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Prometheus has no target in the job kv, so it notices no outage. Check its scrape configuration.
+
+      - alert: KvNodeDown
+        expr: up{job="kv"} == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} does not answer Prometheus. Read its log, and start it again.'
+
+      - alert: KvAllNodesDown
+        expr: max by (job) (up{job="kv"}) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: No node answers Prometheus. Read their logs, and start them again.
+
+      - alert: KvNodeRestarting
+        expr: resets(kv_uptime_seconds[30m]) >= 3
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has restarted {{ $value }} times in 30 minutes. Read its log and its exit code.'
+
+      - alert: KvNodeNotServing
+        expr: kv_serving == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} runs, but has not begun to serve. Run kv doctor.'
+
+      # This also finds a broken network between nodes that Prometheus still reaches.
+      - alert: KvMemberUnreachable
+        expr: count by (job, member) (kv_member_up == 0)
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $value }} node(s) cannot reach {{ $labels.member }}. Run kv doctor.'
+
+      # kv_serving stays 1 when a majority is lost, and an idle cluster has no failed requests.
+      - alert: KvMajorityUnreachable
+        expr: avg without (member) (kv_member_up) <= 0.5
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} does not reach a majority of the members. Run kv doctor.'
+
+      # The other codes are mistakes of a caller, or have alerts of their own.
+      - alert: KvRequestsFailing
+        expr: |
+          sum by (job) (rate(kv_call_errors_total{service="kv", code=~"unavailable|timeout|overloaded|corrupt|internal"}[2m]))
+            / sum by (job) (rate(kv_call_duration_seconds_count{service="kv"}[2m])) > 0.05
+        for: 3m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $value | humanizePercentage }} of the requests fail. Run kv doctor.'
+
+      - alert: KvRequestsSlow
+        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(kv_call_duration_seconds_bucket{service="kv"}[5m]))) > 0.5
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: Over 1 % of the requests to {{ $labels.instance }} take more than 500 ms. Check its disk and its CPU.
+
+      - alert: KvClockWrong
+        expr: kv_clock_ok == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} refuses writes, because its clock disagrees with the other nodes. Check NTP.'
+
+  - name: kv-capacity
+    rules:
+      - alert: KvMemoryHigh
+        expr: kv_memory_bytes / kv_memory_limit_bytes > 0.85
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its memory limit. Add a node, or raise the limit.'
+
+      # A full node stops just below its limit, since it refuses the put that would pass it.
+      - alert: KvMemoryFull
+        expr: kv_memory_bytes / kv_memory_limit_bytes > 0.99
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} is at its memory limit, where it refuses puts. Delete keys, add a node, or raise the limit.'
+
+      - alert: KvDiskFull
+        expr: kv_disk_full == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} refuses puts, because its disk is full. Enlarge the disk.'
+
+      - alert: KvRepairsRefused
+        expr: increase(kv_repair_refused_records_total[10m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} has no room for records that it missed. Raise its memory limit, or enlarge its disk.'
+
+      - alert: KvRebuildUnfinished
+        expr: kv_rebuilding_partitions > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has been rebuilding for an hour, and {{ $value }} partitions still lack its copy. Run kv doctor.'
+
+      - alert: KvPurgeBlocked
+        expr: max by (job, member) (kv_purge_blocked_seconds) > 3600
+        labels: { severity: warning }
+        annotations:
+          summary: Purging has waited for {{ $labels.member }} for over an hour. kv status says why.
+
+      # A node serves 8,192 watches at most.
+      - alert: KvWatchesHigh
+        expr: kv_watches > 7000
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} serves {{ $value }} watches, close to its limit. Add a node, or watch prefixes instead of keys.'
+
+  - name: kv-security
+    rules:
+      - alert: KvCertificateExpiring
+        expr: kv_certificate_expiry_time_seconds - time() < 14 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: The certificate of {{ $labels.instance }} has less than 14 days left. Replace the file; no restart is needed.
+
+      - alert: KvSecurityFileUnusable
+        expr: kv_stale_files > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} cannot use a changed certificate, secret or users file, and keeps the old content. Read its log.'
