@@ -91,9 +91,18 @@ tests:
     interval: 1m
     input_series:
       - { series: 'kv_call_duration_seconds_count{job="kv", instance="a", service="kv"}', values: 0+100x20 }
-      - { series: 'kv_call_errors_total{job="kv", instance="a", service="kv", code="permission-denied"}', values: 0+50x20 }
-      - { series: 'kv_call_errors_total{job="kv", instance="a", service="replica", code="timeout"}', values: 0+50x20 }
-      - { series: 'kv_call_errors_total{job="kv", instance="a", service="kv", code="unavailable"}', values: 0x9 0+25x10 }
+      - {
+          series: 'kv_call_errors_total{job="kv", instance="a", service="kv", code="permission-denied"}',
+          values: 0+50x20,
+        }
+      - {
+          series: 'kv_call_errors_total{job="kv", instance="a", service="replica", code="timeout"}',
+          values: 0+50x20,
+        }
+      - {
+          series: 'kv_call_errors_total{job="kv", instance="a", service="kv", code="unavailable"}',
+          values: 0x9 0+25x10,
+        }
     alert_rule_test:
       - { alertname: KvRequestsFailing, eval_time: 10m, exp_alerts: [] }
       - alertname: KvRequestsFailing
@@ -106,12 +115,30 @@ tests:
   - name: a tenth of the requests to one node are slow
     interval: 1m
     input_series:
-      - { series: 'kv_call_duration_seconds_bucket{job="kv", instance="a", service="kv", le="0.5"}', values: 0+90x15 }
-      - { series: 'kv_call_duration_seconds_bucket{job="kv", instance="a", service="kv", le="1"}', values: 0+100x15 }
-      - { series: 'kv_call_duration_seconds_bucket{job="kv", instance="a", service="kv", le="+Inf"}', values: 0+100x15 }
-      - { series: 'kv_call_duration_seconds_bucket{job="kv", instance="b", service="kv", le="0.5"}', values: 0+100x15 }
-      - { series: 'kv_call_duration_seconds_bucket{job="kv", instance="b", service="kv", le="1"}', values: 0+100x15 }
-      - { series: 'kv_call_duration_seconds_bucket{job="kv", instance="b", service="kv", le="+Inf"}', values: 0+100x15 }
+      - {
+          series: 'kv_call_duration_seconds_bucket{job="kv", instance="a", service="kv", le="0.5"}',
+          values: 0+90x15,
+        }
+      - {
+          series: 'kv_call_duration_seconds_bucket{job="kv", instance="a", service="kv", le="1"}',
+          values: 0+100x15,
+        }
+      - {
+          series: 'kv_call_duration_seconds_bucket{job="kv", instance="a", service="kv", le="+Inf"}',
+          values: 0+100x15,
+        }
+      - {
+          series: 'kv_call_duration_seconds_bucket{job="kv", instance="b", service="kv", le="0.5"}',
+          values: 0+100x15,
+        }
+      - {
+          series: 'kv_call_duration_seconds_bucket{job="kv", instance="b", service="kv", le="1"}',
+          values: 0+100x15,
+        }
+      - {
+          series: 'kv_call_duration_seconds_bucket{job="kv", instance="b", service="kv", le="+Inf"}',
+          values: 0+100x15,
+        }
     alert_rule_test:
       - alertname: KvRequestsSlow
         eval_time: 15m

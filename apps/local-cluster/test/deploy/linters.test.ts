@@ -1,0 +1,48 @@
+/** Each file for deployment, judged by the tool that is made for it. A tool that is not on the PATH is skipped, and `npm test` names it. */
+import { existsSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { delimiter, join } from 'node:path';
+
+import { describe, expect, it } from '@jest/globals';
+
+import { runCommand } from '../run-command.js';
+import { createStage } from '../stage.js';
+import { readDeployFile } from './deployments.js';
+
+const stage = createStage();
+
+function withTool(tool: string): typeof describe.skip {
+  const folders = (process.env['PATH'] ?? '').split(delimiter);
+  return folders.some((folder) => existsSync(join(folder, tool))) ? describe : describe.skip;
+}
+
+for (const [subject, tool, ...words] of [
+  ['the alert rules', 'promtool', 'check', 'rules', 'deploy/prometheus/alerts.yaml'],
+  ['the cases of the alert rules', 'promtool', 'test', 'rules', 'deploy/prometheus/alerts.test.yaml'],
+  ['compose.yaml', 'docker-compose', '--file', 'deploy/compose.yaml', 'config', '--quiet'],
+  ['the Kubernetes manifests', 'kubernetes-validate', '--strict', 'deploy/kubernetes.yaml'],
+  ['the Dockerfile', 'hadolint', 'deploy/Dockerfile'],
+  ['the GitHub workflow', 'actionlint', '.github/workflows/ci.yml'],
+] as const) {
+  withTool(tool)(`${subject} (needs ${tool})`, () => {
+    it(`${tool} finds no fault`, async () => {
+      const { exitCode, stdout, stderr } = await runCommand(tool, words);
+      expect(exitCode === 0 ? '' : `exit code ${exitCode}: ${stdout}${stderr}`).toBe('');
+    });
+  });
+}
+
+withTool('systemd-analyze')('the systemd unit (needs systemd-analyze)', () => {
+  it('systemd-analyze finds no fault', async () => {
+    // The tool demands that the command exists, and the package is not installed in /opt/kv here.
+    const unit = join(await stage.directory(), 'kv-node.service');
+    await writeFile(
+      unit,
+      readDeployFile('systemd/kv-node.service').replace(/(?<=^ExecStart=)\S+/m, '/bin/sh'),
+    );
+    const { exitCode, stderr } = await runCommand('systemd-analyze', ['verify', unit]);
+    // A misspelt setting is only a warning, and other units of this machine may have warnings of their own.
+    expect(stderr.split('\n').filter((line) => line.includes('kv-node.service'))).toEqual([]);
+    expect(exitCode).toBe(0);
+  });
+});
