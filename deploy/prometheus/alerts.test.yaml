@@ -61,7 +61,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: kv, instance: a, severity: warning }
             exp_annotations:
-              summary: a runs, but has not begun to serve. Run kv doctor.
+              summary: a runs, but does not serve. Run kv doctor.
 
   - name: one member of three is lost, and later a second one
     interval: 1m

@@ -34,7 +34,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.instance }} runs, but has not begun to serve. Run kv doctor.'
+          summary: '{{ $labels.instance }} runs, but does not serve. Run kv doctor.'
 
       # This also finds a broken network between nodes that Prometheus still reaches.
       - alert: KvMemberUnreachable
