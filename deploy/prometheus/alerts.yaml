@@ -85,7 +85,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its memory limit. Add a node, or raise the limit.'
 
-      # A full node stops just below its limit, since it refuses the put that would pass it.
+      # A full node dips below its limit whenever records expire or are deleted.
       - alert: KvMemoryFull
         expr: kv_memory_bytes / kv_memory_limit_bytes > 0.99
         for: 1m
