@@ -1,7 +1,7 @@
 /** Each file for deployment, judged by the tool that is made for it. A tool that is not on the PATH is skipped, and `npm test` names it. */
-import { existsSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 
 import { describe, expect, it } from '@jest/globals';
 
@@ -12,8 +12,10 @@ import { readDeployFile } from './deployments.js';
 const stage = createStage();
 
 function withTool(tool: string): typeof describe.skip {
-  const folders = (process.env['PATH'] ?? '').split(delimiter);
-  return folders.some((folder) => existsSync(join(folder, tool))) ? describe : describe.skip;
+  const { error, stdout } = spawnSync(tool, ['--version'], { encoding: 'utf8' });
+  // Compose 1, which Debian 12 has, does not know the present format of the file.
+  const isUsable = error === undefined && !stdout.startsWith('docker-compose version 1.');
+  return isUsable ? describe : describe.skip;
 }
 
 for (const [subject, tool, ...words] of [
