@@ -356,6 +356,9 @@ importers:
       protobufjs:
         specifier: 'catalog:'
         version: 7.6.6
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
 
   apps/node:
     dependencies:

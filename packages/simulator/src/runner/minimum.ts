@@ -2,7 +2,7 @@ import type { Summary } from './summary.js';
 
 /** What continuous integration must at least have seen, or its run counts for nothing. */
 export const minimum = {
-  seeds: 280,
+  seeds: 320,
   /** Virtual hours of clusters. */
   simulatedHours: 5,
   /** Checked ones. */
@@ -27,7 +27,7 @@ export const minimum = {
 } as const;
 
 /** Seeds of a full run: enough for the minimum of everything else, whatever their plans draw. */
-export const seedsOfFullRun = 288;
+export const seedsOfFullRun = 324;
 
 /** What a full run lacks, in words; undefined = nothing. */
 export function shortOfMinimum(summary: Pick<Summary, keyof typeof minimum>): string | undefined {
