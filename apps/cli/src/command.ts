@@ -3,7 +3,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 
 import type { ExitCode } from './exit-code.js';
 import type { CliClient, CliIo } from './io.js';
-import { escapedLines, type Output } from './output.js';
+import { escapedLines, type Output } from './terminal/output.js';
 
 /** Options that every command takes. */
 export interface GlobalOptions {

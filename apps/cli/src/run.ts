@@ -1,30 +1,30 @@
 import { Command, CommanderError } from 'commander';
 
 import { type Act, type ActOffline, addGlobalOptions, globalOptionsOf } from './command.js';
-import { addDeleteCommand } from './delete-command.js';
+import { addDeleteCommand } from './keys/delete-command.js';
 import { addDoctorCommand } from './doctor/doctor-command.js';
 import { errorObjectOf, exitCodeOf, sentenceOf } from './errors.js';
 import { type ExitCode, exitCodes } from './exit-code.js';
-import { addExplainCommand } from './explain-command.js';
-import { addExportCommand } from './export-command.js';
-import { addGetCommand } from './get-command.js';
-import { addImportCommand } from './import-command.js';
-import { addIncrementCommand } from './increment-command.js';
+import { addExplainCommand } from './cluster/explain-command.js';
+import { addExportCommand } from './backup/export-command.js';
+import { addGetCommand } from './keys/get-command.js';
+import { addImportCommand } from './backup/import-command.js';
+import { addIncrementCommand } from './keys/increment-command.js';
 import type { CliIo } from './io.js';
 import { addLockCommand } from './lock/lock-command.js';
-import { createOutput } from './output.js';
+import { createOutput } from './terminal/output.js';
 import { addNodeCommands } from './members/node-commands.js';
 import { addRecoverCommand } from './members/recover-command.js';
-import { addPutCommand } from './put-command.js';
-import { addRingCommand } from './ring-command.js';
-import { addScanCommand } from './scan-command.js';
+import { addPutCommand } from './keys/put-command.js';
+import { addRingCommand } from './cluster/ring-command.js';
+import { addScanCommand } from './keys/scan-command.js';
 import { addCertsCommand } from './security/certs-command.js';
 import { addSecurityOptions, securityOptionsOf } from './security/security-options.js';
 import { addUsersCommand } from './security/users-command.js';
-import { addStatusCommand } from './status-command.js';
+import { addStatusCommand } from './cluster/status-command.js';
 import { addStorageCommand } from './storage/storage-command.js';
 import { softwareVersion } from './version.js';
-import { addWatchCommand } from './watch-command.js';
+import { addWatchCommand } from './keys/watch-command.js';
 
 const commands = [
   addPutCommand,

@@ -1,6 +1,6 @@
 import type { ClusterDescription } from '@kv/client';
 
-import { formatBytes } from '../format.js';
+import { formatBytes } from '../terminal/format.js';
 import { type Examined, type Finding, problem, type Remedy, warning } from './finding.js';
 
 /** What keeps the members from changing. Each node tells what it has seen, so the same obstacle is reported once. */

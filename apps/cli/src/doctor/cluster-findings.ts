@@ -1,4 +1,4 @@
-import { formatDuration } from '../format.js';
+import { formatDuration } from '../terminal/format.js';
 import { type Examined, type Finding, problem, warning } from './finding.js';
 
 /** Half of what nodes tolerate. */

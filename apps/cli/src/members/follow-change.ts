@@ -2,7 +2,7 @@ import type { ChangePlan, ClusterDescription } from '@kv/client';
 
 import type { CommandContext } from '../command.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
-import { shown } from '../format.js';
+import { shown } from '../terminal/format.js';
 
 const lookEveryMs = 250;
 

@@ -5,9 +5,9 @@ import { Argument, type Command, InvalidArgumentError } from 'commander';
 import { type Act, type CommandContext, wholeNumber } from '../command.js';
 import { messageOf, UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
-import { formatBytes, shown } from '../format.js';
+import { formatBytes, shown } from '../terminal/format.js';
 import { counted } from '../storage/verdict.js';
-import { formatTable } from '../table.js';
+import { formatTable } from '../terminal/table.js';
 import { followChange } from './follow-change.js';
 import { spreadLines } from './format-spread.js';
 

@@ -3,10 +3,10 @@ import { isExpired, type RecordView } from '@kv/storage';
 import type { Command } from 'commander';
 
 import type { Act, CommandContext } from '../command.js';
-import { confirmed, isInteractive } from '../confirmed.js';
+import { confirmed, isInteractive } from '../terminal/confirmed.js';
 import { UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
-import { shown } from '../format.js';
+import { shown } from '../terminal/format.js';
 import { inspectStore } from '../storage/inspect-store.js';
 import { counted, forecastOf } from '../storage/verdict.js';
 import { followChange } from './follow-change.js';

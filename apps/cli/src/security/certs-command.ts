@@ -7,9 +7,9 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { type ActOffline, type OfflineContext, wholeNumber } from '../command.js';
 import { UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
-import { formatTime } from '../format.js';
+import { formatTime } from '../terminal/format.js';
 import type { CliIo } from '../io.js';
-import { formatTable } from '../table.js';
+import { formatTable } from '../terminal/table.js';
 import { editing, readText, writeTexts } from '../text-files.js';
 import { checkedAuthority, dayMs, hostsOf } from './renewal.js';
 

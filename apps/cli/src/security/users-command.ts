@@ -4,8 +4,8 @@ import type { Command } from 'commander';
 import type { ActOffline, OfflineContext } from '../command.js';
 import { UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
-import { shown } from '../format.js';
-import { formatTable } from '../table.js';
+import { shown } from '../terminal/format.js';
+import { formatTable } from '../terminal/table.js';
 import { editing, readText, writeTexts } from '../text-files.js';
 
 export function addUsersCommand(program: Command, act: ActOffline): void {

@@ -1,7 +1,7 @@
 import { KvError } from '@kv/errors';
 import type { DirectoryInspection, RecoveryForecast } from '@kv/storage';
 
-import type { Output } from '../output.js';
+import type { Output } from '../terminal/output.js';
 
 /**
  * `intact`: it opens, and everything acknowledged is there. `damaged`: something that was not as written may have been

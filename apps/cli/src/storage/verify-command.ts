@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 
 import type { ActOffline } from '../command.js';
 import { exitCodes } from '../exit-code.js';
-import { formatTable } from '../table.js';
+import { formatTable } from '../terminal/table.js';
 import { inspectStore } from './inspect-store.js';
 import { counted, type Verdict, verdictOf, warnOfOwner } from './verdict.js';
 

@@ -1,7 +1,7 @@
 import { SingleBar } from 'cli-progress';
 
-import type { CliIo } from './io.js';
-import type { Output } from './output.js';
+import type { CliIo } from '../io.js';
+import type { Output } from '../terminal/output.js';
 
 /** How far an import or export is, on a terminal's standard error; nothing elsewhere. */
 export interface Progress {

@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
 
-import { bytesOfArgument } from './bytes.js';
-import type { Act, CommandContext } from './command.js';
-import { type ExitCode, exitCodes } from './exit-code.js';
-import type { CliIo, NewFile } from './io.js';
-import { createOutput, type Output } from './output.js';
+import { bytesOfArgument } from '../bytes.js';
+import type { Act, CommandContext } from '../command.js';
+import { type ExitCode, exitCodes } from '../exit-code.js';
+import type { CliIo, NewFile } from '../io.js';
+import { createOutput, type Output } from '../terminal/output.js';
 import { createProgress, type Progress } from './progress.js';
-import { recordFields } from './record-line.js';
+import { recordFields } from '../record-line.js';
 
 interface ExportOptions {
   readonly prefix?: string;

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 
-import { type Act, type CommandContext, wholeNumber } from './command.js';
-import { messageOf, sentenceOf } from './errors.js';
-import { type ExitCode, exitCodes } from './exit-code.js';
+import { type Act, type CommandContext, wholeNumber } from '../command.js';
+import { messageOf, sentenceOf } from '../errors.js';
+import { type ExitCode, exitCodes } from '../exit-code.js';
 import { importRecords, type ImportCounts } from './import-records.js';
-import { withInput } from './input.js';
+import { withInput } from '../input.js';
 import { createProgress, type Progress } from './progress.js';
 
 interface ImportOptions {

@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
 
-import { base64Of, bytesOfArgument, textOf } from './bytes.js';
-import { type Act, base64Option } from './command.js';
-import { exitCodes } from './exit-code.js';
+import { base64Of, bytesOfArgument, textOf } from '../bytes.js';
+import { type Act, base64Option } from '../command.js';
+import { exitCodes } from '../exit-code.js';
 import { formatVersion } from './key-version.js';
 import { entryFields } from './write-result.js';
 

@@ -2,11 +2,11 @@ import type { KeyValueEntry } from '@kv/client';
 import { hasCode } from '@kv/errors';
 import type { Command } from 'commander';
 
-import { base64Of, bytesOfArgument, printable } from './bytes.js';
-import { type Act, base64Option, wholeNumber } from './command.js';
-import { exitCodes } from './exit-code.js';
-import type { CliClient } from './io.js';
-import { bytesField, recordFields } from './record-line.js';
+import { base64Of, bytesOfArgument, printable } from '../bytes.js';
+import { type Act, base64Option, wholeNumber } from '../command.js';
+import { exitCodes } from '../exit-code.js';
+import type { CliClient } from '../io.js';
+import { bytesField, recordFields } from '../record-line.js';
 
 interface ScanCommandOptions {
   readonly prefix?: string;

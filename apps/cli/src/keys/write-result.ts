@@ -1,10 +1,10 @@
 import { type ConditionalResult, unknown, type ValueEntry, type WriteResult } from '@kv/client';
 
-import { base64Of, printable } from './bytes.js';
-import type { CommandContext } from './command.js';
-import { type ExitCode, exitCodes } from './exit-code.js';
+import { base64Of, printable } from '../bytes.js';
+import type { CommandContext } from '../command.js';
+import { type ExitCode, exitCodes } from '../exit-code.js';
 import { formatVersion } from './key-version.js';
-import { bytesField } from './record-line.js';
+import { bytesField } from '../record-line.js';
 
 export interface WriteResultOptions {
   readonly previous?: boolean;

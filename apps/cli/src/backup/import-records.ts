@@ -1,10 +1,10 @@
 import { isKvError, KvError } from '@kv/errors';
 
-import { UnreadableInputError } from './errors.js';
+import { UnreadableInputError } from '../errors.js';
 import { createInFlight } from './in-flight.js';
-import type { CliClient, CliIo } from './io.js';
+import type { CliClient, CliIo } from '../io.js';
 import type { Line } from './lines.js';
-import { parseRecordLine, type RecordLine } from './record-line.js';
+import { parseRecordLine, type RecordLine } from '../record-line.js';
 import { readRecords } from './records.js';
 
 export interface ImportCounts {

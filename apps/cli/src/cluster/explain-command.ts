@@ -1,11 +1,11 @@
 import { type ReplicaExplanation, versionDate } from '@kv/client';
 import type { Command } from 'commander';
 
-import { bytesOfArgument } from './bytes.js';
-import { type Act, base64Option } from './command.js';
-import { exitCodes } from './exit-code.js';
-import { formatTime, shown } from './format.js';
-import { formatTable } from './table.js';
+import { bytesOfArgument } from '../bytes.js';
+import { type Act, base64Option } from '../command.js';
+import { exitCodes } from '../exit-code.js';
+import { formatTime, shown } from '../terminal/format.js';
+import { formatTable } from '../terminal/table.js';
 
 export function addExplainCommand(program: Command, act: Act): void {
   program

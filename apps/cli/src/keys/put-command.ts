@@ -1,11 +1,11 @@
 import { valueBytesMax, type Version } from '@kv/client';
 import { type Command, Option } from 'commander';
 
-import { bytesOfArgument } from './bytes.js';
-import { type Act, base64Option, type CommandContext, wholeNumber } from './command.js';
-import { UsageError } from './errors.js';
-import type { ExitCode } from './exit-code.js';
-import { withInput } from './input.js';
+import { bytesOfArgument } from '../bytes.js';
+import { type Act, base64Option, type CommandContext, wholeNumber } from '../command.js';
+import { UsageError } from '../errors.js';
+import type { ExitCode } from '../exit-code.js';
+import { withInput } from '../input.js';
 import { ifVersionOption } from './key-version.js';
 import { reportWrite, wantsPrevious, type WriteResultOptions } from './write-result.js';
 

@@ -1,4 +1,4 @@
-import { printable } from './bytes.js';
+import { printable } from '../bytes.js';
 
 /** What a node says of itself goes to a terminal. */
 export function shown(text: string): string {

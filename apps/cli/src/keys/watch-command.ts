@@ -2,11 +2,11 @@ import type { WatchEvent } from '@kv/client';
 import { KvError } from '@kv/errors';
 import { type Command, Option } from 'commander';
 
-import { base64Of, bytesOfArgument, printable } from './bytes.js';
-import { type Act, base64Option, type CommandContext } from './command.js';
-import { errorObjectOf, sentenceOf } from './errors.js';
-import { exitCodes } from './exit-code.js';
-import { bytesField, recordFields } from './record-line.js';
+import { base64Of, bytesOfArgument, printable } from '../bytes.js';
+import { type Act, base64Option, type CommandContext } from '../command.js';
+import { errorObjectOf, sentenceOf } from '../errors.js';
+import { exitCodes } from '../exit-code.js';
+import { bytesField, recordFields } from '../record-line.js';
 
 interface WatchCommandOptions {
   readonly prefix?: string;

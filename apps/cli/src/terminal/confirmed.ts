@@ -1,5 +1,5 @@
-import type { OfflineContext } from './command.js';
-import { withInput } from './input.js';
+import type { OfflineContext } from '../command.js';
+import { withInput } from '../input.js';
 
 /** Asks the person at a terminal; where there is none, whoever wrote the command has decided. */
 export async function confirmed(

@@ -1,12 +1,12 @@
 import type { NodeStatus } from '@kv/client';
 import { type Command, Option } from 'commander';
 
-import { type Act, type CommandContext, wholeNumber } from './command.js';
-import { errorObjectOf, sentenceOf } from './errors.js';
-import { type ExitCode, exitCodes } from './exit-code.js';
-import { formatBytes, formatDuration, formatTime, shown } from './format.js';
-import { changeLineOf } from './members/follow-change.js';
-import { formatTable } from './table.js';
+import { type Act, type CommandContext, wholeNumber } from '../command.js';
+import { errorObjectOf, sentenceOf } from '../errors.js';
+import { type ExitCode, exitCodes } from '../exit-code.js';
+import { formatBytes, formatDuration, formatTime, shown } from '../terminal/format.js';
+import { changeLineOf } from '../members/follow-change.js';
+import { formatTable } from '../terminal/table.js';
 
 type Answer =
   | { readonly endpoint: string; readonly status: NodeStatus }

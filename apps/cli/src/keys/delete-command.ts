@@ -1,11 +1,11 @@
 import type { Version } from '@kv/client';
 import type { Command } from 'commander';
 
-import { bytesOfArgument, printable } from './bytes.js';
-import { type Act, base64Option, type CommandContext } from './command.js';
-import { confirmed } from './confirmed.js';
-import { UsageError } from './errors.js';
-import { type ExitCode, exitCodes } from './exit-code.js';
+import { bytesOfArgument, printable } from '../bytes.js';
+import { type Act, base64Option, type CommandContext } from '../command.js';
+import { confirmed } from '../terminal/confirmed.js';
+import { UsageError } from '../errors.js';
+import { type ExitCode, exitCodes } from '../exit-code.js';
 import { ifVersionOption } from './key-version.js';
 import { reportWrite, wantsPrevious, type WriteResultOptions } from './write-result.js';
 

@@ -1,4 +1,4 @@
-import { UnreadableInputError } from './errors.js';
+import { UnreadableInputError } from '../errors.js';
 import type { Line } from './lines.js';
 
 const [quote, backslash, lineFeed] = [0x22, 0x5c, 0x0a];

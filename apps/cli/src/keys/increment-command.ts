@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 
-import { bytesOfArgument } from './bytes.js';
-import { type Act, wholeNumber } from './command.js';
-import { UsageError } from './errors.js';
-import { exitCodes } from './exit-code.js';
+import { bytesOfArgument } from '../bytes.js';
+import { type Act, wholeNumber } from '../command.js';
+import { UsageError } from '../errors.js';
+import { exitCodes } from '../exit-code.js';
 
 interface IncrementCommandOptions {
   readonly ttlMs?: number;
