@@ -8,7 +8,7 @@ export class UsageError extends Error {
   override readonly name = 'UsageError';
 }
 
-/** The input of an import is something else than records, or ends within one. */
+/** The input of an import is no list of records, is cut short, or is damaged. */
 export class UnreadableInputError extends Error {
   override readonly name = 'UnreadableInputError';
 }

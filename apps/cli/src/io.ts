@@ -36,6 +36,15 @@ export interface NewFile {
   discard(): Promise<void>;
 }
 
+/** A temporary copy of an input that could be read only once. */
+export interface Spool {
+  readonly bytes: number;
+  /** Each call begins at the first byte. */
+  read(): AsyncIterable<Uint8Array>;
+  /** Deletes the copy. */
+  close(): Promise<void>;
+}
+
 export interface CommandOptions {
   readonly env: CliIo['env'];
   /** When it aborts, the command is terminated, and killed if that does not end it. */
@@ -56,7 +65,10 @@ export interface CliIo {
   readonly connect: (endpoints: readonly string[], options: CliClientOptions) => CliClient;
   /** Reads a data directory offline. */
   readonly inspect: (directory: string) => Promise<DirectoryInspection>;
+  /** `bytes` is 0 for a pipe or a device, which can be read only once. */
   readonly openFile: (path: string) => Promise<{ readonly stream: Readable; readonly bytes: number }>;
+  /** Copies an input, so that it can be read twice. Default: into a temporary file. */
+  readonly spool?: (chunks: AsyncIterable<Uint8Array>) => Promise<Spool>;
   /** `isSecret`: if it is new, only its owner may read it. */
   readonly createFile: (path: string, options?: { readonly isSecret: boolean }) => Promise<NewFile>;
   /** Waits until no other command edits these files, and gives what releases them. Default: nothing else edits them. */

@@ -59,7 +59,7 @@ function parseBytes(name: 'key' | 'value', fields: Record<string, unknown>): Uin
   if (text !== undefined && base64 !== undefined) throw invalid(`has both ${name} and ${name}Base64`);
   if (typeof text === 'string') {
     if (loneSurrogate.test(text)) throw invalid(`: ${name} holds half of a surrogate pair`);
-    return encoder.encode(text);
+    return Buffer.from(text);
   }
   if (text !== undefined) throw invalid(`: ${name} is not a string`);
   if (base64 === undefined) throw invalid(`has neither ${name} nor ${name}Base64`);
@@ -72,8 +72,10 @@ function parseBytes(name: 'key' | 'value', fields: Record<string, unknown>): Uin
 const foreignExpiry = /^(p?ttl|exp$|expir|max[-_]?age|lifetime)/i;
 
 function parseExpiry(fields: Record<string, unknown>, nowMs: number): number | undefined {
-  const { ttlMs, expiresAtMs, ...others } = fields;
-  const foreign = Object.keys(others).find((name) => foreignExpiry.test(name) && others[name] !== null);
+  const { ttlMs, expiresAtMs } = fields;
+  const foreign = Object.keys(fields).find(
+    (name) => name !== 'ttlMs' && name !== 'expiresAtMs' && foreignExpiry.test(name) && fields[name] !== null,
+  );
   if (foreign !== undefined) {
     throw invalid(
       `: ${foreign} is not read; expiresAtMs in Unix milliseconds, or ttlMs, says when a value expires`,
@@ -84,7 +86,6 @@ function parseExpiry(fields: Record<string, unknown>, nowMs: number): number | u
   return leftMs === 0 ? undefined : nowMs + (leftMs ?? 0);
 }
 
-const encoder = new TextEncoder();
 const loneSurrogate = /\p{Surrogate}/u;
 
 function invalid(what: string): KvError {

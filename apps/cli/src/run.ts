@@ -126,7 +126,7 @@ function programOf(
     );
   addGlobalOptions(program);
   addSecurityOptions(program);
-  for (const add of commands) add(program, act);
+  for (const add of commands) add(program, act, actOffline);
   for (const add of [addCertsCommand, addUsersCommand, addStorageCommand]) add(program, actOffline);
   return program;
 }

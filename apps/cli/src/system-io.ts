@@ -25,8 +25,8 @@ export function systemIo(signal: AbortSignal): CliIo {
     async openFile(path) {
       // Opened here, so that a missing file is told before anything else happens.
       const handle = await open(path);
-      const { size } = await handle.stat();
-      return { stream: createReadStream(path, { fd: handle }), bytes: size };
+      const stats = await handle.stat();
+      return { stream: createReadStream(path, { fd: handle }), bytes: stats.isFile() ? stats.size : 0 };
     },
     createFile,
     lockFiles: (paths) => lockFiles(paths, signal),

@@ -1,25 +1,33 @@
+import { pipeline } from 'node:stream/promises';
+
 import type { Command } from 'commander';
 
 import { bytesOfArgument } from '../bytes.js';
 import type { Act, CommandContext } from '../command.js';
+import { UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
-import type { CliIo, NewFile } from '../io.js';
-import { createOutput, type Output } from '../terminal/output.js';
-import { createProgress, type Progress } from './progress.js';
 import { recordFields } from '../record-line.js';
+import { escapedLines } from '../terminal/output.js';
+import { gzipped } from './gzip.js';
+import { createProgress } from './progress.js';
 
 interface ExportOptions {
   readonly prefix?: string;
+  readonly gzip?: boolean;
 }
+
+type Context = CommandContext<ExportOptions>;
+
+/** Lines are written in chunks of about this many characters, because each write to a file or to gzip visits another thread. */
+const chunkLength = 64 * 1024;
 
 export function addExportCommand(program: Command, act: Act): void {
   program
     .command('export')
-    .description(
-      'write every key and value as NDJSON to FILE or standard output; FILE appears once it is complete',
-    )
+    .description('write all keys and values as NDJSON to FILE or standard output; FILE appears only when it is complete')
     .argument('[FILE]')
-    .option('--prefix <P>', 'only keys that begin with it')
+    .option('--prefix <P>', 'export only the keys that begin with P')
+    .option('--gzip', 'compress the output, so that kv import can tell whether the backup is complete')
     .action(
       act<ExportOptions>((context, path?: string) =>
         path === undefined || path === '-' ? exportToOutput(context) : exportToFile(path, context),
@@ -27,47 +35,64 @@ export function addExportCommand(program: Command, act: Act): void {
     );
 }
 
-async function exportToOutput(context: CommandContext<ExportOptions>): Promise<ExitCode> {
-  const exported = await exportRecords(context, context.out);
-  await context.err.line(`exported ${exported}`);
+async function exportToOutput(context: Context): Promise<ExitCode> {
+  const { io, options, out, err } = context;
+  if (options.gzip === true && io.stdout.isTTY === true) {
+    throw new UsageError('--gzip: a terminal cannot show compressed data; name a FILE, or redirect the output');
+  }
+  const exported = await exportRecords(context, async (chunks) => {
+    for await (const chunk of chunks) await out.write(chunk);
+    await out.flushed();
+  });
+  await err.line(`exported ${exported}`);
   return exitCodes.ok;
 }
 
-async function exportToFile(path: string, context: CommandContext<ExportOptions>): Promise<ExitCode> {
-  const file = await context.io.createFile(path);
-  const to = createOutput(file.stream);
+async function exportToFile(path: string, context: Context): Promise<ExitCode> {
+  const { io, options, global, out, err } = context;
+  const file = await io.createFile(path);
   try {
-    const exported = await exportRecords(context, to);
-    await Promise.race([ended(file), to.broken]);
+    // It waits until the file is synced and closed, so the name is never given to bytes that a crash could still take.
+    const exported = await exportRecords(context, (chunks) => pipeline(chunks, file.stream));
     await file.commit();
-    await context.out.line(context.global.json ? JSON.stringify({ exported }) : `exported ${exported}`);
-    return exitCodes.ok;
+    await out.line(global.json ? JSON.stringify({ exported }) : `exported ${exported}`);
   } catch (error) {
     file.stream.destroy();
     await file.discard();
     throw error;
   }
+  if (options.gzip !== true && path.endsWith('.gz') && !global.json) {
+    await err.line('The file is plain text in spite of its name. Add --gzip to compress it.');
+  }
+  return exitCodes.ok;
 }
 
-function ended({ stream }: NewFile): Promise<void> {
-  return new Promise((resolve) => stream.end(resolve));
-}
-
-async function exportRecords(context: CommandContext<ExportOptions>, to: Output): Promise<number> {
-  const { client, io, err, options, signal } = context;
+/** @returns the number of records */
+async function exportRecords(
+  { client, io, err, options, signal }: Context,
+  write: (chunks: AsyncIterable<Uint8Array>) => Promise<void>,
+): Promise<number> {
   const prefix =
     options.prefix === undefined
       ? undefined
       : bytesOfArgument(options.prefix, { name: '--prefix', base64: false });
   const entries = client.scan({ prefix, signal });
-  const progress: Progress = createProgress(io satisfies CliIo, { err });
+  const progress = createProgress(io, { err });
   let exported = 0;
-  try {
+  async function* chunks(): AsyncGenerator<Uint8Array, void, undefined> {
+    let lines = '';
     for await (const entry of entries) {
-      await to.line(JSON.stringify(recordFields(entry)));
+      lines += `${JSON.stringify(recordFields(entry))}\n`;
       exported += 1;
+      if (lines.length < chunkLength) continue;
       progress.update({ text: `${exported} exported` });
+      yield Buffer.from(escapedLines(lines));
+      lines = '';
     }
+    if (lines !== '') yield Buffer.from(escapedLines(lines));
+  }
+  try {
+    await write(options.gzip === true ? gzipped(chunks()) : chunks());
   } finally {
     progress.stop();
   }

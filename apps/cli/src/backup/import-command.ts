@@ -1,74 +1,122 @@
 import type { Command } from 'commander';
 
-import { type Act, type CommandContext, wholeNumber } from '../command.js';
-import { messageOf, sentenceOf } from '../errors.js';
+import { type Act, type ActOffline, type CommandContext, type OfflineContext, wholeNumber } from '../command.js';
+import { messageOf, sentenceOf, UnreadableInputError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
+import { checkRecords, type CheckCounts } from './check-records.js';
 import { importRecords, type ImportCounts } from './import-records.js';
-import { withInput } from '../input.js';
-import { createProgress, type Progress } from './progress.js';
+import { withPass } from './pass.js';
+import { type Source, withSource } from './source.js';
 
 interface ImportOptions {
   readonly concurrency: number;
   readonly deadlineMs: number;
+  readonly dryRun?: boolean;
 }
 
-export function addImportCommand(program: Command, act: Act): void {
+const help = `
+A file is checked completely before the first write, and so is gzip from a pipe.
+Nothing is written if the input is cut short or damaged, or if gzip holds an
+invalid line. Invalid lines of plain text are reported, and the rest is stored.
+Plain text from a pipe is stored as it arrives.`;
+
+export function addImportCommand(program: Command, act: Act, actOffline: ActOffline): void {
   program
     .command('import')
-    .description('store the records of an NDJSON FILE, or of standard input')
+    .description('store the records of FILE or standard input, which is NDJSON, plain or compressed with gzip')
     .argument('[FILE]')
-    .option('--concurrency <N>', 'records under way at a time', wholeNumber({ min: 1, max: 10_000 }), 64)
+    .option('--dry-run', 'only check the input; needs no cluster')
+    .option(
+      '--concurrency <N>',
+      'the most writes in flight; fewer are used while the cluster is slow',
+      wholeNumber({ min: 1, max: 10_000 }),
+      1_024,
+    )
     .option(
       '--deadline-ms <ms>',
       'how long a record is retried before it counts as failed',
       wholeNumber({ min: 1 }),
       60_000,
     )
-    .action(
-      act<ImportOptions>((context, path?: string) =>
-        withInput(context, path, async ({ stream, bytes }) => {
-          const progress = createProgress(context.io, { err: context.err, bytes });
-          try {
-            return await runImport(stream, context, progress);
-          } finally {
-            progress.stop();
-          }
-        }),
-      ),
-    );
+    .addHelpText('after', help)
+    .action(function (this: Command, ...given: unknown[]) {
+      const action = this.opts<ImportOptions>().dryRun === true ? actOffline(runDry) : act(runImport);
+      return action.apply(this, given);
+    });
 }
 
-async function runImport(
-  stream: AsyncIterable<Uint8Array>,
-  context: CommandContext<ImportOptions>,
-  progress: Progress,
-): Promise<ExitCode> {
-  const { client, io, options, global, out, signal } = context;
-  const counts: ImportCounts = { imported: 0, failed: 0, invalid: 0, skipped: 0 };
-  const told = async (): Promise<void> => {
-    progress.stop();
-    await out.line(global.json ? JSON.stringify(counts) : textOf(counts));
-  };
+function runDry(context: OfflineContext, path?: string): Promise<ExitCode> {
+  const { global, out, err } = context;
+  return withSource(context, { path, spoolsGzip: false }, async (source) => {
+    const counts: CheckCounts = { valid: 0, expired: 0, invalid: 0 };
+    await checkRecords(source, counts, context);
+    const { valid, expired, invalid } = counts;
+    if (!source.isGzip && valid + expired + invalid === 0) throw new UnreadableInputError(emptyInput);
+    await out.line(
+      global.json
+        ? JSON.stringify({ ...counts, gzip: source.isGzip })
+        : `valid ${valid}, expired ${expired}, invalid ${invalid}`,
+    );
+    if (!source.isGzip && !global.json) {
+      await err.line('Plain text does not show whether lines are missing at its end. kv export --gzip writes a backup that does.');
+    }
+    return invalid === 0 ? exitCodes.ok : exitCodes.failed;
+  });
+}
+
+const emptyInput = 'the input is empty, which a complete backup of kv export --gzip never is';
+
+function runImport(context: CommandContext<ImportOptions>, path?: string): Promise<ExitCode> {
+  const { global, out, err } = context;
+  return withSource(context, { path, spoolsGzip: true }, async (source) => {
+    const counts: ImportCounts = { imported: 0, failed: 0, invalid: 0, skipped: 0 };
+    try {
+      if (source.again !== undefined) await checkFirst(source, counts, context);
+      await store(source, counts, context);
+    } finally {
+      // The counts are printed also after an interruption or an unreadable input, since some records may be stored.
+      await out.line(global.json ? JSON.stringify(counts) : textOf(counts));
+    }
+    if (!source.isGzip && Object.values(counts).every((count) => count === 0)) {
+      // The plain export of an empty cluster is empty too, so only the name can show that a backup is missing.
+      if (path?.endsWith('.gz') === true) throw new UnreadableInputError(emptyInput);
+      if (!global.json) await err.line('The input is empty.');
+    }
+    return counts.failed + counts.invalid === 0 ? exitCodes.ok : exitCodes.failed;
+  });
+}
+
+/** Throws if nothing may be written. */
+async function checkFirst(source: Source, counts: ImportCounts, context: OfflineContext): Promise<void> {
+  const checked: CheckCounts = { valid: 0, expired: 0, invalid: 0 };
   try {
-    await importRecords(stream, counts, {
-      ...options,
-      timeoutMs: global.timeoutMs,
-      client,
-      io,
-      signal,
-      onProgress: (bytes) => progress.update({ bytes, text: textOf(counts) }),
-      onTrouble: (number, kind, error) =>
-        progress.report(
-          `line ${number}: ${kind}: ${kind === 'invalid' ? messageOf(error) : sentenceOf(error)}`,
-        ),
-    });
+    await checkRecords(source, checked, context);
+    // Scripts rely on it that the valid lines of plain text are stored.
+    if (source.isGzip && checked.invalid > 0) throw new UnreadableInputError('the gzip data holds invalid lines');
   } catch (error) {
-    // Interrupted, or the input broke off: what is in is in.
-    await told();
-    throw error;
+    if (!(error instanceof UnreadableInputError)) throw error;
+    throw new UnreadableInputError(`${error.message}; nothing was imported`, { cause: error });
+  } finally {
+    counts.invalid = checked.invalid;
   }
-  await told();
-  return counts.failed + counts.invalid === 0 ? exitCodes.ok : exitCodes.failed;
+}
+
+function store(source: Source, counts: ImportCounts, context: CommandContext<ImportOptions>): Promise<void> {
+  const { client, io, options, global, signal } = context;
+  const pass = { ...source, chunks: source.again ?? source.chunks, describe: () => textOf(counts) };
+  // The check has reported and counted its invalid lines. Any further ones come from a file that has changed since.
+  let reported = counts.invalid;
+  return withPass(context, pass, (text, report) =>
+    importRecords(text, counts, {
+      ...{ ...options, timeoutMs: global.timeoutMs, client, io, signal },
+      async onInvalid(error, { number }) {
+        if (reported-- > 0) return;
+        counts.invalid += 1;
+        await report(`line ${number}: invalid: ${messageOf(error)}`);
+      },
+      onFailed: (error, { number }) => report(`line ${number}: failed: ${sentenceOf(error)}`),
+    }),
+  );
 }
 
 function textOf({ imported, failed, invalid, skipped }: ImportCounts): string {

@@ -1,11 +1,12 @@
+import { setMaxListeners } from 'node:events';
+
 import { isKvError, KvError } from '@kv/errors';
 
-import { UnreadableInputError } from '../errors.js';
-import { createInFlight } from './in-flight.js';
 import type { CliClient, CliIo } from '../io.js';
+import type { RecordLine } from '../record-line.js';
+import { createInFlight } from './in-flight.js';
 import type { Line } from './lines.js';
-import { parseRecordLine, type RecordLine } from '../record-line.js';
-import { readRecords } from './records.js';
+import { parseRecords } from './parse-records.js';
 
 export interface ImportCounts {
   imported: number;
@@ -18,7 +19,8 @@ export interface ImportCounts {
 }
 
 export interface ImportPorts {
-  readonly client: Pick<CliClient, 'put' | 'delete'>;
+  /** It is closed when the signal aborts. */
+  readonly client: Pick<CliClient, 'put' | 'delete' | 'close'>;
   readonly io: Pick<CliIo, 'nowMs' | 'sleep'>;
   readonly signal: AbortSignal;
   readonly concurrency: number;
@@ -26,58 +28,46 @@ export interface ImportPorts {
   readonly deadlineMs: number;
   /** Of one put. */
   readonly timeoutMs: number;
-  readonly onProgress: (bytesRead: number) => void;
-  readonly onTrouble: (line: number, kind: 'failed' | 'invalid', error: unknown) => Promise<void>;
+  readonly onInvalid: (error: unknown, line: Line) => Promise<void>;
+  readonly onFailed: (error: unknown, line: Pick<Line, 'number'>) => Promise<void>;
 }
-
-/** A value of 1 MiB of control characters, each escaped with six characters, and its key. */
-const lineBytesMax = 8 * 1024 * 1024;
-
-/** So many lines, and no record among them: it is another kind of file. */
-const foreignLinesMax = 20;
 
 const pauseMsFirst = 50;
 const pauseMsMax = 2_000;
 
 /**
- * Stores every record of the input, whatever happens to the others. Rejects only if the input cannot be read, or with the
- * signal's reason; the counts are true at any time.
+ * Stores every record of the text, whatever happens to the others. Rejects if the text cannot be read, if the cluster is away, or with
+ * the signal's reason. The counts are true at any time; `onInvalid` counts the lines that are no record.
  */
 export async function importRecords(
-  input: AsyncIterable<Uint8Array>,
+  text: AsyncIterable<Uint8Array>,
   counts: ImportCounts,
   ports: ImportPorts,
 ): Promise<void> {
-  const inFlight = createInFlight({ max: ports.concurrency });
+  const { client, io, signal, onInvalid } = ports;
+  const inFlight = createInFlight({ max: ports.concurrency, nowMs: io.nowMs });
   const cluster: Cluster = { answers: 0, isAway: false };
-  let bytesRead = 0;
-  let hasRecords = false;
-  async function* counted(): AsyncGenerator<Uint8Array> {
-    for await (const chunk of input) {
-      ports.signal.throwIfAborted();
-      bytesRead += chunk.length;
-      yield chunk;
-    }
-  }
+  // Closing ends all writes at once. Giving each write the signal would be slow, because a signal searches its list of listeners.
+  const endWrites = (): void => void client.close();
+  signal.addEventListener('abort', endWrites);
+  // Every record that pauses before a retry listens too.
+  setMaxListeners(0, signal);
   try {
-    for await (const line of readRecords(counted(), { bytesMax: lineBytesMax })) {
-      ports.signal.throwIfAborted();
-      const record = await parsed(line, counts, ports);
-      if (record === undefined) {
-        if (!hasRecords) refuseOtherFormat(counts);
-        continue;
-      }
-      hasRecords = true;
-      refuseAbsence(cluster, line, ports);
-      await inFlight.start(nameOf(record.key), async () => {
-        await importRecord(line.number, record, counts, cluster, ports);
-        ports.onProgress(bytesRead);
-      });
-    }
+    await parseRecords(text, {
+      ...{ nowMs: io.nowMs, signal, onInvalid },
+      onRecord(record, { number }) {
+        refuseAbsence(cluster, number, ports);
+        const bytes = record.key.length + (record.value?.length ?? 0);
+        return inFlight.start({ name: nameOf(record.key), bytes }, () =>
+          importRecord(number, record, counts, cluster, ports),
+        );
+      },
+    });
   } finally {
     await inFlight.drained();
+    signal.removeEventListener('abort', endWrites);
   }
-  ports.signal.throwIfAborted();
+  signal.throwIfAborted();
 }
 
 /** What all records together have seen of the cluster. */
@@ -89,28 +79,9 @@ interface Cluster {
 }
 
 /** Without it every further record would be retried until its own deadline: days, for a long import. */
-function refuseAbsence({ isAway }: Cluster, { number }: Line, { deadlineMs }: ImportPorts): void {
+function refuseAbsence({ isAway }: Cluster, number: number, { deadlineMs }: ImportPorts): void {
   if (!isAway) return;
   throw new KvError('unavailable', `no record was taken for ${deadlineMs} ms: stopped before line ${number}`);
-}
-
-/** Without it a file of another kind would be told line by line. */
-function refuseOtherFormat({ invalid }: ImportCounts): void {
-  if (invalid < foreignLinesMax) return;
-  throw new UnreadableInputError(
-    `none of the first ${invalid} lines is a record; each has to be a JSON object like {"key":"k","value":"v"}`,
-  );
-}
-
-async function parsed(line: Line, counts: ImportCounts, ports: ImportPorts): Promise<RecordLine | undefined> {
-  try {
-    if (line.bytes === undefined) throw new KvError('invalid-argument', `longer than ${lineBytesMax} bytes`);
-    return parseRecordLine(line.bytes, ports.io.nowMs());
-  } catch (error) {
-    counts.invalid += 1;
-    await ports.onTrouble(line.number, 'invalid', error);
-    return undefined;
-  }
 }
 
 async function importRecord(
@@ -122,16 +93,16 @@ async function importRecord(
 ): Promise<void> {
   const answersBefore = cluster.answers;
   try {
-    counts[await stored(record, ports)] += 1;
+    const outcome = await stored(record, ports);
+    counts[outcome] += 1;
     cluster.answers += 1;
     cluster.isAway = false;
   } catch (error) {
     if (ports.signal.aborted) return; // Told once, for all.
     if (!mayRetry(error)) cluster.answers += 1;
     cluster.isAway = cluster.answers === answersBefore;
-    const kind = isKvError(error) && error.code === 'invalid-argument' ? 'invalid' : 'failed';
-    counts[kind] += 1;
-    await ports.onTrouble(number, kind, error).catch(() => undefined);
+    counts.failed += 1;
+    await ports.onFailed(error, { number }).catch(() => undefined);
   }
 }
 
@@ -147,7 +118,7 @@ async function stored(
     const ttlMs = expiresAtMs === undefined ? undefined : expiresAtMs - nowMs;
     try {
       const leftMs = Math.max(1, Math.min(timeoutMs, endsAtMs - nowMs));
-      const options = { previous: false, timeoutMs: leftMs, signal };
+      const options = { previous: false, timeoutMs: leftMs };
       if (value === undefined) await client.delete(key, options);
       else await client.put(key, value, { ...options, ttlMs });
       return 'imported';

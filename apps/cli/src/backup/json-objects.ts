@@ -2,9 +2,10 @@ import { UnreadableInputError } from '../errors.js';
 import type { Line } from './lines.js';
 
 const [quote, backslash, lineFeed] = [0x22, 0x5c, 0x0a];
-const [open, close] = [0x7b, 0x7d];
+export const [open, close] = [0x7b, 0x7d];
+const [openArray, closeArray] = [0x5b, 0x5d];
 /** Between objects: white space, commas, the brackets of an array, a byte order mark. */
-const between = new Set([0x20, 0x09, 0x0d, lineFeed, 0x2c, 0x5b, 0x5d, 0xef, 0xbb, 0xbf]);
+const between = new Set([0x20, 0x09, 0x0d, lineFeed, 0x2c, openArray, closeArray, 0xef, 0xbb, 0xbf]);
 
 /**
  * The JSON objects of a text, one after the other or in an array, on as many lines as they like. Each has the number of the line
@@ -15,6 +16,7 @@ export class JsonObjects {
   #line: number;
   #objectLine = 0;
   #depth = 0;
+  #isInArray = false;
   #isInString = false;
   #isEscaped = false;
   #parts: Uint8Array[] = [];
@@ -45,6 +47,7 @@ export class JsonObjects {
         this.#depth += 1;
       } else if (this.#depth === 0) {
         if (!between.has(byte)) throw this.#unexpected();
+        if (byte === openArray || byte === closeArray) this.#isInArray = byte === openArray;
       } else if (byte === quote) this.#isInString = true;
       else if (byte === close) {
         this.#depth -= 1;
@@ -54,12 +57,12 @@ export class JsonObjects {
     if (this.#depth > 0) this.#take(chunk.subarray(from));
   }
 
-  /** @throws UnreadableInputError if the text ended within an object */
+  /** @throws UnreadableInputError if the text ended within an object or an array */
   end(): void {
-    if (!this.isWithin) return;
-    throw new UnreadableInputError(
-      `the input ends within the record that begins in line ${this.#objectLine}`,
-    );
+    if (this.isWithin) {
+      throw new UnreadableInputError(`the input ends within the record that begins in line ${this.#objectLine}`);
+    }
+    if (this.#isInArray) throw new UnreadableInputError('the input ends before the ] that closes its array');
   }
 
   #take(part: Uint8Array): void {

@@ -4,6 +4,8 @@ export interface Line {
   readonly number: number;
   /** Undefined if it was longer than allowed: its bytes were dropped as they came. */
   readonly bytes: Uint8Array | undefined;
+  /** The input ends within it. */
+  readonly isCut?: true;
 }
 
 const lineFeed = 0x0a;
@@ -25,7 +27,7 @@ export async function* readLines(
   }
   function finish(): Line | undefined {
     const isTooLong = length > lineBytesMax;
-    const bytes = isTooLong ? undefined : withoutReturn(Buffer.concat(parts));
+    const bytes = isTooLong ? undefined : withoutReturn(parts.length === 1 ? parts[0]! : Buffer.concat(parts));
     const line = { number, bytes };
     number += 1;
     parts = [];
@@ -44,9 +46,9 @@ export async function* readLines(
     if (from < chunk.length) take(chunk.subarray(from));
   }
   const last = finish();
-  if (last !== undefined) yield last;
+  if (last !== undefined) yield { ...last, isCut: true };
 }
 
-function withoutReturn(line: Buffer): Buffer {
+function withoutReturn(line: Uint8Array): Uint8Array {
   return line.at(-1) === carriageReturn ? line.subarray(0, -1) : line;
 }

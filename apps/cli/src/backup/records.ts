@@ -1,9 +1,12 @@
-import { JsonObjects } from './json-objects.js';
+import { close, JsonObjects, open } from './json-objects.js';
 import { type Line, readLines } from './lines.js';
 import { utf8Of } from './utf8.js';
 
 /** What a text begins with that is no line of NDJSON: an array, or an object on several lines. Otherwise a line begins. */
 const beginning = /^[\s\xef\xbb\xbf]*(?:(\[|\{[ \t\r]*\n)|\{[ \t\r]*\S|[^\s{[\xef\xbb\xbf])/;
+
+/** A text that begins with more white space than this is read as lines. Without a bound, blank input would fill the memory. */
+const headBytesMax = 64 * 1024;
 
 /** The records of an import as people have them: one a line, or in an array, also in UTF-16, and with byte order marks. */
 export async function* readRecords(
@@ -13,18 +16,21 @@ export async function* readRecords(
   const chunks = utf8Of(input)[Symbol.asyncIterator]();
   let head = Buffer.alloc(0);
   let begins: RegExpExecArray | null = null;
-  while (begins === null) {
+  while (begins === null && head.length < headBytesMax) {
     const step = await chunks.next();
     if (step.done === true) break;
     head = Buffer.concat([head, step.value]);
-    begins = beginning.exec(head.toString('latin1'));
+    begins = beginning.exec(head.toString('latin1', 0, headBytesMax));
   }
   async function* whole(): AsyncGenerator<Uint8Array, void, undefined> {
     yield head;
     yield* { [Symbol.asyncIterator]: () => chunks };
   }
   if (begins?.[1] === undefined) {
-    for await (const line of readLines(whole(), { lineBytesMax: bytesMax })) yield* objectsOf(line, bytesMax);
+    for await (const line of readLines(whole(), { lineBytesMax: bytesMax })) {
+ if (isOneObject(line)) yield line;
+ else yield* objectsOf(line, bytesMax);
+}
     return;
   }
   const objects = new JsonObjects({ bytesMax });
@@ -32,17 +38,29 @@ export async function* readRecords(
   objects.end();
 }
 
+/** Says it quickly of most lines, without going through their bytes one by one. */
+function isOneObject({ bytes }: Line): boolean {
+  return bytes?.[0] === open && bytes.at(-1) === close && !bytes.includes(open, 1);
+}
+
 /** Mostly one. Files that were joined have two on a line if the first ended without a line feed. */
-function objectsOf(line: Line, bytesMax: number): readonly Line[] {
-  if (line.bytes === undefined) return [line];
-  const objects = new JsonObjects({ bytesMax, line: line.number });
+function* objectsOf(line: Line, bytesMax: number): Generator<Line, void, undefined> {
+  const { number, bytes } = line;
+  if (bytes === undefined) return yield line;
+  const objects = new JsonObjects({ bytesMax, line: number });
+  // Only the first object is kept, because a line may hold millions.
+  let first: Line | undefined;
+  let count = 0;
   try {
-    const found = [...objects.push(line.bytes)];
-    objects.end();
-    if (found.length > 0) return found;
-    const isBlank = Buffer.from(line.bytes).toString().trim() === '';
-    return isBlank ? [] : [line];
+    for (const object of objects.push(bytes)) {
+      first ??= object;
+      count += 1;
+    }
   } catch {
-    return [line]; // Whoever reads it says what is wrong with it.
+    return yield { number, bytes }; // Its parser says what is wrong with it.
   }
+  if (objects.isWithin) yield line;
+  else if (count > 1) yield* new JsonObjects({ bytesMax, line: number }).push(bytes);
+  else if (first !== undefined) yield first;
+  else if (Buffer.from(bytes).toString().trim() !== '') yield { number, bytes };
 }

@@ -1,77 +1,93 @@
-import type { NodeStatus } from '@kv/client';
+import type { ClusterDescription, NodeStatus } from '@kv/client';
+import { isKvError, KvError } from '@kv/errors';
 import { type Command, Option } from 'commander';
 
 import { type Act, type CommandContext, wholeNumber } from '../command.js';
-import { errorObjectOf, sentenceOf } from '../errors.js';
+import { errorObjectOf, messageOf, sentenceOf } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { formatBytes, formatDuration, formatTime, shown } from '../terminal/format.js';
 import { changeLineOf } from '../members/follow-change.js';
 import { formatTable } from '../terminal/table.js';
+import { type Answer, answerOf, ask, askMembers } from './statuses.js';
 
-type Answer =
-  | { readonly endpoint: string; readonly status: NodeStatus }
-  | { readonly endpoint: string; readonly error: unknown };
+type Context = CommandContext<{ readonly all?: boolean; readonly watch?: number }>;
+
+/** What one round of questions has found. */
+interface Survey {
+  readonly answers: readonly Answer[];
+  /** Undefined if it is not needed, or if no endpoint told it. */
+  readonly cluster?: ClusterDescription;
+  /** Why `--all` shows only the endpoints. */
+  readonly failure?: KvError;
+}
 
 export function addStatusCommand(program: Command, act: Act): void {
   program
     .command('status')
-    .description('figures of each endpoint; exit code 3 if one does not answer or does not serve')
+    .description('show the state and metrics of each endpoint; exit code 3 if one does not answer or does not serve')
+    .option('--all', 'show every member of the cluster instead, also those that are down')
     .addOption(
-      new Option('--watch [seconds]', 'again every so many seconds, until Ctrl-C')
+      new Option('--watch [seconds]', 'repeat at this interval until Ctrl-C')
         .preset('2')
         .argParser(wholeNumber({ min: 1, max: 3_600 })),
     )
     .action(
-      act<{ watch?: number }>(async (context) => {
+      act(async (context: Context) => {
         if (context.options.watch !== undefined) return watch(context.options.watch * 1_000, context);
-        const answers = await askAll(context);
-        await print(answers, context);
-        const allServe = answers.every((answer) => 'status' in answer && answer.status.serving);
-        return allServe ? exitCodes.ok : exitCodes.failed;
+        const survey = await takeSurvey(context);
+        await print(survey, context);
+        const allServe = survey.answers.every((answer) => 'status' in answer && answer.status.serving);
+        return allServe && survey.failure === undefined ? exitCodes.ok : exitCodes.failed;
       }),
     );
 }
 
 /** A terminal shows the latest table; a pipe gets one after the other. */
-async function watch(intervalMs: number, context: CommandContext): Promise<ExitCode> {
+async function watch(intervalMs: number, context: Context): Promise<ExitCode> {
   const { io, out, global, signal } = context;
   for (;;) {
-    const answers = await askAll(context);
+    const survey = await takeSurvey(context);
     if (signal.aborted) return exitCodes.ok;
     if (!global.json) {
       await out.erase('screen');
       await out.line(formatTime(io.nowMs()));
     }
-    await print(answers, context);
+    await print(survey, context);
     await io.sleep(intervalMs, signal).catch(() => undefined);
   }
 }
 
-function askAll({ client, global, signal }: CommandContext): Promise<Answer[]> {
-  return Promise.all(
-    global.endpoints.map(async (endpoint): Promise<Answer> => {
-      try {
-        return { endpoint, status: await client.status(endpoint, { signal }) };
-      } catch (error) {
-        return { endpoint, error };
-      }
-    }),
-  );
+async function takeSurvey(context: Context): Promise<Survey> {
+  const { client, global, options, signal } = context;
+  const answers = await Promise.all(global.endpoints.map((endpoint) => ask(endpoint, context)));
+  const isAll = options.all === true;
+  if ((global.json && !isAll) || !answers.some((answer) => 'status' in answer)) return { answers };
+  try {
+    const cluster = await client.describe({ signal });
+    return { cluster, answers: isAll ? await askMembers(cluster, answers, context) : answers };
+  } catch (error) {
+    if (!isAll) return { answers };
+    const message = `only the endpoints are shown, because none listed the members: ${messageOf(error)}`;
+    return { answers, failure: new KvError(isKvError(error) ? error.code : 'unavailable', message) };
+  }
 }
 
-async function print(answers: readonly Answer[], context: CommandContext): Promise<void> {
-  const { out, err, global } = context;
-  if (global.json) return out.line(JSON.stringify(answers.map(objectOf)));
+async function print({ answers, cluster, failure }: Survey, { out, err, global }: Context): Promise<void> {
+  if (global.json) {
+    await out.line(JSON.stringify(answers.map(objectOf)));
+    if (failure !== undefined) await err.line(JSON.stringify(errorObjectOf(failure)));
+    return;
+  }
   await out.line(formatTable(header, answers.map(rowOf)));
   for (const line of answers.flatMap(purgingLinesOf)) await out.line(line);
-  if (answers.some((answer) => 'status' in answer)) await printChange(context);
+  const change = cluster && changeLineOf(cluster);
+  if (change !== undefined) await out.line(change);
   for (const answer of answers) if ('error' in answer) await err.line(sentenceOf(answer.error));
-}
-
-async function printChange({ client, out, signal }: CommandContext): Promise<void> {
-  // The table has said who does not answer.
-  const line = await client.describe({ signal }).then(changeLineOf, () => undefined);
-  if (line !== undefined) await out.line(line);
+  if (failure !== undefined) await err.line(sentenceOf(failure));
+  // The hint goes to standard error, because scripts read the table.
+  if (cluster?.members.some((member) => answerOf(member, cluster, answers) === undefined) === true) {
+    await err.line(`Not all of the ${cluster.members.length} members are shown. kv status --all shows every member.`);
+  }
 }
 
 const header = [
@@ -89,10 +105,15 @@ const header = [
 ];
 
 function rowOf(answer: Answer): (string | number)[] {
-  if (!('status' in answer)) return [answer.endpoint, '-', 'no answer'];
+  if (!('status' in answer)) {
+    const { endpoint, member } = answer;
+    // The fault is then on the way from here, and not in the member.
+    const state = member?.state === 'up' ? 'no answer, but up for its peers' : 'no answer';
+    return [shown(endpoint), shown(member?.id ?? '-'), state];
+  }
   const { status } = answer;
   return [
-    answer.endpoint,
+    shown(answer.endpoint),
     shown(status.id),
     stateOf(status),
     status.keys,
@@ -127,7 +148,8 @@ function purgingLinesOf(answer: Answer): string[] {
 }
 
 function objectOf(answer: Answer): object {
+  const { endpoint, member } = answer;
   return 'status' in answer
-    ? { endpoint: answer.endpoint, ...answer.status }
-    : { endpoint: answer.endpoint, ...errorObjectOf(answer.error) };
+    ? { endpoint, ...answer.status, member }
+    : { endpoint, id: member?.id, ...errorObjectOf(answer.error), member };
 }

@@ -2,6 +2,7 @@
 import type { ClusterDescription, KvClient } from '@kv/client';
 import { hasCode } from '@kv/errors';
 
+import { isOfCluster, mayBeAsked } from '../cluster/statuses.js';
 import { messageOf } from '../errors.js';
 import { changeFindings } from './change-findings.js';
 import { clusterFindings } from './cluster-findings.js';
@@ -32,15 +33,12 @@ export async function diagnose(ports: DiagnosisPorts): Promise<Finding[]> {
       : 'Check that the nodes run, that --endpoints names them, and --tls-ca if they use TLS.';
     return [problem(messageOf(error), advice)];
   }
-  // Calls carry the token, and a newcomer that no member reaches is only an address that somebody gave to `kv node add`.
-  const known = cluster.members.filter(
-    ({ role, state }) => state !== 'down' || (role !== 'waiting' && role !== 'standby'),
-  );
+  const known = cluster.members.filter(mayBeAsked);
   // The endpoints too, since the members' own addresses may not be reachable from here.
   const addresses = new Set([...endpoints, ...known.map(({ address }) => address)]);
   const answers = await Promise.all([...addresses].map((address) => examine(address, ports)));
   const examined = answers.filter((answer) => 'status' in answer);
-  const own = examined.filter(({ status }) => (status.clusterId || cluster.clusterId) === cluster.clusterId);
+  const own = examined.filter(({ status }) => isOfCluster(status, cluster));
   const nodes: Examined[] = [];
   const silent: Silent[] = [];
   for (const { id, address } of cluster.members) {

@@ -10,7 +10,7 @@ import { type ExitCode, exitCodes } from '../exit-code.js';
 import { formatTime } from '../terminal/format.js';
 import type { CliIo } from '../io.js';
 import { formatTable } from '../terminal/table.js';
-import { editing, readText, writeTexts } from '../text-files.js';
+import { editing, readText, writeTexts } from './text-files.js';
 import { checkedAuthority, dayMs, hostsOf } from './renewal.js';
 
 export function addCertsCommand(program: Command, act: ActOffline): void {

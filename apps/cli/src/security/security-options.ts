@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 
 import { UsageError } from '../errors.js';
 import type { CliIo } from '../io.js';
-import { readText } from '../text-files.js';
+import { readText } from './text-files.js';
 
 /** No flag takes the token itself: every user of a machine can list command lines. */
 export function addSecurityOptions(program: Command): void {

@@ -6,7 +6,7 @@ import { UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { shown } from '../terminal/format.js';
 import { formatTable } from '../terminal/table.js';
-import { editing, readText, writeTexts } from '../text-files.js';
+import { editing, readText, writeTexts } from './text-files.js';
 
 export function addUsersCommand(program: Command, act: ActOffline): void {
   const users = program.command('users').description('edit the file that nodes take as --users');

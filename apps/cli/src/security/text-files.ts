@@ -3,7 +3,7 @@ import { pipeline } from 'node:stream/promises';
 
 import { savedText } from '@kv/arguments';
 
-import type { CliIo, NewFile } from './io.js';
+import type { CliIo, NewFile } from '../io.js';
 
 /** Undefined: there is no such file. @param name for messages */
 export async function readText(io: CliIo, path: string, name = path): Promise<string | undefined> {

@@ -1,0 +1,42 @@
+import type { OfflineContext } from '../command.js';
+import { messageOf, UnreadableInputError } from '../errors.js';
+import { parseRecords } from './parse-records.js';
+import { withPass } from './pass.js';
+import type { Source } from './source.js';
+
+export interface CheckCounts {
+  /** Records that an import would store or delete. */
+  valid: number;
+  /** Records that an import would skip. */
+  expired: number;
+  /** Lines that are no record, or are outside the limits. */
+  invalid: number;
+}
+
+/**
+ * Reads the whole input, writes nothing, and reports each invalid line. The counts are true at any time.
+ *
+ * @throws UnreadableInputError if the input is cut short, is damaged, or is no list of records
+ */
+export function checkRecords(
+  source: Source,
+  counts: CheckCounts,
+  context: Pick<OfflineContext, 'io' | 'err' | 'signal'>,
+): Promise<void> {
+  const { io, signal } = context;
+  const describe = (): string => `checked ${counts.valid + counts.expired + counts.invalid}`;
+  return withPass(context, { ...source, describe }, (text, report) =>
+    parseRecords(text, {
+      nowMs: io.nowMs,
+      signal,
+      onRecord({ expiresAtMs }) {
+        counts[expiresAtMs !== undefined && expiresAtMs <= io.nowMs() ? 'expired' : 'valid'] += 1;
+      },
+      async onInvalid(error, { number, isCut }) {
+        counts.invalid += 1;
+        await report(`line ${number}: invalid: ${messageOf(error)}`);
+        if (isCut === true) throw new UnreadableInputError(`the input is cut short within line ${number}`);
+      },
+    }),
+  );
+}

@@ -1,0 +1,64 @@
+import { keyBytesMax, valueBytesMax } from '@kv/client';
+import { KvError } from '@kv/errors';
+
+import { UnreadableInputError } from '../errors.js';
+import { parseRecordLine, type RecordLine } from '../record-line.js';
+import type { Line } from './lines.js';
+import { readRecords } from './records.js';
+
+export interface ParsePorts {
+  readonly nowMs: () => number;
+  readonly signal: AbortSignal;
+  /** The next record is read once a returned promise has resolved. */
+  readonly onRecord: (record: RecordLine, line: Line) => Promise<void> | void;
+  readonly onInvalid: (error: unknown, line: Line) => Promise<void> | void;
+}
+
+/** A value of 1 MiB of control characters, each escaped with six characters, and its key. */
+const lineBytesMax = 8 * 1024 * 1024;
+
+/** If so many lines have no record among them, it is another kind of file, and is not reported line by line. */
+const foreignLinesMax = 20;
+
+/**
+ * Goes through the records of a text. The check and the import both use it, so they cannot judge a line differently.
+ *
+ * @throws UnreadableInputError if the text is no list of records
+ */
+export async function parseRecords(
+  text: AsyncIterable<Uint8Array>,
+  { nowMs, signal, onRecord, onInvalid }: ParsePorts,
+): Promise<void> {
+  let hasRecords = false;
+  let invalid = 0;
+  for await (const line of readRecords(text, { bytesMax: lineBytesMax })) {
+    signal.throwIfAborted();
+    let record: RecordLine;
+    try {
+      record = recordOf(line, nowMs());
+    } catch (error) {
+      await onInvalid(error, line);
+      invalid += 1;
+      if (hasRecords || invalid < foreignLinesMax) continue;
+      throw new UnreadableInputError(
+        `none of the first ${invalid} lines is a record; each has to be a JSON object like {"key":"k","value":"v"}`,
+      );
+    }
+    hasRecords = true;
+    await onRecord(record, line);
+  }
+}
+
+/** It applies the client's limits too, because a check has no client. */
+function recordOf({ bytes }: Line, nowMs: number): RecordLine {
+  if (bytes === undefined) throw new KvError('invalid-argument', `longer than ${lineBytesMax} bytes`);
+  const record = parseRecordLine(bytes, nowMs);
+  if (record.key.length === 0) throw new KvError('invalid-argument', 'the key is empty');
+  refuseLonger('key', record.key, keyBytesMax);
+  if (record.value !== undefined) refuseLonger('value', record.value, valueBytesMax);
+  return record;
+}
+
+function refuseLonger(name: string, { length }: Uint8Array, max: number): void {
+  if (length > max) throw new KvError('invalid-argument', `the ${name} has ${length} bytes, ${max} are allowed`);
+}

@@ -1,0 +1,38 @@
+import type { OfflineContext } from '../command.js';
+import { gunzipped } from './gzip.js';
+import { createProgress } from './progress.js';
+import type { Source } from './source.js';
+
+/** One reading of an input, from its first byte to its last. */
+export interface Pass extends Pick<Source, 'isGzip' | 'bytes' | 'chunks'> {
+  /** The text beside the progress bar. */
+  readonly describe: () => string;
+}
+
+/** Gives `read` the uncompressed text, and a way to print a line above the progress bar. An interruption ends the text. */
+export async function withPass(
+  { io, err, signal }: Pick<OfflineContext, 'io' | 'err' | 'signal'>,
+  { isGzip, bytes, chunks, describe }: Pass,
+  read: (text: AsyncIterable<Uint8Array>, report: (line: string) => Promise<void>) => Promise<void>,
+): Promise<void> {
+  const progress = createProgress(io, { err, bytes });
+  let bytesRead = 0;
+  async function* counted(): AsyncGenerator<Uint8Array, void, undefined> {
+    for await (const chunk of chunks) {
+      bytesRead += chunk.length;
+      yield chunk;
+    }
+  }
+  async function* text(): AsyncGenerator<Uint8Array, void, undefined> {
+    for await (const chunk of isGzip ? gunzipped(counted()) : counted()) {
+      signal.throwIfAborted();
+      yield chunk;
+      progress.update({ bytes: bytesRead, text: describe() });
+    }
+  }
+  try {
+    await read(text(), (line) => progress.report(line));
+  } finally {
+    progress.stop();
+  }
+}

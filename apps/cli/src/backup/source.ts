@@ -1,0 +1,58 @@
+import type { Readable } from 'node:stream';
+
+import type { OfflineContext } from '../command.js';
+import { UnreadableInputError } from '../errors.js';
+import { withInput } from '../input.js';
+import { detectGzip } from './gzip.js';
+import { spool } from './spool.js';
+
+type Chunks = AsyncIterable<Uint8Array>;
+
+/** The input of an import, as it is stored: gzip is still compressed. */
+export interface Source {
+  readonly isGzip: boolean;
+  /** Its size, if that is known. */
+  readonly bytes: number | undefined;
+  readonly chunks: Chunks;
+  /** The same bytes once more, to be read after `chunks`. Undefined for standard input and pipes, unless they were spooled. */
+  readonly again: Chunks | undefined;
+}
+
+/**
+ * Opens a file, or standard input for `-` and for no path, and closes it afterwards.
+ *
+ * @param spoolsGzip copies gzip from a pipe into a temporary file, so that it can be read twice. Plain text is never copied, because
+ * the program that writes it may wait for its records to arrive.
+ */
+export function withSource<T>(
+  context: Pick<OfflineContext, 'io' | 'signal'>,
+  { path, spoolsGzip }: { readonly path: string | undefined; readonly spoolsGzip: boolean },
+  read: (source: Source) => Promise<T>,
+): Promise<T> {
+  return withInput(context, path, async ({ stream, bytes = 0 }) => {
+    const { isGzip, chunks } = await detectGzip(stream);
+    if (bytes > 0) {
+      // It is opened twice now, because the next export may replace the file of this name during the check.
+      return withInput(context, path, (second) =>
+        read({ isGzip, bytes, chunks, again: unchanged(second.stream, bytes) }),
+      );
+    }
+    if (!isGzip || !spoolsGzip) return read({ isGzip, bytes: undefined, chunks, again: undefined });
+    const copy = await (context.io.spool ?? spool)(chunks);
+    try {
+      return await read({ isGzip, bytes: copy.bytes, chunks: copy.read(), again: copy.read() });
+    } finally {
+      await copy.close();
+    }
+  });
+}
+
+async function* unchanged(stream: Readable, bytes: number): AsyncGenerator<Uint8Array, void, undefined> {
+  let bytesRead = 0;
+  for await (const chunk of stream as Chunks) {
+    bytesRead += chunk.length;
+    yield chunk;
+  }
+  if (bytesRead === bytes) return;
+  throw new UnreadableInputError(`the file changed during the import: it had ${bytes} bytes, and then ${bytesRead}`);
+}

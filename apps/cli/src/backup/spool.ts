@@ -1,0 +1,39 @@
+import { randomBytes } from 'node:crypto';
+import { type FileHandle, open, unlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import type { Spool } from '../io.js';
+
+const chunkBytes = 64 * 1024;
+
+/** Copies the chunks into a temporary file. The file loses its name at once, so not even SIGKILL leaves a copy of the data behind. */
+export async function spool(chunks: AsyncIterable<Uint8Array>): Promise<Spool> {
+  const path = join(tmpdir(), `kv-import-${randomBytes(8).toString('hex')}`);
+  const handle = await open(path, 'wx+', 0o600).catch(explained);
+  try {
+    await unlink(path);
+    for await (const chunk of chunks) await writeFile(handle, chunk).catch(explained);
+    const { size } = await handle.stat();
+    return { bytes: size, read: () => chunksOf(handle), close: () => handle.close() };
+  } catch (error) {
+    await handle.close();
+    throw error;
+  }
+}
+
+async function* chunksOf(handle: FileHandle): AsyncGenerator<Uint8Array, void, undefined> {
+  for (let position = 0; ; ) {
+    const { buffer, bytesRead } = await handle.read({ buffer: Buffer.allocUnsafe(chunkBytes), position });
+    if (bytesRead === 0) return;
+    position += bytesRead;
+    yield buffer.subarray(0, bytesRead);
+  }
+}
+
+function explained(cause: NodeJS.ErrnoException): never {
+  throw new Error(
+    `gzip from a pipe is checked in a temporary file, and ${tmpdir()} does not take it (${String(cause.code)}); set TMPDIR, or import from a file`,
+    { cause },
+  );
+}

@@ -1,0 +1,68 @@
+import type { ClusterDescription, ClusterMember, NodeStatus } from '@kv/client';
+import { KvError } from '@kv/errors';
+
+import type { CommandContext } from '../command.js';
+
+/** The status of one node, or why there is none. */
+export type Answer = { readonly endpoint: string; readonly member?: ClusterMember } & (
+  | { readonly status: NodeStatus }
+  | { readonly error: unknown }
+);
+
+type Ports = Pick<CommandContext, 'client' | 'signal'>;
+
+export async function ask(endpoint: string, { client, signal }: Ports): Promise<Answer> {
+  try {
+    return { endpoint, status: await client.status(endpoint, { signal }) };
+  } catch (error) {
+    return { endpoint, error };
+  }
+}
+
+/** One answer for each member. The endpoints' answers come first, because a member's own address may not be reachable from here. */
+export function askMembers(
+  cluster: ClusterDescription,
+  ofEndpoints: readonly Answer[],
+  ports: Ports,
+): Promise<Answer[]> {
+  return Promise.all(
+    cluster.members.map(async (member): Promise<Answer> => {
+      const { id, address } = member;
+      const silent = (reason: string): Answer => ({
+        ...{ endpoint: address, member },
+        error: new KvError('unavailable', `${id} at ${address}: ${reason}`),
+      });
+      const known = answerOf(member, cluster, ofEndpoints);
+      if (known === undefined && !mayBeAsked(member)) return silent('no member reaches it');
+      const answer = known ?? (await ask(address, ports));
+      if ('error' in answer || isFrom(member, cluster, answer)) return { ...answer, member };
+      return silent(`another node answers there, ${answer.status.id} of cluster ${answer.status.clusterId || 'unknown'}`);
+    }),
+  );
+}
+
+/** The member's own answer under any address, or else the failure at its address. */
+export function answerOf(
+  member: ClusterMember,
+  cluster: ClusterDescription,
+  answers: readonly Answer[],
+): Answer | undefined {
+  return (
+    answers.find((answer) => isFrom(member, cluster, answer)) ??
+    answers.find((answer) => 'error' in answer && answer.endpoint === member.address)
+  );
+}
+
+/** Calls carry the token, and a newcomer that no member reaches is only an address that somebody gave to `kv node add`. */
+export function mayBeAsked({ role, state }: ClusterMember): boolean {
+  return state !== 'down' || (role !== 'waiting' && role !== 'standby');
+}
+
+/** A node of an earlier release does not tell its cluster, and is taken to be of this one. */
+export function isOfCluster(status: NodeStatus, { clusterId }: ClusterDescription): boolean {
+  return (status.clusterId || clusterId) === clusterId;
+}
+
+function isFrom({ id }: ClusterMember, cluster: ClusterDescription, answer: Answer): boolean {
+  return 'status' in answer && answer.status.id === id && isOfCluster(answer.status, cluster);
+}
