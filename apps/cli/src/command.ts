@@ -57,20 +57,20 @@ export function addGlobalOptions(program: Command): void {
   program
     .option(
       '--endpoints <list>',
-      `nodes to ask, host:port,... (env KV_ENDPOINTS; default ${endpointsDefault})`,
+      `the nodes to contact, as host:port,... (env KV_ENDPOINTS; default ${endpointsDefault})`,
     )
     .addOption(
-      new Option('--consistency <level>', 'replicas that have to answer')
+      new Option('--consistency <level>', 'how many replicas must answer')
         .choices(consistencyLevels)
         .default('quorum'),
     )
     .option(
       '--timeout-ms <ms>',
-      'time for one operation, retries included',
+      'the timeout of one operation, retries included',
       wholeNumber({ min: 1 }),
       timeoutMsDefault,
     )
-    .option('--json', 'output for programs');
+    .option('--json', 'print output and errors as JSON');
 }
 
 export function globalOptionsOf(command: Command, env: CliIo['env']): GlobalOptions {

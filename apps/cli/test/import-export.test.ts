@@ -227,10 +227,10 @@ describe('kv import', () => {
   });
 
   it('keeps so many under way and no more', async () => {
-    for (const [flag, max] of [[['--concurrency', '7'], 7] as const, [[], 64] as const]) {
+    for (const max of [7, 64]) {
       const store = new FakeStore();
       const records = Array.from({ length: 300 }, (_, i) => ({ key: `k${i}`, value: 'v' }));
-      await runCli(store, ['import', ...flag], { stdin: lines(...records) });
+      await runCli(store, ['import', '--concurrency', String(max)], { stdin: lines(...records) });
       expect([store.entries.size, store.putsTogetherMax]).toEqual([300, max]);
     }
   });

@@ -9,7 +9,7 @@ import { range } from './in-flight.js';
 import { untilServing } from './rolling-upgrade.js';
 import { runKv } from './run-command.js';
 import { createStage } from './stage.js';
-import { trialSecurity } from './trial-security.js';
+import { startSecuredNodes, trialSecurity } from './trial-security.js';
 import { eventsUntil, expectToHold, isSynced, type TextEvent } from './watching.js';
 
 const stage = createStage();
@@ -30,20 +30,7 @@ beforeAll(async () => {
     '--read',
     'app/price/',
   ]);
-  const basePort = await findFreePorts(3);
-  const places = range(3).map((index) => ({ id: `node${index + 1}`, port: basePort + index }));
-  const flags = [
-    ...['--peers', places.map(({ id, port }) => `${id}@127.0.0.1:${port}`).join()],
-    ...['--tls-cert', path('node.crt'), '--tls-key', path('node.key'), '--tls-ca', path('ca.crt')],
-    ...['--tls-client-auth', '--users', usersFile],
-  ];
-  const nodes = [];
-  for (const place of places) {
-    const node = createLocalNode({ ...place, dataDirectory: await stage.directory(), arguments: flags });
-    stage.atEnd(() => node.kill());
-    node.start();
-    nodes.push(node);
-  }
+  const nodes = await startSecuredNodes(stage, path);
   const endpoints = nodes.map(({ address }) => address);
   ops = stage.client(endpoints, { tls, token });
   shop = stage.client(endpoints, { tls, token: added.stdout });

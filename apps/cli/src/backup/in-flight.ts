@@ -14,8 +14,8 @@ export interface InFlight {
 /** The limit begins here, and does not shrink below it. */
 const limitMin = 64;
 
-/** A write that takes longer than this, retries included, is slow. */
-const slowMs = 500;
+/** A write that takes longer than this, retries included, is slow. Nodes refuse a write that has waited for 400 ms, and it is sent again. */
+const slowMs = 300;
 
 /** Keys and values in flight. A node refuses more than 24 MiB from one connection as `overloaded`. */
 const bytesMax = 8 * 1024 * 1024;

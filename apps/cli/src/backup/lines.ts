@@ -4,7 +4,7 @@ export interface Line {
   readonly number: number;
   /** Undefined if it was longer than allowed: its bytes were dropped as they came. */
   readonly bytes: Uint8Array | undefined;
-  /** The input ends within it. */
+  /** The input ends before this line does. */
   readonly isCut?: true;
 }
 

@@ -39,14 +39,14 @@ export async function* readRecords(
 }
 
 /** Says it quickly of most lines, without going through their bytes one by one. */
-function isOneObject({ bytes }: Line): boolean {
-  return bytes?.[0] === open && bytes.at(-1) === close && !bytes.includes(open, 1);
+function isOneObject({ bytes, isCut }: Line): boolean {
+  return isCut !== true && bytes?.[0] === open && bytes.at(-1) === close && !bytes.includes(open, 1);
 }
 
 /** Mostly one. Files that were joined have two on a line if the first ended without a line feed. */
 function* objectsOf(line: Line, bytesMax: number): Generator<Line, void, undefined> {
   const { number, bytes } = line;
-  if (bytes === undefined) return yield line;
+  if (bytes === undefined) return yield { number, bytes };
   const objects = new JsonObjects({ bytesMax, line: number });
   // Only the first object is kept, because a line may hold millions.
   let first: Line | undefined;
@@ -59,6 +59,7 @@ function* objectsOf(line: Line, bytesMax: number): Generator<Line, void, undefin
   } catch {
     return yield { number, bytes }; // Its parser says what is wrong with it.
   }
+  // A last line without a line feed stays marked as cut only if its object is open.
   if (objects.isWithin) yield line;
   else if (count > 1) yield* new JsonObjects({ bytesMax, line: number }).push(bytes);
   else if (first !== undefined) yield first;

@@ -10,7 +10,7 @@ import { formatTable } from '../terminal/table.js';
 export function addExplainCommand(program: Command, act: Act): void {
   program
     .command('explain')
-    .description("each owner's version of KEY, which one wins, and why; repairs nothing")
+    .description("show each replica's version of KEY, which one wins, and why; repairs nothing")
     .argument('<KEY>')
     .option(...base64Option)
     .action(

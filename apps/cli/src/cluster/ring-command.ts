@@ -9,7 +9,7 @@ import { formatTable } from '../terminal/table.js';
 export function addRingCommand(program: Command, act: Act): void {
   program
     .command('ring')
-    .description('members, the partitions that each holds, and those of which it is the first owner')
+    .description('list the members, how many partitions each holds, and of how many it is the primary')
     .action(
       act<object>(async ({ client, out, global, signal }) => {
         const cluster = await client.describe({ signal });

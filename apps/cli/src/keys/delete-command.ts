@@ -19,13 +19,13 @@ export function addDeleteCommand(program: Command, act: Act): void {
   program
     .command('delete')
     .description(
-      'remove KEY and print the version of the removal, an absent key is no error; or remove all keys with a prefix',
+      'delete KEY and print the version of the delete, or delete all keys with a prefix; a missing key is not an error',
     )
     .argument('[KEY]')
-    .option('--prefix <P>', 'every key that begins with it; asks first on a terminal, and says how many')
-    .option('--yes', 'do not ask')
+    .option('--prefix <P>', 'delete every key that begins with P, and print the count; asks first on a terminal')
+    .option('--yes', 'do not ask for confirmation')
     .addOption(ifVersionOption().conflicts('prefix'))
-    .option('--previous', 'print what it removed, or what was in the way')
+    .option('--previous', 'print the deleted value, or the current value if the condition fails')
     .option(...base64Option)
     .action(
       act<DeleteOptions>((context, key?: string) => {

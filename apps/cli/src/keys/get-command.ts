@@ -9,7 +9,7 @@ import { entryFields } from './write-result.js';
 export function addGetCommand(program: Command, act: Act): void {
   program
     .command('get')
-    .description('print the value of KEY; a value that is no text comes as its bare bytes, with no newline')
+    .description('print the value of KEY; a binary value is written unchanged, without a newline')
     .argument('<KEY>')
     .option('--with-version', 'print the version on a line before the value, for --if-version')
     .option(...base64Option)

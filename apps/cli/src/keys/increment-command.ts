@@ -15,10 +15,10 @@ export function addIncrementCommand(program: Command, act: Act): void {
     .command('increment')
     .description('add BY to the counter under KEY and print the sum; an absent key counts as 0')
     .argument('<KEY>')
-    .argument('[BY]', 'a whole number, perhaps negative', '1')
+    .argument('[BY]', 'a whole number, which may be negative', '1')
     .option(
       '--ttl-ms <ms>',
-      'how long the counter lives if this call creates it; 0 = for ever',
+      'the time to live, if this call creates the counter; 0 means no expiry',
       wholeNumber({ min: 0 }),
     )
     .option('--base64', 'KEY is given as base64')

@@ -8,7 +8,7 @@ export function formatVersion({ timestamp, node }: Version): string {
 export function ifVersionOption(): Option {
   return new Option(
     '--if-version <VERSION>',
-    'only if KEY has this version, as put and get --with-version print it; otherwise exit code 4',
+    'write only if KEY has this version, as put and get --with-version print it; otherwise exit code 4',
   ).argParser(parseVersion);
 }
 

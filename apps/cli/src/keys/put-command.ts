@@ -21,18 +21,18 @@ export function addPutCommand(program: Command, act: Act): void {
   program
     .command('put')
     .description(
-      'store VALUE under KEY and print the version; - reads it from standard input, and one that begins with - comes after --',
+      'store VALUE under KEY and print the version; the VALUE - reads standard input; put -- before a VALUE that begins with a dash',
     )
     .argument('<KEY>')
     .argument('[VALUE]')
-    .option('--ttl-ms <ms>', 'how long the value lives; 0 = for ever', wholeNumber({ min: 0 }))
-    .option('--file <FILE>', 'read VALUE from there, - = standard input')
+    .option('--ttl-ms <ms>', 'the time to live; 0 means no expiry', wholeNumber({ min: 0 }))
+    .option('--file <FILE>', 'read VALUE from FILE; - means standard input')
     .addOption(
-      new Option('--if-absent', 'only if KEY does not exist; otherwise exit code 4').conflicts('ifVersion'),
+      new Option('--if-absent', 'write only if KEY does not exist; otherwise exit code 4').conflicts('ifVersion'),
     )
     .addOption(ifVersionOption())
-    .addOption(new Option('--keep-ttl', 'with --if-version: keep the expiry that KEY has').conflicts('ttlMs'))
-    .option('--previous', 'print what it replaced, or what was in the way')
+    .addOption(new Option('--keep-ttl', 'with --if-version: keep the current expiry of KEY').conflicts('ttlMs'))
+    .option('--previous', 'print the replaced value, or the current value if the condition fails')
     .option(...base64Option)
     .action(act(put));
 }

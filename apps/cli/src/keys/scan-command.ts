@@ -19,11 +19,11 @@ interface ScanCommandOptions {
 export function addScanCommand(program: Command, act: Act): void {
   program
     .command('scan')
-    .description('print each key and its value, in the order of keys; control characters are written out')
-    .option('--prefix <P>', 'only keys that begin with it')
-    .option('--after <K>', 'go on behind this key, the last one of an earlier scan')
-    .option('--limit <N>', 'entries in all', wholeNumber({ min: 1, max: 0xffff_ffff }))
-    .option('--keys', 'only the keys')
+    .description('print keys and values, sorted by key; control characters are escaped')
+    .option('--prefix <P>', 'print only the keys that begin with P')
+    .option('--after <K>', 'start after the key K, such as the last key of an earlier scan')
+    .option('--limit <N>', 'print at most N entries', wholeNumber({ min: 1, max: 0xffff_ffff }))
+    .option('--keys', 'print keys without values')
     .option(...base64Option)
     .action(
       act<ScanCommandOptions>(async ({ client, out, options, global, signal }) => {

@@ -21,10 +21,10 @@ export function addWatchCommand(program: Command, act: Act): void {
   program
     .command('watch')
     .description(
-      'print each key and its value, then every change, until Ctrl-C; states in between may be skipped',
+      'print each key and its value, then every change, until Ctrl-C; intermediate values may be skipped',
     )
-    .option('--prefix <P>', 'only keys that begin with it')
-    .addOption(new Option('--key <K>', 'only this key').conflicts('prefix'))
+    .option('--prefix <P>', 'watch only the keys that begin with P')
+    .addOption(new Option('--key <K>', 'watch only the key K').conflicts('prefix'))
     .option(...base64Option)
     .action(
       act<WatchCommandOptions>(async (context) => {

@@ -21,8 +21,8 @@ type LockContext = CommandContext<LockCommandOptions>;
 const waitMsMax = 2 ** 31 - 1;
 
 const help = `
-COMMAND runs without a shell. It gets the standard streams, the signals, and the fencing token in KV_LOCK_TOKEN.
-If the lock is lost, it gets SIGTERM, and SIGKILL a second later.
+COMMAND runs without a shell. It gets the standard streams and signals of kv, and the fencing token in KV_LOCK_TOKEN.
+If the lock is lost, COMMAND gets SIGTERM, and SIGKILL a second later.
 
 Exit codes: that of COMMAND; 3 the lock was lost, or the cluster failed; 4 somebody else holds the lock;
 126 or 127 COMMAND cannot be run.`;
@@ -36,7 +36,7 @@ export function addLockCommand(program: Command, act: Act): void {
     .argument('<COMMAND...>')
     .option(
       '--ttl-ms <ms>',
-      'how long the lock outlives a holder that crashed; default 10000, at least 2000',
+      'how long the lock stays held after its holder has crashed; default 10000, at least 2000',
       wholeNumber({ min: 0 }),
     )
     .addOption(new Option('--no-wait', 'give up at once if the lock is held').conflicts('waitMs'))

@@ -29,7 +29,7 @@ export function addNodeCommands(program: Command, act: Act): void {
     { dryRun: false },
   );
   addChanges(
-    program.command('plan').description('what the same words after node would move; changes nothing'),
+    program.command('plan').description('preview a kv node command: show which data would move, and change nothing'),
     act,
     { dryRun: true },
   );
@@ -43,12 +43,12 @@ function addChanges(parent: Command, act: Act, { dryRun }: { readonly dryRun: bo
   const withNewcomer = (made: Command): Command =>
     made
       .argument('<ID@HOST:PORT>')
-      .option('--zone <ZONE>', 'what fails together with it')
-      .option('--weight <N>', 'its share beside the others, default 1', positiveNumber);
-  withNewcomer(command('add', 'make a node a member, before it is started with an empty directory')).action(
+      .option('--zone <ZONE>', 'the failure domain of the node, such as its rack')
+      .option('--weight <N>', 'its share of the partitions, relative to the other nodes; default 1', positiveNumber);
+  withNewcomer(command('add', 'add a member; start the node afterwards, with an empty directory')).action(
     act<ChangeOptions>((context, added) => run(context, { dryRun, add: newcomerOf(added, context) })),
   );
-  command('remove', 'move the partitions of members to the others, be they up or gone')
+  command('remove', 'remove members, running or dead, and move their partitions to the others')
     .argument('<ID...>')
     .option('--factor <N>', 'lower the replication factor in the same step', wholeNumber({ min: 1, max: 9 }))
     .action(
@@ -57,12 +57,12 @@ function addChanges(parent: Command, act: Act, { dryRun }: { readonly dryRun: bo
         return run(context, { dryRun, remove: ids.flat(), ...(factor && { replicationFactor: factor }) });
       }),
     );
-  withNewcomer(command('replace', 'remove OLD and add another, in one move').argument('<OLD>')).action(
+  withNewcomer(command('replace', 'remove the member OLD and add a new one, in one step').argument('<OLD>')).action(
     act<ChangeOptions>((context, old, added) =>
       run(context, { dryRun, remove: [old], add: newcomerOf(added, context) }),
     ),
   );
-  command('factor', 'keep so many copies of each key')
+  command('factor', 'set the replication factor: keep N copies of each key')
     .addArgument(new Argument('<N>').argParser(wholeNumber({ min: 1, max: 9 })))
     .action(
       act<ChangeOptions>((context, factor) => run(context, { dryRun, replicationFactor: Number(factor) })),

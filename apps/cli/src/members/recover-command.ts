@@ -18,9 +18,9 @@ const recordsAtOnce = 64;
 export function addRecoverCommand(program: Command, act: Act): void {
   program
     .command('recover')
-    .description('go on without a majority that is lost for good: says what may be missing, and asks')
-    .option('--from <DIR>', 'instead: save what a node took while it ran as a cluster of its own')
-    .option('--yes', 'do not ask')
+    .description('restore service after a majority of nodes is lost for good; shows which data may be missing, and asks first')
+    .option('--from <DIR>', 'instead, copy the writes that a node accepted in DIR while it ran as a separate cluster')
+    .option('--yes', 'do not ask for confirmation')
     .action(
       act<Context['options']>((context) =>
         context.options.from === undefined ? giveUpLost(context) : saveFrom(context, context.options.from),

@@ -16,11 +16,11 @@ import { checkedAuthority, dayMs, hostsOf } from './renewal.js';
 export function addCertsCommand(program: Command, act: ActOffline): void {
   program
     .command('certs')
-    .description('certificates for a trial')
+    .description('make TLS certificates for a trial')
     .command('create <DIR>')
-    .description('make an authority, certificates for nodes and clients, and a cluster secret')
-    .option('--hosts <list>', 'names and addresses of the nodes, beside those of loopback', hostList)
-    .option('--days <n>', 'how long the certificates are valid', wholeNumber({ min: 1, max: 3_650 }), 365)
+    .description('make a certificate authority, certificates for nodes and clients, and a cluster secret')
+    .option('--hosts <list>', 'the host names and addresses of the nodes, in addition to loopback', hostList)
+    .option('--days <n>', 'how many days the certificates are valid', wholeNumber({ min: 1, max: 3_650 }), 365)
     .option('--renew', 'replace the certificates in DIR, and keep its authority and secret')
     .action(act(create));
 }

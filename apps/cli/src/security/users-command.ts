@@ -13,14 +13,14 @@ export function addUsersCommand(program: Command, act: ActOffline): void {
   const more = (prefix: string, prefixes: readonly string[] = []): string[] => [...prefixes, prefix];
   users
     .command('add <FILE> <NAME>')
-    .description("add a user and print its token; each right may be repeated, and the prefix '' is every key")
-    .option('--read <prefix>', 'get and scan keys that begin so', more)
-    .option('--write <prefix>', 'put, touch and delete them', more)
-    .option('--admin <prefix>', 'both, and explain them', more)
-    .option('--replace', 'give a user who exists a new token, and these rights only')
+    .description("add a user and print its token; each right may be repeated, and the prefix '' matches every key")
+    .option('--read <prefix>', 'allow get and scan on the keys with this prefix', more)
+    .option('--write <prefix>', 'allow put, touch and delete on the keys with this prefix', more)
+    .option('--admin <prefix>', 'allow reading, writing and explain on the keys with this prefix', more)
+    .option('--replace', 'give an existing user a new token, and only these rights')
     .action(act(add));
   users.command('remove <FILE> <NAME>').description('remove a user').action(act(remove));
-  users.command('list <FILE>').description('users and their rights').action(act(list));
+  users.command('list <FILE>').description('list the users and their rights').action(act(list));
 }
 
 type AddOptions = Partial<Record<Right, readonly string[]>> & { readonly replace?: boolean };

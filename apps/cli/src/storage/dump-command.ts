@@ -17,12 +17,12 @@ interface DumpOptions {
 export function addDumpCommand(storage: Command, act: ActOffline): void {
   storage
     .command('dump')
-    .description('print every entry as NDJSON, in no particular order, as export does: import takes it')
+    .description('print every entry, unsorted, as NDJSON that kv import reads')
     .argument('<DIR>')
-    .option('--prefix <P>', 'only keys that begin with it')
-    .option('--all', 'what was deleted or has expired too, and the version of each')
-    .option('--history', 'every record of every file that counts, as they were written, with file and batch')
-    .option('--promises', "the promises of a node's updates instead of entries; import does not take them")
+    .option('--prefix <P>', 'print only the keys that begin with P')
+    .option('--all', 'also print deleted and expired entries, and all versions')
+    .option('--history', 'print every record that opening the store would read, as written, with its file and batch')
+    .option('--promises', "print the promises of a node's updates instead of entries; kv import does not read them")
     .action(
       act<DumpOptions>(async ({ io, out, err, options, signal }, directory) => {
         const found = await inspectStore(io, directory);

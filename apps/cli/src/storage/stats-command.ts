@@ -10,7 +10,7 @@ import { forecastOf, verdictOf, warnOfOwner } from './verdict.js';
 export function addStatsCommand(storage: Command, act: ActOffline): void {
   storage
     .command('stats')
-    .description('figures of keys, values, files and versions; exit code 3 if anything may be lost')
+    .description('print statistics of keys, values, files and versions; exit code 3 if data may be lost')
     .argument('<DIR>')
     .action(
       act(async ({ io, out, err, global }, directory) => {

@@ -9,7 +9,7 @@ import { addVerifyCommand } from './verify-command.js';
 export function addStorageCommand(program: Command, act: ActOffline): void {
   const storage = program
     .command('storage')
-    .description('read a data directory offline; its owner should not be running');
+    .description('inspect a data directory offline; stop the process that uses it first');
   addVerifyCommand(storage, act);
   addDumpCommand(storage, act);
   addStatsCommand(storage, act);

@@ -1,0 +1,27 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import { delimiter, join } from 'node:path';
+
+import { findFreePorts } from '../src/index.js';
+import { type Outcome, root, runCommand } from './run-command.js';
+
+/** Runs the first script of a section of docs/OPERATING.md in bash. Only its ports, which end in 1, 2 and 3, are replaced. */
+export async function runScriptOf(
+  heading: string,
+  { cwd, env }: { readonly cwd: string; readonly env?: Readonly<Record<string, string>> },
+): Promise<Outcome> {
+  for (const [name, app] of Object.entries({ kv: 'cli', 'kv-node': 'node' })) {
+    const main = join(root, 'apps', app, 'dist/main.js');
+    await writeFile(join(cwd, name), `#!/bin/sh\nexec "${process.execPath}" "${main}" "$@"\n`, {
+      mode: 0o755,
+    });
+  }
+  const page = await readFile(join(root, 'docs/OPERATING.md'), 'utf8');
+  const [, script] = new RegExp(`## ${heading}\n.*?\`\`\`sh\n(.*?)\`\`\``, 's').exec(page)!;
+  const tens = Math.ceil((await findFreePorts(14)) / 10);
+  // The shell ends its nodes, also if it is kept waiting for ever.
+  const guard = `set -e; trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT; sleep() { command sleep "$1"; [ $SECONDS -lt 90 ]; }\n`;
+  return runCommand('bash', ['-c', guard + script!.replaceAll(/500[56]/g, String(tens))], {
+    cwd,
+    env: { ...env, PATH: `${cwd}${delimiter}${process.env['PATH']!}` },
+  });
+}
