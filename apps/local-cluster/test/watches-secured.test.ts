@@ -3,9 +3,7 @@ import { readFile, rename, writeFile } from 'node:fs/promises';
 import { beforeAll, expect, it } from '@jest/globals';
 import type { KvClient } from '@kv/client';
 
-import { createLocalNode, findFreePorts } from '../src/index.js';
 import { eventually } from './eventually.js';
-import { range } from './in-flight.js';
 import { untilServing } from './rolling-upgrade.js';
 import { runKv } from './run-command.js';
 import { createStage } from './stage.js';

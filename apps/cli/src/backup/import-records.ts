@@ -118,9 +118,9 @@ async function stored(
     const ttlMs = expiresAtMs === undefined ? undefined : expiresAtMs - nowMs;
     try {
       const leftMs = Math.max(1, Math.min(timeoutMs, endsAtMs - nowMs));
-      const options = { previous: false, timeoutMs: leftMs };
-      if (value === undefined) await client.delete(key, options);
-      else await client.put(key, value, { ...options, ttlMs });
+      // The options are literals, because the client reads an object that was made by a spread far more slowly.
+      if (value === undefined) await client.delete(key, { previous: false, timeoutMs: leftMs });
+      else await client.put(key, value, { previous: false, timeoutMs: leftMs, ttlMs });
       return 'imported';
     } catch (error) {
       const waitMs = isKvError(error) ? Math.max(pauseMs, error.retryAfterMs ?? 0) : pauseMs;
