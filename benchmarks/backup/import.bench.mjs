@@ -37,17 +37,25 @@ const [plain, compressed, exported] = ['in.ndjson', 'in.gz', 'out'].map((name) =
 await pipeline(lines(), createWriteStream(plain));
 await pipeline(createReadStream(plain), createGzip(), createWriteStream(compressed));
 const [plainSize, compressedSize] = [plain, compressed].map((path) => megabytes(statSync(path).size));
-console.log(`${records} records with values of ${valueBytes} bytes: ${plainSize}, ${compressedSize} with gzip`);
+console.log(
+  `${records} records with values of ${valueBytes} bytes: ${plainSize}, ${compressedSize} with gzip`,
+);
 
 // The other checkout may know no gzip, so it always works with plain text.
 for (const [title, file] of Object.entries({ import: plain, 'import of gzip': compressed })) {
-  const sides = [() => withCluster((at) => rateOf(here, 'import', file, ...at)), () => withCluster((at) => rateOf(other, 'import', plain, ...at))];
+  const sides = [
+    () => withCluster((at) => rateOf(here, 'import', file, ...at)),
+    () => withCluster((at) => rateOf(other, 'import', plain, ...at)),
+  ];
   printRatio(`${title} ÷ the other's import`, await inTurns(sides, turns), format);
 }
 await withCluster(async (at) => {
   await rateOf(here, 'import', plain, ...at);
   for (const flags of [[], ['--gzip']]) {
-    const sides = [() => rateOf(here, 'export', exported, ...flags, ...at), () => rateOf(other, 'export', exported, ...at)];
+    const sides = [
+      () => rateOf(here, 'export', exported, ...flags, ...at),
+      () => rateOf(other, 'export', exported, ...at),
+    ];
     printRatio(`${['export', ...flags].join(' ')} ÷ the other's export`, await inTurns(sides, turns), format);
   }
 });
@@ -56,7 +64,9 @@ console.log(`import --dry-run of gzip: ${format(await rateOf(here, 'import', '--
 /** Values are random hexadecimal digits, which gzip shrinks to about a half. */
 function* lines() {
   for (let number = 0; number < records; number += 1) {
-    const value = randomBytes(Math.ceil(valueBytes / 2)).toString('hex').slice(0, valueBytes);
+    const value = randomBytes(Math.ceil(valueBytes / 2))
+      .toString('hex')
+      .slice(0, valueBytes);
     yield `${JSON.stringify({ key: `key:${number}`, value })}\n`;
   }
 }
@@ -75,7 +85,10 @@ async function withCluster(use) {
 /** Records a second of one kv command. It throws unless the command has handled every record. */
 async function rateOf(root, ...words) {
   const startMs = performance.now();
-  const { stdout } = await promisify(execFile)(process.execPath, [join(root, 'apps/cli/dist/main.js'), ...words]);
+  const { stdout } = await promisify(execFile)(process.execPath, [
+    join(root, 'apps/cli/dist/main.js'),
+    ...words,
+  ]);
   if (Number(/\d+/.exec(stdout)) !== records) throw new Error(`kv ${words.join(' ')} printed ${stdout}`);
   return (records * 1_000) / (performance.now() - startMs);
 }

@@ -38,19 +38,27 @@ function connecting(store: FakeStore, replace: (client: CliClient) => Partial<Cl
 }
 
 describe('kv export --gzip', () => {
-  it.each([text, ''])('writes what gunzip turns into the plain export, and what import restores', async (lines) => {
-    const [store, files] = [await storeOf(lines), new Map<string, Buffer>()];
-    expect(await runCli(store, ['export', '--gzip', 'f'], { files })).toMatchObject({ code: 0, stderr: '' });
-    const { stdoutBytes } = await runCli(store, ['export', '--gzip']);
-    for (const bytes of [files.get('f')!, stdoutBytes]) {
-      expect(gunzipSync(bytes).toString()).toBe(lines);
-      const restored = await importFile(bytes, { name: 'f.gz' });
-      expect(restored).toMatchObject({ code: 0, stderr: '' });
-      expect((await runCli(restored.store, ['export'])).stdout).toBe(lines);
-    }
-  });
+  it.each([text, ''])(
+    'writes what gunzip turns into the plain export, and what import restores',
+    async (lines) => {
+      const [store, files] = [await storeOf(lines), new Map<string, Buffer>()];
+      expect(await runCli(store, ['export', '--gzip', 'f'], { files })).toMatchObject({
+        code: 0,
+        stderr: '',
+      });
+      const { stdoutBytes } = await runCli(store, ['export', '--gzip']);
+      for (const bytes of [files.get('f')!, stdoutBytes]) {
+        expect(gunzipSync(bytes).toString()).toBe(lines);
+        const restored = await importFile(bytes, { name: 'f.gz' });
+        expect(restored).toMatchObject({ code: 0, stderr: '' });
+        expect((await runCli(restored.store, ['export'])).stdout).toBe(lines);
+      }
+    },
+  );
 
-  const large = ['a', 'b', 'c'].map((key) => JSON.stringify({ key, value: randomBytes(60_000).toString('hex') }));
+  const large = ['a', 'b', 'c'].map((key) =>
+    JSON.stringify({ key, value: randomBytes(60_000).toString('hex') }),
+  );
   it.each([
     ['before the first record', ''],
     ['after a few records', text],
@@ -70,11 +78,16 @@ describe('kv export --gzip', () => {
     let isNamed = false;
     const createFile: CliIo['createFile'] = () =>
       Promise.resolve({
-        stream: new Writable({ write: (_, __, done) => done(), destroy: (_, done) => done(new Error('EIO')) }),
+        stream: new Writable({
+          write: (_, __, done) => done(),
+          destroy: (_, done) => done(new Error('EIO')),
+        }),
         commit: () => Promise.resolve(void (isNamed = true)),
         discard: () => Promise.resolve(),
       });
-    const { code, stderr } = await runCli(await storeOf(text), ['export', '--gzip', 'f'], { io: { createFile } });
+    const { code, stderr } = await runCli(await storeOf(text), ['export', '--gzip', 'f'], {
+      io: { createFile },
+    });
     expect([code, stderr, isNamed]).toEqual([3, 'kv: EIO\n', false]);
   });
 
@@ -92,7 +105,9 @@ describe('kv export --gzip', () => {
 describe('kv import of gzip', () => {
   it('writes nothing of a backup that is cut at any byte', async () => {
     for (let length = 0; length < backup.length; length += 1) {
-      const { code, stdout, stderr, written } = await importFile(backup.subarray(0, length), { name: 'f.gz' });
+      const { code, stdout, stderr, written } = await importFile(backup.subarray(0, length), {
+        name: 'f.gz',
+      });
       expect([length, code, written]).toEqual([length, 3, []]);
       expect(stdout).toMatch(/^imported 0, failed 0/);
       expect(stderr).toMatch(length === 0 ? /the input is empty/ : /cut short.*nothing was imported/);
@@ -130,7 +145,10 @@ describe('kv import of gzip', () => {
     for (const [bytes, code, puts] of [[backup.subarray(0, -1), 3, 0] as const, [backup, 0, 2] as const]) {
       const store = new FakeStore();
       const stdin = (): Readable => Readable.from([...bytes].map((byte) => Buffer.of(byte)));
-      expect([(await runCli(store, ['import'], { io: { stdin } })).code, store.puts.length]).toEqual([code, puts]);
+      expect([(await runCli(store, ['import'], { io: { stdin } })).code, store.puts.length]).toEqual([
+        code,
+        puts,
+      ]);
     }
   });
 });
@@ -226,7 +244,11 @@ describe('kv import --dry-run', () => {
     ['a cut backup', backup.subarray(0, -1), 'cut short'],
     ['an empty key', '{"key":"","value":""}', 'line 1: invalid: the key is empty'],
     ['a long key', JSON.stringify({ key: 'k'.repeat(1_025), value: '' }), 'the key has 1025 bytes'],
-    ['a large value', JSON.stringify({ key: 'k', value: 'v'.repeat(mebibyte + 1) }), 'value has 1048577 bytes'],
+    [
+      'a large value',
+      JSON.stringify({ key: 'k', value: 'v'.repeat(mebibyte + 1) }),
+      'value has 1048577 bytes',
+    ],
   ])('fails for %s', async (_, bytes, message) => {
     const { code, stderr } = await importFile(bytes, { flags });
     expect([code, stderr]).toEqual([3, expect.stringContaining(message)]);
@@ -235,7 +257,15 @@ describe('kv import --dry-run', () => {
 
 describe('the writes that an import has in flight', () => {
   /** Each write takes so long by the store's clock. */
-  async function mostInFlight({ count, valueBytes = 1, tookMs = 0 }: { count: number; valueBytes?: number; tookMs?: number }) {
+  async function mostInFlight({
+    count,
+    valueBytes = 1,
+    tookMs = 0,
+  }: {
+    count: number;
+    valueBytes?: number;
+    tookMs?: number;
+  }) {
     const store = new FakeStore();
     const waiting: (() => void)[] = [];
     let most = 0;
@@ -252,7 +282,9 @@ describe('the writes that an import has in flight', () => {
     const value = 'v'.repeat(valueBytes);
     const stdin = Array.from({ length: count }, (_, i) => JSON.stringify({ key: `k${i}`, value })).join('\n');
     const connect = connecting(store, () => ({ put: put as never }));
-    expect((await runCli(store, ['import'], { stdin, io: { connect } })).stdout).toContain(`imported ${count},`);
+    expect((await runCli(store, ['import'], { stdin, io: { connect } })).stdout).toContain(
+      `imported ${count},`,
+    );
     return most;
   }
 
@@ -278,7 +310,9 @@ describe('the writes that an import has in flight', () => {
         }),
       close: () => Promise.resolve(rejections.forEach((reject) => reject(new KvError('closed', 'closed')))),
     }));
-    expect(await runCli(store, ['import'], { stdin: text, io: { connect, signal: interrupt.signal } })).toMatchObject({
+    expect(
+      await runCli(store, ['import'], { stdin: text, io: { connect, signal: interrupt.signal } }),
+    ).toMatchObject({
       code: 3,
       stderr: 'kv: interrupted\n',
     });

@@ -43,12 +43,14 @@ describe('kv status', () => {
     });
   });
 
-  it.each(['--endpoints a:1,b:1', '--endpoints a:1,alias:1', '--endpoints a:1 --json', '--endpoints a:1 --all'])(
-    'gives no hint with %s',
-    async (words) => {
-      expect(await status(words, { ...both, 'alias:1': both['b:1'] })).toMatchObject({ code: 0, stderr: '' });
-    },
-  );
+  it.each([
+    '--endpoints a:1,b:1',
+    '--endpoints a:1,alias:1',
+    '--endpoints a:1 --json',
+    '--endpoints a:1 --all',
+  ])('gives no hint with %s', async (words) => {
+    expect(await status(words, { ...both, 'alias:1': both['b:1'] })).toMatchObject({ code: 0, stderr: '' });
+  });
 });
 
 describe('kv status --all', () => {
@@ -72,7 +74,10 @@ describe('kv status --all', () => {
   });
 
   it('does not take a node of another cluster for the member whose address it has', async () => {
-    const { code, stderr } = await status('--all --endpoints a:1', { ...both, 'b:1': statusOf('node2', 'c2') });
+    const { code, stderr } = await status('--all --endpoints a:1', {
+      ...both,
+      'b:1': statusOf('node2', 'c2'),
+    });
     expect([code, stderr]).toEqual([3, expect.stringContaining('another node answers there')]);
   });
 
@@ -84,7 +89,11 @@ describe('kv status --all', () => {
 
   it('shows the endpoints and fails if none lists the members', async () => {
     expect(await status('--all --endpoints a:1', both, new KvError('timeout', 'late'))).toMatchObject({
-      ...{ code: 3, rows: ['a:1 node1 serving'], stderr: expect.stringContaining('only the endpoints are shown') },
+      ...{
+        code: 3,
+        rows: ['a:1 node1 serving'],
+        stderr: expect.stringContaining('only the endpoints are shown'),
+      },
     });
   });
 });

@@ -19,7 +19,10 @@ let env: Record<string, string>;
 beforeAll(async () => {
   const { path, tls, token } = await trialSecurity(stage);
   nodes = await startSecuredNodes(stage, path);
-  const client = stage.client(nodes.map(({ address }) => address), { tls, token });
+  const client = stage.client(
+    nodes.map(({ address }) => address),
+    { tls, token },
+  );
   for (const node of nodes) await untilServing(client, node);
   await client.putMany(range(500).map((i) => [`key ${i}`, `välue\n${i}`]));
   await client.put('session', 'expires', { ttlMs: 3_600_000 });

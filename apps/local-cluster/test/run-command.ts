@@ -67,7 +67,10 @@ export function startKv(args: readonly string[]): Started {
   return startCommand(process.execPath, [cliMain, ...args]);
 }
 
-export function runKv(args: readonly string[], options: StartOptions & { readonly input?: string } = {}): Promise<Outcome> {
+export function runKv(
+  args: readonly string[],
+  options: StartOptions & { readonly input?: string } = {},
+): Promise<Outcome> {
   return runCommand(process.execPath, [cliMain, ...args], options);
 }
 

@@ -24,7 +24,9 @@ const chunkLength = 64 * 1024;
 export function addExportCommand(program: Command, act: Act): void {
   program
     .command('export')
-    .description('write all keys and values as NDJSON to FILE or standard output; FILE appears only when it is complete')
+    .description(
+      'write all keys and values as NDJSON to FILE or standard output; FILE appears only when it is complete',
+    )
     .argument('[FILE]')
     .option('--prefix <P>', 'export only the keys that begin with P')
     .option('--gzip', 'compress the output, so that kv import can tell whether the backup is complete')
@@ -38,7 +40,9 @@ export function addExportCommand(program: Command, act: Act): void {
 async function exportToOutput(context: Context): Promise<ExitCode> {
   const { io, options, out, err } = context;
   if (options.gzip === true && io.stdout.isTTY === true) {
-    throw new UsageError('--gzip: a terminal cannot show compressed data; name a FILE, or redirect the output');
+    throw new UsageError(
+      '--gzip: a terminal cannot show compressed data; name a FILE, or redirect the output',
+    );
   }
   const exported = await exportRecords(context, async (chunks) => {
     for await (const chunk of chunks) await out.write(chunk);

@@ -61,12 +61,15 @@ export async function* gunzipped(chunks: Chunks): AsyncGenerator<Uint8Array, voi
     yield* pipeline(counted(), gunzip, () => undefined) as Chunks;
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    if (code === 'Z_BUF_ERROR') throw new UnreadableInputError('the gzip data is cut short: its end is missing');
+    if (code === 'Z_BUF_ERROR')
+      throw new UnreadableInputError('the gzip data is cut short: its end is missing');
     if (code === 'Z_DATA_ERROR') throw new UnreadableInputError(`the gzip data is damaged (${message})`);
     throw error;
   }
   // Node stops without an error at a zero behind a trailer. A crash leaves such zeros where an appended backup should be.
   if (gunzip.bytesWritten < bytesRead) {
-    throw new UnreadableInputError(`the gzip data ends after ${gunzip.bytesWritten} bytes, and other bytes follow`);
+    throw new UnreadableInputError(
+      `the gzip data ends after ${gunzip.bytesWritten} bytes, and other bytes follow`,
+    );
   }
 }

@@ -1,6 +1,12 @@
 import type { Command } from 'commander';
 
-import { type Act, type ActOffline, type CommandContext, type OfflineContext, wholeNumber } from '../command.js';
+import {
+  type Act,
+  type ActOffline,
+  type CommandContext,
+  type OfflineContext,
+  wholeNumber,
+} from '../command.js';
 import { messageOf, sentenceOf, UnreadableInputError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { checkRecords, type CheckCounts } from './check-records.js';
@@ -23,7 +29,9 @@ Plain text from a pipe is stored as it arrives.`;
 export function addImportCommand(program: Command, act: Act, actOffline: ActOffline): void {
   program
     .command('import')
-    .description('store the records of FILE or standard input, which is NDJSON, plain or compressed with gzip')
+    .description(
+      'store the records of FILE or standard input, which is NDJSON, plain or compressed with gzip',
+    )
     .argument('[FILE]')
     .option('--dry-run', 'only check the input; needs no cluster')
     .option(
@@ -58,7 +66,9 @@ function runDry(context: OfflineContext, path?: string): Promise<ExitCode> {
         : `valid ${valid}, expired ${expired}, invalid ${invalid}`,
     );
     if (!source.isGzip && !global.json) {
-      await err.line('Plain text does not show whether lines are missing at its end. kv export --gzip writes a backup that does.');
+      await err.line(
+        'Plain text does not show whether lines are missing at its end. kv export --gzip writes a backup that does.',
+      );
     }
     return invalid === 0 ? exitCodes.ok : exitCodes.failed;
   });
@@ -92,7 +102,8 @@ async function checkFirst(source: Source, counts: ImportCounts, context: Offline
   try {
     await checkRecords(source, checked, context);
     // Scripts rely on it that the valid lines of plain text are stored.
-    if (source.isGzip && checked.invalid > 0) throw new UnreadableInputError('the gzip data holds invalid lines');
+    if (source.isGzip && checked.invalid > 0)
+      throw new UnreadableInputError('the gzip data holds invalid lines');
   } catch (error) {
     if (!(error instanceof UnreadableInputError)) throw error;
     throw new UnreadableInputError(`${error.message}; nothing was imported`, { cause: error });

@@ -20,7 +20,13 @@ const slowMs = 300;
 /** Keys and values in flight. A node refuses more than 24 MiB from one connection as `overloaded`. */
 const bytesMax = 8 * 1024 * 1024;
 
-export function createInFlight({ max, nowMs }: { readonly max: number; readonly nowMs: () => number }): InFlight {
+export function createInFlight({
+  max,
+  nowMs,
+}: {
+  readonly max: number;
+  readonly nowMs: () => number;
+}): InFlight {
   const names = new Set<string>();
   const min = Math.min(limitMin, max);
   let limit = min;

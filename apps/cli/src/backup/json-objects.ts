@@ -60,7 +60,9 @@ export class JsonObjects {
   /** @throws UnreadableInputError if the text ended within an object or an array */
   end(): void {
     if (this.isWithin) {
-      throw new UnreadableInputError(`the input ends within the record that begins in line ${this.#objectLine}`);
+      throw new UnreadableInputError(
+        `the input ends within the record that begins in line ${this.#objectLine}`,
+      );
     }
     if (this.#isInArray) throw new UnreadableInputError('the input ends before the ] that closes its array');
   }

@@ -27,7 +27,9 @@ export async function* readLines(
   }
   function finish(): Line | undefined {
     const isTooLong = length > lineBytesMax;
-    const bytes = isTooLong ? undefined : withoutReturn(parts.length === 1 ? parts[0]! : Buffer.concat(parts));
+    const bytes = isTooLong
+      ? undefined
+      : withoutReturn(parts.length === 1 ? parts[0]! : Buffer.concat(parts));
     const line = { number, bytes };
     number += 1;
     parts = [];

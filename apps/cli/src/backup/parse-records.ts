@@ -60,5 +60,6 @@ function recordOf({ bytes }: Line, nowMs: number): RecordLine {
 }
 
 function refuseLonger(name: string, { length }: Uint8Array, max: number): void {
-  if (length > max) throw new KvError('invalid-argument', `the ${name} has ${length} bytes, ${max} are allowed`);
+  if (length > max)
+    throw new KvError('invalid-argument', `the ${name} has ${length} bytes, ${max} are allowed`);
 }

@@ -28,9 +28,9 @@ export async function* readRecords(
   }
   if (begins?.[1] === undefined) {
     for await (const line of readLines(whole(), { lineBytesMax: bytesMax })) {
- if (isOneObject(line)) yield line;
- else yield* objectsOf(line, bytesMax);
-}
+      if (isOneObject(line)) yield line;
+      else yield* objectsOf(line, bytesMax);
+    }
     return;
   }
   const objects = new JsonObjects({ bytesMax });

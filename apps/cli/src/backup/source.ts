@@ -54,5 +54,7 @@ async function* unchanged(stream: Readable, bytes: number): AsyncGenerator<Uint8
     yield chunk;
   }
   if (bytesRead === bytes) return;
-  throw new UnreadableInputError(`the file changed during the import: it had ${bytes} bytes, and then ${bytesRead}`);
+  throw new UnreadableInputError(
+    `the file changed during the import: it had ${bytes} bytes, and then ${bytesRead}`,
+  );
 }

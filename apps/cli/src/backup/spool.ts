@@ -23,7 +23,7 @@ export async function spool(chunks: AsyncIterable<Uint8Array>): Promise<Spool> {
 }
 
 async function* chunksOf(handle: FileHandle): AsyncGenerator<Uint8Array, void, undefined> {
-  for (let position = 0; ; ) {
+  for (let position = 0; ;) {
     const { buffer, bytesRead } = await handle.read({ buffer: Buffer.allocUnsafe(chunkBytes), position });
     if (bytesRead === 0) return;
     position += bytesRead;

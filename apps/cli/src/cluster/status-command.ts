@@ -24,7 +24,9 @@ interface Survey {
 export function addStatusCommand(program: Command, act: Act): void {
   program
     .command('status')
-    .description('show the state and metrics of each endpoint; exit code 3 if one does not answer or does not serve')
+    .description(
+      'show the state and metrics of each endpoint; exit code 3 if one does not answer or does not serve',
+    )
     .option('--all', 'show every member of the cluster instead, also those that are down')
     .addOption(
       new Option('--watch [seconds]', 'repeat at this interval until Ctrl-C')
@@ -86,7 +88,9 @@ async function print({ answers, cluster, failure }: Survey, { out, err, global }
   if (failure !== undefined) await err.line(sentenceOf(failure));
   // The hint goes to standard error, because scripts read the table.
   if (cluster?.members.some((member) => answerOf(member, cluster, answers) === undefined) === true) {
-    await err.line(`Not all of the ${cluster.members.length} members are shown. kv status --all shows every member.`);
+    await err.line(
+      `Not all of the ${cluster.members.length} members are shown. kv status --all shows every member.`,
+    );
   }
 }
 

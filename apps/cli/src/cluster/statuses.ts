@@ -5,8 +5,7 @@ import type { CommandContext } from '../command.js';
 
 /** The status of one node, or why there is none. */
 export type Answer = { readonly endpoint: string; readonly member?: ClusterMember } & (
-  | { readonly status: NodeStatus }
-  | { readonly error: unknown }
+  { readonly status: NodeStatus } | { readonly error: unknown }
 );
 
 type Ports = Pick<CommandContext, 'client' | 'signal'>;
@@ -36,7 +35,9 @@ export function askMembers(
       if (known === undefined && !mayBeAsked(member)) return silent('no member reaches it');
       const answer = known ?? (await ask(address, ports));
       if ('error' in answer || isFrom(member, cluster, answer)) return { ...answer, member };
-      return silent(`another node answers there, ${answer.status.id} of cluster ${answer.status.clusterId || 'unknown'}`);
+      return silent(
+        `another node answers there, ${answer.status.id} of cluster ${answer.status.clusterId || 'unknown'}`,
+      );
     }),
   );
 }

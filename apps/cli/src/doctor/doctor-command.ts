@@ -8,7 +8,9 @@ import { diagnose } from './diagnose.js';
 export function addDoctorCommand(program: Command, act: Act): void {
   program
     .command('doctor')
-    .description('check every member, and print what is wrong and what to do; exit code 3 if there is a problem')
+    .description(
+      'check every member, and print what is wrong and what to do; exit code 3 if there is a problem',
+    )
     .action(
       act<object>(async ({ client, io, out, global, signal }) => {
         const findings = await diagnose({ client, endpoints: global.endpoints, nowMs: io.nowMs, signal });

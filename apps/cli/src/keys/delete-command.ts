@@ -22,7 +22,10 @@ export function addDeleteCommand(program: Command, act: Act): void {
       'delete KEY and print the version of the delete, or delete all keys with a prefix; a missing key is not an error',
     )
     .argument('[KEY]')
-    .option('--prefix <P>', 'delete every key that begins with P, and print the count; asks first on a terminal')
+    .option(
+      '--prefix <P>',
+      'delete every key that begins with P, and print the count; asks first on a terminal',
+    )
     .option('--yes', 'do not ask for confirmation')
     .addOption(ifVersionOption().conflicts('prefix'))
     .option('--previous', 'print the deleted value, or the current value if the condition fails')

@@ -28,10 +28,14 @@ export function addPutCommand(program: Command, act: Act): void {
     .option('--ttl-ms <ms>', 'the time to live; 0 means no expiry', wholeNumber({ min: 0 }))
     .option('--file <FILE>', 'read VALUE from FILE; - means standard input')
     .addOption(
-      new Option('--if-absent', 'write only if KEY does not exist; otherwise exit code 4').conflicts('ifVersion'),
+      new Option('--if-absent', 'write only if KEY does not exist; otherwise exit code 4').conflicts(
+        'ifVersion',
+      ),
     )
     .addOption(ifVersionOption())
-    .addOption(new Option('--keep-ttl', 'with --if-version: keep the current expiry of KEY').conflicts('ttlMs'))
+    .addOption(
+      new Option('--keep-ttl', 'with --if-version: keep the current expiry of KEY').conflicts('ttlMs'),
+    )
     .option('--previous', 'print the replaced value, or the current value if the condition fails')
     .option(...base64Option)
     .action(act(put));

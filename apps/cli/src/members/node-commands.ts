@@ -29,7 +29,9 @@ export function addNodeCommands(program: Command, act: Act): void {
     { dryRun: false },
   );
   addChanges(
-    program.command('plan').description('preview a kv node command: show which data would move, and change nothing'),
+    program
+      .command('plan')
+      .description('preview a kv node command: show which data would move, and change nothing'),
     act,
     { dryRun: true },
   );
@@ -44,7 +46,11 @@ function addChanges(parent: Command, act: Act, { dryRun }: { readonly dryRun: bo
     made
       .argument('<ID@HOST:PORT>')
       .option('--zone <ZONE>', 'the failure domain of the node, such as its rack')
-      .option('--weight <N>', 'its share of the partitions, relative to the other nodes; default 1', positiveNumber);
+      .option(
+        '--weight <N>',
+        'its share of the partitions, relative to the other nodes; default 1',
+        positiveNumber,
+      );
   withNewcomer(command('add', 'add a member; start the node afterwards, with an empty directory')).action(
     act<ChangeOptions>((context, added) => run(context, { dryRun, add: newcomerOf(added, context) })),
   );
@@ -57,7 +63,9 @@ function addChanges(parent: Command, act: Act, { dryRun }: { readonly dryRun: bo
         return run(context, { dryRun, remove: ids.flat(), ...(factor && { replicationFactor: factor }) });
       }),
     );
-  withNewcomer(command('replace', 'remove the member OLD and add a new one, in one step').argument('<OLD>')).action(
+  withNewcomer(
+    command('replace', 'remove the member OLD and add a new one, in one step').argument('<OLD>'),
+  ).action(
     act<ChangeOptions>((context, old, added) =>
       run(context, { dryRun, remove: [old], add: newcomerOf(added, context) }),
     ),

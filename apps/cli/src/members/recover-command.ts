@@ -18,8 +18,13 @@ const recordsAtOnce = 64;
 export function addRecoverCommand(program: Command, act: Act): void {
   program
     .command('recover')
-    .description('restore service after a majority of nodes is lost for good; shows which data may be missing, and asks first')
-    .option('--from <DIR>', 'instead, copy the writes that a node accepted in DIR while it ran as a separate cluster')
+    .description(
+      'restore service after a majority of nodes is lost for good; shows which data may be missing, and asks first',
+    )
+    .option(
+      '--from <DIR>',
+      'instead, copy the writes that a node accepted in DIR while it ran as a separate cluster',
+    )
     .option('--yes', 'do not ask for confirmation')
     .action(
       act<Context['options']>((context) =>

@@ -20,7 +20,12 @@ export function addCertsCommand(program: Command, act: ActOffline): void {
     .command('create <DIR>')
     .description('make a certificate authority, certificates for nodes and clients, and a cluster secret')
     .option('--hosts <list>', 'the host names and addresses of the nodes, in addition to loopback', hostList)
-    .option('--days <n>', 'how many days the certificates are valid', wholeNumber({ min: 1, max: 3_650 }), 365)
+    .option(
+      '--days <n>',
+      'how many days the certificates are valid',
+      wholeNumber({ min: 1, max: 3_650 }),
+      365,
+    )
     .option('--renew', 'replace the certificates in DIR, and keep its authority and secret')
     .action(act(create));
 }

@@ -12,8 +12,14 @@ export function addSecurityOptions(program: Command): void {
     .option('--tls-ca <file>', 'the certificate authorities to trust (env KV_TLS_CA)')
     .option('--tls-cert <file>', 'the certificate of this client (env KV_TLS_CERT)')
     .option('--tls-key <file>', 'the private key of that certificate (env KV_TLS_KEY)')
-    .option('--tls-server-name <name>', "the host name to expect in the nodes' certificates (env KV_TLS_SERVER_NAME)")
-    .option('--token-file <file>', 'the file with the token of a user (env KV_TOKEN_FILE, or the token as KV_TOKEN)');
+    .option(
+      '--tls-server-name <name>',
+      "the host name to expect in the nodes' certificates (env KV_TLS_SERVER_NAME)",
+    )
+    .option(
+      '--token-file <file>',
+      'the file with the token of a user (env KV_TOKEN_FILE, or the token as KV_TOKEN)',
+    );
 }
 
 type Flags = Partial<Record<'tlsCa' | 'tlsCert' | 'tlsKey' | 'tlsServerName' | 'tokenFile', string>> & {

@@ -13,7 +13,9 @@ export function addUsersCommand(program: Command, act: ActOffline): void {
   const more = (prefix: string, prefixes: readonly string[] = []): string[] => [...prefixes, prefix];
   users
     .command('add <FILE> <NAME>')
-    .description("add a user and print its token; each right may be repeated, and the prefix '' matches every key")
+    .description(
+      "add a user and print its token; each right may be repeated, and the prefix '' matches every key",
+    )
     .option('--read <prefix>', 'allow get and scan on the keys with this prefix', more)
     .option('--write <prefix>', 'allow put, touch and delete on the keys with this prefix', more)
     .option('--admin <prefix>', 'allow reading, writing and explain on the keys with this prefix', more)

@@ -21,8 +21,14 @@ export function addDumpCommand(storage: Command, act: ActOffline): void {
     .argument('<DIR>')
     .option('--prefix <P>', 'print only the keys that begin with P')
     .option('--all', 'also print deleted and expired entries, and all versions')
-    .option('--history', 'print every record that opening the store would read, as written, with its file and batch')
-    .option('--promises', "print the promises of a node's updates instead of entries; kv import does not read them")
+    .option(
+      '--history',
+      'print every record that opening the store would read, as written, with its file and batch',
+    )
+    .option(
+      '--promises',
+      "print the promises of a node's updates instead of entries; kv import does not read them",
+    )
     .action(
       act<DumpOptions>(async ({ io, out, err, options, signal }, directory) => {
         const found = await inspectStore(io, directory);

@@ -10,7 +10,9 @@ import { counted, type Verdict, verdictOf, warnOfOwner } from './verdict.js';
 export function addVerifyCommand(storage: Command, act: ActOffline): void {
   storage
     .command('verify')
-    .description('verify every checksum, and show what opening the store would do; exit code 3 if data may be lost')
+    .description(
+      'verify every checksum, and show what opening the store would do; exit code 3 if data may be lost',
+    )
     .argument('<DIR>')
     .action(
       act(async ({ io, out, err, global }, directory) => {
