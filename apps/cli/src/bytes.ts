@@ -5,11 +5,15 @@ import { UsageError } from './errors.js';
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-const base64Form = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}(?:==)?|[A-Za-z0-9+/]{3}=?)?$/;
+/** It has no repeated group, because a long text would then overflow the stack of the regular expression. */
+const base64Form = /^[A-Za-z0-9+/]*(={0,2})$/;
 
 /** Undefined if it is no base64: `Buffer.from` would skip what it does not know, and lose data. */
 export function bytesOfBase64(text: string): Uint8Array | undefined {
-  return base64Form.test(text) ? Buffer.from(text, 'base64') : undefined;
+  const padding = base64Form.exec(text)?.[1];
+  if (padding === undefined) return undefined;
+  const hasLength = padding === '' ? text.length % 4 !== 1 : text.length % 4 === 0;
+  return hasLength ? Buffer.from(text, 'base64') : undefined;
 }
 
 export function base64Of(bytes: Uint8Array): string {

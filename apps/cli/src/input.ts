@@ -15,6 +15,8 @@ export async function withInput<T>(
   read: (input: Input) => Promise<T>,
 ): Promise<T> {
   const input: Input = path === undefined || path === '-' ? { stream: io.stdin() } : await io.openFile(path);
+  // An interruption may come before anything reads the stream. Its reader still gets the error later.
+  input.stream.on('error', () => undefined);
   // Input may never come, as from a terminal.
   const onAbort = (): void => void input.stream.destroy(signal.reason as Error);
   signal.addEventListener('abort', onAbort, { once: true });

@@ -177,6 +177,16 @@ describe('kv import of a plain file', () => {
     });
   });
 
+  it('writes nothing if the user interrupts the check', async () => {
+    const [store, interrupt] = [new FakeStore(), new AbortController()];
+    const files = new Map([['in', Buffer.from(`nonsense\n${text}`)]]);
+    const stderr = terminal();
+    stderr.stream.on('data', (chunk) => String(chunk).includes('line 1') && interrupt.abort());
+    const io = { stderr: stderr.stream, signal: interrupt.signal };
+    expect([(await runCli(store, ['import', 'in'], { files, io })).code, store.puts]).toEqual([3, []]);
+    expect(stderr.text()).toContain('kv: interrupted');
+  });
+
   it('succeeds with a warning if the file is empty', async () => {
     expect(await importFile('')).toMatchObject({ code: 0, stderr: 'The input is empty.\n' });
   });
@@ -242,6 +252,8 @@ describe('kv import --dry-run', () => {
   it.each([
     ['empty input', '', 'the input is empty'],
     ['a cut backup', backup.subarray(0, -1), 'cut short'],
+    ['a huge base64 value', JSON.stringify({ key: 'k', valueBase64: 'A'.repeat(8e6) }), 'has 6000000 bytes'],
+    ['a line of blanks that is too long to hold', gzipSync(Buffer.alloc(64 * mebibyte, ' ')), 'longer than'],
     ['an empty key', '{"key":"","value":""}', 'line 1: invalid: the key is empty'],
     ['a long key', JSON.stringify({ key: 'k'.repeat(1_025), value: '' }), 'the key has 1025 bytes'],
     [
