@@ -320,7 +320,10 @@ describe('the writes that an import has in flight', () => {
         new Promise<never>((_, reject) => {
           if (rejections.push(reject) === 2) interrupt.abort();
         }),
-      close: () => Promise.resolve(rejections.forEach((reject) => reject(new KvError('closed', 'closed')))),
+      close() {
+        for (const reject of rejections) reject(new KvError('closed', 'closed'));
+        return Promise.resolve();
+      },
     }));
     expect(
       await runCli(store, ['import'], { stdin: text, io: { connect, signal: interrupt.signal } }),
