@@ -2,13 +2,15 @@ import type { Command } from 'commander';
 
 import type { Act } from '../command.js';
 import { exitCodes } from '../exit-code.js';
-import { shown } from '../format.js';
+import { shown } from '../terminal/format.js';
 import { diagnose } from './diagnose.js';
 
 export function addDoctorCommand(program: Command, act: Act): void {
   program
     .command('doctor')
-    .description('ask every member; tell what is wrong and what to do; exit code 3 for a problem')
+    .description(
+      'check every member, and print what is wrong and what to do; exit code 3 if there is a problem',
+    )
     .action(
       act<object>(async ({ client, io, out, global, signal }) => {
         const findings = await diagnose({ client, endpoints: global.endpoints, nowMs: io.nowMs, signal });

@@ -3,10 +3,10 @@ import { isExpired, type RecordView } from '@kv/storage';
 import type { Command } from 'commander';
 
 import type { Act, CommandContext } from '../command.js';
-import { confirmed, isInteractive } from '../confirmed.js';
+import { confirmed, isInteractive } from '../terminal/confirmed.js';
 import { UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
-import { shown } from '../format.js';
+import { shown } from '../terminal/format.js';
 import { inspectStore } from '../storage/inspect-store.js';
 import { counted, forecastOf } from '../storage/verdict.js';
 import { followChange } from './follow-change.js';
@@ -18,9 +18,14 @@ const recordsAtOnce = 64;
 export function addRecoverCommand(program: Command, act: Act): void {
   program
     .command('recover')
-    .description('go on without a majority that is lost for good: says what may be missing, and asks')
-    .option('--from <DIR>', 'instead: save what a node took while it ran as a cluster of its own')
-    .option('--yes', 'do not ask')
+    .description(
+      'restore service after a majority of nodes is lost for good; shows which data may be missing, and asks first',
+    )
+    .option(
+      '--from <DIR>',
+      'instead, copy the writes that a node accepted in DIR while it ran as a separate cluster',
+    )
+    .option('--yes', 'do not ask for confirmation')
     .action(
       act<Context['options']>((context) =>
         context.options.from === undefined ? giveUpLost(context) : saveFrom(context, context.options.from),

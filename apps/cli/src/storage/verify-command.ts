@@ -3,14 +3,16 @@ import type { Command } from 'commander';
 
 import type { ActOffline } from '../command.js';
 import { exitCodes } from '../exit-code.js';
-import { formatTable } from '../table.js';
+import { formatTable } from '../terminal/table.js';
 import { inspectStore } from './inspect-store.js';
 import { counted, type Verdict, verdictOf, warnOfOwner } from './verdict.js';
 
 export function addVerifyCommand(storage: Command, act: ActOffline): void {
   storage
     .command('verify')
-    .description('check every checksum and tell what opening would do; exit code 3 if anything may be lost')
+    .description(
+      'verify every checksum, and show what opening the store would do; exit code 3 if data may be lost',
+    )
     .argument('<DIR>')
     .action(
       act(async ({ io, out, err, global }, directory) => {

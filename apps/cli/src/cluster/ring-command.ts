@@ -1,15 +1,15 @@
 import type { ClusterDescription } from '@kv/client';
 import type { Command } from 'commander';
 
-import type { Act } from './command.js';
-import { exitCodes } from './exit-code.js';
-import { shown } from './format.js';
-import { formatTable } from './table.js';
+import type { Act } from '../command.js';
+import { exitCodes } from '../exit-code.js';
+import { shown } from '../terminal/format.js';
+import { formatTable } from '../terminal/table.js';
 
 export function addRingCommand(program: Command, act: Act): void {
   program
     .command('ring')
-    .description('members, the partitions that each holds, and those of which it is the first owner')
+    .description('list the members, how many partitions each holds, and of how many it is the primary')
     .action(
       act<object>(async ({ client, out, global, signal }) => {
         const cluster = await client.describe({ signal });

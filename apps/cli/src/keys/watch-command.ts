@@ -2,11 +2,11 @@ import type { WatchEvent } from '@kv/client';
 import { KvError } from '@kv/errors';
 import { type Command, Option } from 'commander';
 
-import { base64Of, bytesOfArgument, printable } from './bytes.js';
-import { type Act, base64Option, type CommandContext } from './command.js';
-import { errorObjectOf, sentenceOf } from './errors.js';
-import { exitCodes } from './exit-code.js';
-import { bytesField, recordFields } from './record-line.js';
+import { base64Of, bytesOfArgument, printable } from '../bytes.js';
+import { type Act, base64Option, type CommandContext } from '../command.js';
+import { errorObjectOf, sentenceOf } from '../errors.js';
+import { exitCodes } from '../exit-code.js';
+import { bytesField, recordFields } from '../record-line.js';
 
 interface WatchCommandOptions {
   readonly prefix?: string;
@@ -21,10 +21,10 @@ export function addWatchCommand(program: Command, act: Act): void {
   program
     .command('watch')
     .description(
-      'print each key and its value, then every change, until Ctrl-C; states in between may be skipped',
+      'print each key and its value, then every change, until Ctrl-C; intermediate values may be skipped',
     )
-    .option('--prefix <P>', 'only keys that begin with it')
-    .addOption(new Option('--key <K>', 'only this key').conflicts('prefix'))
+    .option('--prefix <P>', 'watch only the keys that begin with P')
+    .addOption(new Option('--key <K>', 'watch only the key K').conflicts('prefix'))
     .option(...base64Option)
     .action(
       act<WatchCommandOptions>(async (context) => {

@@ -1,0 +1,104 @@
+import { pipeline } from 'node:stream/promises';
+
+import type { Command } from 'commander';
+
+import { bytesOfArgument } from '../bytes.js';
+import type { Act, CommandContext } from '../command.js';
+import { UsageError } from '../errors.js';
+import { type ExitCode, exitCodes } from '../exit-code.js';
+import { recordFields } from '../record-line.js';
+import { escapedLines } from '../terminal/output.js';
+import { gzipped } from './gzip.js';
+import { createProgress } from './progress.js';
+
+interface ExportOptions {
+  readonly prefix?: string;
+  readonly gzip?: boolean;
+}
+
+type Context = CommandContext<ExportOptions>;
+
+/** Lines are written in chunks of about this many characters, because each write to a file or to gzip visits another thread. */
+const chunkLength = 64 * 1024;
+
+export function addExportCommand(program: Command, act: Act): void {
+  program
+    .command('export')
+    .description(
+      'write all keys and values as NDJSON to FILE or standard output; FILE appears only when it is complete',
+    )
+    .argument('[FILE]')
+    .option('--prefix <P>', 'export only the keys that begin with P')
+    .option('--gzip', 'compress the output, so that kv import can tell whether the backup is complete')
+    .action(
+      act<ExportOptions>((context, path?: string) =>
+        path === undefined || path === '-' ? exportToOutput(context) : exportToFile(path, context),
+      ),
+    );
+}
+
+async function exportToOutput(context: Context): Promise<ExitCode> {
+  const { io, options, out, err } = context;
+  if (options.gzip === true && io.stdout.isTTY === true) {
+    throw new UsageError(
+      '--gzip: a terminal cannot show compressed data; name a FILE, or redirect the output',
+    );
+  }
+  const exported = await exportRecords(context, async (chunks) => {
+    for await (const chunk of chunks) await out.write(chunk);
+    await out.flushed();
+  });
+  await err.line(`exported ${exported}`);
+  return exitCodes.ok;
+}
+
+async function exportToFile(path: string, context: Context): Promise<ExitCode> {
+  const { io, options, global, out, err } = context;
+  const file = await io.createFile(path);
+  try {
+    // It waits until the file is synced and closed, so the name is never given to bytes that a crash could still take.
+    const exported = await exportRecords(context, (chunks) => pipeline(chunks, file.stream));
+    await file.commit();
+    await out.line(global.json ? JSON.stringify({ exported }) : `exported ${exported}`);
+  } catch (error) {
+    file.stream.destroy();
+    await file.discard();
+    throw error;
+  }
+  if (options.gzip !== true && path.endsWith('.gz') && !global.json) {
+    await err.line('The file is plain text in spite of its name. Add --gzip to compress it.');
+  }
+  return exitCodes.ok;
+}
+
+/** @returns the number of records */
+async function exportRecords(
+  { client, io, err, options, signal }: Context,
+  write: (chunks: AsyncIterable<Uint8Array>) => Promise<void>,
+): Promise<number> {
+  const prefix =
+    options.prefix === undefined
+      ? undefined
+      : bytesOfArgument(options.prefix, { name: '--prefix', base64: false });
+  const entries = client.scan({ prefix, signal });
+  const progress = createProgress(io, { err });
+  let exported = 0;
+  async function* chunks(): AsyncGenerator<Uint8Array, void, undefined> {
+    let lines = '';
+    for await (const entry of entries) {
+      lines += `${JSON.stringify(recordFields(entry))}\n`;
+      exported += 1;
+      if (lines.length < chunkLength) continue;
+      progress.update({ text: `${exported} exported` });
+      yield Buffer.from(escapedLines(lines));
+      lines = '';
+    }
+    if (lines !== '') yield Buffer.from(escapedLines(lines));
+  }
+  try {
+    await write(options.gzip === true ? gzipped(chunks()) : chunks());
+  } finally {
+    progress.stop();
+  }
+  return exported;
+}
