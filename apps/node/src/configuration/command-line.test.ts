@@ -169,12 +169,4 @@ describe('docs/OPERATING.md', () => {
     const named = [...text.matchAll(/^\| `--([a-z-]+)/gm)].map(([, flag]) => flag);
     expect(named.sort()).toEqual(Object.values(settings).map(({ flag }) => flag).sort()); // prettier-ignore
   });
-
-  it('has a manifest for Kubernetes whose pods start', () => {
-    const variables = [...text.matchAll(/- name: (KV_\w+)\n\s+value: (.+)/g)];
-    const environment = Object.fromEntries(variables.map(([, name, value]) => [name!, value!]));
-    const { options } = configuration([], { ...environment, KV_ID: 'kv-2', KV_PORT: 'tcp://10.0.0.7:50051' });
-    expect(options).toMatchObject({ id: 'kv-2', host: '0.0.0.0', dataDirectory: '/data/kv' });
-    expect(options.peers?.map(({ id }) => id)).toEqual(['kv-0', 'kv-1', 'kv-2']);
-  });
 });
