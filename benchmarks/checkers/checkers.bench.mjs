@@ -1,5 +1,5 @@
 // Cost of judging a history by all checkers: a million operations on one key, sixteen at a time, half of them writes.
-// Run: node benchmarks/checkers/checkers.bench.mjs [operations]. Prints JSON; the goal is 5 s for a million.
+// Run: node benchmarks/checkers/checkers.bench.mjs [operations]. Prints JSON.
 import { check } from '@kv/testing/checkers';
 
 const count = Number(process.argv[2] ?? 1_000_000);

@@ -72,7 +72,7 @@ describe('the bench command', () => {
         results.find((result) => result.part === part && result.round === round);
       expect(first(1)!.system).not.toBe(first(2)!.system);
     }
-    expect(stdout).toContain('## What is wanted');
+    expect(stdout).toContain('## Key figures');
     expect(await readFile(join(folder, 'report/report.md'), 'utf8')).toContain('(throughput-rate.svg)');
     expect(await readdir(join(folder, 'report'))).toEqual(
       expect.arrayContaining(['throughput-rate.svg', 'scale.svg', 'sustained-rate.svg', 'memory.svg']),

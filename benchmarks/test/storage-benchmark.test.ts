@@ -41,7 +41,7 @@ describe('the storage benchmark', () => {
       expect(figures['getPerSecond']).toBeGreaterThan(0);
     }
     expect(stdout.match(/^\| --- \|/gm)).toHaveLength(stepNames.length + 1);
-    expect(stdout).toMatch(/^\| awaited writers, × lmdb \| ≥ 15 \|/m);
+    expect(stdout).toMatch(/^\| awaited writers, × lmdb \| \*\*\d/m);
     // The stores are gone.
     expect(await readdir(folder)).toEqual(['storage.json']);
   });

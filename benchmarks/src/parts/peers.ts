@@ -4,7 +4,7 @@ import type { Step, TargetOptions } from '../cluster/step.js';
 import type { Durability, Load } from '../load/load.js';
 import type { SystemName } from '../peers/system.js';
 
-/** Where the comparisons are judged: enough in flight that rates, and not round trips, decide. */
+/** With so many in flight, rates decide a comparison, and round trips do not. */
 const crowds = [256, 1024];
 
 /**

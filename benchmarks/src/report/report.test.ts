@@ -22,12 +22,10 @@ const report: Report = {
 describe('renderReport', () => {
   const text = renderReport(report, { hasPlots: true });
 
-  it('shows verdicts, machine, versions and what broke off', () => {
+  it('shows key figures, machine, versions and what broke off', () => {
     expect(text).toContain('2 cores (Test), 1.00 GiB, Node v20; Redis server v=7.');
     expect(text).toContain('**Broke off:** etcd: no member leads');
-    expect(text).toMatch(
-      /^\| quorum put, of ioredis SET, 256 in flight \| ≥ 1 × \| ≥ 1.5 × \| \*\*1.50\*\*.*\| aim reached \|$/m,
-    );
+    expect(text).toContain('| put ÷ ioredis SET, 256 in flight, rate | **1.50** [1.50–1.50] |\n');
   });
 
   it('has a table of each part, with the columns in which its rows differ', () => {

@@ -1,10 +1,11 @@
 import type { PartName } from '../cluster/part-names.js';
 import { partNames, peerParts } from '../cluster/part-names.js';
 import type { Report, Result } from '../cluster/result.js';
-import { figure, markdownTable, withSpread } from '../storage/markdown.js';
+import { figure } from '../storage/markdown.js';
 import { renderAcknowledgements } from './acknowledges.js';
+import { keyFiguresOf } from './cluster-figures.js';
 import { renderComparison } from './comparison.js';
-import { verdictsOf } from './goals.js';
+import { renderKeyFigures } from './key-figure.js';
 import { renderTable } from './own-table.js';
 import { plotsOf } from './plots.js';
 import { select } from './select.js';
@@ -34,7 +35,7 @@ export interface RenderOptions {
   readonly hasPlots: boolean;
 }
 
-/** Of a run, as Markdown: what is wanted of it first, then every measurement. */
+/** A run as Markdown: its key figures first, then every measurement. */
 export function renderReport(
   { machine, peers, results, failures }: Report,
   { hasPlots }: RenderOptions,
@@ -42,24 +43,15 @@ export function renderReport(
   const { cores, cpu, node, memoryBytes } = machine;
   const versions = Object.values(peers).map((version) => `; ${version}`);
   const parts = partNames.filter((part) => results.some((result) => result.part === part));
+  const keyFigures = keyFiguresOf(results);
   return `${[
     `${cores} cores (${cpu}), ${figure(memoryBytes / 2 ** 30)} GiB, Node ${node}${versions.join('')}. Servers and load share the machine.`,
     ...failures.map((failure) => `**Broke off:** ${failure}`),
-    '## What is wanted',
-    renderVerdicts(results),
+    ...(keyFigures.length === 0 ? [] : ['## Key figures', renderKeyFigures(keyFigures)]),
     '## What an acknowledgement means',
     renderAcknowledgements(results),
     ...parts.map((part) => renderPart(part, results, hasPlots)),
   ].join('\n\n')}\n`;
-}
-
-function renderVerdicts(results: readonly Result[]): string {
-  const rows = verdictsOf(results).map(({ name, unit, bound, reach, aim, measured, says }) => {
-    const limit = (value: number | undefined): string =>
-      value === undefined ? '' : `${bound === 'least' ? '≥' : '≤'} ${value.toLocaleString('en')} ${unit}`;
-    return [name, limit(reach), limit(aim), measured === undefined ? '' : withSpread(measured), says];
-  });
-  return markdownTable(['', 'reach', 'aim', 'measured: median [least–most]', ''], rows);
 }
 
 function renderPart(part: PartName, results: readonly Result[], hasPlots: boolean): string {

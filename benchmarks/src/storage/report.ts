@@ -1,9 +1,10 @@
-import { verdictsOf } from './goals.js';
+import { renderKeyFigures } from '../report/key-figure.js';
 import { figure, markdownTable, withSpread } from './markdown.js';
 import type { StepName } from './plan.js';
 import { ratios, spreadOf } from './ratio.js';
 import { select } from './select.js';
 import { longWindows } from './settings.js';
+import { keyFiguresOf } from './storage-figures.js';
 import { type SystemName, systemNames } from './systems/system.js';
 import type { Measurement } from './task.js';
 
@@ -17,7 +18,7 @@ export function reportOf(measurements: readonly Measurement[]): string {
     }))
     .filter(({ own }) => own.length > 0)
     .map(({ title, render, own }) => `${title(own[0]!)}:\n\n${render(own)}\n`);
-  return [...parts, verdicts(measurements)].join('\n');
+  return [...parts, summary(measurements)].join('\n');
 }
 
 interface Table {
@@ -186,16 +187,9 @@ function renderSlices(measurements: readonly Measurement[]): string {
   );
 }
 
-function verdicts(measurements: readonly Measurement[]): string {
-  const rows = verdictsOf(measurements).map(({ name, wanted, measured, isReached }) => [
-    name,
-    wanted,
-    withSpread(measured),
-    isReached ? 'reached' : 'missed',
-  ]);
-  return rows.length === 0
-    ? ''
-    : `What is wanted of it:\n\n${markdownTable(['', 'wanted', 'measured', ''], rows)}\n`;
+function summary(measurements: readonly Measurement[]): string {
+  const figures = keyFiguresOf(measurements);
+  return figures.length === 0 ? '' : `Key figures:\n\n${renderKeyFigures(figures)}\n`;
 }
 
 function stepOf(measurements: readonly Measurement[]): StepName {
