@@ -1,5 +1,11 @@
-// Cost of judging a history by all checkers: a million operations on one key, sixteen at a time, half of them writes.
-// Run: node benchmarks/checkers/checkers.bench.mjs [operations]. Prints JSON.
+/**
+ * The time that all checkers take to judge a history. It has a million operations on one key, sixteen at a time, and half of them
+ * are writes. Prints JSON.
+ *
+ *     node benchmarks/checkers/checkers.bench.mjs [operations, 1000000]
+ *
+ * @quick 10000
+ */
 import { check } from '@kv/testing/checkers';
 
 const count = Number(process.argv[2] ?? 1_000_000);

@@ -1,9 +1,13 @@
 /**
+ * The time that changes of members take, and the latency during them.
+ *
  * A cluster goes from 1 to 3, 5 and 4 nodes, with one killed and one replaced, under half of the load that five nodes can do: puts and
  * gets in turn, by a client with default settings. It tells p99 in the 20 s before each change, during its transfer, and of its worst
  * second. The worst second counts from the start of the new processes until 10 s after the transfer.
  *
  *     node benchmarks/members/changes.bench.mjs [keys, 1000000] [operations a second, instead]
+ *
+ * @quick 2000 100
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 

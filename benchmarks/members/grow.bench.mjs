@@ -2,6 +2,8 @@
  * Grows a simulated cluster from three nodes, one join at a time, while clients read and write. The simulator's checkers judge the run.
  *
  *     node benchmarks/members/grow.bench.mjs [nodes, 96] [seed, 1]
+ *
+ * @quick 4
  */
 import { growCluster } from '../../packages/simulator/dist/runner/grow.js';
 

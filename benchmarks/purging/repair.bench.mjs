@@ -1,8 +1,11 @@
 /**
- * Three nodes with keys of 1 KB: what they take at rest, what purging adds, and how fast one that missed writes is equal again.
- * Linux only; bytes are those of the whole loopback interface, so nothing else should use it.
+ * The CPU time of a node at rest and while it purges, and the time to repair missed writes. There are three nodes, with values of
+ * 1 KB. Bytes are counted for the whole loopback interface, so nothing else should use it.
  *
  *     node benchmarks/purging/repair.bench.mjs [keys, 1000000] [missed, 10000]
+ *
+ * @needs linux
+ * @quick 2000 200
  */
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';

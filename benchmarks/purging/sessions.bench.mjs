@@ -1,7 +1,10 @@
 /**
- * A cache of sessions on three nodes: 1 KB, a minute to live, 2,000 a second. Each minute it tells the most that the first node had.
+ * The memory and the disk space that a cache of sessions takes. Three nodes get 2,000 values of 1 KB a second, each with a minute
+ * to live. Each minute it prints the peaks of the first node.
  *
- *     node benchmarks/purging/sessions.bench.mjs [minutes, 10]
+ *     node benchmarks/purging/sessions.bench.mjs [minutes, 10] [puts a second, 2000]
+ *
+ * @quick 1 100
  */
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,6 +15,7 @@ import { startLocalCluster } from '@kv/local-cluster';
 
 import { megabytes, steadyLoad, temporaryDirectory } from '../shared/stage.mjs';
 
+const [minutes = 10, perSecond = 2_000] = process.argv.slice(2).map(Number);
 const cluster = await startLocalCluster({ dataDirectory: temporaryDirectory(), basePort: 0 });
 const client = new KvClient(cluster.endpoints);
 const store = join(cluster.nodes[0].dataDirectory, 'store');
@@ -21,8 +25,8 @@ const diskBytes = () =>
     0,
   );
 const value = 's'.repeat(1_000);
-const load = steadyLoad((number) => client.put(`session:${number}`, value, { ttlMs: 60_000 }), 2_000);
-for (let minute = 1; minute <= Number(process.argv[2] ?? 10); minute += 1) {
+const load = steadyLoad((number) => client.put(`session:${number}`, value, { ttlMs: 60_000 }), perSecond);
+for (let minute = 1; minute <= minutes; minute += 1) {
   const looks = [];
   for (let second = 0; second < 60; second += 1) {
     await sleep(1_000);

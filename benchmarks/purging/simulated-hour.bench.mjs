@@ -1,8 +1,10 @@
 /**
- * The cache of `sessions.bench.mjs` on virtual time: three nodes in this process, with the default settings, whose calls need no
- * network. Their files are not kept, so this tells memory alone.
+ * The cache of `sessions.bench.mjs` for an hour of virtual time. Three nodes with the default settings run in this process,
+ * without a network. Their files are not kept, so this tells memory alone.
  *
  *     node benchmarks/purging/simulated-hour.bench.mjs [minutes, 60]
+ *
+ * @quick 1
  */
 import { createNode, memoryDirectory } from '@kv/node';
 import { replicaMethods } from '@kv/proto/internal';

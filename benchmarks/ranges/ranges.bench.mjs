@@ -1,15 +1,15 @@
 /**
- * Keys in order over a cluster of three nodes on this machine: what a prefix of ten keys costs beside a get, with a few keys and
- * with many; and how fast all entries are gone through, beside a scan.
+ * The cost of reading keys in order from three nodes. It compares a prefix of ten keys with a get, among few keys and among many,
+ * and a pass over all entries with a scan.
  *
  *     node benchmarks/ranges/ranges.bench.mjs [keys, 1000000]
+ *
+ * @quick 2000
  */
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-
 import { KvClient } from '@kv/client';
 import { startLocalCluster } from '@kv/local-cluster';
+
+import { temporaryDirectory } from '../shared/stage.mjs';
 
 const keysMax = Number(process.argv[2] ?? 1_000_000);
 const rounds = 500;
@@ -17,7 +17,7 @@ const value = 'v'.repeat(100);
 const keyOf = (number) => `user:${String(number).padStart(9, '0')}`;
 const prefixOf = (number) => keyOf(number).slice(0, -1);
 
-const directory = await mkdtemp(join(tmpdir(), 'kv-ranges-'));
+const directory = temporaryDirectory();
 const cluster = await startLocalCluster({ dataDirectory: directory, basePort: 0, durability: 'interval' });
 const client = new KvClient(cluster.endpoints);
 try {
@@ -55,7 +55,6 @@ try {
 } finally {
   await client.close();
   await cluster.stop();
-  await rm(directory, { recursive: true });
 }
 
 async function load(keys) {

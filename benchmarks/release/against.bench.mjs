@@ -1,8 +1,11 @@
 /**
- * Rates of this checkout, client and three nodes, divided by those of another one that is built: medians of 31 short turns, since a
- * machine's speed changes from second to second.
+ * The rates of this checkout divided by those of another one. Each has its own client and three nodes, and must be built. A ratio
+ * is the median of 31 short turns, since a machine's speed changes from second to second.
  *
  *     node benchmarks/release/against.bench.mjs OTHER_CHECKOUT [--in-flight 1024,256,64,8,1] [--durability interval]
+ *
+ * @needs checkout
+ * @quick --in-flight 8
  */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -17,6 +20,12 @@ const { values: options, positionals } = parseArgs({
     durability: { type: 'string', default: 'interval' },
   },
 });
+if (positionals.length !== 1) {
+  console.error(
+    'usage: against.bench.mjs OTHER_CHECKOUT [--in-flight 1024,256,64,8,1] [--durability interval]',
+  );
+  process.exit(2);
+}
 const value = 'v'.repeat(100);
 const keyOf = (number) => `key:${(number * 7_919) % 10_000}`;
 const sides = [await open(resolve(import.meta.dirname, '../..')), await open(positionals[0])];

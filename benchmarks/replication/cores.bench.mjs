@@ -1,4 +1,8 @@
-// Cost of one decision: a whole quorum operation through its pure core. Run: node benchmarks/replication/cores.bench.mjs. Prints JSON.
+/**
+ * The CPU time of one quorum operation in its pure core. Prints JSON.
+ *
+ *     node benchmarks/replication/cores.bench.mjs
+ */
 import { timestampOf, zeroTimestamp } from '@kv/hlc';
 import { createReadCore, createWriteCore } from '@kv/replication';
 import { encodeRecord, readRecord } from '@kv/storage';

@@ -1,7 +1,11 @@
-// How long one change of members takes, how even the result is and how much it moves. Prints JSON.
-//   node benchmarks/ring/claim.bench.mjs
-// Time: 1,000 members, 16,384 partitions, 3 replicas, each kind of change alone.
-// Quality: 300 random joins and leaves from a seed, 1,024 partitions, 3 replicas, 4 to 60 members.
+/**
+ * The time, the evenness and the moved data of a change in scattered placement. Prints JSON.
+ *
+ * Times are of 1,000 members, 16,384 partitions and 3 replicas, for each kind of change alone. Evenness and moved data are of 300
+ * random joins and leaves from a seed, with 1,024 partitions, 3 replicas and 4 to 60 members.
+ *
+ *     node benchmarks/ring/claim.bench.mjs
+ */
 import { arch, cpus, platform } from 'node:os';
 
 import { claim, claimInOrder, movedShares, sharesByMember } from '@kv/ring';

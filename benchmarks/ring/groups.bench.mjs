@@ -1,6 +1,6 @@
 /**
- * What few replica sets gain and cost, without a running cluster: 1,024 partitions and three copies, while members join one by one from
- * 3 to 48, and leave again in an order drawn from a seed.
+ * What placement in few replica sets gains and costs. No cluster runs. There are 1,024 partitions and three copies, while members
+ * join one by one from 3 to 48, and leave again in an order drawn from a seed.
  *
  *     node benchmarks/ring/groups.bench.mjs
  */

@@ -1,8 +1,11 @@
 /**
  * What more nodes cost. Real processes tell the CPU time of all nodes together for one operation, and of one node at rest. Simulated
- * clusters, which can be larger, tell the messages for both. Needs Linux.
+ * clusters, which can be larger, tell the messages for both.
  *
  *     node benchmarks/scale/nodes.bench.mjs [real sizes, 3,5,7,11,12] [simulated sizes, 12,96]
+ *
+ * @needs linux
+ * @quick 3 6
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 

@@ -4,11 +4,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+let root;
+
 /** Removed when the process ends. */
 export function temporaryDirectory() {
-  const directory = mkdtempSync(join(tmpdir(), 'kv-bench-'));
-  process.on('exit', () => rmSync(directory, { recursive: true, force: true }));
-  return directory;
+  if (root === undefined) {
+    root = mkdtempSync(join(tmpdir(), 'kv-bench-'));
+    // Nodes that still run may write a file while their directory is being removed.
+    process.on('exit', () => rmSync(root, { recursive: true, force: true, maxRetries: 5 }));
+    // By default a signal ends the process without that event.
+    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(130));
+  }
+  return mkdtempSync(join(root, 'data-'));
 }
 
 export async function fill(client, count, entryOf) {

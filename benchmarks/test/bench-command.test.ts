@@ -1,6 +1,6 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
+import { copyFile, mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -14,18 +14,8 @@ import { redisVersion } from '../src/peers/redis-servers.js';
 
 const execute = promisify(execFile);
 const main = join(import.meta.dirname, '../dist/main.js');
-const tiny = [
-  '--duration-ms',
-  '40',
-  '--warm-up-ms',
-  '10',
-  '--keys',
-  '40',
-  '--many-keys',
-  '60',
-  '--rounds',
-  '2',
-];
+const brief = ['--duration-ms', '40', '--warm-up-ms', '10', '--run-in-ms', '20', '--keys', '40'];
+const tiny = [...brief, '--many-keys', '60', '--rounds', '2'];
 const short = ['--sustained-seconds', '1', '--memory-minutes', '0.02', '--node-counts', '3', '4'];
 
 let folder: string;
@@ -83,21 +73,8 @@ describe('the bench command', () => {
 
   it('writes a profile and a flame graph of each process', async () => {
     const profiles = join(folder, 'profiles');
-    const { stdout } = await execute(process.execPath, [
-      ...[
-        main,
-        '--profile',
-        profiles,
-        '--duration-ms',
-        '200',
-        '--run-in-ms',
-        '50',
-        '--keys',
-        '40',
-        '--in-flight',
-        '4',
-      ],
-    ]);
+    const words = ['--duration-ms', '1000', '--run-in-ms', '20', '--keys', '40', '--in-flight', '4'];
+    const { stdout } = await execute(process.execPath, [main, '--profile', profiles, ...words]);
     const names = ['put', 'get'].flatMap((load) =>
       ['client', 'node1', 'node2', 'node3'].map((name) => `${load}-4-${name}`),
     );
@@ -114,7 +91,7 @@ describe('the bench command', () => {
     const report = join(folder, 'partial');
     const child = spawn(
       process.execPath,
-      [main, '--only', 'throughput', '--keys', '40', '--report', report],
+      [main, '--only', 'throughput', ...brief, '--duration-ms', '300', '--report', report],
       {
         env: { ...process.env, TMPDIR: own },
         stdio: ['ignore', 'ignore', 'pipe'],
@@ -127,6 +104,50 @@ describe('the bench command', () => {
     expect(await exit).toEqual([130, null]);
     expect(await readdir(own)).toEqual([]);
     expect(await readFile(join(report, 'report.md'), 'utf8')).toContain('## Operations in flight');
+  }, 60_000);
+
+  it('measures the overview without peers that are missing, and shows it again from its file', async () => {
+    const report = join(folder, 'overview');
+    const words = ['--overview', '--only', 'throughput', '--in-flight', '4', '--rounds', '1', ...brief];
+    const { stdout, stderr } = await execute(process.execPath, [main, ...words, '--report', report], {
+      env: { PATH: folder },
+    });
+
+    expect(stderr).toContain('etcd is not on the PATH, and is left out');
+    expect(stdout).toContain('| operations a second | kv interval | kv always |\n');
+    expect(stdout).toMatch(/^\| get, 4 in flight +\|( +[1-9][\d,.]* \|){2}$/m);
+    expect((await readdir(report)).sort()).toEqual(['results.json', 'throughput.svg']);
+    const again = await execute(process.execPath, [
+      main,
+      '--overview',
+      '--from',
+      join(report, 'results.json'),
+    ]);
+    expect(again.stdout).toBe(stdout);
+  }, 120_000);
+
+  it('refuses to measure for the page when a peer is missing', async () => {
+    const page = join(folder, 'page.md');
+    await copyFile(join(import.meta.dirname, '../../docs/BENCHMARKS.md'), page);
+    const words = ['--overview', '--quick', '--write-page', page];
+    const run = execute(process.execPath, [main, ...words], { env: { PATH: folder } });
+    await expect(run).rejects.toMatchObject({
+      code: 1,
+      stderr: 'bench: the page compares with redis-server, which is not on the PATH\n',
+    });
+  }, 60_000);
+
+  it('runs the chosen scripts, and says why it skips one', async () => {
+    const { stdout } = await execute(process.execPath, [
+      main,
+      '--all',
+      '--quick',
+      '--only',
+      'checkers,release',
+    ]);
+    expect(stdout).toContain('{"operations":10000,');
+    expect(stdout).toMatch(/^\| checkers\/checkers +\| done in /m);
+    expect(stdout).toMatch(/^\| release\/against +\| skipped: it needs another checkout/m);
   }, 60_000);
 
   it('answers a wrong option with one sentence', async () => {

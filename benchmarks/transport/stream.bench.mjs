@@ -1,7 +1,13 @@
-// One message to another process and back: round trip and processor time of both, by the ways there are. Prints a table.
-//   node benchmarks/transport/stream.bench.mjs [way ...]
-// `unary` and the streams of nice-grpc and grpc-js carry the bytes as they are; `link` is what nodes do: calls that return
-// promises, over numbered frames in protobuf. Compare rows of one run.
+/**
+ * The latency and the CPU time of one message to another process and back, for each transport.
+ *
+ * `unary` and the streams of nice-grpc and grpc-js carry the bytes as they are. `link` is what nodes do: calls that return
+ * promises, over numbered frames in protobuf. Compare only the rows of one run.
+ *
+ *     node benchmarks/transport/stream.bench.mjs [unary] [nice-grpc] [grpc-js] [link]     (default: all)
+ *
+ * @quick link
+ */
 import { fork } from 'node:child_process';
 import { createRequire } from 'node:module';
 

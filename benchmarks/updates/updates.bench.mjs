@@ -3,6 +3,8 @@
  * machine's speed changes from second to second. etcd is left out where it is not installed.
  *
  *     node benchmarks/updates/updates.bench.mjs [turns, 9] [locks, 1000000]
+ *
+ * @quick 1 1000
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 

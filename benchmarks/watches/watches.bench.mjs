@@ -3,6 +3,8 @@
  * changes from second to second. Where `etcd` or `redis-server` is not on the PATH, the part that needs it is left out.
  *
  *     node benchmarks/watches/watches.bench.mjs [latency] [get] [puts] [reads] [sync]     (default: all)
+ *
+ * @quick get
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';

@@ -1,5 +1,6 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 
+import { listOf, wholeNumber, wholeNumbers } from '../arguments.js';
 import type { Durability } from '../load/load.js';
 import { type PartName, partNames, peerParts } from './part-names.js';
 
@@ -55,6 +56,15 @@ const quick = {
   preloadSeconds: 10,
 };
 
+/** Fewer samples would not tell functions apart. */
+const profileMs = 3_000;
+
+const otherCommands = `
+Each of these flags chooses another command, which has its own --help:
+  --overview  the main figures of docs/BENCHMARKS.md, beside Redis and etcd
+  --storage   the embedded store
+  --all       every benchmark, also the scripts; --list names them`;
+
 interface Flags extends Partial<Omit<BenchmarkOptions, 'parts' | 'isQuick' | 'profile'>> {
   readonly quick?: boolean;
   readonly peers?: boolean;
@@ -83,6 +93,7 @@ export function parseOptions(argv: readonly string[]): BenchmarkOptions {
     memoryMinutes: 10,
     seed: 1,
     ...(isQuick === true ? quick : full),
+    ...(profile === undefined ? {} : { durationMs: profileMs }),
     ...flags,
     isQuick: isQuick === true,
     parts: partNames.filter(isWanted),
@@ -93,13 +104,13 @@ export function parseOptions(argv: readonly string[]): BenchmarkOptions {
 function read(argv: readonly string[]): Flags {
   return new Command('bench')
     .description('Measures clusters of node processes on this machine, each loaded from another process.')
-    .addHelpText('after', '\n--storage instead measures the embedded store: see bench --storage --help.')
+    .addHelpText('after', otherCommands)
     .option('--json <file>', 'write every result there, as JSON')
     .option('--report <directory>', 'of the Markdown report and its plots (.data/bench)')
     .option('--quick', `${quick.durationMs / 1000} s per measurement instead of ${full.durationMs / 1000}`)
     .option('--peers', 'also Redis and etcd, where redis-server and etcd are installed')
     .option('--long', 'also the part "memory", which takes --memory-minutes')
-    .option('--only <parts>', `of ${partNames.join(',')}`, parts)
+    .option('--only <parts>', `of ${partNames.join(',')}`, listOf(partNames))
     .option('--profile [directory]', 'instead: a CPU profile and a flame graph of each process')
     .option('--nodes <n>', 'node processes (3)', wholeNumber)
     .addOption(new Option('--durability <level>', 'of our cluster (interval)').argParser(durability))
@@ -121,26 +132,10 @@ function read(argv: readonly string[]): Flags {
     .opts<Flags>();
 }
 
-function wholeNumber(value: string): number {
-  if (!/^[1-9]\d{0,8}$/.test(value)) throw new InvalidArgumentError('a whole number from 1 is expected.');
-  return Number(value);
-}
-
-function wholeNumbers(value: string, before?: readonly number[]): readonly number[] {
-  return [...(before ?? []), wholeNumber(value)];
-}
-
 function positive(value: string): number {
   const number = Number(value);
   if (!(number > 0 && number < 1e4)) throw new InvalidArgumentError('a number above 0 is expected.');
   return number;
-}
-
-function parts(value: string): readonly PartName[] {
-  const given = value.split(',');
-  const isPart = (name: string): name is PartName => partNames.some((other) => other === name);
-  if (!given.every(isPart)) throw new InvalidArgumentError(`a list of ${partNames.join(', ')} is expected.`);
-  return given;
 }
 
 function durability(value: string): Durability {

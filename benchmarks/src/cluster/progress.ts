@@ -1,5 +1,9 @@
 import type { Result } from './result.js';
 
+export function say(line: string): void {
+  process.stderr.write(`${line}\n`);
+}
+
 /** One line for each measurement, while it goes on. */
 export function progressOf(result: Result): string {
   const { part, round, system, workload, level, durability, inFlight, clients, valueBytes, keys, nodes } =

@@ -1,8 +1,9 @@
 import type { Load } from '../load/load.js';
-import type { BenchmarkOptions } from './options.js';
+
+type Settings = Pick<Load, 'keys' | 'valueBytes' | 'seed' | 'durationMs' | 'warmUpMs'>;
 
 /** What every load has unless a part says otherwise. */
-export function baseLoad({ keys, valueBytes, seed, durationMs, warmUpMs }: BenchmarkOptions): Load {
+export function baseLoad({ keys, valueBytes, seed, durationMs, warmUpMs }: Settings): Load {
   return {
     workload: 'put',
     keyOrder: 'uniform',

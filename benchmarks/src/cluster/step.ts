@@ -9,6 +9,8 @@ export interface TargetOptions {
   readonly durability: Durability;
   /** Of kv; peers have three of their own. */
   readonly nodes: number;
+  /** Replaces the stage's time of load before the first measurement. */
+  readonly runInMs?: number;
 }
 
 /** The same loads for several systems in turn, all of which are up meanwhile. */

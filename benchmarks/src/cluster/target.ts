@@ -64,9 +64,10 @@ export class Target {
 
   /** V8 compiles what ran so often, in each process: more nodes, and slow ones, need more time for it. */
   async #runIn(load: Load): Promise<void> {
+    const { runInMs = this.#prepareOptions.runInMs } = this.options;
     let operations = 0;
     for (let pass = 0; pass < runInPassesMax && operations < this.options.nodes * runInOperations; pass++) {
-      operations += (await this.loader.measure(runInLoad(load, this.#prepareOptions.runInMs))).operations;
+      operations += (await this.loader.measure(runInLoad(load, runInMs))).operations;
     }
   }
 

@@ -32,6 +32,8 @@ export async function startRedis({ directory, durability }: ServersOptions): Pro
       const words = [
         ...['--port', String(firstPort + index), '--bind', '127.0.0.1', '--dir', own, '--save', ''],
         ...['--appendonly', 'yes', '--appendfsync', appendFsync[durability], '--daemonize', 'no'],
+        // Otherwise the primary waits five seconds before it serves its replicas.
+        ...['--repl-diskless-sync-delay', '0'],
         ...(index === 0 ? [] : ['--replicaof', '127.0.0.1', String(firstPort)]),
       ];
       programs.push(await startProgram(program, words, join(own, 'redis.log')));

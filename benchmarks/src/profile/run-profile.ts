@@ -28,10 +28,10 @@ export async function runProfile(
   options: BenchmarkOptions & { readonly profile: string },
   stage: Stage,
 ): Promise<void> {
-  const { profile: directory, nodes, durability, inFlight, durationMs } = options;
+  const { profile: directory, nodes, durability, inFlight } = options;
   await mkdir(directory, { recursive: true });
   const [target] = await stage.set([{ system: 'kv', durability, nodes }]);
-  const base = { ...baseLoad(options), durationMs: Math.max(durationMs, profileMs) };
+  const base = baseLoad(options);
   // The ends of the range: alone, and in a crowd.
   const counts = [...new Set([Math.min(...inFlight), inFlight.includes(256) ? 256 : Math.max(...inFlight)])];
   const parts: string[] = [];
@@ -45,9 +45,6 @@ export async function runProfile(
   process.stdout.write(text);
   process.stderr.write(`profiles and flame graphs: ${directory}\n`);
 }
-
-/** Fewer samples would not tell functions apart. */
-const profileMs = 3_000;
 
 async function profileLoad(asked: Load, target: Target, directory: string): Promise<string> {
   const load = { ...asked, keys: await target.prepare(asked) };

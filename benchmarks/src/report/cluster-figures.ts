@@ -38,26 +38,25 @@ const figures: readonly Figure[] = [
         rate,
       ),
   },
-  ...(['put', 'get'] as const).map(
-    (workload): Figure => ({
-      name: `p99 ÷ p50 of ${workload} at half of the peak rate`,
-      values: (results) =>
-        select(results, { part: 'half-of-peak', workload }).map(({ p99Us, p50Us }) => p99Us / p50Us),
-    }),
-  ),
+  ...(['put', 'get'] as const).map((workload): Figure => ({
+    name: `p99 ÷ p50 of ${workload} at half of the peak rate`,
+    values: (results) =>
+      select(results, { part: 'half-of-peak', workload }).map(({ p99Us, p50Us }) => p99Us / p50Us),
+  })),
   {
     name: 'longest slice of a node’s own work, ms',
     values: (results) =>
       select(results, { part: 'sustained' }).flatMap(({ turns }) => turns?.longestOwnWorkMs ?? []),
   },
-  ...(['server', 'client'] as const).map(
-    (whose): Figure => ({
-      name: `growth of ${whose} memory in the second half, %`,
-      values: (results) =>
-        select(results, { part: 'memory' }).flatMap((each) => memoryGrowth(each, whose) ?? []),
-    }),
-  ),
-  { name: 'goodput at ten times the knee’s load ÷ at the knee, per CPU-second of the nodes', values: overload },
+  ...(['server', 'client'] as const).map((whose): Figure => ({
+    name: `growth of ${whose} memory in the second half, %`,
+    values: (results) =>
+      select(results, { part: 'memory' }).flatMap((each) => memoryGrowth(each, whose) ?? []),
+  })),
+  {
+    name: 'goodput at ten times the knee’s load ÷ at the knee, per CPU-second of the nodes',
+    values: overload,
+  },
 ];
 
 function besidePeer(

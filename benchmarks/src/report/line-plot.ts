@@ -36,14 +36,12 @@ export function drawLines({ xScale, yScale, series, ...labels }: LinePlot): stri
     points.map((point) => point.y),
     [height - bottom, top],
   );
-  const lines = series.map(({ points: own }, index) => {
-    const at = own.map((point) => `${round(x.at(point.x))},${round(y.at(point.y))}`);
-    const dots = at.map((place) => {
-      const [cx, cy] = place.split(',');
-      return `<circle cx="${cx}" cy="${cy}" r="2.5" fill="${colourOf(index)}"/>`;
-    });
-    return `<polyline fill="none" stroke="${colourOf(index)}" stroke-width="1.8" points="${at.join(' ')}"/>${dots.join('')}`;
-  });
+  const lines = series.map(({ points: own }, index) =>
+    drawSeries(
+      own.map((point) => ({ x: x.at(point.x), y: y.at(point.y) })),
+      { colour: colourOf(index) },
+    ),
+  );
   // Where there are few different places, each of them is named; else the round numbers.
   const places = [...new Set(points.map((point) => point.x))];
   const ticks = (places.length <= 8 ? places : x.ticks).map((value) =>
@@ -55,4 +53,17 @@ export function drawLines({ xScale, yScale, series, ...labels }: LinePlot): stri
     series.map(({ name }) => name),
     [...ticks, ...lines].join('\n'),
   );
+}
+
+/** A line with a dot at each point. @param points in pixels */
+export function drawSeries(
+  points: Series['points'],
+  { colour, isDashed = false }: { readonly colour: string; readonly isDashed?: boolean },
+): string {
+  const at = points.map(({ x, y }) => `${round(x)},${round(y)}`).join(' ');
+  const dots = points.map(
+    ({ x, y }) => `<circle cx="${round(x)}" cy="${round(y)}" r="2.5" fill="${colour}"/>`,
+  );
+  const dashes = isDashed ? ' stroke-dasharray="6 4"' : '';
+  return `<polyline fill="none" stroke="${colour}" stroke-width="1.8"${dashes} points="${at}"/>${dots.join('')}`;
 }

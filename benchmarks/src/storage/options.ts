@@ -2,6 +2,7 @@ import { tmpdir } from 'node:os';
 
 import { Command, InvalidArgumentError } from 'commander';
 
+import { listOf, wholeNumber } from '../arguments.js';
 import { type StepName, stepNames } from './plan.js';
 import { type SystemName, systemNames } from './systems/system.js';
 
@@ -51,22 +52,8 @@ export function parseOptions(argv: readonly string[]): StorageOptions {
   return { json: undefined, ...(isQuick === true ? quick : full), ...rest } as StorageOptions;
 }
 
-function wholeNumber(value: string): number {
-  if (!/^[1-9]\d{0,8}$/.test(value)) throw new InvalidArgumentError('a whole number from 1 is expected.');
-  return Number(value);
-}
-
 function positive(value: string): number {
   const number = Number(value);
   if (!(number > 0 && number < 1e6)) throw new InvalidArgumentError('a number above 0 is expected.');
   return number;
-}
-
-function listOf<Name extends string>(names: readonly Name[]): (value: string) => readonly Name[] {
-  return (value) => {
-    const given = value.split(',');
-    const isName = (name: string): name is Name => names.some((other) => other === name);
-    if (!given.every(isName)) throw new InvalidArgumentError(`a list of ${names.join(', ')} is expected.`);
-    return given;
-  };
 }

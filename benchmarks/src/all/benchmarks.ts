@@ -1,0 +1,76 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** A program that measures something and prints its figures. */
+export interface Benchmark {
+  readonly name: string;
+  readonly description: string;
+  readonly file: string;
+  readonly arguments: readonly string[];
+  /** Replace `arguments` in a quick run. */
+  readonly quickArguments: readonly string[];
+  /** Each is `linux`, `checkout` for another checkout as the first argument, or a program on the PATH. */
+  readonly needs: readonly string[];
+}
+
+const suffix = '.bench.mjs';
+const notSearched = ['node_modules', 'dist'];
+
+/** The compiled benchmarks, and then every script below the folder of the benchmarks. */
+export function findBenchmarks(folder: string): Benchmark[] {
+  const scripts = scriptsIn(folder, '').sort();
+  return [...compiledIn(folder), ...scripts.map((path) => describeScript(folder, path))];
+}
+
+function compiledIn(folder: string): Benchmark[] {
+  const bench = (
+    name: string,
+    description: string,
+    flags: string[],
+    slowFlags: string[] = [],
+  ): Benchmark => ({
+    ...{ name, description, file: join(folder, 'dist/main.js'), needs: [] },
+    arguments: [...flags, ...slowFlags],
+    quickArguments: [...flags, '--quick'],
+  });
+  return [
+    bench('overview', 'Rates and latencies of a cluster beside Redis and etcd.', ['--overview']),
+    bench('cluster', 'A cluster in detail: levels, YCSB, overload, memory.', ['--peers'], ['--long']),
+    bench('storage', 'The embedded store beside classic-level, lmdb and a Map.', ['--storage']),
+    {
+      name: 'security',
+      description: 'What TLS, users, metrics and hostile clients cost.',
+      file: join(folder, 'dist/security/main.js'),
+      ...{ arguments: [], quickArguments: ['scrape'], needs: ['linux'] },
+    },
+  ];
+}
+
+function scriptsIn(folder: string, below: string): string[] {
+  return readdirSync(join(folder, below), { withFileTypes: true }).flatMap((entry) => {
+    const path = below + entry.name;
+    if (!entry.isDirectory()) return path.endsWith(suffix) ? [path] : [];
+    return notSearched.includes(entry.name) ? [] : scriptsIn(folder, `${path}/`);
+  });
+}
+
+/** The comment at the head of a script describes it by its first sentence, and may have the lines `@needs …` and `@quick …`. */
+function describeScript(folder: string, path: string): Benchmark {
+  const file = join(folder, path);
+  const [comment = ''] = /^(?:\/\*[^]*?\*\/|(?:\/\/.*\n)+)/m.exec(readFileSync(file, 'utf8')) ?? [];
+  const lines = comment.split('\n').map((line) => line.replace(/^\s*(\/\*+|\*\/?|\/\/)|\*\/$/g, '').trim());
+  const tag = (name: string): string[] =>
+    lines.filter((line) => line.startsWith(`@${name} `)).flatMap((line) => line.split(/\s+/).slice(1));
+  const [firstParagraph = ''] = lines
+    .join('\n')
+    .trim()
+    .split(/\n[\n@]/);
+  return {
+    name: path.slice(0, -suffix.length),
+    description: firstParagraph.replaceAll('\n', ' ').split(/(?<=\.) /)[0]!,
+    file,
+    arguments: [],
+    quickArguments: tag('quick'),
+    needs: tag('needs'),
+  };
+}

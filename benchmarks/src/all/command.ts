@@ -1,0 +1,111 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { Command, InvalidArgumentError } from 'commander';
+
+import { listOf } from '../arguments.js';
+import { onInterruption } from '../interruption.js';
+import { versionOf } from '../peers/program.js';
+import { alignedTable } from '../storage/markdown.js';
+import { type Benchmark, findBenchmarks } from './benchmarks.js';
+
+interface Flags {
+  readonly list?: true;
+  readonly only?: readonly string[];
+  readonly quick?: true;
+  readonly against?: string;
+}
+
+export async function runAllBenchmarks(argv: readonly string[]): Promise<void> {
+  const all = findBenchmarks(join(import.meta.dirname, '../..'));
+  const flags = read(argv, all);
+  const chosen = all.filter(({ name }) => flags.only?.some((each) => namesOf(name).includes(each)) ?? true);
+  if (flags.list) list(chosen, flags);
+  else await runEach(chosen, flags);
+}
+
+/** Each benchmark has a process of its own. One that fails does not stop the others. */
+async function runEach(chosen: readonly Benchmark[], flags: Flags): Promise<void> {
+  const rows: string[][] = [];
+  const interruption = new AbortController();
+  const stopListening = onInterruption(() => interruption.abort());
+  for (const benchmark of chosen) {
+    if (interruption.signal.aborted) break;
+    const obstacle = obstacleOf(benchmark, flags);
+    const outcome =
+      obstacle === undefined ? await run(benchmark, flags, interruption.signal) : `skipped: ${obstacle}`;
+    rows.push([benchmark.name, outcome]);
+  }
+  stopListening();
+  process.stdout.write(`# Summary\n\n${alignedTable(['benchmark', 'outcome'], rows, 'left')}\n`);
+}
+
+function read(argv: readonly string[], all: readonly Benchmark[]): Flags {
+  const names = [...new Set(all.flatMap(({ name }) => namesOf(name)))];
+  return new Command('bench --all')
+    .description('Runs every benchmark, also each *.bench.mjs below benchmarks/.')
+    .option('--list', 'run nothing, and list the benchmarks')
+    .option(
+      '--only <names>',
+      'benchmarks or their folders, such as storage,ring/groups,purging',
+      listOf(names),
+    )
+    .option('--quick', 'small sizes, which only show that everything works')
+    .option('--against <directory>', 'another checkout, built, to compare this one with', builtCheckout)
+    .parse([...argv], { from: 'user' })
+    .opts<Flags>();
+}
+
+/** A script is also chosen by the name of its folder. */
+function namesOf(name: string): string[] {
+  return [name.split('/')[0]!, name];
+}
+
+function builtCheckout(directory: string): string {
+  if (existsSync(join(directory, 'packages/client/dist/index.js'))) return directory;
+  throw new InvalidArgumentError('a checkout in which "node scripts/run.mjs setup" has run is expected.');
+}
+
+function list(benchmarks: readonly Benchmark[], flags: Flags): void {
+  const width = Math.max(...benchmarks.map(({ name }) => name.length));
+  for (const benchmark of benchmarks) {
+    const obstacle = obstacleOf(benchmark, flags);
+    const note = obstacle === undefined ? '' : ` (Would be skipped: ${obstacle}.)`;
+    process.stdout.write(`${benchmark.name.padEnd(width)}  ${benchmark.description}${note}\n`);
+  }
+}
+
+function obstacleOf({ needs }: Benchmark, { against }: Flags): string | undefined {
+  for (const need of needs) {
+    if (need === 'linux') {
+      if (process.platform !== 'linux') return 'it needs Linux';
+    } else if (need === 'checkout') {
+      if (against === undefined) return 'it needs another checkout, named by --against';
+    } else if (versionOf(need) === undefined) return `it needs ${need} on the PATH`;
+  }
+  return undefined;
+}
+
+/** @returns the outcome, in words */
+async function run(benchmark: Benchmark, { quick, against }: Flags, signal: AbortSignal): Promise<string> {
+  process.stdout.write(`# ${benchmark.name}\n\n`);
+  const words = [
+    ...(benchmark.needs.includes('checkout') ? [against!] : []),
+    ...(quick ? benchmark.quickArguments : benchmark.arguments),
+  ];
+  const startMs = performance.now();
+  const child = spawn(process.execPath, [benchmark.file, ...words], { stdio: 'inherit' });
+  // Ctrl-C has reached the child already, and a second SIGINT would end it before it has deleted its data.
+  const stop = (): void => void child.kill('SIGTERM');
+  signal.addEventListener('abort', stop);
+  const [code, signalName] = (await once(child, 'exit')) as [number | null, string | null];
+  signal.removeEventListener('abort', stop);
+  process.stdout.write('\n');
+  const seconds = Math.round((performance.now() - startMs) / 1_000);
+  if (signal.aborted) return `interrupted after ${seconds} s`;
+  if (code === 0) return `done in ${seconds} s`;
+  process.exitCode = 1;
+  return `failed with ${signalName ?? `exit code ${code!}`} after ${seconds} s`;
+}

@@ -1,0 +1,69 @@
+import { join } from 'node:path';
+
+import { Command } from 'commander';
+
+import { listOf, wholeNumber, wholeNumbers } from '../arguments.js';
+import type { PartName } from '../cluster/part-names.js';
+
+/** The parts of a cluster's benchmark that the overview measures beside the peers, in this order. */
+export const overviewParts = ['throughput', 'mixes', 'clients', 'values'] as const satisfies PartName[];
+export type OverviewPart = (typeof overviewParts)[number];
+
+export interface OverviewOptions {
+  readonly only: readonly OverviewPart[];
+  /** The Markdown file whose marked places get the tables. */
+  readonly page: string | undefined;
+  /** The results of an earlier run, to be shown instead of new ones. */
+  readonly from: string | undefined;
+  /** The directory of the results and the plot. */
+  readonly report: string;
+  readonly inFlight: readonly number[];
+  readonly keys: number;
+  readonly rounds: number;
+  readonly durationMs: number;
+  readonly warmUpMs: number;
+  /** The load that our nodes get before their first measurement. */
+  readonly runInMs: number;
+}
+
+/** On two cores V8 needs about 16 s of load to compile the code of three nodes. */
+const full = { rounds: 3, durationMs: 1_000, warmUpMs: 300, runInMs: 16_000 };
+const quick = { rounds: 1, durationMs: 300, warmUpMs: 100, runInMs: 1_000 };
+const projectPage = join(import.meta.dirname, '../../../docs/BENCHMARKS.md');
+
+interface Flags extends Partial<Omit<OverviewOptions, 'page'>> {
+  readonly quick?: true;
+  readonly writePage?: string | true;
+}
+
+export function parseOptions(argv: readonly string[]): OverviewOptions {
+  const { quick: isQuick, writePage, ...flags } = read(argv);
+  return {
+    only: overviewParts,
+    from: undefined,
+    report: '.data/bench/overview',
+    inFlight: [1, 10, 64, 256, 1024],
+    keys: 10_000,
+    ...(isQuick ? quick : full),
+    ...flags,
+    page: writePage === true ? projectPage : writePage,
+  };
+}
+
+function read(argv: readonly string[]): Flags {
+  return new Command('bench --overview')
+    .description('Measures the main figures of docs/BENCHMARKS.md: a cluster in turn with Redis and etcd.')
+    .option('--write-page [file]', 'write the tables and the plot into the page (docs/BENCHMARKS.md)')
+    .option('--only <parts>', `measure only some of ${overviewParts.join(',')}`, listOf(overviewParts))
+    .option('--report <directory>', 'where results.json and the plot are kept (.data/bench/overview)')
+    .option('--from <file>', 'measure nothing, and use the results.json of an earlier run')
+    .option('--quick', 'one short round, which only shows that everything works')
+    .option('--in-flight <n...>', 'operations in flight, in the part "throughput"', wholeNumbers)
+    .option('--keys <n>', 'number of keys (10000)', wholeNumber)
+    .option('--rounds <n>', `measurements of each figure (${full.rounds})`, wholeNumber)
+    .option('--duration-ms <n>', `time of one measurement (${full.durationMs})`, wholeNumber)
+    .option('--warm-up-ms <n>', `load before each measurement (${full.warmUpMs})`, wholeNumber)
+    .option('--run-in-ms <n>', `load before a cluster's first measurement (${full.runInMs})`, wholeNumber)
+    .parse([...argv], { from: 'user' })
+    .opts<Flags>();
+}

@@ -1,0 +1,45 @@
+/** The page has places between `<!-- overview:NAME -->` and `<!-- /overview -->`. Everything else on it is written by hand. */
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+
+import { overviewParts } from './options.js';
+import { type Overview, rowsOf } from './overview.js';
+import { drawPlot, plotTitle } from './plot.js';
+import { renderMachine, renderTables } from './tables.js';
+
+const plotPath = 'images/throughput.svg';
+const end = '<!-- /overview -->';
+
+/** Throws unless the page has every marked place. */
+export async function checkPage(page: string): Promise<void> {
+  const text = await readFile(page, 'utf8');
+  for (const name of ['machine', ...overviewParts]) withPlaceFilled(text, name, '');
+}
+
+/** A part that was not measured completely keeps the figures that the page has. */
+export async function writePage(page: string, overview: Overview): Promise<void> {
+  let text = await readFile(page, 'utf8');
+  for (const part of overviewParts) {
+    const rows = rowsOf(overview, part);
+    if (rows === undefined) continue;
+    const plot = part === 'throughput' ? `![${plotTitle}](${plotPath})\n\n` : '';
+    text = withPlaceFilled(text, part, plot + renderTables(overview, part, rows));
+    text = withPlaceFilled(text, 'machine', renderMachine(overview));
+  }
+  await writePlot(join(dirname(page), plotPath), overview);
+  await writeFile(page, text);
+}
+
+export async function writePlot(path: string, overview: Overview): Promise<void> {
+  const rows = rowsOf(overview, 'throughput');
+  if (rows === undefined) return;
+  await mkdir(dirname(path), { recursive: true });
+  await writeFile(path, drawPlot(rows, overview.contenders));
+}
+
+function withPlaceFilled(text: string, name: string, content: string): string {
+  const start = `<!-- overview:${name} -->`;
+  const [place] = new RegExp(`${start}(?:(?!<!-- overview:).)*?${end}`, 's').exec(text) ?? [];
+  if (place === undefined) throw new Error(`the page has no place between ${start} and ${end}`);
+  return text.replace(place, () => `${start}\n\n${content}\n\n${end}`);
+}

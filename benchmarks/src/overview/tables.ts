@@ -1,0 +1,68 @@
+import type { Result } from '../cluster/result.js';
+import type { Load } from '../load/load.js';
+import { alignedTable } from '../storage/markdown.js';
+import { median } from '../storage/ratio.js';
+import type { OverviewPart } from './options.js';
+import { medianOf, type Overview, type Row } from './overview.js';
+
+/** The table of rates, the table of latencies, and how far the rounds lay apart. */
+export function renderTables(
+  { contenders, options, date }: Overview,
+  part: OverviewPart,
+  rows: Row[],
+): string {
+  const table = (title: string, cellOf: (rounds: readonly Result[]) => string): string =>
+    alignedTable(
+      [title, ...contenders.map(({ name }) => name)],
+      rows.map(({ load, cells }) => [nameOf(part, load), ...cells.map(cellOf)]),
+    );
+  const rate = (rounds: readonly Result[]): string => rounded(medianOf(rounds, 'opsPerSecond'), 3);
+  const latency = (rounds: readonly Result[]): string =>
+    (['p50Us', 'p99Us'] as const).map((name) => rounded(medianOf(rounds, name) / 1_000, 2)).join(' / ');
+  return [
+    table('operations a second', rate),
+    table('latency, p50 / p99 in ms', latency),
+    `Measured on ${date}. ${options.rounds === 1 ? 'Each figure is of a single round.' : noiseOf(rows, options.rounds)}`,
+  ].join('\n\n');
+}
+
+export function renderMachine({ machine, peers }: Overview): string {
+  const { cores, cpu, memoryBytes, platform, node } = machine;
+  // Programs print their version among other things, such as "Redis server v=7.0.15 sha=…".
+  const versions = Object.entries(peers).map(
+    ([name, line]) => `${name} ${/\d+(\.\d+)+/.exec(line)?.[0] ?? line}`,
+  );
+  return (
+    `The machine has ${cores} cores (${cpu}) and ${Math.round(memoryBytes / 2 ** 30)} GiB of memory.` +
+    ` It runs ${[platform, `Node ${node}`, ...versions].join(', ')}.`
+  );
+}
+
+function nameOf(part: OverviewPart, { workload, inFlight, keyOrder, valueBytes }: Load): string {
+  switch (part) {
+    case 'throughput':
+    case 'clients':
+      return `${workload}, ${inFlight.toLocaleString('en')} in flight`;
+    case 'mixes':
+      return `${workload}, ${keyOrder === 'zipf' ? 'hot' : keyOrder} keys`;
+    case 'values':
+      return `${workload}, ${valueBytes / 1_000} KB`;
+  }
+}
+
+function noiseOf(rows: readonly Row[], roundCount: number): string {
+  const percents = rows
+    .flatMap(({ cells }) => cells)
+    .map((rounds) => {
+      const rates = rounds.map(({ opsPerSecond }) => opsPerSecond);
+      return (100 * (Math.max(...rates) - Math.min(...rates))) / median(rates);
+    });
+  return (
+    `Each figure is the median of ${roundCount} rounds. The fastest and the slowest round typically differ by` +
+    ` ${Math.round(median(percents))} % of the rate, and at most by ${Math.round(Math.max(...percents))} %.`
+  );
+}
+
+function rounded(value: number, digits: number): string {
+  return value.toLocaleString('en', { minimumSignificantDigits: digits, maximumSignificantDigits: digits });
+}
