@@ -4,7 +4,6 @@
  *
  *     node benchmarks/release/against.bench.mjs OTHER_CHECKOUT [--in-flight 1024,256,64,8,1] [--durability interval]
  *
- * @needs checkout
  * @quick --in-flight 8
  */
 import { resolve } from 'node:path';

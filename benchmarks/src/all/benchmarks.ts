@@ -54,7 +54,7 @@ function scriptsIn(folder: string, below: string): string[] {
   });
 }
 
-/** The comment at the head of a script describes it by its first sentence, and may have the lines `@needs …` and `@quick …`. */
+/** Reads the comment at the head of a script: its first sentence, its usage, and the lines `@needs …` and `@quick …`. */
 function describeScript(folder: string, path: string): Benchmark {
   const file = join(folder, path);
   const [comment = ''] = /^(?:\/\*[^]*?\*\/|(?:\/\/.*\n)+)/m.exec(readFileSync(file, 'utf8')) ?? [];
@@ -71,6 +71,6 @@ function describeScript(folder: string, path: string): Benchmark {
     file,
     arguments: [],
     quickArguments: tag('quick'),
-    needs: tag('needs'),
+    needs: [...tag('needs'), ...(comment.includes(`${suffix} OTHER_CHECKOUT`) ? ['checkout'] : [])],
   };
 }
