@@ -4,6 +4,8 @@
  * whole process, so it includes the start and the check of the file.
  *
  *     node benchmarks/backup/import.bench.mjs OTHER_CHECKOUT [--records 1000000] [--value-bytes 100] [--turns 3]
+ *
+ * @quick --records 2000 --turns 1
  */
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

@@ -3,6 +3,8 @@
  * nodes at durability `interval`. The second part is left out where redis-server and redis-benchmark are not installed.
  *
  *     node benchmarks/redis/gateway.bench.mjs [turns, 9]
+ *
+ * @quick 1
  */
 import { execFile, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
