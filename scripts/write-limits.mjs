@@ -63,7 +63,7 @@ const shown = {
   },
   'apps/node': {
     publicRequestBytesMax: '',
-    admittedBytesMax: '',
+    inFlightBytesMax: '',
     clientBytesMax: '',
     operationsPerTurnMax: '',
     clientRequestsMaxDefault: '`--max-client-requests`',

@@ -1,18 +1,19 @@
 // A cluster member.
-export { createNode, type Node } from './node.js';
+export { createNode } from './start/create-node.js';
+export type { Node } from './node.js';
 export { defaults, memoryDirectory, type NodeOptions, type SecurityOptions } from './options.js';
 export { isStartFailure, StartFailure, type StartFailureReason } from './errors.js';
-export type { Member, MemberLiveness } from './cluster/members.js';
-export type { Dismissal } from './views/view-file.js';
+export type { Member, MemberLiveness } from './membership/views/members.js';
+export type { Dismissal } from './membership/views/view-file.js';
 export { formatPeerList, parsePeerList, type Peer } from './configuration/peer-list.js';
 export { softwareVersion } from './version.js';
 
 // For simulators.
 export { memberMemoryIntervalMs } from './limits.js';
-export { scatteredFounding } from './cluster/founding.js';
-export { writeNodeFile } from './cluster/node-file.js';
-export type { NodeComposition, NodeObserver, NodeWatchesPorts, OpenedEvent } from './composition.js';
-export type { FixedPlacement } from './cluster/placement.js';
+export { scatteredFounding } from './membership/identity/founding.js';
+export { writeNodeFile } from './membership/identity/node-file.js';
+export type { NodeComposition, NodeObserver, NodeWatchesPorts, OpenedEvent } from './simulator-hooks.js';
+export type { FixedPlacement } from './membership/views/placement.js';
 
 // What it touches: the interfaces, for simulated ones, and the real ones.
 export type { Clock, Logger, LoopDelay, NodePorts, Random, Timers } from './ports.js';
@@ -26,9 +27,9 @@ export type {
   PeerConnection,
   ReplicaService,
 } from './transport.js';
-export { systemPorts } from './system-ports.adapter.js';
-export { systemRandom } from './random.adapter.js';
-export { grpcTransport } from './grpc-transport.adapter.js';
+export { systemPorts } from './system/system-ports.adapter.js';
+export { systemRandom } from './system/random.adapter.js';
+export { grpcTransport } from './system/grpc-transport.adapter.js';
 
 // How `kv-node` ends.
 export { type ExitCode, exitCodes } from './process/exit-codes.js';

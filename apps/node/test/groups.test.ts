@@ -2,9 +2,9 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { firstView, type View } from '@kv/membership';
 import { ChangeRequest } from '@kv/proto';
 
-import { clusterIdOf } from '../src/cluster/cluster-identity.js';
-import { writeNodeFile } from '../src/cluster/node-file.js';
 import type { NodeOptions } from '../src/index.js';
+import { clusterIdOf } from '../src/membership/identity/cluster-identity.js';
+import { writeNodeFile } from '../src/membership/identity/node-file.js';
 import { createInMemoryCluster, type InMemoryCluster, until } from './in-memory-cluster.js';
 
 const ids = ['a', 'b', 'c', 'd', 'e', 'f'];

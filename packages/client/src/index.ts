@@ -35,7 +35,7 @@ export { type Lock } from './locks/held-lock.js';
 export { type Mirror } from './watches/mirror.js';
 export type { Watch, WatchEvent, WatchOptions } from '@kv/watch';
 export { type Change } from './updates/updater.js';
-export { type AnyEncoding, type Decoded, type Encodable, type Encoding } from './encoding.js';
+export { type AnyEncoding, type Decoded, type Encodable, type Encoding } from './arguments/encoding.js';
 export { type CustomEncoding, type DecodedTypes, type EncodableTypes } from '@kv/arguments';
 export { type Many } from './operations/many.js';
 export { type Previous, unknown } from './operations/previous.js';
@@ -51,15 +51,15 @@ export {
 } from './diagnostics.js';
 
 // For tools.
-export { parseEndpoints } from './endpoint.js';
+export { parseEndpoints } from './discovery/parse-endpoints.js';
 export {
   type ClusterDescription,
   type ClusterMember,
   type NodeStatus,
   type PurgingStatus,
-} from './operations/cluster-description.js';
-export { type KeyExplanation, type NodeVitals, type ReplicaExplanation } from './operations/diagnosis.js';
-export { checkedLifetimeMs, type Lifetime } from './lifetime.js';
+} from './admin/cluster-description.js';
+export { type KeyExplanation, type NodeVitals, type ReplicaExplanation } from './admin/diagnosis.js';
+export { checkedLifetimeMs, type Lifetime } from './arguments/lifetime.js';
 export { keyBytesMax, timeoutMsDefault, valueBytesMax } from './limits.js';
 
 // For tests, and other ways to reach a node.
@@ -73,4 +73,4 @@ export {
   type ExchangeSink,
 } from './transport/transport.js';
 export { grpcTransport } from './transport/grpc-transport.adapter.js';
-export type { ChangePlan, MemberChange } from './operations/member-change.js';
+export type { ChangePlan, MemberChange } from './admin/member-change.js';

@@ -3,25 +3,31 @@ import { isKvError, KvError } from '@kv/errors';
 import type { DescribeResponse, ExplainResponse, ScanRequest, StatusResponse } from '@kv/proto';
 import type { Watch, WatchOptions } from '@kv/watch';
 
-import { Attempts } from './attempts.js';
-import { BusyPoll } from './batching/busy-poll.js';
-import { keyBytes, prefixBytes } from './bounded-bytes.js';
-import { Endpoints } from './discovery/endpoints.js';
-import type { AnyEncoding, Decoded, Encodable } from './encoding.js';
-import { checkedEndpoint, parseEndpoints } from './endpoint.js';
-import { Hedges } from './hedges.js';
-import { scanTimeoutMsDefault } from './limits.js';
-import type { Lock } from './locks/held-lock.js';
-import { Locks } from './locks/locks.js';
-import { Call, type CallRequest } from './operations/call.js';
-import { clear } from './operations/clear.js';
 import {
   type ClusterDescription,
   clusterDescriptionOf,
   type NodeStatus,
   nodeStatusOf,
-} from './operations/cluster-description.js';
-import { type KeyExplanation, keyExplanationOf, type NodeVitals } from './operations/diagnosis.js';
+} from './admin/cluster-description.js';
+import { type KeyExplanation, keyExplanationOf, type NodeVitals } from './admin/diagnosis.js';
+import { type ChangePlan, changeRequestOf, type MemberChange } from './admin/member-change.js';
+import { keyBytes, prefixBytes } from './arguments/bounded-bytes.js';
+import type { AnyEncoding, Decoded, Encodable } from './arguments/encoding.js';
+import {
+  callerOptionNames,
+  changeNames,
+  clearOptionNames,
+  portNames,
+  scanOptionNames,
+} from './arguments/option-names.js';
+import { BusyPoll } from './batching/busy-poll.js';
+import { EndpointPool } from './discovery/endpoint-pool.js';
+import { checkedEndpoint, parseEndpoints } from './discovery/parse-endpoints.js';
+import { scanTimeoutMsDefault } from './limits.js';
+import type { Lock } from './locks/held-lock.js';
+import { Locks } from './locks/locks.js';
+import type { Operation } from './operations/base-operation.js';
+import { Call, type CallRequest } from './operations/call.js';
 import {
   type ConditionalResult,
   type KeyValueEntry,
@@ -31,19 +37,9 @@ import {
   type WriteResult,
 } from './operations/entry.js';
 import { type Many, runMany } from './operations/many.js';
-import { type ChangePlan, changeRequestOf, type MemberChange } from './operations/member-change.js';
 import { offered } from './operations/offered.js';
-import { defaultOptions, Operations } from './operations/operations.js';
+import { defaultOptions, OperationFactory } from './operations/operation-factory.js';
 import { Pace } from './operations/pace.js';
-import { Ranges } from './operations/ranges.js';
-import { type RunCall, runScan } from './operations/scan.js';
-import {
-  callerOptionNames,
-  changeNames,
-  clearOptionNames,
-  portNames,
-  scanOptionNames,
-} from './option-names.js';
 import {
   type CallerOptions,
   checkedBoolean,
@@ -69,18 +65,22 @@ import {
   type UpdateOptions,
   type WriteOptions,
 } from './options.js';
-import type { Operation } from './operation.js';
+import { clear } from './ranges/clear.js';
+import { Ranges } from './ranges/ranges.js';
+import { type RunCall, runScan } from './ranges/scan.js';
+import { Attempts } from './retries/attempts.js';
+import { Hedges } from './retries/hedges.js';
+import { TimestampBounds } from './retries/timestamp-bounds.js';
 import { Router } from './routing/router.js';
-import { TimestampBounds } from './timestamp-bounds.js';
+import { TwoOwners } from './routing/two-owners.js';
 import { grpcTransport } from './transport/grpc-transport.adapter.js';
 import { backgroundTimers, systemClock, systemRandom, systemTimers } from './transport/system.adapter.js';
-import { TwoOwners } from './two-owners.js';
 import { StoredEntries } from './updates/stored-entries.js';
 import { type Change, Updater } from './updates/updater.js';
 import { Waits } from './updates/waits.js';
+import { EncodedWatches } from './watches/encoded-watches.js';
 import type { Mirror } from './watches/mirror.js';
-import { Watches } from './watches/watches.js';
-import { Watching } from './watches/watching.js';
+import { ResumingWatches } from './watches/resuming-watches.js';
 
 /**
  * A client of one cluster, for as long as the application runs. The constructor only reads the files of `tls`; connections are made when they
@@ -89,16 +89,16 @@ import { Watching } from './watches/watching.js';
  */
 export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'> {
   readonly #options: ResolvedOptions<K, V>;
-  readonly #endpoints: Endpoints;
-  readonly #operations: Operations<K, V>;
+  readonly #endpoints: EndpointPool;
+  readonly #operations: OperationFactory<K, V>;
   readonly #attempts: Attempts;
   readonly #pace: Pace;
   readonly #ranges: Ranges<K, V>;
   readonly #waits: Waits;
   readonly #updater: Updater<K, V>;
   readonly #locks: Locks<K>;
-  readonly #watches: Watches;
-  readonly #watching: Watching<K, V>;
+  readonly #watches: ResumingWatches;
+  readonly #encodedWatches: EncodedWatches<K, V>;
   readonly #backgroundTimers = backgroundTimers();
 
   /**
@@ -124,7 +124,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     const { routing, hedging, coordinating, busyPollMs } = this.#options;
     const shared = { clock, timers, random };
     const timestamps = new TimestampBounds();
-    const endpoints = new Endpoints(
+    const endpoints = new EndpointPool(
       { endpoints: parsed, usesMembers: routing },
       { ...shared, transport, timestamps },
     );
@@ -142,14 +142,14 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
       timers,
     );
     const hedges = new Hedges({ isOn: hedging });
-    this.#operations = new Operations(this.#options, { ...shared, router, timestamps, hedges });
+    this.#operations = new OperationFactory(this.#options, { ...shared, router, timestamps, hedges });
     this.#waits = new Waits(this.#options, shared);
     const entries = new StoredEntries(this.#attempts, { timestamps, hedges });
     const loopPorts = { ...shared, entries, waits: this.#waits };
     this.#updater = new Updater(this.#options, loopPorts);
     const background = { ...shared, timers: ports.timers ?? this.#backgroundTimers };
-    this.#watches = new Watches({ ...background, attempts: this.#attempts, endpoints });
-    this.#watching = new Watching(this.#options, this.#watches, shared);
+    this.#watches = new ResumingWatches({ ...background, attempts: this.#attempts, endpoints });
+    this.#encodedWatches = new EncodedWatches(this.#options, this.#watches, shared);
     this.#locks = new Locks(this.#options, { ...loopPorts, ...background, watches: this.#watches });
   }
 
@@ -365,12 +365,12 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    * no log, so states in between may be skipped. After `stale` it reconnects and finds what has changed meanwhile.
    */
   watch(options: WatchOptions<Encodable<K>>): Watch<Decoded<K>, Decoded<V>> {
-    return this.#watching.watch(options);
+    return this.#encodedWatches.watch(options);
   }
 
   /** A read-only map of a prefix in this process, which a watch keeps current. It resolves once it is synced. */
   mirror(options: MirrorOptions<K>): Promise<Mirror<Encodable<K>, Decoded<K>, Decoded<V>>> {
-    return this.#watching.mirror(options);
+    return this.#encodedWatches.mirror(options);
   }
 
   /** Members, partitions and their owners. If the endpoints belong to different clusters, it describes the largest. */

@@ -4,7 +4,9 @@ import type { Version } from '@kv/hlc';
 import { ConsistencyLevel as LevelMessage } from '@kv/proto';
 import type { WatchedKeys } from '@kv/watch';
 
-import { type AnyEncoding, codecOf, type Encodable } from './encoding.js';
+import { type AnyEncoding, codecOf, type Encodable } from './arguments/encoding.js';
+import type { Lifetime } from './arguments/lifetime.js';
+import { clientOptionNames } from './arguments/option-names.js';
 import {
   busyPollMsMax,
   bytesMaxDefault,
@@ -13,8 +15,6 @@ import {
   timeoutMsDefault,
   timeoutMsMax,
 } from './limits.js';
-import type { Lifetime } from './lifetime.js';
-import { clientOptionNames } from './option-names.js';
 import type { Clock, Random, Timers } from './ports.js';
 import type { ClientTransport } from './transport/transport.js';
 

@@ -1,7 +1,7 @@
 import { KvError, type Outcome, toKvError } from '@kv/errors';
 
+import type { UpdateRequest } from './coordinator/updates/update.js';
 import { codeOfRefusal, type Failure, type TimestampRefusal } from './quorum/failure.js';
-import type { UpdateRequest } from './updates/update.js';
 
 /** @param cause why the caller gave up, if it did */
 export function quorumError(failure: Failure, cause: unknown): KvError {

@@ -27,8 +27,8 @@ export type {
   TouchResult,
   WriteResult,
 } from './coordinator/requests.js';
-export type { Forwarder } from './updates/forwarding.js';
-export type { KeyState, Update, UpdateRequest, UpdateResult } from './updates/update.js';
+export type { Forwarder } from './coordinator/updates/forwarding.js';
+export type { KeyState, Update, UpdateRequest, UpdateResult } from './coordinator/updates/update.js';
 export type { Notices, NoticesReply, NoticesRequest } from './watches/notices.js';
 export { Notifier } from './watches/notifier.js';
 export type { WatchScope } from './watches/watch.js';
@@ -82,7 +82,7 @@ export { createLocalReplica } from './replica/local-replica.js';
 export { OwnersHeadroom } from './replica/owners-headroom.js';
 export { replicaOfEpoch } from './replica/of-epoch.js';
 export type { LocalReplicaPorts, ReplicaObserver, Traffic } from './replica/local-ports.js';
-export { createTimestampIssuer } from './coordinator/timestamp-issuer.js';
+export { createTimestampIssuer } from './coordinator/writes/timestamp-issuer.js';
 
 // For a node that loses its data, and for copies that drift apart.
 export {
@@ -90,14 +90,14 @@ export {
   type AdmissionEffect,
   type AdmissionInput,
   createAdmissionCore,
-} from './rebuild/admission-core.js';
+} from './admission/admission-core.js';
 export {
   type Directory,
   isMistaken,
   judgeDirectory,
   newerDirectory,
   withoutLength,
-} from './rebuild/directory.js';
+} from './admission/directory.js';
 export { type RebuildCounters, Rebuilder } from './rebuild/rebuilder.js';
 export { Dropper } from './rebuild/dropper.js';
 export { Transfer } from './rebuild/transfer.js';
@@ -117,5 +117,5 @@ export { type Decisions, soundDecisions } from './quorum/decisions.js';
 export { createWriteCore } from './quorum/write-core.js';
 export { createReadCore } from './quorum/read-core.js';
 export { isAbove, newestRecord } from './quorum/newest-record.js';
-export { boundsOfPrefix } from './coordinator/scan.js';
+export { boundsOfPrefix } from './coordinator/scans/scan.js';
 export { keyBytesMax, recordsReturnedMax } from './limits.js';

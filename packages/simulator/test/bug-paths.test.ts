@@ -98,7 +98,11 @@ describe('a deliberate bug', () => {
 
   it('is looked for where operations are carried out', () => {
     const files = new Set([...sound].map((name) => name.split(':')[0]));
-    for (const file of ['coordinator/write-batch', 'coordinator/read-batch', 'replica/local-writes']) {
+    for (const file of [
+      'coordinator/batching/write-batch',
+      'coordinator/batching/read-batch',
+      'replica/local-writes',
+    ]) {
       expect(files).toContain(`replication/dist/${file}`);
     }
     expect(files).toContain('storage/dist/engine/apply-records');

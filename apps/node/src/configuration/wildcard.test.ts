@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { confirmIdentity, createIdentity } from '../cluster/resolve-identity.js';
+import { confirmIdentity, createIdentity } from '../membership/identity/resolve-identity.js';
 import { parsePeerList } from './peer-list.js';
 
 const nobody = () => Promise.resolve(undefined);

@@ -7,15 +7,14 @@ import { formatMetrics } from '../monitoring/metrics.js';
 import { Survey } from '../monitoring/survey.js';
 import { connectionLimitsOf, defaults, type NodeOptions } from '../options.js';
 import type { NodePorts } from '../ports.js';
-import type { Served, ServiceSources } from '../services.js';
-import type { Teardown } from '../teardown.js';
+import type { Served, ServiceSources } from '../start/create-services.js';
+import type { Teardown } from '../start/teardown.js';
 import type { CallContext, Listener } from '../transport.js';
 import { createRouter } from './router.js';
 import { createRoutes } from './routes.js';
 
 interface HttpSources extends ServiceSources, Served {
   readonly listener: Listener;
-  /** Under which others reach the node. */
   readonly teardown: Teardown;
 }
 
@@ -57,7 +56,7 @@ export async function openHttpPort(
 }
 
 async function figuresOf(
-  { parts, cluster, members, admission, listener, security }: HttpSources,
+  { parts, cluster, members, shedder, listener, security }: HttpSources,
   context: CallContext,
 ): Promise<Omit<Figures, 'process'>> {
   return {
@@ -68,7 +67,7 @@ async function figuresOf(
     antiEntropy: parts.epochs.counters.antiEntropy,
     rebuild: parts.epochs.counters.rebuild,
     members: members(),
-    admitted: admission.load(),
+    inFlight: shedder.load(),
     connections: listener.connections,
     refusedCalls: security.gate.refusedCalls,
     watches: parts.watches.size,

@@ -2,8 +2,8 @@
 import { type Directory as DirectoryMessage, DirectoryVerdict, type PingResponse } from '@kv/proto/internal';
 import type { Directory } from '@kv/replication';
 
-import type { JudgedAnswer, Judgement } from '../cluster/membership-status.js';
-import { rulesKnown } from '../cluster/shared-rules.js';
+import type { JudgedAnswer, Judgement } from '../membership/admission/membership-status.js';
+import { rulesKnown } from '../membership/admission/shared-rules.js';
 
 export function fromDirectory(directory: Directory): DirectoryMessage {
   return { ...directory, id: Buffer.from(directory.id, 'hex') };

@@ -3,7 +3,7 @@ import { type HybridLogicalClock, isTimestamp, memberOf, type Timestamp } from '
 import type { ReplyHeader, RequestHeader } from '@kv/proto/internal';
 import { type Incarnation, type ReplyFacts, ReplicaUnreachable } from '@kv/replication';
 
-import { knowsUpdates, rulesKnown } from '../cluster/shared-rules.js';
+import { knowsUpdates, rulesKnown } from '../membership/admission/shared-rules.js';
 import type { Clock } from '../ports.js';
 
 export interface HeaderOptions {

@@ -8,7 +8,7 @@ import { hashKey } from '@kv/storage';
 import { slowLinesPerSecondMax } from '../limits.js';
 import type { NodePorts } from '../ports.js';
 import type { Principal } from '../security/principal.js';
-import { throttledWarnings } from '../throttled-log.js';
+import { throttledWarnings } from './throttled-log.js';
 
 export const latencyBoundsMs: readonly number[] = [
   0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000,

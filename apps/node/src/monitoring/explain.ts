@@ -6,8 +6,8 @@ import type { ReadAnswer } from '@kv/replication';
 import { hashKey, partitionOfHash } from '@kv/storage';
 
 import { surveyTimeoutMs } from '../limits.js';
-import type { NodeParts } from '../node-parts.js';
 import type { NodePorts } from '../ports.js';
+import type { NodeParts } from '../start/parts.js';
 import { type Copy, judgeCopies } from './verdict.js';
 
 export function createExplainer(

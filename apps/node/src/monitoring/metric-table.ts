@@ -4,7 +4,7 @@ import type { VitalsResponse, StatusResponse } from '@kv/proto';
 import type { AntiEntropyCounters, Coordinator, RebuildCounters } from '@kv/replication';
 import type { EngineStats } from '@kv/storage';
 
-import type { Member } from '../cluster/members.js';
+import type { Member } from '../membership/views/members.js';
 import type { Listener } from '../transport.js';
 import type { ProcessWatch } from './process-watch.adapter.js';
 
@@ -17,7 +17,7 @@ export interface Figures {
   readonly antiEntropy: AntiEntropyCounters;
   readonly rebuild: RebuildCounters;
   readonly members: readonly Member[];
-  readonly admitted: { readonly requests: number; readonly bytes: number };
+  readonly inFlight: { readonly requests: number; readonly bytes: number };
   readonly connections: Listener['connections'];
   readonly refusedCalls: number;
   readonly watches: number;
@@ -42,8 +42,8 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     'member',
   ],
 
-  kv_queued_requests: ['Requests of clients that are not answered yet.', (f) => f.admitted.requests],
-  kv_queued_request_bytes: ['What these requests count against the limit.', (f) => f.admitted.bytes],
+  kv_queued_requests: ['Requests of clients that are not answered yet.', (f) => f.inFlight.requests],
+  kv_queued_request_bytes: ['What these requests count against the limit.', (f) => f.inFlight.bytes],
   kv_queued_log_records: ['Records that are not durable yet.', (f) => f.engine.appended - f.engine.durable],
   kv_connections: ['Open connections to the gRPC port.', (f) => f.connections?.size],
   kv_connection_bytes: ['Streams, unfinished requests and unread answers.', (f) => f.connections?.heldBytes],

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { StatusResponse } from '@kv/proto';
 
-import type { Member } from '../cluster/members.js';
+import type { Member } from '../membership/views/members.js';
 import { isSafeToRestart } from './safe-to-restart.js';
 
 it.each<[string, number, Partial<StatusResponse> | undefined, boolean]>([

@@ -2,8 +2,8 @@
 import { standingOf, type Standings } from '@kv/membership';
 import type { VitalsResponse, StatusResponse } from '@kv/proto';
 
-import type { Member } from '../cluster/members.js';
 import { surveyTimeoutMs } from '../limits.js';
+import type { Member } from '../membership/views/members.js';
 import type { NodePorts } from '../ports.js';
 import type { ClusterService, PeerConnection } from '../transport.js';
 

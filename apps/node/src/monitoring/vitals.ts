@@ -1,9 +1,9 @@
 import type { VitalsResponse } from '@kv/proto';
 
-import type { Member } from '../cluster/members.js';
-import type { NodeParts } from '../node-parts.js';
+import type { Member } from '../membership/views/members.js';
 import type { LoopDelay } from '../ports.js';
 import type { Security } from '../security/security.js';
+import type { NodeParts } from '../start/parts.js';
 import { type CallMeter, latencyBoundsMs } from './call-meter.js';
 
 export interface VitalsSources {

@@ -6,8 +6,8 @@ import { KvError } from '@kv/errors';
 import { systemClock, systemTimers } from '@kv/storage';
 import { createRecordingLogger } from '@kv/testing';
 
+import { grpcTransport } from '../system/grpc-transport.adapter.js';
 import type { Listener, NodeServices, PeerConnection, ReplicaService } from '../transport.js';
-import { grpcTransport } from '../grpc-transport.adapter.js';
 
 const transport = grpcTransport({
   clock: systemClock(),

@@ -22,8 +22,10 @@ import {
   type UpdateResult,
 } from '@kv/replication';
 
-import type { MembershipStatus } from '../cluster/membership-status.js';
-import type { ProbedPeer } from '../cluster/probe.js';
+import type { MembershipStatus } from '../membership/admission/membership-status.js';
+import type { ProbedPeer } from '../membership/liveness/probe.js';
+import type { ViewKeeper } from '../membership/views/view-keeper.js';
+import { ViewLearner } from '../membership/views/view-learner.js';
 import { fromDirectory, toJudgedAnswer } from '../messages/directory-messages.js';
 import {
   type HeaderOptions,
@@ -38,8 +40,6 @@ import { fromView, toHeartbeat, toView, toVotes } from '../messages/view-message
 import type { Clock, Logger, Timers } from '../ports.js';
 import { answerWithinMs } from '../server/call-options.js';
 import type { NodeTransport, PeerConnection } from '../transport.js';
-import type { ViewKeeper } from '../views/view-keeper.js';
-import { ViewLearner } from '../views/view-learner.js';
 import { createMemberChannel } from './member-channel.js';
 import { createRemoteReplica } from './remote-replica.js';
 import { RivalWatch } from './rival-watch.js';

@@ -11,8 +11,9 @@ import { type NodeConfiguration, readCommandLine } from '../configuration/comman
 import type { LogLevel } from '../configuration/settings.js';
 import { isStartFailure, type StartFailureReason } from '../errors.js';
 import { stopMs } from '../limits.js';
-import { createNode, type Node } from '../node.js';
-import { systemPorts } from '../system-ports.adapter.js';
+import type { Node } from '../node.js';
+import { createNode } from '../start/create-node.js';
+import { systemPorts } from '../system/system-ports.adapter.js';
 import { softwareVersion } from '../version.js';
 import { type ExitCode, exitCodes } from './exit-codes.js';
 import { LogOutput, standardOutputSink } from './log-output.adapter.js';

@@ -3,8 +3,8 @@ import { KvError } from '@kv/errors';
 import type { RemoteEnd } from '@kv/streams';
 
 import { refusalLinesPerSecondMax, reloadIntervalMs } from '../limits.js';
+import { throttledWarnings } from '../monitoring/throttled-log.js';
 import type { NodePorts } from '../ports.js';
-import { throttledWarnings } from '../throttled-log.js';
 import { identify, identifyInTransition, type Policy, type Proof } from './identify.js';
 import { authorize, type ClientLoad, type Principal } from './principal.js';
 

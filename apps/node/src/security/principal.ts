@@ -11,7 +11,7 @@ export interface Principal {
   readonly client?: ClientLoad;
 }
 
-/** What admission has taken on for one connection. */
+/** The requests in flight of one connection, as the load shedder counts them. */
 export interface ClientLoad {
   requestsUnderWay: number;
   bytesUnderWay: number;

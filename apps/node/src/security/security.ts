@@ -10,7 +10,7 @@ import { clusterSecretLengthMin } from '../limits.js';
 import { pathOf } from '../messages/method-path.js';
 import { defaults, type NodeOptions } from '../options.js';
 import type { NodePorts } from '../ports.js';
-import type { Teardown } from '../teardown.js';
+import type { Teardown } from '../start/teardown.js';
 import { checkSecurityOptions } from './check-options.js';
 import { Gate } from './gate.js';
 import { asksForProof, clusterSecretHeader, type Policy } from './identify.js';

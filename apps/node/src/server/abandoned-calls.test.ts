@@ -5,8 +5,8 @@ import { systemClock, systemTimers } from '@kv/storage';
 import { createRecordingLogger } from '@kv/testing';
 import { createChannel, createClient } from 'nice-grpc';
 
+import { grpcTransport } from '../system/grpc-transport.adapter.js';
 import type { ClusterService, NodeServices } from '../transport.js';
-import { grpcTransport } from '../grpc-transport.adapter.js';
 
 const abortedCalls = 20;
 

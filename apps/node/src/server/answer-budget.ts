@@ -1,10 +1,10 @@
 import { KvError } from '@kv/errors';
 
-import { admissionRetryMs, answerBytesMax } from '../limits.js';
+import { overloadedRetryMs, answerBytesMax } from '../limits.js';
 import type { Timers } from '../ports.js';
 
 /**
- * Bounds the values that are copied into answers. Admission counts requests, but one small message can ask for the largest value
+ * Bounds the values that are copied into answers. The load shedder counts requests, but one small message can ask for the largest value
  * 30,000 times, and all of the answers would be made before the first one leaves.
  */
 export class AnswerBudget {
@@ -30,5 +30,5 @@ export class AnswerBudget {
 
 /** One for all: thousands are refused together, and a stack trace for each would hold up the other clients. */
 const noRoom = new KvError('overloaded', 'too many bytes of answers wait to be read', {
-  retryAfterMs: admissionRetryMs,
+  retryAfterMs: overloadedRetryMs,
 });

@@ -10,16 +10,16 @@ import type { ClockFence, HybridLogicalClock } from '@kv/hlc';
 import { type Heartbeat, isChanging, memberNumbered } from '@kv/membership';
 import type { Durability, StorageEngine } from '@kv/storage';
 
-import type { Member } from '../cluster/members.js';
-import type { NodeIdentity } from '../cluster/node-file.js';
-import type { FixedPlacement } from '../cluster/placement.js';
+import type { Epochs } from '../epochs/epochs.js';
+import type { ChangeRequests } from '../membership/changes/change-requests.js';
+import type { ViewChanger } from '../membership/changes/view-changer.js';
+import type { NodeIdentity } from '../membership/identity/node-file.js';
+import type { Member } from '../membership/views/members.js';
+import type { FixedPlacement } from '../membership/views/placement.js';
+import type { ViewKeeper } from '../membership/views/view-keeper.js';
 import type { Clock } from '../ports.js';
 import { authorize, localPrincipal } from '../security/principal.js';
 import type { ClusterService } from '../transport.js';
-import type { ChangeRequests } from '../views/change-requests.js';
-import type { Epochs } from '../views/epochs.js';
-import type { ViewChanger } from '../views/view-changer.js';
-import type { ViewKeeper } from '../views/view-keeper.js';
 
 export interface ClusterServiceOptions {
   readonly identity: NodeIdentity;
@@ -102,7 +102,7 @@ function statusOf(
     ...{ id: identity.id, clusterId: identity.clusterId, version, durability, uptimeMs },
     serving: isServing(),
     ...engine.stats(),
-    // Operators watch the figure that admission compares with the limit.
+    // Operators watch the figure that the engine's capacity check compares with the limit.
     memoryBytes,
     damagedPartitions: [...suspects].filter((partition) => placement.owns(partition)),
     standing: { isAdmitted, isIntact, hasLostDisk, areVotesWhole },

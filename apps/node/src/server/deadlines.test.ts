@@ -4,7 +4,7 @@ import { errorTrailerKey, kvErrorFromFailure, SessionRequest } from '@kv/proto';
 import { systemClock, systemTimers } from '@kv/storage';
 import { createRecordingLogger } from '@kv/testing';
 
-import { grpcTransport } from '../grpc-transport.adapter.js';
+import { grpcTransport } from '../system/grpc-transport.adapter.js';
 import type { NodeServices, Session } from '../transport.js';
 
 const asIs = (bytes: Buffer): Buffer => bytes;

@@ -14,7 +14,7 @@ export function createKvService(
   options: { readonly requestTimeoutMs: number },
   ports: SessionServicePorts & { readonly coordinator: Coordinator },
 ): Omit<KvService, 'watch'> {
-  const { coordinator, admission } = ports;
+  const { coordinator, shedder } = ports;
   return {
     session: createSessionService(options, ports),
     touch: async ({ key, ttlMs, stampAbove: lowerBound, stampNotAfter: upperBound }, context) => {
@@ -22,21 +22,21 @@ export function createKvService(
       authorize(principal.identity(), 'touch', key);
       let taken = 0;
       // A touch stores the value again, so it costs what a put of that value does.
-      const admit = (valueBytes: number): void => {
-        if (taken > 0) admission.give(taken, principal.client);
+      const reserveBytes = (valueBytes: number): void => {
+        if (taken > 0) shedder.give(taken, principal.client);
         taken = 0;
         const bytes = requestOverheadBytes + key.length + valueBytes;
-        admission.take(bytes, principal.client);
+        shedder.take(bytes, principal.client);
         taken = bytes;
       };
-      admit(0);
+      reserveBytes(0);
       try {
         return await coordinator.touchEntry(
-          { key, ttlMs, lowerBound, upperBound, admit },
+          { key, ttlMs, lowerBound, upperBound, reserveBytes },
           scanOptions(context),
         );
       } finally {
-        if (taken > 0) admission.give(taken, principal.client);
+        if (taken > 0) shedder.give(taken, principal.client);
       }
     },
     range: async ({ from, before, reverse, limit, omitValues, consistency }, context) => {
@@ -44,7 +44,7 @@ export function createKvService(
       const request = { from, before, reverse, limit, omitValues, consistency: toConsistency(consistency) };
       // Before it is narrowed to what the user may read, which could hide a wrong bound.
       coordinator.check.range(request);
-      admission.take(requestOverheadBytes, principal.client);
+      shedder.take(requestOverheadBytes, principal.client);
       try {
         const { entries, rest } = await rangeReadable(principal.identity(), request, (part) =>
           coordinator.range(part, scanOptions(context)),
@@ -52,7 +52,7 @@ export function createKvService(
         const next = rest === undefined ? noBytes : asBuffer(reverse ? rest.before : rest.from);
         return { entries: entries.map(omitValues ? fromKey : fromEntry), next };
       } finally {
-        admission.give(requestOverheadBytes, principal.client);
+        shedder.give(requestOverheadBytes, principal.client);
       }
     },
     scan: async function* ({ prefix, after, limit, consistency }, context) {
@@ -60,14 +60,14 @@ export function createKvService(
       const request = { prefix, after, limit, consistency: toConsistency(consistency) };
       coordinator.check.scan(request);
       // The coordinator bounds its pages; only what keeps the scan itself is counted.
-      admission.take(requestOverheadBytes, principal.client);
+      shedder.take(requestOverheadBytes, principal.client);
       try {
         const pages = scanReadable(principal, request, (part) =>
           coordinator.scan(part, scanOptions(context)),
         );
         for await (const page of pages) yield fromScanPage(page);
       } finally {
-        admission.give(requestOverheadBytes, principal.client);
+        shedder.give(requestOverheadBytes, principal.client);
       }
     },
   };

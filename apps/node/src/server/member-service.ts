@@ -4,17 +4,17 @@ import { memberOf } from '@kv/hlc';
 import { movedAddresses } from '@kv/membership';
 import type { PingRequest, ReplyHeader } from '@kv/proto/internal';
 
-import { clusterIdOf } from '../cluster/cluster-identity.js';
-import type { Judgement } from '../cluster/membership-status.js';
-import { knowsUpdates } from '../cluster/shared-rules.js';
+import type { Judgement } from '../membership/admission/membership-status.js';
+import { knowsUpdates } from '../membership/admission/shared-rules.js';
+import type { ChangeRequests } from '../membership/changes/change-requests.js';
+import { clusterIdOf } from '../membership/identity/cluster-identity.js';
 import { fromJudgement, toDirectory } from '../messages/directory-messages.js';
 import { checkedHeader, checkedTimestamp, replyHeader } from '../messages/message-header.js';
 import { fromReport } from '../messages/reply-messages.js';
 import { fromHeartbeat, fromView, fromVotes, toView } from '../messages/view-messages.js';
-import type { NodeParts } from '../node-parts.js';
 import type { Clock } from '../ports.js';
+import type { NodeParts } from '../start/parts.js';
 import type { ReplicaService } from '../transport.js';
-import type { ChangeRequests } from '../views/change-requests.js';
 
 export type MemberService = Pick<ReplicaService, 'ping' | 'round' | 'vote' | 'join'>;
 

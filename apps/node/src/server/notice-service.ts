@@ -1,8 +1,8 @@
 /** Notices for the watches that other members serve (rule 41). */
 import { checkedHeader, replyHeader } from '../messages/message-header.js';
 import { fromNotices } from '../messages/notice-messages.js';
-import type { NodeParts } from '../node-parts.js';
 import type { Clock } from '../ports.js';
+import type { NodeParts } from '../start/parts.js';
 import type { ReplicaService } from '../transport.js';
 
 export function createNoticeService(

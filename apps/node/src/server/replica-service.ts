@@ -8,8 +8,8 @@ import type { RequestHeader } from '@kv/proto/internal';
 import { type Bits, countBits, type Replica, type WriteAnswers, recordsReturnedMax } from '@kv/replication';
 import { countRecords } from '@kv/storage';
 
-import type { MembershipStatus } from '../cluster/membership-status.js';
 import { digestsPerMessageMax, operationsPerMessageMax, scanPageBytesMax } from '../limits.js';
+import type { MembershipStatus } from '../membership/admission/membership-status.js';
 import { toKeys } from '../messages/key-column.js';
 import {
   checkedHeader,

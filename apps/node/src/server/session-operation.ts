@@ -22,7 +22,6 @@ import { requestOverheadBytes } from '../limits.js';
 import { updateOf } from '../messages/update-messages.js';
 import type { MeteredCall } from '../monitoring/call-meter.js';
 import { authorize, type Principal } from '../security/principal.js';
-import type { Admission } from './admission.js';
 import { answerWithinMs, toConsistency, toVersion } from './call-options.js';
 import {
   fromConditionalResult,
@@ -32,6 +31,7 @@ import {
   fromReplicaWriteResult,
   fromWriteResult,
 } from './kv-messages.js';
+import type { LoadShedder } from './load-shedder.js';
 import type { ResultMessages } from './result-messages.js';
 
 export type OperationName = Exclude<OperationFields['request'], undefined>;
@@ -50,7 +50,7 @@ export interface SessionOperation extends RunningOperation, MeteredCall {
 export interface OperationHost {
   readonly requestTimeoutMs: number;
   readonly submit: Submissions;
-  readonly admission: Admission;
+  readonly shedder: LoadShedder;
   readonly principal: Principal;
   /** When the message came that is being read. */
   readonly receivedAtMs: number;
@@ -241,8 +241,8 @@ class Submitted implements SessionOperation, PutRequest, CallOptions, Caller<unk
   readonly #reserves: boolean;
   readonly #kind: Kind;
   readonly #host: OperationHost;
-  /** What admission keeps for it: 0 before it was taken on, and once it was given back. */
-  #admittedBytes = 0;
+  /** What the load shedder counts for it: 0 before it was taken on, and once it was given back. */
+  #takenBytes = 0;
   /** Undefined as long as it is being begun; it may be answered within that. */
   #running: RunningOperation | undefined;
 
@@ -283,10 +283,10 @@ class Submitted implements SessionOperation, PutRequest, CallOptions, Caller<unk
   }
 
   begin(): void {
-    const { admission, submit } = this.#host;
+    const { shedder, submit } = this.#host;
     const bytes = requestOverheadBytes + this.key.length + this.value.length;
-    admission.take(bytes, this.principal.client);
-    this.#admittedBytes = bytes;
+    shedder.take(bytes, this.principal.client);
+    this.#takenBytes = bytes;
     this.#running = this.#kind.submit(this, submit);
   }
 
@@ -298,7 +298,7 @@ class Submitted implements SessionOperation, PutRequest, CallOptions, Caller<unk
   resolve(result: unknown): void {
     this.#giveBack();
     const valueBytes = this.omitsValue ? 0 : (this.#kind.valueBytes?.(result as never) ?? 0);
-    // Admission has counted a small value already.
+    // The load shedder has counted a small value already.
     const refusal = valueBytes > requestOverheadBytes ? this.#host.refusalOfValue(valueBytes) : undefined;
     if (refusal === undefined) this.#host.end(this)?.add(this.#kind.result(result as never, this));
     else this.#host.fail(this, refusal);
@@ -319,8 +319,8 @@ class Submitted implements SessionOperation, PutRequest, CallOptions, Caller<unk
   }
 
   #giveBack(): void {
-    if (this.#admittedBytes === 0) return;
-    this.#host.admission.give(this.#admittedBytes, this.principal.client);
-    this.#admittedBytes = 0;
+    if (this.#takenBytes === 0) return;
+    this.#host.shedder.give(this.#takenBytes, this.principal.client);
+    this.#takenBytes = 0;
   }
 }

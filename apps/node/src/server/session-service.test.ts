@@ -25,8 +25,8 @@ import type {
 import { encodeRecord, readRecord } from '@kv/storage';
 import { createManualClock, createManualTimers, createRecordingLogger } from '@kv/testing';
 
-import { createAdmission } from './admission.js';
 import { requestOverheadBytes } from '../limits.js';
+import { createLoadShedder } from './load-shedder.js';
 import { createSessionService } from './session-service.js';
 
 interface Asked {
@@ -43,7 +43,7 @@ interface Submitted {
   readonly caller: Caller<unknown>;
 }
 
-function openSession({ admittedBytesMax = 2 ** 20 } = {}) {
+function openSession({ inFlightBytesMax = 2 ** 20 } = {}) {
   const asked: Asked[] = [];
   const messages: (readonly OperationResult[])[] = [];
   const timers = createManualTimers(createManualClock());
@@ -87,8 +87,8 @@ function openSession({ admittedBytesMax = 2 ** 20 } = {}) {
       reserveAhead: () => reserved.shift(),
     },
   } as unknown as Coordinator;
-  const admission = createAdmission({ bytesMax: admittedBytesMax, delayMsMax: 1, retryAfterMs: 30 }, {});
-  const ports = { coordinator, admission, timers, logger };
+  const shedder = createLoadShedder({ bytesMax: inFlightBytesMax, delayMsMax: 1, retryAfterMs: 30 }, {});
+  const ports = { coordinator, shedder, timers, logger };
   const session = createSessionService(
     { requestTimeoutMs: 1_000 },
     ports,
@@ -352,7 +352,7 @@ describe('a session', () => {
 
   it('refuses single operations while too much is under way, and gives back once what each took', async () => {
     const { session, send, asked, messages, turn } = openSession({
-      admittedBytesMax: 2 * (requestOverheadBytes + 2),
+      inFlightBytesMax: 2 * (requestOverheadBytes + 2),
     });
     const refused = async (): Promise<number[]> => {
       await turn();

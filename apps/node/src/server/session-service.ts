@@ -8,13 +8,14 @@ import { KVDefinition, kvErrorToMessage, readSessionRequest } from '@kv/proto';
 import type { Coordinator, Submissions } from '@kv/replication';
 import { UnderWay } from '@kv/streams';
 
-import type { Admission } from './admission.js';
-import { AnswerBudget } from './answer-budget.js';
+import { pathOf } from '../messages/method-path.js';
 import type { CallMeter, CallTotals } from '../monitoring/call-meter.js';
 import type { Logger, Timers } from '../ports.js';
 import { localPrincipal, type Principal } from '../security/principal.js';
 import type { Session, SessionPorts } from '../transport.js';
+import { AnswerBudget } from './answer-budget.js';
 import { Drain } from './drain.js';
+import type { LoadShedder } from './load-shedder.js';
 import { ResultMessages } from './result-messages.js';
 import {
   createOperation,
@@ -24,12 +25,11 @@ import {
   type SessionOperation,
 } from './session-operation.js';
 import { readPath, toldError } from './told-error.js';
-import { pathOf } from '../messages/method-path.js';
 
 export interface SessionServicePorts {
-  /** Takes what it is given: each operation asks `admission` itself. */
+  /** Takes what it is given: each operation asks `shedder` itself. */
   readonly coordinator: Pick<Coordinator, 'submit'>;
-  readonly admission: Admission;
+  readonly shedder: LoadShedder;
   readonly meter?: CallMeter | undefined;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -57,7 +57,7 @@ const tracedRefusalsMax = 8;
 class CoordinatedSession implements Session, OperationHost {
   readonly requestTimeoutMs: number;
   readonly submit: Submissions;
-  readonly admission: Admission;
+  readonly shedder: LoadShedder;
   readonly principal: Principal;
   receivedAtMs = 0;
   readonly #ports: CoordinatedSessionPorts;
@@ -72,7 +72,7 @@ class CoordinatedSession implements Session, OperationHost {
   constructor({ requestTimeoutMs }: { readonly requestTimeoutMs: number }, ports: CoordinatedSessionPorts) {
     this.requestTimeoutMs = requestTimeoutMs;
     this.submit = ports.coordinator.submit;
-    this.admission = ports.admission;
+    this.shedder = ports.shedder;
     this.principal = ports.principal ?? localPrincipal;
     this.#ports = ports;
   }

@@ -4,8 +4,8 @@ import type { UpdateResult } from '@kv/replication';
 
 import { checkedHeader, replyHeader } from '../messages/message-header.js';
 import { fromUpdateResult, toUpdateRequest } from '../messages/update-messages.js';
-import type { NodeParts } from '../node-parts.js';
 import type { Clock } from '../ports.js';
+import type { NodeParts } from '../start/parts.js';
 import type { ReplicaService } from '../transport.js';
 
 export function createUpdateService(

@@ -6,8 +6,8 @@
 import { toKvError } from '@kv/errors';
 import type { DescribeResponse, Member } from '@kv/proto';
 
-import { attemptsMax } from '../failure.js';
 import type { Clock } from '../ports.js';
+import { attemptsMax } from '../retries/failure.js';
 import type { CallOptions, ClientConnection } from '../transport/transport.js';
 
 export interface Health {

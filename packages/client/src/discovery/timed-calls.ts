@@ -1,8 +1,8 @@
 import { KvError } from '@kv/errors';
 
-import { closedError } from '../failure.js';
 import { contactTimeoutMs } from '../limits.js';
 import type { Timers } from '../ports.js';
+import { closedError } from '../retries/failure.js';
 import type { CallOptions } from '../transport/transport.js';
 
 /** Calls that the client makes for itself. They must be answered soon, and end when the client is closed. */

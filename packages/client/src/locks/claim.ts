@@ -6,7 +6,7 @@ import { isKvError } from '@kv/errors';
 import { physicalMs, type Timestamp, type Version } from '@kv/hlc';
 
 import { leaseMarginMs } from '../limits.js';
-import type { Bounds } from '../operation.js';
+import type { Bounds } from '../operations/base-operation.js';
 import type { Clock, Random } from '../ports.js';
 import type { StoredEntries } from '../updates/stored-entries.js';
 

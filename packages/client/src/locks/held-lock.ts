@@ -1,6 +1,5 @@
 import { isKvError, KvError, toKvError } from '@kv/errors';
 
-import { closedError } from '../failure.js';
 import {
   backoffMsFirst,
   extensionPauseShare,
@@ -9,6 +8,7 @@ import {
   lockRequestsMax,
 } from '../limits.js';
 import type { Timers } from '../ports.js';
+import { closedError } from '../retries/failure.js';
 import { type Claim, mayHaveApplied } from './claim.js';
 
 /** A lock that this client holds, and extends until it is released or lost. */

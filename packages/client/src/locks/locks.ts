@@ -2,10 +2,9 @@
 import { checkedSignal, checkNames } from '@kv/arguments';
 import { isKvError, KvError } from '@kv/errors';
 
-import { backoffMs } from '../backoff.js';
-import { keyBytes } from '../bounded-bytes.js';
-import type { AnyEncoding, Encodable } from '../encoding.js';
-import { attemptsMax, beforeWrite, closedError } from '../failure.js';
+import { keyBytes } from '../arguments/bounded-bytes.js';
+import type { AnyEncoding, Encodable } from '../arguments/encoding.js';
+import { lockOptionNames } from '../arguments/option-names.js';
 import {
   boundKeptMs,
   leaseMarginMs,
@@ -17,19 +16,20 @@ import {
   lockWatchedPollMs,
   timeoutMsMax,
 } from '../limits.js';
-import { lockOptionNames } from '../option-names.js';
 import { checkedTimeoutMs, checkedWhole, type LockOptions, type ResolvedOptions } from '../options.js';
 import type { Timers } from '../ports.js';
+import { backoffMs } from '../retries/backoff.js';
+import { attemptsMax, beforeWrite, closedError } from '../retries/failure.js';
 import { KeyQueues } from '../updates/key-queues.js';
 import { lateError, type WaitBounds, type Waits } from '../updates/waits.js';
-import type { Watches } from '../watches/watches.js';
+import type { ResumingWatches } from '../watches/resuming-watches.js';
 import { Claim, type ClaimPorts, type Holder, mayHaveApplied } from './claim.js';
 import { HeldLock, type Lock } from './held-lock.js';
 import { ReleaseWatch } from './release-watch.js';
 
 export interface LocksPorts extends ClaimPorts {
   readonly waits: Waits;
-  readonly watches: Pick<Watches, 'follow'>;
+  readonly watches: Pick<ResumingWatches, 'follow'>;
   /** For work that no caller waits for. After the client's `unref()` they do not keep the process alive. */
   readonly timers: Timers;
 }
@@ -64,7 +64,7 @@ export class Locks<K extends AnyEncoding> {
 
   async tryLock(key: Encodable<K>, options: LockOptions): Promise<Lock | undefined> {
     const { claim, bounds } = beforeWrite(() => this.#callOf(key, options));
-    this.#ports.waits.admit(bounds.signal);
+    this.#ports.waits.checkNewCall(bounds.signal);
     let lock: Lock | undefined;
     try {
       if ((await this.#ask(claim, bounds)).is === 'own') lock = this.#hold(claim);

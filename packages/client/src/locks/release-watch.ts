@@ -1,6 +1,6 @@
 import type { StoredEvent } from '@kv/watch';
 
-import type { Watches } from '../watches/watches.js';
+import type { ResumingWatches } from '../watches/resuming-watches.js';
 
 /** Tells a waiter when the key of its lock has gone. It is only a hint: the waiter still has to win the conditional put. */
 export class ReleaseWatch {
@@ -12,7 +12,7 @@ export class ReleaseWatch {
   #hasEntry = false;
   #isSynced = false;
 
-  constructor(key: Uint8Array, watches: Pick<Watches, 'follow'>) {
+  constructor(key: Uint8Array, watches: Pick<ResumingWatches, 'follow'>) {
     // Where watches are refused, polling is all that is left.
     this.#follow(key, watches).catch(() => this.#hear('stale'));
   }
@@ -21,7 +21,7 @@ export class ReleaseWatch {
     this.#end.abort();
   }
 
-  async #follow(key: Uint8Array, watches: Pick<Watches, 'follow'>): Promise<void> {
+  async #follow(key: Uint8Array, watches: Pick<ResumingWatches, 'follow'>): Promise<void> {
     const watched = { selector: { bytes: key, isPrefix: false }, known: [] };
     for await (const events of watches.follow(watched, this.#end.signal))
       for (const { type } of events) this.#hear(type);

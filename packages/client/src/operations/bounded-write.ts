@@ -1,7 +1,7 @@
 import type { Outcome } from '@kv/errors';
 
-import { Operation } from '../operation.js';
-import { roomInMs, type TimestampBounds } from '../timestamp-bounds.js';
+import { roomInMs, type TimestampBounds } from '../retries/timestamp-bounds.js';
+import { Operation } from './base-operation.js';
 
 /** The part of a request that says which timestamps its version may have. */
 interface BoundedRequest {

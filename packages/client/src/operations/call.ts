@@ -1,8 +1,8 @@
 import { toKvError } from '@kv/errors';
 
 import type { Contact } from '../discovery/member.js';
-import { type AttemptEnd, type Bounds, type Needs, Operation } from '../operation.js';
 import type { CallOptions } from '../transport/transport.js';
+import { type AttemptEnd, type Bounds, type Needs, Operation } from './base-operation.js';
 
 const noKey = Buffer.alloc(0);
 

@@ -1,9 +1,9 @@
 import type { Condition } from '@kv/arguments';
 import type { PutIfResponse } from '@kv/proto';
 
-import type { Bounds, Operation } from '../operation.js';
+import type { TimestampBounds } from '../retries/timestamp-bounds.js';
+import type { Bounds, Operation } from './base-operation.js';
 import { Update } from './update.js';
-import type { TimestampBounds } from '../timestamp-bounds.js';
 
 /** A conditional put or delete, checked and encoded. */
 export interface ConditionalWrite extends Condition {

@@ -4,8 +4,8 @@ import { KvError, type Outcome, toKvError } from '@kv/errors';
 import { isTimestamp, type Timestamp, toDate, type Version } from '@kv/hlc';
 import type { ScanEntry, Version as VersionMessage } from '@kv/proto';
 
-import type { AnyEncoding, Codec, Decoded } from '../encoding.js';
-import type { Lifetime } from '../lifetime.js';
+import type { AnyEncoding, Codec, Decoded } from '../arguments/encoding.js';
+import type { Lifetime } from '../arguments/lifetime.js';
 import type { Previous } from './previous.js';
 
 /** A value with what the store knows about it. */

@@ -1,7 +1,7 @@
 import { nameOfType } from '@kv/arguments';
 import { isKvError, type KvError } from '@kv/errors';
 
-import type { Waiter } from '../operation.js';
+import type { Waiter } from './base-operation.js';
 import type { Load } from './pace.js';
 
 /** Anything to iterate over: an array, a Map, a Set, a generator, or an asynchronous one. */

@@ -1,7 +1,7 @@
 import { isKvError } from '@kv/errors';
 import { PreviousState } from '@kv/proto';
 
-import type { AnyEncoding, Codec, Decoded } from '../encoding.js';
+import type { AnyEncoding, Codec, Decoded } from '../arguments/encoding.js';
 
 /**
  * The previous value cannot be told: a retry met its own first attempt, the caller declined it, or it does not fit the value

@@ -2,10 +2,10 @@ import { ConsistencyLevel, type GetRequest, type GetResponse, type OperationResu
 
 import { type Divided, Part } from '../batching/part.js';
 import { channels, type HedgeEvent } from '../diagnostics.js';
-import type { Hedges } from '../hedges.js';
-import { type AttemptEnd, type Bounds, Operation } from '../operation.js';
-import type { TimestampBounds } from '../timestamp-bounds.js';
-import { compareReads, type Question } from '../two-owners.js';
+import type { Hedges } from '../retries/hedges.js';
+import type { TimestampBounds } from '../retries/timestamp-bounds.js';
+import { compareReads, type Question } from '../routing/two-owners.js';
+import { type AttemptEnd, type Bounds, Operation } from './base-operation.js';
 import { answered } from './entry.js';
 import { ReplicaReadMessage } from './messages.js';
 

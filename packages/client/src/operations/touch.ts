@@ -2,8 +2,8 @@ import { toKvError } from '@kv/errors';
 import type { TouchRequest, TouchResponse } from '@kv/proto';
 
 import type { Contact } from '../discovery/member.js';
-import type { AttemptEnd, Bounds } from '../operation.js';
-import type { TimestampBounds } from '../timestamp-bounds.js';
+import type { TimestampBounds } from '../retries/timestamp-bounds.js';
+import type { AttemptEnd, Bounds } from './base-operation.js';
 import { BoundedWrite } from './bounded-write.js';
 import { offered } from './offered.js';
 

@@ -1,8 +1,8 @@
 import { KvError } from '@kv/errors';
 import type { DeleteIfRequest, IncrementRequest, OperationResult, PutIfRequest } from '@kv/proto';
 
-import type { Bounds } from '../operation.js';
-import type { TimestampBounds } from '../timestamp-bounds.js';
+import type { TimestampBounds } from '../retries/timestamp-bounds.js';
+import type { Bounds } from './base-operation.js';
 import { BoundedWrite } from './bounded-write.js';
 import { answered } from './entry.js';
 

@@ -9,12 +9,12 @@ import {
   type SetRequest,
 } from '@kv/proto';
 
+import { wallClockOf } from '../arguments/lifetime.js';
 import type { Contact } from '../discovery/member.js';
-import { wallClockOf } from '../lifetime.js';
-import type { Bounds } from '../operation.js';
+import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import type { Router } from '../routing/router.js';
-import type { TimestampBounds } from '../timestamp-bounds.js';
-import { compareWrites, type Question } from '../two-owners.js';
+import { compareWrites, type Question } from '../routing/two-owners.js';
+import type { Bounds } from './base-operation.js';
 import { BoundedWrite } from './bounded-write.js';
 import { answered, versionOf } from './entry.js';
 import { ReplicaWriteMessage, SetMessage } from './messages.js';

@@ -5,7 +5,7 @@
  */
 import { xxh32 } from '@kv/ring/xxh32';
 
-import type { Endpoints } from '../discovery/endpoints.js';
+import type { EndpointPool } from '../discovery/endpoint-pool.js';
 import type { Contact, Member } from '../discovery/member.js';
 import {
   groupOperations,
@@ -15,12 +15,12 @@ import {
   ringRefreshMs,
 } from '../limits.js';
 import type { SystemPorts } from '../ports.js';
-import { PreferredNode, shareOf } from './preferred-node.js';
 import { HotKeys, slotOf } from './hot-keys.js';
+import { PreferredNode, shareOf } from './preferred-node.js';
 import { type RingView, ringViewOf } from './ring-view.js';
 
 export interface RouterPorts extends SystemPorts {
-  readonly endpoints: Endpoints;
+  readonly endpoints: EndpointPool;
 }
 
 /** An operation on its way. */

@@ -4,7 +4,7 @@ import { checkNames, nameOfType, savedText } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 import { type Credentials, looksLikeSecret, type Pem, type TlsMaterial, tlsMaterialOf } from '@kv/streams';
 
-import { tlsOptionNames } from '../option-names.js';
+import { tlsOptionNames } from '../arguments/option-names.js';
 import type { SecurityOptions, TlsOptions } from '../options.js';
 
 /** @throws KvError `invalid-argument`, TypeError */

@@ -32,7 +32,7 @@ import {
 } from '@kv/proto';
 import { call, Connection, type ConnectionLimits, type Credentials } from '@kv/streams';
 
-import { hostAndPort } from '../endpoint.js';
+import { hostAndPort } from '../discovery/parse-endpoints.js';
 import {
   connectAttemptMs,
   connectionWatchesMax,

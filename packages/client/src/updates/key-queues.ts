@@ -12,7 +12,7 @@ export class KeyQueues {
 
   /** Resolves when it is the caller's turn, which the caller has to end with `leave`. */
   async enter(name: string, bounds: WaitBounds): Promise<void> {
-    this.#waits.admit(bounds.signal);
+    this.#waits.checkNewCall(bounds.signal);
     const queue = this.#queues.get(name);
     if (queue === undefined) {
       this.#queues.set(name, new Set());

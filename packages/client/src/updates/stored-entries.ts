@@ -1,8 +1,7 @@
 import type { Version } from '@kv/hlc';
 import { ConsistencyLevel, type Entry, type GetResponse, type PutIfResponse } from '@kv/proto';
 
-import type { Attempts } from '../attempts.js';
-import type { Bounds, Operation } from '../operation.js';
+import type { Bounds, Operation } from '../operations/base-operation.js';
 import {
   type ConditionalContext,
   type ConditionalWrite,
@@ -11,6 +10,7 @@ import {
 import { versionOf } from '../operations/entry.js';
 import { GetMessage } from '../operations/messages.js';
 import { Read, type ReadContext } from '../operations/read.js';
+import type { Attempts } from '../retries/attempts.js';
 
 /** An entry whose value is not decoded. */
 export interface StoredEntry {

@@ -2,15 +2,15 @@
 import { checkedSignal, checkNames, nameOfType } from '@kv/arguments';
 import { isKvError, KvError } from '@kv/errors';
 
-import { keyBytes, valueBytes } from '../bounded-bytes.js';
-import type { AnyEncoding, Decoded, Encodable } from '../encoding.js';
-import { beforeWrite, notApplied } from '../failure.js';
-import { checkedLifetimeMs, type Lifetime, wallClockOf } from '../lifetime.js';
+import { keyBytes, valueBytes } from '../arguments/bounded-bytes.js';
+import type { AnyEncoding, Decoded, Encodable } from '../arguments/encoding.js';
+import { checkedLifetimeMs, type Lifetime, wallClockOf } from '../arguments/lifetime.js';
+import { lifetimeOptionNames } from '../arguments/option-names.js';
 import { updateReserveShare } from '../limits.js';
-import type { Bounds } from '../operation.js';
-import { lifetimeOptionNames } from '../option-names.js';
+import type { Bounds } from '../operations/base-operation.js';
 import { checkedTimeoutMs, type ResolvedOptions, type UpdateOptions } from '../options.js';
 import type { Clock } from '../ports.js';
+import { beforeWrite, notApplied } from '../retries/failure.js';
 import { KeyQueues } from './key-queues.js';
 import type { StoredEntries, StoredEntry } from './stored-entries.js';
 import { lateError, type WaitBounds, type Waits } from './waits.js';

@@ -2,9 +2,9 @@
 import { listenToMany } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
-import { closedError } from '../failure.js';
 import { overloadedRetryMs } from '../limits.js';
 import type { TimePorts } from '../ports.js';
+import { closedError } from '../retries/failure.js';
 
 export interface WaitBounds {
   readonly signal: AbortSignal | undefined;
@@ -80,7 +80,7 @@ export class Waits {
   }
 
   /** Refuses a new call if it was aborted, the client is closed, or as many calls wait as operations may be under way. */
-  admit(signal: AbortSignal | undefined): void {
+  checkNewCall(signal: AbortSignal | undefined): void {
     this.#refuse(signal);
     if (this.#open.size < this.#waitsMax) return;
     const message = `${this.#open.size} calls of update or lock are waiting in this client already`;

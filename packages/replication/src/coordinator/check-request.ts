@@ -1,10 +1,8 @@
 import { KvError } from '@kv/errors';
 import { isTimestamp, type Timestamp, type Version } from '@kv/hlc';
 
-import type { ConsistencyLevel } from '../quorum/consistency-level.js';
 import { keyBytesMax, operationIdBytes, ttlMsMax, valueBytesMax } from '../limits.js';
-import type { UpdateRequest } from '../updates/update.js';
-import type { CheckedRange } from './range.js';
+import type { ConsistencyLevel } from '../quorum/consistency-level.js';
 import type {
   DeleteRequest,
   PutRequest,
@@ -14,8 +12,10 @@ import type {
   ScanRequest,
   TouchRequest,
 } from './requests.js';
-import type { CheckedReservation } from './reservation.js';
-import type { CheckedScan } from './scan.js';
+import type { CheckedRange } from './scans/range.js';
+import type { CheckedScan } from './scans/scan.js';
+import type { UpdateRequest } from './updates/update.js';
+import type { CheckedReservation } from './writes/reservation.js';
 
 /** A request, checked where it enters; nothing was handed to anybody when one of these throws. */
 export interface CheckedWrite extends CheckedReservation {

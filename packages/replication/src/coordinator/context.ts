@@ -9,18 +9,18 @@ import { type ConsistencyLevel, quorumOf, replicasRequired } from '../quorum/con
 import type { Decisions } from '../quorum/decisions.js';
 import type { Ownership } from '../quorum/ownership.js';
 import type { ReadRepair } from '../repair/read-repair.js';
-import type { Forwarder } from '../updates/forwarding.js';
-import type { Updates } from '../updates/updates.js';
+import type { OwnerOrder } from './batching/owner-order.js';
 import type { Counters } from './counters.js';
-import type { DeferredReplication } from './deferred-replication.js';
 import type { CoordinatorObserver } from './observer.js';
-import type { OwnerOrder } from './owner-order.js';
-import type { PageQueue } from './page-queue.js';
-import type { RecordArena } from './record-arena.js';
 import type { CallOptions } from './requests.js';
+import type { PageQueue } from './scans/page-queue.js';
 import type { SoftTimeouts } from './soft-timeouts.js';
 import type { Promises } from './submissions.js';
-import type { TimestampIssuer, TimestampResult } from './timestamp-issuer.js';
+import type { Forwarder } from './updates/forwarding.js';
+import type { Updates } from './updates/updates.js';
+import type { DeferredReplication } from './writes/deferred-replication.js';
+import type { RecordArena } from './writes/record-arena.js';
+import type { TimestampIssuer, TimestampResult } from './writes/timestamp-issuer.js';
 
 export interface CoordinatorPorts {
   readonly placement: Placement;

@@ -5,19 +5,14 @@ import { type CoordinatorOptions, readyOptions } from '../options.js';
 import { soundDecisions } from '../quorum/decisions.js';
 import { Ownership } from '../quorum/ownership.js';
 import { ReadRepair } from '../repair/read-repair.js';
-import { Updates } from '../updates/updates.js';
-import { rangeAcrossEpochs, scanAcrossEpochs } from './across-epochs.js';
-import { Batcher } from './batcher.js';
+import { Batcher } from './batching/batcher.js';
+import { OwnerOrder } from './batching/owner-order.js';
 import { checkKey, checkRange, checkScan } from './check-request.js';
-import { Comparisons } from './comparisons.js';
 import { type Context, type CoordinatorPorts, type Lasting, partitionOfKey } from './context.js';
 import { type CoordinatorCounters, createCounters } from './counters.js';
-import { DeferredReplication } from './deferred-replication.js';
-import { OwnerOrder } from './owner-order.js';
-import { PageQueue } from './page-queue.js';
-import { Read } from './read.js';
-import { createReader, type Reader, type ReaderPorts } from './reader.js';
-import { RecordArena } from './record-arena.js';
+import { Comparisons } from './reads/comparisons.js';
+import { Read } from './reads/read.js';
+import { createReader, type Reader, type ReaderPorts } from './reads/reader.js';
 import type {
   CallOptions,
   RangeRequest,
@@ -26,9 +21,14 @@ import type {
   ScanRequest,
   TouchRequest,
 } from './requests.js';
+import { rangeAcrossEpochs, scanAcrossEpochs } from './scans/across-epochs.js';
+import { PageQueue } from './scans/page-queue.js';
 import { SoftTimeouts } from './soft-timeouts.js';
 import { createSubmissions, type Promises, promisesOf, type Submissions } from './submissions.js';
-import { createTouch, type Touch } from './touch.js';
+import { createTouch, type Touch } from './updates/touch.js';
+import { Updates } from './updates/updates.js';
+import { DeferredReplication } from './writes/deferred-replication.js';
+import { RecordArena } from './writes/record-arena.js';
 
 /**
  * Any node coordinates any key, whether it holds it or not. Every failure is a `KvError`: that of a write carries

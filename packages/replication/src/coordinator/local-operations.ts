@@ -25,6 +25,7 @@ import {
   reserveAhead,
   serverTime,
 } from './context.js';
+import { isOutlived } from './reads/stale-time.js';
 import type {
   CallOptions,
   ReplicaReadRequest,
@@ -33,8 +34,7 @@ import type {
   ReplicaWriteResult,
 } from './requests.js';
 import type { Waiting } from './soft-timeouts.js';
-import { isOutlived } from './stale-time.js';
-import { previousValue, recordOf } from './write.js';
+import { previousValue, recordOf } from './writes/write.js';
 
 /** Waits no longer than it takes to think that the local replica hangs: another owner's need not. */
 class LocalOperation<Result> implements RunningOperation, Waiting {

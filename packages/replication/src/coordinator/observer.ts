@@ -1,6 +1,6 @@
 import type { Version } from '@kv/hlc';
 
-import type { KeyState, UpdateRequest } from '../updates/update.js';
+import type { KeyState, UpdateRequest } from './updates/update.js';
 
 /** For histories: what a coordinator did that no client sees. Called before any of it leaves the process. */
 export interface CoordinatorObserver {

@@ -151,7 +151,7 @@ export interface TouchRequest extends ReservationRequest {
   /** Milliseconds from now after which the value is gone; 0 = never. */
   readonly ttlMs: number;
   /** Is told the size of the value before it is stored again, and may refuse that by throwing. */
-  readonly admit?: ((valueBytes: number) => void) | undefined;
+  readonly reserveBytes?: ((valueBytes: number) => void) | undefined;
 }
 
 export interface TouchResult {

@@ -1,9 +1,7 @@
 import { KvError, toKvError } from '@kv/errors';
 import type { Timestamp, Version } from '@kv/hlc';
 
-import { queueWrite } from '../updates/plain-operations.js';
-import type { UpdateRequest, UpdateResult } from '../updates/update.js';
-import type { Batcher } from './batcher.js';
+import type { Batcher } from './batching/batcher.js';
 import { type Caller, promised, type RunningOperation, started } from './caller.js';
 import {
   type CheckedWrite,
@@ -16,7 +14,7 @@ import {
 } from './check-request.js';
 import { type Context, reserveAhead, serverTime } from './context.js';
 import { readLocally, writeLocally } from './local-operations.js';
-import { Read } from './read.js';
+import { Read } from './reads/read.js';
 import type {
   CallOptions,
   DeleteRequest,
@@ -32,8 +30,10 @@ import type {
   SetRequest,
   WriteResult,
 } from './requests.js';
-import { Reservation } from './reservation.js';
-import { Write } from './write.js';
+import { queueWrite } from './updates/plain-operations.js';
+import type { UpdateRequest, UpdateResult } from './updates/update.js';
+import { Reservation } from './writes/reservation.js';
+import { Write } from './writes/write.js';
 
 /** Begins an operation: the caller is told, perhaps before this returns, and may abandon what it no longer waits for. */
 export type Submit<Request, Result> = (

@@ -50,7 +50,7 @@ export class LocalGuard {
    * What the log holds must not lie far above the time that it names, or nobody can
    * write above it after all clocks were put back (rule 38): so the time goes to the disk with the version.
    */
-  admit(time: Timestamp): ErrorCode | undefined {
+  acceptTime(time: Timestamp): ErrorCode | undefined {
     try {
       this.#ports.hlc.witness(time);
     } catch (error) {

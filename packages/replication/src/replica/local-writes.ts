@@ -43,13 +43,13 @@ export class LocalWrites {
 
   write(batch: WriteBatch): Promise<WriteAnswers> {
     const { wantPrevious, expected } = batch;
-    return this.#take(batch, { gate: this.#admit, isRepair: false, wantPrevious, expected });
+    return this.#take(batch, { gate: this.#acceptWrite, isRepair: false, wantPrevious, expected });
   }
 
   repair(batch: RepairBatch): Promise<WriteAnswers> {
     const { engine, view } = this.#ports;
     const known = { purgeFloor: engine.purging.floor, incarnations: view.incarnations() };
-    // Some replica has admitted this version already. Checking its drift again could keep the replicas apart for ever.
+    // Some replica has accepted this version already. Checking its drift again could keep the replicas apart for ever.
     const gate = isCurrent(batch.evidence, known) ? this.#place : this.#placeAboveFloor;
     return this.#take(batch, { gate, isRepair: true, wantPrevious: noBits, expected: undefined });
   }
@@ -92,8 +92,8 @@ export class LocalWrites {
     return (keyHash) => headroom.refusalOf(this.#guard.partitionOf(keyHash), engine.liveBytes - before);
   }
 
-  readonly #admit = (facts: RecordFacts): ErrorCode | undefined =>
-    this.#placeAboveFloor(facts) ?? this.#guard.admit(facts.timestamp);
+  readonly #acceptWrite = (facts: RecordFacts): ErrorCode | undefined =>
+    this.#placeAboveFloor(facts) ?? this.#guard.acceptTime(facts.timestamp);
 
   /** The promise of rule 18, whatever is here of the key. */
   readonly #placeAboveFloor = (facts: RecordFacts): ErrorCode | undefined =>

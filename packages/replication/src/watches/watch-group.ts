@@ -3,7 +3,7 @@ import { physicalMs } from '@kv/hlc';
 import { type KeyName, keyNamed, nameOf, SelectorIndex } from '@kv/watch';
 
 import type { Coordinator } from '../coordinator/coordinator.js';
-import type { Reader } from '../coordinator/reader.js';
+import type { Reader } from '../coordinator/reads/reader.js';
 import { markIntervalMs } from '../limits.js';
 import type { TurnTimers } from '../ports.js';
 import { SharedReads } from './shared-reads.js';

@@ -20,7 +20,7 @@ import {
 } from '@kv/watch';
 
 import type { CallOptions, GetResult } from '../coordinator/requests.js';
-import { boundsOfPrefix } from '../coordinator/scan.js';
+import { boundsOfPrefix } from '../coordinator/scans/scan.js';
 import {
   notedBytesMax,
   scanPageBytesMax,

@@ -59,7 +59,7 @@ const roundsMax = 2;
  */
 const aheadMsMax = 2_000;
 
-/** What replicas admit: how far ahead of a wall clock a timestamp may be, and with it the clocks that merged it. */
+/** What replicas accept: how far ahead of a wall clock a timestamp may be, and with it the clocks that merged it. */
 const stampAheadMsMax = 500;
 
 /** One is enough, and a run must not drown in them. */

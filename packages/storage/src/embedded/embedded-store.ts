@@ -7,9 +7,9 @@ import { refuseTooLong } from '../engine/apply-records.js';
 import type { EngineStats } from '../engine/engine.js';
 import type { LocalEngine } from '../engine/local-engine.js';
 import { stampsPerReading } from '../limits.js';
-import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import { fetchedAhead } from '../memory/fetch-ahead.js';
 import { KeyList } from '../memory/key-list.js';
+import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { Clock, Timers } from '../ports.js';
 import { batchContinuesFlag, expiryFlag, recordBytes, tombstoneFlag } from '../record/record-layout.js';
 import {
@@ -23,10 +23,10 @@ import {
   listOf,
   nothing,
 } from './call-options.js';
-import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
 import { EmbeddedUpdates } from './embedded-updates.js';
 import { EmbeddedView } from './embedded-view.js';
 import { EmbeddedWatches, type WatchPorts } from './embedded-watches.js';
+import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
 import { RangeReader } from './range-reader.js';
 import { quiet, quietly, quietRejection, refusalOf } from './refusals.js';
 import type {
@@ -245,7 +245,7 @@ export class EmbeddedStore<
           }
           return this.#checked(operation, keys);
         });
-        this.#admit(mutations, keys);
+        this.#checkMutations(mutations, keys);
         this.#appendAll(mutations, keys);
       });
     } catch (error) {
@@ -374,7 +374,7 @@ export class EmbeddedStore<
   }
 
   /** @throws KvError if any of them may not be taken in */
-  #admit(mutations: readonly Mutation[], keys: KeyList): void {
+  #checkMutations(mutations: readonly Mutation[], keys: KeyList): void {
     let bytes = 0;
     for (let index = 0; index < mutations.length; index += 1) {
       const { value, expiresAtMs } = mutations[index]!;

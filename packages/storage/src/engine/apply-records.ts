@@ -1,21 +1,21 @@
 import { type ErrorCode, KvError } from '@kv/errors';
 
-import type { Admission, Needs } from './admission.js';
-import { ResultColumns } from './apply-results.js';
-import type { ApplyOptions, ApplyResults } from './engine.js';
-import { FactsCursor } from './facts-cursor.js';
 import { atomicBatchBytesMax, stagedBytesMax } from '../limits.js';
 import { lengthAt } from '../memory/record-words.js';
 import { type Segment, wordOf } from '../memory/segment.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { Logger } from '../ports.js';
-import { promiseFlag, renewedFlag } from '../record/record-layout.js';
 import { compareRecords, partitionOfHash, readRecords, type RecordView } from '../record/record.js';
+import { promiseFlag, renewedFlag } from '../record/record-layout.js';
 import type { UpdatesMark } from '../recovery/updates-mark.js';
+import { ResultColumns } from './apply-results.js';
+import type { CapacityCheck, Needs } from './capacity-check.js';
+import type { ApplyOptions, ApplyResults } from './engine.js';
+import { FactsCursor } from './facts-cursor.js';
 
 export interface ApplyParts {
   readonly memory: SegmentedMemory;
-  readonly admission: Admission;
+  readonly capacity: CapacityCheck;
   readonly refused: ReadonlySet<number>;
   readonly updates: Pick<UpdatesMark, 'areAllowed'>;
   readonly logger: Logger | undefined;
@@ -53,9 +53,9 @@ export class RecordApplier {
   }
 
   #applyBytes(input: Uint8Array, options: ApplyOptions): ApplyResults {
-    const { memory, admission, updates } = this.#parts;
+    const { memory, capacity, updates } = this.#parts;
     // Else by views: a refusal of some must not be one of all.
-    const isOpen = this.#parts.refused.size === 0 && admission.stateRefusal() === undefined;
+    const isOpen = this.#parts.refused.size === 0 && capacity.stateRefusal() === undefined;
     if (!isOpen || !this.#isRoomyFor(input.length, options))
       return this.apply(readRecords(input.slice()), options);
     const { segment, start, end, records, flags } = memory.stage(input);
@@ -116,8 +116,8 @@ export class RecordApplier {
 
   /** Decides for a whole atomic batch before any of it is applied. */
   #refusalOf(group: readonly RecordView[], options: ApplyOptions): ErrorCode | undefined {
-    const { memory, admission, refused, updates } = this.#parts;
-    const state = admission.stateRefusal();
+    const { memory, capacity, refused, updates } = this.#parts;
+    const state = capacity.stateRefusal();
     if (state === 'closed' || state === 'internal') return state;
     for (const { keyHash, isPromise, isRenewed } of group) {
       if (isPromise) return 'invalid-argument';
@@ -130,15 +130,15 @@ export class RecordApplier {
     if (group.every(({ tombstone, isRenewed }) => tombstone || isRenewed)) return undefined;
     const needs = this.#needsOf(group);
     if (needs.bytes === 0) return undefined;
-    if (!admission.hasDiskFor(options)) return 'disk-full';
-    if (!admission.fits(needs, options)) return 'memory-full';
+    if (!capacity.hasDiskFor(options)) return 'disk-full';
+    if (!capacity.fits(needs, options)) return 'memory-full';
     return needs.growth > 0 ? options.growthGate?.(group[0]!.keyHash) : undefined;
   }
 
   /** So many bytes are taken without a look at what they replace. */
   #isRoomyFor(bytes: number, { growthGate }: ApplyOptions): boolean {
-    const { admission } = this.#parts;
-    return growthGate === undefined && !admission.isDiskFull && admission.isRoomyFor(bytes);
+    const { capacity } = this.#parts;
+    return growthGate === undefined && !capacity.isDiskFull && capacity.isRoomyFor(bytes);
   }
 
   /** What is here already, or older than what is, needs no room. */

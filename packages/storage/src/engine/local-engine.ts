@@ -2,8 +2,31 @@ import { isKvError, KvError } from '@kv/errors';
 import type { Timestamp } from '@kv/hlc';
 import type { KeySelector } from '@kv/watch';
 
-import { Admission } from './admission.js';
+import { idleDeadBytesMax, idleDeadShare } from '../limits.js';
+import type { WriteAheadLog } from '../log/write-ahead-log.js';
+import { Cleaner } from '../memory/cleaner.js';
+import { ExpirySweep } from '../memory/expiry-sweep.js';
+import { fetchedAhead } from '../memory/fetch-ahead.js';
+import { type HashRange, locationsIn } from '../memory/hash-range.js';
+import { KeyChanges, type KeyListener } from '../memory/key-changes.js';
+import { KeyOrders } from '../memory/key-orders.js';
+import { KeyRange } from '../memory/key-range.js';
+import { KeyView } from '../memory/key-view.js';
+import { wordOf } from '../memory/segment.js';
+import type { SegmentedMemory } from '../memory/segmented-memory.js';
+import type { Found, Snapshot } from '../memory/snapshot.js';
+import { Snapshots } from '../memory/snapshots.js';
+import type { ResolvedEngineOptions } from '../options.js';
+import type { Clock, Logger, Timers } from '../ports.js';
+import { EnginePromises } from '../promises/engine-promises.js';
+import { LocalPurging } from '../purge/local-purging.js';
+import type { RecordView } from '../record/record.js';
+import { partitionOfHash } from '../record/record.js';
+import type { EngineFiles } from '../recovery/open-files.js';
+import { ReserveKeeper } from '../reserve/reserve-keeper.js';
+import { toFileError } from '../system/file-errors.js';
 import { RecordApplier } from './apply-records.js';
+import { CapacityCheck } from './capacity-check.js';
 import type {
   ApplyOptions,
   ApplyResults,
@@ -22,29 +45,6 @@ import { Losses } from './losses.js';
 import { Maintenance } from './maintenance.js';
 import { RangePages } from './range-pages.js';
 import { scanKeys } from './scan-keys.js';
-import { idleDeadBytesMax, idleDeadShare } from '../limits.js';
-import type { WriteAheadLog } from '../log/write-ahead-log.js';
-import { Cleaner } from '../memory/cleaner.js';
-import { ExpirySweep } from '../memory/expiry-sweep.js';
-import { fetchedAhead } from '../memory/fetch-ahead.js';
-import { type HashRange, locationsIn } from '../memory/hash-range.js';
-import { KeyChanges, type KeyListener } from '../memory/key-changes.js';
-import { KeyOrders } from '../memory/key-orders.js';
-import { KeyRange } from '../memory/key-range.js';
-import { KeyView } from '../memory/key-view.js';
-import type { Found, Snapshot } from '../memory/snapshot.js';
-import { Snapshots } from '../memory/snapshots.js';
-import { wordOf } from '../memory/segment.js';
-import type { SegmentedMemory } from '../memory/segmented-memory.js';
-import type { ResolvedEngineOptions } from '../options.js';
-import type { Clock, Logger, Timers } from '../ports.js';
-import { LocalPromises } from '../promises/local-promises.js';
-import { LocalPurging } from '../purge/local-purging.js';
-import type { RecordView } from '../record/record.js';
-import { partitionOfHash } from '../record/record.js';
-import type { EngineFiles } from '../recovery/open-files.js';
-import { ReserveKeeper } from '../reserve/reserve-keeper.js';
-import { toFileError } from '../system/file-errors.js';
 
 export type LocalEngineOptions = Pick<
   ResolvedEngineOptions,
@@ -69,14 +69,14 @@ export class LocalEngine implements StorageEngine {
   readonly partitions: number;
   readonly memory: SegmentedMemory;
   readonly purging: LocalPurging;
-  readonly promises: LocalPromises;
+  readonly promises: EnginePromises;
   readonly #files: LocalEngineFiles;
   readonly #log: WriteAheadLog;
   readonly #orders: KeyOrders;
   readonly #rangePages: RangePages;
   readonly #snapshots: Snapshots;
   readonly #changes: KeyChanges;
-  readonly #admission: Admission;
+  readonly #capacity: CapacityCheck;
   readonly #applier: RecordApplier;
   readonly #maintenance: Maintenance;
   readonly #reserveKeeper: ReserveKeeper | undefined;
@@ -111,7 +111,7 @@ export class LocalEngine implements StorageEngine {
     });
     const sweep = new ExpirySweep(memory);
     const { memoryBytes: memoryReserveBytes, disk: reserve } = options.reserves;
-    this.#admission = new Admission({
+    this.#capacity = new CapacityCheck({
       ...{ memory, snapshots: this.#snapshots, cleaner, log, memoryBytesMax },
       memoryReserveBytes,
       diskReserve: reserve,
@@ -121,17 +121,17 @@ export class LocalEngine implements StorageEngine {
     const { logger } = ports;
     this.#applier = new RecordApplier({
       memory,
-      admission: this.#admission,
+      capacity: this.#capacity,
       refused: this.#refused,
       updates,
       logger,
     });
-    this.promises = new LocalPromises({
+    this.promises = new EnginePromises({
       ...{ memory, updates, purging: this.purging },
       refusalOf: (keyHash) => this.refusalOf(keyHash),
       throwUnlessServed: (partition) => this.#check(partition),
       onAppended: (bytes) => {
-        this.#admission.taken(bytes);
+        this.#capacity.taken(bytes);
         log.kick();
         this.#maintenance.appended();
       },
@@ -159,19 +159,19 @@ export class LocalEngine implements StorageEngine {
    */
   refusalOf(keyHash: number): RefusalCode | undefined {
     if (this.#closing !== undefined) return 'closed';
-    const state = this.#admission.stateRefusal();
+    const state = this.#capacity.stateRefusal();
     if (this.#refused.size === 0 || state === 'closed' || state === 'internal') return state;
     return this.#refused.has(partitionOfHash(keyHash >>> 0, this.partitions)) ? 'corrupt' : state;
   }
 
   /** So many more bytes of records fit, whatever they replace. */
   isRoomyFor(bytes: number): boolean {
-    return this.#admission.isRoomyFor(bytes);
+    return this.#capacity.isRoomyFor(bytes);
   }
 
   /** Like `isRoomyFor`, after some tidying up, for records by which what lives grows so much. */
   fits(bytes: number, growth: number): boolean {
-    return this.#admission.fits({ bytes, growth });
+    return this.#capacity.fits({ bytes, growth });
   }
 
   /** Whoever appended to the memory says so. @returns the promise that it is durable */
@@ -370,7 +370,7 @@ export class LocalEngine implements StorageEngine {
   }
 
   headroom(): Headroom {
-    return this.#admission.headroom();
+    return this.#capacity.headroom();
   }
 
   stats(): EngineStats {
@@ -382,7 +382,7 @@ export class LocalEngine implements StorageEngine {
       promises: memory.promises.size,
       suspectPartitions: this.suspectPartitions.size,
       memoryBytes: memory.bytes + this.#orders.bytes + memory.promises.orders.bytes + this.#snapshots.bytes,
-      ...this.#admission.stats(),
+      ...this.#capacity.stats(),
       refusedRepairs: this.#applier.refusedRepairs,
       snapshotBytes: checkpoints.bytes,
       lastSnapshotAtMs: checkpoints.lastAtMs,

@@ -103,7 +103,7 @@ async function withClientOfEach<Result>(
   return result;
 }
 
-/** Admission counts a record with the room that it takes between two cleanings. */
+/** The engine's capacity check counts a record with the room that it takes between two cleanings. */
 const usedPerStoredByte = 1.4;
 
 /** Deletes get through, and make room for puts. */

@@ -1,0 +1,113 @@
+/** What a node does by itself in one view, beside its clients' work: rebuilding, transfers, comparing its copies, purging. */
+import type { ClockFence } from '@kv/hlc';
+import {
+  AntiEntropy,
+  type AntiEntropyCounters,
+  type Background,
+  createDigestBatcher,
+  createExpiredValues,
+  createPacer,
+  Dropper,
+  Purger,
+  type RebuildCounters,
+  Rebuilder,
+  type Traffic,
+  Transfer,
+} from '@kv/replication';
+
+import {
+  backgroundBytesPerSecondMax,
+  backgroundPagesMax,
+  backgroundTimeoutMs,
+  remainderShareMax,
+  secondLookMsMax,
+} from '../limits.js';
+import type { MembershipStatus } from '../membership/admission/membership-status.js';
+import type { ViewKeeper } from '../membership/views/view-keeper.js';
+import type { Timing } from '../options.js';
+import type { Peers } from '../peers/peers.js';
+
+export interface BackgroundParts extends Omit<Background, 'pacer' | 'timeoutMs'> {
+  readonly fence: ClockFence;
+  readonly membership: MembershipStatus;
+  readonly views: ViewKeeper;
+  readonly peers: Peers;
+  readonly traffic: Traffic;
+  readonly remainderBytesMax?: number | undefined;
+}
+
+/** Running totals over all views. */
+export interface BackgroundCounters {
+  readonly rebuild: RebuildCounters;
+  readonly antiEntropy: AntiEntropyCounters;
+}
+
+const pace = { bytesPerSecondMax: backgroundBytesPerSecondMax, atOnceMax: backgroundPagesMax };
+
+export function createBackgroundWork(timing: Timing, counters: BackgroundCounters, parts: BackgroundParts) {
+  const { engine, membership, views, peers } = parts;
+  const background = { ...parts, pacer: createPacer(pace, parts), timeoutMs: backgroundTimeoutMs };
+  // Repairs are urgent. A change is not: the old owners keep all copies meanwhile.
+  const yielding = { ...pace, yieldsTo: parts.traffic };
+  const digestBatcher = createDigestBatcher(background);
+  const merging = { pauseMs: timing.rebuildPauseMs, counters: counters.rebuild };
+  const rebuilder = new Rebuilder(
+    { ...merging, hasLostDisk: () => views.state.hasLostDisk, isIntact: () => views.isIntact },
+    background,
+    digestBatcher,
+  );
+  const dropper = new Dropper({ ...merging, pacer: createPacer(yielding, parts) }, background);
+  const transfer = new Transfer(
+    { ...merging, digestBatcher },
+    { ...background, pacer: createPacer({ ...yielding, within: background.pacer }, parts) },
+  );
+  const intervalMs = timing.antiEntropyIntervalMs;
+  const secondLookMs = Math.min(secondLookMsMax, intervalMs / 4);
+  const antiEntropy = new AntiEntropy(
+    { intervalMs, secondLookMs, counters: counters.antiEntropy },
+    background,
+    digestBatcher,
+  );
+  // Whoever was admitted has heard peers, and what time it is there.
+  const mayDrop = (): boolean => membership.isAdmitted() && membership.areRulesShared();
+  const expiredValues = createExpiredValues({ ...parts, mayDrop });
+  const purger = new Purger(
+    {
+      peers: views.view.layout.members.filter((member) => member !== views.self),
+      intervalMs: timing.purgeIntervalMs,
+      delayMs: timing.purgeDelayMs,
+      awayAfterMs: timing.purgeDelayMs,
+      remainderBytesMax: parts.remainderBytesMax ?? engine.stats().memoryBytesMax * remainderShareMax,
+    },
+    { ...background, askForReport: (...call) => peers.askForReport(...call) },
+  );
+  let isRunning = false;
+  const startMerging = (): void => {
+    rebuilder.wake();
+    dropper.wake();
+    transfer.start();
+  };
+  return {
+    purger,
+    transfer,
+    dropper,
+    onAdmitted: () => {
+      if (!isRunning) return;
+      startMerging();
+      antiEntropy.wake();
+    },
+    onLoss: () => {
+      transfer.stop();
+      if (isRunning) rebuilder.restart();
+    },
+    start: () => {
+      isRunning = true;
+      for (const work of [antiEntropy, expiredValues, purger]) work.start();
+      if (membership.isAdmitted()) startMerging();
+    },
+    stop: () => {
+      isRunning = false;
+      for (const work of [purger, expiredValues, antiEntropy, transfer, dropper, rebuilder]) work.stop();
+    },
+  };
+}

@@ -1,0 +1,122 @@
+import { isStandby } from '@kv/membership';
+import {
+  type CoordinatedView,
+  createLocalReplica,
+  OwnersHeadroom,
+  type Replica,
+  replicaOfEpoch,
+} from '@kv/replication';
+
+import { type FixedPlacement, placementOf } from '../membership/views/placement.js';
+import type { Timing } from '../options.js';
+import { createMemberChannel } from '../peers/member-channel.js';
+import type { NodePorts } from '../ports.js';
+import type { NodeComposition } from '../simulator-hooks.js';
+import { type BackgroundCounters, type BackgroundParts, createBackgroundWork } from './background-work.js';
+
+/** The parts of a node that hold for one view. Each view has its own, so nothing that was counted or merged carries over (rules 20, 21). */
+export interface Epoch {
+  readonly placement: FixedPlacement;
+  readonly coordinated: CoordinatedView;
+  readonly background: ReturnType<typeof createBackgroundWork>;
+}
+
+export type EpochsPorts = Omit<BackgroundParts, keyof CoordinatedView | 'isStandby' | 'traffic'> &
+  Pick<NodePorts, 'clock' | 'timers'>;
+
+export class Epochs {
+  current: Epoch;
+  readonly counters: BackgroundCounters = {
+    rebuild: { partitionsRebuilt: 0, recordsMerged: 0, bytesMerged: 0, pauses: 0 },
+    antiEntropy: { passes: 0, compared: 0, differed: 0, kept: 0, sent: 0, abandoned: 0 },
+  };
+  readonly headroom = new OwnersHeadroom({
+    placement: () => this.current.placement,
+    headroomOf: (member) => this.#ports.peers.heartbeats.get(member)?.headroom,
+  });
+  readonly #timing: Timing;
+  readonly #ports: EpochsPorts;
+  readonly #composition: NodeComposition;
+  readonly #replica: Replica;
+  readonly #traffic = { batches: 0 };
+  /** Nearly all requests are of the epoch of the one before. */
+  #asked: { readonly epoch: number; readonly replica: Replica } | undefined;
+
+  constructor(timing: Timing, ports: EpochsPorts, composition: NodeComposition) {
+    const { engine, hlc, views, membership, observer, logger } = ports;
+    this.#timing = timing;
+    this.#ports = ports;
+    this.#composition = composition;
+    const view = {
+      epoch: () => views.epoch,
+      owns: (partition: number) => this.current.placement.owns(partition),
+      incarnations: () => membership.incarnations(),
+      isAdmitted: () => membership.isAdmitted(),
+    };
+    const traffic = this.#traffic;
+    this.#replica = (composition.localReplica ?? createLocalReplica)({
+      engine,
+      hlc,
+      view,
+      observer,
+      traffic,
+      headroom: this.headroom,
+    });
+    this.current = this.#open();
+    views.listen({
+      onLeaving: () => this.current.background.stop(),
+      onView: ({ epoch, members, next }) => {
+        logger.info(
+          { epoch, members: members.map(({ id }) => id), isChanging: next !== undefined },
+          'view adopted',
+        );
+        this.current = this.#open();
+        this.start();
+      },
+    });
+  }
+
+  /** A removed member does nothing by itself. */
+  start(): void {
+    if (this.#ports.views.isMember) this.current.background.start();
+  }
+
+  /** The local replica, for a request of this epoch. */
+  replicaOf(epoch: number): Replica {
+    if (this.#asked?.epoch === epoch) return this.#asked.replica;
+    const { views } = this.#ports;
+    this.#asked = {
+      epoch,
+      replica: replicaOfEpoch(this.#replica, () => epoch === views.epoch),
+    };
+    return this.#asked.replica;
+  }
+
+  #open(): Epoch {
+    const { view, self } = this.#ports.views;
+    const { remainderBytesMax } = this.#composition;
+    const placement = placementOf(view, self);
+    const channels = this.#ports.peers.channels(view.epoch);
+    channels.set(
+      self,
+      createMemberChannel({ member: self, isLocal: true }, this.replicaOf(view.epoch), this.#ports),
+    );
+    const coordinated = {
+      placement,
+      replicationFactor: view.layout.copies,
+      replica: (member: number) => channels.get(member),
+    };
+    const parts = {
+      ...this.#ports,
+      ...coordinated,
+      isStandby: isStandby(view, self),
+      remainderBytesMax,
+      traffic: this.#traffic,
+    };
+    return {
+      placement,
+      coordinated: this.#composition.coordinated?.(coordinated) ?? coordinated,
+      background: createBackgroundWork(this.#timing, this.counters, parts),
+    };
+  }
+}

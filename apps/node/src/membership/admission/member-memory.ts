@@ -1,0 +1,201 @@
+/**
+ * What this member remembers of every member's data directory, durably: peers alone can notice that a disk was wiped or
+ * an old copy of it restored (protocol rules 14, 15).
+ *
+ * Incarnations and directories are on disk before anybody is told that they are remembered. How long a log was may lag:
+ * it is written when something else is, or after a while. A file that is lost or damaged is an empty memory, and this
+ * member then has to be admitted anew before it is a witness again.
+ */
+import { type Directory, type Incarnation, judgeDirectory, newerDirectory } from '@kv/replication';
+import type { FileSystem } from '@kv/storage';
+
+import { openSealedJson, sealJson } from '../../files/sealed-json.js';
+import { readWholeFile, writeWholeFile } from '../../files/whole-file.js';
+import { memberMemoryIntervalMs } from '../../limits.js';
+import type { Timers } from '../../ports.js';
+
+interface Content {
+  readonly admitted: number;
+  readonly rules: number;
+  readonly remembered: readonly Directory[];
+}
+
+interface MemoryPorts {
+  readonly fileSystem: FileSystem;
+  readonly timers: Timers;
+}
+
+const name = 'members.json';
+const format = 1;
+
+/** @param directory undefined for a node that forgets everything when it stops */
+export async function openMemberMemory(
+  directory: string | undefined,
+  ports: MemoryPorts,
+): Promise<MemberMemory> {
+  const bytes =
+    directory === undefined ? undefined : await readWholeFile({ directory, name }, ports.fileSystem);
+  return new MemberMemory(bytes === undefined ? undefined : decode(bytes), directory, ports);
+}
+
+export class MemberMemory {
+  readonly #directory: string | undefined;
+  readonly #ports: MemoryPorts;
+  readonly #remembered: Map<number, Directory>;
+  #admitted: number;
+  #rules: number;
+  /** What the next write notes. */
+  #rulesWanted: number;
+  #incarnations: readonly Incarnation[] = [];
+  #changes = 0;
+  #durableChanges = 0;
+  #writing: Promise<void> | undefined;
+  #cancelTimer: (() => void) | undefined;
+  #closed = false;
+
+  constructor(content: Content | undefined, directory: string | undefined, ports: MemoryPorts) {
+    this.#directory = directory;
+    this.#ports = ports;
+    this.#admitted = content?.admitted ?? 0;
+    this.#rules = this.#rulesWanted = content?.rules ?? 0;
+    this.#remembered = new Map(content?.remembered.map((entry) => [entry.member, entry]));
+    this.#list();
+  }
+
+  /** Incarnation with which this directory was admitted last; 0 = never. */
+  get admitted(): number {
+    return this.#admitted;
+  }
+
+  /** Resolves once it is durable. */
+  async admit(incarnation: number): Promise<void> {
+    if (this.#admitted === incarnation) return;
+    const before = this.#admitted;
+    this.#admitted = incarnation;
+    this.#changes += 1;
+    try {
+      await this.#durable();
+    } catch (error) {
+      this.#admitted = before;
+      throw error;
+    }
+  }
+
+  /** What all members said that they know beyond the first release (rule 36); 0 = nothing. */
+  get rules(): number {
+    return this.#rules;
+  }
+
+  /** Resolves once it is durable, and counts from then on. */
+  async agreeOn(rules: number): Promise<void> {
+    this.#rulesWanted = rules;
+    this.#changes += 1;
+    await this.#durable();
+    this.#rules = rules;
+  }
+
+  get(member: number): Directory | undefined {
+    return this.#remembered.get(member);
+  }
+
+  all(): readonly Directory[] {
+    return [...this.#remembered.values()];
+  }
+
+  /** Members that ever lost data, as replies name them. */
+  incarnations(): readonly Incarnation[] {
+    return this.#incarnations;
+  }
+
+  /** Judges a directory that its member shows; `accepted` is remembered, durably. */
+  async meet(shown: Directory): Promise<'accepted' | 'outdated'> {
+    const verdict = judgeDirectory(shown, this.#remembered.get(shown.member));
+    if (verdict === 'outdated') return verdict;
+    this.#remember(shown);
+    // Asked again while the first answer is still being written: not remembered before that is done.
+    await this.#durable();
+    return verdict;
+  }
+
+  /** Takes in what others remember; durable when it resolves. */
+  async merge(remembered: readonly Directory[]): Promise<void> {
+    for (const entry of remembered) this.#remember(entry);
+    await this.#durable();
+  }
+
+  /** Remembers at least this incarnation of a member; durable when it resolves. */
+  async note({ member, incarnation }: Incarnation): Promise<void> {
+    if ((this.#remembered.get(member)?.incarnation ?? 1) < incarnation) {
+      this.#remember({ member, incarnation, id: '', openingId: 0, logSequence: 0, openedSequence: 0 });
+    }
+    await this.#durable();
+  }
+
+  /** Writes what lags. */
+  async close(): Promise<void> {
+    this.#cancelTimer?.();
+    this.#closed = true;
+    if (this.#cancelTimer !== undefined) this.#changes += 1;
+    await this.#durable();
+  }
+
+  #remember(told: Directory): void {
+    const known = this.#remembered.get(told.member);
+    const entry = known === undefined ? told : newerDirectory(known, told);
+    if (entry === known) return;
+    this.#remembered.set(entry.member, entry);
+    if (known?.incarnation === entry.incarnation && known.id === entry.id) {
+      this.#writeLater();
+      return;
+    }
+    this.#changes += 1;
+    this.#list();
+  }
+
+  #list(): void {
+    this.#incarnations = this.all()
+      .filter(({ incarnation }) => incarnation > 1)
+      .map(({ member, incarnation }) => ({ member, incarnation }));
+  }
+
+  #writeLater(): void {
+    if (this.#closed || this.#directory === undefined) return;
+    this.#cancelTimer ??= this.#ports.timers.after(memberMemoryIntervalMs, () => {
+      this.#cancelTimer = undefined;
+      this.#changes += 1;
+      // A failure here loses a little of how long logs were, and the next write tries again.
+      this.#durable().catch(() => undefined);
+    });
+  }
+
+  /** Resolves once every change made before is on disk. One write at a time; those that wait share the next. */
+  async #durable(): Promise<void> {
+    const changes = this.#changes;
+    while (this.#durableChanges < changes) {
+      this.#writing ??= this.#write().finally(() => {
+        this.#writing = undefined;
+      });
+      await this.#writing;
+    }
+  }
+
+  async #write(): Promise<void> {
+    const changes = this.#changes;
+    const directory = this.#directory;
+    if (directory !== undefined) {
+      const rules = this.#rulesWanted === 0 ? {} : { rules: this.#rulesWanted };
+      const fields = { format, admitted: this.#admitted, ...rules, remembered: this.all() };
+      await writeWholeFile({ directory, name }, sealJson(fields), this.#ports.fileSystem);
+    }
+    this.#durableChanges = changes;
+  }
+}
+
+function decode(bytes: Uint8Array): Content | undefined {
+  const fields = openSealedJson(bytes);
+  if (fields?.['format'] !== format) return undefined;
+  const { admitted, rules = 0, remembered } = fields as unknown as Omit<Content, 'rules'> & Partial<Content>;
+  // Older versions remembered no openings. Their length may be of the process that runs now, so it says nothing of earlier ones.
+  const complete = remembered.map((entry) => ({ ...{ openingId: 0, openedSequence: 0 }, ...entry }));
+  return { admitted, rules, remembered: complete };
+}

@@ -1,0 +1,294 @@
+import type { KvError } from '@kv/errors';
+import { versionNode } from '@kv/hlc';
+import type { View } from '@kv/membership';
+import {
+  createAdmissionCore,
+  type AdmissionCore,
+  type AdmissionEffect,
+  type Directory,
+  type Incarnation,
+  isMistaken,
+  withoutLength,
+} from '@kv/replication';
+import type { StorageEngine } from '@kv/storage';
+
+import type { Logger } from '../../ports.js';
+import type { MemberMemory } from './member-memory.js';
+import { SharedRules } from './shared-rules.js';
+
+export interface MembershipEvents {
+  /** It counts from now on. */
+  onAdmitted(): void;
+  /** All partitions were marked suspect. */
+  onLoss(): void;
+  /** A peer shows its directory: it reaches this member. */
+  onShown(member: number): void;
+}
+
+export interface Judgement {
+  readonly verdict: 'accepted' | 'outdated';
+  readonly remembered: readonly Directory[];
+  readonly confirmed: boolean;
+}
+
+export interface JudgedAnswer extends Omit<Judgement, 'verdict'> {
+  /** Undefined: it could not tell. */
+  readonly verdict: 'accepted' | 'outdated' | undefined;
+}
+
+export interface MembershipOptions {
+  readonly self: number;
+  readonly view: () => View;
+  readonly directoryId: string;
+  /** Drawn at random for this process. */
+  readonly openingId: number;
+}
+
+export interface MembershipPorts {
+  readonly engine: StorageEngine;
+  readonly memory: MemberMemory;
+  readonly logger: Logger;
+}
+
+/**
+ * Whether this node counts: it shows its data directory to its peers with every probe, and judges theirs (protocol rules 14, 15). The
+ * decisions are those of the admission core.
+ */
+export class MembershipStatus {
+  readonly rules: SharedRules;
+  readonly #options: MembershipOptions;
+  readonly #ports: MembershipPorts;
+  readonly #core: AdmissionCore;
+  readonly #openedSequence: number;
+  #events: MembershipEvents | undefined;
+  /** The incarnation that the core goes by. */
+  #judged: number;
+  #beginning = false;
+  /** The newest incarnation that began with all partitions suspect. */
+  #begun = 1;
+  /** Undefined = it does not count. */
+  #admitted: number | undefined;
+  #known: {
+    readonly of: readonly Incarnation[];
+    readonly own: number;
+    readonly list: readonly Incarnation[];
+  };
+
+  constructor(options: MembershipOptions, ports: MembershipPorts) {
+    const { engine, memory } = ports;
+    this.#options = options;
+    this.#ports = ports;
+    this.rules = new SharedRules(options, ports);
+    this.#known = { of: [], own: 1, list: [] };
+    this.#openedSequence = engine.logSequence;
+    this.#judged = engine.incarnation;
+    this.#core = createAdmissionCore({
+      voters: () => {
+        const { voters } = options.view().layout;
+        return {
+          peers: voters.filter((member) => member !== options.self),
+          hasSelf: voters.includes(options.self),
+        };
+      },
+      incarnation: engine.incarnation,
+      admittedBefore: memory.admitted,
+    });
+  }
+
+  start(events: MembershipEvents): void {
+    this.#events = events;
+    this.reconsider();
+  }
+
+  /** The voters may be others. */
+  reconsider(): void {
+    void this.#execute(this.#core.step({ kind: 'start' }));
+    void this.agreeOnRules();
+  }
+
+  /** Version node of this process. */
+  node(): number {
+    return versionNode({ member: this.#options.self, incarnation: this.#ports.engine.incarnation });
+  }
+
+  /** What the next probe shows. */
+  directory(): Directory {
+    this.#lookAtStorage();
+    const { incarnation, logSequence } = this.#ports.engine;
+    const { self: member, directoryId: id, openingId } = this.#options;
+    return { member, incarnation, id, logSequence, openingId, openedSequence: this.#openedSequence };
+  }
+
+  /** Whether this member counts, and may issue versions. */
+  isAdmitted(): boolean {
+    return this.#admitted === this.#ports.engine.incarnation;
+  }
+
+  /** The first level of rule 36 is reached. */
+  areRulesShared(): boolean {
+    return this.rules.areViewsAllowed();
+  }
+
+  /** The second level is reached: every member runs a release that knows updates, and no older one can return. */
+  areUpdatesAllowed(): boolean {
+    return this.#ports.engine.areUpdatesAllowed;
+  }
+
+  /** Why updates are refused, if they are. */
+  updatesRefusal(): KvError | undefined {
+    return this.rules.updatesRefusal();
+  }
+
+  /** A peer's ballot or forwarded update proves that the second level was reached. Resolves once that is durable here. */
+  allowUpdates(): Promise<void> {
+    return this.#ports.engine.allowUpdates();
+  }
+
+  /** Of members that ever lost data, this one included, newest known. */
+  incarnations(): readonly Incarnation[] {
+    const of = this.#ports.memory.incarnations();
+    const own = this.#ports.engine.incarnation;
+    if (this.#known.of !== of || this.#known.own !== own) {
+      const { self } = this.#options;
+      const others = of.filter(({ member }) => member !== self);
+      const list = own > 1 ? [...others, { member: self, incarnation: own }] : others;
+      this.#known = { of, own, list };
+    }
+    return this.#known.list;
+  }
+
+  /** A peer answered a probe that showed `shown`. */
+  async judged(by: number, shown: Directory, answer: JudgedAnswer): Promise<void> {
+    const { self } = this.#options;
+    const { verdict, confirmed } = answer;
+    const own = answer.remembered.find(({ member }) => member === self);
+    // Before the answer counts: whoever is believed to know the members must know what its witnesses knew.
+    await this.#ports.memory.merge(
+      answer.remembered
+        .filter(({ member }) => member !== self)
+        .map((entry) => (entry.openingId === 0 ? withoutLength(entry) : entry)),
+    );
+    const now = this.directory();
+    if (verdict === undefined || (verdict === 'outdated' && isMistaken(own, now))) return;
+    const { incarnation } = shown;
+    const remembered = own?.incarnation ?? 0;
+    const effects = this.#core.step({
+      kind: 'judged',
+      ...{ by, shown: incarnation, verdict, remembered, confirmed },
+    });
+    if (verdict === 'outdated' && effects.length > 0) {
+      this.#ports.logger.warn(
+        { peer: by, incarnation, remembered },
+        'a peer remembers a newer data directory of this member: this one was wiped, or is an old copy',
+      );
+    }
+    await this.#execute(effects);
+  }
+
+  /** A peer shows its own directory. */
+  async judge(shown: Directory): Promise<Judgement> {
+    const { engine, memory } = this.#ports;
+    this.#events?.onShown(shown.member);
+    const verdict = await memory.meet(shown);
+    const remembered = shown.openingId === 0 ? memory.all().map(withoutLength) : memory.all();
+    // Its memory is complete then, though its own peers may not have answered since it was started.
+    return { verdict, remembered, confirmed: memory.admitted === engine.incarnation };
+  }
+
+  /** Before this member serves another's rebuild: it will name this incarnation in every reply. */
+  note(incarnation: Incarnation): Promise<void> {
+    return this.#ports.memory.note(incarnation);
+  }
+
+  wasAdmitted(): boolean {
+    return this.#ports.memory.admitted > 0;
+  }
+
+  /** Whether a directory of that member was ever heard of. */
+  remembers(member: number): boolean {
+    return this.#ports.memory.get(member) !== undefined;
+  }
+
+  knowsRules(member: number): boolean {
+    return this.rules.knowsViews(member);
+  }
+
+  /** Rule 35: gives a peer the next even incarnation. What it shows from now on is outdated, so it begins the odd one above. */
+  leaveOut(member: number): Promise<void> {
+    const known = this.#ports.memory.get(member)?.incarnation ?? 1;
+    return this.note({ member, incarnation: known + 2 - (known % 2) });
+  }
+
+  /** The first release began even incarnations, too; but of those a directory is remembered. */
+  isLeftOut(member: number): boolean {
+    const known = this.#ports.memory.get(member);
+    return known?.id === '' && known.incarnation % 2 === 0;
+  }
+
+  agreeOnRules(): Promise<void> {
+    return this.rules.agree();
+  }
+
+  async #execute(effects: readonly AdmissionEffect[]): Promise<void> {
+    const { engine, logger } = this.#ports;
+    try {
+      for (const effect of effects) {
+        if (effect.kind === 'begin-incarnation') await this.#begin(effect.incarnation);
+        else await this.#admit(effect.incarnation);
+      }
+    } catch (error) {
+      logger.warn({ err: error }, 'what the peers said could not be made durable; they are asked again');
+      this.#judged = engine.incarnation;
+      this.#core.step({ kind: 'begun', incarnation: engine.incarnation });
+    }
+  }
+
+  /** The storage may notice a loss by itself, or note it late because its disk was full at the start. */
+  #lookAtStorage(): void {
+    const { engine, logger } = this.#ports;
+    const { incarnation, suspectPartitions } = engine;
+    if (incarnation === this.#judged || this.#beginning) return;
+    logger.warn({ incarnation, suspectPartitions: suspectPartitions.size }, 'the storage lost records');
+    this.#judged = incarnation;
+    this.#admitted = undefined;
+    this.#events?.onLoss();
+    void this.#execute(this.#core.step({ kind: 'begun', incarnation }));
+  }
+
+  async #begin(incarnation: number): Promise<void> {
+    const { engine, logger } = this.#ports;
+    this.#admitted = undefined;
+    this.#beginning = true;
+    try {
+      await engine.beginIncarnation(incarnation);
+    } finally {
+      this.#beginning = false;
+    }
+    this.#judged = this.#begun = incarnation;
+    logger.warn({ incarnation }, 'everything here is rebuilt from the other members before it counts');
+    this.#events?.onLoss();
+    await this.#execute(this.#core.step({ kind: 'begun', incarnation }));
+  }
+
+  async #admit(incarnation: number): Promise<void> {
+    const { engine, memory, logger } = this.#ports;
+    if (
+      incarnation !== memory.admitted &&
+      incarnation !== this.#begun &&
+      this.#options.view().nextNumber > 3
+    ) {
+      // Damage to a few partitions began it, perhaps above the number by which peers left all of them out (rule 35).
+      await engine.markSuspect(Array.from({ length: engine.partitions }, (_, partition) => partition));
+    }
+    // A node without peers must also take updates as soon as it serves.
+    await this.agreeOnRules();
+    await memory.admit(incarnation);
+    if (engine.incarnation !== incarnation) return;
+    this.#admitted = incarnation;
+    logger.info(
+      { incarnation, suspectPartitions: engine.suspectPartitions.size },
+      'the peers know this member',
+    );
+    this.#events?.onAdmitted();
+  }
+}

@@ -1,0 +1,163 @@
+/**
+ * Which rules every member knows (protocol rules 33, 36). Members of different releases run side by side during an upgrade, so a node
+ * stores and sends nothing new before every member has said in a probe that it knows it.
+ *
+ *     level  allows                                                       is durable in
+ *     1      remainders, purging, comparisons by leaves, views, leads     members.json, or an epoch above 1
+ *     2      updates, watches                                             the format of the store, which older releases refuse to open
+ *
+ * A member of an older release would ignore promises. So from the second level on its requests are refused and its replies ignored.
+ */
+import { type ErrorCode, KvError } from '@kv/errors';
+import { memberNumbered, type View, type ViewMember } from '@kv/membership';
+import type { StorageEngine } from '@kv/storage';
+
+import type { Logger } from '../../ports.js';
+import type { MemberMemory } from './member-memory.js';
+
+const viewsLevel = 1;
+const updatesLevel = 2;
+/** The level of this release. */
+export const rulesKnown = updatesLevel;
+
+/** What a peer says of itself, in a probe or in the answer to one. */
+export interface RulesStatement {
+  readonly epoch: number;
+  /** The level of its release. Releases without updates tell it only in answers. */
+  readonly rules?: number | undefined;
+  readonly areUpdatesAllowed?: boolean | undefined;
+}
+
+export interface SharedRulesOptions {
+  readonly self: number;
+  readonly view: () => View;
+}
+
+export interface SharedRulesPorts {
+  readonly engine: Pick<StorageEngine, 'areUpdatesAllowed' | 'allowUpdates'>;
+  readonly memory: Pick<MemberMemory, 'rules' | 'agreeOn'>;
+  readonly logger: Logger;
+}
+
+export function knowsUpdates({ rules = 0 }: Pick<RulesStatement, 'rules'>): boolean {
+  return rules >= updatesLevel;
+}
+
+export class SharedRules {
+  readonly #options: SharedRulesOptions;
+  readonly #ports: SharedRulesPorts;
+  /** Only the last statement of each peer counts, because a peer may have been rolled back. */
+  readonly #statements = new Map<number, RulesStatement>();
+  /** Members whose refusal was logged. */
+  readonly #refused = new Set<number>();
+
+  constructor(options: SharedRulesOptions, ports: SharedRulesPorts) {
+    this.#options = options;
+    this.#ports = ports;
+  }
+
+  areViewsAllowed(): boolean {
+    const { engine, memory } = this.#ports;
+    return engine.areUpdatesAllowed || this.#options.view().epoch > 1 || memory.rules >= viewsLevel;
+  }
+
+  knowsViews(member: number): boolean {
+    return this.areViewsAllowed() || (this.#statements.get(member)?.rules ?? 0) >= viewsLevel;
+  }
+
+  /** Resolves once a level that the statement completes is durable. Never rejects. */
+  hear(member: number, statement: RulesStatement): Promise<void> {
+    const rules = statement.rules ?? Math.min(this.#statements.get(member)?.rules ?? 0, viewsLevel);
+    this.#statements.set(member, { ...statement, rules });
+    this.#refused.delete(member);
+    return this.agree();
+  }
+
+  /** Makes the level durable that the peers' statements prove. Never rejects: the next probe or update tries again. */
+  async agree(): Promise<void> {
+    const { engine, memory } = this.#ports;
+    if (engine.areUpdatesAllowed) return;
+    if (this.#areUpdatesProven()) await engine.allowUpdates().catch(() => undefined);
+    if (!this.areViewsAllowed() && this.#peers().every(({ number }) => this.knowsViews(number)))
+      await memory.agreeOn(viewsLevel).catch(() => undefined);
+  }
+
+  updatesRefusal(): KvError | undefined {
+    if (this.#ports.engine.areUpdatesAllowed) return undefined;
+    const refusal = (code: ErrorCode, reason: string): KvError =>
+      new KvError(code, `conditional writes, counters, locks and watches ${reason}`, {
+        outcome: 'not-applied',
+      });
+    if (this.#areUpdatesProven()) {
+      void this.agree();
+      return refusal('unavailable', 'wait until this node has raised the format of its data directory');
+    }
+    const older = this.olderMembers();
+    if (older.length > 0)
+      return refusal(
+        'unimplemented',
+        `wait until every member is upgraded: an older release runs on ${idsOf(older)}`,
+      );
+    const unheard = this.#peers().filter(({ number }) => !this.#hasConfirmed(number));
+    return refusal(
+      'unavailable',
+      `wait until every member has told its release: start or remove ${idsOf(unheard)}`,
+    );
+  }
+
+  /** The members that ran a release without updates when they were last heard. */
+  olderMembers(): ViewMember[] {
+    return this.#peers().filter(({ number }) => {
+      const statement = this.#statements.get(number);
+      return statement !== undefined && !knowsUpdates(statement);
+    });
+  }
+
+  /** For a member that knows no updates. Undefined: it may still take part. */
+  olderMemberRefusal(member: number): KvError | undefined {
+    if (!this.#ports.engine.areUpdatesAllowed) return undefined;
+    const id = memberNumbered(this.#options.view(), member)?.id ?? `member ${member}`;
+    // The older node passes the code on to its clients, and `unavailable` sends them to another node.
+    const refusal = olderReleaseError('unavailable', id);
+    if (!this.#refused.has(member)) this.#ports.logger.warn({ peer: id }, refusal.message);
+    this.#refused.add(member);
+    return refusal;
+  }
+
+  /** For a node that knows no updates and asks to join. The code ends its start. */
+  olderNodeRefusal(id: string): KvError | undefined {
+    return this.#ports.engine.areUpdatesAllowed ? olderReleaseError('unimplemented', id) : undefined;
+  }
+
+  #areUpdatesProven(): boolean {
+    return (
+      [...this.#statements.values()].some(({ areUpdatesAllowed }) => areUpdatesAllowed === true) ||
+      this.#peers().every(({ number }) => this.#hasConfirmed(number))
+    );
+  }
+
+  /** A peer in a newer view may know of members that this node has not asked, so its word counts only once that view is here. */
+  #hasConfirmed(member: number): boolean {
+    const statement = this.#statements.get(member);
+    return (
+      statement !== undefined && knowsUpdates(statement) && statement.epoch <= this.#options.view().epoch
+    );
+  }
+
+  #peers(): ViewMember[] {
+    const { self, view } = this.#options;
+    return view().members.filter(({ number }) => number !== self);
+  }
+}
+
+function olderReleaseError(code: ErrorCode, id: string): KvError {
+  return new KvError(
+    code,
+    `${id} runs an older release than the cluster, whose upgrade is complete and cannot be undone: upgrade ${id}`,
+    { outcome: 'not-applied' },
+  );
+}
+
+function idsOf(members: readonly ViewMember[]): string {
+  return members.map(({ id }) => id).join(', ');
+}

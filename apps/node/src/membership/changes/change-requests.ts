@@ -1,0 +1,262 @@
+/** What operators and newcomers ask of the view: checked, planned, and put to the vote. */
+import { KvError } from '@kv/errors';
+import {
+  canBegin,
+  canBeginAfterDrops,
+  entering,
+  forecast,
+  fullDisksIn,
+  type Heartbeats,
+  judgeQuorums,
+  knownMember,
+  memberNamed,
+  memberNumbered,
+  planRecovery,
+  postponed,
+  readinessOf,
+  rebalanced,
+  refusal,
+  replicaSetsOf,
+  roleOf,
+  shortagesOf,
+  transitShortagesOf,
+  type View,
+  type ViewDecisions,
+  type ViewMember,
+  withFactor,
+  withinRoom,
+  withNewcomer,
+  without,
+  withOwners,
+} from '@kv/membership';
+import { type ChangeRequest, ChangeResponse } from '@kv/proto';
+import type { JoinRequest } from '@kv/proto/internal';
+
+import { adoptionLookMs, adoptionMsMax, replicationFactorMax } from '../../limits.js';
+import type { Peers } from '../../peers/peers.js';
+import type { Timers } from '../../ports.js';
+import type { NodeTransport } from '../../transport.js';
+import type { MembershipStatus } from '../admission/membership-status.js';
+import { occupantAt } from '../identity/find-cluster.js';
+import type { ViewKeeper } from '../views/view-keeper.js';
+import { noQuorum, notNow, shortageMessage, transitShortageMessage } from './change-refusals.js';
+import { checkedNewcomer } from './check-newcomer.js';
+import type { ViewChanger } from './view-changer.js';
+
+export interface ChangePorts {
+  readonly views: ViewKeeper;
+  readonly changer: ViewChanger;
+  readonly peers: Peers;
+  readonly membership: MembershipStatus;
+  readonly transport: NodeTransport;
+  readonly timers: Timers;
+  readonly decisions: ViewDecisions;
+  /** Under which others reach this node. */
+  address(): string;
+}
+
+export class ChangeRequests {
+  readonly #ports: ChangePorts;
+
+  constructor(ports: ChangePorts) {
+    this.#ports = ports;
+  }
+
+  /** @throws KvError `invalid-argument` for what cannot be, `unavailable` for what cannot be now */
+  async join(request: JoinRequest): Promise<{ readonly view: View; readonly hasLostDisk: boolean }> {
+    const { views, membership, peers } = this.#ports;
+    // The memory that a newcomer needs is judged by what the members hold now.
+    await peers.refresh();
+    const known = memberNamed(views.view, request.id);
+    if (known?.address === request.address) {
+      this.#refuseTooSmall(views.view, request);
+      return { view: views.view, hasLostDisk: membership.remembers(known.number) };
+    }
+    const view = this.#stableView();
+    const { replicationFactor } = view.layout;
+    if (![0, replicationFactor].includes(request.replicationFactor)) {
+      throw refusal(
+        `--replication-factor is ${request.replicationFactor} here and ${replicationFactor} in the cluster: leave it out, and change it with kv node factor`,
+      );
+    }
+    const successor = this.#withNewcomer(view, request);
+    this.#refuseTooSmall(successor, request);
+    return { view: await this.#decide(view, successor), hasLostDisk: false };
+  }
+
+  /** @throws as `join` */
+  async change(request: ChangeRequest): Promise<ChangeResponse> {
+    const { changer, membership, transport } = this.#ports;
+    await this.#hearMembers();
+    // Right after a first start that may not be durable yet.
+    await membership.agreeOnRules();
+    if (request.recover) return this.#recover(request);
+    const view = this.#stableView();
+    const heartbeats = changer.heartbeats();
+    const successor = this.#successor(view, request, heartbeats);
+    if (successor === view)
+      return ChangeResponse.create({ epoch: view.epoch, ...forecast(view, view, heartbeats) });
+    // A member of an older release would not begin a change that was postponed.
+    const mayPostpone = membership.rules.olderMembers().length === 0;
+    const first = beginning(view, successor, { heartbeats, mayPostpone });
+    this.#refuseShortage(successor);
+    if (!request.dryRun) {
+      const occupant = request.add && (await occupantAt(request.add.address, transport));
+      if (occupant !== undefined)
+        throw refusal(
+          `the node there ${occupant}: stop it, add it, and start it with an empty data directory`,
+        );
+      await this.#decide(view, first);
+    }
+    const isReady = (member: number): boolean => heartbeats.has(member) || member >= view.nextNumber;
+    const joint =
+      request.add === undefined
+        ? successor
+        : withinRoom(withOwners(successor, entering(successor, isReady)), heartbeats);
+    // The joint view of a postponed change is the one after.
+    const epoch = first.planned === undefined ? first.epoch : first.epoch + 1;
+    return ChangeResponse.create({ epoch, ...forecast(view, joint, heartbeats) });
+  }
+
+  /** Right after a change some members are still adopting its view, and would be taken for members that are down. */
+  async #hearMembers(): Promise<void> {
+    const { peers, timers } = this.#ports;
+    await peers.refresh();
+    for (
+      let waitedMs = 0;
+      waitedMs < adoptionMsMax && this.#lagging() !== undefined;
+      waitedMs += adoptionLookMs
+    ) {
+      await new Promise<void>((resolve) => timers.after(adoptionLookMs, resolve));
+      await peers.refresh(({ number }) => peers.answers(number));
+    }
+  }
+
+  /** A member that answers, but not in this view. */
+  #lagging(): ViewMember | undefined {
+    const { views, peers } = this.#ports;
+    return views.view.members.find(({ number }) => peers.answers(number) && !peers.heartbeats.has(number));
+  }
+
+  /** The same view if there is nothing to change. */
+  #successor(view: View, request: ChangeRequest, heartbeats: Heartbeats): View {
+    const { add, remove, replicationFactor, rebalance } = request;
+    const namesOther = add !== undefined || remove.length > 0 || replicationFactor > 0;
+    if (namesOther === rebalance || (add !== undefined && (remove.length > 1 || replicationFactor > 0))) {
+      throw refusal(
+        'expected one change: add a member, remove some, replace one, set the replication factor, or rebalance',
+      );
+    }
+    if (rebalance) return checkedRebalance(view, heartbeats);
+    if (add !== undefined) return this.#withNewcomer(view, add, remove[0]);
+    if (remove.length > 0)
+      return withinRoom(without(view, remove, replicationFactor || undefined), heartbeats);
+    if (replicationFactor > replicationFactorMax)
+      throw refusal(`expected a replication factor from 1 to ${replicationFactorMax}`);
+    return withinRoom(withFactor(view, replicationFactor, readinessOf(heartbeats)), heartbeats);
+  }
+
+  #withNewcomer(view: View, told: NonNullable<ChangeRequest['add']>, replacedId?: string): View {
+    const address = this.#ports.address();
+    // A first member has none until somebody has to reach it.
+    const members = view.members.map((member) => (member.address === '' ? { ...member, address } : member));
+    const replaces = replacedId === undefined ? 0 : knownMember(view, replacedId).number;
+    if (replacedId !== undefined && !view.layout.members.includes(replaces))
+      throw refusal(`${replacedId} owns nothing: remove it, and add the other`);
+    const newcomer = { ...checkedNewcomer(told, address), replaces };
+    return withNewcomer({ ...view, members }, newcomer, this.#ports.decisions.numberGiven(view));
+  }
+
+  async #recover({ remove, dryRun }: ChangeRequest): Promise<ChangeResponse> {
+    const { views, changer } = this.#ports;
+    const { view } = views;
+    const heartbeats = changer.heartbeats();
+    const lagging = views.isMember ? this.#lagging()?.id : 'this node';
+    if (lagging !== undefined)
+      throw notNow(`${lagging} is of an older release or view: upgrade it, give its disk room, or stop it`);
+    const { overall } = judgeQuorums(replicaSetsOf(view), heartbeats);
+    if (overall !== 'lost' && !view.isRecovery) {
+      const meanwhile =
+        overall === 'healing' ? 'the members that answer restore every quorum by themselves. Then ' : '';
+      throw refusal(
+        `no majority is lost: ${meanwhile}kv node remove, or kv node replace, does without a member that is gone`,
+      );
+    }
+    const lost = view.members.filter(({ number }) => !heartbeats.has(number)).map(({ id }) => id);
+    const { view: recovery, ...losses } = planRecovery(view, heartbeats);
+    const { replicationFactor } = recovery.next!;
+    if (!dryRun) {
+      if (lost.toSorted().join() !== remove.toSorted().join())
+        throw refusal(`the members that do not answer are now: ${lost.join(', ') || 'none'}`);
+      await views.adopt(recovery);
+    }
+    return ChangeResponse.create({
+      ...{ epoch: recovery.epoch, lost, ...losses, ...forecast(view, recovery, heartbeats) },
+      loweredFactor: replicationFactor < view.layout.replicationFactor ? replicationFactor : 0,
+      partitionsLost: losses.lostPartitions.length,
+      partitionsInDoubt: losses.doubtfulPartitions.length,
+    });
+  }
+
+  /** @param limits the memory limit of a newcomer, in the place of those that the members tell */
+  #refuseShortage(joint: View, limits?: Parameters<typeof shortagesOf>[2]): void {
+    if (joint.next === undefined) return;
+    const { views, changer } = this.#ports;
+    const [shortage] = shortagesOf({ view: views.view, next: joint.next }, changer.heartbeats(), limits);
+    if (shortage !== undefined) throw refusal(shortageMessage(joint, shortage));
+  }
+
+  #refuseTooSmall(view: View, { id, memoryBytesMax }: JoinRequest): void {
+    const newcomer = memberNamed(view, id)!;
+    if (roleOf(view, newcomer.number) === 'waiting')
+      this.#refuseShortage(withOwners(view, [newcomer]), new Map([[newcomer.number, { memoryBytesMax }]]));
+  }
+
+  #stableView(): View {
+    const { views, membership, changer, decisions } = this.#ports;
+    if (!membership.areRulesShared())
+      throw notNow('members can change once all of them have run this release: start or upgrade the others');
+    if (decisions.isStable(views.view)) return views.view;
+    if (judgeQuorums(replicaSetsOf(views.view), changer.heartbeats()).overall === 'lost')
+      throw noQuorum('lost');
+    throw notNow('another change is under way: wait for its end, which kv status --watch shows');
+  }
+
+  async #decide(view: View, successor: View): Promise<View> {
+    const decided = await this.#ports.changer.decide(view, successor);
+    if (decided === successor) return decided;
+    if (decided !== undefined)
+      throw notNow('another change was decided first: look at kv ring, and ask again');
+    const message =
+      'no majority of the voters agreed: they are down, or another change was asked for at the same time; look at kv ring, and ask again';
+    throw new KvError('unavailable', message, { outcome: 'unknown' });
+  }
+}
+
+/** @throws KvError `invalid-argument` if a member lacks the room for it */
+function checkedRebalance(view: View, heartbeats: Heartbeats): View {
+  const joint = rebalanced(view);
+  const [shortage] = transitShortagesOf(joint, heartbeats).sort((a, b) => b.bytesNeeded - a.bytesNeeded);
+  if (shortage !== undefined) throw refusal(transitShortageMessage(joint, shortage));
+  const [full] = fullDisksIn(joint, heartbeats);
+  if (full !== undefined)
+    throw refusal(
+      `the disk of ${memberNumbered(view, full)!.id} is full: give it room for the partitions that it would receive`,
+    );
+  return joint;
+}
+
+/** The successor as it can be decided now. @throws KvError `unavailable` if waiting would not help */
+function beginning(
+  view: View,
+  successor: View,
+  { heartbeats, mayPostpone }: { readonly heartbeats: Heartbeats; readonly mayPostpone: boolean },
+): View {
+  if (canBegin(successor, heartbeats)) return successor;
+  if (!canBeginAfterDrops(successor, heartbeats))
+    throw noQuorum(judgeQuorums(replicaSetsOf(view), heartbeats).overall);
+  if (mayPostpone) return postponed(successor);
+  throw notNow(
+    'members still drop the partitions that this change gives back to them: ask again in a minute',
+  );
+}

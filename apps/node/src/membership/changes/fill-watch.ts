@@ -1,0 +1,49 @@
+import { growingMembers, type Heartbeats } from '@kv/membership';
+import type { StorageEngine } from '@kv/storage';
+
+import type { Clock } from '../../ports.js';
+import type { ViewKeeper } from '../views/view-keeper.js';
+
+export interface FillWatchPorts {
+  readonly engine: Pick<StorageEngine, 'stats'>;
+  readonly views: Pick<ViewKeeper, 'view' | 'self'>;
+  readonly peers: { readonly heartbeats: Heartbeats };
+  readonly clock: Clock;
+}
+
+/** Notices that this member runs out of room while a change gives it more partitions. The change is then given up (rule 20). */
+export class FillWatch {
+  readonly #rememberedMs: number;
+  readonly #ports: FillWatchPorts;
+  #refusedRepairs = 0;
+  #filledUpAtMs = -Infinity;
+
+  /** @param rememberedMs for so long afterwards the change is not tried again */
+  constructor(rememberedMs: number, ports: FillWatchPorts) {
+    this.#rememberedMs = rememberedMs;
+    this.#ports = ports;
+  }
+
+  hasFilledUp(): boolean {
+    const nowMs = this.#ports.clock.monotonicMs();
+    if (this.#lacksRoom() && this.#isGrowing()) this.#filledUpAtMs = nowMs;
+    return nowMs - this.#filledUpAtMs < this.#rememberedMs;
+  }
+
+  /** In a cluster that is full anyway a member may reach its limit too. Otherwise no machine could replace one of the same size. */
+  #lacksRoom(): boolean {
+    const { memoryUsedBytes, memoryBytesMax, refusedRepairs, diskFull } = this.#ports.engine.stats();
+    const hasRefused = refusedRepairs > this.#refusedRepairs;
+    this.#refusedRepairs = refusedRepairs;
+    if (hasRefused || diskFull) return true;
+    if (memoryUsedBytes < memoryBytesMax) return false;
+    const { views, peers } = this.#ports;
+    const owners = views.view.layout.members.flatMap((member) => peers.heartbeats.get(member) ?? []);
+    return owners.length > 0 && owners.every((owner) => owner.memoryBytes < owner.memoryBytesMax);
+  }
+
+  #isGrowing(): boolean {
+    const { view, self } = this.#ports.views;
+    return view.next !== undefined && growingMembers(view.layout, view.next).includes(self);
+  }
+}

@@ -1,0 +1,204 @@
+import { KvError } from '@kv/errors';
+import {
+  areVotesRebuilt,
+  type Ballot,
+  ballotAbove,
+  hasQuorums,
+  type Heartbeat,
+  type Heartbeats,
+  isChanging,
+  memberNumbered,
+  mergedVotes,
+  Planner,
+  propose,
+  proposerOf,
+  type View,
+  type ViewDecisions,
+} from '@kv/membership';
+import type { ChangeObstacles } from '@kv/proto';
+import { incarnationOf, Incarnations, soundDecisions } from '@kv/replication';
+
+import type { Timing } from '../../options.js';
+import type { Peers, VoteReply } from '../../peers/peers.js';
+import type { NodePorts } from '../../ports.js';
+import type { MembershipStatus } from '../admission/membership-status.js';
+import { rivalMessage } from '../identity/move.js';
+import type { Dismissal } from '../views/view-file.js';
+import type { ViewKeeper } from '../views/view-keeper.js';
+import { ObstacleWatch } from './change-obstacles.js';
+
+export interface ViewChangerPorts extends Pick<NodePorts, 'clock' | 'timers' | 'logger'> {
+  readonly views: ViewKeeper;
+  readonly peers: Peers;
+  readonly membership: MembershipStatus;
+  readonly decisions: ViewDecisions;
+  /** This member's own. */
+  heartbeat(): Heartbeat;
+}
+
+/** Has successors of the view decided: those that operators ask for, and those that the planner finds due. */
+export class ViewChanger {
+  /** Resolves if this member is to stop for good. */
+  readonly dismissed: Promise<Dismissal>;
+  readonly #timing: Timing;
+  readonly #ports: ViewChangerPorts;
+  readonly #obstacles: ObstacleWatch;
+  #onDismissed: (dismissal: Dismissal) => void = () => undefined;
+  #planner: Planner;
+  #highestBallot = 0;
+  #cancelTimer: () => void = () => undefined;
+  #isStopped = false;
+
+  constructor(timing: Timing, ports: ViewChangerPorts) {
+    this.#timing = timing;
+    this.#ports = ports;
+    this.dismissed = new Promise((resolve) => (this.#onDismissed = resolve));
+    this.#planner = this.#plannerOf(ports.views.view);
+    this.#obstacles = new ObstacleWatch(ports.views.view, ports.logger);
+    ports.views.listen({
+      onView: (view) => {
+        this.#planner = this.#plannerOf(view);
+        this.#obstacles.adopted(view);
+      },
+    });
+  }
+
+  start(): void {
+    const { timers, logger, views } = this.#ports;
+    const { probeIntervalMs, probeIntervalAtStartMs } = this.#timing;
+    void this.#look()
+      .catch((error: unknown) =>
+        logger.debug({ err: error }, 'a step of a change failed, and is tried again'),
+      )
+      .then(() => {
+        const isBusy = isChanging(views.view) || !views.areVotesWhole;
+        if (!this.#isStopped)
+          this.#cancelTimer = timers.after(isBusy ? probeIntervalAtStartMs : probeIntervalMs / 2, () =>
+            this.start(),
+          );
+      });
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancelTimer();
+  }
+
+  heartbeats(): Heartbeats {
+    const { peers, views } = this.#ports;
+    return new Map([...peers.heartbeats, [views.self, this.#ports.heartbeat()]]);
+  }
+
+  obstacles(): ChangeObstacles {
+    return this.#obstacles.obstacles(this.heartbeats());
+  }
+
+  /** This member proposes the next step of the change under way, so it has to hear of progress soon. */
+  leadsChange(): boolean {
+    const { view, self } = this.#ports.views;
+    return isChanging(view) && proposerOf(view, this.heartbeats()) === self;
+  }
+
+  /** @throws KvError `wrong-epoch`; `unavailable` while this member abstains */
+  async vote(epoch: number, ballot: Ballot): Promise<VoteReply> {
+    const { views, membership } = this.#ports;
+    if (!membership.isAdmitted()) throw new KvError('unavailable', 'this member does not count yet');
+    // Right after a first start it may not have looked yet whether its votes are whole.
+    await this.#noteRebuilt();
+    const vote = await views.vote(epoch, ballot);
+    if (!views.areVotesWhole)
+      throw new KvError('unavailable', 'meanwhile this member turned out to have lost data');
+    return { ...vote, incarnations: membership.incarnations() };
+  }
+
+  /** One attempt. @returns the successor of `view`, adopted, which may be somebody else's; undefined: too few voted for it */
+  async decide(view: View, value: View): Promise<View | undefined> {
+    const { views, peers, decisions } = this.#ports;
+    const { promised } = mergedVotes([...this.heartbeats().values()].map(({ votes }) => votes));
+    this.#highestBallot = ballotAbove(Math.max(promised, this.#highestBallot), views.self);
+    const incarnations = new Incarnations(soundDecisions);
+    const decided = await propose(
+      view,
+      { ballot: this.#highestBallot, value },
+      {
+        decisions,
+        ask: async (voter, ballot) => {
+          const reply = await (voter === views.self
+            ? this.vote(view.epoch, ballot)
+            : peers.askForVote(voter, view.epoch, ballot));
+          incarnations.hear(reply);
+          return reply;
+        },
+        counts: (voter, reply) => !incarnations.isOutdated(voter, incarnationOf(voter, reply)),
+      },
+    );
+    if (decided !== undefined) await views.adopt(decided);
+    return decided;
+  }
+
+  async dismiss(dismissal: Dismissal): Promise<void> {
+    try {
+      await this.#ports.views.update(() => ({ dismissal }));
+    } finally {
+      this.#onDismissed(dismissal);
+    }
+  }
+
+  /** Another process answers as this member (rule 46). Nothing is stored: this directory may serve once that process has stopped. */
+  giveWay(address: string): void {
+    const { view, self } = this.#ports.views;
+    this.#onDismissed({
+      reason: 'duplicate',
+      message: rivalMessage(memberNumbered(view, self)?.id ?? 'this member', address),
+    });
+  }
+
+  async #look(): Promise<void> {
+    const { views, membership, clock } = this.#ports;
+    if (!views.isMember) return this.#leaveIfKnown();
+    if (!membership.isAdmitted()) return;
+    await this.#noteRebuilt();
+    const { view } = views;
+    const heartbeats = this.heartbeats();
+    const due = this.#planner.step(heartbeats, clock.monotonicMs());
+    this.#obstacles.planned(this.#planner.shortages);
+    const isProposer = proposerOf(view, heartbeats) === views.self;
+    if (due !== undefined && isProposer && membership.areRulesShared()) await this.decide(view, due);
+  }
+
+  async #noteRebuilt(): Promise<void> {
+    const { views, peers, membership } = this.#ports;
+    if (!views.isIntact) {
+      await views.update(() => {
+        const { isAdmitted, isRebuilding } = this.#ports.heartbeat();
+        if (!isAdmitted || isRebuilding) return undefined;
+        return { hasLostDisk: false, intactIn: membership.directory().incarnation };
+      });
+    }
+    if (views.areVotesWhole) return;
+    await views.update(({ view, votes }) => {
+      if (!membership.isAdmitted() || !areVotesRebuilt(view.layout.voters, views.self, peers.heartbeats))
+        return undefined;
+      const heard = [...peers.heartbeats.values()].map((heartbeat) => heartbeat.votes);
+      return { votes: mergedVotes([votes, ...heard]), votesOf: membership.directory().incarnation };
+    });
+  }
+
+  /** Rule 39: a removed member may be the only one that knows of it, so it stays until the others do. */
+  async #leaveIfKnown(): Promise<void> {
+    const { views, peers } = this.#ports;
+    if (!hasQuorums(views.view.layout, (member) => peers.heartbeats.has(member))) return;
+    this.stop();
+    const { address } = views.view.members.find(({ number }) => peers.heartbeats.has(number))!;
+    await this.dismiss({
+      reason: 'removed',
+      message: `this node was removed from its cluster: take its address out of the clients' endpoints. To add it again, start it with an empty data directory and --join ${address}; without --join it may create a new, empty cluster`,
+    });
+  }
+
+  #plannerOf(view: View): Planner {
+    const { changeNoQuorumMs: noQuorumMs, changeNoProgressMs: noProgressMs } = this.#timing;
+    const { decisions, clock } = this.#ports;
+    return new Planner(view, { noQuorumMs, noProgressMs, decisions }, clock.monotonicMs());
+  }
+}

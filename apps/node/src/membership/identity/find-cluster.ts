@@ -1,0 +1,214 @@
+/** An empty directory looks for a cluster before it creates one (rule 22): it asks the listed members, or waits to be called. */
+import { hasCode, isKvError } from '@kv/errors';
+import type { View } from '@kv/membership';
+import type { DescribeResponse } from '@kv/proto';
+import { memoryBytesMaxDefault } from '@kv/storage';
+import { parseEndpoint } from '@kv/streams';
+
+import { StartFailure } from '../../errors.js';
+import { joinRetryMs, joinTimeoutMs, connectTimeoutMs } from '../../limits.js';
+import { toView } from '../../messages/view-messages.js';
+import { defaults, type NodeOptions, timingOf } from '../../options.js';
+import type { NodePorts } from '../../ports.js';
+import { refusalIn } from '../../security/refusals.js';
+import type { ConnectOptions, NodeTransport } from '../../transport.js';
+import { rulesKnown } from '../admission/shared-rules.js';
+import type { ClusterShape } from './cluster-identity.js';
+import { type Founding, foundingOf } from './founding.js';
+import { listenFor } from './lobby.js';
+import { checkOwnAddress } from './own-address.js';
+
+export type FoundCluster =
+  /** A list that names this node founded it, and its members have not changed. They may be of the first release. */
+  | { readonly kind: 'founded'; readonly shape: ClusterShape; readonly founding: Founding }
+  | {
+      readonly kind: 'joined';
+      readonly clusterId: string;
+      readonly view: View;
+      readonly hasLostDisk: boolean;
+    };
+
+type Told = NodeOptions & { readonly id: string };
+type Ports = Pick<NodePorts, 'transport' | 'clock' | 'timers' | 'logger'>;
+
+/**
+ * @returns undefined if there is none, and this node may create one
+ * @throws StartFailure
+ */
+export async function findCluster(told: Told, ports: Ports): Promise<FoundCluster | undefined> {
+  const { clock, timers, logger } = ports;
+  const addresses = await whereToLook(told, ports);
+  let mayCreate = addresses.length === 0 || told.peers?.some(({ id }) => id === told.id) === true;
+  let giveUpAtMs = clock.monotonicMs() + joinTimeoutMs;
+  const said = new Set<string>();
+  for (;;) {
+    const { answer, failures } = await askAll(addresses, ports.transport);
+    const refusals = failures.flatMap((failure) => refusalIn(failure) ?? []);
+    // One member with wrong settings must not keep the others from founding their cluster.
+    if (refusals.length > 0 && refusals.length === addresses.length)
+      throw refusedBy(told, addresses[0]!, refusals[0]!);
+    const causes = failures.map(({ message }) => message).join('; ');
+    let reason = `waiting for ${addresses.join(', ')} to answer, for at most ${joinTimeoutMs / 1_000} s (${causes})`;
+    if (answer === undefined && mayCreate) return undefined;
+    mayCreate = false;
+    try {
+      if (answer !== undefined) return await enter(told, answer, ports);
+    } catch (error) {
+      if (error instanceof StartFailure) throw error;
+      reason = `waiting to join: ${(error as Error).message}`;
+      // A cluster that answers gives it its turn in the end.
+      if (isKvError(error)) giveUpAtMs = clock.monotonicMs() + joinTimeoutMs;
+    }
+    if (clock.monotonicMs() >= giveUpAtMs) {
+      throw new StartFailure(
+        'cluster',
+        `${flagOf(told)}: no cluster answers at ${addresses.join(', ')}: check the address and the credentials, or name this node in --peers too, to create one (${causes})`,
+      );
+    }
+    if (!said.has(reason)) logger.warn({ join: addresses.join() }, reason);
+    said.add(reason);
+    await new Promise<void>((resolve) => void timers.after(joinRetryMs, resolve));
+  }
+}
+
+/** For the address of a member, since it sends the cluster secret. Undefined: no member of any cluster answers there. */
+export function describeAt(address: string, transport: NodeTransport): Promise<DescribeResponse | undefined> {
+  return askAt(address, transport).catch(() => undefined);
+}
+
+/**
+ * Who runs at an address that a caller named, in words that follow "the node there". The cluster secret is not sent, because anybody
+ * may listen there.
+ *
+ * @returns undefined if no node answers
+ */
+export async function occupantAt(address: string, transport: NodeTransport): Promise<string | undefined> {
+  try {
+    const { clusterId } = await askAt(address, transport, { withoutSecret: true });
+    return `belongs to cluster ${clusterId}`;
+  } catch (error) {
+    const refusal = refusalIn(error);
+    return refusal === undefined ? undefined : `is running already (${refusal})`;
+  }
+}
+
+async function askAt(
+  address: string,
+  transport: NodeTransport,
+  options?: ConnectOptions,
+): Promise<DescribeResponse> {
+  const connection = transport.connect(address, options);
+  try {
+    return await connection.describe({}, { timeoutMs: connectTimeoutMs });
+  } finally {
+    connection.close();
+  }
+}
+
+async function whereToLook(told: Told, ports: Ports): Promise<readonly string[]> {
+  if (told.join !== undefined) return [told.join];
+  if (told.peers !== undefined)
+    return told.peers.filter(({ id }) => id !== told.id).map(({ address }) => address);
+  // Nobody can know a port that is yet to be chosen.
+  if (told.port === 0) return [];
+  // Else a first server that lost its disk, started as always, would serve an empty store.
+  const { caller } = await listenFor(2 * timingOf(told).probeIntervalMs, told, ports);
+  return caller === undefined ? [] : [caller];
+}
+
+interface Answer {
+  readonly address: string;
+  readonly cluster: DescribeResponse;
+}
+
+/** The answer with the newest view, and why the others gave none. */
+async function askAll(addresses: readonly string[], transport: NodeTransport) {
+  const outcomes = await Promise.allSettled(
+    addresses.map(async (address): Promise<Answer> => ({
+      address,
+      cluster: await askAt(address, transport),
+    })),
+  );
+  const answers = outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : []));
+  return {
+    answer: answers.sort((a, b) => b.cluster.epoch - a.cluster.epoch)[0],
+    failures: outcomes.flatMap((outcome) => (outcome.status === 'rejected' ? (outcome.reason as Error) : [])),
+  };
+}
+
+async function enter(told: Told, { address: asked, cluster }: Answer, ports: Ports): Promise<FoundCluster> {
+  const { id, zone = '', weight = 0, replicationFactor = 0, memoryBytesMax = memoryBytesMaxDefault() } = told;
+  const partitions = cluster.partitions.length;
+  if ((told.partitions ?? partitions) !== partitions) {
+    throw new StartFailure(
+      'usage',
+      `--partitions is ${told.partitions} here and ${partitions} in the cluster of ${asked}, where it cannot change: leave it out`,
+    );
+  }
+  const peers = cluster.members.map((member) => ({ id: member.id, address: member.address }));
+  const known = peers.find((peer) => peer.id === id)?.address;
+  if (known !== undefined) await checkPlaceIsFree(told, known, ports);
+  const shape = { peers, partitions, replicationFactor: cluster.replicationFactor };
+  const isInPlace = known !== undefined && (told.advertise ?? known) === known;
+  const founding = isInPlace && cluster.epoch === 1 ? foundingOf(shape, cluster.clusterId) : undefined;
+  if (founding !== undefined) return { kind: 'founded', shape, founding };
+  const address = known ?? (await ownAddress(told, ports));
+  ports.transport.checkCertificateNames?.(told.advertise ?? address);
+  const connection = ports.transport.connect(asked);
+  try {
+    const joined = await connection.join(
+      { id, address, zone, weight, replicationFactor, memoryBytesMax, rules: rulesKnown },
+      { timeoutMs: defaults.requestTimeoutMs },
+    );
+    return { kind: 'joined', ...joined, view: toView(joined.view) };
+  } catch (cause) {
+    const refusal = refusalIn(cause);
+    if (refusal !== undefined) throw refusedBy(told, asked, refusal);
+    if (!isKvError(cause) || hasCode(cause, 'unavailable') || hasCode(cause, 'closed')) throw cause;
+    throw new StartFailure(
+      'usage',
+      `${flagOf(told)}: the cluster of ${asked} refuses ${id}: ${(cause as Error).message}`,
+      { cause },
+    );
+  } finally {
+    connection.close();
+  }
+}
+
+/** A second process under one id would issue versions that are equal to the first one's. */
+async function checkPlaceIsFree(told: Told, address: string, { transport }: Ports): Promise<void> {
+  // The address may be one that a caller of `kv node add` named.
+  if ((await occupantAt(address, transport)) === undefined) {
+    // With another --advertise it moves.
+    if (told.advertise === undefined) checkOwnAddress(told, { id: told.id, address });
+    return;
+  }
+  const isSamePort = told.port === undefined || told.port === parseEndpoint(address)?.port;
+  throw new StartFailure(
+    isSamePort ? 'address' : 'usage',
+    `--id: ${told.id} is in use by the member that answers at ${address}: choose another id`,
+  );
+}
+
+async function ownAddress(told: Told, ports: Ports): Promise<string> {
+  const listed = told.peers?.find(({ id }) => id === told.id)?.address;
+  checkOwnAddress(told, { id: told.id, address: listed ?? '' });
+  const { address } = await listenFor(
+    0,
+    { ...told, port: told.port ?? parseEndpoint(listed ?? told.advertise ?? '')?.port },
+    ports,
+  );
+  return listed ?? address;
+}
+
+/** Waiting does not mend a secret or a certificate. */
+function refusedBy(told: Told, address: string, refusal: string): StartFailure {
+  return new StartFailure(
+    'cluster',
+    `${flagOf(told)}: ${told.id} and the member at ${address} do not accept each other: ${refusal}; give ${told.id} the members' --cluster-secret and --tls-ca, and a --tls-cert like theirs`,
+  );
+}
+
+function flagOf({ join }: Told): string {
+  return join === undefined ? '--peers' : '--join';
+}

@@ -1,0 +1,79 @@
+/** A member moves when it is started with a new `--advertise`. With a new `--peers` beside it the whole cluster moves (rule 46). */
+import { memberNamed, roleOf, type View, withMoves } from '@kv/membership';
+import type { DescribeResponse } from '@kv/proto';
+
+import { refuseWildcard } from '../../configuration/wildcard.js';
+import { StartFailure } from '../../errors.js';
+import type { NodeOptions } from '../../options.js';
+
+export interface MovePorts {
+  /** Undefined: no member of any cluster answers there. */
+  readonly describeAt: (address: string) => Promise<DescribeResponse | undefined>;
+}
+
+/**
+ * @returns the view with the addresses that this node was told; the same object if it has not moved
+ * @throws StartFailure
+ */
+export async function movedView(
+  { advertise, peers = [] }: NodeOptions,
+  { view, id, clusterId }: { readonly view: View; readonly id: string; readonly clusterId: string },
+  { describeAt }: MovePorts,
+): Promise<View> {
+  const own = memberNamed(view, id);
+  if (own === undefined || advertise === undefined || [advertise, ''].includes(own.address)) return view;
+  refuseWildcard('--advertise', advertise);
+  // A list that has the old address is the one from before the move, and says nothing new.
+  const list = peers.some((peer) => peer.id === id && peer.address === advertise) ? peers : [];
+  for (const { address } of list) refuseWildcard('--peers', address);
+  const moved = withMoves(
+    view,
+    new Map([...list.map((peer) => [peer.id, peer.address] as const), [id, advertise]]),
+  );
+  refuseSharedAddress(moved);
+  const movesAll =
+    list.length > 0 && list.every((peer) => memberNamed(view, peer.id)?.address !== peer.address);
+  // The original of a copied cluster may still run at the old addresses, and the two must never meet.
+  if (movesAll) refuseUnlisted(view, moved);
+  // The call carries the cluster secret, and the address of a member that waits may be one that `kv node add` only named.
+  else if (roleOf(view, own.number) !== 'waiting')
+    refuseRunning({ id, clusterId, address: own.address }, await describeAt(own.address));
+  return moved;
+}
+
+export function rivalMessage(id: string, address: string): string {
+  return `${id} still answers at ${address}: a member runs only once, so stop that process first, or start this one with another id and an empty data directory`;
+}
+
+function refuseSharedAddress({ members }: View): void {
+  for (const { id, address } of members) {
+    const first = members.find((member) => member.address === address)!;
+    if (first.id !== id)
+      throw new StartFailure(
+        'usage',
+        `--advertise: ${first.id} and ${id} would both be at ${address}: choose another address, or give the new addresses of both in --peers`,
+      );
+  }
+}
+
+/** A member that waits for its turn may never have been started. */
+function refuseUnlisted(view: View, moved: View): void {
+  const unlisted = view.members.filter(
+    (member, index) => member === moved.members[index] && roleOf(view, member.number) !== 'waiting',
+  );
+  if (unlisted.length === 0) return;
+  throw new StartFailure(
+    'usage',
+    `--peers: expected a new address for every member, and got none for ${unlisted.map(({ id }) => id).join(', ')}; to move this member alone, leave --peers out`,
+  );
+}
+
+/** Another member of the cluster may have moved to the old address, and then names it as its own. */
+function refuseRunning(
+  { id, clusterId, address }: { readonly id: string; readonly clusterId: string; readonly address: string },
+  answer: DescribeResponse | undefined,
+): void {
+  if (answer?.clusterId !== clusterId) return;
+  if (answer.members.some((member) => member.id !== id && member.address === address)) return;
+  throw new StartFailure('data-directory', `--advertise: ${rivalMessage(id, address)}`);
+}

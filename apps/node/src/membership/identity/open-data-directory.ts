@@ -1,0 +1,110 @@
+import { isErrorCode } from '@kv/errors';
+import { movedAddresses } from '@kv/membership';
+import type { DirectoryLock, FileSystem } from '@kv/storage';
+
+import { isStartFailure, StartFailure } from '../../errors.js';
+import { memoryDirectory, type NodeOptions } from '../../options.js';
+import { readViewFile, writeViewFile } from '../views/view-file.js';
+import { readNodeFile, writeNodeFile } from './node-file.js';
+import {
+  confirmIdentity,
+  createIdentity,
+  type IdentityPorts,
+  refoundedIdentity,
+  type Resolved,
+} from './resolve-identity.js';
+
+const storeName = 'store';
+/** Of the storage engine: its first file, there before any record. */
+const storeManifestName = 'MANIFEST';
+
+/** The data directory, locked for this process, and whose it is. */
+export interface DataDirectory extends Resolved {
+  /** Where the storage engine keeps its files. */
+  readonly engineDirectory: string;
+  release(): Promise<void>;
+}
+
+/**
+ * Locks the directory, then reads whose it is, or writes that down before anything else is put there.
+ *
+ * @throws StartFailure `data-directory` if it is in use, damaged or not writable, or belongs to another node or cluster
+ * (both are shown); whatever `findCluster` throws
+ */
+export async function openDataDirectory(
+  options: NodeOptions,
+  ports: IdentityPorts & { readonly fileSystem: FileSystem },
+): Promise<DataDirectory> {
+  const { dataDirectory: directory } = options;
+  if (directory === memoryDirectory) {
+    const resolved = await createIdentity(options, ports);
+    return { ...resolved, engineDirectory: memoryDirectory, release: () => Promise.resolve() };
+  }
+  let lock: DirectoryLock | undefined;
+  try {
+    await ports.fileSystem.makeDirectory(directory);
+    lock = await ports.fileSystem.lock(directory);
+    const resolved = await identify(options, ports);
+    const held = lock;
+    return { ...resolved, engineDirectory: `${directory}/${storeName}`, release: () => held.release() };
+  } catch (error) {
+    await lock?.release();
+    throw dataDirectoryFailure(directory, error);
+  }
+}
+
+async function identify(
+  options: NodeOptions,
+  ports: IdentityPorts & { readonly fileSystem: FileSystem },
+): Promise<Resolved> {
+  const { fileSystem } = ports;
+  const { dataDirectory: directory } = options;
+  const stored = await readNodeFile(directory, fileSystem);
+  if (stored !== undefined) {
+    const state = await readViewFile(directory, fileSystem);
+    if (state?.dismissal?.reason === 'refounded') {
+      const refounded = refoundedIdentity(options, stored);
+      // view.json last: after a crash in between, its dismissal has this done again.
+      await writeNodeFile(directory, refounded.identity, fileSystem);
+      await writeViewFile(directory, refounded.state, fileSystem);
+      return identify(options, ports);
+    }
+    const confirmed = await confirmIdentity(options, { identity: stored, stored: state }, ports);
+    // A move is durable before anybody is called.
+    if (confirmed.state !== state && movedAddresses(confirmed.state.view).length > 0)
+      await writeViewFile(directory, confirmed.state, fileSystem);
+    return confirmed;
+  }
+  await refuseUsed(directory, fileSystem);
+  const resolved = await createIdentity(options, ports);
+  // node.json last: it makes the directory a used one.
+  await writeViewFile(directory, resolved.state, fileSystem);
+  await writeNodeFile(directory, resolved.identity, fileSystem);
+  return resolved;
+}
+
+/**
+ * Records without a name to them: under a new identity this node would answer for what another acknowledged, and issue
+ * versions as a member that it may not be.
+ */
+async function refuseUsed(directory: string, fileSystem: FileSystem): Promise<void> {
+  const names = await fileSystem.list(`${directory}/${storeName}`).catch((error: unknown): string[] => {
+    if ((error as { code?: unknown }).code === 'ENOENT') return [];
+    throw error;
+  });
+  if (!names.includes(storeManifestName)) return;
+  throw new StartFailure(
+    'data-directory',
+    `--data-dir: ${directory} holds data, but node.json, which says whose it is, is missing: restore that file, or remove the directory if its data may be lost`,
+  );
+}
+
+/** One sentence that names the directory, whatever was wrong with it. */
+export function dataDirectoryFailure(directory: string, error: unknown): StartFailure {
+  if (isStartFailure(error)) return error;
+  const { code, message } = error as { code?: unknown; message?: string };
+  const facts = { cause: error, ...(isErrorCode(code) ? { code } : {}) };
+  const sentence = message ?? String(error);
+  const named = sentence.includes(directory) ? sentence : `${directory}: ${sentence}`;
+  return new StartFailure('data-directory', `--data-dir: cannot use the data directory: ${named}`, facts);
+}

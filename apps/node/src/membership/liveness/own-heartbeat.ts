@@ -1,0 +1,43 @@
+import type { Heartbeat } from '@kv/membership';
+import type { StorageEngine } from '@kv/storage';
+
+import type { Epochs } from '../../epochs/epochs.js';
+import type { NodeOptions } from '../../options.js';
+import type { MembershipStatus } from '../admission/membership-status.js';
+import type { FillWatch } from '../changes/fill-watch.js';
+import type { ViewKeeper } from '../views/view-keeper.js';
+
+export interface HeartbeatSources {
+  readonly engine: StorageEngine;
+  readonly views: ViewKeeper;
+  readonly membership: MembershipStatus;
+  readonly epochs: Epochs;
+  readonly fillWatch: FillWatch;
+}
+
+/** What this member says of itself now. */
+export function ownHeartbeat(
+  { zone = '', weight = 0 }: NodeOptions,
+  { engine, views, membership, epochs, fillWatch }: HeartbeatSources,
+): Heartbeat {
+  const { placement, background } = epochs.current;
+  const { partitionsLeft } = background.transfer;
+  const { memoryUsedBytes: memoryBytes, memoryBytesMax } = engine.stats();
+  const ownsNothing = !views.view.layout.members.includes(views.self);
+  const isRebuilding = [...engine.suspectPartitions].some((each) => placement.owns(each) || ownsNothing);
+  const partitionsDone = engine.partitions - partitionsLeft + background.dropper.partitionsDropped;
+  return {
+    ...{ zone, weight, partitionsLeft, isRebuilding, memoryBytes, memoryBytesMax },
+    isAdmitted: membership.isAdmitted(),
+    suspects: engine.suspectPartitions,
+    isIntact: views.isIntact,
+    // A directory that never counted holds nothing that was acknowledged.
+    hasLostDisk: (views.state.hasLostDisk && isRebuilding) || !membership.wasAdmitted(),
+    hasFilledUp: fillWatch.hasFilledUp(),
+    headroom: engine.headroom(),
+    progress: epochs.counters.rebuild.bytesMerged + partitionsDone,
+    bytes: engine.liveBytes,
+    votes: views.state.votes,
+    areVotesWhole: views.areVotesWhole,
+  };
+}

@@ -1,0 +1,187 @@
+import { KvError } from '@kv/errors';
+import type { ClockFence, HybridLogicalClock } from '@kv/hlc';
+import { majorityOf, ownerLists } from '@kv/membership';
+
+import { lookAgainMsMax, reachedByPeersMs } from '../../limits.js';
+import type { Logger, Timers } from '../../ports.js';
+import type { MemberLiveness } from '../views/members.js';
+import type { ViewKeeper } from '../views/view-keeper.js';
+import { Probe, type ProbedPeer, type ProbeTiming } from './probe.js';
+import { WatchList, type WatchListPorts } from './watch-list.js';
+
+export interface ReadinessPorts extends WatchListPorts {
+  readonly peers: WatchListPorts['peers'] & { probed(): readonly ProbedPeer[] };
+  readonly views: Pick<ViewKeeper, 'self' | 'view' | 'isMember' | 'listen'>;
+  readonly changer: WatchListPorts['changer'] & { leadsChange(): boolean };
+  readonly hlc: HybridLogicalClock;
+  readonly fence: ClockFence;
+  /** Whether this member counts at all. */
+  readonly membership: { isAdmitted(): boolean };
+  readonly timers: Timers;
+  readonly logger: Logger;
+}
+
+export interface ReadinessOptions extends ProbeTiming {
+  readonly clockSampleIntervalMs: number;
+}
+
+/**
+ * Whether this node should be sent requests: from the moment on at which it and a quorum of owners of every partition
+ * reach each other, its peers know its data directory, and its clock may issue versions, until it stops. A quorum lost later does
+ * not take it back, because the other nodes would be no better off; requests then fail by themselves, and say why.
+ *
+ * A rolling restart stops the next node as soon as this one serves. So it waits a moment for all peers that are there,
+ * not only for a quorum: those that are left must reach it without the one that stops.
+ */
+export class Readiness {
+  #state: 'starting' | 'serving' | 'stopped' = 'starting';
+  readonly #ports: ReadinessPorts;
+  readonly #clockSampleIntervalMs: number;
+  readonly #probe;
+  #tell: (serving: boolean) => void = () => undefined;
+  #cancelTimer: () => void = () => undefined;
+  #cancelLook: () => void = () => undefined;
+  /** Peers that answered, and peers that asked. */
+  readonly #answering = new Set<number>();
+  readonly #asking = new Set<number>();
+  /** Peers that may be there, and do not reach this member yet or are not reached. */
+  readonly #awaited: Set<number>;
+  #cancelWait: (() => void) | undefined;
+  #hasWaited = false;
+  /** The health service says SERVING. */
+  #isAnnounced = false;
+  #settle: { resolve(): void; reject(error: unknown): void } | undefined;
+  readonly #reached: Promise<void>;
+
+  constructor(options: ReadinessOptions, ports: ReadinessPorts) {
+    this.#ports = ports;
+    this.#clockSampleIntervalMs = options.clockSampleIntervalMs;
+    this.#awaited = new Set(ports.peers.probed().map(({ number }) => number));
+    const watchList = new WatchList(ports);
+    this.#probe = new Probe(options, {
+      ...ports,
+      onAnswer: ({ number }) => {
+        this.#answering.add(number);
+        this.#heard(number);
+      },
+      onSilence: ({ number }) => {
+        this.#awaited.delete(number);
+        this.#look();
+      },
+      isSettled: () => this.#state === 'serving' && !ports.changer.leadsChange(),
+      watchList: () => watchList.now(),
+    });
+    this.#reached = new Promise((resolve, reject) => {
+      this.#settle = { resolve, reject };
+    });
+    this.#reached.catch(() => undefined); // Nobody has to wait for it.
+  }
+
+  stateOf(member: number): MemberLiveness {
+    return this.#probe.stateOf(member);
+  }
+
+  isServing(): boolean {
+    return this.#state === 'serving';
+  }
+
+  /** Rejects with KvError `closed` if it is stopped first. */
+  reached(): Promise<void> {
+    return this.#reached;
+  }
+
+  /** Begins to ask peers. Tells what the health service should say, whenever that changes. */
+  start(tell: (serving: boolean) => void): void {
+    this.#tell = tell;
+    this.#sampleClock();
+    this.#ports.views.listen({ onView: () => this.#follow() });
+    this.#follow();
+  }
+
+  /** This member counts from now on. */
+  admitted(): void {
+    this.#look();
+  }
+
+  /** A peer has asked this member something. */
+  reachedBy(member: number): void {
+    this.#asking.add(member);
+    this.#heard(member);
+  }
+
+  /** Serves no more, and asks no more peers. */
+  stop(): void {
+    if (this.#state === 'stopped') return;
+    this.#state = 'stopped';
+    this.#tell(false);
+    this.#cancelTimer();
+    this.#cancelLook();
+    this.#cancelWait?.();
+    this.#probe.stop();
+    this.#settle?.reject(new KvError('closed', 'the node was stopped'));
+  }
+
+  #follow(): void {
+    if (this.#state === 'stopped') return;
+    this.#probe.watch(this.#ports.peers.probed());
+    this.#look();
+  }
+
+  #hasQuorums(): boolean {
+    const { self, view, isMember } = this.#ports.views;
+    const isConnected = (member: number): boolean =>
+      member === self || (this.#answering.has(member) && this.#asking.has(member));
+    const lists = [...new Set(ownerLists(view.layout))];
+    return isMember && lists.every((owners) => owners.filter(isConnected).length >= majorityOf(owners));
+  }
+
+  #heard(member: number): void {
+    if (this.#state !== 'starting') return;
+    // A peer that was too slow for the first probe is there after all, so it is awaited again.
+    if (this.#answering.has(member) && this.#asking.has(member)) this.#awaited.delete(member);
+    else this.#awaited.add(member);
+    this.#look();
+  }
+
+  #look(): void {
+    if (this.#state !== 'starting' || !this.#hasQuorums() || !this.#ports.membership.isAdmitted()) return;
+    const readyInMs = this.#ports.hlc.readyInMs();
+    if (readyInMs > 0) {
+      // The clock has not passed what may have been issued before the restart: writes would be refused.
+      this.#lookAgainIn(readyInMs);
+      return;
+    }
+    if (this.#awaited.size > 0 && !this.#hasWaited) {
+      this.#cancelWait ??= this.#ports.timers.after(reachedByPeersMs, () => {
+        this.#hasWaited = true;
+        this.#look();
+      });
+      return;
+    }
+    this.#cancelWait?.();
+    this.#state = 'serving';
+    this.#announce();
+    this.#ports.logger.info({}, 'serving');
+    this.#settle?.resolve();
+  }
+
+  /** A rolling restart must not go on beside a member whose clock is wrong, because that member refuses writes. */
+  #announce(): void {
+    if (this.#state !== 'serving' || this.#isAnnounced || this.#ports.fence.verdict() !== 'ok') return;
+    this.#isAnnounced = true;
+    this.#tell(true);
+  }
+
+  /** One timer, however many answers come meanwhile; a wait of days is looked at in between. */
+  #lookAgainIn(waitMs: number): void {
+    this.#cancelLook();
+    const delayMs = Math.min(waitMs, lookAgainMsMax);
+    this.#cancelLook = this.#ports.timers.after(delayMs, () => this.#look());
+  }
+
+  #sampleClock(): void {
+    this.#ports.fence.sample();
+    this.#announce();
+    this.#cancelTimer = this.#ports.timers.after(this.#clockSampleIntervalMs, () => this.#sampleClock());
+  }
+}

@@ -1,0 +1,82 @@
+/**
+ * Which peers are probed in every interval. Probing all of them would cost each node more with every member, so at rest a node watches
+ * only a few, and `probe.ts` visits the others in rotation. Whatever needs a recent answer of a member puts that member on the list:
+ *
+ *     watched                                      needed for
+ *     members that share data                      headroom (rule 48), purging
+ *     the first voters                             news of views, addresses, incarnations and silent members
+ *     a voter that has not seen the present log    admission: voters remember how long the log was
+ *     a member that is not ready, or in doubt      status, rule 35; a restarted member waits for this probe, and tells its release
+ *     all, by the voter that proposes              the planning of changes, and the news of silent members
+ *     all, while the members change                the progress of the transfer
+ *     all, while no first voter answers            nobody else would bring news
+ *     all, while this member is not ready          admission, rebuilding
+ *     all, while any clock is disputed             the majorities of rules 17 and 38
+ */
+import type { ClockFence } from '@kv/hlc';
+import {
+  type Heartbeats,
+  isChanging,
+  type Layout,
+  ownerLists,
+  proposerOf,
+  readinessOf,
+} from '@kv/membership';
+
+import { watchedVotersMax } from '../../limits.js';
+import type { ViewKeeper } from '../views/view-keeper.js';
+
+export interface WatchListPorts {
+  readonly views: Pick<ViewKeeper, 'self' | 'view' | 'isMember'>;
+  readonly peers: { isInDoubt(member: number): boolean; hasShownLog(member: number): boolean };
+  readonly changer: { heartbeats(): Heartbeats };
+  readonly fence: Pick<ClockFence, 'isUndisputed'>;
+}
+
+export class WatchList {
+  readonly #ports: WatchListPorts;
+  #neighbours: { readonly of: Layout; readonly members: ReadonlySet<number> } | undefined;
+
+  constructor(ports: WatchListPorts) {
+    this.#ports = ports;
+  }
+
+  /** @returns whether a member is watched at this moment */
+  now(): (member: number) => boolean {
+    const { views, peers, changer } = this.#ports;
+    const { layout } = views.view;
+    const neighbours = this.#neighboursIn(layout);
+    let heartbeats: Heartbeats | undefined;
+    let watchesAll: boolean | undefined;
+    return (member) => {
+      if (neighbours.has(member) || peers.isInDoubt(member)) return true;
+      if (!peers.hasShownLog(member) && layout.voters.includes(member)) return true;
+      heartbeats ??= changer.heartbeats();
+      watchesAll ??= this.#watchesAll(heartbeats);
+      return watchesAll || !readinessOf(heartbeats)(member);
+    };
+  }
+
+  /** The members that share data with this one, and the first voters. */
+  #neighboursIn(layout: Layout): ReadonlySet<number> {
+    if (this.#neighbours?.of !== layout) {
+      const shared = ownerLists(layout).filter((owners) => owners.includes(this.#ports.views.self));
+      this.#neighbours = { of: layout, members: new Set([...shared.flat(), ...firstVotersOf(layout)]) };
+    }
+    return this.#neighbours.members;
+  }
+
+  #watchesAll(heartbeats: Heartbeats): boolean {
+    const { views, fence } = this.#ports;
+    const { view, self, isMember } = views;
+    const proposer = proposerOf(view, heartbeats) ?? self;
+    const hearsNews = proposer !== self && firstVotersOf(view.layout).includes(proposer);
+    const isAtRest = isMember && readinessOf(heartbeats)(self) && !isChanging(view) && fence.isUndisputed();
+    return !(hearsNews && isAtRest);
+  }
+}
+
+/** All founders of a cluster vote until its members change. */
+function firstVotersOf({ voters }: Layout): readonly number[] {
+  return voters.slice(0, watchedVotersMax);
+}

@@ -1,0 +1,45 @@
+import { type Heartbeats, isStandby, roleOf, type View } from '@kv/membership';
+
+import type { NodeIdentity } from '../identity/node-file.js';
+
+export type MemberLiveness = 'up' | 'down';
+
+/** One member as this node sees it. */
+export interface Member {
+  readonly id: string;
+  /** Given once: the upper 16 bits of the versions that it issues. */
+  readonly number: number;
+  readonly address: string;
+  readonly zone: string;
+  readonly state: MemberLiveness;
+  /** Undefined for an ordinary member. */
+  readonly role?: 'joining' | 'leaving' | 'waiting' | 'standby' | undefined;
+  /** That it has yet to merge in the change under way. */
+  readonly partitionsLeft?: number | undefined;
+}
+
+/** Founders are numbered in the order of their ids. */
+export function memberNumberOf({ peers, id, number }: NodeIdentity): number {
+  return number ?? peers.findIndex((peer) => peer.id === id) + 1;
+}
+
+interface Sight {
+  readonly self: number;
+  /** This node's own. */
+  readonly address: string;
+  readonly heartbeats: Heartbeats;
+  stateOf(member: number): MemberLiveness;
+}
+
+export function membersOf(view: View, sight: Sight): Member[] {
+  return view.members.map(({ id, number, address, zone }) => {
+    const heartbeat = sight.heartbeats.get(number);
+    const role = isStandby(view, number) ? 'standby' : roleOf(view, number);
+    return {
+      ...{ id, number, address: address || sight.address, zone: zone || (heartbeat?.zone ?? '') },
+      state: number === sight.self ? 'up' : sight.stateOf(number),
+      role: role === 'active' ? undefined : role,
+      partitionsLeft: view.next && heartbeat?.partitionsLeft,
+    };
+  });
+}

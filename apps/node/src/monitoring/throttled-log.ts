@@ -1,0 +1,24 @@
+import type { NodePorts } from '../ports.js';
+
+/** Warnings of which callers can cause any number. Beyond the limit they are counted, and the next line tells how many. */
+export function throttledWarnings(
+  linesPerSecondMax: number,
+  { clock, logger }: Pick<NodePorts, 'clock' | 'logger'>,
+): (fields: object, message: string) => void {
+  let secondEndsMs = -Infinity;
+  let lines = 0;
+  let linesLeftOut = 0;
+  return (fields, message) => {
+    const nowMs = clock.monotonicMs();
+    if (nowMs >= secondEndsMs) {
+      secondEndsMs = nowMs + 1_000;
+      lines = 0;
+    }
+    lines += 1;
+    if (lines > linesPerSecondMax) linesLeftOut += 1;
+    else {
+      logger.warn(linesLeftOut === 0 ? fields : { ...fields, linesLeftOut }, message);
+      linesLeftOut = 0;
+    }
+  };
+}

@@ -1,0 +1,40 @@
+import {
+  type ClockFence,
+  createClockFence,
+  createHybridLogicalClock,
+  type HybridLogicalClock,
+  physicalMs,
+} from '@kv/hlc';
+
+import type { Clock, NodePorts } from '../ports.js';
+import type { NodeComposition } from '../simulator-hooks.js';
+import { createInstantClock } from './instant-clock.js';
+import type { Stores } from './open-stores.js';
+
+export interface Clocks {
+  readonly fence: ClockFence;
+  readonly instantClock: Clock;
+  readonly hlc: HybridLogicalClock;
+}
+
+export function createClocks(
+  { engine, views, membership }: Stores,
+  { clock }: NodePorts,
+  { maxDriftMs, leadDecisions }: NodeComposition,
+): Clocks {
+  const lead = {
+    get members() {
+      return new Set([...views.view.layout.members, views.self]).size;
+    },
+    reachedMs: physicalMs(engine.ceiling),
+    isKnownToAll: () => membership.areRulesShared(),
+    decisions: leadDecisions,
+  };
+  const instantClock = createInstantClock(clock);
+  const fence = createClockFence({ maxDriftMs, lead }, { clock: instantClock });
+  return {
+    fence,
+    instantClock,
+    hlc: createHybridLogicalClock({ maxDriftMs, ceiling: engine.ceiling }, { clock: fence }),
+  };
+}

@@ -1,0 +1,36 @@
+import { type Coordinator, createCoordinator, createTimestampIssuer, type Decisions } from '@kv/replication';
+
+import { defaults, type NodeOptions } from '../options.js';
+import type { NodePorts } from '../ports.js';
+import type { NodeComposition } from '../simulator-hooks.js';
+import type { Clocks } from './create-clocks.js';
+import type { Stores } from './open-stores.js';
+import type { NodeParts } from './parts.js';
+
+type CoordinatorSources = NodePorts &
+  Stores &
+  Clocks &
+  Pick<NodeParts, 'peers' | 'epochs'> &
+  Pick<NodeComposition, 'observer'> & { readonly decisions: Decisions };
+
+export function createNodeCoordinator(
+  { requestTimeoutMs = defaults.requestTimeoutMs }: NodeOptions,
+  parts: CoordinatorSources,
+): Coordinator {
+  const { identity, engine, membership, clock, timers, random, hlc, fence, decisions, observer } = parts;
+  const { replicationFactor, ...coordinated } = parts.epochs.current.coordinated;
+  return createCoordinator(
+    { node: () => membership.node(), replicationFactor, partitions: identity.partitions, requestTimeoutMs },
+    {
+      ...{ ...coordinated, clock, timers, random, hlc, decisions, observer },
+      forwarder: parts.peers,
+      updatesRefusal: () => membership.updatesRefusal(),
+      peek: (key) => engine.peek(key),
+      purgeFloor: () => engine.purging.floor,
+      timestamps: createTimestampIssuer({
+        ...{ hlc, fence, ceilings: engine, decisions },
+        isAdmitted: () => membership.isAdmitted(),
+      }),
+    },
+  );
+}

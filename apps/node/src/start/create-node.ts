@@ -1,0 +1,271 @@
+/**
+ * The one place that wires a node. The numbered steps below are in start order, and a stop undoes them in reverse (`teardown.ts`).
+ * Everything that differs from run to run comes in through the ports, so the same code serves in production, in tests and in simulation.
+ *
+ *     KV service ──▶ coordinator ──▶ local replica ──▶ engine
+ *                         └────────▶ remote replicas ──▶ transport
+ *     Replica service (for coordinators elsewhere) ──▶ local replica
+ */
+import { type Heartbeat, memberNumbered, soundViewDecisions } from '@kv/membership';
+import { soundDecisions } from '@kv/replication';
+import { formatEndpoint, parseEndpoint } from '@kv/streams';
+
+import { Epochs } from '../epochs/epochs.js';
+import { StartFailure } from '../errors.js';
+import { drainMs } from '../limits.js';
+import { FillWatch } from '../membership/changes/fill-watch.js';
+import { ViewChanger } from '../membership/changes/view-changer.js';
+import { ownHeartbeat } from '../membership/liveness/own-heartbeat.js';
+import { Readiness } from '../membership/liveness/readiness.js';
+import { type Member, membersOf } from '../membership/views/members.js';
+import type { HeaderOptions } from '../messages/message-header.js';
+import type { Node } from '../node.js';
+import { connectionLimitsOf, defaults, type NodeOptions, timingOf } from '../options.js';
+import { Peers } from '../peers/peers.js';
+import type { NodePorts } from '../ports.js';
+import { warnIfOpen } from '../security/check-options.js';
+import { openSecurity, type Security } from '../security/security.js';
+import type { NodeComposition } from '../simulator-hooks.js';
+import type { NodeTransport } from '../transport.js';
+import { createClocks } from './create-clocks.js';
+import { createNodeCoordinator } from './create-coordinator.js';
+import { createServices } from './create-services.js';
+import { createWatches } from './create-watches.js';
+import { openStores, type Stores } from './open-stores.js';
+import type { NodeParts } from './parts.js';
+import { Teardown } from './teardown.js';
+
+/** @throws StartFailure, or what a part thinks of an option out of its range; nothing is left open or listening then */
+export async function createNode(
+  options: NodeOptions,
+  ports: NodePorts,
+  composition: NodeComposition = {},
+): Promise<Node> {
+  const teardown = new Teardown();
+  try {
+    // 1. Security comes first, because finding the cluster already calls other nodes.
+    const security = await openSecurity(options, ports, teardown);
+    const guarded = { ...ports, transport: guardedTransport(options, ports, security) };
+    if (
+      options.join !== undefined ||
+      options.peers?.some(({ id }) => id !== (options.id ?? defaults.id)) === true
+    )
+      security.checkFitsCluster();
+    const parts = await openParts(options, guarded, { composition, teardown });
+    security.keepFitting(() => {
+      const { view, self } = parts.views;
+      return view.members.length > 1 ? (options.advertise ?? memberNumbered(view, self)?.address) : undefined;
+    });
+    return await bringOnline(options, guarded, { parts, security, teardown });
+  } catch (error) {
+    await teardown.run().catch((cause: unknown) => {
+      ports.logger.error({ err: cause }, 'a start that failed could not be undone');
+    });
+    throw error;
+  }
+}
+
+/** Makes everything that the services need. Parts hear of a new view in the order in which they are made. */
+async function openParts(
+  options: NodeOptions,
+  ports: NodePorts,
+  { composition, teardown }: { readonly composition: NodeComposition; readonly teardown: Teardown },
+): Promise<NodeParts> {
+  const { observer } = composition;
+  const timing = timingOf(options);
+  const decisions = { ...soundDecisions, ...composition.decisions };
+  const viewDecisions = { ...soundViewDecisions, ...composition.viewDecisions };
+
+  // 2. The data directory, the engine, and the clocks, which go on from the time that the engine has stored.
+  const stores = await openStores(options, ports, { composition, teardown });
+  const { engine, views, membership } = stores;
+  const clocks = createClocks(stores, ports, composition);
+
+  // 3. The connections to the other members.
+  const header = headerOptionsOf(stores);
+  const shared = { ...ports, ...stores, ...clocks };
+  const peers: Peers = new Peers(
+    { ...header, timeoutMs: timing.probeTimeoutMs },
+    {
+      ...shared,
+      onAnswer: (member, floor) => {
+        epochs.headroom.answered(member);
+        epochs.current.background.purger.answered(member, floor);
+      },
+      onSilence: (member) => epochs.current.background.purger.missed(member),
+      onRival: (address) => changer.giveWay(address),
+    },
+  );
+  teardown.defer(() => peers.close());
+
+  // 4. The local replica, and the channels and background work of the current view.
+  const epochs = new Epochs(timing, { ...shared, peers, decisions, observer }, composition);
+  observer?.opened?.({ engine, hlc: clocks.hlc, placement: epochs.current.placement });
+  observer?.adopted?.(views.view);
+  views.listen({ onView: (view) => observer?.adopted?.(view) });
+
+  // 5. The coordinator of reads, writes and updates.
+  const coordinator = createNodeCoordinator(options, { ...shared, peers, epochs, decisions, observer });
+  teardown.defer(() => coordinator.close());
+  views.listen({ onView: () => coordinator.enter(epochs.current.coordinated) });
+  views.listen({ onView: () => membership.reconsider() });
+
+  // 6. Changes of members.
+  const fillWatch = new FillWatch(timing.changeNoProgressMs, { ...shared, peers });
+  const heartbeat = (): Heartbeat => ownHeartbeat(options, { ...stores, epochs, fillWatch });
+  const changer: ViewChanger = new ViewChanger(timing, {
+    ...shared,
+    peers,
+    heartbeat,
+    decisions: viewDecisions,
+  });
+  teardown.defer(() => {
+    changer.stop();
+    epochs.current.background.stop();
+    return views.close();
+  });
+
+  // 7. Watches.
+  const watching = createWatches({ ...shared, peers, coordinator }, composition);
+  return {
+    ...stores,
+    ...clocks,
+    ...watching,
+    header,
+    peers,
+    epochs,
+    coordinator,
+    changer,
+    heartbeat,
+    viewDecisions,
+  };
+}
+
+async function bringOnline(
+  options: NodeOptions,
+  ports: NodePorts,
+  { parts, security, teardown }: { parts: NodeParts; security: Security; teardown: Teardown },
+): Promise<Node> {
+  const { identity, views, epochs, changer, fence, coordinator } = parts;
+  const listed = memberNumbered(views.view, views.self)?.address ?? '';
+  const { host, port } = listenEndpoint(options, listed);
+  const readiness = new Readiness(timingOf(options), { ...ports, ...parts });
+  let address = options.advertise ?? (listed === '' ? formatEndpoint({ host, port }) : listed);
+  const members = (): readonly Member[] =>
+    membersOf(views.view, {
+      self: views.self,
+      address,
+      heartbeats: changer.heartbeats(),
+      stateOf: (member) => readiness.stateOf(member),
+    });
+
+  // 8. The services, and the ports on which they listen.
+  const sources = {
+    parts,
+    security,
+    members,
+    address: () => address,
+    isServing: () => readiness.isServing() && fence.verdict() === 'ok',
+  };
+  const served = createServices(options, ports, sources);
+  const listener = await ports.transport.listen({ host, port }, served.services);
+  let stopDrainMs = 0;
+  teardown.defer(() => listener.close({ drainMs: stopDrainMs }));
+  if (listed === '' && options.advertise === undefined)
+    address = formatEndpoint({ host: listener.host ?? host, port: listener.port });
+  ports.logger.info(
+    { id: identity.id, address, port: listener.port, clusterId: identity.clusterId, member: views.self },
+    'listening',
+  );
+  // Loaded only if it is wanted: prom-client would delay the start of every node.
+  const http = options.httpPort === undefined ? undefined : await import('../http/open-http-port.js');
+  const httpPort = await http?.openHttpPort(options, ports, { ...sources, ...served, listener, teardown });
+
+  // 9. Background work and probes. The node serves once it is admitted and reaches its quorums.
+  startWork(parts, readiness);
+  readiness.start((isServing) => listener.setServing(isServing));
+  // Before the listener drains, because these calls would never end by themselves.
+  teardown.defer(parts.endWatches);
+  teardown.defer(() => readiness.stop());
+  const stop: Node['stop'] = (told = {}) => {
+    stopDrainMs = told.drainMs ?? drainMs;
+    return teardown.run();
+  };
+  const dismissed = changer.dismissed.then(async (dismissal) => {
+    ports.logger.warn({ reason: dismissal.reason }, dismissal.message);
+    await stop().catch((error: unknown) => ports.logger.error({ err: error }, 'stopping failed'));
+    return dismissal;
+  });
+  return {
+    id: identity.id,
+    clusterId: identity.clusterId,
+    address,
+    port: listener.port,
+    httpPort,
+    coordinator,
+    members,
+    isServing: () => readiness.isServing(),
+    suspectPartitions: () => parts.engine.suspectPartitions,
+    background: () => ({
+      rebuild: { ...epochs.counters.rebuild },
+      antiEntropy: { ...epochs.counters.antiEntropy },
+    }),
+    change: (request) => served.changes.change(request),
+    dismissed: () => dismissed,
+    serving: () => readiness.reached(),
+    stop,
+  };
+}
+
+function startWork({ membership, epochs, peers, changer }: NodeParts, readiness: Readiness): void {
+  epochs.start();
+  membership.start({
+    onAdmitted: () => {
+      epochs.current.background.onAdmitted();
+      readiness.admitted();
+    },
+    onLoss: () => {
+      peers.heartbeats.clear();
+      epochs.current.background.onLoss();
+    },
+    onShown: (member) => readiness.reachedBy(member),
+  });
+  changer.start();
+}
+
+function guardedTransport(
+  options: NodeOptions,
+  { transport, logger }: NodePorts,
+  security: Security,
+): NodeTransport {
+  if (transport.guarded === undefined) {
+    if (security.isOn)
+      throw new StartFailure('usage', 'the transport of this node can check neither TLS nor users');
+    return transport;
+  }
+  warnIfOpen(options, logger);
+  return transport.guarded({ security, limits: connectionLimitsOf(options) });
+}
+
+function headerOptionsOf({ identity, engine, views, membership }: Stores): HeaderOptions {
+  return {
+    clusterId: Buffer.from(identity.clusterId, 'hex'),
+    epoch: () => views.epoch,
+    self: () => membership.node(),
+    incarnations: () => membership.incarnations(),
+    purgeFloor: () => engine.purging.durableFloor,
+    olderMemberRefusal: (member) => membership.rules.olderMemberRefusal(member),
+  };
+}
+
+/** A node listens where its peers look for it, unless it was told otherwise. */
+function listenEndpoint(options: NodeOptions, listed: string) {
+  return {
+    host: options.host ?? defaults.host,
+    port:
+      (options.port === 0 ? undefined : options.port) ??
+      parseEndpoint(listed)?.port ??
+      options.port ??
+      defaults.port,
+  };
+}

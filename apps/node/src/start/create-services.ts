@@ -1,0 +1,97 @@
+/** What a node answers, put together from its parts. */
+import { overloadedRetryMs, inFlightBytesMax, loopDelayMsMax } from '../limits.js';
+import { ChangeRequests } from '../membership/changes/change-requests.js';
+import type { Member } from '../membership/views/members.js';
+import { CallMeter } from '../monitoring/call-meter.js';
+import { createExplainer } from '../monitoring/explain.js';
+import { meteredServices } from '../monitoring/metered-services.js';
+import { vitalsOf } from '../monitoring/vitals.js';
+import { defaults, type NodeOptions } from '../options.js';
+import type { NodePorts } from '../ports.js';
+import type { Security } from '../security/security.js';
+import { createClusterService } from '../server/cluster-service.js';
+import { createKvService } from '../server/kv-service.js';
+import { type LoadShedder, createLoadShedder } from '../server/load-shedder.js';
+import { createMemberService } from '../server/member-service.js';
+import { createNoticeService } from '../server/notice-service.js';
+import { createReplicaService } from '../server/replica-service.js';
+import { createUpdateService } from '../server/update-service.js';
+import { createWatchService } from '../server/watch-service.js';
+import type { ClusterService, NodeServices } from '../transport.js';
+import { softwareVersion } from '../version.js';
+import type { NodeParts } from './parts.js';
+
+export interface ServiceSources {
+  readonly parts: NodeParts;
+  readonly security: Security;
+  readonly members: () => readonly Member[];
+  /** Under which others reach this node. */
+  readonly address: () => string;
+  /** Takes reads and writes. */
+  readonly isServing: () => boolean;
+}
+
+export interface Served {
+  readonly services: NodeServices;
+  /** For the node's own questions, which are not counted as calls. */
+  readonly cluster: ClusterService;
+  readonly shedder: LoadShedder;
+  readonly changes: ChangeRequests;
+  /** Undefined: nobody would look at it. */
+  readonly meter: CallMeter | undefined;
+}
+
+export function createServices(options: NodeOptions, ports: NodePorts, sources: ServiceSources): Served {
+  const { clock, timers, logger, loopDelay } = ports;
+  const { parts, members, isServing } = sources;
+  const { identity, header, coordinator } = parts;
+  const changes = new ChangeRequests({
+    ...parts,
+    decisions: parts.viewDecisions,
+    transport: ports.transport,
+    timers,
+    address: sources.address,
+  });
+  const { requestTimeoutMs = defaults.requestTimeoutMs, clientRequestsMax = defaults.clientRequestsMax } =
+    options;
+  const { slowOperationMs: slowMs = defaults.slowOperationMs, durability = defaults.durability } = options;
+  const meter =
+    slowMs === 0 && options.httpPort === undefined
+      ? undefined
+      : new CallMeter({ slowMs }, { clock: parts.instantClock, logger });
+  const shedder = createLoadShedder(
+    {
+      bytesMax: inFlightBytesMax,
+      clientRequestsMax,
+      delayMsMax: loopDelayMsMax,
+      retryAfterMs: overloadedRetryMs,
+    },
+    { loopDelay },
+  );
+  const vitals = () => vitalsOf({ ...sources, meter, loopDelay });
+  const explain = createExplainer(parts, ports);
+  const cluster = createClusterService(
+    { identity, durability, version: softwareVersion() },
+    { ...parts, changes, clock, members, isServing, vitals, explain },
+  );
+  const services = {
+    kv: {
+      ...createKvService({ requestTimeoutMs }, { coordinator, shedder, meter, timers, logger }),
+      ...createWatchService(parts),
+    },
+    cluster,
+    replica: {
+      ...createReplicaService(header, { ...parts, clock }),
+      ...createUpdateService(parts, { clock }),
+      ...createNoticeService(parts, { clock }),
+      ...createMemberService(parts, { changes, clock }),
+    },
+  };
+  return {
+    services: meter === undefined ? services : meteredServices(services, meter),
+    cluster,
+    shedder,
+    changes,
+    meter,
+  };
+}

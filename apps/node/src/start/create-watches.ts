@@ -1,0 +1,45 @@
+import { KvError } from '@kv/errors';
+import { Notifier, Watches } from '@kv/replication';
+
+import type { NodePorts } from '../ports.js';
+import type { NodeComposition, NodeWatchesPorts } from '../simulator-hooks.js';
+import type { Clocks } from './create-clocks.js';
+import type { Stores } from './open-stores.js';
+import type { NodeParts } from './parts.js';
+
+type WatchSources = NodePorts & Stores & Clocks & Pick<NodeParts, 'peers' | 'coordinator'>;
+
+/** The watches that this node serves, and the notices that it gives to those of all nodes. */
+export function createWatches(
+  parts: WatchSources,
+  { watchesPorts }: NodeComposition,
+): Pick<NodeParts, 'notifier' | 'watches' | 'endWatches'> {
+  const { views, peers, membership, coordinator, timers } = parts;
+  const notifier = new Notifier(parts);
+  const ports: NodeWatchesPorts = {
+    ...{ coordinator, timers },
+    askForNotices: async (member, request, timeoutMs) =>
+      member === views.self
+        ? { ...(await notifier.answer(request)), epoch: views.epoch }
+        : peers.askForNotices(member, request, timeoutMs),
+    silentMembers: () => peers.silent(),
+    epoch: () => views.epoch,
+    refusal: () => membership.updatesRefusal() ?? clockRefusal(parts),
+  };
+  const watches = new Watches(watchesPorts?.(ports) ?? ports);
+  views.listen({ onView: () => watches.onView() });
+  const endWatches = (): void => {
+    watches.close();
+    notifier.close();
+  };
+  return { notifier, watches, endWatches };
+}
+
+/** A mark names a time, so it needs a clock that the peers have confirmed, as a timestamp does (rule 43). */
+function clockRefusal({ fence, membership }: WatchSources): KvError | undefined {
+  if (fence.verdict() !== 'ok')
+    return new KvError('unavailable', "this node's clock jumped, or disagrees with the other nodes' clocks");
+  return membership.isAdmitted()
+    ? undefined
+    : new KvError('unavailable', 'this node has not heard its peers yet');
+}

@@ -1,0 +1,110 @@
+import { soundViewDecisions } from '@kv/membership';
+import {
+  DiskReserve,
+  drawingOnReserve,
+  type EngineOptions,
+  openEngine,
+  type Reserves,
+  type StorageEngine,
+} from '@kv/storage';
+
+import { openMemberMemory } from '../membership/admission/member-memory.js';
+import { MembershipStatus } from '../membership/admission/membership-status.js';
+import { describeAt, findCluster } from '../membership/identity/find-cluster.js';
+import type { NodeIdentity } from '../membership/identity/node-file.js';
+import { dataDirectoryFailure, openDataDirectory } from '../membership/identity/open-data-directory.js';
+import { memberNumberOf } from '../membership/views/members.js';
+import { writeViewFile } from '../membership/views/view-file.js';
+import { ViewKeeper } from '../membership/views/view-keeper.js';
+import { defaults, memoryDirectory, type NodeOptions } from '../options.js';
+import type { NodePorts } from '../ports.js';
+import type { NodeComposition } from '../simulator-hooks.js';
+import type { Teardown } from './teardown.js';
+
+/** The parts of a node that keep their state in its data directory. */
+export interface Stores {
+  readonly identity: NodeIdentity;
+  readonly engine: StorageEngine;
+  readonly views: ViewKeeper;
+  readonly membership: MembershipStatus;
+}
+
+export async function openStores(
+  options: NodeOptions,
+  ports: NodePorts,
+  { composition, teardown }: { readonly composition: NodeComposition; readonly teardown: Teardown },
+): Promise<Stores> {
+  const { random, logger } = ports;
+  const place = options.dataDirectory === memoryDirectory ? undefined : options.dataDirectory;
+  const reserves = reservesOf(place, ports, composition);
+  // The lock and the small files are written on a full disk too.
+  const fileSystem = drawingOnReserve(ports.fileSystem, reserves.disk);
+  const directory = await openDataDirectory(options, {
+    fileSystem,
+    random,
+    findCluster: (told) => findCluster(told, ports),
+    describeAt: (address) => describeAt(address, ports.transport),
+  });
+  teardown.defer(() => directory.release());
+  const { identity } = directory;
+  const opened = await openStorage(options, ports, {
+    directory: directory.engineDirectory,
+    partitions: identity.partitions,
+    retainTombstones: composition.retainTombstones ?? true,
+    reserves,
+  });
+  teardown.defer(() => opened.close());
+  const engine = composition.engine?.(opened) ?? opened;
+  const memory = await openMemberMemory(place, { ...ports, fileSystem });
+  teardown.defer(() => memory.close());
+  const self = memberNumberOf(identity);
+  const isStored = composition.viewDecisions?.isStored ?? soundViewDecisions.isStored;
+  const views = new ViewKeeper(self, directory.state, {
+    engine,
+    store: async (state) => {
+      if (isStored(state.view)) await writeViewFile(options.dataDirectory, state, fileSystem);
+    },
+  });
+  const membership = new MembershipStatus(
+    {
+      self,
+      view: () => views.view,
+      directoryId: identity.directoryId,
+      openingId: Math.max(1, random.uint32()),
+    },
+    { engine, memory, logger },
+  );
+  await views.markDoubtful({ wasAdmitted: membership.wasAdmitted() });
+  return { identity, engine, views, membership };
+}
+
+function reservesOf(
+  directory: string | undefined,
+  { fileSystem }: NodePorts,
+  { memoryReserveBytes: memoryBytes, diskReserveBytesMax: bytesMax }: NodeComposition,
+): Reserves {
+  const hasDisk = directory !== undefined && bytesMax !== 0;
+  return { memoryBytes, disk: hasDisk ? new DiskReserve({ directory, bytesMax }, fileSystem) : undefined };
+}
+
+async function openStorage(
+  options: NodeOptions,
+  { fileSystem, clock, timers, bootId, logger, onFatal }: NodePorts,
+  place: Pick<EngineOptions, 'directory' | 'partitions' | 'retainTombstones' | 'reserves'>,
+): Promise<StorageEngine> {
+  try {
+    return await openEngine(
+      {
+        ...place,
+        durability: options.durability ?? defaults.durability,
+        durabilityIntervalMs: options.durabilityIntervalMs,
+        snapshotIntervalMs: options.snapshotIntervalMs,
+        memoryBytesMax: options.memoryBytesMax,
+        damage: 'rebuild',
+      },
+      { fileSystem, clock, timers, bootId, logger, onFatal },
+    );
+  } catch (error) {
+    throw dataDirectoryFailure(options.dataDirectory, error);
+  }
+}

@@ -1,0 +1,23 @@
+import type { Heartbeat, ViewDecisions } from '@kv/membership';
+import type { Coordinator, Notifier, Watches } from '@kv/replication';
+
+import type { Epochs } from '../epochs/epochs.js';
+import type { ViewChanger } from '../membership/changes/view-changer.js';
+import type { HeaderOptions } from '../messages/message-header.js';
+import type { Peers } from '../peers/peers.js';
+import type { Clocks } from './create-clocks.js';
+import type { Stores } from './open-stores.js';
+
+/** The parts of a node that its services work with. All of them exist before the node listens. */
+export interface NodeParts extends Stores, Clocks {
+  readonly header: HeaderOptions;
+  readonly peers: Peers;
+  readonly epochs: Epochs;
+  readonly coordinator: Coordinator;
+  readonly changer: ViewChanger;
+  readonly heartbeat: () => Heartbeat;
+  readonly viewDecisions: ViewDecisions;
+  readonly notifier: Notifier;
+  readonly watches: Watches;
+  readonly endWatches: () => void;
+}

@@ -1,0 +1,24 @@
+import { nodeFileSystem, systemBootId, systemClock, systemTimers } from '@kv/storage';
+
+import { systemHttp } from '../http/http-server.adapter.js';
+import type { Logger, NodePorts } from '../ports.js';
+import { grpcTransport } from './grpc-transport.adapter.js';
+import { systemLoopDelay } from './loop-delay.adapter.js';
+import { systemRandom } from './random.adapter.js';
+
+/** The real surroundings: files, clocks, the network by gRPC. Who logs, and how, is the caller's matter. */
+export function systemPorts({ logger }: { readonly logger: Logger }): NodePorts {
+  const clock = systemClock();
+  const timers = systemTimers();
+  return {
+    fileSystem: nodeFileSystem(),
+    clock,
+    timers,
+    random: systemRandom(),
+    loopDelay: systemLoopDelay(),
+    logger,
+    bootId: systemBootId(),
+    http: systemHttp({ timers, logger }),
+    transport: grpcTransport({ clock, timers, logger }),
+  };
+}

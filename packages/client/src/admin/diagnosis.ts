@@ -1,0 +1,31 @@
+import type { Version } from '@kv/hlc';
+import type { ExplainedReplica, ExplainResponse, VitalsResponse } from '@kv/proto';
+
+import { versionOf } from '../operations/entry.js';
+
+/** What one node has measured, and how it is secured. */
+export type NodeVitals = Readonly<VitalsResponse>;
+
+/** Where a key lies, and which version wins. */
+export interface KeyExplanation {
+  readonly partition: number;
+  /** The owners, in order of preference. */
+  readonly replicas: readonly ReplicaExplanation[];
+  /** For people. */
+  readonly verdict: string;
+}
+
+export interface ReplicaExplanation extends Readonly<Omit<ExplainedReplica, 'version'>> {
+  readonly version: Version | undefined;
+}
+
+export function keyExplanationOf({ partition, replicas, verdict }: ExplainResponse): KeyExplanation {
+  return {
+    partition,
+    replicas: replicas.map((replica) => ({
+      ...replica,
+      version: replica.version && versionOf(replica.version),
+    })),
+    verdict,
+  };
+}

@@ -1,0 +1,87 @@
+import { namesOf } from '@kv/arguments';
+
+import type { MemberChange } from '../admin/member-change.js';
+import type {
+  ClearOptions,
+  CallerOptions,
+  DeleteIfOptions,
+  KvClientOptions,
+  KvClientPorts,
+  LockOptions,
+  MirrorOptions,
+  PutIfAbsentOptions,
+  PutIfVersionOptions,
+  RangeOptions,
+  ReadOptions,
+  ScanOptions,
+  TlsOptions,
+  TouchOptions,
+} from '../options.js';
+
+/** Every option there is, so that a misspelt one is an error and not a default. */
+
+export const clientOptionNames = namesOf<KvClientOptions>({
+  keyEncoding: true,
+  valueEncoding: true,
+  consistency: true,
+  timeoutMs: true,
+  operationsMax: true,
+  bytesMax: true,
+  routing: true,
+  hedging: true,
+  coordinating: true,
+  busyPollMs: true,
+  tls: true,
+  token: true,
+});
+
+export const tlsOptionNames = namesOf<TlsOptions>({
+  ca: true,
+  caFile: true,
+  cert: true,
+  certFile: true,
+  key: true,
+  keyFile: true,
+  serverName: true,
+});
+
+export const portNames = namesOf<KvClientPorts>({ transport: true, clock: true, timers: true, random: true });
+
+const caller = { signal: true, timeoutMs: true } as const;
+const read = { ...caller, consistency: true } as const;
+const write = { ...read, previous: true } as const;
+
+export const callerOptionNames = namesOf<CallerOptions>(caller);
+export const readOptionNames = namesOf<ReadOptions>(read);
+export const deleteOptionNames = namesOf<DeleteIfOptions>({ ...write, ifVersion: true });
+const lifetime = { ttlMs: true, expiresAtMs: true } as const;
+export const putOptionNames = namesOf<PutIfAbsentOptions & PutIfVersionOptions>({
+  ...write,
+  ...lifetime,
+  ...{ ifAbsent: true, ifVersion: true, keepTtl: true },
+});
+/** Of touch, increment and update. */
+export const lifetimeOptionNames = namesOf<TouchOptions>({ ...caller, ...lifetime });
+export const lockOptionNames = namesOf<LockOptions>({ ...caller, ttlMs: true });
+export const putEntryNames = new Set(['key', 'value', 'version', ...Object.keys(lifetime)]);
+const range = { prefix: true, gt: true, gte: true, lt: true, lte: true } as const;
+export const clearOptionNames = namesOf<ClearOptions>({ ...read, ...range });
+export const rangeOptionNames = namesOf<RangeOptions>({ ...read, ...range, reverse: true, limit: true });
+export const scanOptionNames = namesOf<ScanOptions>({
+  ...read,
+  ...{ prefix: true, after: true, ordered: true, reverse: true, limit: true },
+});
+export const mirrorOptionNames = namesOf<MirrorOptions>({
+  ...caller,
+  prefix: true,
+  key: true,
+  bytesMax: true,
+});
+export const changeNames = namesOf<MemberChange>({
+  add: true,
+  remove: true,
+  replicationFactor: true,
+  recover: true,
+  rebalance: true,
+  dryRun: true,
+});

@@ -1,0 +1,315 @@
+/**
+ * Which nodes there are, and which of them may be used: those that passed a health check (`health.ts`) and belong to the client's
+ * cluster (`choose-cluster.ts`). It stays with an endpoint that works, and moves to the next when that one fails. Where it begins is
+ * random, so that many clients with the same list spread over the nodes.
+ */
+import { KvError } from '@kv/errors';
+import type { DescribeResponse } from '@kv/proto';
+
+import { RequestQueue } from '../batching/request-queue.js';
+import { channels, type ConnectionEvent } from '../diagnostics.js';
+import { contactDoubtedMs, contactTimeoutMs, memberRetryMsFirst, memberRetryMsMax } from '../limits.js';
+import type { SystemPorts } from '../ports.js';
+import { closedError, failedAt } from '../retries/failure.js';
+import type { TimestampBounds } from '../retries/timestamp-bounds.js';
+import type { ClientTransport } from '../transport/transport.js';
+import { belongsTo, castsDoubt, chooseCluster, conflictOf, foreignError } from './choose-cluster.js';
+import { type Cluster, clusterOf, healthOf } from './health.js';
+import type { Contact, Member } from './member.js';
+import { Outage } from './outage.js';
+import { Search } from './search.js';
+import { TimedCalls } from './timed-calls.js';
+
+export interface EndpointPoolOptions {
+  readonly endpoints: readonly string[];
+  /** Whether the other members of the cluster may be used as well. */
+  readonly usesMembers: boolean;
+}
+
+export interface EndpointPoolPorts extends SystemPorts {
+  readonly transport: ClientTransport;
+  readonly timestamps: TimestampBounds;
+}
+
+export class EndpointPool {
+  readonly outage = new Outage();
+  /** Called when the client leaves its cluster, so that nothing known of it is applied to the next. */
+  onClusterLeft = (): void => undefined;
+  readonly #usesMembers: boolean;
+  readonly #ports: EndpointPoolPorts;
+  /** Those that the caller named come first. */
+  readonly #members = new Map<string, Member>();
+  readonly #listed: readonly Member[];
+  readonly #calls: TimedCalls;
+  readonly #search: Search;
+  #cluster: Cluster | undefined;
+  #current: number;
+  #watchAtMs = -Infinity;
+  #keepsProcessAlive = true;
+  #isClosed = false;
+
+  constructor({ endpoints, usesMembers }: EndpointPoolOptions, ports: EndpointPoolPorts) {
+    this.#usesMembers = usesMembers;
+    this.#ports = ports;
+    this.#listed = endpoints.map((endpoint) => this.member(endpoint));
+    this.#current = ports.random.uint32() % endpoints.length;
+    this.#calls = new TimedCalls(ports.timers);
+    this.#search = new Search({
+      ...ports,
+      candidates: () => this.#candidates,
+      check: (member) => this.#checkOnce(member),
+      conclude: (beganAtMs) => this.#conclude(beganAtMs),
+    });
+  }
+
+  get size(): number {
+    return this.#listed.length;
+  }
+
+  /** The current endpoint, if it is known to answer. */
+  get known(): Contact | undefined {
+    return this.#listed[this.#current]!.contact;
+  }
+
+  /** An endpoint that answers, of whichever cluster. The largest cluster comes first, since a stray node is alone. */
+  get ofAnyCluster(): Contact | undefined {
+    const sizeOf = ({ health }: Member): number => health?.cluster.addresses.length ?? 0;
+    const answering = this.#listed.filter(({ health }) => health !== undefined);
+    return answering.sort((a, b) => sizeOf(b) - sizeOf(a))[0]?.base;
+  }
+
+  /** The current endpoint, or the next node that is known to answer, members of the cluster included. */
+  reachable(): Contact | undefined {
+    const member = this.#candidates.find(({ contact }) => contact !== undefined);
+    if (member === undefined) return undefined;
+    // The current one may only be slower to answer. Moving would bring all clients to the fastest node.
+    const isAwaited = this.#listed[this.#current]!.healthCheck !== undefined;
+    if (!isAwaited && this.#listed.includes(member)) this.#current = this.#listed.indexOf(member);
+    return member.contact;
+  }
+
+  /**
+   * A node that can be used, after a search if none is known. Rejects with `unavailable` if none answers, and
+   * with `invalid-argument` if the endpoints belong to different clusters.
+   */
+  acquire(timeoutMs: number): Promise<Contact> {
+    const contact = this.reachable();
+    if (contact !== undefined) return Promise.resolve(contact);
+    return this.#search.find({ compares: this.#cluster === undefined, timeoutMs });
+  }
+
+  /** The contact failed: the next operation goes elsewhere, and this one has to prove itself again. */
+  blame(contact: Contact): void {
+    const member = this.member(contact.endpoint);
+    // Else it has answered again since, and the failure is of before.
+    if (member.contact !== contact) return;
+    this.#lose(member);
+    // What took one may have taken others: a connection that was idle since may be dead at the other end.
+    const longAgoMs = this.#ports.clock.monotonicMs() - contactDoubtedMs;
+    for (const other of this.#members.values()) {
+      if (other.base.queue.heardAtMs <= longAgoMs) forget(other);
+    }
+  }
+
+  /** This very address, listed or not, whether it answers or not. */
+  member(endpoint: string): Member {
+    const known = this.#members.get(endpoint);
+    if (known !== undefined) return known;
+    const connection = this.#ports.transport.connect(endpoint);
+    if (!this.#keepsProcessAlive) connection.unref?.();
+    const base = { endpoint, connection, queue: new RequestQueue(connection, this.#ports) };
+    const member: Member = { base, isSilent: false, wasOfCluster: false, retryAtMs: -Infinity, failures: 0 };
+    // The next connection may lead to another cluster, and no operation would fail to show that.
+    connection.onDisconnect?.(() => this.#lose(member));
+    this.#members.set(endpoint, member);
+    return member;
+  }
+
+  /** If it is known to answer; else it is asked meanwhile, so that it may be next time. */
+  reach(member: Member): Contact | undefined {
+    if (member.contact !== undefined || member.healthCheck !== undefined) return member.contact;
+    if (this.#ports.clock.monotonicMs() < member.retryAtMs) return undefined;
+    void this.#checkOnce(member).then(() => this.#noteChecked(member));
+    return undefined;
+  }
+
+  /** An operation begins. Endpoints that are not in use are checked now and then, since one may come up in another cluster. */
+  watch(nowMs: number): void {
+    if (nowMs < this.#watchAtMs || this.#cluster === undefined) return;
+    this.#watchAtMs = nowMs + memberRetryMsFirst;
+    for (const member of this.#listed) this.reach(member);
+  }
+
+  /** The client's cluster as this node sees it. Rejects if the node has become one of another cluster. */
+  async describe(contact: Contact): Promise<DescribeResponse> {
+    const response = await this.#calls.run((call) => contact.connection.describe({}, call));
+    if (this.#learn(clusterOf(response))) return response;
+    this.blame(contact);
+    throw new KvError('unavailable', `${contact.endpoint}: another cluster answers there`);
+  }
+
+  /** From now on no connection keeps the process alive. */
+  unref(): void {
+    this.#keepsProcessAlive = false;
+    for (const { base } of this.#members.values()) base.connection.unref?.();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#calls.close();
+    this.#search.rest();
+    for (const member of this.#members.values()) {
+      forget(member);
+      member.base.connection.close();
+    }
+  }
+
+  get #named(): Member[] {
+    const addresses = this.#usesMembers ? (this.#cluster?.addresses ?? []) : [];
+    return addresses.map((address) => this.member(address));
+  }
+
+  /** In the order of preference. */
+  get #candidates(): Member[] {
+    const listed = this.#listed;
+    return [...new Set([...listed.slice(this.#current), ...listed, ...this.#named])];
+  }
+
+  /** Ends a search. */
+  #conclude(beganAtMs: number): Contact {
+    if (this.#isClosed) throw closedError('not-applied');
+    this.#use(chooseCluster(this.#cluster, { listed: this.#listed, named: this.#named }));
+    const candidates = this.#candidates;
+    const own = candidates.find(
+      ({ health }) => health !== undefined && belongsTo(health.cluster, this.#cluster),
+    );
+    // A node that does not serve can describe itself, and tells what it waits for.
+    const contact = this.reachable() ?? own?.base;
+    if (contact !== undefined) return contact;
+    const failures = candidates.map((member) => member.failure ?? failedAt(member.base, noAnswerYet()));
+    const refusal =
+      (this.#cluster === undefined ? conflictOf(this.#listed) : undefined) ?? refusalIn(failures);
+    if (refusal !== undefined) throw refusal;
+    const reached = candidates.filter(({ wasOfCluster }) => wasOfCluster);
+    const isLoneEndpoint = reached.length === 1 && this.#cluster!.addresses.length > 1;
+    this.outage.confirm({ beganAtMs, endedAtMs: this.#ports.clock.monotonicMs() }, isLoneEndpoint);
+    const message = `no endpoint answers: ${failures.map((failure) => failure.message).join('; ')}`;
+    throw new KvError('unavailable', message, { outcome: 'not-applied' });
+  }
+
+  /** Changes to this cluster, or to none. */
+  #use(cluster: Cluster | undefined): void {
+    if (cluster?.id === this.#cluster?.id) return;
+    this.#cluster = cluster;
+    this.onClusterLeft();
+    for (const member of this.#members.values()) {
+      member.contact = undefined;
+      member.wasOfCluster = false;
+    }
+    // The current endpoint comes last, since the bounds of the first writes have to fit its clock.
+    for (const member of this.#candidates.reverse()) this.#accept(member);
+  }
+
+  /** @returns whether it is the client's cluster */
+  #learn(cluster: Cluster): boolean {
+    if (!belongsTo(cluster, this.#cluster)) return false;
+    if (cluster.epoch < this.#cluster!.epoch) return true;
+    this.#cluster = cluster;
+    for (const member of this.#members.values())
+      if (member.contact && member.health && !belongsTo(member.health.cluster, cluster)) this.#lose(member);
+    return true;
+  }
+
+  #checkOnce(member: Member): Promise<void> {
+    if (this.#isClosed) return Promise.resolve();
+    member.healthCheck ??= this.#check(member).finally(() => {
+      member.healthCheck = undefined;
+    });
+    return member.healthCheck;
+  }
+
+  async #check(member: Member): Promise<void> {
+    const { connection } = member.base;
+    const { clock } = this.#ports;
+    const beganAtMs = clock.monotonicMs();
+    try {
+      member.health = await this.#calls.run((call) => healthOf(connection, call, clock));
+    } catch (error) {
+      member.isSilent ||= clock.monotonicMs() - beganAtMs > contactTimeoutMs / 2;
+      forget(member);
+      this.#refuse(member, error);
+      return;
+    }
+    member.isSilent = false;
+    member.failure = undefined;
+    this.#accept(member);
+  }
+
+  /** Puts a node that answered to use, if it serves the client's cluster. */
+  #accept(member: Member): void {
+    const { health } = member;
+    if (health === undefined || this.#cluster === undefined) return;
+    if (!this.#learn(health.cluster)) {
+      if (this.#candidates.some(({ contact }) => contact !== undefined))
+        member.strayClusterId = health.cluster.id;
+      this.#refuse(member, foreignError(health.cluster, this.#cluster));
+      if (this.#listed.includes(member) && castsDoubt(member, this.#cluster)) this.#use(undefined);
+      return;
+    }
+    member.wasOfCluster = true;
+    this.outage.end();
+    // One that waits for its clock, which was far ahead, tells a time that the others do not have.
+    if (health.isServing) {
+      this.#ports.timestamps.observe(health.serverTime, health.toldAtMs);
+      member.contact = { ...member.base };
+      publish(member, 'up');
+    } else this.#moveFrom(member);
+  }
+
+  #refuse(member: Member, error: unknown): void {
+    member.failure = failedAt(member.base, error);
+    publish(member, 'down', error);
+    this.#moveFrom(member);
+  }
+
+  #lose(member: Member): void {
+    const wasInUse = member.contact !== undefined;
+    forget(member);
+    if (!wasInUse) return;
+    publish(member, 'down');
+    this.#moveFrom(member);
+  }
+
+  #noteChecked(member: Member): void {
+    member.failures = member.contact === undefined ? member.failures + 1 : 0;
+    if (member.failures === 0) return;
+    const pauseMs = Math.min(memberRetryMsMax, memberRetryMsFirst * 2 ** Math.min(member.failures - 1, 20));
+    member.retryAtMs = this.#ports.clock.monotonicMs() + pauseMs;
+  }
+
+  #moveFrom(member: Member): void {
+    // Only the first of many operations that fail together moves on; the others would skip a healthy endpoint.
+    if (this.#listed[this.#current] === member) this.#current = (this.#current + 1) % this.size;
+  }
+}
+
+function forget(member: Member): void {
+  member.contact = undefined;
+  member.health = undefined;
+}
+
+function noAnswerYet(): KvError {
+  return new KvError('timeout', 'no answer yet');
+}
+
+/** Waiting does not mend a wrong token. */
+function refusalIn(failures: readonly KvError[]): KvError | undefined {
+  const refusal = failures.find(({ code }) => code === 'unauthenticated');
+  return refusal && new KvError(refusal.code, refusal.message, { outcome: 'not-applied' });
+}
+
+function publish({ base: { endpoint } }: Member, state: 'up' | 'down', error?: unknown): void {
+  if (!channels.connection.hasSubscribers) return;
+  const event: ConnectionEvent = { endpoint, state, error };
+  channels.connection.publish(event);
+}

@@ -1,0 +1,303 @@
+import {
+  checkedSignal,
+  checkedBy,
+  checkNames,
+  type Condition,
+  conditionOf,
+  nameOfType,
+  parseCounter,
+  sumAsNumber,
+} from '@kv/arguments';
+import { KvError } from '@kv/errors';
+import type {
+  ConsistencyLevel as LevelMessage,
+  DeleteResponse,
+  GetResponse,
+  IncrementResponse,
+  PutIfResponse,
+  PutResponse,
+} from '@kv/proto';
+
+import { keyBytes, valueBytes } from '../arguments/bounded-bytes.js';
+import type { AnyEncoding, Codec, Decoded, Encodable } from '../arguments/encoding.js';
+import { checkedLifetimeMs, type Lifetime, wallClockOf } from '../arguments/lifetime.js';
+import {
+  deleteOptionNames,
+  lifetimeOptionNames,
+  putEntryNames,
+  putOptionNames,
+  readOptionNames,
+} from '../arguments/option-names.js';
+import {
+  type CallerOptions,
+  checkedTimeoutMs,
+  type IncrementOptions,
+  levelMessageOf,
+  type PutOptions,
+  type ReadOptions,
+  type ResolvedOptions,
+  type TouchOptions,
+  type WriteOptions,
+} from '../options.js';
+import type { Clock, Random } from '../ports.js';
+import { beforeWrite, notApplied } from '../retries/failure.js';
+import type { TimestampBounds } from '../retries/timestamp-bounds.js';
+import type { Bounds, Operation } from './base-operation.js';
+import { type ConditionalWrite, conditionalWrite, expiredTtlMs } from './conditional-write.js';
+import {
+  type ConditionalResult,
+  noAnswer,
+  type PutEntry,
+  type ValueEntry,
+  valueEntryOf,
+  versionOf,
+  WriteReceipt,
+  type WriteResult,
+} from './entry.js';
+import { DeleteMessage, GetMessage, PutMessage } from './messages.js';
+import { createOperationIds } from './operation-id.js';
+import { decodePrevious, decodeReplaced, unknown } from './previous.js';
+import { Read, type ReadContext } from './read.js';
+import { Touch } from './touch.js';
+import { Update } from './update.js';
+import { Write, type WriteContext } from './write.js';
+
+/** Of callers that give none: nothing of them needs to be checked. */
+export const defaultOptions: Readonly<Record<string, never>> = Object.freeze({});
+
+export type OperationPorts = ReadContext<never>['ports'] &
+  WriteContext<never>['ports'] & { readonly clock: Clock; readonly random: Random };
+
+/** Makes operations of what callers give, checked and encoded. Each method throws what the caller did wrong. */
+export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
+  readonly #options: ResolvedOptions<K, V>;
+  readonly #keys: Codec<K>;
+  readonly #values: Codec<V>;
+  /** Of callers that give none of their own. */
+  readonly #bounds: Bounds;
+  readonly #valueContext: ReadContext<Decoded<V> | undefined>;
+  readonly #entryContext: ReadContext<ValueEntry<Decoded<V>> | undefined>;
+  readonly #presenceContext: ReadContext<boolean>;
+  readonly #writeContext: WriteContext<WriteResult<Decoded<V>>>;
+  readonly #timestamps: TimestampBounds;
+  readonly #nextOperationId: () => Buffer;
+  readonly #nowMs: () => number;
+
+  constructor(options: ResolvedOptions<K, V>, ports: OperationPorts) {
+    this.#options = options;
+    this.#keys = options.keys;
+    this.#values = options.values;
+    this.#bounds = { timeoutMs: options.timeoutMs, signal: undefined };
+    this.#valueContext = { ports, decode: (response) => this.#decodeValue(response) };
+    this.#entryContext = { ports, decode: (response) => this.#decodeEntry(response) };
+    this.#presenceContext = { ports, decode: ({ found }) => found };
+    this.#writeContext = { ports, decode: (response) => this.#decodeWrite(response) };
+    this.#nextOperationId = createOperationIds(ports.random);
+    this.#timestamps = ports.timestamps;
+    this.#nowMs = wallClockOf(ports.clock);
+  }
+
+  get(key: Encodable<K>, options: ReadOptions): Read<Decoded<V> | undefined> {
+    return this.#read(key, options, this.#valueContext);
+  }
+
+  has(key: Encodable<K>, options: ReadOptions): Read<boolean> {
+    return this.#read(key, options, this.#presenceContext, { omitValue: true });
+  }
+
+  getEntry(key: Encodable<K>, options: ReadOptions): Read<ValueEntry<Decoded<V>> | undefined> {
+    return this.#read(key, options, this.#entryContext);
+  }
+
+  put(key: Encodable<K>, value: Encodable<V>, options: PutOptions): Operation<ConditionalResult<Decoded<V>>> {
+    try {
+      return this.#put(key, value, options, options);
+    } catch (error) {
+      throw notApplied(error);
+    }
+  }
+
+  /** One of many. */
+  putEntry(
+    entry: PutEntry<Encodable<K>, Encodable<V>>,
+    options: PutOptions,
+  ): Operation<ConditionalResult<Decoded<V>>> {
+    if (isPair(entry)) return this.put(entry[0], entry[1], options);
+    if (typeof entry !== 'object' || (entry as object | null) === null || Array.isArray(entry)) {
+      const what = Array.isArray(entry) ? `an array of ${entry.length}` : nameOfType(entry);
+      throw new TypeError(`entries: each is [key, value] or { key, value, ttlMs }, not ${what}`);
+    }
+    try {
+      const { key, value, ttlMs, expiresAtMs } = checkNames(entry, putEntryNames);
+      const isOwn = ttlMs !== undefined || expiresAtMs !== undefined;
+      return this.#put(key, value, options, isOwn ? { ttlMs, expiresAtMs } : options);
+    } catch (error) {
+      throw notApplied(error);
+    }
+  }
+
+  delete(key: Encodable<K>, options: WriteOptions): Operation<ConditionalResult<Decoded<V>>> {
+    try {
+      return this.#delete(keyBytes(this.#keys, key), options);
+    } catch (error) {
+      throw notApplied(error);
+    }
+  }
+
+  /** Undefined: there is no life left. */
+  touch(key: Encodable<K>, options: TouchOptions): Touch | undefined {
+    return beforeWrite(() => {
+      const ttlMs = checkedLifetimeMs(checkNames(options, lifetimeOptionNames), this.#nowMs);
+      const keyTouched = keyBytes(this.#keys, key);
+      if (ttlMs === undefined) return undefined;
+      return new Touch({ key: keyTouched, ttlMs }, this.#boundsOf(options), this.#timestamps);
+    });
+  }
+
+  increment(key: Encodable<K>, by: number | bigint, options: IncrementOptions): Operation<number | bigint> {
+    return beforeWrite(() => {
+      const request = {
+        key: keyBytes(this.#keys, key),
+        by: checkedBy(by).toString(),
+        ttlMs: checkedLifetimeMs(checkNames(options, lifetimeOptionNames), this.#nowMs) ?? expiredTtlMs,
+        stampAbove: 0,
+        stampNotAfter: 0,
+      };
+      const context = { timestamps: this.#timestamps, decode: typeof by === 'bigint' ? sumOf : numberOf };
+      return new Update<number | bigint, 'increment'>('increment', request, this.#boundsOf(options), context);
+    });
+  }
+
+  /** Of a key as it is stored. */
+  deleteStored(key: Buffer, options: WriteOptions): Operation<ConditionalResult<Decoded<V>>> {
+    return this.#delete(key, options);
+  }
+
+  // Object by object and field by field, without a spread or a closure: every operation pays for what happens here.
+
+  #put(
+    key: Encodable<K>,
+    value: Encodable<V>,
+    options: PutOptions,
+    lifetime: Lifetime,
+  ): Operation<ConditionalResult<Decoded<V>>> {
+    if (options !== defaultOptions) checkNames(options, putOptionNames);
+    const keyPut = keyBytes(this.#keys, key);
+    const valuePut = valueBytes(this.#values, value);
+    const ttlMs = checkedLifetimeMs(lifetime, this.#nowMs);
+    const condition = options === defaultOptions ? undefined : conditionOf(options);
+    if (condition !== undefined)
+      return this.#writeIf({ key: keyPut, value: valuePut, ttlMs }, condition, options);
+    const level = this.#levelOf(options);
+    const omits = omitsPrevious(options);
+    const id = this.#nextOperationId();
+    // What has expired already is not there, and nor is what it replaces.
+    const request =
+      ttlMs === undefined
+        ? new DeleteMessage(keyPut, level, omits, id)
+        : new PutMessage(keyPut, valuePut, level, ttlMs, omits, id);
+    return new Write(request, this.#boundsOf(options), this.#writeContext);
+  }
+
+  #delete(key: Buffer, options: WriteOptions): Operation<ConditionalResult<Decoded<V>>> {
+    const condition =
+      options === defaultOptions ? undefined : conditionOf(checkNames(options, deleteOptionNames));
+    if (condition !== undefined)
+      return this.#writeIf({ key, value: undefined, ttlMs: 0 }, condition, options);
+    const request = new DeleteMessage(
+      key,
+      this.#levelOf(options),
+      omitsPrevious(options),
+      this.#nextOperationId(),
+    );
+    return new Write(request, this.#boundsOf(options), this.#writeContext);
+  }
+
+  #writeIf(
+    { key, value, ttlMs }: Pick<ConditionalWrite, 'key' | 'value' | 'ttlMs'>,
+    { ifVersion, keepTtl }: Condition,
+    options: WriteOptions,
+  ): Operation<ConditionalResult<Decoded<V>>> {
+    if ((options.consistency ?? 'linearizable') !== 'linearizable') {
+      throw new KvError(
+        'invalid-argument',
+        'consistency: a conditional write is always linearizable; leave the level out',
+      );
+    }
+    const omitPrevious = omitsPrevious(options);
+    return conditionalWrite(
+      { key, value, ttlMs, ifVersion, keepTtl, omitPrevious },
+      this.#boundsOf(options),
+      {
+        timestamps: this.#timestamps,
+        decode: (response) => this.#decodeConditional(response, omitPrevious),
+      },
+    );
+  }
+
+  #read<T>(
+    key: Encodable<K>,
+    options: ReadOptions,
+    context: ReadContext<T>,
+    { omitValue }: { readonly omitValue: boolean } = withValue,
+  ): Read<T> {
+    if (options !== defaultOptions) checkNames(options, readOptionNames);
+    const request = new GetMessage(keyBytes(this.#keys, key), this.#levelOf(options), omitValue);
+    return new Read(request, this.#boundsOf(options), context);
+  }
+
+  #levelOf({ consistency }: ReadOptions): LevelMessage {
+    return levelMessageOf(consistency ?? this.#options.consistency);
+  }
+
+  #boundsOf({ timeoutMs, signal }: CallerOptions): Bounds {
+    if (timeoutMs === undefined && signal === undefined) return this.#bounds;
+    return {
+      timeoutMs: timeoutMs === undefined ? this.#bounds.timeoutMs : checkedTimeoutMs(timeoutMs),
+      signal: checkedSignal(signal),
+    };
+  }
+
+  #decodeValue({ found, value }: GetResponse): Decoded<V> | undefined {
+    return found ? this.#values.decode(value, 'value') : undefined;
+  }
+
+  #decodeEntry(response: GetResponse): ValueEntry<Decoded<V>> | undefined {
+    return response.found ? valueEntryOf(this.#values, response) : undefined;
+  }
+
+  #decodeWrite(response: PutResponse | DeleteResponse): WriteResult<Decoded<V>> {
+    const version = versionOf(response.version, 'unknown');
+    return new WriteReceipt(version, decodePrevious(response, this.#values));
+  }
+
+  #decodeConditional(
+    { applied, version, found }: PutIfResponse,
+    omitPrevious: boolean,
+  ): ConditionalResult<Decoded<V>> {
+    if (!applied) return { applied, current: found && beforeWrite(() => valueEntryOf(this.#values, found)) };
+    const previous = omitPrevious ? unknown : found && decodeReplaced(found.value, this.#values);
+    return { applied, version: versionOf(version, 'unknown'), previous };
+  }
+}
+
+function sumOf({ sum }: IncrementResponse): bigint {
+  const counter = parseCounter(Buffer.from(sum));
+  if (counter === undefined) throw noAnswer('unknown');
+  return counter;
+}
+
+function numberOf(response: IncrementResponse): number {
+  return sumAsNumber(sumOf(response), 'unknown');
+}
+
+const withValue = { omitValue: false };
+
+function omitsPrevious({ previous = true }: WriteOptions): boolean {
+  if (typeof previous !== 'boolean') throw new TypeError('previous: true or false is needed');
+  return !previous;
+}
+
+function isPair<K, V>(entry: PutEntry<K, V>): entry is readonly [K, V] {
+  return Array.isArray(entry) && entry.length === 2;
+}

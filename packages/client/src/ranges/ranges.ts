@@ -1,0 +1,113 @@
+import { checkedSignal, checkNames } from '@kv/arguments';
+import { KvError } from '@kv/errors';
+import type { RangeResponse, ScanEntry } from '@kv/proto';
+
+import type { AnyEncoding, Decoded } from '../arguments/encoding.js';
+import { rangeOptionNames } from '../arguments/option-names.js';
+import { scanTimeoutMsDefault } from '../limits.js';
+import type { Bounds } from '../operations/base-operation.js';
+import type { CallRequest } from '../operations/call.js';
+import { type KeyValueEntry, unreadable, valueEntryOf } from '../operations/entry.js';
+import { offered } from '../operations/offered.js';
+import {
+  checkedBoolean,
+  checkedTimeoutMs,
+  checkedWhole,
+  levelMessageOf,
+  type RangeOptions,
+  type ResolvedOptions,
+} from '../options.js';
+import type { Timers } from '../ports.js';
+import { createEntries, limitOf } from './entries.js';
+import { keyBoundsOf } from './key-bounds.js';
+
+/** Runs a call until it is answered. */
+export type RunCall = (request: CallRequest<RangeResponse>, bounds: Bounds) => Promise<RangeResponse>;
+
+/** Keys in their order, over the whole cluster. */
+export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
+  readonly #options: ResolvedOptions<K, V>;
+  readonly #run: RunCall;
+  readonly #timers: Timers;
+
+  constructor(options: ResolvedOptions<K, V>, run: RunCall, timers: Timers) {
+    this.#options = options;
+    this.#run = run;
+    this.#timers = timers;
+  }
+
+  entries(options: RangeOptions<K>): AsyncIterable<[key: Decoded<K>, value: Decoded<V>]> {
+    const { keys, values } = this.#options;
+    return this.#each(options, ({ key, value }) => [keys.decode(key, 'key'), values.decode(value, 'value')]);
+  }
+
+  /** With what else is known of them. */
+  async *records(
+    options: RangeOptions<K>,
+  ): AsyncGenerator<KeyValueEntry<Decoded<K>, Decoded<V>>, void, undefined> {
+    const { keys, values } = this.#options;
+    yield* this.#each(options, (entry) => ({
+      key: keys.decode(entry.key, 'key'),
+      ...valueEntryOf(values, entry),
+    }));
+  }
+
+  keys(options: RangeOptions<K>): AsyncIterable<Decoded<K>> {
+    const { keys } = this.#options;
+    return this.#each(options, ({ key }) => keys.decode(key, 'key'), { omitValues: true });
+  }
+
+  /** The keys' own bytes. */
+  storedKeys(options: RangeOptions<K>): AsyncIterable<Buffer> {
+    // Copies: they are windows into the whole answer.
+    return this.#each(options, ({ key }) => Buffer.from(key), { omitValues: true });
+  }
+
+  values(options: RangeOptions<K>): AsyncIterable<Decoded<V>> {
+    const { values } = this.#options;
+    return this.#each(options, ({ value }) => values.decode(value, 'value'));
+  }
+
+  #each<Item>(
+    options: RangeOptions<K>,
+    decode: (entry: ScanEntry) => Item,
+    { omitValues = false } = {},
+  ): AsyncIterable<Item> {
+    checkNames(options, rangeOptionNames);
+    const { reverse = false, limit = Infinity, consistency = this.#options.consistency } = options;
+    const { timeoutMs = scanTimeoutMsDefault, signal } = options;
+    const bounds = { timeoutMs: checkedTimeoutMs(timeoutMs), signal: checkedSignal(signal) };
+    const max = Number.MAX_SAFE_INTEGER;
+    const left = limit === Infinity ? limit : checkedWhole(limit, { name: 'limit', min: 0, max });
+    if (consistency === 'linearizable') {
+      throw new KvError('unimplemented', 'a range is no linearizable read: read it at quorum or all');
+    }
+    const terms = {
+      reverse: checkedBoolean(reverse, 'reverse'),
+      limit: limitOf(left),
+      omitValues,
+      consistency: levelMessageOf(consistency),
+    };
+    const keys = keyBoundsOf(this.#options.keys, options);
+    return createEntries({
+      request: keys && { ...keys, ...terms },
+      limit: left,
+      timers: this.#timers,
+      ask: (request) =>
+        this.#run(
+          { send: ({ connection }, call) => offered(connection.range?.(request, call), missing) },
+          bounds,
+        ),
+      item: (entry) => {
+        try {
+          return decode(entry);
+        } catch (error) {
+          throw unreadable(entry, error, `${reverse ? 'lt' : 'gt'} goes on behind this key`);
+        }
+      },
+    });
+  }
+}
+
+const missing =
+  'keys in order need a newer release of the nodes, of which at least a majority must have it; scan works with all';

@@ -1,0 +1,275 @@
+/**
+ * The attempts of all operations under way: each has one at a time, and what may do better elsewhere or later is tried again until its
+ * deadline, after pauses that grow.
+ */
+import { listenToMany } from '@kv/arguments';
+import { KvError } from '@kv/errors';
+
+import type { BusyPoll } from '../batching/busy-poll.js';
+import { channels, type OperationEvent, type RetryEvent } from '../diagnostics.js';
+import type { EndpointPool } from '../discovery/endpoint-pool.js';
+import type { Contact } from '../discovery/member.js';
+import {
+  attemptMsMin,
+  backoffMsFirst,
+  backoffMsMax,
+  overloadedRetryMs,
+  retriesUnderWayMax,
+} from '../limits.js';
+import type { AttemptEnd, Operation, Waiter } from '../operations/base-operation.js';
+import type { Pace } from '../operations/pace.js';
+import type { SystemPorts } from '../ports.js';
+import type { Router } from '../routing/router.js';
+import type { TwoOwners } from '../routing/two-owners.js';
+import { backoffMs } from './backoff.js';
+import { attemptsMax, closedError, failedAt } from './failure.js';
+import { Schedule } from './schedule.js';
+
+export interface AttemptsOptions {
+  /** Under way and waiting, in all. */
+  readonly operationsMax: number;
+  readonly bytesMax: number;
+}
+
+export interface AttemptsPorts extends SystemPorts {
+  readonly endpoints: EndpointPool;
+  readonly router: Router;
+  readonly busyPoll: BusyPoll;
+  readonly pace: Pace;
+  readonly twoOwners: TwoOwners;
+}
+
+export class Attempts {
+  readonly #options: AttemptsOptions;
+  readonly ports: AttemptsPorts;
+  readonly #schedule: Schedule<Operation>;
+  #bytes = 0;
+  /** Under way: a cluster in trouble must not be flooded by thousands that come back together. */
+  #retries = 0;
+  #isClosed = false;
+
+  constructor(options: AttemptsOptions, ports: AttemptsPorts) {
+    this.#options = options;
+    this.ports = ports;
+    this.#schedule = new Schedule((operation, nowMs) => this.#due(operation, nowMs), ports);
+  }
+
+  /** Operations and bytes under way. */
+  get load(): { readonly operations: number; readonly bytes: number } {
+    return { operations: this.#schedule.size, bytes: this.#bytes };
+  }
+
+  /** The waiter is told later, never from within; with this place. */
+  begin<T>(operation: Operation<T>, waiter: Waiter<T>, place = 0): void {
+    operation.awaitedBy(waiter, place);
+    const refusal = this.#refusal(operation);
+    if (refusal !== undefined) {
+      // Later, and without a timer: whoever began many must not be called back while it begins them.
+      void Promise.resolve().then(() => operation.reject(refusal));
+      return;
+    }
+    const nowMs = this.ports.clock.monotonicMs();
+    operation.attempts = this;
+    operation.beganAtMs = nowMs;
+    operation.endsAtMs = nowMs + operation.bounds.timeoutMs;
+    this.#bytes += operation.bytes;
+    this.#schedule.add(operation);
+    this.ports.busyPoll.expect(nowMs);
+    this.ports.endpoints.watch(nowMs);
+    const { signal } = operation.bounds;
+    if (signal !== undefined) {
+      operation.onAbort = () => this.#giveUp(operation, () => signal.reason);
+      listenToMany(signal, operation.onAbort);
+    }
+    this.#next(operation, nowMs);
+  }
+
+  /** To this node, as one more attempt or as the next round of one. */
+  send(operation: Operation, contact: Contact, nowMs: number): void {
+    const { bounds, endsAtMs } = operation;
+    const leftMs = endsAtMs - nowMs;
+    // It could hardly be answered, and would only turn a certain outcome into `unknown`.
+    if (leftMs < Math.min(attemptMsMin, bounds.timeoutMs / 10)) {
+      this.#pause(operation, leftMs, nowMs);
+      return;
+    }
+    operation.contact = contact;
+    operation.endpoint ??= contact.endpoint;
+    operation.state = 'sent';
+    this.extend(operation, nowMs);
+    operation.start(contact);
+  }
+
+  /** The attempt is looked at earlier than at its end. */
+  hurry(operation: Operation, afterMs: number, nowMs: number): void {
+    this.#schedule.set(operation, Math.min(operation.dueAtMs, nowMs + afterMs), nowMs);
+  }
+
+  /**
+   * The attempt may take half of the time that is left: a node that is silent must leave some for another. The last quarter at once.
+   * An attempt that cannot be repeated gets all the time, since giving up on it would end the operation `unknown`.
+   */
+  extend(operation: Operation, nowMs: number): void {
+    const { endsAtMs, isRetried, isRepeatable, bounds } = operation;
+    const leftMs = Math.max(0, endsAtMs - nowMs);
+    const isLast =
+      !isRetried || !isRepeatable || !this.ports.router.hasAlternatives || leftMs <= bounds.timeoutMs / 4;
+    this.#schedule.set(operation, isLast ? endsAtMs : nowMs + leftMs / 2, nowMs);
+  }
+
+  /** It cannot leave yet, and so that nobody behind it waits, it waits here. */
+  postpone(operation: Operation, waitMs: number, nowMs: number): void {
+    this.#endAttempt(operation, 'given-up');
+    this.#pause(operation, waitMs, nowMs);
+  }
+
+  /** The attempt failed. Ends the operation, or tries again after a pause. */
+  failed(operation: Operation, error: KvError, nowMs: number): void {
+    const { contact, kind } = operation;
+    const { endpoints, router } = this.ports;
+    this.#endAttempt(operation, error);
+    const failure = contact === undefined ? error : failedAt(contact, error);
+    const { code, required } = failure;
+    // Updates need all nodes upgraded, so no other node would do better.
+    const failuresMax = code === 'unimplemented' && !operation.isRepeatable ? 1 : attemptsMax(failure);
+    operation.failures += 1;
+    // An answer that counts replicas says more than the connection that was refused after it; but not than what no retry mends.
+    if (operation.failure?.required === undefined || required !== undefined || failuresMax < Infinity) {
+      operation.failure = failure;
+    }
+    if (contact !== undefined && failuresMax > 1) endpoints.blame(contact);
+    if (code === 'unavailable' || code === 'wrong-epoch') router.doubt();
+    const isInOutage = operation.needs !== 'patience' && endpoints.outage.covers(operation.beganAtMs);
+    if (
+      !operation.isRetried ||
+      isInOutage ||
+      operation.failures >= failuresMax ||
+      nowMs >= operation.endsAtMs
+    ) {
+      this.#conclude(operation, nowMs);
+      return;
+    }
+    if (channels.retry.hasSubscribers) {
+      const event: RetryEvent = { kind, endpoint: contact?.endpoint, error: failure };
+      channels.retry.publish(event);
+    }
+    this.#pause(operation, this.#pauseMs(operation, failure), nowMs);
+  }
+
+  /** It is over; its waiter is the caller's to tell. */
+  settle(operation: Operation, error: unknown, nowMs: number): void {
+    this.#endAttempt(operation, error === undefined ? 'answered' : 'given-up');
+    const { name, key, endpoint, beganAtMs, onAbort } = operation;
+    this.ports.pace.observe(beganAtMs, nowMs);
+    if (onAbort !== undefined) operation.bounds.signal?.removeEventListener('abort', onAbort);
+    this.#schedule.remove(operation);
+    this.#bytes -= operation.bytes;
+    if (this.#schedule.size === 0) this.ports.busyPoll.rest();
+    if (!channels.operation.hasSubscribers || key.length === 0) return;
+    const event: OperationEvent = { ...{ name, key, endpoint, error }, durationMs: nowMs - beganAtMs };
+    channels.operation.publish(event);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (let operation = this.#schedule.first; operation !== undefined; operation = this.#schedule.first) {
+      const last = operation;
+      this.#giveUp(last, () => closedError(last.outcome));
+    }
+    this.#schedule.rest();
+  }
+
+  #refusal({ bytes, bounds: { signal }, outcome }: Operation): unknown {
+    if (this.#isClosed) return closedError(outcome);
+    if (signal?.aborted === true) return signal.reason;
+    const { operationsMax, bytesMax } = this.#options;
+    const { operations } = this.load;
+    if (operations < operationsMax && (this.#bytes + bytes <= bytesMax || operations === 0)) return undefined;
+    const message = `${operations} operations of ${this.#bytes} bytes are under way in this client already`;
+    return new KvError('overloaded', message, { outcome, retryAfterMs: overloadedRetryMs });
+  }
+
+  /** The next attempt, if it may begin now. */
+  #next(operation: Operation, nowMs: number): void {
+    if (operation.failures > 0) {
+      if (this.#retries >= retriesUnderWayMax) {
+        this.#pause(operation, backoffMsFirst, nowMs);
+        return;
+      }
+      this.#retries += 1;
+      operation.isRetry = true;
+    }
+    const contact = operation.first ?? this.ports.router.begin(operation, operation.contact);
+    operation.first = undefined;
+    if (contact === undefined) this.#seek(operation, nowMs);
+    else this.send(operation, contact, nowMs);
+  }
+
+  /** Nobody is known to answer now. */
+  #seek(operation: Operation, nowMs: number): void {
+    operation.state = 'seeking';
+    operation.contact = undefined;
+    this.#schedule.set(operation, operation.endsAtMs, nowMs);
+    const { endpoints, clock } = this.ports;
+    endpoints.acquire(operation.bounds.timeoutMs).then(
+      (contact) => {
+        if (operation.state === 'seeking') this.send(operation, contact, clock.monotonicMs());
+      },
+      (error: unknown) => {
+        if (operation.state !== 'seeking') return;
+        const contact = operation.needs === 'any-cluster' ? endpoints.ofAnyCluster : undefined;
+        if (contact === undefined) this.failed(operation, error as KvError, clock.monotonicMs());
+        else this.send(operation, contact, clock.monotonicMs());
+      },
+    );
+  }
+
+  #pause(operation: Operation, pauseMs: number, nowMs: number): void {
+    operation.state = 'pausing';
+    this.#schedule.set(operation, Math.min(nowMs + pauseMs, operation.endsAtMs), nowMs);
+  }
+
+  /** At least as long as a node asked for. */
+  #pauseMs({ failures }: Operation, { code, retryAfterMs = 0 }: KvError): number {
+    const { random, router } = this.ports;
+    // A node that is overloaded speaks for its cluster; one that cannot serve yet speaks for itself.
+    const isOfAll = code === 'overloaded' || !router.hasAlternatives;
+    return Math.max(isOfAll ? retryAfterMs : 0, backoffMs(failures - 1, { maxMs: backoffMsMax, random }));
+  }
+
+  #due(operation: Operation, nowMs: number): void {
+    if (operation.state === 'sent') operation.expire(nowMs);
+    else if (nowMs < operation.endsAtMs) this.#next(operation, nowMs);
+    else {
+      this.#endAttempt(operation, 'given-up');
+      this.#conclude(operation, nowMs);
+    }
+  }
+
+  #endAttempt(operation: Operation, end: AttemptEnd): void {
+    if (operation.state === 'sent') operation.end(end);
+    if (operation.isRetry) this.#retries -= 1;
+    operation.isRetry = false;
+    this.ports.router.over(operation);
+    operation.state = 'over';
+  }
+
+  /** Tells what all attempts together say. */
+  #conclude(operation: Operation, nowMs: number): void {
+    const { name, bounds, failure, failures, outcome } = operation;
+    const late = new KvError('timeout', `${name} took longer than ${bounds.timeoutMs} ms`);
+    const { code, message, required, received, retryAfterMs, cause = failure } = failure ?? late;
+    const text = failures > 1 ? `${message} (${failures} attempts)` : message;
+    const error = new KvError(code, text, { outcome, required, received, retryAfterMs, cause });
+    this.settle(operation, error, nowMs);
+    operation.reject(error);
+  }
+
+  /** @param reasonOf asked once it is clear what may have become of it */
+  #giveUp(operation: Operation, reasonOf: () => unknown): void {
+    this.#endAttempt(operation, 'given-up');
+    const reason = reasonOf();
+    this.settle(operation, reason, this.ports.clock.monotonicMs());
+    operation.reject(reason);
+  }
+}

@@ -1,0 +1,98 @@
+/**
+ * All operations under way, and one timer for the earliest moment at which one of them has to be looked at: with time-outs alike it is
+ * set once in a while, and not once for each.
+ */
+import { idleTimerMsMax, sweepMsMin, sweptPerMs } from '../limits.js';
+import type { TimePorts } from '../ports.js';
+
+export interface Scheduled {
+  /** By the monotonic clock. Set by the schedule. */
+  dueAtMs: number;
+  /** Neighbours in its list. */
+  before: this | undefined;
+  after: this | undefined;
+}
+
+export class Schedule<Entry extends Scheduled> {
+  readonly #onDue: (entry: Entry, nowMs: number) => void;
+  readonly #ports: TimePorts;
+  #first: Entry | undefined;
+  #last: Entry | undefined;
+  #size = 0;
+  #sweepAtMs = Infinity;
+  #sweptAtMs = -Infinity;
+  #isDueSoon = false;
+  #cancelSweep: (() => void) | undefined;
+
+  constructor(onDue: (entry: Entry, nowMs: number) => void, ports: TimePorts) {
+    this.#onDue = onDue;
+    this.#ports = ports;
+  }
+
+  get first(): Entry | undefined {
+    return this.#first;
+  }
+
+  get size(): number {
+    return this.#size;
+  }
+
+  add(entry: Entry): void {
+    entry.before = this.#last;
+    if (this.#last === undefined) this.#first = entry;
+    else this.#last.after = entry;
+    this.#last = entry;
+    this.#size += 1;
+  }
+
+  remove(entry: Entry): void {
+    const { before, after } = entry;
+    if (before === undefined) this.#first = after;
+    else before.after = after;
+    if (after === undefined) this.#last = before;
+    else after.before = before;
+    entry.before = undefined;
+    entry.after = undefined;
+    this.#size -= 1;
+    // A timer that is due soon holds up no exit, and spares the next operation of a loop its own.
+    if (this.#size === 0 && !this.#isDueSoon) this.rest();
+  }
+
+  set(entry: Entry, atMs: number, nowMs: number): void {
+    entry.dueAtMs = atMs;
+    this.#sweepBy(atMs, nowMs);
+  }
+
+  #sweepBy(atMs: number, nowMs: number): void {
+    // Looking touches every entry.
+    const pauseMs = Math.max(sweepMsMin, this.#size / sweptPerMs);
+    const sweepAtMs = Math.max(atMs, this.#sweptAtMs + pauseMs);
+    if (sweepAtMs >= this.#sweepAtMs) return;
+    this.#cancelSweep?.();
+    this.#sweepAtMs = sweepAtMs;
+    this.#isDueSoon = sweepAtMs <= nowMs + idleTimerMsMax;
+    this.#cancelSweep = this.#ports.timers.after(Math.max(0, this.#sweepAtMs - nowMs), this.#sweep);
+  }
+
+  /** Cancels the timer. */
+  rest(): void {
+    this.#cancelSweep?.();
+    this.#cancelSweep = undefined;
+    this.#sweepAtMs = Infinity;
+  }
+
+  readonly #sweep = (): void => {
+    this.rest();
+    const nowMs = this.#ports.clock.monotonicMs();
+    this.#sweptAtMs = nowMs;
+    let nextMs = Infinity;
+    let entry = this.#first;
+    while (entry !== undefined) {
+      const { after } = entry;
+      if (entry.dueAtMs <= nowMs) this.#onDue(entry, nowMs);
+      else nextMs = Math.min(nextMs, entry.dueAtMs);
+      entry = after;
+    }
+    if (nextMs < Infinity) this.#sweepBy(nextMs, nowMs);
+  };
+}

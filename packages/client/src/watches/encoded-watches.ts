@@ -1,0 +1,73 @@
+/** `watch` and `mirror` in the caller's encodings: their options are checked here. */
+import { checkedSignal, checkNames } from '@kv/arguments';
+import {
+  checkedSelector,
+  checkedWatch,
+  type EventDecoders,
+  type KeyEncoders,
+  nameOf,
+  type Watch,
+  watchOf,
+  type WatchOptions,
+} from '@kv/watch';
+
+import { keyBytes, prefixBytes } from '../arguments/bounded-bytes.js';
+import { type AnyEncoding, asBuffer, type Decoded, type Encodable } from '../arguments/encoding.js';
+import { mirrorOptionNames } from '../arguments/option-names.js';
+import { mirrorBytesMaxDefault, mirrorTimeoutMsDefault } from '../limits.js';
+import { checkedTimeoutMs, checkedWhole, type MirrorOptions, type ResolvedOptions } from '../options.js';
+import type { TimePorts } from '../ports.js';
+import { type Mirror, openMirror } from './mirror.js';
+import type { ResumingWatches } from './resuming-watches.js';
+
+export class EncodedWatches<K extends AnyEncoding, V extends AnyEncoding> {
+  readonly #watches: ResumingWatches;
+  readonly #ports: TimePorts;
+  readonly #encoders: KeyEncoders<Encodable<K>>;
+  readonly #decoders: EventDecoders<Decoded<K>, Decoded<V>>;
+  readonly #areKeysText: boolean;
+
+  constructor(
+    { keys, values }: Pick<ResolvedOptions<K, V>, 'keys' | 'values'>,
+    watches: ResumingWatches,
+    ports: TimePorts,
+  ) {
+    this.#watches = watches;
+    this.#ports = ports;
+    this.#encoders = { key: (key) => keyBytes(keys, key), prefix: prefixBytes };
+    this.#decoders = {
+      key: (bytes) => keys.decode(bytes, 'key'),
+      value: (bytes) => values.decode(bytes, 'value'),
+    };
+    this.#areKeysText = keys.isText;
+  }
+
+  watch(options: WatchOptions<Encodable<K>>): Watch<Decoded<K>, Decoded<V>> {
+    const checked = checkedWatch(options, this.#encoders);
+    return watchOf((signal) => this.#watches.follow(checked, signal), this.#decoders, checked.signal);
+  }
+
+  async mirror(options: MirrorOptions<K>): Promise<Mirror<Encodable<K>, Decoded<K>, Decoded<V>>> {
+    const { bytesMax = mirrorBytesMaxDefault, timeoutMs = mirrorTimeoutMsDefault } = checkNames(
+      options,
+      mirrorOptionNames,
+    );
+    const watched = { selector: checkedSelector(options, this.#encoders), known: [] };
+    const areKeysText = this.#areKeysText;
+    // Text is filed under itself, so that a look-up encodes nothing.
+    const nameOfStored = areKeysText ? (key: Uint8Array) => asBuffer(key).toString() : nameOf;
+    return openMirror(
+      (signal) => this.#watches.follow(watched, signal),
+      {
+        bytesMax: checkedWhole(bytesMax, { name: 'bytesMax', min: 1, max: Number.MAX_SAFE_INTEGER }),
+        timeoutMs: checkedTimeoutMs(timeoutMs),
+        signal: checkedSignal(options.signal),
+        decoders: this.#decoders,
+        nameOfKey: (key: Encodable<K>) =>
+          areKeysText && typeof key === 'string' ? key : nameOfStored(this.#encoders.key(key)),
+        nameOfStored,
+      },
+      this.#ports,
+    );
+  }
+}

@@ -1,0 +1,86 @@
+import { countOwners } from '../../quorum/consistency-level.js';
+import type { Context } from '../context.js';
+import type { Waiting } from '../soft-timeouts.js';
+import type { ReplicaSet } from './batcher.js';
+
+export interface Asking {
+  /** Nobody waits for an answer any more. */
+  readonly isOver: boolean;
+  ask(member: number): void;
+}
+
+/** Whom a batch has asked, who has answered, and who is asked if that is not enough. */
+export class AskedOwners implements Waiting {
+  readonly #context: Context;
+  readonly #batch: Asking;
+  #beganAtMs = 0;
+  /** Asked, and not heard. */
+  #silent: number[] = [];
+  /** Not asked. */
+  #rest: readonly number[] = noMembers;
+
+  constructor(context: Context, batch: Asking) {
+    this.#context = context;
+    this.#batch = batch;
+  }
+
+  get isOver(): boolean {
+    return this.#batch.isOver || this.#rest.length === 0;
+  }
+
+  /** Everybody who was asked has answered. */
+  get isAnswered(): boolean {
+    return this.#silent.length === 0;
+  }
+
+  /** @param first owners that count for so many are asked at once; the others if one of these is late, or what they say is not enough */
+  ask(
+    replicaSet: ReplicaSet,
+    { first, operations }: { readonly first: number; readonly operations: number },
+  ): void {
+    const { clock, hedges, ownerOrder, placement } = this.#context;
+    const { joint } = replicaSet;
+    const order = ownerOrder.of(replicaSet, placement.self, operations);
+    this.#beganAtMs = clock.monotonicMs();
+    let count = first;
+    if (joint === undefined) {
+      if (count < order.length) hedges.watch(this, this.#beganAtMs);
+    } else {
+      // No hedge: a new owner would lack the records, and their write-backs load a cluster that is slow already.
+      while (count < order.length && countOwners(order.slice(0, count), joint) < first) count += 1;
+    }
+    this.#rest = order.slice(count);
+    // The local replica last: the others have the longer way.
+    for (let index = replicaSet.hasSelf ? 1 : 0; index < count; index += 1) this.#ask(order[index]!);
+    if (replicaSet.hasSelf) this.#ask(placement.self);
+  }
+
+  heard(member: number, answers: { readonly isNone: boolean }): void {
+    const { clock, ownerOrder } = this.#context;
+    this.#silent = this.#silent.filter((other) => other !== member);
+    ownerOrder.answered(member, answers, clock.monotonicMs() - this.#beganAtMs);
+  }
+
+  askRest(): void {
+    for (const member of this.takeRest()) this.#ask(member);
+  }
+
+  /** They will not be asked. */
+  takeRest(): readonly number[] {
+    const rest = this.#rest;
+    this.#rest = noMembers;
+    return rest;
+  }
+
+  onSoftTimeout(): void {
+    for (const member of this.#silent) this.#context.ownerOrder.wasLate(member);
+    this.askRest();
+  }
+
+  #ask(member: number): void {
+    this.#silent.push(member);
+    this.#batch.ask(member);
+  }
+}
+
+const noMembers: readonly number[] = [];

@@ -1,0 +1,123 @@
+import { batchBytesMax, batchOperationsMax, recordsReturnedMax } from '../../limits.js';
+import type { JointOwners } from '../../ports.js';
+import { type Context, partitionOfKey, requiredFor } from '../context.js';
+import type { Comparisons } from '../reads/comparisons.js';
+import type { Read } from '../reads/read.js';
+import type { Write } from '../writes/write.js';
+import { ReadBatch } from './read-batch.js';
+import { canExpect, WriteBatch } from './write-batch.js';
+
+/** The owners of a partition, whatever their order: operations on partitions with the same ones are sent together. */
+export interface ReplicaSet {
+  readonly members: readonly number[];
+  /** The local replica has their records; as a new owner it may not. */
+  readonly hasSelf: boolean;
+  readonly joint: JointOwners | undefined;
+  /** Batches that take more operations. */
+  readonly writes: Open<WriteBatch>;
+  /** Writes whose callers want to know what they replace. */
+  readonly replacements: Open<WriteBatch>;
+  readonly reads: Open<ReadBatch>;
+}
+
+/** Index = replies that they require. */
+type Open<Batch> = (Batch | undefined)[];
+
+interface Flushing {
+  readonly length: number;
+  readonly bytes: number;
+  readonly required: number;
+  flush(): void;
+}
+
+/** Gathers what is submitted within one turn: a session hands over a whole message in one go. */
+export class Batcher {
+  readonly context: Context;
+  /** Of the next view that this member adopted: it takes over what replicas refuse for its epoch. */
+  successor: Batcher | undefined = undefined;
+  readonly #comparisons: Comparisons;
+  /** By their members. A cluster has few: one for three members, ten for five. */
+  readonly #replicaSets = new Map<string, ReplicaSet>();
+  /**
+   * By the list of owners, which partitions share: few are looked up for all operations, and stay in the processor's cache. Equal lists
+   * are one object only where the change of owners is equal too.
+   */
+  readonly #byOwners = new WeakMap<readonly number[], ReplicaSet>();
+  #due: { readonly batch: Flushing; readonly open: Open<Flushing> }[] = [];
+
+  constructor(context: Context, comparisons: Comparisons) {
+    this.context = context;
+    this.#comparisons = comparisons;
+  }
+
+  write(write: Write): void {
+    const { key, value, consistency, wantPrevious } = write.request;
+    const bytes = key.length + (value?.length ?? 0);
+    const required = requiredFor(this.context, consistency);
+    const replicaSet = this.#replicaSetOf(key);
+    const open = wantPrevious ? replicaSet.replacements : replicaSet.writes;
+    const takesMany = !wantPrevious || canExpect(this.context, replicaSet);
+    let batch = open[required];
+    if (batch === undefined || !hasRoom(batch, bytes, takesMany)) {
+      batch = this.#begun(open, new WriteBatch(this.context, replicaSet, { required, wantPrevious }));
+    }
+    batch.add(write, bytes);
+  }
+
+  read(read: Read): void {
+    const { key, required } = read;
+    const replicaSet = this.#replicaSetOf(key);
+    let batch = replicaSet.reads[required];
+    if (batch === undefined || !hasRoom(batch, key.length, replicaSet.hasSelf)) {
+      const created = new ReadBatch(this.context, replicaSet, { required, comparisons: this.#comparisons });
+      batch = this.#begun(replicaSet.reads, created);
+    }
+    batch.add(read, key.length);
+  }
+
+  /** It is flushed at the end of what runs now. */
+  #begun<Batch extends Flushing>(open: Open<Batch>, batch: Batch): Batch {
+    open[batch.required] = batch;
+    this.#due.push({ batch, open });
+    if (this.#due.length === 1) void Promise.resolve().then(() => this.#flush());
+    return batch;
+  }
+
+  #flush(): void {
+    const due = this.#due;
+    this.#due = [];
+    for (const { batch, open } of due) open[batch.required] = undefined;
+    for (const { batch } of due) batch.flush();
+  }
+
+  #replicaSetOf(key: Uint8Array): ReplicaSet {
+    const partition = partitionOfKey(this.context, key);
+    const owners = this.context.placement.owners(partition);
+    let replicaSet = this.#byOwners.get(owners);
+    if (replicaSet === undefined) {
+      const members = [...owners].sort((a, b) => a - b);
+      const joint = this.context.placement.joint?.(partition);
+      const name =
+        joint === undefined
+          ? members.join()
+          : `${joint.old.toSorted().join()}>${joint.next.toSorted().join()}`;
+      replicaSet = this.#replicaSets.get(name) ?? {
+        members,
+        joint,
+        hasSelf: (joint?.old ?? members).includes(this.context.placement.self),
+        ...{ writes: [], replacements: [], reads: [] },
+      };
+      this.#replicaSets.set(name, replicaSet);
+      this.#byOwners.set(owners, replicaSet);
+    }
+    return replicaSet;
+  }
+}
+
+/** @param takesMany false: records come over the network with the answers, and their number in a message is bounded */
+function hasRoom(batch: Flushing, bytes: number, takesMany: boolean): boolean {
+  return (
+    batch.length < (takesMany ? batchOperationsMax : recordsReturnedMax) &&
+    batch.bytes + bytes <= batchBytesMax
+  );
+}

@@ -1,0 +1,56 @@
+import { ownerTurnOperations } from '../../limits.js';
+import type { JointOwners } from '../../ports.js';
+import type { ReplicaSet } from './batcher.js';
+
+/**
+ * Whom a batch asks first, where a quorum is enough: the local replica, then the other owners in turn, so that they share the
+ * work and each is compared now and then. Each has its turn for some operations: with few under way, a process that is asked
+ * every other time is cold each time. One that was late is passed over until it answers in time again.
+ */
+export class OwnerOrder {
+  readonly #hedgeAfterMs: number;
+  readonly #late = new Set<number>();
+  #turn = 0;
+  /** In this turn. */
+  #given = 0;
+
+  constructor({ hedgeAfterMs }: { readonly hedgeAfterMs: number }) {
+    this.#hedgeAfterMs = hedgeAfterMs;
+  }
+
+  /** @param operations of the batch */
+  of(
+    { members, hasSelf, joint }: Pick<ReplicaSet, 'members' | 'hasSelf' | 'joint'>,
+    self: number,
+    operations: number,
+  ): readonly number[] {
+    const others = hasSelf ? members.filter((member) => member !== self) : members;
+    const first = this.#turn % others.length || 0;
+    this.#given += operations;
+    if (this.#given >= ownerTurnOperations) {
+      this.#given = 0;
+      this.#turn += 1;
+    }
+    const order = [...others.slice(first), ...others.slice(0, first)];
+    if (this.#late.size > 0 || joint !== undefined)
+      order.sort((a, b) => this.#rankOf(a, joint) - this.#rankOf(b, joint));
+    return hasSelf ? [self, ...order] : order;
+  }
+
+  /** While owners change, one that stays counts in both quorums (rule 19), and a new one may lack the record. */
+  #rankOf(member: number, joint: JointOwners | undefined): number {
+    const lateness = this.#late.has(member) ? 2 : 0;
+    if (joint === undefined) return lateness;
+    if (!joint.old.includes(member)) return lateness + 4;
+    return lateness + (joint.next.includes(member) ? 0 : 1);
+  }
+
+  wasLate(member: number): void {
+    this.#late.add(member);
+  }
+
+  answered(member: number, { isNone }: { readonly isNone: boolean }, afterMs: number): void {
+    if (isNone) this.wasLate(member);
+    else if (afterMs < this.#hedgeAfterMs) this.#late.delete(member);
+  }
+}

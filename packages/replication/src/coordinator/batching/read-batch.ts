@@ -1,0 +1,121 @@
+import { physicalMs, type Timestamp } from '@kv/hlc';
+import { isExpired, type RecordView } from '@kv/storage';
+
+import { type ReadAnswers, sameAnswer } from '../../messages/answers.js';
+import type { ReadRequest, ReplicaChannel } from '../../messages/channel.js';
+import { notSent, type ReadAnswer } from '../../messages/replies.js';
+import { isAbove } from '../../quorum/newest-record.js';
+import { type Context, holdersFor, latestTime, readTime, serverTime } from '../context.js';
+import type { Comparisons } from '../reads/comparisons.js';
+import type { Read } from '../reads/read.js';
+import { Batch, type BatchVerdict, type Heard } from './batch.js';
+import type { ReplicaSet } from './batcher.js';
+
+/**
+ * Reads that are over once enough owners show the same living record, one of them whole, or none. The others show heads. A record
+ * that is dead, has expired by anybody's time, or lies below a promise, is left to a core.
+ */
+export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
+  readonly #comparisons: Comparisons;
+  #request: ReadRequest | undefined = undefined;
+  /** Who shows its records whole: the local replica, or whoever is asked first. */
+  #valueFrom: number | undefined;
+  #whole: Heard<ReadAnswers> | undefined = undefined;
+  /** Of the last that was heard. */
+  #time: Timestamp | undefined = undefined;
+
+  constructor(
+    context: Context,
+    replicaSet: ReplicaSet,
+    options: { readonly required: number; readonly comparisons: Comparisons },
+  ) {
+    super(context, replicaSet, options);
+    this.#comparisons = options.comparisons;
+    this.#valueFrom = replicaSet.hasSelf ? context.placement.self : undefined;
+  }
+
+  protected prepare(deadlineAtMs: number): void {
+    const keys = this.operations.map(({ key }) => key);
+    const isAlone = keys.length === 1 && this.required === 1;
+    this.#request = { keys, at: readTime(this.context), wantValues: false, deadlineAtMs, isAlone };
+  }
+
+  protected send(channel: ReplicaChannel, member: number): void {
+    this.#valueFrom ??= member;
+    const { keys, at, deadlineAtMs, isAlone } = this.#request!;
+    channel.read({ keys, at, wantValues: member === this.#valueFrom, deadlineAtMs, isAlone }, this);
+  }
+
+  protected goOn(read: Read): void {
+    read.goOn(this.#request?.at ?? latestTime(this.context), this.#valueFrom);
+  }
+
+  protected noAnswer(): ReadAnswers {
+    return sameAnswer(notSent);
+  }
+
+  protected verdict(replies: number, outstanding: number): BatchVerdict {
+    this.#time = undefined;
+    const { required } = this;
+    this.#whole = this.heard.find(({ member }) => member === this.#valueFrom);
+    const writeQuorum = holdersFor(this.context, required);
+    const isEnough =
+      replies >= required && this.context.decisions.answersAtOnce({ holders: replies, writeQuorum });
+    if (!isEnough) return outstanding === 0 ? 'go-on' : 'wait';
+    if (this.#whole === undefined) return 'wait';
+    return this.#whole.answers.isNone ? 'go-on' : 'done';
+  }
+
+  protected isAgreed(read: Read, index: number): boolean {
+    const whole = this.#whole;
+    if (whole === undefined || whole.answers.isNone) return true;
+    const record = whole.answers.recordAt(whole.first + index);
+    if (record === undefined ? !whole.answers.isAbsent(whole.first + index) : !this.#isAlive(record))
+      return false;
+    const { isShownToo } = this.context.decisions;
+    for (const heard of this.heard) {
+      const promise = heard.answers.promiseAt?.(heard.first + index);
+      if (promise !== undefined && (read.wantsVersion || isAbove(promise, record))) return false;
+      if (heard === whole || heard.answers.isNone) continue;
+      if (!isShownToo(shows(heard, index, record))) return false;
+    }
+    return true;
+  }
+
+  /** By the read's time, this member's wall clock and every reply's time (rules 16, 38). */
+  #isAlive(record: RecordView): boolean {
+    if (record.tombstone) return false;
+    if (record.expiresAtMs === 0) return true;
+    let latest = (this.#time ??= serverTime(this.context));
+    if (this.#request!.at > latest) latest = this.#request!.at;
+    for (const { answers } of this.heard) if (answers.hlcTime > latest) latest = answers.hlcTime;
+    return !isExpired(record, physicalMs(latest));
+  }
+
+  protected finish(read: Read, index: number): boolean {
+    this.#time ??= serverTime(this.context);
+    const record = this.#whole!.answers.recordAt(this.#whole!.first + index);
+    // What was purged has a version too, which its core looks for.
+    if (record === undefined && read.wantsVersion) return false;
+    if (record === undefined) read.resolve({ serverTime: this.#time, found: false, version: undefined });
+    else {
+      const { value, expiresAtMs } = record;
+      const version = read.wantsVersion ? record.stamp : record.version;
+      read.resolve({ serverTime: this.#time, found: true, value, version, expiresAtMs });
+    }
+    return true;
+  }
+
+  protected override onSpared(): void {
+    // What new owners lack is the transfer's to bring, at its pace.
+    if (this.replicaSet.joint === undefined) this.#comparisons.add(this.#request!.keys);
+  }
+}
+
+function shows(
+  { answers, first }: Heard<ReadAnswers>,
+  index: number,
+  record: RecordView | undefined,
+): boolean {
+  return record === undefined ? answers.isAbsent(first + index) : answers.shows(first + index, record);
+}

@@ -1,0 +1,147 @@
+import { zeroTimestamp } from '@kv/hlc';
+
+import { fewBytes, fewOperations } from '../../limits.js';
+import { sameAnswer, type WriteAnswers } from '../../messages/answers.js';
+import type { ReplicaChannel, WriteRequest } from '../../messages/channel.js';
+import { notSent, type ReplyFacts, type WriteAnswer } from '../../messages/replies.js';
+import { type VersionColumn, versionBytes, writeVersion } from '../../messages/version-column.js';
+import { previousRecord } from '../../quorum/previous-record.js';
+import { type Context, ownCopy, serverTime } from '../context.js';
+import type { PreviousValue, WriteResult } from '../requests.js';
+import { previousValue, recordOf, type Write } from '../writes/write.js';
+import { Batch, type BatchVerdict } from './batch.js';
+import type { ReplicaSet } from './batcher.js';
+
+/**
+ * Writes that are over once enough owners have stored their records. Where the previous values are wanted, once enough owners
+ * replaced what the local replica held as the batch was sent: then none of them needs to show it.
+ */
+export class WriteBatch extends Batch<Write, WriteAnswer, WriteAnswers> {
+  readonly #wantPrevious: boolean;
+  #request: WriteRequest | undefined = undefined;
+  /** Of the last that was heard. */
+  #time: WriteResult['serverTime'] | undefined = undefined;
+
+  constructor(
+    context: Context,
+    replicaSet: ReplicaSet,
+    options: { readonly required: number; readonly wantPrevious: boolean },
+  ) {
+    super(context, replicaSet, options);
+    this.#wantPrevious = options.wantPrevious;
+  }
+
+  protected prepare(deadlineAtMs: number): void {
+    const { observer, records } = this.context;
+    const { operations } = this;
+    this.#request = {
+      records: records.encodeAll(operations.map(({ request, version }) => recordOf(request, version!))),
+      count: operations.length,
+      wantPrevious: this.#wantPrevious,
+      expected: this.#wantPrevious && canExpect(this.context, this.replicaSet) ? this.#expect() : undefined,
+      deadlineAtMs,
+      isAlone: operations.length === 1 && this.askedAtFirst() === 1,
+    };
+    if (observer?.sending === undefined) return;
+    for (const { request, version } of operations) {
+      const { key, operationId, consistency } = request;
+      const round = consistency === 'linearizable' ? 'reserved' : 1;
+      observer.sending({ key, operationId, version: version!, round });
+    }
+  }
+
+  protected send(channel: ReplicaChannel): void {
+    channel.write(this.#request!, this);
+  }
+
+  protected goOn(write: Write): void {
+    write.goOn();
+  }
+
+  protected noAnswer(): WriteAnswers {
+    return sameAnswer(notSent);
+  }
+
+  /**
+   * Where the local replica is enough its callers need not wait until others were asked. Nor, if they are few, until more than a
+   * quorum was: messages would cost more than what they carry. The others are given the records once these are acknowledged.
+   */
+  protected override askedAtFirst(): number {
+    const { required } = this;
+    const { hasSelf, joint, members } = this.replicaSet;
+    return hasSelf && joint === undefined && (required === 1 || this.#isQuiet()) ? required : members.length;
+  }
+
+  /** Others under way may be about the same keys: owners that do not have a record yet cost reads a second look. */
+  #isQuiet(): boolean {
+    const { length } = this.operations;
+    return length <= fewOperations && this.bytes <= fewBytes && length === this.context.waiting.operations;
+  }
+
+  protected override onSpared(members: readonly number[]): void {
+    const { records, count } = this.#request!;
+    const { soon, later } = this.context.deferred;
+    // One owner was enough at ONE, whose reads seldom look for what others have.
+    (this.required === 1 ? later : soon).add(records, count, members);
+  }
+
+  protected verdict(replies: number, outstanding: number): BatchVerdict {
+    this.#time = undefined;
+    const { required } = this;
+    const tally = { round: 1, required, clean: replies, told: replies, outstanding, isOverdue: false };
+    const verdict = this.context.decisions.writeVerdict(tally);
+    if (verdict === 'acknowledged') return 'done';
+    return verdict === 'wait' ? 'wait' : 'go-on';
+  }
+
+  protected isAgreed(_write: Write, index: number): boolean {
+    const { member, answers, first } = this.heard.at(-1)!;
+    if (!this.#wantPrevious) return answers.isStored(first + index);
+    if (answers.isAsExpected(first + index)) return true;
+    // A new owner may lack the previous record. The old ones of the quorum tell it (rule 19).
+    const isNew = this.replicaSet.joint?.old.includes(member) === false;
+    return isNew && answers.answerAt(first + index).kind === 'stored';
+  }
+
+  protected finish(write: Write): boolean {
+    this.#time ??= serverTime(this.context);
+    const previous = this.#wantPrevious ? this.#previousOf(write) : notAsked;
+    write.resolve({ version: write.version!, previous, serverTime: this.#time });
+    return true;
+  }
+
+  /** What all of the quorum replaced, so that it is enough to look at one of them. */
+  #previousOf({ request, version, expected }: Write): PreviousValue {
+    const last: WriteAnswer = { kind: 'stored', previous: expected, ...noFacts };
+    const { operationId } = request;
+    const { decisions } = this.context;
+    const quorum = [{ last }];
+    return previousValue(previousRecord({ version: version!, operationId, quorum, decisions }));
+  }
+
+  protected override answerTo(write: Write, answers: WriteAnswers, index: number): WriteAnswer {
+    const answer = answers.answerAt(index);
+    const isNotShown = this.#wantPrevious && answers.isAsExpected(index) && answer.kind === 'stored';
+    return isNotShown ? { ...answer, previous: write.expected } : answer;
+  }
+
+  #expect(): VersionColumn {
+    const { operations } = this;
+    const column = new Uint8Array(operations.length * versionBytes);
+    for (let index = 0; index < operations.length; index += 1) {
+      const write = operations[index]!;
+      write.expected = ownCopy(this.context, write.request.key);
+      if (write.expected !== undefined) writeVersion(column, index, write.expected.stamp);
+    }
+    return column;
+  }
+}
+
+/** Whether it is known what a write probably replaces. Else all previous records come over the network. */
+export function canExpect({ peek }: Context, { hasSelf }: { readonly hasSelf: boolean }): boolean {
+  return hasSelf && peek !== undefined;
+}
+
+/** A previous record is told by no more than itself. */
+const noFacts: ReplyFacts = { hlcTime: zeroTimestamp, purgeFloor: zeroTimestamp, epoch: 0, incarnations: [] };
+const notAsked = { kind: 'not-asked' } as const;

@@ -1,0 +1,40 @@
+import { comparisonDelayMs, comparisonsPerSecond, comparisonTimeoutMs } from '../../limits.js';
+import type { Context } from '../context.js';
+import { RateLimiter } from './rate-limiter.js';
+
+/**
+ * Reads that needed some of their owners only are repeated at ALL a moment later, for nobody: what differs is repaired by that. So
+ * what a replica missed while it was away is repaired as it is read, as long as few read; where many do this is little of the work.
+ */
+export class Comparisons {
+  readonly #context: Context;
+  readonly #read: (key: Uint8Array, timeoutMs: number) => void;
+  readonly #limiter: RateLimiter;
+  #keys: Uint8Array[] = [];
+  #cancelTimer: (() => void) | undefined;
+
+  constructor(context: Context, read: (key: Uint8Array, timeoutMs: number) => void) {
+    this.#context = context;
+    this.#read = read;
+    this.#limiter = new RateLimiter(comparisonsPerSecond, context);
+  }
+
+  add(keys: readonly Uint8Array[]): void {
+    const count = this.#limiter.take(keys.length);
+    if (count === 0) return;
+    for (let index = 0; index < count; index += 1) this.#keys.push(keys[index]!);
+    this.#cancelTimer ??= this.#context.timers.after(comparisonDelayMs, () => this.#flush());
+  }
+
+  close(): void {
+    this.#cancelTimer?.();
+  }
+
+  #flush(): void {
+    this.#cancelTimer = undefined;
+    const keys = this.#keys;
+    this.#keys = [];
+    this.#context.counters.comparisons += keys.length;
+    for (const key of keys) this.#read(key, comparisonTimeoutMs);
+  }
+}

@@ -1,0 +1,174 @@
+/**
+ * A get, step by step:
+ *
+ * 1. validate: `check-request.ts`, before it comes here
+ * 2. execute: its batch asks a quorum of the owners, one for its record, the others for what identifies theirs (`read-batch.ts`)
+ * 3. wait: until they show the same. Whatever else they show is for its core to judge: the newest record is written back first, so
+ *    that no later read finds an older one (rule 8). Below a promise only the queue of the key can answer (rule 29)
+ * 4. finish: its caller is told. Owners that were not needed are compared later (`comparisons.ts`)
+ */
+import { KvError } from '@kv/errors';
+import type { Timestamp } from '@kv/hlc';
+
+import { quorumError } from '../../errors.js';
+import { answerOf } from '../../messages/channel.js';
+import { isOfEndedEpoch, notSent, type ReadAnswer, type WriteAnswer } from '../../messages/replies.js';
+import type { ConsistencyLevel } from '../../quorum/consistency-level.js';
+import { createReadCore, type ReadEffect, type ReadInput } from '../../quorum/read-core.js';
+import type { Batcher } from '../batching/batcher.js';
+import { type Caller, started } from '../caller.js';
+import { holdersFor, ownersOf, partitionOfKey, requiredFor, serverTime } from '../context.js';
+import { Operation } from '../operation.js';
+import type { CallOptions, GetResult } from '../requests.js';
+import { queueRead, versionShown } from '../updates/plain-operations.js';
+import { isOutlived, staleTimeError } from './stale-time.js';
+
+export interface CheckedRead {
+  readonly key: Uint8Array;
+  readonly level: ConsistencyLevel;
+  /** The newest version is enough: its value is not looked for, nor written back. Default false. */
+  readonly wantsVersion?: boolean;
+  /** What a strong read does if a promise is in its way (rule 29). Default: it joins the queue of its key. */
+  readonly onPromise?: 'ignore' | 'fail';
+  /** Is told when it joins that queue. */
+  readonly onQueued?: (key: Uint8Array) => void;
+}
+
+export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
+  readonly key: Uint8Array;
+  /** So many owners have to answer. */
+  readonly required: number;
+  readonly wantsVersion: boolean;
+  readonly #batcher: Batcher;
+  readonly #read: CheckedRead;
+
+  constructor(batcher: Batcher, read: CheckedRead, options: CallOptions, caller: Caller<GetResult>) {
+    super(batcher.context, options, caller);
+    this.#batcher = batcher;
+    this.#read = read;
+    this.key = read.key;
+    this.wantsVersion = read.wantsVersion ?? false;
+    this.required = this.context.decisions.readReplies(requiredFor(this.context, read.level));
+  }
+
+  // Execute
+
+  start(): void {
+    this.#batcher.read(this);
+  }
+
+  // Wait
+
+  /** @param valueFrom the only owner that showed more than a head */
+  goOn(at: Timestamp, valueFrom: number | undefined): void {
+    const { context, required } = this;
+    const { owners, joint } = ownersOf(context, partitionOfKey(context, this.key));
+    const core = createReadCore({
+      owners,
+      joint,
+      required,
+      writeQuorum: holdersFor(context, required),
+      at,
+      valueFrom,
+      wantsVersion: this.wantsVersion,
+      heedsPromises: this.#read.level !== 'one' && this.#read.onPromise !== 'ignore',
+      decisions: context.decisions,
+    });
+    this.runBy(core, { kind: 'start' });
+  }
+
+  onAnswer(from: number, round: number, answer: ReadAnswer): void {
+    this.#hear({ kind: 'answer', from, round, answer });
+  }
+
+  #hear(input: ReadInput & { kind: 'answer' | 'write-back-answer' }): void {
+    const { successor } = this.#batcher;
+    if (successor === undefined || !isOfEndedEpoch(input.answer)) this.input(input);
+    else this.handOver((options, caller) => started(new Read(successor, this.#read, options, caller)));
+  }
+
+  protected execute(effect: ReadEffect): void {
+    const { counters, readRepair } = this.context;
+    switch (effect.kind) {
+      case 'query':
+        if (effect.round === 1) return; // Its batch did.
+        counters.repeatedReads += 1;
+        this.#query(effect);
+        return;
+      case 'write-back':
+        counters.writeBacks += 1;
+        this.#writeBack(effect);
+        return;
+      case 'repair':
+        readRepair.repair(effect);
+        return;
+      case 'clash':
+        counters.versionClashes += 1;
+        return;
+      case 'answered':
+        this.#answer(effect);
+        return;
+      case 'promised':
+        this.#joinQueue();
+        return;
+      case 'failed':
+        this.reject(quorumError(effect.failure, this.cause));
+        return;
+    }
+  }
+
+  #query({ round, at, to }: ReadEffect & { kind: 'query' }): void {
+    const deadlineAtMs = this.deadlineAtMs(this.context.clock.monotonicMs());
+    const request = { keys: [this.key], at, wantValues: true, deadlineAtMs, isAlone: false };
+    for (const member of to) {
+      const channel = this.context.replica(member);
+      if (channel === undefined) this.onAnswer(member, round, notSent);
+      else {
+        channel.read(request, {
+          onAnswers: (from, answers, first) => this.onAnswer(from, round, answers.answerAt(first)),
+        });
+      }
+    }
+  }
+
+  #writeBack({ round, record, evidence, to }: ReadEffect & { kind: 'write-back' }): void {
+    const request = { record: record.bytes, evidence, timeoutMs: this.timeLeftMs(), isBackground: false };
+    for (const from of to) {
+      void answerOf<WriteAnswer>(() => this.context.replica(from)?.repair(request)).then((answer) =>
+        this.#hear({ kind: 'write-back-answer', from, round, record, answer }),
+      );
+    }
+  }
+
+  #joinQueue(): void {
+    this.#read.onQueued?.(this.key);
+    if (this.#read.onPromise === 'fail') this.reject(new KvError('unavailable', 'the key is being updated'));
+    else this.handOver((options, caller) => queueRead(this.context, this.key, options, caller));
+  }
+
+  // Finish
+
+  #answer({ result }: ReadEffect & { kind: 'answered' }): void {
+    const time = serverTime(this.context);
+    if (result.kind === 'version') {
+      this.resolve({
+        serverTime: time,
+        found: false,
+        version: result.version,
+        isContended: result.isContended,
+      });
+      return;
+    }
+    if (result.kind === 'not-found') {
+      this.resolve({
+        serverTime: time,
+        found: false,
+        version: result.version && versionShown(result.version),
+      });
+      return;
+    }
+    const { value, version, expiresAtMs } = result.record;
+    if (isOutlived(this.context, [result.record], this.elapsedMs())) this.reject(staleTimeError());
+    else this.resolve({ serverTime: time, found: true, value, version, expiresAtMs });
+  }
+}

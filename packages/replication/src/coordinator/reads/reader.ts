@@ -1,0 +1,43 @@
+import type { KeyBounds } from '../../messages/replica.js';
+import type { Batcher } from '../batching/batcher.js';
+import { promised, started } from '../caller.js';
+import type { Lasting } from '../context.js';
+import type { CallOptions, GetResult, RangeResult } from '../requests.js';
+import { entryOf } from '../scans/page.js';
+import { readRange } from '../scans/range.js';
+import { Read } from './read.js';
+
+/** Strong reads that hear only some of the members, in one view. Watches read through it (rule 42). */
+export interface Reader {
+  readonly get: (key: Uint8Array) => Promise<GetResult>;
+  /** As many of the next entries as fit into one page. */
+  readonly range: (bounds: KeyBounds, options: CallOptions) => Promise<RangeResult>;
+  close(): void;
+}
+
+export interface ReaderPorts {
+  /** A read of this key has joined the key's queue (rule 29), which hears any owners. */
+  readonly onQueued: (key: Uint8Array) => void;
+}
+
+/** @param open makes a batcher that reaches only those members, and confirms pages with this `get` */
+export function createReader(
+  open: (get: Lasting['get']) => { readonly batcher: Batcher; readonly close: () => void },
+  { onQueued }: ReaderPorts,
+): Reader {
+  const get = (key: Uint8Array, options: CallOptions = {}): Promise<GetResult> => {
+    batcher.context.counters.watchReads += 1;
+    const read = { key, level: 'quorum', onQueued } as const;
+    return promised((caller) => started(new Read(batcher, read, options, caller)), undefined);
+  };
+  const { batcher, close } = open(({ key }, options) => get(key, options));
+  return {
+    get,
+    range: async (bounds, options) => {
+      const range = { ...bounds, limit: Infinity, level: 'quorum' } as const;
+      const { records, rest } = await readRange(batcher.context, range, options);
+      return { entries: records.map(entryOf), rest };
+    },
+    close,
+  };
+}

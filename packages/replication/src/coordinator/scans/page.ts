@@ -1,0 +1,120 @@
+import { KvError } from '@kv/errors';
+import type { Timestamp } from '@kv/hlc';
+import type { RecordView } from '@kv/storage';
+
+import { quorumError } from '../../errors.js';
+import { answerOf, type ReplicaChannel } from '../../messages/channel.js';
+import type { ScanReply } from '../../messages/replies.js';
+import type { JointOwners } from '../../ports.js';
+import type { ConsistencyLevel } from '../../quorum/consistency-level.js';
+import type { Ownership } from '../../quorum/ownership.js';
+import { createScanCore, type ScanAnswer, type ScanEffect, type ScanInput } from '../../quorum/scan-core.js';
+import { type Caller, promised } from '../caller.js';
+import { boundedTimeoutMs, type Context, offersUpdates, readTime, requiredFor } from '../context.js';
+import { Operation } from '../operation.js';
+import { isOutlived, staleTimeError } from '../reads/stale-time.js';
+import type { CallOptions, ScanEntry } from '../requests.js';
+import { confirmPage, type UnconfirmedPage } from './confirm-page.js';
+
+/** One page of a scan, in the same words whether it is of a partition or of all. */
+export interface PageRequest {
+  /** For errors. */
+  readonly what: string;
+  /** Member numbers in the order in which they are asked. */
+  readonly owners: readonly number[];
+  readonly joint?: JointOwners | undefined;
+  readonly ownership?: Ownership | undefined;
+  readonly isReverse?: boolean | undefined;
+  /** Owners may show records without their values. Such a record must never be stored, so nothing is repaired. */
+  readonly omitValues?: boolean | undefined;
+  readonly level: ConsistencyLevel;
+  readonly ask: (
+    replica: ReplicaChannel,
+    bounds: { readonly at: Timestamp; readonly deadlineMs: number },
+  ) => Promise<ScanReply>;
+}
+
+export interface MergedPage {
+  readonly records: readonly RecordView[];
+  /** The last key that was looked at, if more follow behind it. */
+  readonly next: Uint8Array | undefined;
+}
+
+export function fetchPage(context: Context, request: PageRequest, options: CallOptions): Promise<MergedPage> {
+  const { clock, pages } = context;
+  const { signal, client = request, timeoutMs = Infinity } = options;
+  const endsAtMs = clock.monotonicMs() + timeoutMs;
+  const left = (): CallOptions => ({ timeoutMs: endsAtMs - clock.monotonicMs() });
+  return pages.run(client, { timeoutMs: boundedTimeoutMs(context, options), signal }, async () => {
+    const page = await promised<UnconfirmedPage>(
+      (caller) => new PageScan(context, request, left(), caller).start(),
+      signal,
+    );
+    // Members of older releases show other pages of the same records, so these would all be read.
+    const confirms = page.doubtful.length > 0 && request.level !== 'one' && offersUpdates(context);
+    return confirms ? confirmPage(context, page, request, left) : page;
+  });
+}
+
+export function entryOf({ key, value, version, expiresAtMs }: RecordView): ScanEntry {
+  return { key, value, version, expiresAtMs };
+}
+
+class PageScan extends Operation<ScanInput, ScanEffect, UnconfirmedPage> {
+  readonly #request: PageRequest;
+
+  constructor(context: Context, request: PageRequest, options: CallOptions, caller: Caller<UnconfirmedPage>) {
+    super(context, options, caller);
+    this.#request = request;
+  }
+
+  start(): this {
+    const { context } = this;
+    const { owners, joint, ownership, isReverse, level } = this.#request;
+    const core = createScanCore({
+      ...{ owners, joint, ownership, isReverse },
+      required: requiredFor(context, level),
+      at: readTime(context),
+      decisions: context.decisions,
+    });
+    this.runBy(core, { kind: 'start' });
+    return this;
+  }
+
+  protected execute(effect: ScanEffect): void {
+    const { counters, readRepair } = this.context;
+    switch (effect.kind) {
+      case 'fetch':
+        if (effect.round > 1) counters.repeatedReads += 1;
+        this.#fetch(effect);
+        return;
+      case 'page':
+        if (isOutlived(this.context, effect.records, this.elapsedMs())) this.reject(staleTimeError());
+        else this.resolve(effect);
+        return;
+      case 'repair':
+        if (this.#request.omitValues !== true) readRepair.repair(effect);
+        return;
+      case 'failed':
+        this.reject(this.#error(effect));
+        return;
+    }
+  }
+
+  #fetch({ round, at, to }: ScanEffect & { kind: 'fetch' }): void {
+    const { context } = this;
+    const bounds = { at, deadlineMs: this.timeLeftMs() };
+    for (const from of to) {
+      const ask = (): Promise<ScanReply> | undefined => {
+        const replica = context.replica(from);
+        return replica && this.#request.ask(replica, bounds);
+      };
+      void answerOf<ScanAnswer>(ask).then((answer) => this.input({ kind: 'answer', from, round, answer }));
+    }
+  }
+
+  #error({ failure }: ScanEffect & { kind: 'failed' }): KvError {
+    const { required, received, cause, code, message } = quorumError(failure, this.cause);
+    return new KvError(code, `${this.#request.what}: ${message}`, { required, received, cause });
+  }
+}

@@ -1,0 +1,66 @@
+import { rangePageRecordsFirst, rangePageRecordsMax, scanPageBytesMax } from '../../limits.js';
+import type { KeyBounds } from '../../messages/replica.js';
+import type { ConsistencyLevel } from '../../quorum/consistency-level.js';
+import type { Context } from '../context.js';
+import type { CallOptions } from '../requests.js';
+import { fetchPage, type MergedPage } from './page.js';
+
+export interface CheckedRange extends KeyBounds {
+  /** Infinity = as many as fit. */
+  readonly limit: number;
+  readonly level: ConsistencyLevel;
+  /** Fail rather than wait until owners have put all keys in order. */
+  readonly isFew?: boolean | undefined;
+  readonly omitValues?: boolean | undefined;
+}
+
+/** The next records of a range that are alive, at least one if there is any, and the bounds of what follows them. */
+export interface RangeSlice {
+  readonly records: MergedPage['records'];
+  /** Undefined = nothing follows. */
+  readonly rest: KeyBounds | undefined;
+}
+
+/**
+ * Keys of all partitions in their order: each owner merges its partitions, this merges the owners. Pages without a live record
+ * are passed over, in larger and larger steps.
+ */
+export async function readRange(
+  context: Context,
+  range: CheckedRange,
+  options: CallOptions,
+): Promise<RangeSlice> {
+  const { clock, ownership } = context;
+  const endsAtMs = clock.monotonicMs() + (options.timeoutMs ?? Infinity);
+  const { level, reverse: isReverse, isFew = false, omitValues = false } = range;
+  let { from, before }: Pick<KeyBounds, 'from' | 'before'> = range;
+  let limit = Math.min(Math.max(range.limit, rangePageRecordsFirst), rangePageRecordsMax);
+  for (;;) {
+    const bounds = { from, before, reverse: isReverse, limit, bytesMax: scanPageBytesMax, isFew, omitValues };
+    const { records, next } = await fetchPage(
+      context,
+      {
+        ...{ what: 'a range of keys', owners: ownership.members, ownership, isReverse, level, omitValues },
+        ask: (replica, call) => replica.readRange({ ...bounds, ...call }),
+      },
+      { ...options, timeoutMs: endsAtMs - clock.monotonicMs() },
+    );
+    const last = records.length > range.limit ? records[range.limit - 1]!.key : next;
+    if (last !== undefined) {
+      if (isReverse) before = last;
+      else from = keyBehind(last);
+    }
+    if (records.length > 0 || last === undefined) {
+      const rest = last === undefined ? undefined : { from, before, reverse: isReverse };
+      return { records: records.slice(0, range.limit), rest };
+    }
+    limit = Math.min(4 * limit, rangePageRecordsMax);
+  }
+}
+
+/** The first that may follow. */
+function keyBehind(key: Uint8Array): Uint8Array {
+  const behind = new Uint8Array(key.length + 1);
+  behind.set(key);
+  return behind;
+}

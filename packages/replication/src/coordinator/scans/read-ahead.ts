@@ -1,0 +1,28 @@
+import { readAheadBytesMax } from '../../limits.js';
+
+/**
+ * The records that one scan holds before its reader asks for them. All scans of a node share one bound, since a reader may never ask.
+ * A scan that finds no room fetches one page at a time.
+ */
+export class ReadAhead {
+  readonly #all: { bytes: number };
+  #bytes = 0;
+
+  constructor(all: { bytes: number }) {
+    this.#all = all;
+  }
+
+  /** @returns false if there is no room; nothing was taken then */
+  take(bytes: number): boolean {
+    if (this.#all.bytes + bytes > readAheadBytesMax) return false;
+    this.#all.bytes += bytes;
+    this.#bytes += bytes;
+    return true;
+  }
+
+  /** Default: all that this scan holds. */
+  give(bytes = this.#bytes): void {
+    this.#all.bytes -= bytes;
+    this.#bytes -= bytes;
+  }
+}

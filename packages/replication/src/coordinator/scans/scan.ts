@@ -1,0 +1,179 @@
+import { partitionOfHash, type RecordView } from '@kv/storage';
+
+import {
+  scanPageBytesMax,
+  scanPageRecordsMax,
+  sortedScanPagesMax,
+  sortedScanRecordsMax,
+  sortedScanRecordsMin,
+  valueBytesMax,
+} from '../../limits.js';
+import type { KeyBounds } from '../../messages/replica.js';
+import type { ConsistencyLevel } from '../../quorum/consistency-level.js';
+import { type Context, partitionOfKey } from '../context.js';
+import type { CallOptions, ScanPage } from '../requests.js';
+import { entryOf, fetchPage, type MergedPage } from './page.js';
+import { readRange } from './range.js';
+import { ReadAhead } from './read-ahead.js';
+
+export interface CheckedScan {
+  readonly prefix: Uint8Array;
+  /** Empty = from the start. */
+  readonly after: Uint8Array;
+  /** Infinity = no limit. */
+  readonly limit: number;
+  readonly level: ConsistencyLevel;
+}
+
+/**
+ * Entries in the order of partition, then key, in which places of earlier scans were saved. Few are read in key order and sorted;
+ * for many each partition is asked by itself, which takes a round trip for each.
+ */
+export async function* runScan(
+  context: Context,
+  scan: CheckedScan,
+  options: CallOptions,
+): AsyncGenerator<ScanPage, void, undefined> {
+  let left = scan.limit;
+  for await (const { records, next } of pagesOf(context, scan, options)) {
+    const entries = records.slice(0, left).map(entryOf);
+    left -= entries.length;
+    if (entries.length > 0)
+      yield { entries, next: left === 0 ? entries.at(-1)!.key : (next ?? entries.at(-1)!.key) };
+    if (left === 0) return;
+  }
+  yield { entries: [], next: undefined };
+}
+
+async function* pagesOf(
+  context: Context,
+  scan: CheckedScan,
+  options: CallOptions,
+): AsyncGenerator<MergedPage, void, undefined> {
+  const held = new ReadAhead(context.readAhead);
+  try {
+    const few = await readFew(context, scan, options, held);
+    if (few === undefined) held.give();
+    yield* few === undefined ? eachPartition(context, scan, options, held) : inPages(few);
+  } finally {
+    held.give();
+  }
+}
+
+/** Undefined: they are many, or cannot be told so. */
+async function readFew(
+  context: Context,
+  { prefix, after, limit, level }: CheckedScan,
+  options: CallOptions,
+  held: ReadAhead,
+): Promise<readonly RecordView[] | undefined> {
+  const found: RecordView[] = [];
+  let rest: KeyBounds | undefined = boundsOfPrefix(prefix);
+  // Where few are wanted of many, the first partitions have them: looking for all would be most of the work.
+  let left = Math.min(sortedScanRecordsMax, Math.max(sortedScanRecordsMin, 4 * limit));
+  for (let pages = 0; rest !== undefined; pages += 1) {
+    if (left === 0 || pages === sortedScanPagesMax) return undefined;
+    try {
+      const slice = await readRange(context, { ...rest, limit: left, level, isFew: true }, options);
+      // The last page is free, as a scan without any room holds one, too.
+      const bytes = slice.records.reduce((sum, record) => sum + record.bytes.length, 0);
+      if (slice.rest !== undefined && !held.take(bytes)) return undefined;
+      found.push(...slice.records);
+      left -= slice.records.length;
+      rest = slice.rest;
+    } catch {
+      // What is the matter shows when the partitions are asked.
+      return undefined;
+    }
+  }
+  const { partitions } = context.options;
+  const placed = found.map((record) => ({ record, partition: partitionOfHash(record.keyHash, partitions) }));
+  placed.sort((a, b) => a.partition - b.partition || Buffer.compare(a.record.key, b.record.key));
+  if (after.length === 0) return placed.map(({ record }) => record);
+  const start = partitionOfKey(context, after);
+  const isBehind = (partition: number, key: Uint8Array): boolean =>
+    partition > start || (partition === start && Buffer.compare(key, after) > 0);
+  return placed
+    .filter(({ record, partition }) => isBehind(partition, record.key))
+    .map(({ record }) => record);
+}
+
+/** Keys that begin so. */
+export function boundsOfPrefix(prefix: Uint8Array): KeyBounds {
+  const last = prefix.findLastIndex((byte) => byte !== 0xff);
+  const before = Uint8Array.from(prefix.subarray(0, last + 1));
+  if (last >= 0) before[last]! += 1;
+  return { from: prefix, before, reverse: false };
+}
+
+function* inPages(records: readonly RecordView[]): Generator<MergedPage, void> {
+  let page: RecordView[] = [];
+  let bytes = 0;
+  for (const record of records) {
+    bytes += record.bytes.length;
+    if (page.length > 0 && (page.length === scanPageRecordsMax || bytes > scanPageBytesMax)) {
+      yield { records: page, next: undefined };
+      page = [];
+      bytes = record.bytes.length;
+    }
+    page.push(record);
+  }
+  if (page.length > 0) yield { records: page, next: undefined };
+}
+
+/**
+ * All partitions in order, page by page. The first pages of the next few partitions are fetched ahead, because a store
+ * has many partitions and each costs a round trip; the pages behind them only when they are asked for.
+ */
+async function* eachPartition(
+  context: Context,
+  scan: CheckedScan,
+  options: CallOptions,
+  held: ReadAhead,
+): AsyncGenerator<MergedPage, void, undefined> {
+  const { partitions, scanAheadPages } = context.options;
+  const endsAtMs = context.clock.monotonicMs() + (options.timeoutMs ?? Infinity);
+  const { prefix, level } = scan;
+  const limit = Math.min(scan.limit, scanPageRecordsMax);
+  const fetch = (partition: number, after: Uint8Array): Promise<MergedPage> => {
+    const page = fetchPage(
+      context,
+      {
+        what: `scan of partition ${partition}`,
+        owners: localFirst(context, context.placement.owners(partition)),
+        joint: context.placement.joint?.(partition),
+        level,
+        ask: (replica, call) =>
+          replica.scanPartition({ partition, prefix, after, limit, bytesMax: scanPageBytesMax, ...call }),
+      },
+      { ...options, timeoutMs: endsAtMs - context.clock.monotonicMs() },
+    );
+    // A page that was fetched ahead may fail when the scan was left already: nobody is there to be told.
+    page.catch(() => undefined);
+    return page;
+  };
+  const start = scan.after.length === 0 ? 0 : partitionOfKey(context, scan.after);
+  const ahead: Promise<MergedPage>[] = [];
+  for (let partition = start; partition < partitions; partition += 1) {
+    while (ahead.length < scanAheadPages && partition + ahead.length < partitions) {
+      // The size of a page is not known before it comes. The first is not ahead, and costs nothing.
+      if (ahead.length > 0 && !held.take(valueBytesMax)) break;
+      const next = partition + ahead.length;
+      ahead.push(fetch(next, next === start ? scan.after : noBytes));
+    }
+    let page = await ahead.shift()!;
+    yield page;
+    while (page.next !== undefined) {
+      page = await fetch(partition, page.next);
+      yield page;
+    }
+    if (ahead.length > 0) held.give(valueBytesMax);
+  }
+}
+
+const noBytes = new Uint8Array(0);
+
+/** The preference list with this member moved to the front, if it is in it: the local replica costs no network. */
+function localFirst({ placement: { self } }: Context, owners: readonly number[]): readonly number[] {
+  return owners.includes(self) ? [self, ...owners.filter((member) => member !== self)] : owners;
+}

@@ -1,0 +1,96 @@
+/** Brings an update to the first owner of its key that answers, so that one queue serves the whole cluster (rules 26 and 31). */
+import { isKvError, KvError } from '@kv/errors';
+
+import { updateError } from '../../errors.js';
+import { forwardedReadMs } from '../../limits.js';
+import { mayHaveBeenSent } from '../../messages/replica.js';
+import type { Caller, RunningOperation } from '../caller.js';
+import { type Context, partitionOfKey } from '../context.js';
+import { Operation } from '../operation.js';
+import type { CallOptions } from '../requests.js';
+import type { UpdateRequest, UpdateResult } from './update.js';
+import type { UpdateQueues } from './update-queues.js';
+
+/** The way to other members' queues. */
+export interface Forwarder {
+  /** As far as is known. */
+  answers(member: number): boolean;
+  /** Settles within about the time given. Rejects with the member's KvError, or with `ReplicaUnreachable`. */
+  forward(member: number, request: UpdateRequest, timeoutMs: number): Promise<UpdateResult>;
+}
+
+/** The owners that may keep the key's queue, the best first. If none of them takes an update, this member runs it by itself. */
+export function queueOwnersOf(context: Context, key: Uint8Array): readonly number[] {
+  const { placement, forwarder } = context;
+  const owners = placement
+    .owners(partitionOfKey(context, key))
+    .filter((member) => member === placement.self || forwarder?.answers(member) === true);
+  return owners.includes(placement.self) ? owners : [...owners, placement.self];
+}
+
+export interface Route {
+  readonly request: UpdateRequest;
+  readonly owners: readonly number[];
+  /** This member's own. */
+  readonly queues: UpdateQueues;
+}
+
+export class ForwardedUpdate extends Operation<never, never, UpdateResult> {
+  readonly #route: Route;
+  /** While it is in this member's own queue, which then tells its outcome. */
+  #queued: RunningOperation | undefined = undefined;
+
+  constructor(context: Context, route: Route, options: CallOptions, caller: Caller<UpdateResult>) {
+    super(context, options, caller);
+    this.#route = route;
+    this.#ask(0);
+  }
+
+  override abandon(cause?: unknown): void {
+    this.#queued?.abandon(cause);
+    this.#fail(new KvError('timeout', 'the caller gave up', { cause }), 'unknown');
+  }
+
+  /** No core decides anything here. */
+  protected execute(): void {}
+
+  #ask(place: number): void {
+    const { request, owners, queues } = this.#route;
+    const member = owners[place]!;
+    const resolve = (result: UpdateResult): void => this.resolve(result);
+    if (member === this.context.placement.self) {
+      const reject = (error: unknown): void => this.reject(error);
+      this.#queued = queues.add(request, { timeoutMs: this.timeLeftMs() }, { resolve, reject });
+      return;
+    }
+    // A read may be repeated, so it need not wait for an owner that hangs.
+    const isHurried = request.update.kind === 'read';
+    const timeoutMs = Math.min(this.timeLeftMs(), isHurried ? forwardedReadMs : Infinity);
+    this.context
+      .forwarder!.forward(member, request, timeoutMs)
+      .then(resolve, (error: unknown) => this.#onFailure(place, error));
+  }
+
+  #onFailure(place: number, thrown: unknown): void {
+    const { request } = this.#route;
+    const isAnswer = isKvError(thrown);
+    const isTraceless = isAnswer ? thrown.outcome === 'not-applied' : !mayHaveBeenSent(thrown);
+    const error = isAnswer
+      ? thrown
+      : new KvError('unavailable', 'the owner of the key did not answer', { cause: thrown });
+    const isResent = this.context.decisions.forwardsAgain({ isTraceless }) && isOfThatMember(error);
+    const mayGoOn = request.update.kind === 'read' || isResent;
+    if (mayGoOn && !this.isOver && !this.isLate()) this.#ask(place + 1);
+    else this.#fail(error, isTraceless ? 'not-applied' : 'unknown');
+  }
+
+  #fail(error: KvError, outcome: 'not-applied' | 'unknown'): void {
+    this.reject(updateError(error, this.#route.request, outcome));
+  }
+}
+
+/** Another owner may do better. One that is overloaded still runs the queue, and a second one would only compete with it. */
+function isOfThatMember({ code, required }: KvError): boolean {
+  if (code === 'disk-full') return required === undefined;
+  return code === 'unavailable' || code === 'clock-drift' || code === 'wrong-epoch' || code === 'closed';
+}

@@ -1,0 +1,165 @@
+/** One question to the owners of a key: for their promises, or to accept a record. */
+import type { Answers, AnswersReceiver } from '../../messages/answers.js';
+import type { ReplicaChannel } from '../../messages/channel.js';
+import { notSent, perhapsSent, type Unreachable } from '../../messages/replies.js';
+import { countOwners } from '../../quorum/consistency-level.js';
+import { type Failure, judgeFailure } from '../../quorum/failure.js';
+import { incarnationOf, Incarnations, type Telling } from '../../quorum/incarnations.js';
+import { type Context, ownersOf, partitionOfKey, requiredFor } from '../context.js';
+import type { Waiting } from '../soft-timeouts.js';
+
+export interface Question<Answer> {
+  send(channel: ReplicaChannel, receiver: AnswersReceiver<Answers<Answer>>): void;
+  /** These are asked at once, and the others only if one of these is late or does not agree. Undefined: all at once. */
+  readonly first: readonly number[] | undefined;
+  /** It counts towards the quorum. */
+  agrees(answer: Answer | Unreachable): boolean;
+  /** Something newer is in the way, so another ballot may do better. */
+  objects(answer: Answer | Unreachable): boolean;
+  /** After an objection, or once no quorum can agree, silent owners are awaited for so many milliseconds. */
+  readonly patienceMs: number;
+}
+
+export class Round<Answer extends Telling & { readonly kind: string }>
+  implements Waiting, AnswersReceiver<Answers<Answer>>
+{
+  /** Whether a quorum has agreed. Never rejects. */
+  readonly isAgreed: Promise<boolean>;
+  /** The owners that were not asked. */
+  spared: readonly number[];
+  readonly #context: Context;
+  readonly #question: Question<Answer>;
+  readonly #placed: ReturnType<typeof ownersOf>;
+  readonly #required: number;
+  /** In the order of the owners; undefined = silent. */
+  readonly #answers: (Answer | Unreachable | undefined)[];
+  readonly #incarnations: Incarnations;
+  #decide: ((isAgreed: boolean) => void) | undefined;
+  #cancelTimer: (() => void) | undefined;
+  #onComplete: (() => void) | undefined;
+
+  constructor(context: Context, key: Uint8Array, question: Question<Answer>) {
+    this.#context = context;
+    this.#question = question;
+    this.#placed = ownersOf(context, partitionOfKey(context, key));
+    this.#answers = this.#placed.owners.map(() => undefined);
+    this.#required = requiredFor(context, 'quorum');
+    this.#incarnations = new Incarnations(context.decisions);
+    this.isAgreed = new Promise((resolve) => (this.#decide = resolve));
+    const { owners } = this.#placed;
+    const { first = owners } = question;
+    this.spared = owners.filter((member) => !first.includes(member));
+    if (this.spared.length > 0) context.softTimeouts.watch(this, context.clock.monotonicMs());
+    this.#ask(first);
+    if (this.#answers.includes(notSent)) this.#judge();
+  }
+
+  get isOver(): boolean {
+    return this.#decide === undefined;
+  }
+
+  /** So far. More may come until the round is complete. */
+  get answers(): readonly (Answer | Unreachable)[] {
+    return this.#answers.filter((answer) => answer !== undefined);
+  }
+
+  get isComplete(): boolean {
+    return !this.#answers.includes(undefined);
+  }
+
+  get isContended(): boolean {
+    return this.answers.some((answer) => this.#question.objects(answer));
+  }
+
+  /** Resolves once every owner has answered, or has failed to. */
+  complete(): Promise<void> {
+    return this.isComplete ? Promise.resolve() : new Promise((resolve) => (this.#onComplete = resolve));
+  }
+
+  /** Undefined if so many owners gave an answer that counts. By default that is a quorum that agrees. */
+  failure(
+    required = this.#required,
+    counts = (answer: Answer | Unreachable): boolean => this.#question.agrees(answer),
+  ): Failure | undefined {
+    const received = this.#count((answer) => answer !== undefined && counts(answer));
+    if (received >= required) return undefined;
+    const owners = this.#placed.owners.length;
+    return judgeFailure({ why: 'no-quorum', owners, required, received, answers: this.answers });
+  }
+
+  onAnswers(from: number, answers: Answers<Answer>, first: number): void {
+    const answer = answers.answerAt(first);
+    this.#answers[this.#placed.owners.indexOf(from)] = answer;
+    if (answers.isNone) this.#context.ownerOrder.wasLate(from);
+    if (this.#incarnations.hear(answer)) this.#sift();
+    if (this.#decide !== undefined) this.#judge();
+    if (this.isComplete) this.#onComplete?.();
+  }
+
+  onSoftTimeout(): void {
+    if (this.spared.length === 0) return;
+    for (const [place, member] of this.#placed.owners.entries()) {
+      if (this.#answers[place] === undefined && !this.spared.includes(member))
+        this.#context.ownerOrder.wasLate(member);
+    }
+    this.#askSpared();
+  }
+
+  #askSpared(): void {
+    const { spared } = this;
+    this.spared = [];
+    this.#ask(spared);
+    if (!this.isOver) this.#judge();
+  }
+
+  #ask(members: readonly number[]): void {
+    for (const member of members) {
+      const channel = this.#context.replica(member);
+      if (channel !== undefined) this.#question.send(channel, this);
+      else this.#answers[this.#placed.owners.indexOf(member)] = notSent;
+    }
+  }
+
+  /** Rule 15: the answer of an older incarnation counts for nothing. */
+  #sift(): void {
+    for (const [place, member] of this.#placed.owners.entries()) {
+      const answer: Telling | undefined = this.#answers[place];
+      if (
+        answer?.incarnations !== undefined &&
+        this.#incarnations.isOutdated(member, incarnationOf(member, answer))
+      )
+        this.#answers[place] = perhapsSent;
+    }
+  }
+
+  #judge(): void {
+    const question = this.#question;
+    if (this.#count((answer) => answer !== undefined && question.agrees(answer)) >= this.#required)
+      this.#end(true);
+    else if (this.isComplete) this.#end(false);
+    else if (this.spared.length > 0) {
+      if (this.answers.some((answer) => !question.agrees(answer))) this.#askSpared();
+    } else if (this.#isInDoubt()) {
+      this.#cancelTimer ??= this.#context.timers.after(question.patienceMs, () => this.#end(false));
+    }
+  }
+
+  #isInDoubt(): boolean {
+    const hopeful = this.#count((answer) => answer === undefined || this.#question.agrees(answer));
+    return hopeful < this.#required || this.isContended;
+  }
+
+  #end(isAgreed: boolean): void {
+    this.#cancelTimer?.();
+    this.#decide?.(isAgreed);
+    this.#decide = undefined;
+  }
+
+  #count(counts: (answer: Answer | Unreachable | undefined) => boolean): number {
+    const { owners, joint } = this.#placed;
+    return countOwners(
+      owners.filter((_, place) => counts(this.#answers[place])),
+      joint,
+    );
+  }
+}

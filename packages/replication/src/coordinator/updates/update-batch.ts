@@ -1,0 +1,290 @@
+/**
+ * The updates that waited for one key, decided together by single-decree Paxos on that key (rules 26, 27, 29 and 31):
+ *
+ * 1. read: if they would change nothing, a strong read answers them
+ * 2. timestamp: each gets its own, and the last is the ballot
+ * 3. promise: a quorum of the owners promises the ballot and shows its records (`ballot.ts`); the newest is the base (`base.ts`)
+ * 4. apply: the functions run on the base, in order (`run-updates.ts`)
+ * 5. accept: the last state is written, stamped with the ballot. A quorum that stores it releases all results
+ *
+ * The promise: updates and strong reads of a key are linearizable, and no update is applied twice.
+ *
+ * The simple version repeats a ballot that failed. It breaks because a record that one owner accepted may be the next ballot's base,
+ * and an increment would count twice. So the batch remembers what it sent (`tries.ts`), and looks for that in each later base. For the
+ * same reason a state is written even if nothing changed: an earlier try that lies on one owner must not take effect afterwards.
+ */
+import { isKvError, KvError } from '@kv/errors';
+import { physicalMs, type Timestamp, zeroTimestamp } from '@kv/hlc';
+import type { RecordView } from '@kv/storage';
+
+import { quorumError } from '../../errors.js';
+import { ballotLeaseMs, ballotPauseMsMax } from '../../limits.js';
+import { isShown, type ReadAnswer, tellsVersion, type WriteAnswer } from '../../messages/replies.js';
+import { type Context, ownCopy, serverTime } from '../context.js';
+import type { GetResult } from '../requests.js';
+import {
+  askForPromises,
+  askToAccept,
+  type Ballot,
+  highestTold,
+  isPromised,
+  leastOwners,
+  withdraw,
+} from './ballot.js';
+import { chooseBase } from './base.js';
+import type { QueuedUpdate } from './queued-update.js';
+import type { Round } from './round.js';
+import { runUpdates, runUpdatesUpTo } from './run-updates.js';
+import { type Timestamps, timestampUpdates } from './timestamps.js';
+import { Tries, type Try } from './tries.js';
+import { type KeyState, stateOf, tombstoneOf } from './update.js';
+
+export interface BatchPorts {
+  /** Of the newest view. */
+  newest(): Context;
+  /** A strong read that fails where it would have to join the queue. */
+  read(key: Uint8Array, timeoutMs: number): Promise<GetResult>;
+  /** Another owner of the key comes before this member, and answers. */
+  hasBetterOwner(key: Uint8Array): boolean;
+  /** 0 <= x < 1. */
+  random(): number;
+}
+
+export class UpdateBatch {
+  readonly #key: Uint8Array;
+  readonly #ports: BatchPorts;
+  readonly #beganAtMs: number;
+  readonly #deadlineAtMs: number;
+  readonly #tries = new Tries();
+  #updates: readonly QueuedUpdate[];
+  /** The highest stamp, promise or floor that was met. */
+  #above: Timestamp = zeroTimestamp;
+  /** The own copy has turned out not to be the newest. */
+  #wantsValues = false;
+
+  constructor(updates: readonly QueuedUpdate[], ports: BatchPorts) {
+    const nowMs = ports.newest().clock.monotonicMs();
+    this.#key = updates[0]!.request.key;
+    this.#ports = ports;
+    this.#updates = updates;
+    this.#beganAtMs = nowMs;
+    this.#deadlineAtMs = Math.max(...updates.map((update) => update.deadlineAtMs(nowMs)));
+  }
+
+  /** Resolves once the key is free for the next batch. Never rejects. */
+  async run(): Promise<void> {
+    try {
+      for (let failures = 0; this.#isAwaited(); failures += 1) {
+        if (failures > 0) await this.#pause(failures);
+        const own = ownCopy(this.#ports.newest(), this.#key);
+        this.#meet(own?.stamp.timestamp ?? zeroTimestamp);
+        if (this.#readsFirst(own) && (await this.#answerByRead())) return;
+        if (await this.#tryBallot({ isFirst: failures === 0 })) return;
+      }
+    } catch (error) {
+      for (const update of this.#updates) update.fail(error);
+    }
+  }
+
+  // Read
+
+  /** Never after a try: the read could miss it, and it could take effect later. */
+  #readsFirst(own: RecordView | undefined): boolean {
+    const context = this.#ports.newest();
+    if (!context.decisions.readsFirst({ hasTried: !this.#tries.isEmpty })) return false;
+    const guess = own === undefined ? nothingKnown : stateOf(own, physicalMs(serverTime(context)));
+    return this.#dryRun(guess).changes.length === 0;
+  }
+
+  async #answerByRead(): Promise<boolean> {
+    const timeoutMs = this.#deadlineAtMs - this.#ports.newest().clock.monotonicMs();
+    const read = await this.#ports.read(this.#key, timeoutMs).catch(() => undefined);
+    if (read === undefined) return false;
+    const run = this.#dryRun(read.found ? read : tombstoneOf(read.version ?? nothingKnown.version));
+    if (run.changes.length > 0) return false;
+    for (const update of this.#updates) this.#answer(update, run);
+    return true;
+  }
+
+  #dryRun(state: KeyState): Try {
+    const steps = this.#updates.map((caller) => ({ caller, version: nothingKnown.version }));
+    return runUpdates(state, steps);
+  }
+
+  // Timestamp, promise
+
+  /** @returns false if another ballot is needed */
+  async #tryBallot({ isFirst }: { readonly isFirst: boolean }): Promise<boolean> {
+    if (!this.#isAwaited()) return true;
+    const timestamps = await timestampUpdates(this.#ports.newest(), this.#updates, this.#above);
+    if (timestamps === undefined) return true;
+    const context = this.#ports.newest();
+    const ballot = { key: this.#key, stamp: timestamps.ballot, deadlineAtMs: this.#deadlineAtMs };
+    this.#meet(ballot.stamp.timestamp);
+    context.counters.ballots += 1;
+    const first = isFirst && !this.#updates.some(waitsForAll) ? leastOwners(context, this.#key) : undefined;
+    const round = askForPromises(context, ballot, { first, wantValues: this.#wantsValues });
+    const base = (await round.isAgreed) ? this.#baseOf(round, ballot, timestamps) : undefined;
+    const run = base && this.#apply(base, timestamps);
+    const promisers = round.spared.length > 0 && context === this.#ports.newest() ? first : undefined;
+    if (run !== undefined && (await this.#accept(ballot, run, promisers))) return true;
+    const mayHaveLeases = !round.isComplete || round.answers.some((answer) => isPromised(ballot, answer));
+    if (run === undefined && mayHaveLeases) withdraw(context, ballot);
+    for (const answer of round.answers) this.#meet(highestTold(answer));
+    context.counters.failedBallots += 1;
+    if (base === undefined && context === this.#ports.newest()) this.#giveUpIfInVain(round);
+    return false;
+  }
+
+  #baseOf(round: Round<ReadAnswer>, ballot: Ballot, { first }: Timestamps): KeyState | undefined {
+    // An owner may have turned out to be outdated since the quorum was counted (rule 15).
+    if (round.failure() !== undefined) return undefined;
+    const context = this.#ports.newest();
+    const promises = round.answers.filter(isShown).filter((answer) => isPromised(ballot, answer));
+    const evidence = { promises, ballot: ballot.stamp, first, own: () => ownCopy(context, this.#key) };
+    const base = chooseBase(evidence, context.decisions);
+    if (base === 'unseen') this.#wantsValues = true;
+    return typeof base === 'string' ? undefined : base;
+  }
+
+  /** An update that is part of a try stays until its deadline: a later ballot may still tell what became of it. */
+  #giveUpIfInVain(round: Round<ReadAnswer>): void {
+    const failure = round.failure();
+    if (failure === undefined) return;
+    if (round.isContended && !this.#isDisplaced()) return;
+    const error = round.isContended
+      ? new KvError('unavailable', 'another node updates the key')
+      : quorumError(failure, undefined);
+    for (const update of this.#updates) if (update.tries === 0) update.fail(error);
+  }
+
+  /** A better owner that runs one batch after the other leaves no gap for this one. The lease of one that died would be over by now. */
+  #isDisplaced(): boolean {
+    const waitedMs = this.#ports.newest().clock.monotonicMs() - this.#beganAtMs;
+    return waitedMs > ballotLeaseMs && this.#ports.hasBetterOwner(this.#key);
+  }
+
+  // Apply
+
+  /** @returns what is to be written, and the results that this would release; undefined if nothing is */
+  #apply(base: KeyState, { steps, ballot }: Timestamps): Try | undefined {
+    const { decisions, observer } = this.#ports.newest();
+    const fate = this.#tries.fateBy(base.version);
+    if (typeof fate !== 'string') return { state: base, results: fate.results, changes: [] };
+    if (!decisions.runsAgain({ isInDoubt: fate === 'in-doubt' })) {
+      this.#giveUpTries();
+      return undefined;
+    }
+    const run = runUpdatesUpTo(
+      ballot,
+      base,
+      steps
+        .filter(({ caller }) => caller.isAwaited())
+        .map(({ caller, version }) => ({ caller, version: decisions.updateVersion({ version, ballot }) })),
+    );
+    if (run.changes.length === 0) return run;
+    this.#tries.add(run);
+    observer?.trying?.({
+      ...{ key: this.#key, ballot, base },
+      changes: run.changes.map(({ caller, after }) => ({ request: caller.request, after })),
+    });
+    return run;
+  }
+
+  /** Updates that changed nothing in any try begin again, and so do those that may be repeated. */
+  #giveUpTries(): void {
+    const error = new KvError('unavailable', 'another write of the key has overtaken this update');
+    for (const update of this.#updates) {
+      const mayRepeat = update.request.isRepeatable === true && update.obstacle === undefined;
+      if (update.tries > 0 && !mayRepeat) update.fail(error);
+    }
+    this.#tries.clear();
+  }
+
+  // Accept
+
+  /**
+   * @param promisers the owners that were asked for their promises, unless all were
+   * @returns whether the updates are answered
+   */
+  async #accept(ballot: Ballot, run: Try, promisers: readonly number[] | undefined): Promise<boolean> {
+    let context = this.#ports.newest();
+    if (!context.decisions.writesState({ isChanged: run.changes.length > 0 })) {
+      for (const update of this.#updates) this.#answer(update, run);
+      return true;
+    }
+    let isTraceless = true;
+    for (let first = promisers; ; first = undefined) {
+      const round = askToAccept(context, ballot, { first, state: run.state });
+      if (await round.isAgreed) {
+        this.#release(run, round, context);
+        return true;
+      }
+      for (const answer of round.answers) this.#meet(highestTold(answer));
+      isTraceless &&= round.isComplete && round.answers.every(context.decisions.leftNoTrace);
+      if (context === this.#ports.newest()) {
+        if (isTraceless) this.#tries.remove(run);
+        this.#dropRefused(run, round);
+        return false;
+      }
+      // Rule 21: like any write it begins again in the newer view, with the same stamp.
+      context = this.#ports.newest();
+    }
+  }
+
+  /** Updates that write a value leave if the owners have no room for it. Reads and deletes go on. */
+  #dropRefused({ changes }: Try, round: Round<WriteAnswer>): void {
+    const failure = round.failure();
+    if (failure?.code !== 'memory-full' && failure?.code !== 'disk-full') return;
+    const error = quorumError(failure, undefined);
+    for (const { caller, after } of changes) if (after.value !== undefined) caller.leave(error);
+  }
+
+  #release(run: Try, round: Round<WriteAnswer>, { options }: Context): void {
+    const forAll = this.#updates.filter(waitsForAll);
+    for (const update of this.#updates) if (!waitsForAll(update)) this.#answer(update, run);
+    if (forAll.length === 0) return;
+    // The next batch does not wait with them. An owner that has promised its ballot meanwhile holds the record all the same.
+    void round.complete().then(() => {
+      const holds = (answer: WriteAnswer): boolean => tellsVersion(answer) || answer.kind === 'promised';
+      const failure = round.failure(options.replicationFactor, holds);
+      for (const update of forAll) {
+        if (failure === undefined) this.#answer(update, run);
+        else update.fail(quorumError(failure, undefined));
+      }
+    });
+  }
+
+  #answer(update: QueuedUpdate, { results }: Try): void {
+    const result = results.get(update) ?? update.obstacle;
+    if (result === undefined || isKvError(result)) update.fail(result);
+    else update.resolve(result);
+  }
+
+  // Between ballots
+
+  #isAwaited(): boolean {
+    if (!this.#updates.every(isAwaited)) this.#updates = this.#updates.filter(isAwaited);
+    return this.#updates.length > 0;
+  }
+
+  #meet(timestamp: Timestamp): void {
+    if (timestamp > this.#above) this.#above = timestamp;
+  }
+
+  /** Random, so that two coordinators do not spoil each other's ballots in step. */
+  #pause(failures: number): Promise<void> {
+    const pauseMs = this.#ports.random() * Math.min(2 ** (failures - 1), ballotPauseMsMax);
+    return new Promise((resolve) => this.#ports.newest().timers.after(pauseMs, resolve));
+  }
+}
+
+function isAwaited(update: QueuedUpdate): boolean {
+  return update.isAwaited();
+}
+
+function waitsForAll({ request }: QueuedUpdate): boolean {
+  return request.waitsForAll === true;
+}
+
+const nothingKnown = tombstoneOf({ timestamp: zeroTimestamp, node: 0 });

@@ -1,0 +1,47 @@
+import { nameOf } from '@kv/watch';
+
+import { batchOperationsMax } from '../../limits.js';
+import type { Caller, RunningOperation } from '../caller.js';
+import type { CallOptions } from '../requests.js';
+import { QueuedUpdate } from './queued-update.js';
+import type { UpdateRequest, UpdateResult } from './update.js';
+import { type BatchPorts, UpdateBatch } from './update-batch.js';
+
+/** A queue for each key that has updates in flight. It runs one batch at a time; what comes meanwhile is the next batch (rule 26). */
+export class UpdateQueues {
+  readonly #ports: BatchPorts;
+  /** By the bytes of the key. */
+  readonly #queues = new Map<string, Set<QueuedUpdate>>();
+
+  constructor(ports: BatchPorts) {
+    this.#ports = ports;
+  }
+
+  add(request: UpdateRequest, options: CallOptions, caller: Caller<UpdateResult>): RunningOperation {
+    const name = nameOf(request.key);
+    let queue = this.#queues.get(name);
+    if (queue === undefined) {
+      queue = new Set();
+      this.#queues.set(name, queue);
+      void this.#serve(name, queue);
+    }
+    return new QueuedUpdate(this.#ports.newest(), { request, queue }, options, caller);
+  }
+
+  async #serve(name: string, queue: Set<QueuedUpdate>): Promise<void> {
+    // A session hands over a whole message in one go, and all of it shall be in the first batch.
+    await Promise.resolve();
+    while (queue.size > 0) await new UpdateBatch(takeBatch(queue), this.#ports).run();
+    this.#queues.delete(name);
+  }
+}
+
+function takeBatch(queue: Set<QueuedUpdate>): QueuedUpdate[] {
+  const batch = [];
+  for (const update of queue) {
+    if (batch.length === batchOperationsMax) break;
+    batch.push(update);
+    queue.delete(update);
+  }
+  return batch;
+}

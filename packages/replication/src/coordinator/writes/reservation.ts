@@ -1,0 +1,103 @@
+import { plusMs, type Timestamp } from '@kv/hlc';
+
+import { thrownError, untimedError } from '../../errors.js';
+import { ticketGapTimestamps, ticketHeadStartMs } from '../../limits.js';
+import type { Batcher } from '../batching/batcher.js';
+import type { Caller } from '../caller.js';
+import { issueTimestamp, serverTime, type TimestampRange, versionOf } from '../context.js';
+import { Operation } from '../operation.js';
+import { Read } from '../reads/read.js';
+import type { CallOptions, ReservationResult } from '../requests.js';
+import { countRefusal, type TimestampResult } from './timestamp-issuer.js';
+
+export interface CheckedReservation extends TimestampRange {
+  readonly key: Uint8Array;
+}
+
+/**
+ * A version for one write (rule 10): a quorum is asked for the newest one that it knows of the key, then one above it is issued.
+ *
+ * A write that is stored as it, any number of times and through any coordinator, takes effect once or never, above every write that
+ * was acknowledged before it began. Nothing is written here: whatever goes wrong has the outcome `not-applied`.
+ *
+ * It is the query phase of a multi-writer register: Lynch and Shvartsman, "Robust emulation of shared memory using dynamic
+ * quorum-acknowledged broadcasts", 1997, after Attiya, Bar-Noy and Dolev, 1995.
+ */
+export class Reservation extends Operation<never, never, ReservationResult> {
+  readonly #request: CheckedReservation;
+  /** Undefined once it has answered. */
+  #query: Read | undefined;
+  #isContended: true | undefined = undefined;
+
+  constructor(
+    batcher: Batcher,
+    request: CheckedReservation,
+    options: CallOptions,
+    caller: Caller<ReservationResult>,
+  ) {
+    super(batcher.context, options, caller);
+    this.#request = request;
+    const query = { key: request.key, level: 'linearizable', wantsVersion: true } as const;
+    this.#query = new Read(batcher, query, options, {
+      resolve: (read) => {
+        this.#query = undefined;
+        if (!read.found) this.#isContended = read.isContended;
+        this.#issue(this.context.decisions.reservesAbove(read.version?.timestamp));
+      },
+      reject: (error) =>
+        this.reject(
+          thrownError(error, 'not-applied', (why) => `no version was reserved: ${why}; nothing was written`),
+        ),
+    });
+  }
+
+  start(): void {
+    this.deadlineAtMs(this.context.clock.monotonicMs());
+    this.#query?.start();
+  }
+
+  override abandon(cause?: unknown): void {
+    if (this.#query === undefined) super.abandon(cause);
+    else this.#query.abandon(cause);
+  }
+
+  /** No core decides anything here. */
+  protected execute(): void {}
+
+  #issue(seen: Timestamp | undefined): void {
+    const above = this.#isContended && seen !== undefined ? this.#aheadOfBallots(seen) : seen;
+    const issued = issueTimestamp(this.context, this.#request, above);
+    if ('kind' in issued) {
+      this.#onIssued(issued);
+      return;
+    }
+    this.watchTime();
+    issued.then(
+      (result) => this.#onIssued(result),
+      (error: unknown) => this.reject(thrownError(error, 'not-applied')),
+    );
+  }
+
+  /**
+   * A released client writes as its ticket even on a key that is being updated. Without a head start the next ballot would nearly always
+   * overtake that write, which would then end `unknown` (rule 30).
+   */
+  #aheadOfBallots(seen: Timestamp): Timestamp {
+    const wanted = Math.max(plusMs(serverTime(this.context), ticketHeadStartMs), seen + ticketGapTimestamps);
+    const allowed = (this.#request.upperBound ?? Infinity) - ticketGapTimestamps;
+    return Math.max(seen, Math.min(wanted, allowed)) as Timestamp;
+  }
+
+  #onIssued(result: TimestampResult): void {
+    const { context } = this;
+    countRefusal(context.counters, result);
+    if (this.isOver) return;
+    if (result.kind === 'refused') {
+      this.reject(untimedError(result.reason, context.hlc));
+      return;
+    }
+    context.counters.reservations += 1;
+    const version = versionOf(context, result.timestamp);
+    this.resolve({ version, serverTime: serverTime(context), isContended: this.#isContended });
+  }
+}

@@ -1,0 +1,122 @@
+import { hasCode } from '@kv/errors';
+import type { HybridLogicalClock, Timestamp } from '@kv/hlc';
+
+import { type Decisions, soundDecisions } from '../../quorum/decisions.js';
+import type { TimestampRefusal } from '../../quorum/failure.js';
+import type { Counters } from '../counters.js';
+
+/** Issues the timestamps of this process's writes. One that it returned is safe to leave the process. */
+export interface TimestampIssuer {
+  /** What prevents one is in the result. A promise only where the durable ceiling has to be raised first. */
+  issue(bounds?: TimestampBounds): TimestampResult | Promise<TimestampResult>;
+}
+
+export interface TimestampBounds {
+  /** The timestamp is above it: what the client asked for (rule 11), or the largest version met (rule 2). */
+  readonly above?: Timestamp | undefined;
+  /** The timestamp is not above it (rule 11). */
+  readonly notAfter?: Timestamp | undefined;
+}
+
+export type TimestampResult =
+  | { readonly kind: 'issued'; readonly timestamp: Timestamp }
+  | { readonly kind: 'refused'; readonly reason: TimestampRefusal };
+
+export interface TimestampIssuerPorts {
+  readonly hlc: HybridLogicalClock;
+  /** Judges this process's own wall clock. */
+  readonly fence: { verdict(): 'ok' | 'jumped' | 'disagrees' };
+  /** Keeps the ceiling: the storage engine. */
+  readonly ceilings: { persistCeiling(ceiling: Timestamp): Promise<void> };
+  /** Whether peers know this directory's node number, so that no other can ever write under it. Default: they do. */
+  readonly isAdmitted?: (() => boolean) | undefined;
+  /** Default: the sound ones. */
+  readonly decisions?: Decisions | undefined;
+}
+
+/** Rules 5, 17. */
+export function countRefusal(counters: Counters, result: TimestampResult): void {
+  if (result.kind === 'refused' && (result.reason === 'drift' || result.reason === 'fenced')) {
+    counters.driftRefusals += 1;
+  }
+}
+
+/**
+ * A ceiling ahead of the timestamps is kept durable (rule 17), so that almost every one is issued without waiting: the next
+ * ceiling is written when they come within half a step of the last one. No timer: an idle process writes nothing, and
+ * its first timestamp after a pause waits for one sync.
+ */
+export function createTimestampIssuer(ports: TimestampIssuerPorts): TimestampIssuer {
+  return new CeilingIssuer(ports);
+}
+
+class CeilingIssuer implements TimestampIssuer {
+  readonly #ports: TimestampIssuerPorts;
+  readonly #decisions: Decisions;
+  /** The write of a ceiling that is under way: what prevented it, if anything did. Never rejects. */
+  #raising: Promise<TimestampRefusal | undefined> | undefined;
+
+  constructor(ports: TimestampIssuerPorts) {
+    this.#ports = ports;
+    this.#decisions = ports.decisions ?? soundDecisions;
+  }
+
+  issue({ above, notAfter }: TimestampBounds = {}): TimestampResult | Promise<TimestampResult> {
+    const timestamp = this.#next(above);
+    if (typeof timestamp === 'string') return { kind: 'refused', reason: timestamp };
+    if (notAfter !== undefined && timestamp > notAfter) return { kind: 'refused', reason: 'upper-bound' };
+    return timestamp > this.#ports.hlc.ceiling() ? this.#whenCovered(timestamp) : this.#issued(timestamp);
+  }
+
+  async #whenCovered(timestamp: Timestamp): Promise<TimestampResult> {
+    while (timestamp > this.#ports.hlc.ceiling()) {
+      const reason = await this.#raise();
+      if (reason !== undefined) return { kind: 'refused', reason };
+    }
+    return this.#issued(timestamp);
+  }
+
+  #issued(timestamp: Timestamp): TimestampResult {
+    if (this.#raising === undefined && this.#ports.hlc.ceilingDue() !== undefined) void this.#raise();
+    return { kind: 'issued', timestamp };
+  }
+
+  #next(above: Timestamp | undefined): Timestamp | TimestampRefusal {
+    const { hlc, fence, isAdmitted } = this.#ports;
+    const { usesOwnTimestamp } = this.#decisions;
+    try {
+      const fenced = fence.verdict() !== 'ok';
+      if (!usesOwnTimestamp({ fenced, withinDrift: true })) return 'fenced';
+      if (isAdmitted?.() === false) return 'unconfirmed';
+      if (hlc.readyInMs() > 0) return 'not-ready';
+      const timestamp = above === undefined ? hlc.now() : hlc.nowAbove(above);
+      // A coordinator checks its own timestamp like a stranger's (rule 17): every replica would refuse it.
+      return usesOwnTimestamp({ fenced, withinDrift: hlc.admits(timestamp) }) ? timestamp : 'drift';
+    } catch (error) {
+      if (hasCode(error, 'clock-drift')) return 'drift';
+      throw error;
+    }
+  }
+
+  #raise(): Promise<TimestampRefusal | undefined> {
+    this.#raising ??= this.#persist().finally(() => {
+      this.#raising = undefined;
+    });
+    return this.#raising;
+  }
+
+  async #persist(): Promise<TimestampRefusal | undefined> {
+    const { hlc, ceilings } = this.#ports;
+    const ceiling = hlc.ceilingDue();
+    // Not due, and yet a timestamp waits: another write of the ceiling came between. It looks again.
+    if (ceiling === undefined) return undefined;
+    try {
+      await ceilings.persistCeiling(ceiling);
+      hlc.ceilingPersisted(ceiling);
+      return undefined;
+    } catch (error) {
+      // The engine reports its own failures; here it only means that no timestamp may leave.
+      return hasCode(error, 'disk-full') ? 'disk-full' : 'storage';
+    }
+  }
+}

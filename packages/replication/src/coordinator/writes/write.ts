@@ -1,0 +1,250 @@
+/**
+ * A put or a delete, step by step:
+ *
+ * 1. validate: `check-request.ts`, before it comes here
+ * 2. prepare: it gets a version, which may need a query of a quorum first (rule 10)
+ * 3. execute: its batch gives it to the owners (`write-batch.ts`)
+ * 4. wait: for a quorum that stored it. Whatever else owners say is for its core to judge, which may want a second round (rule 2),
+ *    or send it to the queue of its key (rule 30)
+ * 5. finish: its caller is told what became of it (rule 12)
+ */
+import { KvError } from '@kv/errors';
+import { physicalMs, type Timestamp, type Version } from '@kv/hlc';
+import type { RecordFields, RecordView } from '@kv/storage';
+
+import { quorumError, thrownError, uncertainError, untimedError } from '../../errors.js';
+import { isOfEndedEpoch, notSent, type WriteAnswer } from '../../messages/replies.js';
+import type { PreviousRecord } from '../../quorum/previous-record.js';
+import { createWriteCore, type WriteEffect, type WriteInput } from '../../quorum/write-core.js';
+import type { Batcher } from '../batching/batcher.js';
+import { type Caller, started } from '../caller.js';
+import type { CheckedWrite } from '../check-request.js';
+import { issueTimestamp, ownersOf, partitionOfKey, requiredFor, serverTime, versionOf } from '../context.js';
+import { Operation } from '../operation.js';
+import type { CallOptions, PreviousValue, ReservationResult, WriteResult } from '../requests.js';
+import { queueWrite } from '../updates/plain-operations.js';
+import { Reservation } from './reservation.js';
+import { countRefusal, type TimestampResult } from './timestamp-issuer.js';
+
+export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
+  readonly request: CheckedWrite;
+  /** Of its latest round. */
+  version: Version | undefined;
+  /** What it is expected to replace, if its caller wants to know. */
+  expected: RecordView | undefined = undefined;
+  readonly #batcher: Batcher;
+  #reservation: Reservation | undefined = undefined;
+
+  constructor(batcher: Batcher, request: CheckedWrite, options: CallOptions, caller: Caller<WriteResult>) {
+    super(batcher.context, options, caller);
+    this.#batcher = batcher;
+    this.request = request;
+    this.version = request.reserved;
+  }
+
+  // Prepare
+
+  start(): void {
+    if (this.version !== undefined && this.context.decisions.keepsReserved()) this.#execute(this.version);
+    else if (this.version === undefined && this.request.consistency === 'linearizable') this.#reserve();
+    else this.#issue(undefined);
+  }
+
+  /** Both rounds of a caller that brought no version, within the time of one call. */
+  #reserve(): void {
+    const call = { timeoutMs: this.timeLeftMs() };
+    const caller: Caller<ReservationResult> = {
+      resolve: ({ version, isContended }) => {
+        this.#reservation = undefined;
+        if (this.isLate()) this.onDeadline();
+        else if (isContended === true) this.#joinQueue([]);
+        else this.#execute(version);
+      },
+      reject: (error) => this.reject(error),
+    };
+    this.#reservation = new Reservation(this.#batcher, this.request, call, caller);
+    this.#reservation.start();
+  }
+
+  /** A timestamp for the first round, or for the second one: above what was met. */
+  #issue(met: Timestamp | undefined): void {
+    if (met !== undefined && this.#isTooLate()) return;
+    const issued = issueTimestamp(this.context, this.request, met);
+    if ('kind' in issued) {
+      this.#onIssued(issued, met);
+      return;
+    }
+    if (met === undefined) this.watchTime();
+    issued.then(
+      (result) => {
+        if (!this.isOver && !this.#isTooLate()) this.#onIssued(result, met);
+      },
+      (error: unknown) => this.reject(this.defect(error)),
+    );
+  }
+
+  /** Past the deadline nothing is timestamped (rule 4), also where the timer is late. */
+  #isTooLate(): boolean {
+    const isTooLate = this.isLate() && this.context.decisions.endsWrite('deadline');
+    if (isTooLate) this.onDeadline();
+    return isTooLate;
+  }
+
+  #onIssued(result: TimestampResult, met: Timestamp | undefined): void {
+    countRefusal(this.context.counters, result);
+    if (result.kind === 'issued') {
+      const version = versionOf(this.context, result.timestamp);
+      if (met === undefined) this.#execute(version);
+      else this.input({ kind: 'timestamp', version });
+    } else if (met !== undefined) this.input({ kind: 'no-timestamp', reason: result.reason });
+    else this.reject(untimedError(result.reason, this.context.hlc));
+  }
+
+  // Execute
+
+  #execute(version: Version): void {
+    this.version = version;
+    this.#batcher.write(this);
+  }
+
+  // Wait
+
+  goOn(): void {
+    const { key, consistency, wantPrevious, operationId, reserved } = this.request;
+    const { owners, joint } = ownersOf(this.context, partitionOfKey(this.context, key));
+    const core = createWriteCore({
+      owners,
+      joint,
+      required: requiredFor(this.context, consistency),
+      version: this.version!,
+      wantPrevious,
+      operationId,
+      isReserved: consistency === 'linearizable' && (reserved === undefined || reserved === this.version),
+      decisions: this.context.decisions,
+    });
+    this.runBy(core, { kind: 'start' });
+  }
+
+  onAnswer(from: number, round: number, answer: WriteAnswer): void {
+    const { successor } = this.#batcher;
+    if (successor === undefined || !isOfEndedEpoch(answer))
+      this.input({ kind: 'answer', from, round, answer: this.#asCounted(answer) });
+    else this.handOver((options, caller) => started(this.#again(successor, options, caller)));
+  }
+
+  /** Rule 30: the queue needs a majority, so at ONE a promise counts like a newer record. */
+  #asCounted(answer: WriteAnswer): WriteAnswer {
+    return answer.kind === 'promised' && this.request.consistency === 'one'
+      ? { ...answer, kind: 'newer' }
+      : answer;
+  }
+
+  #joinQueue(sent: readonly Version[]): void {
+    this.handOver((options, caller) =>
+      queueWrite(this.context, { write: this.request, sent }, options, caller),
+    );
+  }
+
+  /** As the same version, so that it takes effect once. Owners of the old epoch may hold it, whatever the new ones say. */
+  #again(batcher: Batcher, options: CallOptions, caller: Caller<WriteResult>): Write {
+    const write = new Write(batcher, this.request, options, {
+      resolve: (result) => caller.resolve(result),
+      reject: (error) => caller.reject(uncertainError(error)),
+    });
+    write.version = this.version;
+    return write;
+  }
+
+  protected execute(effect: WriteEffect): void {
+    const { counters } = this.context;
+    switch (effect.kind) {
+      case 'timestamp':
+        counters.conflicts += 1;
+        this.#issue(effect.above);
+        return;
+      case 'send':
+        if (effect.round === 1) return; // Its batch did.
+        counters.secondRounds += 1;
+        this.version = effect.version;
+        this.#sendAgain(effect);
+        return;
+      case 'acknowledged':
+        this.resolve({
+          version: effect.version,
+          previous: previousValue(effect.previous),
+          serverTime: serverTime(this.context),
+        });
+        return;
+      case 'promised':
+        if (this.isLate()) this.reject(uncertainError(new KvError('timeout', 'the key is being updated')));
+        else this.#joinQueue(effect.sent);
+        return;
+      case 'failed':
+        this.reject(quorumError(effect.failure, this.cause));
+        return;
+    }
+  }
+
+  #sendAgain({ round, version, to }: WriteEffect & { kind: 'send' }): void {
+    const { clock, observer, records } = this.context;
+    const { key, operationId, wantPrevious } = this.request;
+    observer?.sending?.({ key, operationId, version, round });
+    const request = {
+      records: records.encodeAll([recordOf(this.request, version)]),
+      count: 1,
+      wantPrevious,
+      expected: undefined,
+      deadlineAtMs: this.deadlineAtMs(clock.monotonicMs()),
+      isAlone: false,
+    };
+    for (const member of to) {
+      const channel = this.context.replica(member);
+      if (channel === undefined) this.onAnswer(member, round, notSent);
+      else {
+        channel.write(request, {
+          onAnswers: (from, answers, first) => this.onAnswer(from, round, answers.answerAt(first)),
+        });
+      }
+    }
+  }
+
+  // Finish
+
+  override abandon(cause?: unknown): void {
+    if (this.#reservation === undefined) super.abandon(cause);
+    else this.#reservation.abandon(cause);
+  }
+
+  /** Once anything was sent, its fate is unknown. */
+  protected override defect(error: unknown): unknown {
+    return thrownError(error, this.hasCore ? 'unknown' : 'not-applied');
+  }
+}
+
+/** The record of a write, as this version of its key. */
+export function recordOf(
+  { key, value, ttlMs, operationId }: Pick<CheckedWrite, 'key' | 'value' | 'ttlMs' | 'operationId'>,
+  version: Version,
+): RecordFields {
+  return {
+    key,
+    value: value ?? noBytes,
+    version,
+    tombstone: value === undefined,
+    expiresAtMs: ttlMs > 0 ? physicalMs(version.timestamp) + ttlMs : 0,
+    operationId,
+  };
+}
+
+const noBytes = new Uint8Array(0);
+
+export function previousValue(previous: PreviousRecord): PreviousValue {
+  switch (previous.kind) {
+    case 'value':
+      return { kind: 'value', value: previous.record.value };
+    case 'not-asked':
+    case 'unknown':
+    case 'none':
+      return previous;
+  }
+}

@@ -1,0 +1,191 @@
+import { expiryForRoomMsMin, missedPutsMs, missedReserveShare } from '../limits.js';
+import type { WriteAheadLog } from '../log/write-ahead-log.js';
+import type { Cleaner } from '../memory/cleaner.js';
+import type { ExpirySweep } from '../memory/expiry-sweep.js';
+import type { SegmentedMemory } from '../memory/segmented-memory.js';
+import type { Snapshots } from '../memory/snapshots.js';
+import type { Clock } from '../ports.js';
+import type { DiskReserve } from '../reserve/disk-reserve.js';
+import type { ApplyOptions, EngineStats, Headroom, RefusalCode } from './engine.js';
+
+export interface CapacityCheckParts {
+  readonly memory: SegmentedMemory;
+  /** What is kept for them is no room for others. */
+  readonly snapshots: Snapshots;
+  readonly cleaner: Cleaner;
+  /** Only where this is the only copy. */
+  readonly sweep: ExpirySweep | undefined;
+  readonly log: WriteAheadLog;
+  readonly clock: Clock;
+  readonly memoryBytesMax: number;
+  readonly memoryReserveBytes: number;
+  readonly diskReserve: DiskReserve | undefined;
+}
+
+export interface Needs {
+  /** Of the records that would be appended. */
+  readonly bytes: number;
+  /** By how much live records grow, which is less where records are replaced. */
+  readonly growth: number;
+}
+
+/**
+ * Decides whether records may be taken in, before any of them is.
+ *
+ * A put that adds to the live records is taken while `usedBytes` is below the limit. The last one may end in the reserve, so
+ * a replica that refuses puts always shows a full memory, however large the values are. Repairs may use the whole reserve.
+ */
+export class CapacityCheck {
+  readonly #parts: CapacityCheckParts;
+  #credit = 0;
+  /** On the monotonic clock. */
+  #expiryNotBeforeMs = -Infinity;
+  /** Of this run. */
+  #usedBytesLowest = Infinity;
+  /** Growth that puts were refused of late: other replicas may have stored them. Forgotten at `untilMs`, on the monotonic clock. */
+  #missed = { bytes: 0, untilMs: -Infinity };
+
+  constructor(parts: CapacityCheckParts) {
+    this.#parts = parts;
+    this.#reserveEndBytes();
+  }
+
+  /** What lives takes up to 1.4 times its bytes; the index, and what is kept for snapshots, come on top. */
+  get usedBytes(): number {
+    const { memory, snapshots, memoryBytesMax } = this.#parts;
+    const other = memory.bytes - memory.space.usedBytes + snapshots.bytes;
+    const bytes = Math.ceil(memory.liveBytes * usedPerLiveBytesMax) + other;
+    // A limit beyond what the segments can hold is reached when they run out.
+    return memory.space.segmentsLeft < segmentsLeftForPutsMin ? Math.max(bytes, memoryBytesMax) : bytes;
+  }
+
+  /** Puts are refused. Deletes and repairs may still be taken, from the reserve. */
+  get isDiskFull(): boolean {
+    return this.#parts.diskReserve?.isFull === true || this.#parts.log.state.kind === 'full';
+  }
+
+  /** Whether the disk has room for records that are not deletes. */
+  hasDiskFor({ isRepair = false }: ApplyOptions): boolean {
+    return isRepair ? this.#parts.diskReserve?.isLow !== true : !this.isDiskFull;
+  }
+
+  stats(): Pick<EngineStats, 'memoryUsedBytes' | 'memoryBytesMax' | 'memoryReserveBytes' | 'diskFull'> {
+    const { memoryBytesMax, memoryReserveBytes } = this.#parts;
+    return { memoryUsedBytes: this.usedBytes, memoryBytesMax, memoryReserveBytes, diskFull: this.isDiskFull };
+  }
+
+  headroom(): Headroom {
+    const { memoryBytesMax, memoryReserveBytes, clock } = this.#parts;
+    const { usedBytes, isDiskFull } = this;
+    if (usedBytes < memoryBytesMax || clock.monotonicMs() >= this.#missed.untilMs) this.#missed.bytes = 0;
+    const missedUpTo = this.#reserveEndBytes() - memoryReserveBytes * (1 - missedReserveShare);
+    const recordBytesUpTo = (bytes: number): number => Math.ceil((bytes - usedBytes) / usedPerLiveBytesMax);
+    return {
+      putBytes: isDiskFull ? 0 : Math.max(0, recordBytesUpTo(memoryBytesMax)),
+      missedBytes: Math.max(0, recordBytesUpTo(missedUpTo) - this.#missed.bytes),
+      isDiskFull,
+    };
+  }
+
+  /** What the state of the log refuses. */
+  stateRefusal(): RefusalCode | undefined {
+    switch (this.#parts.log.state.kind) {
+      case 'open':
+        return undefined;
+      case 'full':
+        return 'disk-full';
+      case 'failed':
+        return 'internal';
+      case 'closed':
+        return 'closed';
+    }
+  }
+
+  /** So many more bytes of records fit, whatever they replace: the usual case, told cheaply. */
+  isRoomyFor(bytes: number): boolean {
+    this.#credit -= bytes;
+    return this.#credit >= 0 || this.#renewCredit(bytes);
+  }
+
+  /** So many bytes were appended without asking. */
+  taken(bytes: number): void {
+    this.#credit -= bytes;
+  }
+
+  /** Whether the records fit. May clean first. */
+  fits(needs: Needs, { isRepair = false }: ApplyOptions = {}): boolean {
+    if (this.isRoomyFor(needs.bytes)) return true;
+    if (this.#parts.memory.space.segmentsLeft < segmentsLeftMin) return false;
+    const endBytes = this.#reserveEndBytes();
+    const limitBytes = isRepair ? endBytes : this.#parts.memoryBytesMax;
+    const mayGrow = (): boolean => {
+      const { usedBytes } = this;
+      return usedBytes < limitBytes && usedBytes + needs.growth * usedPerLiveBytesMax <= endBytes;
+    };
+    if (needs.growth <= 0 || mayGrow() || (this.#dropExpired() && mayGrow())) {
+      return this.#cleanDownTo(endBytes - needs.bytes);
+    }
+    if (!isRepair) this.#noteMissed(needs.growth);
+    return false;
+  }
+
+  #noteMissed(bytes: number): void {
+    const nowMs = this.#parts.clock.monotonicMs();
+    if (nowMs >= this.#missed.untilMs) this.#missed = { bytes: 0, untilMs: nowMs + missedPutsMs };
+    this.#missed.bytes += bytes;
+  }
+
+  /** What may be appended before it is looked again how much there is. */
+  #renewCredit(bytes: number): boolean {
+    const { memory, snapshots, memoryBytesMax } = this.#parts;
+    const taken = memory.bytes * usedPerLiveBytesMax + snapshots.bytes + indexGrowthBytes;
+    this.#credit = 0;
+    if (memory.space.segmentsLeft < segmentsLeftForPutsMin || taken + bytes > memoryBytesMax) return false;
+    this.#credit = Math.min(creditBytes, (memoryBytesMax - taken - bytes) / 2);
+    this.#usedBytesLowest = 0;
+    return true;
+  }
+
+  /** A replica that was opened above its limit, which may have been lowered, has its reserve on top of what it holds. */
+  #reserveEndBytes(): number {
+    const { memoryBytesMax, memoryReserveBytes } = this.#parts;
+    if (memoryReserveBytes === 0) return memoryBytesMax;
+    this.#usedBytesLowest = Math.min(this.#usedBytesLowest, this.usedBytes);
+    return Math.max(memoryBytesMax, this.#usedBytesLowest) + memoryReserveBytes;
+  }
+
+  /** Superseded records take memory until the log has written them and cleaning has come by. */
+  #cleanDownTo(bytesMax: number): boolean {
+    const { memory, snapshots, cleaner, log, clock } = this.#parts;
+    const limits = { durableUpTo: log.written, nowMs: clock.nowMs(), eager: true };
+    while (memory.bytes + snapshots.bytes > bytesMax) {
+      if (!cleaner.clean(limits)) return false;
+    }
+    return true;
+  }
+
+  /** @returns whether it looked: not again and again while refusals follow each other */
+  #dropExpired(): boolean {
+    const { sweep, clock } = this.#parts;
+    const nowMs = clock.monotonicMs();
+    if (sweep === undefined || nowMs < this.#expiryNotBeforeMs) return false;
+    this.#expiryNotBeforeMs = nowMs + expiryForRoomMsMin;
+    const limits = { nowMs: clock.nowMs(), durableUpTo: this.#parts.log.written };
+    while (sweep.sweep(limits));
+    return true;
+  }
+}
+
+const usedPerLiveBytesMax = 1.4;
+
+/** Cleaning needs some, and so does a batch that was let in. */
+const segmentsLeftMin = 16;
+
+/** The rest is for repairs. */
+const segmentsLeftForPutsMin = 256;
+
+/** Between two looks at how much there is. */
+const creditBytes = 256 * 1024;
+
+/** A table that doubles. */
+const indexGrowthBytes = 1024 * 1024;
