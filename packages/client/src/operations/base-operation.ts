@@ -3,8 +3,8 @@
  * its own, since every operation pays for each of them. Its steps, in order:
  *
  * 1. `Attempts.begin` chooses an owner of its key (`routing/`), and `start` puts it into that node's queue (`batching/`).
- * 2. `leaves`: the queue would send it now. While little is under way two owners are asked instead (`two-owners.ts`); else `prepare`
- *    fills in what its message says, such as the bounds of a write's timestamp (`timestamp-bounds.ts`).
+ * 2. `leaves`: the queue would send it now. While little is under way two owners are asked instead (`routing/two-owners.ts`); else `prepare`
+ *    fills in what its message says, such as the bounds of a write's timestamp (`retries/timestamp-bounds.ts`).
  * 3. `answered`: `take` reads the result, and `decode` makes of it what the caller gets.
  * 4. `lost` or `expire`: the attempt failed, and `Attempts` tries again until the deadline.
  */
