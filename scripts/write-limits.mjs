@@ -129,7 +129,7 @@ const shown = {
   'apps/node': [
     ['publicRequestBytesMax', 'The largest request message of a client.'],
     [
-      'admittedBytesMax',
+      'inFlightBytesMax',
       'The total size of the client requests in flight at a node. Further ones fail with `overloaded`.',
     ],
     [
