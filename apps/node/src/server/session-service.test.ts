@@ -26,6 +26,7 @@ import { encodeRecord, readRecord } from '@kv/storage';
 import { createManualClock, createManualTimers, createRecordingLogger } from '@kv/testing';
 
 import { requestOverheadBytes } from '../limits.js';
+import { CallMeter } from '../monitoring/call-meter.js';
 import { createLoadShedder } from './load-shedder.js';
 import { createSessionService } from './session-service.js';
 
@@ -88,13 +89,14 @@ function openSession({ inFlightBytesMax = 2 ** 20 } = {}) {
     },
   } as unknown as Coordinator;
   const shedder = createLoadShedder({ bytesMax: inFlightBytesMax, delayMsMax: 1, retryAfterMs: 30 }, {});
-  const ports = { coordinator, shedder, timers, logger };
+  const meter = new CallMeter({ slowMs: 0 }, { clock: createManualClock(), logger });
+  const ports = { coordinator, shedder, timers, logger, meter };
   const session = createSessionService(
     { requestTimeoutMs: 1_000 },
     ports,
   )({ emit: (message) => messages.push(SessionResponse.decode(message).results) });
   const send = (...operations: Operation[]): void => session.receive(encoded({ operations, cancelled: [] }));
-  return { session, send, asked, submitted, reserved, messages, logger, turn: () => timers.advanceAsync(0) };
+  return { session, send, asked, submitted, reserved, messages, logger, meter, turn: () => timers.advanceAsync(0) };
 }
 
 const get = (id: number, timeoutMs = 0): Operation => ({
@@ -179,6 +181,15 @@ describe('a session', () => {
     await turn();
     expect(messages).toEqual([]);
     expect(session.underWay).toBe(0);
+  });
+
+  it('does not count a read that its client has cancelled as an error', () => {
+    const { session, send, asked, meter } = openSession();
+    send(get(1), get(2));
+    asked[0]!.failWhenAbandoned();
+    session.receive(encoded({ operations: [], cancelled: [1] }));
+    asked[1]!.fail(new KvError('unavailable', 'no quorum'));
+    expect([...meter.totalsOf('kv', 'get').errors]).toEqual([['unavailable', 1]]);
   });
 
   it('cannot go on with an id that is under way; one that was answered may come again', async () => {

@@ -62,6 +62,8 @@ class CoordinatedSession implements Session, OperationHost {
   receivedAtMs = 0;
   readonly #ports: CoordinatedSessionPorts;
   readonly #underWay = new UnderWay<SessionOperation>();
+  /** The ids among those in flight that the client has cancelled, as it does with the slower of two hedged reads. */
+  readonly #cancelled = new Set<number>();
   readonly #results = new ResultMessages();
   #flushIsDue = false;
   readonly #drain = new Drain();
@@ -88,7 +90,7 @@ class CoordinatedSession implements Session, OperationHost {
     const { stackTraceLimit } = Error;
     this.#refusalsLeft = tracedRefusalsMax;
     try {
-      for (const id of this.#read(message, operations)) this.#underWay.get(id)?.abandon();
+      for (const id of this.#read(message, operations)) this.#cancel(id);
       for (const operation of operations) this.#begin(operation);
     } finally {
       if (this.#refusalsLeft === 0) Error.stackTraceLimit = stackTraceLimit;
@@ -115,7 +117,9 @@ class CoordinatedSession implements Session, OperationHost {
     // Not of this session's any more if it was closed meanwhile.
     if (!this.#underWay.delete(operation.id)) return undefined;
     const totals = this.#ports.totals.get(operation.name);
-    if (totals !== undefined) this.#ports.meter?.record(totals, operation, code);
+    // A cancelled operation has not failed, and would make a healthy node show errors.
+    const wasCancelled = this.#cancelled.size > 0 && this.#cancelled.delete(operation.id);
+    if (totals !== undefined && !wasCancelled) this.#ports.meter?.record(totals, operation, code);
     // None under way: no other result can come to share the message.
     const isLast = this.#underWay.size === 0;
     if (isLast) void Promise.resolve().then(this.#flush);
@@ -147,6 +151,13 @@ class CoordinatedSession implements Session, OperationHost {
         `the request cannot be decoded: ${(error as RangeError).message}`,
       );
     }
+  }
+
+  #cancel(id: number): void {
+    const operation = this.#underWay.get(id);
+    if (operation === undefined) return;
+    this.#cancelled.add(id);
+    operation.abandon();
   }
 
   #begin(operation: SessionOperation): void {

@@ -34,8 +34,8 @@ export interface Decisions {
   readonly countedRound: (answered: number, current: number) => number;
   /** Rule 4: a write is over then, and gets no other timestamp. */
   readonly endsWrite: (end: 'deadline' | 'client-gone') => boolean;
-  /** Rules 5 and 17: whether a coordinator may use the timestamp that it made. `withinDrift`: the clock would accept it from a peer. */
-  readonly usesOwnTimestamp: (facts: { readonly fenced: boolean; readonly withinDrift: boolean }) => boolean;
+  /** Rules 5 and 17: whether a coordinator may use the timestamp that it made. `admitted`: the clock would accept it from a peer. */
+  readonly usesOwnTimestamp: (facts: { readonly fenced: boolean; readonly admitted: boolean }) => boolean;
 
   /** So many owners are heard before a read is answered: R of its level. */
   readonly readReplies: (required: number) => number;
@@ -126,7 +126,7 @@ export const soundDecisions: Decisions = {
   },
   countedRound: (answered) => answered,
   endsWrite: () => true,
-  usesOwnTimestamp: ({ fenced, withinDrift }) => !fenced && withinDrift,
+  usesOwnTimestamp: ({ fenced, admitted }) => !fenced && admitted,
 
   readReplies: (required) => required,
   pageReplies: (required) => required,

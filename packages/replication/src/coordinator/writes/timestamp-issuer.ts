@@ -86,12 +86,12 @@ class CeilingIssuer implements TimestampIssuer {
     const { usesOwnTimestamp } = this.#decisions;
     try {
       const fenced = fence.verdict() !== 'ok';
-      if (!usesOwnTimestamp({ fenced, withinDrift: true })) return 'fenced';
+      if (!usesOwnTimestamp({ fenced, admitted: true })) return 'fenced';
       if (isAdmitted?.() === false) return 'unconfirmed';
       if (hlc.readyInMs() > 0) return 'not-ready';
       const timestamp = above === undefined ? hlc.now() : hlc.nowAbove(above);
       // A coordinator checks its own timestamp like a stranger's (rule 17): every replica would refuse it.
-      return usesOwnTimestamp({ fenced, withinDrift: hlc.admits(timestamp) }) ? timestamp : 'drift';
+      return usesOwnTimestamp({ fenced, admitted: hlc.admits(timestamp) }) ? timestamp : 'drift';
     } catch (error) {
       if (hasCode(error, 'clock-drift')) return 'drift';
       throw error;
