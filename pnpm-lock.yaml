@@ -39,6 +39,8 @@ overrides:
   '@keyv/test-suite>sqlite3': '-'
   '@keyv/test-suite>vitest': '-'
 
+pnpmfileChecksum: sha256-mcA4zAHaRd+MrBKqv7PzEd2Tb7oGs32t3H2Ms0ygcPI=
+
 importers:
 
   .:
@@ -46,72 +48,6 @@ importers:
       '@grpc/grpc-js':
         specifier: 1.14.7
         version: 1.14.7
-      '@kv/access':
-        specifier: ./dist/node_modules/@kv/access
-        version: link:dist/node_modules/@kv/access
-      '@kv/arguments':
-        specifier: ./dist/node_modules/@kv/arguments
-        version: link:dist/node_modules/@kv/arguments
-      '@kv/cli':
-        specifier: ./dist/node_modules/@kv/cli
-        version: link:dist/node_modules/@kv/cli
-      '@kv/client':
-        specifier: ./dist/node_modules/@kv/client
-        version: link:dist/node_modules/@kv/client
-      '@kv/console':
-        specifier: ./dist/node_modules/@kv/console
-        version: link:dist/node_modules/@kv/console
-      '@kv/errors':
-        specifier: ./dist/node_modules/@kv/errors
-        version: link:dist/node_modules/@kv/errors
-      '@kv/hlc':
-        specifier: ./dist/node_modules/@kv/hlc
-        version: link:dist/node_modules/@kv/hlc
-      '@kv/keyv':
-        specifier: ./dist/node_modules/@kv/keyv
-        version: link:dist/node_modules/@kv/keyv
-      '@kv/level':
-        specifier: ./dist/node_modules/@kv/level
-        version: link:dist/node_modules/@kv/level
-      '@kv/local-cluster':
-        specifier: ./dist/node_modules/@kv/local-cluster
-        version: link:dist/node_modules/@kv/local-cluster
-      '@kv/membership':
-        specifier: ./dist/node_modules/@kv/membership
-        version: link:dist/node_modules/@kv/membership
-      '@kv/node':
-        specifier: ./dist/node_modules/@kv/node
-        version: link:dist/node_modules/@kv/node
-      '@kv/proto':
-        specifier: ./dist/node_modules/@kv/proto
-        version: link:dist/node_modules/@kv/proto
-      '@kv/replication':
-        specifier: ./dist/node_modules/@kv/replication
-        version: link:dist/node_modules/@kv/replication
-      '@kv/ring':
-        specifier: ./dist/node_modules/@kv/ring
-        version: link:dist/node_modules/@kv/ring
-      '@kv/session':
-        specifier: ./dist/node_modules/@kv/session
-        version: link:dist/node_modules/@kv/session
-      '@kv/simulator':
-        specifier: ./dist/node_modules/@kv/simulator
-        version: link:dist/node_modules/@kv/simulator
-      '@kv/storage':
-        specifier: ./dist/node_modules/@kv/storage
-        version: link:dist/node_modules/@kv/storage
-      '@kv/streams':
-        specifier: ./dist/node_modules/@kv/streams
-        version: link:dist/node_modules/@kv/streams
-      '@kv/testing':
-        specifier: ./dist/node_modules/@kv/testing
-        version: link:dist/node_modules/@kv/testing
-      '@kv/unstorage':
-        specifier: ./dist/node_modules/@kv/unstorage
-        version: link:dist/node_modules/@kv/unstorage
-      '@kv/watch':
-        specifier: ./dist/node_modules/@kv/watch
-        version: link:dist/node_modules/@kv/watch
       '@peculiar/x509':
         specifier: 3.1.0
         version: 3.1.0(@peculiar/asn1-schema@3.1.1(asn1js@4.1.0))(asn1js@4.1.0)
@@ -151,6 +87,9 @@ importers:
       reflect-metadata:
         specifier: 0.2.2
         version: 0.2.2
+      wasmoon-lua5.1:
+        specifier: 1.18.10
+        version: 1.18.10
       xxhash-wasm:
         specifier: 1.1.0
         version: 1.1.0
@@ -182,6 +121,9 @@ importers:
       jest:
         specifier: 30.5.2
         version: 30.5.2(@types/node@20.19.43)(supports-color@8.1.1)
+      npm-packlist:
+        specifier: 10.0.2
+        version: 10.0.2
       pnpm:
         specifier: 12.21.0
         version: 12.21.0
@@ -3350,6 +3292,10 @@ packages:
   ieee754@1.2.1:
     resolution: {integrity: sha512-dcyqhDvX1C46lXZcVqCpK+FtMRQVdIMN6/Df5js2zouUsqG7I6sFxitIC+7KYK29KdXOLHdu9zL4sFnoVQnqaA==}
 
+  ignore-walk@8.0.0:
+    resolution: {integrity: sha512-FCeMZT4NiRQGh+YkeKMtWrOmBgWjHjMJ26WQWrRQyoyzqevdaGSakUaJW5xQYmjLlUVk2qUnCjYVBax9EKKg8A==}
+    engines: {node: ^20.17.0 || >=22.9.0}
+
   ignore@5.3.2:
     resolution: {integrity: sha512-hsBTNUqQTDwkWtcdYI2i06Y/nUBEsNEDJKjWdigLvegy8kDuJAS8uRlpkkcQpyEXL0Z/pjDy5HBmMjRCJ2gq+g==}
     engines: {node: '>= 4'}
@@ -3918,6 +3864,10 @@ packages:
     resolution: {integrity: sha512-6eZs5Ls3WtCisHWp9S2GUy8dqkpGi4BVSz3GaqiE6ezub0512ESztXUwUB6C6IKbQkY2Pnb/mD4WYojCRwcwLA==}
     engines: {node: '>=0.10.0'}
 
+  npm-packlist@10.0.2:
+    resolution: {integrity: sha512-DrIWNiWT0FTdDRjGOYfEEZUNe1IzaSZ+up7qBTKnrQDySpdmuOQvytrqQlpK5QrCA4IThMvL4wTumqaa1ZvVIQ==}
+    engines: {node: ^20.17.0 || >=22.9.0}
+
   npm-run-path@4.0.1:
     resolution: {integrity: sha512-S48WzZW777zhNIrn7gxOlISNAqi9ZC/uQFnRdbeIHhZhCA6UqpkOT8T1G7BvfdgP4Er8gF4sUbaS0i7QvIfCWw==}
     engines: {node: '>=8'}
@@ -4118,6 +4068,10 @@ packages:
   pretty-format@30.5.1:
     resolution: {integrity: sha512-byhRAPguVKMQIj4kjJwJ5lAskVhfuiSdiYl/aLTWpgkGEmic2jYhJh1yE9ih8Ox44Xg9ccCT11/S6QrzSJuNrg==}
     engines: {node: ^18.14.0 || ^20.0.0 || ^22.0.0 || >=24.0.0}
+
+  proc-log@5.0.0:
+    resolution: {integrity: sha512-Azwzvl90HaF0aCz1JrDdXQykFakSSNPaPoiZ9fm5qJIMHioDZEi7OAdRwSm6rSoPtY3Qutnm3L7ogmg3dc+wbQ==}
+    engines: {node: ^18.17.0 || >=20.5.0}
 
   process-warning@5.1.1:
     resolution: {integrity: sha512-oCkNVj4OKnKEcocVBcDfiIugN1/cE6rgfT3nCtzeqZPA8+rIxMaQ0xXzIkGP8Gj2qUaP1UR7uhJ1VD8lUCpzCg==}
@@ -7181,6 +7135,10 @@ snapshots:
 
   ieee754@1.2.1: {}
 
+  ignore-walk@8.0.0:
+    dependencies:
+      minimatch: 10.2.6
+
   ignore@5.3.2: {}
 
   ignore@7.0.16: {}
@@ -7949,6 +7907,11 @@ snapshots:
 
   normalize-path@3.0.0: {}
 
+  npm-packlist@10.0.2:
+    dependencies:
+      ignore-walk: 8.0.0
+      proc-log: 5.0.0
+
   npm-run-path@4.0.1:
     dependencies:
       path-key: 3.1.1
@@ -8153,6 +8116,8 @@ snapshots:
       '@jest/react-is-19': react-is@19.3.1
       '@jest/schemas': 30.5.0
       ansi-styles: 5.2.0
+
+  proc-log@5.0.0: {}
 
   process-warning@5.1.1: {}
 

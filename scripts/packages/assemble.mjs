@@ -1,16 +1,18 @@
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, cpSync, existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join } from 'node:path';
 
-import { root } from '../run/workspace.mjs';
+import { install } from '../run/set-up.mjs';
+import { root, rootManifest } from '../run/workspace.mjs';
 import { publicPackages } from './public-packages.mjs';
 
 /** Below a node_modules of its own, so that the packages find each other wherever they are installed to. */
 export const assembledFolder = 'dist/node_modules';
 
 /** Builds all public packages and puts them together as they are installed: what their `files` name, and no more. */
-export function assemble() {
+export async function assemble() {
+  if (!hasTools()) await install();
   const packages = publicPackages().map((each) => ({
     ...each,
     target: join(root, assembledFolder, each.manifest.name),
@@ -22,13 +24,16 @@ export function assemble() {
     symlinkSync(folder, target, 'junction');
   }
   build(packages.map(({ folder }) => folder));
-  const contents = packedFiles(packages.map(({ folder }) => folder));
   for (const { folder, manifest, target } of packages) {
     rmSync(target);
-    for (const { path } of contents.get(manifest.name)) cpSync(join(folder, path), join(target, path));
+    for (const path of await packedFiles(folder, manifest)) cpSync(join(folder, path), join(target, path));
     writeFileSync(join(target, 'package.json'), JSON.stringify(installedManifest(manifest), null, 2));
   }
 }
+
+/** For a git URL, npm has installed the tools itself, and a second install by pnpm would only cost time. */
+const hasTools = () =>
+  Object.keys(rootManifest.devDependencies).every((name) => existsSync(join(root, 'node_modules', name)));
 
 /** One compiler for all, without the type check: whoever installs cannot mend the types. */
 function build(folders) {
@@ -52,12 +57,13 @@ function build(folders) {
   }
 }
 
-/** What npm would pack of each package, by its name. */
-function packedFiles(folders) {
-  const paths = folders.map((folder) => `./${relative(root, folder)}`);
-  const words = ['pack', '--dry-run', '--json', '--ignore-scripts', '--loglevel=error', ...paths];
-  const output = execFileSync('npm', words, { cwd: root, encoding: 'utf8', stdio: ['ignore', 'pipe', 2] });
-  return new Map(JSON.parse(output).map(({ name, files }) => [name, files]));
+/**
+ * The files that npm would pack of a package. `npm pack --dry-run` gives the same list, but first reads the whole tree of
+ * dependencies for each package, which takes longer than the build. The library is loaded late, because a fresh clone lacks it.
+ */
+async function packedFiles(folder, manifest) {
+  const { default: packlist } = await import('npm-packlist');
+  return packlist({ path: folder, package: manifest, isProjectRoot: true, edgesOut: new Map() });
 }
 
 /** Without dependencies: the root names them all, and `workspace:` means nothing to npm. */
