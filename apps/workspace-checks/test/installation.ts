@@ -1,11 +1,14 @@
-/** An empty folder outside the workspace, into which a user installs the project from a clone. */
+/** An empty folder outside the workspace, into which a user installs the project. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cp, mkdir, mkdtemp, realpath, rm } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
+import { javascriptBlocks } from './example.js';
 import { projectFiles, workspace } from './project-files.js';
 
 const execute = promisify(execFile);
@@ -13,34 +16,83 @@ const execute = promisify(execFile);
 export interface Installation {
   /** The application's folder. */
   readonly folder: string;
+  /** The paths of the `@kv` packages that a package manager has asked a registry for. */
+  readonly askedOfRegistry: readonly string[];
   /** Runs a command there; resolves with what it printed, rejects where it fails. */
   run(command: string, words: readonly string[], environment?: Record<string, string>): Promise<string>;
-  /** Installs more packages from the registry, or from wherever they are. */
+  /** Installs more packages with npm, from the registry or from wherever they are. */
   add(packages: readonly string[]): Promise<void>;
   remove(): Promise<void>;
 }
 
-export async function installFromClone(): Promise<Installation> {
-  const parent = await realpath(await mkdtemp(join(tmpdir(), 'kv-installed-')));
-  const clone = join(parent, 'clone');
-  const folder = join(parent, 'application');
-  await copyAsRepository(clone);
-  await mkdir(folder);
-  const run: Installation['run'] = async (command, words, environment = {}) => {
-    const env = { ...environmentOfAUser(), ...environment };
-    const { stdout } = await execute(command, words, { cwd: folder, env });
-    return stdout;
+export const temporaryFolder = async (): Promise<string> =>
+  realpath(await mkdtemp(join(tmpdir(), 'kv-installed-')));
+
+/** Its registry for `@kv` is a server on loopback that has no packages, so that no test can fetch a stranger's. */
+export async function emptyApplication(): Promise<Installation> {
+  const folder = await temporaryFolder();
+  const askedOfRegistry: string[] = [];
+  const registry = createServer((request, response) => {
+    askedOfRegistry.push(decodeURIComponent(request.url ?? ''));
+    response.writeHead(404, { connection: 'close' }).end('{}');
+  });
+  await once(registry.listen(0, '127.0.0.1').unref(), 'listening');
+  const { port } = registry.address() as AddressInfo;
+  await writeFile(join(folder, '.npmrc'), `@kv:registry=http://127.0.0.1:${port}/\n`);
+  await writeFile(join(folder, 'package.json'), JSON.stringify({ name: 'application', version: '1.0.0' }));
+  const run: Installation['run'] = (command, words, environment) => runIn(folder, command, words, environment);
+  return {
+    folder,
+    askedOfRegistry,
+    run,
+    add: async (packages) => {
+      await run('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', ...packages]);
+    },
+    remove: async () => {
+      registry.close();
+      await rm(folder, { recursive: true, force: true });
+    },
   };
-  const add: Installation['add'] = async (packages) => {
-    await run('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', ...packages]);
-  };
-  await run('npm', ['init', '-y']);
-  await add([`git+file://${clone}#main`]);
-  return { folder, run, add, remove: () => rm(parent, { recursive: true, force: true }) };
+}
+
+/** Resolves with what the command printed, and rejects where it fails. */
+export async function runIn(
+  folder: string,
+  command: string,
+  words: readonly string[],
+  environment: Record<string, string> = {},
+): Promise<string> {
+  const env = { ...environmentOfAUser(), ...environment };
+  return (await execute(command, words, { cwd: folder, env, maxBuffer: 2 ** 24 })).stdout;
+}
+
+/** Runs the first example of a README, whose assertions show that the package works. */
+export async function runReadmeExample(
+  application: Installation,
+  packageFolder: string,
+  { endpoints = '', runtime = process.execPath } = {},
+): Promise<void> {
+  const [example] = javascriptBlocks(await readFile(join(workspace, packageFolder, 'README.md'), 'utf8'));
+  if (example === undefined) throw new Error(`The README of ${packageFolder} has no example`);
+  await writeFile(join(application.folder, 'example.mjs'), example);
+  await application.run(runtime, ['example.mjs'], { KV_ENDPOINTS: endpoints });
+}
+
+/**
+ * The tarball of `npm pack`, without building again: npm has packed the same files to install them from the git URL.
+ * The scripts are left out, because npm would run `prepare`.
+ */
+export async function repackInstalled({ folder }: Installation, destination: string): Promise<string> {
+  const copy = join(destination, 'kv');
+  await mkdir(copy);
+  await cp(join(folder, 'node_modules/kv/dist'), join(copy, 'dist'), { recursive: true });
+  const manifest = JSON.parse(await readFile(join(folder, 'node_modules/kv/package.json'), 'utf8')) as object;
+  await writeFile(join(copy, 'package.json'), JSON.stringify({ ...manifest, scripts: {} }));
+  return join(copy, (await runIn(copy, 'npm', ['pack', '--silent'])).trim());
 }
 
 /** The files as they are now, also those that are not committed yet. */
-async function copyAsRepository(clone: string): Promise<void> {
+export async function copyAsRepository(clone: string): Promise<void> {
   const git = async (...words: string[]): Promise<string> => (await execute('git', words)).stdout;
   for (const file of projectFiles()) await cp(join(workspace, file), join(clone, file));
   await git('init', '--quiet', '--initial-branch=main', clone);

@@ -1,17 +1,23 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { copyFile, readFile, writeFile } from 'node:fs/promises';
+import { copyFile, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { findFreePorts } from '@kv/local-cluster';
 
+import { assembledFolder } from '../../../scripts/packages/assemble.mjs';
 import { publicPackages } from '../../../scripts/packages/public-packages.mjs';
+import { packStandalone } from '../../../scripts/packages/standalone.mjs';
 import { javascriptBlocks, toCommonJs } from './example.js';
 import {
+  copyAsRepository,
+  emptyApplication,
   type Installation,
-  installFromClone,
+  repackInstalled,
   type RunningCluster,
+  runReadmeExample,
   startInstalledCluster,
+  temporaryFolder,
 } from './installation.js';
 
 const workspace = join(import.meta.dirname, '../../..');
@@ -29,23 +35,89 @@ const { dependencies } = JSON.parse(readFileSync(join(workspace, 'examples/packa
 };
 const libraries = Object.keys(dependencies).filter((name) => !name.startsWith('@kv/'));
 
+/** What `npm ls --json` prints. */
+interface Tree {
+  dependencies: Record<string, Tree>;
+}
+
+let scratch: string;
 let installation: Installation;
 let cluster: RunningCluster;
 let broughtAlong: string[];
 
+// This is the only build: the tarballs below are made of what it has installed.
 beforeAll(async () => {
-  installation = await installFromClone();
+  scratch = await temporaryFolder();
+  await copyAsRepository(join(scratch, 'clone'));
+  installation = await emptyApplication();
+  await installation.add([`git+file://${join(scratch, 'clone')}#main`]);
   broughtAlong = libraries.filter((name) => existsSync(join(installation.folder, 'node_modules', name)));
   await installation.add(libraries.map((name) => `${name}@${dependencies[name]}`));
   cluster = await startInstalledCluster(installation, await findFreePorts(6));
 }, 600_000);
 
-afterAll(() => installation.remove());
+afterAll(async () => {
+  await installation.remove();
+  await rm(scratch, { recursive: true, force: true });
+});
 
 async function runExample(file: string, source: string): Promise<void> {
   await writeFile(join(installation.folder, file), source);
   await installation.run(process.execPath, [file], { KV_ENDPOINTS: cluster.endpoints, JOBS: '1' });
 }
+
+describe('npm install kv-0.1.0.tgz in an empty folder', () => {
+  let application: Installation;
+
+  beforeAll(async () => {
+    application = await emptyApplication();
+    await application.add([await repackInstalled(installation, scratch)]);
+  }, 600_000);
+
+  afterAll(() => application.remove());
+
+  it('gives the client and the commands, and asks no registry for a package of the project', async () => {
+    await runReadmeExample(application, 'packages/client', cluster);
+    expect(await readdir(join(application.folder, 'node_modules/.bin'))).toEqual(
+      expect.arrayContaining(['kv', 'kv-cluster', 'kv-node']),
+    );
+    expect(application.askedOfRegistry).toEqual([]);
+  });
+
+  it('leaves a tree in which npm ls --all finds no fault', async () => {
+    expect(await application.run('npm', ['ls', '--all'])).toContain('@kv/client');
+  });
+
+  it('lets npm sbom list every package with its version', async () => {
+    const sbom = await application.run('npm', ['sbom', '--sbom-format=cyclonedx']);
+    const { components } = JSON.parse(sbom) as { components: { name: string; version: string }[] };
+    expect(components.map(({ name, version }) => `${name}@${version}`)).toEqual(
+      expect.arrayContaining(manifests.map(({ manifest }) => `${manifest.name}@${manifest.version}`)),
+    );
+  });
+});
+
+describe('the tarball of one package in an empty folder', () => {
+  it.each([
+    { name: 'client', brings: ['long', 'nice-grpc-common', 'protobufjs', 'xxhash-wasm'] },
+    { name: 'storage', brings: ['xxhash-wasm'] },
+  ])('@kv/$name works alone, without the server’s dependencies', async ({ name, brings }) => {
+    const assembled = join(installation.folder, 'node_modules/kv', assembledFolder);
+    const tarballs = packStandalone([`@kv/${name}`], { assembled, destination: scratch });
+    const application = await emptyApplication();
+    try {
+      await application.add(tarballs.map((file) => join(scratch, file)));
+      await runReadmeExample(application, `packages/${name}`, cluster);
+      await application.run(process.execPath, ['--no-experimental-require-module', '-e', `require('@kv/${name}')`]);
+      const { dependencies } = JSON.parse(await application.run('npm', ['ls', '--all', '--json'])) as Tree;
+      expect(Object.keys(dependencies)).toEqual([`@kv/${name}`]);
+      expect(Object.keys(dependencies[`@kv/${name}`]?.dependencies ?? {})).toEqual(brings);
+      expect(application.askedOfRegistry).toEqual([]);
+    } finally {
+      await application.remove();
+    }
+  });
+});
 
 describe('npm install git+file:///path/to/clone in an empty folder', () => {
   it('gives commands that work as the cluster prints them', async () => {
