@@ -10,6 +10,7 @@ packages:
 pmOnFail: ignore
 # Integrity hashes in the lock file guard the install; the age check would fetch metadata for every entry.
 minimumReleaseAge: 0
+pnpmfile: scripts/packages/pnpmfile.cjs
 
 # No dependency needs its install script: binaries ship inside platform packages.
 allowBuilds:

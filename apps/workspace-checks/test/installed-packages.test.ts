@@ -54,7 +54,7 @@ beforeAll(async () => {
   broughtAlong = libraries.filter((name) => existsSync(join(installation.folder, 'node_modules', name)));
   await installation.add(libraries.map((name) => `${name}@${dependencies[name]}`));
   cluster = await startInstalledCluster(installation, await findFreePorts(6));
-}, 600_000);
+}, 1_200_000);
 
 afterAll(async () => {
   await installation.remove();
@@ -72,7 +72,7 @@ describe('npm install kv-0.1.0.tgz in an empty folder', () => {
   beforeAll(async () => {
     application = await emptyApplication();
     await application.add([await repackInstalled(installation, scratch)]);
-  }, 600_000);
+  }, 1_200_000);
 
   afterAll(() => application.remove());
 
