@@ -24,7 +24,10 @@ const commands = {
     await assemble();
     const left = await publish(names, registry);
     if (left.length > 0) {
-      fail(`Publishing ${left[0]} failed: see above. These packages were not published: ${left.join(' ')}`, 1);
+      fail(
+        `Publishing ${left[0]} failed: see above. These packages were not published: ${left.join(' ')}`,
+        1,
+      );
     }
   },
 };
@@ -33,7 +36,8 @@ const commands = {
 function packageNames(words) {
   const all = publicPackages().map(({ manifest }) => manifest.name);
   const unknown = words.find((word) => !all.includes(word));
-  if (unknown !== undefined) fail(`There is no package "${unknown}". The packages are: ${all.sort().join(' ')}`, 2);
+  if (unknown !== undefined)
+    fail(`There is no package "${unknown}". The packages are: ${all.sort().join(' ')}`, 2);
   return words.length === 0 ? all : [...new Set(words)];
 }
 

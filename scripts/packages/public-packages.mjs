@@ -23,7 +23,8 @@ export function withDependencies(names) {
   const ordered = new Set();
   const visit = (name) => {
     const each = byName.get(name);
-    if (each === undefined) throw new Error(`${name} is needed, but is not a public package of the workspace`);
+    if (each === undefined)
+      throw new Error(`${name} is needed, but is not a public package of the workspace`);
     if (ordered.has(each)) return;
     for (const [dependency, version] of Object.entries(each.manifest.dependencies ?? {})) {
       if (isOfWorkspace(version)) visit(dependency);

@@ -40,7 +40,8 @@ export async function emptyApplication(): Promise<Installation> {
   const { port } = registry.address() as AddressInfo;
   await writeFile(join(folder, '.npmrc'), `@kv:registry=http://127.0.0.1:${port}/\n`);
   await writeFile(join(folder, 'package.json'), JSON.stringify({ name: 'application', version: '1.0.0' }));
-  const run: Installation['run'] = (command, words, environment) => runIn(folder, command, words, environment);
+  const run: Installation['run'] = (command, words, environment) =>
+    runIn(folder, command, words, environment);
   return {
     folder,
     askedOfRegistry,

@@ -108,7 +108,11 @@ describe('the tarball of one package in an empty folder', () => {
     try {
       await application.add(tarballs.map((file) => join(scratch, file)));
       await runReadmeExample(application, `packages/${name}`, cluster);
-      await application.run(process.execPath, ['--no-experimental-require-module', '-e', `require('@kv/${name}')`]);
+      await application.run(process.execPath, [
+        '--no-experimental-require-module',
+        '-e',
+        `require('@kv/${name}')`,
+      ]);
       const { dependencies } = JSON.parse(await application.run('npm', ['ls', '--all', '--json'])) as Tree;
       expect(Object.keys(dependencies)).toEqual([`@kv/${name}`]);
       expect(Object.keys(dependencies[`@kv/${name}`]?.dependencies ?? {})).toEqual(brings);

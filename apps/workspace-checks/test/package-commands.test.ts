@@ -3,7 +3,8 @@ import { expect, it } from '@jest/globals';
 import { runIn } from './installation.js';
 import { workspace } from './project-files.js';
 
-const run = (...words: string[]) => runIn(workspace, process.execPath, ['scripts/packages/command.mjs', ...words]);
+const run = (...words: string[]) =>
+  runIn(workspace, process.execPath, ['scripts/packages/command.mjs', ...words]);
 
 it('packages:publish has no default registry, so that nothing goes to the public one by mistake', async () => {
   await expect(run('publish')).rejects.toThrow('Name the registry first');

@@ -40,7 +40,8 @@ let cluster: { endpoints: string };
 let application: Installation;
 
 const tarball = (name: string): string => join(clone, `${name}-0.1.0.tgz`);
-const tool = (name: string): string => join(name === 'pnpm' ? workspace : tools.folder, 'node_modules/.bin', name);
+const tool = (name: string): string =>
+  join(name === 'pnpm' ? workspace : tools.folder, 'node_modules/.bin', name);
 
 beforeAll(async () => {
   scratch = await temporaryFolder();
@@ -53,7 +54,14 @@ beforeAll(async () => {
 });
 
 async function pack(): Promise<void> {
-  const printed = await runIn(clone, 'npm', ['run', '-s', 'packages:pack', '--', '@kv/client', '@kv/storage']);
+  const printed = await runIn(clone, 'npm', [
+    'run',
+    '-s',
+    'packages:pack',
+    '--',
+    '@kv/client',
+    '@kv/storage',
+  ]);
   expect(printed).toBe('kv-client-0.1.0.tgz\nkv-storage-0.1.0.tgz\n');
   expect(await runIn(clone, 'npm', ['pack', '--silent'])).toBe('kv-0.1.0.tgz\n');
 }
@@ -86,13 +94,15 @@ async function installAgainFromLockFile(manager: Manager): Promise<void> {
   await manage(manager, ...(manager === 'npm' ? ['ci'] : ['install', '--frozen-lockfile']));
 }
 
-const forgetYarnCache = (): Promise<void> => rm(join(scratch, 'yarn-cache'), { recursive: true, force: true });
+const forgetYarnCache = (): Promise<void> =>
+  rm(join(scratch, 'yarn-cache'), { recursive: true, force: true });
 
 /** Starts the application's own cluster, and uses it with the application's command line and client. */
 async function expectClusterToWork(): Promise<void> {
   const own = await startInstalledCluster(application, await findFreePorts(6));
   try {
-    const kv = (...words: string[]) => application.run('node_modules/.bin/kv', words, { KV_ENDPOINTS: own.endpoints });
+    const kv = (...words: string[]) =>
+      application.run('node_modules/.bin/kv', words, { KV_ENDPOINTS: own.endpoints });
     await kv('put', 'greeting', 'hello');
     expect(await kv('get', 'greeting')).toBe('hello\n');
     expect(await application.run('node_modules/.bin/kv-node', ['--version'])).toContain('0.1.0');
@@ -102,12 +112,15 @@ async function expectClusterToWork(): Promise<void> {
   }
 }
 
-it.each(managers)('%s asks the registry of the scope, which keeps these tests from the public one', async (manager) => {
-  await expect(manage(manager, 'add', '@kv/client')).rejects.toThrow();
-  expect(application.askedOfRegistry).toContain('/@kv/client');
-  await application.remove();
-  application = await emptyApplication();
-});
+it.each(managers)(
+  '%s asks the registry of the scope, which keeps these tests from the public one',
+  async (manager) => {
+    await expect(manage(manager, 'add', '@kv/client')).rejects.toThrow();
+    expect(application.askedOfRegistry).toContain('/@kv/client');
+    await application.remove();
+    application = await emptyApplication();
+  },
+);
 
 describe('kv-0.1.0.tgz', () => {
   it('installs with npm, also from the lock file, and npm ls and npm sbom find no fault', async () => {
