@@ -5,7 +5,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFile, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
@@ -163,7 +163,8 @@ describe('kv-0.1.0.tgz', () => {
 
 describe('the tarballs of the client and of the embedded store', () => {
   it.each(managers)('install with %s, also from the lock file on another machine', async (manager) => {
-    await manage(manager, 'add', tarball('kv-client'), tarball('kv-storage'));
+    const files = ['kv-client', 'kv-storage'].map((name) => relative(application.folder, tarball(name)));
+    await manage(manager, 'add', ...files);
     await forgetYarnCache();
     await installAgainFromLockFile(manager);
     await runReadmeExample(application, 'packages/client', cluster);
@@ -227,7 +228,8 @@ describe('a registry of one’s own', () => {
   });
 
   it('has packages that load with no more than the dependencies that they name', async () => {
-    await appendFile(join(application.folder, 'pnpm-workspace.yaml'), 'hoist: false\n');
+    // nice-grpc-server-reflection loads this library without naming it. pnpm hides all others.
+    await appendFile(join(application.folder, 'pnpm-workspace.yaml'), "hoistPattern: ['@grpc/grpc-js']\n");
     await manage('pnpm', 'add', ...names, 'express-session');
     const imports = names.map((name) => `import '${name}';`).join('');
     await application.run(process.execPath, ['--input-type=module', '-e', imports]);
