@@ -38,6 +38,26 @@ test.each([
   expect((await replies).at(-2)).toBe(':0');
 });
 
+test.each([
+  [
+    'in the same transaction',
+    ['MULTI', 'GET lock', 'SET protected 1', 'DEL lock', 'SET protected 2', 'SET later 1', 'EXEC'],
+  ],
+  ['before the transaction', ['SET protected 1', 'MULTI', 'GET other', 'DEL lock', 'SET later 1', 'EXEC']],
+])('an unlock in a transaction on several keys does not overtake a write %s', async (_, commands) => {
+  const scene = await stage.scene({ allowNonAtomic: true });
+  const [client, other] = await Promise.all([scene.connect(), scene.connect()]);
+  await client.send('SET', 'lock', 'mine');
+  const write = holdBack(scene, ({ key }) => key === 'protected');
+
+  const replies = client.pipeline(...commands, 'EXISTS lock');
+  await until(async () => (await other.send('GET', 'later')) === '$1 1');
+  expect([await other.send('GET', 'lock'), await other.send('GET', 'lock')]).toEqual(['$4 mine', '$4 mine']);
+  write.release();
+
+  expect((await replies).slice(-2)).toEqual([expect.stringContaining(' :1 +OK'), ':0']);
+});
+
 test('a script that deletes nothing does not wait for earlier keys', async () => {
   const scene = await stage.scene();
   const client = await scene.connect();

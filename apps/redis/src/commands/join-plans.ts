@@ -1,24 +1,20 @@
 import type { Reply } from '../resp/reply.js';
-import { applyAll, hints, nameOf, type Plan, type Step } from './step.js';
+import { applyAll, hints, isOneKey, type Plan, type Step } from './step.js';
 
-/** One plan for several, whose reply is the array of theirs. It has one step for each key, which applies all steps of that key in a row. */
+/**
+ * One plan for the commands of a transaction, whose reply is the array of theirs. On one key they become one step, and so one conditional
+ * write. On several keys they run like a pipeline.
+ */
 export function joinPlans(plans: readonly Plan[]): Plan {
-  const groups = new Map<string, { readonly index: number; readonly steps: Step[] }>();
-  const places = plans.map(({ steps }) =>
-    steps.map((step) => {
-      const name = nameOf(step.key);
-      const group = groups.get(name) ?? { index: groups.size, steps: [] };
-      groups.set(name, group);
-      return { group: group.index, step: group.steps.push(step) - 1 };
-    }),
-  );
-  return {
-    steps: [...groups.values()].map(({ steps }) => joinSteps(steps)),
-    combine: (replies) =>
-      plans.map(({ combine }, index) =>
-        combine(places[index]!.map(({ group, step }) => (replies[group] as readonly Reply[])[step] ?? null)),
-      ),
+  const steps = plans.flatMap((plan) => plan.steps);
+  const combine = (replies: readonly Reply[]): Reply => {
+    let end = 0;
+    return plans.map((plan) => plan.combine(replies.slice(end, (end += plan.steps.length))));
   };
+  if (steps.length > 0 && isOneKey(steps.map(({ key }) => key))) {
+    return { steps: [joinSteps(steps)], combine: ([replies]) => combine(replies as readonly Reply[]) };
+  }
+  return { steps, combine, positions: plans.flatMap((plan, position) => plan.steps.map(() => position)) };
 }
 
 function joinSteps(steps: readonly Step[]): Step {

@@ -45,6 +45,8 @@ export interface Plan {
   readonly steps: readonly Step[];
   /** The command's reply, from those of its steps. */
   readonly combine: (replies: readonly Reply[]) => Reply;
+  /** Of a transaction on several keys: for each step, the position of its command. */
+  readonly positions?: readonly number[];
 }
 
 export function planOf(step: Step): Plan {
@@ -73,6 +75,10 @@ export function applyAll(
     return outcome.reply;
   });
   return { reply, entry };
+}
+
+export function isOneKey(keys: readonly Buffer[]): boolean {
+  return keys.every((key) => key.equals(keys[0]!));
 }
 
 /** Tells keys apart in a Map. */

@@ -1,9 +1,10 @@
 import type { Entry, Plan, Step } from '../commands/step.js';
 import type { ErrorReply, Reply } from '../resp/reply.js';
 import { partlyApplied } from '../store/failures.js';
-import type { Job } from '../store/job.js';
+import type { Job, Turn } from '../store/job.js';
 import type { Store } from '../store/store.js';
 import type { Slot } from './pipeline.js';
+import { TransactionOrder } from './transaction-order.js';
 
 /** Runs the steps of a command side by side, and ends its slot when all have ended. */
 export function runPlan(plan: Plan, slot: Slot, store: Store): void {
@@ -14,6 +15,7 @@ export function runPlan(plan: Plan, slot: Slot, store: Store): void {
 
 class Run {
   readonly #replies: Reply[];
+  readonly #order: TransactionOrder | undefined;
   #left: number;
   #failure: ErrorReply | undefined;
   #mayHaveWritten = false;
@@ -24,22 +26,28 @@ class Run {
   ) {
     this.#left = plan.steps.length;
     this.#replies = new Array<Reply>(this.#left);
+    this.#order = plan.positions && new TransactionOrder(slot, plan.positions);
+  }
+
+  turnOf(index: number): Turn {
+    return this.#order?.turnOf(index) ?? this.slot;
   }
 
   succeed(index: number, reply: Reply): void {
     this.#replies[index] = reply;
     this.#mayHaveWritten ||= this.plan.steps[index]!.hint.kind !== 'reads';
     if (ArrayBuffer.isView(reply)) this.slot.pipeline.hold(this.slot, reply.length);
-    this.#count();
+    this.#end(index);
   }
 
-  fail(failure: ErrorReply): void {
+  fail(index: number, failure: ErrorReply): void {
     this.#failure ??= failure;
     this.#mayHaveWritten ||= failure.error.startsWith('UNKNOWN ');
-    this.#count();
+    this.#end(index);
   }
 
-  #count(): void {
+  #end(index: number): void {
+    this.#order?.end(index);
     if (--this.#left > 0) return;
     const failure = this.#failure && (this.#mayHaveWritten ? partlyApplied(this.#failure) : this.#failure);
     this.slot.pipeline.end(this.slot, failure ?? this.plan.combine(this.#replies));
@@ -49,14 +57,14 @@ class Run {
 class StepJob implements Job {
   isHeld = false;
   seen: Entry | undefined = undefined;
-  readonly turn: Slot;
+  readonly turn: Turn;
 
   constructor(
     readonly step: Step,
     readonly run: Run,
     readonly index: number,
   ) {
-    this.turn = run.slot;
+    this.turn = run.turnOf(index);
   }
 
   succeed(reply: Reply): void {
@@ -64,6 +72,6 @@ class StepJob implements Job {
   }
 
   fail(reply: ErrorReply): void {
-    this.run.fail(reply);
+    this.run.fail(this.index, reply);
   }
 }

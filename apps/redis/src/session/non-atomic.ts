@@ -2,7 +2,7 @@ import { isKvError } from '@kv/client';
 
 import { keywordOf, syntaxError, type Words } from '../commands/arguments.js';
 import { mset } from '../commands/set.js';
-import { answer, type Plan } from '../commands/step.js';
+import { answer, isOneKey, type Plan } from '../commands/step.js';
 import { CommandError } from '../resp/errors.js';
 import { ok } from '../resp/reply.js';
 import { failureReply, partlyApplied } from '../store/failures.js';
@@ -12,7 +12,7 @@ import type { Session } from './session.js';
 // Redis does these atomically, and the store cannot. So they need the operator's consent.
 
 export function refuseSeveralKeys(what: string, keys: readonly Buffer[], { shared }: Session): void {
-  if (shared.allowsNonAtomic || keys.every((key) => key.equals(keys[0]!))) return;
+  if (shared.allowsNonAtomic || isOneKey(keys)) return;
   throw new CommandError(
     `CROSSSLOT ${what} has several keys, and only one key can be changed atomically; start kv-redis with --allow-non-atomic to run it key by key`,
   );

@@ -1,6 +1,15 @@
 import { integerOf, keyOf, keywordOf, type Words } from '../commands/arguments.js';
 import { checkArity, fitsArity, keyCommands } from '../commands/key-commands.js';
-import { answer, applyAll, type Entry, hints, type Outcome, type Plan, planOf } from '../commands/step.js';
+import {
+  answer,
+  applyAll,
+  type Entry,
+  hints,
+  isOneKey,
+  type Outcome,
+  type Plan,
+  planOf,
+} from '../commands/step.js';
 import type { Script } from '../lua/lua.js';
 import { CommandError, quoted, replyTo } from '../resp/errors.js';
 import { bulk, type ErrorReply, type Reply } from '../resp/reply.js';
@@ -44,7 +53,7 @@ function callOf(words: Words): Call {
     throw new CommandError("ERR Number of keys can't be greater than number of args");
   if (count < 0) throw new CommandError("ERR Number of keys can't be negative");
   const keys = words.slice(3, 3 + Number(count)).map(keyOf);
-  if (keys.every((key) => key.equals(keys[0]!))) return { keys, args: words.slice(3 + keys.length) };
+  if (isOneKey(keys)) return { keys, args: words.slice(3 + keys.length) };
   throw new CommandError(
     'CROSSSLOT this script has several keys, and only one key can be changed atomically',
   );

@@ -1,7 +1,7 @@
 import { compareVersions } from '@kv/client';
 
 import { keyOf, type Words } from '../commands/arguments.js';
-import { answer, type Entry, hints, type Plan } from '../commands/step.js';
+import { answer, type Entry, hints, isOneKey, type Plan } from '../commands/step.js';
 import { joinPlans } from '../commands/join-plans.js';
 import { CommandError, replyTo } from '../resp/errors.js';
 import { nullArray, ok } from '../resp/reply.js';
@@ -45,7 +45,6 @@ export function unwatch(_: Words, { transaction }: Session): Plan {
   return answer(ok);
 }
 
-/** The commands of one key become one step, and so one conditional write. */
 export function exec(_: Words, session: Session): Action {
   if (!session.transaction.isOpen) throw new CommandError('ERR EXEC without MULTI');
   const { commands, watched, isSpoilt, hasLostWatch } = session.transaction.take();
@@ -55,8 +54,7 @@ export function exec(_: Words, session: Session): Action {
   const keys = [...plan.steps, ...watched].map(({ key }) => key);
   refuseSeveralKeys('this transaction', keys, session);
   if (watched.length === 0) return plan;
-  if (watched.length === 1 && plan.steps.length === 1 && keys[0]!.equals(keys[1]!))
-    return guarded(plan, watched[0]!);
+  if (plan.steps.length === 1 && isOneKey(keys)) return guarded(plan, watched[0]!);
   // With several keys a change between this look and the writes goes unnoticed.
   return async (turn) => {
     const entries = await read(keys.slice(plan.steps.length), session, turn);

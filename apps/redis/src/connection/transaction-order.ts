@@ -1,0 +1,67 @@
+import type { Sleeper, Turn } from '../store/job.js';
+
+/** The commands of a transaction on several keys share one turn. This orders them within it, so that a delete waits there too. */
+export class TransactionOrder {
+  readonly #outer: Turn;
+  readonly #positions: readonly number[];
+  readonly #hasEnded: boolean[];
+  /** The first step that has not ended. */
+  #first = 0;
+  readonly #sleepers = new Map<number, Set<Sleeper>>();
+
+  /** @param positions of each step's command, ascending */
+  constructor(outer: Turn, positions: readonly number[]) {
+    this.#outer = outer;
+    this.#positions = positions;
+    this.#hasEnded = positions.map(() => false);
+  }
+
+  turnOf(step: number): Turn {
+    return new InnerTurn(this.#outer, this, this.#positions[step]!);
+  }
+
+  isFirst(position: number): boolean {
+    return this.#positions[this.#first] === position;
+  }
+
+  wakeWhenFirst(position: number, sleeper: Sleeper): void {
+    if (this.isFirst(position) && !this.#outer.isFirst) this.#outer.wakeWhenFirst(sleeper);
+    else this.#sleepers.set(position, (this.#sleepers.get(position) ?? new Set<Sleeper>()).add(sleeper));
+  }
+
+  end(step: number): void {
+    this.#hasEnded[step] = true;
+    while (this.#hasEnded[this.#first] === true) this.#first += 1;
+    const position = this.#positions[this.#first] ?? -1;
+    const sleepers = this.#sleepers.get(position) ?? [];
+    this.#sleepers.delete(position);
+    for (const sleeper of sleepers) {
+      if (this.#outer.isFirst) sleeper.start();
+      else this.#outer.wakeWhenFirst(sleeper);
+    }
+  }
+}
+
+class InnerTurn implements Turn {
+  constructor(
+    readonly outer: Turn,
+    readonly order: TransactionOrder,
+    readonly position: number,
+  ) {}
+
+  get pipeline(): object {
+    return this.outer.pipeline;
+  }
+
+  get isFirst(): boolean {
+    return this.outer.isFirst && this.order.isFirst(this.position);
+  }
+
+  get deadlineMs(): number {
+    return this.outer.deadlineMs;
+  }
+
+  wakeWhenFirst(sleeper: Sleeper): void {
+    this.order.wakeWhenFirst(this.position, sleeper);
+  }
+}
