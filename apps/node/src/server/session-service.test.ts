@@ -96,7 +96,17 @@ function openSession({ inFlightBytesMax = 2 ** 20 } = {}) {
     ports,
   )({ emit: (message) => messages.push(SessionResponse.decode(message).results) });
   const send = (...operations: Operation[]): void => session.receive(encoded({ operations, cancelled: [] }));
-  return { session, send, asked, submitted, reserved, messages, logger, meter, turn: () => timers.advanceAsync(0) };
+  return {
+    session,
+    send,
+    asked,
+    submitted,
+    reserved,
+    messages,
+    logger,
+    meter,
+    turn: () => timers.advanceAsync(0),
+  };
 }
 
 const get = (id: number, timeoutMs = 0): Operation => ({
