@@ -9,12 +9,14 @@ import { describe, expect, test } from '@jest/globals';
 import { createSeededRandom } from '@kv/testing';
 
 import { RandomCommands } from './random-commands.js';
-import { encode, RawClient, type Word } from './raw-client.js';
+import { encode, RawClient } from './raw-client.js';
 import { createStage, until } from './stage.js';
 
 const stage = createStage();
-const versionOf = (program: string): string =>
-  (spawnSync(program, ['--version'], { encoding: 'utf8' }).stdout as string | null) ?? '';
+function versionOf(program: string): string {
+  const { error, stdout } = spawnSync(program, ['--version'], { encoding: 'utf8' });
+  return error === undefined ? stdout : '';
+}
 const serverVersion = versionOf('redis-server');
 
 async function connectToRedis(): Promise<RawClient> {

@@ -69,7 +69,7 @@ export class Connection {
 
   #receive(chunk: Buffer): void {
     if (this.#opening === 'nothing') {
-      if (isTlsHandshake(chunk)) return this.destroy();
+      if (isTlsHandshake(chunk)) this.destroy();
       this.#opening = chunk[0] === 0x2a ? 'over' : 'inline';
     }
     this.#arrivedAtMs = this.#shared.ports.clock.monotonicMs();

@@ -62,7 +62,7 @@ export class Pipeline {
       this.advancedAtMs = Math.max(this.advancedAtMs, slot.succeededAtMs);
       this.#send(slot.reply);
     }
-    (this.first as Slot | undefined)?.wake();
+    this.first?.wake();
   }
 }
 

@@ -8,7 +8,10 @@ import { TransactionOrder } from './transaction-order.js';
 
 /** Runs the steps of a command side by side, and ends its slot when all have ended. */
 export function runPlan(plan: Plan, slot: Slot, store: Store): void {
-  if (plan.steps.length === 0) return slot.pipeline.end(slot, plan.combine([]));
+  if (plan.steps.length === 0) {
+    slot.pipeline.end(slot, plan.combine([]));
+    return;
+  }
   const run = new Run(plan, slot);
   plan.steps.forEach((step, index) => store.submit(new StepJob(step, run, index)));
 }
