@@ -40,7 +40,7 @@ export const hints = {
   creates: { kind: 'creates' },
 } as const;
 
-/** A command whose arguments are checked. A connection runs its steps side by side; a transaction or a script runs them in a row. */
+/** A command whose arguments are checked. A connection runs its steps side by side; on one key, a transaction or a script runs them in a row. */
 export interface Plan {
   readonly steps: readonly Step[];
   /** The command's reply, from those of its steps. */

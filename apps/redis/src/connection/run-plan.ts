@@ -1,6 +1,6 @@
 import type { Entry, Plan, Step } from '../commands/step.js';
 import type { ErrorReply, Reply } from '../resp/reply.js';
-import { partlyApplied } from '../store/failures.js';
+import { isUnknown, partlyApplied } from '../store/failures.js';
 import type { Job, Turn } from '../store/job.js';
 import type { Store } from '../store/store.js';
 import type { Slot } from './pipeline.js';
@@ -45,7 +45,7 @@ class Run {
 
   fail(index: number, failure: ErrorReply): void {
     this.#failure ??= failure;
-    this.#mayHaveWritten ||= failure.error.startsWith('UNKNOWN ');
+    this.#mayHaveWritten ||= isUnknown(failure);
     this.#end(index);
   }
 

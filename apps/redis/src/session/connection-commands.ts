@@ -49,7 +49,7 @@ export function client(words: Words, session: Session): Plan {
       return answer(session.name ?? null);
     case 'setname':
       checkArity('client|setname', 3, words);
-      session.name = nameOf(words[2]!);
+      session.name = clientNameOf(words[2]!);
       return answer(ok);
     case 'setinfo':
       checkArity('client|setinfo', 4, words);
@@ -76,7 +76,7 @@ export function hello(words: Words, session: Session): Alone {
   for (let at = 2; at < words.length; at += 1) {
     const option = keywordOf(words[at]);
     if (option === 'auth' && at + 2 < words.length) password = words[(at += 2)];
-    else if (option === 'setname' && at + 1 < words.length) name = nameOf(words[++at]!);
+    else if (option === 'setname' && at + 1 < words.length) name = clientNameOf(words[++at]!);
     else throw new CommandError(`ERR Syntax error in HELLO option '${quoted(words[at]!)}'`);
   }
   return async (turn) => {
@@ -127,7 +127,7 @@ function protocolOf(word: Buffer): Protocol {
 }
 
 /** An empty name removes the name. */
-function nameOf(word: Buffer): Buffer | undefined {
+function clientNameOf(word: Buffer): Buffer | undefined {
   if (word.length > nameBytesMax)
     throw new CommandError(`ERR a client's name may have ${nameBytesMax} bytes`);
   if (word.some((byte) => byte < 0x21 || byte > 0x7e)) {

@@ -1,3 +1,4 @@
+import { nameOf } from '../commands/step.js';
 import { cursorsMax } from '../limits.js';
 import { LruMap } from '../lru-map.js';
 
@@ -17,7 +18,7 @@ export class Cursors {
 
   behind(key: Uint8Array): number {
     const cursor = this.#randomInteger();
-    this.#fresh.set(cursor, Buffer.from(key).toString('latin1'));
+    this.#fresh.set(cursor, nameOf(Buffer.from(key)));
     return cursor;
   }
 

@@ -94,13 +94,19 @@ export class Batch {
     if (entry === undefined) {
       return this.#client.delete(this.#key, { ifVersion: ifVersion!, previous: false, timeoutMs });
     }
+    if (ifVersion !== undefined && entry.expiresAtMs === stored?.expiresAtMs) {
+      return this.#client.put(this.#key, entry.value, {
+        ifVersion,
+        keepTtl: true,
+        previous: false,
+        timeoutMs,
+      });
+    }
     const ttlMs = ttlMsOf(entry, nowMs);
     const options =
       ifVersion === undefined
         ? { ifAbsent: true, ttlMs, previous: false, timeoutMs }
-        : entry.expiresAtMs === stored?.expiresAtMs
-          ? { ifVersion, keepTtl: true, previous: false, timeoutMs }
-          : { ifVersion, ttlMs, previous: false, timeoutMs };
+        : { ifVersion, ttlMs, previous: false, timeoutMs };
     return this.#client.put(this.#key, entry.value, options);
   }
 

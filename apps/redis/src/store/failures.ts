@@ -33,10 +33,13 @@ export function failureReply(error: KvError, { mayWrite }: { readonly mayWrite: 
 }
 
 /** Of a command on several keys that has failed on one, and may have written another. */
-export function partlyApplied({ error }: ErrorReply): ErrorReply {
-  return error.startsWith('UNKNOWN ')
-    ? { error }
-    : { error: `UNKNOWN the command may have been carried out in part: ${error}` };
+export function partlyApplied(failure: ErrorReply): ErrorReply {
+  if (isUnknown(failure)) return failure;
+  return { error: `UNKNOWN the command may have been carried out in part: ${failure.error}` };
+}
+
+export function isUnknown({ error }: ErrorReply): boolean {
+  return error.startsWith('UNKNOWN ');
 }
 
 export function isPassing(error: KvError): boolean {

@@ -11,7 +11,7 @@ export interface Lease {
   release(): void;
 }
 
-interface Shared {
+interface Pooled {
   readonly store: Store;
   leases: number;
   idleSinceMs: number;
@@ -20,7 +20,7 @@ interface Shared {
 /** The gateway's own store, and one for each token that connections have given in AUTH. */
 export class Stores {
   readonly own: Lease;
-  readonly #byToken = new Map<string, Shared>();
+  readonly #byToken = new Map<string, Pooled>();
   readonly #security: SecurityOptions;
   readonly #ports: GatewayPorts;
 
@@ -33,24 +33,24 @@ export class Stores {
 
   /** @throws CommandError; KvError `invalid-argument` for what cannot be a token */
   lease(token: string): Lease {
-    const shared = this.#byToken.get(token) ?? this.#open(token);
-    shared.leases += 1;
+    const pooled = this.#byToken.get(token) ?? this.#open(token);
+    pooled.leases += 1;
     return {
-      store: shared.store,
+      store: pooled.store,
       release: () => {
-        shared.leases -= 1;
-        shared.idleSinceMs = this.#ports.clock.monotonicMs();
+        pooled.leases -= 1;
+        pooled.idleSinceMs = this.#ports.clock.monotonicMs();
         // Wrong passwords must not take the places of right ones.
-        if (shared.leases === 0 && !shared.store.isAccepted) this.#close(token, shared);
+        if (pooled.leases === 0 && !pooled.store.isAccepted) this.#close(token, pooled);
       },
     };
   }
 
   sweep(monotonicMs: number): void {
     this.own.store.failOverdue(monotonicMs);
-    for (const [token, shared] of this.#byToken) {
-      shared.store.failOverdue(monotonicMs);
-      if (shared.leases === 0 && monotonicMs - shared.idleSinceMs > idleTokenMs) this.#close(token, shared);
+    for (const [token, pooled] of this.#byToken) {
+      pooled.store.failOverdue(monotonicMs);
+      if (pooled.leases === 0 && monotonicMs - pooled.idleSinceMs > idleTokenMs) this.#close(token, pooled);
     }
   }
 
@@ -58,7 +58,7 @@ export class Stores {
     await Promise.all([this.own, ...this.#byToken.values()].map(({ store }) => store.client.close()));
   }
 
-  #open(token: string): Shared {
+  #open(token: string): Pooled {
     if (this.#byToken.size >= tokensMax) {
       const idle = [...this.#byToken].find(([, { leases }]) => leases === 0);
       if (idle === undefined)
@@ -66,12 +66,12 @@ export class Stores {
       this.#close(...idle);
     }
     const store = new Store(this.#ports.connect({ ...this.#security, token }), this.#ports);
-    const shared = { store, leases: 0, idleSinceMs: 0 };
-    this.#byToken.set(token, shared);
-    return shared;
+    const pooled = { store, leases: 0, idleSinceMs: 0 };
+    this.#byToken.set(token, pooled);
+    return pooled;
   }
 
-  #close(token: string, { store }: Shared): void {
+  #close(token: string, { store }: Pooled): void {
     this.#byToken.delete(token);
     void store.client.close();
   }
