@@ -18,7 +18,7 @@ const commands = {
   // There is no default, because npm's default is the public registry, where the scope is not this project's.
   async publish([registry = '', ...words]) {
     if (!/^https?:\/\//.test(registry) || !URL.canParse(registry)) {
-      fail('Name the registry first: npm run packages:publish -- https://registry.example [PACKAGE...]', 2);
+      fail('Name the registry first: npm run packages:publish -- REGISTRY_URL [PACKAGE...]', 2);
     }
     const names = packageNames(words);
     await assemble();
