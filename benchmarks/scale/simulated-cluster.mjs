@@ -91,10 +91,8 @@ function countingNetwork(timers) {
         async (request) => {
           await travel(from, to);
           if (!listening.has(to)) throw new Error(`nothing listens at ${to}`);
-          return listening
-            .get(to)
-            [service][name](request, {})
-            .finally(() => travel(from, to));
+          const methods = listening.get(to)[service];
+          return methods[name](request, {}).finally(() => travel(from, to));
         },
       ]),
     );
