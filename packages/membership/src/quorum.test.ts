@@ -6,7 +6,7 @@ import { ownerLists } from './layout.js';
 import { canBegin } from './planner.js';
 import { judgeQuorums, replicaSetsOf } from './quorum.js';
 import { planRecovery } from './recovery.js';
-import { without, withOwners } from './successors.js';
+import { withFactor, without, withOwners } from './successors.js';
 import type { View } from './view.js';
 
 type Changes = Record<number, Partial<Heartbeat>>;
@@ -96,6 +96,15 @@ describe('a recovery', () => {
       [16, 48],
       [64, 0],
     ]);
+  });
+
+  it('doubts even what a survivor would own alone after a change, which the others may have rolled back', () => {
+    expect(
+      lossesOf(
+        withFactor(founded('abc'), 1, () => true),
+        [3],
+      ),
+    ).toEqual([0, 64]);
   });
 
   it('does not merge from a newcomer in the place of an owner that is left', () => {

@@ -39,11 +39,13 @@ export class LossWatch {
     this.#announcement = announcement;
   }
 
-  /** A recovery of this view begins. */
-  recovers(view: View): AllowedLoss {
+  /**
+   * A recovery must announce no more than it has to. Otherwise one that names every partition could lose anything.
+   *
+   * @param view the newest that a survivor knows. If that is joint, the lost members may have ended the change or rolled it back.
+   */
+  judgeAnnouncement(view: View): void {
     const { lostPartitions, doubtfulPartitions } = this.#announcement;
-    this.recoveries += 1;
-    // Else a recovery that names every partition could lose anything.
     const needless = [
       ...lostPartitions.filter((partition) =>
         this.#soundOwners(view, partition).some(([sound]) => sound > 0),
@@ -56,6 +58,11 @@ export class LossWatch {
       const message = `kv recover gives up more than was lost: partitions ${needless.join(', ')}`;
       this.#ports.object('way-out', undefined, message);
     }
+  }
+
+  /** A recovery of this view begins. */
+  recovers(view: View): AllowedLoss {
+    this.recoveries += 1;
     return this.#allow(view, this.#announcement);
   }
 

@@ -1,5 +1,5 @@
 import { compareVersions, type Version } from '@kv/hlc';
-import { ownerLists, type View } from '@kv/membership';
+import { ownerLists, type View, type ViewMember } from '@kv/membership';
 
 import type { Machine } from '../machines/machine.js';
 import type { AllowedLoss, LossWatch } from './loss-watch.js';
@@ -18,8 +18,8 @@ export class ViewWatch {
   readonly #purges: PurgeWatch;
   readonly #losses: LossWatch;
   readonly #texts = new Map<number, string>();
-  /** By member number. */
-  readonly #epochs = new Map<number, number>();
+  /** By member number: the view that it adopted last. */
+  readonly #views = new Map<number, View>();
   readonly #numbersGone = new Set<number>();
   /** By key: the newest that a quorum acknowledged. */
   readonly #acknowledged = new Map<string, Version>();
@@ -38,10 +38,10 @@ export class ViewWatch {
     const text = JSON.stringify([members.map((each) => [each.id, each.number]), layout.owners, next?.owners]);
     if ((this.#texts.get(epoch) ?? text) !== text) this.#object(`epoch ${epoch} has two views`);
     this.#texts.set(epoch, text);
-    if (!everLostData && epoch < (this.#epochs.get(member) ?? 0))
+    if (!everLostData && epoch < (this.#views.get(member)?.epoch ?? 0))
       this.#object(`${id} is back in epoch ${epoch}`);
-    this.#epochs.set(member, epoch);
     if (epoch > (this.newest?.epoch ?? 0)) this.#advance(view);
+    this.#views.set(member, view);
   }
 
   acknowledged(key: string, version: Version): void {
@@ -59,7 +59,10 @@ export class ViewWatch {
     const before = this.newest ?? view;
     this.newest = view;
     this.copiesLeast = Math.min(this.copiesLeast, (view.isRecovery ? view.next! : view.layout).copies);
-    if (view.isRecovery) this.#forget(this.#losses.recovers(before));
+    if (view.isRecovery) {
+      this.#losses.judgeAnnouncement(this.#newestKnownTo(view.members) ?? before);
+      this.#forget(this.#losses.recovers(before));
+    }
     const numbers = view.members.map(({ number }) => number);
     if (numbers.some((number) => this.#numbersGone.has(number))) this.#object('a number is given twice');
     for (const { number } of before.members) if (!numbers.includes(number)) this.#numbersGone.add(number);
@@ -69,6 +72,12 @@ export class ViewWatch {
     this.changes += 1;
     const checker = before.isRecovery || view.isRecovery ? 'way-out' : 'transfer';
     for (const [key, version] of this.#acknowledged) this.#judgeHolders(key, version, checker);
+  }
+
+  #newestKnownTo(members: readonly ViewMember[]): View | undefined {
+    return members
+      .flatMap(({ number }) => this.#views.get(number) ?? [])
+      .sort((a, b) => b.epoch - a.epoch)[0];
   }
 
   /** A write that may be lost is still demanded if a surviving owner holds it. */

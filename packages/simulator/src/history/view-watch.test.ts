@@ -1,0 +1,46 @@
+import { describe, expect, it } from '@jest/globals';
+import { firstView, type View, withFactor } from '@kv/membership';
+
+import type { Machine } from '../machines/machine.js';
+import { LossWatch } from './loss-watch.js';
+import { PurgeWatch } from './purge-watch.js';
+import { ViewWatch } from './view-watch.js';
+
+const founders = ['a', 'b', 'c'].map((id) => ({ id, address: id }));
+const first = firstView(founders, { partitions: 4, replicationFactor: 3 });
+const joint = withFactor(first, 1, () => true);
+const final: View = { ...joint, epoch: 3, layout: joint.next!, next: undefined };
+
+/** Three copies have become one, a and b are gone, and c recovers. Returns the objections if it doubts every partition. */
+function objections(knownToSurvivor: View): string[] {
+  const machines = founders.map(
+    ({ id }, index) =>
+      ({
+        id,
+        member: index + 1,
+        isServing: id === 'c',
+        owns: () => true,
+        isDoubtfulIn: () => false,
+      }) as unknown as Machine,
+  );
+  const [a, , c] = machines as [Machine, Machine, Machine];
+  const messages: string[] = [];
+  const ports = { machines, object: (_: unknown, __: unknown, message: string) => messages.push(message) };
+  const losses = new LossWatch(ports, { nowMs: 0 });
+  const views = new ViewWatch(ports, { losses, purges: new PurgeWatch(ports, losses) });
+  for (const view of [first, joint, final]) views.adopted(a, view);
+  views.adopted(c, knownToSurvivor);
+  losses.announced({ lostPartitions: [], doubtfulPartitions: [0, 1, 2, 3] });
+  views.adopted(c, { ...joint, epoch: 1_003, members: joint.members.slice(2), isRecovery: true });
+  return messages;
+}
+
+describe('a recovery that doubts a partition of which the survivor is the only owner', () => {
+  it('gives up too much if the survivor knows that', () => {
+    expect(objections(final)).toEqual([expect.stringContaining('gives up more than was lost')]);
+  });
+
+  it('is right if the survivor has not heard how the change ended', () => {
+    expect(objections(joint)).toEqual([]);
+  });
+});
