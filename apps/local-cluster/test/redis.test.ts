@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
@@ -261,7 +262,7 @@ describe('kv-redis refuses to start', () => {
     [
       ['--listen-tls-cert', 'package.json', '--listen-tls-key', 'package.json'],
       {},
-      /--listen-tls-cert holds no certificate/,
+      /--listen-tls-cert: expected whole certificates/,
     ],
     [['--port', '70000'], {}, /--port must be a whole number from 0 to 65535/],
   ])('with %j', async (flags, env, cause) => {
@@ -272,5 +273,30 @@ describe('kv-redis refuses to start', () => {
     expect(exitCode).toBe(2);
     expect(stderr).toMatch(cause);
     expect(stderr).not.toContain('secret');
+  });
+
+  it.each<[string, string, (read: (name: string) => string) => string, RegExp]>([
+    ['an empty key', 'key', () => '', /--listen-tls-key: expected a private key/],
+    ['another key', 'key', (read) => read('client.key'), /not the key of --listen-tls-cert/],
+    [
+      'an authority that is cut short',
+      'ca',
+      (read) => read('ca.crt').slice(0, 200),
+      /--listen-tls-ca: expected whole/,
+    ],
+    ['a client as the authority', 'ca', (read) => read('client.crt'), /--listen-tls-ca: .* is no authority/],
+  ])('with %s', async (_, part, textOf, cause) => {
+    const { path } = await trialSecurity(stage);
+    await writeFile(
+      path('wrong'),
+      textOf((name) => readFileSync(path(name), 'utf8')),
+    );
+    const flags = Object.entries({ cert: 'node.crt', key: 'node.key', [part]: 'wrong' }).flatMap(
+      ([name, file]) => [`--listen-tls-${name}`, path(file)],
+    );
+    const { exitCode, stderr } = await runCommand(process.execPath, [redisMain, '--port', '0', ...flags]);
+
+    expect(exitCode).toBe(2);
+    expect(stderr).toMatch(cause);
   });
 });

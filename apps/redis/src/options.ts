@@ -1,6 +1,6 @@
 import { BlockList, isIP } from 'node:net';
 
-import { KvError, type SecurityOptions } from '@kv/client';
+import { KvError, type SecurityOptions, type ServerPems } from '@kv/client';
 
 import { connectionsMaxDefault } from './limits.js';
 
@@ -22,13 +22,8 @@ export interface GatewayOptions extends SecurityOptions {
   readonly connectionsMax?: number | undefined;
 }
 
-/** Each as PEM. */
-export interface ListenTls {
-  readonly cert: string;
-  readonly key: string;
-  /** Redis clients must show a certificate that this authority has signed. */
-  readonly ca?: string | undefined;
-}
+/** With `ca`, Redis clients must show a certificate that one of these authorities has signed. */
+export type ListenTls = ServerPems;
 
 export interface ResolvedOptions {
   readonly host: string;

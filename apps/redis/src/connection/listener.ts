@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 
-import { KvError } from '@kv/client';
+import { checkedServerTls, KvError } from '@kv/client';
 
 import { handshakeMs, lingerMs } from '../limits.js';
 import type { ListenTls, ResolvedOptions } from '../options.js';
@@ -17,6 +17,8 @@ export interface Listener {
 
 /** A client may close its side after its last command and still wait for the replies. Keep-alive finds those that have vanished. */
 const socketOptions = { allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: 60_000 };
+
+const tlsFlags = { cert: '--listen-tls-cert', key: '--listen-tls-key', ca: '--listen-tls-ca' };
 
 /** Refused clients that are being told so. Further ones are cut off without a word. */
 const refusedMax = 64;
@@ -51,30 +53,13 @@ export async function listen(
 
 function serverOf(tls: ListenTls | undefined, onSocket: (socket: Socket) => void): Server {
   if (tls === undefined) return createServer(socketOptions, onSocket);
-  const { cert, key, ca } = tls;
-  // Node passes over text that is no certificate, and would then turn every client away without saying why.
-  for (const [name, pem] of Object.entries({ cert, ca })) {
-    if (pem?.includes('-----BEGIN CERTIFICATE-----') !== false) continue;
-    throw new KvError('invalid-argument', `--listen-tls-${name} holds no certificate in PEM`);
-  }
-  try {
-    const options = {
-      ...socketOptions,
-      cert,
-      key,
-      ca,
-      requestCert: ca !== undefined,
-      handshakeTimeout: handshakeMs,
-    };
-    return createTlsServer(options, onSocket).on('tlsClientError', (_, socket) => socket.destroy());
-  } catch (cause) {
-    const problem = (cause as Error).message;
-    throw new KvError(
-      'invalid-argument',
-      `--listen-tls-cert and --listen-tls-key are no certificate with its key: ${problem}`,
-      { cause },
-    );
-  }
+  const options = {
+    ...socketOptions,
+    ...checkedServerTls(tls, tlsFlags),
+    requestCert: tls.ca !== undefined,
+    handshakeTimeout: handshakeMs,
+  };
+  return createTlsServer(options, onSocket).on('tlsClientError', (_, socket) => socket.destroy());
 }
 
 function refuse(socket: Socket): void {
