@@ -78,6 +78,7 @@ export {
   type WriteRequest,
 } from './messages/channel.js';
 export { type VersionColumn, versionBytes, writeVersion } from './messages/version-column.js';
+export { LeaseDrain } from './replica/lease-drain.js';
 export { createLocalReplica } from './replica/local-replica.js';
 export { OwnersHeadroom } from './replica/owners-headroom.js';
 export { replicaOfEpoch } from './replica/of-epoch.js';

@@ -109,6 +109,24 @@ describe('rule 26: one queue, one ballot', () => {
     expect(Math.round((cluster.clock.monotonicMs() - beganAtMs) / ballotLeaseMs)).toBe(1);
   });
 
+  it('rule 26: an owner that stops stays for the leases of other members, within the time that it is given', async () => {
+    const { cluster, a, b, c } = await start();
+    await update(a, increment);
+    await cluster.timers.advanceAsync(100);
+    const waits = [a, b, c].map(({ leaseDrain }) => leaseDrain.drain(5_000));
+    const waitedMs = await inTime(cluster, Promise.all([...waits, b.leaseDrain.drain(30)]));
+    expect(waitedMs).toEqual([0, ballotLeaseMs - 100, 0, 30]);
+  });
+
+  it('rule 26: an owner that stops promises only its own ballots', async () => {
+    const { cluster, a, b } = await start({ updates: 'competing' });
+    await b.leaseDrain.drain(0);
+    expect(sumOf(await inTime(cluster, update(a, increment)))).toBe(1);
+    expect(b.engine.promises.size).toBe(0);
+    expect(sumOf(await inTime(cluster, update(b, increment)))).toBe(2);
+    expect(b.engine.promises.size).toBe(1);
+  });
+
   it('rule 26: an update whose bounds allow no timestamp leaves its batch, which goes on', async () => {
     const { a } = await start();
     const now = a.hlc.current();

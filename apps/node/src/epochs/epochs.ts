@@ -2,6 +2,7 @@ import { isStandby } from '@kv/membership';
 import {
   type CoordinatedView,
   createLocalReplica,
+  LeaseDrain,
   OwnersHeadroom,
   type Replica,
   replicaOfEpoch,
@@ -34,6 +35,7 @@ export class Epochs {
     placement: () => this.current.placement,
     headroomOf: (member) => this.#ports.peers.heartbeats.get(member)?.headroom,
   });
+  readonly leaseDrain: LeaseDrain;
   readonly #timing: Timing;
   readonly #ports: EpochsPorts;
   readonly #composition: NodeComposition;
@@ -54,6 +56,7 @@ export class Epochs {
       isAdmitted: () => membership.isAdmitted(),
     };
     const traffic = this.#traffic;
+    this.leaseDrain = new LeaseDrain(views.self, ports);
     this.#replica = (composition.localReplica ?? createLocalReplica)({
       engine,
       hlc,
@@ -61,6 +64,7 @@ export class Epochs {
       observer,
       traffic,
       headroom: this.headroom,
+      leaseDrain: this.leaseDrain,
     });
     this.current = this.#open();
     views.listen({

@@ -187,15 +187,14 @@ async function bringOnline(
   // Before the listener drains, because these calls would never end by themselves.
   teardown.defer(parts.endWatches);
   teardown.defer(() => readiness.stop());
+  teardown.defer(async () => {
+    stopDrainMs -= await epochs.leaseDrain.drain(stopDrainMs);
+  });
   const stop: Node['stop'] = (told = {}) => {
     stopDrainMs = told.drainMs ?? drainMs;
     return teardown.run();
   };
-  const dismissed = changer.dismissed.then(async (dismissal) => {
-    ports.logger.warn({ reason: dismissal.reason }, dismissal.message);
-    await stop().catch((error: unknown) => ports.logger.error({ err: error }, 'stopping failed'));
-    return dismissal;
-  });
+  const dismissed = stopWhenDismissed(changer, stop, ports);
   return {
     id: identity.id,
     clusterId: identity.clusterId,
@@ -231,6 +230,17 @@ function startWork({ membership, epochs, peers, changer }: NodeParts, readiness:
     onShown: (member) => readiness.reachedBy(member),
   });
   changer.start();
+}
+
+async function stopWhenDismissed(
+  changer: ViewChanger,
+  stop: Node['stop'],
+  { logger }: NodePorts,
+): ReturnType<Node['dismissed']> {
+  const dismissal = await changer.dismissed;
+  logger.warn({ reason: dismissal.reason }, dismissal.message);
+  await stop().catch((error: unknown) => logger.error({ err: error }, 'stopping failed'));
+  return dismissal;
 }
 
 function guardedTransport(

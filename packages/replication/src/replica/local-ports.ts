@@ -2,6 +2,7 @@ import type { HybridLogicalClock, Timestamp } from '@kv/hlc';
 import type { RecordView, StorageEngine } from '@kv/storage';
 
 import type { Incarnation } from '../messages/replies.js';
+import type { LeaseDrain } from './lease-drain.js';
 import type { OwnersHeadroom } from './owners-headroom.js';
 
 export interface LocalReplicaPorts {
@@ -10,6 +11,7 @@ export interface LocalReplicaPorts {
   readonly view: LocalView;
   /** Default: only this replica's own limits refuse puts. */
   readonly headroom?: OwnersHeadroom | undefined;
+  readonly leaseDrain?: LeaseDrain | undefined;
   readonly observer?: ReplicaObserver | undefined;
   readonly traffic?: Traffic | undefined;
 }

@@ -51,6 +51,7 @@ export class LocalPromises {
         return;
       }
       this.#beginLease(held.keyHash);
+      this.#ports.leaseDrain?.promised(ballot);
       results.waitFor(engine.appended);
       results.seePromise(index, ballot);
     } else if (promise !== undefined) {
@@ -68,6 +69,7 @@ export class LocalPromises {
       else if (this.#isLeased(keyHash)) return false;
     }
     return (
+      this.#ports.leaseDrain?.refuses(ballot) !== true &&
       ballot.timestamp > this.#ports.engine.purging.floor &&
       isAbove(ballot, record) &&
       (promised === undefined || compareVersions(ballot, promised) > 0)

@@ -15,6 +15,7 @@ import {
   createLocalReplica,
   createTimestampIssuer,
   type Forwarder,
+  LeaseDrain,
   type Replica,
   ReplicaUnreachable,
 } from '../../src/index.js';
@@ -31,6 +32,7 @@ export interface Member {
   readonly coordinator: Coordinator;
   /** What it answers with, whatever the state of its link. */
   readonly replica: Replica;
+  readonly leaseDrain: LeaseDrain;
   link: LinkState;
   /** In place of `link`, for writes alone. */
   writeLink?: LinkState | undefined;
@@ -104,9 +106,10 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
         forwarder: options.updates === 'forwarded' ? forwarderTo(members) : undefined,
       },
     );
-    const replica = createLocalReplica({ engine, hlc, view });
+    const leaseDrain = new LeaseDrain(number, { clock, timers });
+    const replica = createLocalReplica({ engine, hlc, view, leaseDrain });
     const arrived = { write: 0, repair: 0, read: 0, scanPartition: 0, readRange: 0 };
-    members.push({ number, engine, hlc, coordinator, replica, link: 'up', arrived });
+    members.push({ number, engine, hlc, coordinator, replica, leaseDrain, link: 'up', arrived });
   }
   return { clock, timers, members, settle: () => timers.advanceAsync(0) };
 }
