@@ -29,6 +29,8 @@ export {
   DeleteRequest,
   DeleteResponse,
   Entry,
+  FenceRequest,
+  FenceResponse,
   GetRequest,
   GetResponse,
   IncrementRequest,

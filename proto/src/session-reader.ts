@@ -36,7 +36,7 @@ export interface OperationFields {
   readonly by: Uint8Array;
 }
 
-type UpdateName = 'putIf' | 'deleteIf' | 'increment' | 'set';
+type UpdateName = 'putIf' | 'deleteIf' | 'increment' | 'set' | 'fence';
 
 interface VersionFields {
   readonly timestamp: number;
@@ -143,6 +143,9 @@ class OperationReader implements OperationFields {
           break;
         case 98:
           this.#readUpdate('set');
+          break;
+        case 106:
+          this.#readUpdate('fence');
           break;
         default:
           wire.skip(tag);
@@ -416,6 +419,7 @@ const updateTags: Readonly<Record<UpdateName, readonly number[]>> = {
   deleteIf: [10, 32, 41, 49, 66],
   increment: [10, 24, 41, 49, 82],
   set: [10, 18, 24, 32, 41, 49, 88, 98],
+  fence: [10, 41, 49],
 };
 
 const noVersion = { timestamp: 0, node: 0 };

@@ -190,6 +190,15 @@ export const reachedByPeersMs = 3_000;
 /** Probes that may fail in a row before a member counts as down. */
 export const probeFailuresMax = 2;
 
+/** While clients report late operations, a node probes the members that share data with it at most this often. */
+export const urgentProbeIntervalMs = 100;
+
+/** A node tests its disk at most this often. It is a little less than the interval of its peers' probes, which trigger the test. */
+export const diskProbeIntervalMs = 900;
+
+/** A disk hangs if one write and its sync take longer than this. An update in flight then still ends within two seconds. */
+export const diskHangsMs = 750;
+
 /** Voters that every member probes in every interval: as many as a cluster has once its members have changed. */
 export const watchedVotersMax = 5;
 

@@ -33,6 +33,7 @@ export const actions = {
   ticket: 'write',
   replicaWrite: 'write',
   set: 'write',
+  fence: 'write',
   // A conflict or a sum shows the value.
   putIf: 'read-write',
   deleteIf: 'read-write',

@@ -22,6 +22,7 @@ import {
 } from './arguments/option-names.js';
 import { BusyPoll } from './batching/busy-poll.js';
 import { EndpointPool } from './discovery/endpoint-pool.js';
+import { NodeChecks } from './discovery/node-checks.js';
 import { checkedEndpoint, parseEndpoints } from './discovery/parse-endpoints.js';
 import { scanTimeoutMsDefault } from './limits.js';
 import type { Lock } from './locks/held-lock.js';
@@ -129,13 +130,19 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
       { ...shared, transport, timestamps },
     );
     const router = new Router({ isOn: routing }, { ...shared, endpoints });
-    const twoOwners = new TwoOwners({ isOn: coordinating && hedging }, { router });
+    const background = { ...shared, timers: ports.timers ?? this.#backgroundTimers };
+    const checks = new NodeChecks({ ...background, endpoints, timestamps });
+    const twoOwners = new TwoOwners({ isOn: coordinating && hedging }, { router, checks });
     const busyPoll = new BusyPoll({ pollMs: busyPollMs }, shared);
     this.#endpoints = endpoints;
     const { operationsMax: operations, bytesMax: bytes } = this.#options;
     this.#pace = new Pace({ operations, bytes });
-    const parts = { endpoints, router, twoOwners, busyPoll, pace: this.#pace };
-    this.#attempts = new Attempts(this.#options, { ...shared, ...parts });
+    const parts = { endpoints, checks, router, twoOwners, busyPoll, pace: this.#pace };
+    this.#attempts = new Attempts(this.#options, {
+      ...shared,
+      ...parts,
+      backgroundTimers: background.timers,
+    });
     this.#ranges = new Ranges(
       this.#options,
       (request, bounds) => this.#begin(new Call('the next answer of a range', request, bounds)),
@@ -147,7 +154,6 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     const entries = new StoredEntries(this.#attempts, { timestamps, hedges });
     const loopPorts = { ...shared, entries, waits: this.#waits };
     this.#updater = new Updater(this.#options, loopPorts);
-    const background = { ...shared, timers: ports.timers ?? this.#backgroundTimers };
     this.#watches = new ResumingWatches({ ...background, attempts: this.#attempts, endpoints });
     this.#encodedWatches = new EncodedWatches(this.#options, this.#watches, shared);
     this.#locks = new Locks(this.#options, { ...loopPorts, ...background, watches: this.#watches });

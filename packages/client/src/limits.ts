@@ -193,8 +193,14 @@ export const outageMs = 1_000;
 /** The same for a client that reaches a cluster of several nodes through one address only: that one node may just be restarting. */
 export const loneEndpointOutageMs = 4_000;
 
-/** Once an endpoint failed, another that was not heard of for so long has to answer again before it is given an operation. */
-export const contactDoubtedMs = 1_000;
+/** A node that has said nothing for this long must answer a status check before it gets an operation, since it may be frozen. */
+export const heardMsMax = 2_000;
+
+/** If a status check takes longer than this, operations go to other nodes until it is answered. */
+export const statusOverdueMs = 30;
+
+/** An operation that has waited this long has its node checked, and again after each further wait of this length. */
+export const lateOperationMs = 150;
 
 /** Pauses between attempts begin here, double, and vary between half and all of it, so that clients do not return in step. */
 export const backoffMsFirst = 25;
@@ -206,6 +212,12 @@ export const backoffMsMax = 1_000;
  * takes longer than this cannot be written over.
  */
 export const timestampWindowMs = 400;
+
+/** The lower bound of an update follows the fastest clock that a node has told within this time. */
+export const fastestClockKeptMs = 10_000;
+
+/** The lower bound of an update takes at most this share of the time between the server time and the upper bound. */
+export const fastestClockShareMax = 5 / 8;
 
 /**
  * Once server time is this far past an upper bound, every node's clock has passed it, and it can be forgotten: two nodes' clocks

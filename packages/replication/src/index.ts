@@ -27,8 +27,15 @@ export type {
   TouchResult,
   WriteResult,
 } from './coordinator/requests.js';
+export type { Health } from './coordinator/health.js';
 export type { Forwarder } from './coordinator/updates/forwarding.js';
-export type { KeyState, Update, UpdateRequest, UpdateResult } from './coordinator/updates/update.js';
+export {
+  isFence,
+  type KeyState,
+  type Update,
+  type UpdateRequest,
+  type UpdateResult,
+} from './coordinator/updates/update.js';
 export type { Notices, NoticesReply, NoticesRequest } from './watches/notices.js';
 export { Notifier } from './watches/notifier.js';
 export type { WatchScope } from './watches/watch.js';

@@ -27,6 +27,7 @@ const requests = [
   'deleteIf',
   'increment',
   'set',
+  'fence',
 ] as const;
 
 /** Numbers of 64 bits: none, one that needs the high word, and one that a changed bit takes beyond the safe integers. */

@@ -9,7 +9,7 @@ import {
   type UpdateRequest as UpdateMessage,
   type UpdateResponse,
 } from '@kv/proto/internal';
-import type { KeyState, Update, UpdateRequest, UpdateResult } from '@kv/replication';
+import { isFence, type KeyState, type Update, type UpdateRequest, type UpdateResult } from '@kv/replication';
 
 import { toVersion } from '../server/call-options.js';
 import { asBuffer, noBytes } from './wire-bytes.js';
@@ -31,7 +31,7 @@ export function fromUpdateRequest(request: UpdateRequest, header: RequestHeader)
   const ttlMs = update.kind === 'read' ? 0 : update.ttlMs;
   return {
     header,
-    kind: kinds[update.kind],
+    kind: isFence(request) ? UpdateKind.FENCE : kinds[update.kind],
     key: asBuffer(key),
     value: write?.value && asBuffer(write.value),
     ttlMs: ttlMs === 'keep' ? 0 : ttlMs,
@@ -80,6 +80,7 @@ const kinds: Readonly<Record<Update['kind'], UpdateKind>> = {
 function toUpdate(message: UpdateMessage): Update {
   const { kind, value, ttlMs, by, operationId } = message;
   if (kind === UpdateKind.READ) return { kind: 'read' };
+  if (kind === UpdateKind.FENCE) return { kind: 'read', isFence: true };
   if (kind === UpdateKind.TOUCH) return { kind: 'touch', ttlMs };
   if (kind === UpdateKind.INCREMENT) return toIncrement(Buffer.from(by), ttlMs);
   if (kind !== UpdateKind.WRITE) throw refused('the update is of no kind that this node knows');

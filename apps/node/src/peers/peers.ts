@@ -12,6 +12,7 @@ import { PingRequest } from '@kv/proto/internal';
 import {
   type Directory,
   type Incarnation,
+  isFence,
   type NoticesReply,
   type NoticesRequest,
   type ReplicaChannel,
@@ -23,6 +24,7 @@ import {
 } from '@kv/replication';
 
 import type { MembershipStatus } from '../membership/admission/membership-status.js';
+import type { HealthMonitor } from '../membership/liveness/health-monitor.js';
 import type { ProbedPeer } from '../membership/liveness/probe.js';
 import type { ViewKeeper } from '../membership/views/view-keeper.js';
 import { ViewLearner } from '../membership/views/view-learner.js';
@@ -59,6 +61,7 @@ export interface PeersPorts extends HeaderPorts {
   readonly instantClock: Clock;
   readonly membership: MembershipStatus;
   readonly views: ViewKeeper;
+  readonly health: Pick<HealthMonitor, 'answered' | 'missed' | 'suspect' | 'unlessSick'>;
   /** A peer answered a probe, and what it knows of losses was taken over. */
   onAnswer(member: number, purgeFloor: Timestamp): void;
   onSilence(member: number): void;
@@ -88,7 +91,7 @@ export class Peers {
   readonly #answering = new Set<number>();
   /** Their last probe failed. */
   readonly #silent = new Set<number>();
-  /** Since their last probe they were restarted, or another member has missed them. */
+  /** Since their last probe these members were restarted, were missed by another member, or were forwarded an update. */
   readonly #inDoubt = new Set<number>();
   /** By member: the length of this member's log that it has accepted last. */
   readonly #accepted = new Map<number, number>();
@@ -204,11 +207,17 @@ export class Peers {
   /** Hands an update to the queue of a peer. Rejects as the calls of its connection do. */
   async forward(member: number, update: UpdateRequest, timeoutMs: number): Promise<UpdateResult> {
     const header = requestHeader(this.#options, this.#ports, { deadlineMs: answerWithinMs(timeoutMs) });
-    const response = await this.#connectionTo(member).update?.(fromUpdateRequest(update, header), {
-      timeoutMs,
-    });
-    if (response === undefined)
+    const call = this.#connectionTo(member).update?.(fromUpdateRequest(update, header), { timeoutMs });
+    if (call === undefined)
       throw new ReplicaUnreachable('the transport forwards no updates', { sent: false });
+    // A member that shares no data with this one is otherwise probed too seldom to notice that it is sick.
+    this.#inDoubt.add(member);
+    const { health } = this.#ports;
+    const response = await health.unlessSick(member, call).catch((error: unknown) => {
+      // A fence means that a client has given up on some node. Its update comes next, and must not wait for the same one.
+      if (isFence(update) && error instanceof ReplicaUnreachable) health.suspect(member);
+      throw error;
+    });
     openReplyHeader(response.header, member, this.#options);
     return toUpdateResult(response);
   }
@@ -283,7 +292,7 @@ export class Peers {
   /** Asks whether it is there, compares the clocks, shows it this member's data directory, and takes over a newer view. */
   async #ping(member: number, connection: PeerConnection): Promise<void> {
     const { timeoutMs } = this.#options;
-    const { instantClock: clock, fence, membership, views } = this.#ports;
+    const { instantClock: clock, fence, membership, views, health } = this.#ports;
     const sentAtMonotonicMs = clock.monotonicMs();
     const shown = membership.directory();
     const request = {
@@ -294,8 +303,12 @@ export class Peers {
       wasAdmitted: membership.wasAdmitted(),
       areUpdatesAllowed: membership.areUpdatesAllowed(),
     };
-    const response = await connection.ping(request, { timeoutMs });
+    const response = await connection.ping(request, { timeoutMs }).catch((error: unknown) => {
+      health.missed(member, sentAtMonotonicMs);
+      throw error;
+    });
     const { epoch, purgeFloor } = openReplyHeader(response.header, member, this.#options);
+    health.answered(member, response);
     if (response.rivalAddress !== '') {
       this.#ports.onRival(response.rivalAddress);
       return;

@@ -8,6 +8,7 @@ import {
 } from '@kv/proto';
 import type { ClockFence, HybridLogicalClock } from '@kv/hlc';
 import { type Heartbeat, isChanging, memberNumbered } from '@kv/membership';
+import type { Health } from '@kv/replication';
 import type { Durability, StorageEngine } from '@kv/storage';
 
 import type { Epochs } from '../epochs/epochs.js';
@@ -38,6 +39,7 @@ export interface ClusterServicePorts {
   readonly changes: ChangeRequests;
   readonly changer: ViewChanger;
   readonly heartbeat: () => Heartbeat;
+  readonly health: Health;
   /** As this node sees them now. */
   readonly members: () => readonly Member[];
   /** Takes reads and writes: not while its clock is wrong, since clients take their time from those who serve. */
@@ -85,15 +87,18 @@ export function createClusterService(
         partitions: ownersIn(epochs.current.placement),
         keyHash: { algorithm: 'xxh32', seed: 0, shift },
       }),
-    // No clock, however broken, may make of the uptime a number that no reader decodes.
-    status: () =>
-      Promise.resolve(statusOf(options, ports, Math.max(0, Math.floor(clock.monotonicMs() - startedMs)))),
+    status: ({ probe }) => {
+      if (probe === true) ports.health.probeNow();
+      // No clock, however broken, may make of the uptime a number that no reader decodes.
+      const uptimeMs = Math.max(0, Math.floor(clock.monotonicMs() - startedMs));
+      return Promise.resolve(statusOf(options, ports, uptimeMs));
+    },
   };
 }
 
 function statusOf(
   { identity, durability, version }: ClusterServiceOptions,
-  { engine, hlc, fence, views, epochs, changer, heartbeat, isServing }: ClusterServicePorts,
+  { engine, hlc, fence, views, epochs, changer, heartbeat, health, isServing }: ClusterServicePorts,
   uptimeMs: number,
 ): StatusResponse {
   const { isAdmitted, isIntact, hasLostDisk, areVotesWhole, suspects, memoryBytes } = heartbeat();
@@ -101,6 +106,7 @@ function statusOf(
   return {
     ...{ id: identity.id, clusterId: identity.clusterId, version, durability, uptimeMs },
     serving: isServing(),
+    sick: health.sickness !== undefined,
     ...engine.stats(),
     // Operators watch the figure that the engine's capacity check compares with the limit.
     memoryBytes,

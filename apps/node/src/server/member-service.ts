@@ -50,6 +50,7 @@ export function createMemberService(
       else if (isStray(parts, request))
         await changer.dismiss({ reason: 'stray', message: strayMessage(request) });
       const { epoch } = checkedHeader(request.header, options);
+      const report = parts.health.report();
       // That a disk takes nothing now is no reason to call this member dead: it only says nothing about the directory.
       const { rivalAddress = '', judgement } = (await hear(request).catch(() => undefined)) ?? {};
       return {
@@ -62,6 +63,7 @@ export function createMemberService(
         openingId: membership.directory().openingId,
         rivalAddress,
         silent: peers.silent(),
+        ...report,
         areUpdatesAllowed: membership.areUpdatesAllowed(),
       };
     },

@@ -168,6 +168,24 @@ const kinds: Readonly<Record<OperationName, Kind>> = {
     },
     result: (result: WriteResult, { id }) => ({ id, set: fromWriteResult(result, undefined) }),
   },
+  fence: {
+    submit: (operation, submit) => {
+      const { key, lowerBound, upperBound } = operation;
+      if (lowerBound === 0 || upperBound === 0)
+        throw new KvError('invalid-argument', 'a fence needs both bounds of its update', {
+          outcome: 'not-applied',
+        });
+      const request = { key, update: { kind: 'read', isFence: true }, lowerBound: upperBound } as const;
+      return submit.update(request, operation, operation);
+    },
+    result: ({ before }: UpdateResult, operation) => ({
+      id: operation.id,
+      fence: {
+        notApplied: before.version.timestamp <= operation.lowerBound,
+        serverTime: operation.serverTime(),
+      },
+    }),
+  },
   replicaRead: {
     isRead: true,
     valueBytes: ({ record }: ReplicaReadResult) => record?.bytes.length ?? 0,

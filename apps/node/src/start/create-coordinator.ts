@@ -10,7 +10,7 @@ import type { NodeParts } from './parts.js';
 type CoordinatorSources = NodePorts &
   Stores &
   Clocks &
-  Pick<NodeParts, 'peers' | 'epochs'> &
+  Pick<NodeParts, 'peers' | 'health' | 'epochs'> &
   Pick<NodeComposition, 'observer'> & { readonly decisions: Decisions };
 
 export function createNodeCoordinator(
@@ -24,6 +24,7 @@ export function createNodeCoordinator(
     {
       ...{ ...coordinated, clock, timers, random, hlc, decisions, observer },
       forwarder: parts.peers,
+      health: parts.health,
       updatesRefusal: () => membership.updatesRefusal(),
       peek: (key) => engine.peek(key),
       purgeFloor: () => engine.purging.floor,

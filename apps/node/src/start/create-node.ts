@@ -15,12 +15,13 @@ import { StartFailure } from '../errors.js';
 import { drainMs } from '../limits.js';
 import { FillWatch } from '../membership/changes/fill-watch.js';
 import { ViewChanger } from '../membership/changes/view-changer.js';
+import { HealthMonitor } from '../membership/liveness/health-monitor.js';
 import { ownHeartbeat } from '../membership/liveness/own-heartbeat.js';
 import { Readiness } from '../membership/liveness/readiness.js';
 import { type Member, membersOf } from '../membership/views/members.js';
 import type { HeaderOptions } from '../messages/message-header.js';
 import type { Node } from '../node.js';
-import { connectionLimitsOf, defaults, type NodeOptions, timingOf } from '../options.js';
+import { connectionLimitsOf, defaults, memoryDirectory, type NodeOptions, timingOf } from '../options.js';
 import { Peers } from '../peers/peers.js';
 import type { NodePorts } from '../ports.js';
 import { warnIfOpen } from '../security/check-options.js';
@@ -81,13 +82,22 @@ async function openParts(
   const { engine, views, membership } = stores;
   const clocks = createClocks(stores, ports, composition);
 
-  // 3. The connections to the other members.
+  // 3. The connections to the other members, and the verdict on who is sick.
   const header = headerOptionsOf(stores);
   const shared = { ...ports, ...stores, ...clocks };
+  const health = new HealthMonitor(
+    options.dataDirectory === memoryDirectory ? undefined : options.dataDirectory,
+    {
+      ...shared,
+      probePeer: (member) => peers.refresh(({ number }) => number === member),
+    },
+  );
+  teardown.defer(() => health.close());
   const peers: Peers = new Peers(
     { ...header, timeoutMs: timing.probeTimeoutMs },
     {
       ...shared,
+      health,
       onAnswer: (member, floor) => {
         epochs.headroom.answered(member);
         epochs.current.background.purger.answered(member, floor);
@@ -105,7 +115,14 @@ async function openParts(
   views.listen({ onView: (view) => observer?.adopted?.(view) });
 
   // 5. The coordinator of reads, writes and updates.
-  const coordinator = createNodeCoordinator(options, { ...shared, peers, epochs, decisions, observer });
+  const coordinator = createNodeCoordinator(options, {
+    ...shared,
+    peers,
+    health,
+    epochs,
+    decisions,
+    observer,
+  });
   teardown.defer(() => coordinator.close());
   views.listen({ onView: () => coordinator.enter(epochs.current.coordinated) });
   views.listen({ onView: () => membership.reconsider() });
@@ -133,6 +150,7 @@ async function openParts(
     ...watching,
     header,
     peers,
+    health,
     epochs,
     coordinator,
     changer,

@@ -3,6 +3,7 @@ import type { Coordinator, Notifier, Watches } from '@kv/replication';
 
 import type { Epochs } from '../epochs/epochs.js';
 import type { ViewChanger } from '../membership/changes/view-changer.js';
+import type { HealthMonitor } from '../membership/liveness/health-monitor.js';
 import type { HeaderOptions } from '../messages/message-header.js';
 import type { Peers } from '../peers/peers.js';
 import type { Clocks } from './create-clocks.js';
@@ -12,6 +13,7 @@ import type { Stores } from './open-stores.js';
 export interface NodeParts extends Stores, Clocks {
   readonly header: HeaderOptions;
   readonly peers: Peers;
+  readonly health: HealthMonitor;
   readonly epochs: Epochs;
   readonly coordinator: Coordinator;
   readonly changer: ViewChanger;

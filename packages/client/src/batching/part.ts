@@ -1,5 +1,5 @@
 import type { KvError } from '@kv/errors';
-import { kvErrorFromMessage, type OperationResult } from '@kv/proto';
+import { kvErrorFromMessage, type Operation, type OperationResult } from '@kv/proto';
 
 import type { Contact } from '../discovery/member.js';
 import { QueuedRequest } from './request.js';
@@ -13,7 +13,7 @@ export interface Divided {
 }
 
 /** What that node is asked: exactly one of these. */
-export type PartMessage = Partial<Pick<QueuedRequest, 'get' | 'replicaRead' | 'replicaWrite'>>;
+export type PartMessage = Partial<Pick<Operation, 'get' | 'replicaRead' | 'replicaWrite' | 'fence'>>;
 
 /** One of several requests of an operation, each to a node of its own. */
 export class Part extends QueuedRequest {
@@ -21,14 +21,16 @@ export class Part extends QueuedRequest {
   result: OperationResult | undefined = undefined;
   /** Undefined as long as it has not failed. */
   error: KvError | undefined = undefined;
+  readonly fence: Operation['fence'];
   readonly contact: Contact;
   readonly #operation: Divided;
 
-  constructor(operation: Divided, { get, replicaRead, replicaWrite }: PartMessage, contact: Contact) {
+  constructor(operation: Divided, { get, replicaRead, replicaWrite, fence }: PartMessage, contact: Contact) {
     super(operation.bytes);
     this.get = get;
     this.replicaRead = replicaRead;
     this.replicaWrite = replicaWrite;
+    this.fence = fence;
     this.timeoutMs = operation.timeoutMs;
     this.contact = contact;
     this.#operation = operation;

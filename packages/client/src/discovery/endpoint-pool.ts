@@ -8,7 +8,7 @@ import type { DescribeResponse } from '@kv/proto';
 
 import { RequestQueue } from '../batching/request-queue.js';
 import { channels, type ConnectionEvent } from '../diagnostics.js';
-import { contactDoubtedMs, contactTimeoutMs, memberRetryMsFirst, memberRetryMsMax } from '../limits.js';
+import { contactTimeoutMs, memberRetryMsFirst, memberRetryMsMax } from '../limits.js';
 import type { SystemPorts } from '../ports.js';
 import { closedError, failedAt } from '../retries/failure.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
@@ -68,7 +68,7 @@ export class EndpointPool {
 
   /** The current endpoint, if it is known to answer. */
   get known(): Contact | undefined {
-    return this.#listed[this.#current]!.contact;
+    return usable(this.#listed[this.#current]!);
   }
 
   /** An endpoint that answers, of whichever cluster. The largest cluster comes first, since a stray node is alone. */
@@ -80,7 +80,8 @@ export class EndpointPool {
 
   /** The current endpoint, or the next node that is known to answer, members of the cluster included. */
   reachable(): Contact | undefined {
-    const member = this.#candidates.find(({ contact }) => contact !== undefined);
+    const candidates = this.#candidates;
+    const member = candidates.find(usable) ?? candidates.find(({ contact }) => contact !== undefined);
     if (member === undefined) return undefined;
     // The current one may only be slower to answer. Moving would bring all clients to the fastest node.
     const isAwaited = this.#listed[this.#current]!.healthCheck !== undefined;
@@ -102,13 +103,14 @@ export class EndpointPool {
   blame(contact: Contact): void {
     const member = this.member(contact.endpoint);
     // Else it has answered again since, and the failure is of before.
-    if (member.contact !== contact) return;
-    this.#lose(member);
-    // What took one may have taken others: a connection that was idle since may be dead at the other end.
-    const longAgoMs = this.#ports.clock.monotonicMs() - contactDoubtedMs;
-    for (const other of this.#members.values()) {
-      if (other.base.queue.heardAtMs <= longAgoMs) forget(other);
-    }
+    if (member.contact === contact) this.#lose(member);
+  }
+
+  /** Whether another node is known to answer, and is not sick. */
+  hasAlternativeTo({ queue }: Contact): boolean {
+    for (const { base, contact, health } of this.#members.values())
+      if (base.queue !== queue && contact !== undefined && health?.isSick !== true) return true;
+    return false;
   }
 
   /** This very address, listed or not, whether it answers or not. */
@@ -118,7 +120,14 @@ export class EndpointPool {
     const connection = this.#ports.transport.connect(endpoint);
     if (!this.#keepsProcessAlive) connection.unref?.();
     const base = { endpoint, connection, queue: new RequestQueue(connection, this.#ports) };
-    const member: Member = { base, isSilent: false, wasOfCluster: false, retryAtMs: -Infinity, failures: 0 };
+    const member: Member = {
+      base,
+      isSilent: false,
+      isOverdue: false,
+      wasOfCluster: false,
+      retryAtMs: -Infinity,
+      failures: 0,
+    };
     // The next connection may lead to another cluster, and no operation would fail to show that.
     connection.onDisconnect?.(() => this.#lose(member));
     this.#members.set(endpoint, member);
@@ -127,7 +136,7 @@ export class EndpointPool {
 
   /** If it is known to answer; else it is asked meanwhile, so that it may be next time. */
   reach(member: Member): Contact | undefined {
-    if (member.contact !== undefined || member.healthCheck !== undefined) return member.contact;
+    if (member.contact !== undefined || member.healthCheck !== undefined) return usable(member);
     if (this.#ports.clock.monotonicMs() < member.retryAtMs) return undefined;
     void this.#checkOnce(member).then(() => this.#noteChecked(member));
     return undefined;
@@ -240,6 +249,7 @@ export class EndpointPool {
       this.#refuse(member, error);
       return;
     }
+    member.base.queue.heardAtMs = clock.monotonicMs();
     member.isSilent = false;
     member.failure = undefined;
     this.#accept(member);
@@ -258,8 +268,10 @@ export class EndpointPool {
     }
     member.wasOfCluster = true;
     this.outage.end();
+    // A sick node is still the best one if all others are down: it serves level ONE, and its errors say what is missing.
+    const isAvoided = health.isSick && this.hasAlternativeTo(member.base);
     // One that waits for its clock, which was far ahead, tells a time that the others do not have.
-    if (health.isServing) {
+    if (health.isServing && !isAvoided) {
       this.#ports.timestamps.observe(health.serverTime, health.toldAtMs);
       member.contact = { ...member.base };
       publish(member, 'up');
@@ -291,6 +303,10 @@ export class EndpointPool {
     // Only the first of many operations that fail together moves on; the others would skip a healthy endpoint.
     if (this.#listed[this.#current] === member) this.#current = (this.#current + 1) % this.size;
   }
+}
+
+function usable({ contact, isOverdue }: Member): Contact | undefined {
+  return isOverdue ? undefined : contact;
 }
 
 function forget(member: Member): void {

@@ -12,6 +12,8 @@ import type { CallOptions, ClientConnection } from '../transport/transport.js';
 
 export interface Health {
   readonly isServing: boolean;
+  /** The node is cut off from its peers, or its disk hangs. */
+  readonly isSick: boolean;
   /** The node holds no key. */
   readonly isEmpty: boolean;
   readonly serverTime: number;
@@ -38,7 +40,7 @@ export async function healthOf(
     clusterAt(connection, call),
   ]);
   const { serving: isServing, keys, serverTime, toldAtMs } = status;
-  return { isServing, isEmpty: keys === 0, serverTime, toldAtMs, cluster };
+  return { isServing, isSick: status.sick === true, isEmpty: keys === 0, serverTime, toldAtMs, cluster };
 }
 
 export function clusterOf({ clusterId, epoch, members }: DescribeResponse): Cluster {

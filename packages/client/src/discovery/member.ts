@@ -25,6 +25,8 @@ export interface Member {
   failure?: KvError | undefined;
   /** A health check waited in vain for it, and none was answered since. */
   isSilent: boolean;
+  /** Its answer to a status check is overdue, so operations go to other nodes meanwhile. */
+  isOverdue: boolean;
   /** It has answered as a node of the client's cluster at some time. */
   wasOfCluster: boolean;
   /** The id of another cluster that answered here while the client's own was running. */

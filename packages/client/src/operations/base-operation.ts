@@ -103,7 +103,7 @@ export abstract class Operation<T = unknown, R = unknown>
     return false;
   }
 
-  /** Whether another attempt may follow one whose outcome is unknown (protocol rule 31). */
+  /** Whether it may be sent again, without a fence, after an attempt whose outcome is unknown (protocol rule 31). */
   get isRepeatable(): boolean {
     return true;
   }
@@ -111,6 +111,11 @@ export abstract class Operation<T = unknown, R = unknown>
   /** Whether another attempt may follow those so far. */
   get isRetried(): boolean {
     return true;
+  }
+
+  /** Whether its next attempt has to find out what became of the last one (protocol rule 58). */
+  get needsFence(): boolean {
+    return false;
   }
 
   get needs(): Needs | undefined {

@@ -1,24 +1,37 @@
 import type { Outcome } from '@kv/errors';
+import type { FenceRequest } from '@kv/proto';
 
+import { type Divided, Part } from '../batching/part.js';
+import type { Contact } from '../discovery/member.js';
+import { attemptsMax } from '../retries/failure.js';
 import { roomInMs, type TimestampBounds } from '../retries/timestamp-bounds.js';
-import { Operation } from './base-operation.js';
+import { type AttemptEnd, Operation } from './base-operation.js';
 
 /** The part of a request that says which timestamps its version may have. */
 interface BoundedRequest {
   stampAbove?: number | undefined;
   stampNotAfter?: number | undefined;
+  readonly ifVersion?: { readonly timestamp: number } | undefined;
 }
 
 /**
- * An operation that writes. Each attempt is fenced by the bounds of its timestamp (protocol rule 11), so that an attempt which was given
+ * An operation that writes. Each attempt carries bounds for its timestamp (protocol rule 11), so that an attempt which was given
  * up cannot overwrite what this client writes later.
+ *
+ * An update must not simply be repeated after an unknown outcome. Its next attempt is a fence (rule 58), which closes the range between those
+ * bounds and tells whether the key was written in it. If it was not, the update is sent again. If it was, the outcome stays unknown.
  */
-export abstract class BoundedWrite<T, R> extends Operation<T, R> {
+export abstract class BoundedWrite<T, R> extends Operation<T, R> implements Divided {
   /** Some attempt may have taken effect, as a version up to the lower bound of the next one. */
   protected mayHaveEffect = false;
   /** The latest version that the attempt under way may get. */
   protected upper = 0;
   #lower = 0;
+  /** The lower bound of the attempt in flight. */
+  #above = 0;
+  /** Set from the unknown outcome of an update until a fence has answered. */
+  #fence: FenceRequest | undefined = undefined;
+  #fencePart: Part | undefined = undefined;
 
   protected abstract get timestamps(): TimestampBounds;
 
@@ -30,8 +43,39 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
     return this.mayHaveEffect ? 'unknown' : 'not-applied';
   }
 
-  override get isRetried(): boolean {
-    return this.isRepeatable || !this.mayHaveEffect;
+  override get needsFence(): boolean {
+    return this.#fence !== undefined;
+  }
+
+  override start(contact: Contact): void {
+    if (this.#fence === undefined) {
+      super.start(contact);
+      return;
+    }
+    this.timeoutMs = Math.max(1, Math.ceil(this.dueAtMs - this.attempts!.ports.clock.monotonicMs()));
+    this.#fencePart = new Part(this, { fence: this.#fence }, contact);
+    contact.queue.add(this.#fencePart);
+  }
+
+  /** The fence has been answered, or has failed. */
+  partOver({ result, error }: Part, nowMs: number): void {
+    const attempts = this.attempts!;
+    this.#fencePart = undefined;
+    if (error !== undefined && attemptsMax(error) === Infinity) attempts.failed(this, error, nowMs);
+    // Nodes before release 0.4 refuse a fence, and the outcome stays unknown then too.
+    else if (result?.fence?.notApplied !== true) attempts.stop(this, nowMs);
+    else {
+      this.timestamps.observe(result.fence.serverTime, nowMs);
+      this.#fence = undefined;
+      this.mayHaveEffect = false;
+      attempts.send(this, this.contact!, nowMs);
+    }
+  }
+
+  override end(end: AttemptEnd): void {
+    super.end(end);
+    this.#fencePart?.withdraw();
+    this.#fencePart = undefined;
   }
 
   /**
@@ -45,13 +89,18 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
     const upper = timestamps.upper(this.endsAtMs - nowMs, nowMs);
     const waitMs = roomInMs(lower, upper);
     if (waitMs > 0) return waitMs;
-    request.stampAbove = lower;
+    const known = request.ifVersion?.timestamp ?? 0;
+    this.#above = this.isRepeatable ? lower : Math.max(lower, timestamps.present({ upper, known }, nowMs));
+    request.stampAbove = this.#above;
     request.stampNotAfter = upper;
     this.upper = upper;
     return 0;
   }
 
   protected override abandon(): void {
+    if (this.#fence !== undefined) return;
+    if (!this.isRepeatable)
+      this.#fence = { key: this.key, stampAbove: this.#above, stampNotAfter: this.upper };
     this.mayHaveEffect = true;
     this.#lower = Math.max(this.#lower, this.upper);
     this.timestamps.abandon(this.key, this.upper, this.attempts!.ports.clock.monotonicMs());

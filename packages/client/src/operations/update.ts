@@ -23,7 +23,7 @@ export interface UpdateContext<T, Name extends UpdateName> {
 }
 
 /**
- * A conditional put or delete, or an increment. It is sent again only after `not-applied` (protocol rule 31): a second increment would
+ * A conditional put or delete, or an increment. It is sent again only after `not-applied` or a fence (protocol rules 31 and 58): a second increment would
  * count twice, and a second conditional put would report a conflict with the first.
  */
 export class Update<T, Name extends UpdateName> extends BoundedWrite<T, UpdateResponse<Name>> {

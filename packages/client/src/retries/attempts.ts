@@ -9,6 +9,7 @@ import type { BusyPoll } from '../batching/busy-poll.js';
 import { channels, type OperationEvent, type RetryEvent } from '../diagnostics.js';
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
 import type { Contact } from '../discovery/member.js';
+import type { NodeChecks } from '../discovery/node-checks.js';
 import {
   attemptMsMin,
   backoffMsFirst,
@@ -18,11 +19,12 @@ import {
 } from '../limits.js';
 import type { AttemptEnd, Operation, Waiter } from '../operations/base-operation.js';
 import type { Pace } from '../operations/pace.js';
-import type { SystemPorts } from '../ports.js';
+import type { SystemPorts, Timers } from '../ports.js';
 import type { Router } from '../routing/router.js';
 import type { TwoOwners } from '../routing/two-owners.js';
 import { backoffMs } from './backoff.js';
 import { attemptsMax, closedError, failedAt } from './failure.js';
+import { LateOperations } from './late-operations.js';
 import { Schedule } from './schedule.js';
 
 export interface AttemptsOptions {
@@ -33,16 +35,20 @@ export interface AttemptsOptions {
 
 export interface AttemptsPorts extends SystemPorts {
   readonly endpoints: EndpointPool;
+  readonly checks: NodeChecks;
   readonly router: Router;
   readonly busyPoll: BusyPoll;
   readonly pace: Pace;
   readonly twoOwners: TwoOwners;
+  /** These timers do not keep the process alive after `unref()`. */
+  readonly backgroundTimers: Timers;
 }
 
 export class Attempts {
   readonly #options: AttemptsOptions;
   readonly ports: AttemptsPorts;
   readonly #schedule: Schedule<Operation>;
+  readonly #late: LateOperations;
   #bytes = 0;
   /** Under way: a cluster in trouble must not be flooded by thousands that come back together. */
   #retries = 0;
@@ -52,6 +58,7 @@ export class Attempts {
     this.#options = options;
     this.ports = ports;
     this.#schedule = new Schedule((operation, nowMs) => this.#due(operation, nowMs), ports);
+    this.#late = new LateOperations(this.#schedule, { ...ports, timers: ports.backgroundTimers });
   }
 
   /** Operations and bytes under way. */
@@ -74,6 +81,7 @@ export class Attempts {
     operation.endsAtMs = nowMs + operation.bounds.timeoutMs;
     this.#bytes += operation.bytes;
     this.#schedule.add(operation);
+    this.#late.watch();
     this.ports.busyPoll.expect(nowMs);
     this.ports.endpoints.watch(nowMs);
     const { signal } = operation.bounds;
@@ -107,7 +115,7 @@ export class Attempts {
 
   /**
    * The attempt may take half of the time that is left: a node that is silent must leave some for another. The last quarter at once.
-   * An attempt that cannot be repeated gets all the time, since giving up on it would end the operation `unknown`.
+   * An update gets all the time unless its node turns out to be sick, since giving up on it might end it `unknown`.
    */
   extend(operation: Operation, nowMs: number): void {
     const { endsAtMs, isRetried, isRepeatable, bounds } = operation;
@@ -125,7 +133,7 @@ export class Attempts {
 
   /** The attempt failed. Ends the operation, or tries again after a pause. */
   failed(operation: Operation, error: KvError, nowMs: number): void {
-    const { contact, kind } = operation;
+    const { contact, kind, needsFence: wasFence } = operation;
     const { endpoints, router } = this.ports;
     this.#endAttempt(operation, error);
     const failure = contact === undefined ? error : failedAt(contact, error);
@@ -153,7 +161,15 @@ export class Attempts {
       const event: RetryEvent = { kind, endpoint: contact?.endpoint, error: failure };
       channels.retry.publish(event);
     }
-    this.#pause(operation, this.#pauseMs(operation, failure), nowMs);
+    // Updates that failed together are fenced together. Otherwise the first one to be repeated would leave the others of its key in doubt.
+    const isUrgent = operation.needsFence && !wasFence;
+    this.#pause(operation, isUrgent ? 0 : this.#pauseMs(operation, failure), nowMs);
+  }
+
+  /** Ends the operation with the failure of its attempts so far. */
+  stop(operation: Operation, nowMs: number): void {
+    this.#endAttempt(operation, 'given-up');
+    this.#conclude(operation, nowMs);
   }
 
   /** It is over; its waiter is the caller's to tell. */
@@ -177,6 +193,8 @@ export class Attempts {
       this.#giveUp(last, () => closedError(last.outcome));
     }
     this.#schedule.rest();
+    this.#late.close();
+    this.ports.checks.close();
   }
 
   #refusal({ bytes, bounds: { signal }, outcome }: Operation): unknown {
@@ -199,10 +217,25 @@ export class Attempts {
       this.#retries += 1;
       operation.isRetry = true;
     }
-    const contact = operation.first ?? this.ports.router.begin(operation, operation.contact);
+    const { first } = operation;
     operation.first = undefined;
+    if (first === undefined) this.#route(operation, nowMs);
+    else this.send(operation, first, nowMs);
+  }
+
+  #route(operation: Operation, nowMs: number): void {
+    const { router, checks, clock } = this.ports;
+    const contact = router.begin(operation, operation.contact);
     if (contact === undefined) this.#seek(operation, nowMs);
-    else this.send(operation, contact, nowMs);
+    else if (!checks.isDue(contact, nowMs)) this.send(operation, contact, nowMs);
+    else {
+      router.over(operation);
+      operation.state = 'seeking';
+      this.#schedule.set(operation, operation.endsAtMs, nowMs);
+      void checks.check(contact, { probe: false }).then(() => {
+        if (operation.state === 'seeking') this.#route(operation, clock.monotonicMs());
+      });
+    }
   }
 
   /** Nobody is known to answer now. */
@@ -240,10 +273,7 @@ export class Attempts {
   #due(operation: Operation, nowMs: number): void {
     if (operation.state === 'sent') operation.expire(nowMs);
     else if (nowMs < operation.endsAtMs) this.#next(operation, nowMs);
-    else {
-      this.#endAttempt(operation, 'given-up');
-      this.#conclude(operation, nowMs);
-    }
+    else this.stop(operation, nowMs);
   }
 
   #endAttempt(operation: Operation, end: AttemptEnd): void {

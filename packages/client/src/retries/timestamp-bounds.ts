@@ -12,6 +12,8 @@ import { nameOf } from '@kv/watch';
 import {
   boundKeptMs,
   expiryClockMsMax,
+  fastestClockKeptMs,
+  fastestClockShareMax,
   reservedKeptMs,
   reservedVersionsMax,
   timestampWindowMs,
@@ -22,6 +24,11 @@ export class TimestampBounds {
   /** The last time that a server told, and when. */
   #serverTime: Timestamp | undefined;
   #toldAtMs = 0;
+  /** How far the fastest clock of a node is ahead of the monotonic clock, and when that node told its time. */
+  #fastestOffsetMs = -Infinity;
+  #fastestToldAtMs = -Infinity;
+  /** The highest version of a write of this client. It may come from a node that the client never hears from. */
+  #highestWritten = 0;
   /**
    * Upper bounds of attempts that were given up, by key. Oldest first, since an entry that changes moves to the end: so the map
    * holds no more than the keys of the last seconds.
@@ -42,6 +49,10 @@ export class TimestampBounds {
     if (!(serverTime > 0 && isTimestamp(serverTime))) return;
     this.#serverTime = serverTime;
     this.#toldAtMs = nowMs;
+    const offsetMs = serverTime / timestampsPerMs - nowMs;
+    if (offsetMs < this.#fastestOffsetMs && nowMs - this.#fastestToldAtMs < fastestClockKeptMs) return;
+    this.#fastestOffsetMs = offsetMs;
+    this.#fastestToldAtMs = nowMs;
   }
 
   /** What time servers have: never ahead of the one that told it. @throws KvError, not applied, if none has */
@@ -67,6 +78,20 @@ export class TimestampBounds {
     return this.#abandoned.get(nameOf(key)) ?? 0;
   }
 
+  /**
+   * Estimates a timestamp above every version that has been issued so far. An update lies above it, so that a fence can tell the update
+   * from earlier writes (protocol rule 58). A wrong estimate only makes an outcome `unknown` that could have been known.
+   *
+   * @param range `upper` is the update's upper bound, and `known` is the version in its condition or 0
+   */
+  present({ upper, known }: { readonly upper: number; readonly known: number }, nowMs: number): number {
+    const fastestMs = Math.floor(this.#fastestOffsetMs + nowMs) + 1;
+    const estimate = Math.max(fastestMs * timestampsPerMs, this.#highestWritten, known);
+    // A clock that is far ahead must leave the update room below its upper bound.
+    const serverTime = this.serverTime(nowMs);
+    return Math.min(estimate, serverTime + Math.floor((upper - serverTime) * fastestClockShareMax));
+  }
+
   /** Of an attempt that leaves now. */
   upper(leftMs: number, nowMs: number): Timestamp {
     return plusMs(this.serverTime(nowMs), Math.max(1, Math.min(timestampWindowMs, Math.floor(leftMs))));
@@ -83,6 +108,7 @@ export class TimestampBounds {
 
   /** A quorum acknowledged a write of the key as this version: later writes meet it. */
   acknowledge(key: Uint8Array, timestamp: number): void {
+    if (timestamp > this.#highestWritten) this.#highestWritten = timestamp;
     if (this.#abandoned.size === 0) return;
     const name = nameOf(key);
     // A write that ran beside the abandoned attempt may be acknowledged below its bound, and protects nothing.

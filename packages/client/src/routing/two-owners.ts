@@ -17,6 +17,7 @@ import {
 
 import { type Divided, Part, type PartMessage } from '../batching/part.js';
 import type { Contact } from '../discovery/member.js';
+import type { NodeChecks } from '../discovery/node-checks.js';
 import { twoOwnersBytesMax, twoOwnersOperationsMax } from '../limits.js';
 import { outcomeOf } from '../retries/failure.js';
 import { CircuitBreaker } from './circuit-breaker.js';
@@ -26,11 +27,16 @@ import type { Routed, Router } from './router.js';
 export class TwoOwners {
   readonly #isOn: boolean;
   readonly #router: Router;
+  readonly #checks: NodeChecks;
   readonly #breaker = new CircuitBreaker();
 
-  constructor({ isOn }: { readonly isOn: boolean }, { router }: { readonly router: Router }) {
+  constructor(
+    { isOn }: { readonly isOn: boolean },
+    { router, checks }: { readonly router: Router; readonly checks: NodeChecks },
+  ) {
     this.#isOn = isOn;
     this.#router = router;
+    this.#checks = checks;
   }
 
   /** The other owner; undefined: a node shall coordinate. @param nowMs by the monotonic clock, here and below */
@@ -44,7 +50,10 @@ export class TwoOwners {
     // With many under way the nodes' messages to each other cost less than the client's second one.
     if (router.underWay > twoOwnersOperationsMax || operation.bytes > twoOwnersBytesMax) return undefined;
     if (router.isContended(operation) || !this.#breaker.allows(nowMs)) return undefined;
-    return router.another(operation.key, first);
+    const second = router.another(operation.key, first);
+    if (second === undefined || !this.#checks.isDue(second, nowMs)) return second;
+    void this.#checks.check(second, { probe: false });
+    return undefined;
   }
 
   /** A node has to coordinate after all. */

@@ -11,6 +11,7 @@ import type { Ownership } from '../quorum/ownership.js';
 import type { ReadRepair } from '../repair/read-repair.js';
 import type { OwnerOrder } from './batching/owner-order.js';
 import type { Counters } from './counters.js';
+import type { Health } from './health.js';
 import type { CoordinatorObserver } from './observer.js';
 import type { CallOptions } from './requests.js';
 import type { PageQueue } from './scans/page-queue.js';
@@ -37,6 +38,8 @@ export interface CoordinatorPorts {
   readonly updatesRefusal?: (() => KvError | undefined) | undefined;
   /** Default: this member keeps the queues of all its updates itself. */
   readonly forwarder?: Forwarder | undefined;
+  /** Without it every member counts as well. */
+  readonly health?: Health | undefined;
   /** For the pauses between ballots. Default: they are not random. */
   readonly random?: Random | undefined;
   readonly timestamps: TimestampIssuer;

@@ -10,6 +10,7 @@ import { OwnerOrder } from './batching/owner-order.js';
 import { checkKey, checkRange, checkScan } from './check-request.js';
 import { type Context, type CoordinatorPorts, type Lasting, partitionOfKey } from './context.js';
 import { type CoordinatorCounters, createCounters } from './counters.js';
+import { checkCanRead } from './health.js';
 import { Comparisons } from './reads/comparisons.js';
 import { Read } from './reads/read.js';
 import { createReader, type Reader, type ReaderPorts } from './reads/reader.js';
@@ -94,10 +95,14 @@ export function createCoordinator(options: CoordinatorOptions, ports: Coordinato
     touch: async (request, call) => (await touchEntry(request, call)).found,
     touchEntry,
     async *scan(request, call = {}) {
-      yield* scanAcrossEpochs(newest, checkScan(request), call);
+      const scan = checkScan(request);
+      checkCanRead(newest(), request.consistency);
+      yield* scanAcrossEpochs(newest, scan, call);
     },
     range: async (request, call = {}) => {
-      const { records: entries, rest } = await rangeAcrossEpochs(newest, checkRange(request), call);
+      const range = checkRange(request);
+      checkCanRead(newest(), request.consistency);
+      const { records: entries, rest } = await rangeAcrossEpochs(newest, range, call);
       return { entries, rest };
     },
     ownersOf: ({ bytes, isPrefix }) =>
@@ -146,7 +151,7 @@ function createContext(
 ): Context {
   const options = readyOptions(coordinatorOptions);
   const { placement, replica, clock, timers } = ports;
-  const ownerOrder = new OwnerOrder(options);
+  const ownerOrder = new OwnerOrder(options, ports.health?.avoided);
   const sending = { clock, options, ownerOrder, replica, timers };
   // Field by field: a spread would give each epoch's context another hidden class, and V8 would compile every operation anew.
   return {
@@ -166,6 +171,7 @@ function createContext(
     purgeFloor: ports.purgeFloor,
     updatesRefusal: ports.updatesRefusal,
     forwarder: ports.forwarder,
+    health: ports.health,
     random: ports.random,
     observer: ports.observer,
     peek: ports.peek?.bind(ports),

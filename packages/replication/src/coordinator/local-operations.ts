@@ -25,6 +25,7 @@ import {
   reserveAhead,
   serverTime,
 } from './context.js';
+import { checkCanWrite } from './health.js';
 import { isOutlived } from './reads/stale-time.js';
 import type {
   CallOptions,
@@ -135,6 +136,7 @@ export function writeLocally(
   const operationId = checkReplicaWrite(request);
   const { key, value, ttlMs = 0, version, wantPrevious, leads } = request;
   checkTwoAreQuorum(context, key, 'not-applied');
+  checkCanWrite(context, 'one', key);
   const { decisions, deferred } = context;
   const records = context.records.encodeAll([recordOf({ key, value, ttlMs, operationId }, version)]);
   const operation = new LocalOperation(caller, (answer) =>

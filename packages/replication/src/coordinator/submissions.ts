@@ -13,6 +13,7 @@ import {
   checkWrite,
 } from './check-request.js';
 import { type Context, reserveAhead, serverTime } from './context.js';
+import { checkCanRead, checkCanWrite } from './health.js';
 import { readLocally, writeLocally } from './local-operations.js';
 import { Read } from './reads/read.js';
 import type {
@@ -65,31 +66,47 @@ export interface Submissions {
 
 /** @param current of the newest view */
 export function createSubmissions(current: () => Batcher): Submissions {
-  const write = (checked: CheckedWrite, options: CallOptions, caller: Caller<WriteResult>) =>
-    started(new Write(current(), checked, options, caller));
+  const write = (checked: CheckedWrite, options: CallOptions, caller: Caller<WriteResult>) => {
+    const batcher = current();
+    checkCanWrite(batcher.context, checked.consistency, checked.key);
+    return started(new Write(batcher, checked, options, caller));
+  };
+  /** @throws KvError unless this node can take an update of the key now */
+  const updating = (key: Uint8Array): Context => {
+    const context = offering(current().context);
+    checkCanWrite(context, 'quorum', key);
+    return context;
+  };
   return {
     get: checked((request, options, caller) => {
       checkKey(request.key);
       const read = { key: request.key, level: checkLevel(request.consistency) };
-      return started(new Read(current(), read, options, caller));
+      const batcher = current();
+      checkCanRead(batcher.context, read.level, read.key);
+      return started(new Read(batcher, read, options, caller));
     }),
     put: checked((request, options, caller) => write(checkPut(request), options, caller)),
     delete: checked((request, options, caller) => write(checkWrite(request), options, caller)),
-    reserve: checked((request, options, caller) =>
-      started(new Reservation(current(), checkReservation(request), options, caller)),
-    ),
+    reserve: checked((request, options, caller) => {
+      const checked = checkReservation(request);
+      checkCanWrite(current().context, 'quorum', checked.key);
+      return started(new Reservation(current(), checked, options, caller));
+    }),
     update: checked((request, options, caller) => {
       const checked = checkUpdate(request);
-      return offering(current().context).updates.submit(checked, options, caller);
+      return updating(checked.key).updates.submit(checked, options, caller);
     }),
     set: checked(({ value, ...rest }, options, caller) => {
       const request = { ...rest, consistency: 'quorum' } as const;
       const checked = value === undefined ? checkWrite(request) : checkPut({ ...request, value });
-      return queueWrite(offering(current().context), { write: checked, sent: [] }, options, caller);
+      return queueWrite(updating(checked.key), { write: checked, sent: [] }, options, caller);
     }),
-    forwarded: checked((request, options, caller) =>
-      current().context.updates.queue(checkUpdate(request), options, caller),
-    ),
+    forwarded: checked((request, options, caller) => {
+      const { context } = current();
+      const checked = checkUpdate(request);
+      checkCanWrite(context, 'quorum', checked.key);
+      return context.updates.queue(checked, options, caller);
+    }),
     replicaRead: checked((request, options, caller) =>
       readLocally(current().context, request, options, caller),
     ),

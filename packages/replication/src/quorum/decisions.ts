@@ -88,8 +88,8 @@ export interface Decisions {
   readonly expiryTime: (times: { readonly ballot: Timestamp; readonly replied: Timestamp }) => Timestamp;
   /** Rule 27: the last state of a ballot is written. */
   readonly writesState: (facts: { readonly isChanged: boolean }) => boolean;
-  /** Rule 29: a read may answer a batch. */
-  readonly readsFirst: (facts: { readonly hasTried: boolean }) => boolean;
+  /** Rules 29 and 58: a read may answer a batch. */
+  readonly readsFirst: (facts: { readonly hasTried: boolean; readonly hasFence: boolean }) => boolean;
   /** Rule 31: the functions run on a base that is none of the batch's tries. */
   readonly runsAgain: (facts: { readonly isInDoubt: boolean }) => boolean;
   /** Rule 31: an update that failed at one owner may be forwarded to the next. */
@@ -157,7 +157,7 @@ export const soundDecisions: Decisions = {
   updateVersion: ({ version }) => version,
   expiryTime: ({ ballot, replied }) => (replied > ballot ? replied : ballot),
   writesState: () => true,
-  readsFirst: ({ hasTried }) => !hasTried,
+  readsFirst: ({ hasTried, hasFence }) => !hasTried && !hasFence,
   runsAgain: ({ isInDoubt }) => !isInDoubt,
   forwardsAgain: ({ isTraceless }) => isTraceless,
 };

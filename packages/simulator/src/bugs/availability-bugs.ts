@@ -1,6 +1,7 @@
-import { type Decisions, soundDecisions } from '@kv/replication';
+import { createLocalReplica, type Decisions, soundDecisions } from '@kv/replication';
 
 import type { DeliberateBug } from './deliberate-bug.js';
+import { changingConnections } from './seams.js';
 
 /** Of a node, before the mistake shows. */
 const soundVerdicts = 200;
@@ -22,5 +23,25 @@ export const availabilityBugs: readonly DeliberateBug[] = [
       };
       return { decisions: { writeVerdict } };
     },
+  },
+  {
+    name: 'stop-ignores-leases',
+    breaks:
+      'an owner stops between its promise and the record, so an update ends unknown in a graceful restart',
+    rule: '26',
+    checker: 'available',
+    profile: 'updates-calm',
+    composition: () => ({ localReplica: (ports) => createLocalReplica({ ...ports, leaseDrain: undefined }) }),
+  },
+  {
+    name: 'sickness-not-told',
+    breaks: 'clients never hear that a node is cut off, so their updates wait there until the deadline',
+    rule: '59',
+    checker: 'available',
+    profile: 'sick-node',
+    composition: () => ({}),
+    clientTransport: changingConnections((sound) => ({
+      status: async (request, options) => ({ ...(await sound.status(request, options)), sick: false }),
+    })),
   },
 ];

@@ -1,4 +1,5 @@
 /** Where a bug is put into a node: in what its coordinator decides, or around its engine or local replica. All else is production's. */
+import type { ClientConnection, ClientTransport } from '@kv/client';
 import type { NodeComposition } from '@kv/node';
 import { createLocalReplica, type Decisions, type LocalReplicaPorts, type Replica } from '@kv/replication';
 import type { StorageEngine } from '@kv/storage';
@@ -37,6 +38,18 @@ export function replicaOver(
   change: (engine: StorageEngine) => Partial<StorageEngine>,
 ): Replica {
   return createLocalReplica({ ...ports, engine: changed(ports.engine, change(ports.engine)) });
+}
+
+/** The connections of clients do some things differently. */
+export function changingConnections(
+  change: (sound: ClientConnection) => Partial<ClientConnection>,
+): (transport: ClientTransport) => ClientTransport {
+  return (transport) => ({
+    connect: (endpoint) => {
+      const sound = transport.connect(endpoint);
+      return changed(sound, change(sound));
+    },
+  });
 }
 
 /** The same object, but for what is replaced; its methods go on working on what they belong to. */

@@ -62,6 +62,7 @@ export const faultKinds = {
   'staged-slow-link': { weight: 0, durationMsMax: 0 },
   'staged-stopped-process': { weight: 0, durationMsMax: 0 },
   'staged-given-up-writes': { weight: 0, durationMsMax: 0 },
+  'staged-sick-node': { weight: 0, durationMsMax: 0 },
   // The clocks of a majority, and only where nobody's disk loses anything.
   'staged-clocks-together': { weight: 0, durationMsMax: 0 },
   'staged-clocks-in-turn': { weight: 0, durationMsMax: 0 },
@@ -88,6 +89,7 @@ export const faultKinds = {
   'staged-late-touch': { weight: 0, durationMsMax: 0 },
   'staged-lost-answer': { weight: 0, durationMsMax: 0 },
   'staged-restart-under-load': { weight: 0, durationMsMax: 0 },
+  'staged-stop-amid-ballot': { weight: 0, durationMsMax: 0 },
   // With a watch of its own.
   'staged-watch-race': { weight: 0, durationMsMax: 0 },
 } as const satisfies Record<string, { readonly weight: number; readonly durationMsMax: number }>;

@@ -46,6 +46,8 @@ export class ClientUpdates {
   /** By key and mark: the versions that the client does not hand on, as the responses told them. */
   readonly #told = new Map<string, Version | undefined>();
 
+  #fences = 0;
+
   constructor(number: number, ports: ClientUpdatesPorts) {
     this.#number = number;
     this.#ports = ports;
@@ -56,6 +58,7 @@ export class ClientUpdates {
   }
 
   onResponse(method: string, response: unknown, request: unknown): void {
+    if (method === 'kv.Fence') this.#fences += 1;
     const mark = markOnWire(method, request);
     if (mark === undefined) return;
     const key = latin1((request as { key: Buffer }).key);
@@ -69,6 +72,7 @@ export class ClientUpdates {
     const { request, mark } = this.#requestOf(operation);
     const update = recorder.update({ client: this.#number, key, request });
     evidence.updates.begin(key, mark, { update, sentMs: world.nowMs });
+    const fences = this.#fences;
     const ended = this.#send(key, { request, mark }, limits).then(
       (answer) => {
         update.ended(answer);
@@ -77,7 +81,9 @@ export class ClientUpdates {
         return answer.kind;
       },
       (error: unknown) => {
-        update.ended((isKvError(error) ? error.outcome : undefined) ?? 'unknown');
+        // The checkers take `not-applied` to mean that no replica holds the update, and a fenced one may lie on a sick replica (rule 58).
+        const outcome = isKvError(error) && this.#fences === fences ? error.outcome : undefined;
+        update.ended(outcome ?? 'unknown');
         throw error;
       },
     );
@@ -85,15 +91,15 @@ export class ClientUpdates {
   }
 
   /** Every other one waits for the lock. Most hold it briefly, and some for longer than one lease. */
-  lock({ id, key }: PlannedOperation, limits: Limits): Begun {
+  lock({ id, key, hold: planned }: PlannedOperation, limits: Limits): Begun {
     const { client, recorder, evidence } = this.#ports;
     const recorded = recorder.lock({ client: this.#number, key });
-    const options = { ...limits, ttlMs: lockTtlMs };
+    const options = { ...limits, ttlMs: planned?.ttlMs ?? lockTtlMs };
     const hold = async (): Promise<string> => {
       const lock = await (id % 2 === 0 ? client.lock(key, options) : client.tryLock(key, options));
       recorded.ended(lock?.token);
       if (lock === undefined) return 'taken';
-      await this.#ports.sleep(id % 13 === 0 ? lockTtlMs : id % 20);
+      await this.#ports.sleep(planned?.forMs ?? (id % 13 === 0 ? lockTtlMs : id % 20));
       lock.signal.throwIfAborted();
       if (evidence.judgesLeases) recorded.held();
       await lock.release();

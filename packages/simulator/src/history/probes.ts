@@ -3,7 +3,7 @@ import type { PlannedOperation } from '../plan/plan.js';
 import type { Failure, SimulatedClient } from './simulated-client.js';
 
 export type Probe = Pick<PlannedOperation, 'kind' | 'key'> &
-  Partial<Pick<PlannedOperation, 'level' | 'valueBytes' | 'ttlMs' | 'timeoutMs' | 'abandonMs'>>;
+  Partial<Pick<PlannedOperation, 'level' | 'valueBytes' | 'ttlMs' | 'timeoutMs' | 'abandonMs' | 'hold'>>;
 
 /** A value is unique by the id of its put, and no plan has so many operations. */
 const firstId = 1_000_000;

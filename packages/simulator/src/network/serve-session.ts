@@ -22,6 +22,7 @@ const methods = [
   ['deleteIf', 'kv.DeleteIf'],
   ['increment', 'kv.Increment'],
   ['set', 'kv.Set'],
+  ['fence', 'kv.Fence'],
   ['ticket', 'kv.Ticket'],
   ['replicaRead', 'kv.ReplicaRead'],
   ['replicaWrite', 'kv.ReplicaWrite'],

@@ -37,6 +37,7 @@ const fixedProfiles: Readonly<Partial<Record<number, ProfileName>>> = {
   21: 'lost-majority',
   22: 'newcomers',
   24: 'available',
+  26: 'sick-node',
   28: 'lost-majority',
   29: 'late-for-purge',
   30: 'upkeep',
@@ -102,7 +103,7 @@ function drawCluster(
   const drawn = profile.nodes === undefined ? drawNodes(random) : random.pick(profile.nodes);
   const nodes = options.nodes ?? drawn;
   const each = <Item>(draw: () => Item): Item[] => Array.from({ length: nodes }, draw);
-  const isWide = random.float() < 0.15;
+  const isWide = random.float() < 0.15 && profile.isLocal !== true;
   const skewsMs = profile.hasWideSkews === true ? [100, 240, 240] : [10, 100, 240];
   const founders = profile.spares === undefined ? profile.founders : Math.max(1, nodes - profile.spares);
   return {

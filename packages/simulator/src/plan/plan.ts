@@ -75,6 +75,8 @@ export interface PlannedOperation {
   /** After so long the application gives it up; 0 = it waits. */
   readonly abandonMs: number;
   readonly wantPrevious: boolean;
+  /** How a lock is held. By default it has the shortest time to live, and is held briefly. */
+  readonly hold?: { readonly ttlMs: number; readonly forMs: number };
 }
 
 /** A watch of one of the clients. It lasts from its beginning to the end of the run. */

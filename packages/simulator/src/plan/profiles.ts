@@ -28,6 +28,8 @@ export interface Profile {
   readonly stagesLong?: boolean;
   /** Only what is staged goes wrong, at one node at a time: every operation with default settings has to succeed. */
   readonly isAvailable?: boolean;
+  /** The network is never a wide one, on which operations would miss their bounds without any fault. */
+  readonly isLocal?: boolean;
   /** Instead of three nodes most of the time. */
   readonly nodes?: readonly number[];
   /** Instead of 16. */
@@ -261,6 +263,15 @@ export const profiles = {
     ],
     abandonShare: 0.08,
     keysMax: 4,
+  },
+  'sick-node': {
+    faults: {},
+    nodes: [3, 3, 3, 5],
+    isLocal: true,
+    isAvailable: true,
+    waitsLong: true,
+    stagesLong: true,
+    staged: ['staged-sick-node'],
   },
   'lost-majority': {
     faults: {},

@@ -72,7 +72,7 @@ export const updateProfiles = {
     isAvailable: true,
     waitsLong: true,
     abandonShare: 0,
-    staged: ['staged-restart-under-load'],
+    staged: ['staged-restart-under-load', 'staged-restart-under-load', 'staged-stop-amid-ballot'],
     stagesLong: true,
   },
   'updates-full': {

@@ -1,7 +1,6 @@
 /**
  * Asks every peer again and again whether it is there. The answers tell people who is up, the clock fence what time it
- * is elsewhere, and the health service when a quorum was seen. No
- * coordinator skips a peer because of them.
+ * is elsewhere, and the health service when a quorum was seen. `health-monitor.ts` judges from them who is sick.
  *
  * A peer that is not watched (`watch-list.ts`) rests after its answer: it is asked again when its turn comes, or when it is watched again.
  */

@@ -5,17 +5,19 @@ import type { ReplicaSet } from './batcher.js';
 /**
  * Whom a batch asks first, where a quorum is enough: the local replica, then the other owners in turn, so that they share the
  * work and each is compared now and then. Each has its turn for some operations: with few under way, a process that is asked
- * every other time is cold each time. One that was late is passed over until it answers in time again.
+ * every other time is cold each time. One that was late is passed over until it answers in time again, and so is one that probes show to be sick.
  */
 export class OwnerOrder {
   readonly #hedgeAfterMs: number;
+  readonly #avoided: ReadonlySet<number>;
   readonly #late = new Set<number>();
   #turn = 0;
   /** In this turn. */
   #given = 0;
 
-  constructor({ hedgeAfterMs }: { readonly hedgeAfterMs: number }) {
+  constructor({ hedgeAfterMs }: { readonly hedgeAfterMs: number }, avoided: ReadonlySet<number> = new Set()) {
     this.#hedgeAfterMs = hedgeAfterMs;
+    this.#avoided = avoided;
   }
 
   /** @param operations of the batch */
@@ -32,14 +34,14 @@ export class OwnerOrder {
       this.#turn += 1;
     }
     const order = [...others.slice(first), ...others.slice(0, first)];
-    if (this.#late.size > 0 || joint !== undefined)
+    if (this.#late.size > 0 || this.#avoided.size > 0 || joint !== undefined)
       order.sort((a, b) => this.#rankOf(a, joint) - this.#rankOf(b, joint));
     return hasSelf ? [self, ...order] : order;
   }
 
   /** While owners change, one that stays counts in both quorums (rule 19), and a new one may lack the record. */
   #rankOf(member: number, joint: JointOwners | undefined): number {
-    const lateness = this.#late.has(member) ? 2 : 0;
+    const lateness = this.#avoided.has(member) ? 8 : this.#late.has(member) ? 2 : 0;
     if (joint === undefined) return lateness;
     if (!joint.old.includes(member)) return lateness + 4;
     return lateness + (joint.next.includes(member) ? 0 : 1);

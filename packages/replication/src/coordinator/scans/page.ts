@@ -11,6 +11,7 @@ import type { Ownership } from '../../quorum/ownership.js';
 import { createScanCore, type ScanAnswer, type ScanEffect, type ScanInput } from '../../quorum/scan-core.js';
 import { type Caller, promised } from '../caller.js';
 import { boundedTimeoutMs, type Context, offersUpdates, readTime, requiredFor } from '../context.js';
+import { wellFirst } from '../health.js';
 import { Operation } from '../operation.js';
 import { isOutlived, staleTimeError } from '../reads/stale-time.js';
 import type { CallOptions, ScanEntry } from '../requests.js';
@@ -70,7 +71,8 @@ class PageScan extends Operation<ScanInput, ScanEffect, UnconfirmedPage> {
 
   start(): this {
     const { context } = this;
-    const { owners, joint, ownership, isReverse, level } = this.#request;
+    const { joint, ownership, isReverse, level } = this.#request;
+    const owners = wellFirst(context, this.#request.owners);
     const core = createScanCore({
       ...{ owners, joint, ownership, isReverse },
       required: requiredFor(context, level),

@@ -15,16 +15,17 @@ import type { UpdateQueues } from './update-queues.js';
 export interface Forwarder {
   /** As far as is known. */
   answers(member: number): boolean;
-  /** Settles within about the time given. Rejects with the member's KvError, or with `ReplicaUnreachable`. */
+  /** Settles within about the time given, and sooner if the member turns out to be sick. Rejects with the member's KvError, or with `ReplicaUnreachable`. */
   forward(member: number, request: UpdateRequest, timeoutMs: number): Promise<UpdateResult>;
 }
 
 /** The owners that may keep the key's queue, the best first. If none of them takes an update, this member runs it by itself. */
 export function queueOwnersOf(context: Context, key: Uint8Array): readonly number[] {
-  const { placement, forwarder } = context;
+  const { placement, forwarder, health } = context;
   const owners = placement
     .owners(partitionOfKey(context, key))
-    .filter((member) => member === placement.self || forwarder?.answers(member) === true);
+    .filter((member) => member === placement.self || forwarder?.answers(member) === true)
+    .filter((member) => health?.avoided.has(member) !== true);
   return owners.includes(placement.self) ? owners : [...owners, placement.self];
 }
 

@@ -37,7 +37,7 @@ import type { Round } from './round.js';
 import { runUpdates, runUpdatesUpTo } from './run-updates.js';
 import { type Timestamps, timestampUpdates } from './timestamps.js';
 import { Tries, type Try } from './tries.js';
-import { type KeyState, stateOf, tombstoneOf } from './update.js';
+import { isFence, type KeyState, stateOf, tombstoneOf } from './update.js';
 
 export interface BatchPorts {
   /** Of the newest view. */
@@ -88,10 +88,11 @@ export class UpdateBatch {
 
   // Read
 
-  /** Never after a try: the read could miss it, and it could take effect later. */
+  /** A read could miss a try of this batch, or the update that a fence is about, and either could take effect later. */
   #readsFirst(own: RecordView | undefined): boolean {
     const context = this.#ports.newest();
-    if (!context.decisions.readsFirst({ hasTried: !this.#tries.isEmpty })) return false;
+    const hasFence = this.#updates.some(({ request }) => isFence(request));
+    if (!context.decisions.readsFirst({ hasTried: !this.#tries.isEmpty, hasFence })) return false;
     const guess = own === undefined ? nothingKnown : stateOf(own, physicalMs(serverTime(context)));
     return this.#dryRun(guess).changes.length === 0;
   }

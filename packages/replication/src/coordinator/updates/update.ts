@@ -16,7 +16,8 @@ export interface KeyState {
 
 /** A `ttlMs` of 0 means that the entry never expires. */
 export type Update =
-  | { readonly kind: 'read' }
+  /** A fence always takes a ballot, so no update below its lower bound can take effect afterwards (rule 58). */
+  | { readonly kind: 'read'; readonly isFence?: boolean }
   | {
       readonly kind: 'write';
       /** Undefined = a delete. */
@@ -75,6 +76,10 @@ export function applyUpdate(update: Update, state: KeyState, version: Version): 
     case 'touch':
       return state.value && { value: state.value, version, expiresAtMs: expiryIn(update.ttlMs) };
   }
+}
+
+export function isFence({ update }: UpdateRequest): boolean {
+  return update.kind === 'read' && update.isFence === true;
 }
 
 /** An expired record becomes a tombstone of the same version, so that no renewal brings it back to life. */

@@ -6,20 +6,25 @@ import { ownerLists } from '@kv/membership';
 
 import { partitionOf } from '../../history/partition-of.js';
 import type { Probe } from '../../history/probes.js';
+import type { Failure } from '../../history/simulated-client.js';
 import type { Machine } from '../../machines/machine.js';
 import type { KeyUse } from '../../plan/plan.js';
 import type { Undo } from '../fault.js';
+import { comeBack } from './minority-faults.js';
 import type { Stage } from './stage.js';
 
 interface Race {
   readonly key: string;
   readonly owners: readonly [Machine, Machine, Machine];
   /** Runs an operation on the key through that owner. It is part of the history, and may fail. */
-  readonly via: (owner: Machine, probe: Omit<Probe, 'key'>) => Promise<unknown>;
+  readonly via: (owner: Machine, probe: Omit<Probe, 'key'>) => Promise<Failure[]>;
 }
 
 /** Longer than clocks differ, so that a timestamp made after this is the higher one. */
 const skewMs = 300;
+
+/** After this long a cut, two members have each missed a probe of the other. */
+const missedProbeMs = 2_100;
 
 /** Longer than any operation waits. */
 const neverMs = 6_000;
@@ -102,6 +107,29 @@ export function loseAnswer(stage: Stage): Promise<Undo | undefined> {
     await stage.end();
     await stage.restart(first);
     await increment;
+  });
+}
+
+/**
+ * Rule 26: the first and the third owner each run a queue of the key, as they do for a moment in a rolling restart. The second owner is
+ * asked to stop between its promise to the first and the record. It has to stay, or the third would build on a try that no quorum holds.
+ */
+export function stopAmidBallot(stage: Stage): Promise<Undo | undefined> {
+  return race(stage, 'counter', async ({ key, owners: [first, second, third], via }) => {
+    const mend = stage.cut([first], [third]);
+    await stage.sleep(missedProbeMs);
+    await mend();
+    stage.slow(second, first, 20);
+    const update = via(first, { kind: 'increment' });
+    await stage.until(() => hasPromised(second, key), skewMs);
+    stage.slow(first, second, 100);
+    const rival = via(third, { kind: 'increment' });
+    await stage.sleep(10);
+    second.holdDown();
+    const [failures] = await Promise.all([Promise.all([update, rival]), second.stop()]);
+    for (const { message } of failures.flat())
+      stage.object('available', `an increment failed while an owner stopped gracefully: ${message}`);
+    await comeBack(stage, second);
   });
 }
 

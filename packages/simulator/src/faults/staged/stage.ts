@@ -15,6 +15,11 @@ const cutsEach = 100;
 
 const lookEveryMs = 2;
 
+/** A node's machine or a client's. */
+interface Host {
+  readonly host: string;
+}
+
 /**
  * Where a staged fault plays: several troubles in a row, with the traffic that makes them matter. A rule that only counts
  * when a disk is lost just after a write had missed another replica is met once in thousands of seeds by troubles that are
@@ -111,14 +116,19 @@ export class Stage {
     return isSo();
   }
 
-  /** No node of the first group hears one of the second, nor the other way round. Clients are spared. */
-  cut(first: readonly Machine[], second: readonly Machine[]): Undo {
+  /** No node of the first group hears one of the second, nor the other way round. Only the hosts that are named are hit. */
+  cut(first: readonly Host[], second: readonly Host[]): Undo {
+    const undos = [this.cutOneWay(first, second), this.cutOneWay(second, first)];
+    return async () => {
+      for (const undo of undos) await undo();
+    };
+  }
+
+  cutOneWay(senders: readonly Host[], receivers: readonly Host[]): Undo {
     const { network } = this.#surroundings;
     this.#cuts += 1;
     const cut = cutsFrom + this.#fault.id * cutsEach + this.#cuts;
-    const links = first.flatMap((a) =>
-      second.flatMap((b) => [network.link(a.host, b.host), network.link(b.host, a.host)]),
-    );
+    const links = senders.flatMap((from) => receivers.map((to) => network.link(from.host, to.host)));
     for (const link of links) link.cuts.add(cut);
     return this.#lasts(() => {
       for (const link of links) network.mend(link, cut);
@@ -143,6 +153,10 @@ export class Stage {
     return this.#lasts(() => {
       trouble.slowFactor = Math.max(1, trouble.slowFactor / factor);
     });
+  }
+
+  hangDisk({ disk: { trouble } }: Machine, forMs: number): void {
+    trouble.stalledUntilMs = this.nowMs + forMs;
   }
 
   /** Its disk takes no more: it refuses writes and repairs, and serves reads. */

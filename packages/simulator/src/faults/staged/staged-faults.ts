@@ -1,6 +1,6 @@
 import { type FaultSurroundings, type Inflict, nothingToUndo, type Undo } from '../fault.js';
 import type { FaultKind } from '../fault-kinds.js';
-import { loseAcceptance, loseAnswer, passOverPut, touchLate } from './ballot-races.js';
+import { loseAcceptance, loseAnswer, passOverPut, stopAmidBallot, touchLate } from './ballot-races.js';
 import { fillMemory, joinTooSmall } from './full-memory.js';
 import { loseMajority, missJoin } from './lost-majority.js';
 import { changeFactor, compete, join, leave, loseNewcomers, replace } from './member-faults.js';
@@ -13,6 +13,7 @@ import {
 } from './majority-clocks.js';
 import { delayRequests, delayWriteBack, stayAway } from './purge-faults.js';
 import { rebalance } from './rebalance.js';
+import { sickenNode } from './sick-node.js';
 import { Stage } from './stage.js';
 import { delayAccept, restartUnderLoad, splitCoordinators, strandTry } from './update-faults.js';
 import { lowerAndRaiseFactor, moveMember, restartRemovedFirst } from './upkeep.js';
@@ -75,6 +76,8 @@ export const stagedFaults: Record<StagedFault, Inflict> = {
   'staged-late-touch': alone(touchLate),
   'staged-lost-answer': alone(loseAnswer),
   'staged-restart-under-load': alone(restartUnderLoad),
+  'staged-stop-amid-ballot': alone(stopAmidBallot),
+  'staged-sick-node': alone(sickenNode),
   'staged-watch-race': alone(raceWithWatch),
   'staged-clocks-together': staged(putRightTogether),
   'staged-clocks-in-turn': staged(putRightInTurn),

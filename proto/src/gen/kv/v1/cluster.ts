@@ -77,6 +77,8 @@ export interface DescribeResponse {
 }
 
 export interface StatusRequest {
+  /** The caller has operations at this node that are late. The node probes its peers and its disk at once, and a later answer tells the result. */
+  probe?: boolean | undefined;
 }
 
 export interface StatusResponse {
@@ -105,6 +107,8 @@ export interface StatusResponse {
     | undefined;
   /** Puts are refused because the disk is full. */
   diskFull: boolean;
+  /** The node is cut off from its peers, or its disk hangs. It refuses what it cannot do, so send operations to another node. */
+  sick?: boolean | undefined;
   purging: Purging | undefined;
 }
 
@@ -651,12 +655,19 @@ export const DescribeResponse = {
   },
 };
 
+class StatusRequestFields implements StatusRequest {
+  probe: StatusRequest["probe"] = undefined;
+}
+
 function createBaseStatusRequest(): StatusRequest {
-  return {};
+  return new StatusRequestFields();
 }
 
 export const StatusRequest = {
-  encode(_: StatusRequest, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+  encode(message: StatusRequest, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.probe !== undefined) {
+      writer.uint32(8).bool(message.probe);
+    }
     return writer;
   },
 
@@ -667,6 +678,13 @@ export const StatusRequest = {
     while (reader.pos < end) {
       const tag = reader.uint32();
       switch (tag >>> 3) {
+        case 1:
+          if (tag !== 8) {
+            break;
+          }
+
+          message.probe = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -679,8 +697,9 @@ export const StatusRequest = {
   create(base?: DeepPartial<StatusRequest>): StatusRequest {
     return StatusRequest.fromPartial(base ?? {});
   },
-  fromPartial(_: DeepPartial<StatusRequest>): StatusRequest {
+  fromPartial(object: DeepPartial<StatusRequest>): StatusRequest {
     const message = createBaseStatusRequest();
+    message.probe = object.probe ?? undefined;
     return message;
   },
 };
@@ -703,6 +722,7 @@ class StatusResponseFields implements StatusResponse {
   standing: StatusResponse["standing"] = undefined;
   changeObstacles: StatusResponse["changeObstacles"] = undefined;
   diskFull: StatusResponse["diskFull"] = false;
+  sick: StatusResponse["sick"] = undefined;
   purging: StatusResponse["purging"] = undefined;
 }
 
@@ -764,6 +784,9 @@ export const StatusResponse = {
     }
     if (message.diskFull !== false) {
       writer.uint32(160).bool(message.diskFull);
+    }
+    if (message.sick !== undefined) {
+      writer.uint32(168).bool(message.sick);
     }
     if (message.purging !== undefined) {
       Purging.encode(message.purging, writer.uint32(322).fork()).ldelim();
@@ -907,6 +930,13 @@ export const StatusResponse = {
 
           message.diskFull = reader.bool();
           continue;
+        case 21:
+          if (tag !== 168) {
+            break;
+          }
+
+          message.sick = reader.bool();
+          continue;
         case 40:
           if (tag !== 322) {
             break;
@@ -949,6 +979,7 @@ export const StatusResponse = {
       ? ChangeObstacles.fromPartial(object.changeObstacles)
       : undefined;
     message.diskFull = object.diskFull ?? false;
+    message.sick = object.sick ?? undefined;
     message.purging = (object.purging !== undefined && object.purging !== null)
       ? Purging.fromPartial(object.purging)
       : undefined;

@@ -240,6 +240,23 @@ export interface SetRequest {
 }
 
 /**
+ * Finds out what became of an update whose outcome is unknown. From the answer on, that update can take effect no more (protocol rule 58).
+ * A fence changes no entry, and may be repeated.
+ */
+export interface FenceRequest {
+  key: Buffer;
+  /** The two bounds that the update carried. Neither may be 0. */
+  stampAbove: number;
+  stampNotAfter: number;
+}
+
+export interface FenceResponse {
+  /** The update has not taken effect, and may be sent again. False: the key was written since, by that update or by another write. */
+  notApplied: boolean;
+  serverTime: number;
+}
+
+/**
  * What one owner's own copy shows: for clients that coordinate a read at QUORUM themselves. Where a majority is two, two
  * owners that show the same are one, and are asked side by side: one way there and back, where a node that coordinates
  * takes two. One alone says what a read at ONE says, and no more.
@@ -429,6 +446,7 @@ export interface Operation {
   deleteIf?: DeleteIfRequest | undefined;
   increment?: IncrementRequest | undefined;
   set?: SetRequest | undefined;
+  fence?: FenceRequest | undefined;
 }
 
 /** A node takes a message of more than 1,024 operations and cancellations as several, in the order of its bytes. */
@@ -455,6 +473,7 @@ export interface OperationResult {
   deleteIf?: DeleteIfResponse | undefined;
   increment?: IncrementResponse | undefined;
   set?: PutResponse | undefined;
+  fence?: FenceResponse | undefined;
 }
 
 export interface SessionResponse {
@@ -2151,6 +2170,140 @@ export const SetRequest = {
   },
 };
 
+class FenceRequestFields implements FenceRequest {
+  key: FenceRequest["key"] = noBytes;
+  stampAbove: FenceRequest["stampAbove"] = 0;
+  stampNotAfter: FenceRequest["stampNotAfter"] = 0;
+}
+
+function createBaseFenceRequest(): FenceRequest {
+  return new FenceRequestFields();
+}
+
+export const FenceRequest = {
+  encode(message: FenceRequest, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.key.length !== 0) {
+      writer.uint32(10).bytes(message.key);
+    }
+    if (message.stampAbove !== 0) {
+      writer.uint32(41).fixed64(message.stampAbove);
+    }
+    if (message.stampNotAfter !== 0) {
+      writer.uint32(49).fixed64(message.stampNotAfter);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): FenceRequest {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseFenceRequest();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.key = reader.bytes() as Buffer;
+          continue;
+        case 5:
+          if (tag !== 41) {
+            break;
+          }
+
+          message.stampAbove = longToNumber(reader.fixed64() as Long);
+          continue;
+        case 6:
+          if (tag !== 49) {
+            break;
+          }
+
+          message.stampNotAfter = longToNumber(reader.fixed64() as Long);
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<FenceRequest>): FenceRequest {
+    return FenceRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<FenceRequest>): FenceRequest {
+    const message = createBaseFenceRequest();
+    message.key = object.key ?? noBytes;
+    message.stampAbove = object.stampAbove ?? 0;
+    message.stampNotAfter = object.stampNotAfter ?? 0;
+    return message;
+  },
+};
+
+class FenceResponseFields implements FenceResponse {
+  notApplied: FenceResponse["notApplied"] = false;
+  serverTime: FenceResponse["serverTime"] = 0;
+}
+
+function createBaseFenceResponse(): FenceResponse {
+  return new FenceResponseFields();
+}
+
+export const FenceResponse = {
+  encode(message: FenceResponse, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.notApplied !== false) {
+      writer.uint32(8).bool(message.notApplied);
+    }
+    if (message.serverTime !== 0) {
+      writer.uint32(17).fixed64(message.serverTime);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): FenceResponse {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseFenceResponse();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 8) {
+            break;
+          }
+
+          message.notApplied = reader.bool();
+          continue;
+        case 2:
+          if (tag !== 17) {
+            break;
+          }
+
+          message.serverTime = longToNumber(reader.fixed64() as Long);
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<FenceResponse>): FenceResponse {
+    return FenceResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<FenceResponse>): FenceResponse {
+    const message = createBaseFenceResponse();
+    message.notApplied = object.notApplied ?? false;
+    message.serverTime = object.serverTime ?? 0;
+    return message;
+  },
+};
+
 class ReplicaReadRequestFields implements ReplicaReadRequest {
   key: ReplicaReadRequest["key"] = noBytes;
   omitValue: ReplicaReadRequest["omitValue"] = false;
@@ -3402,6 +3555,7 @@ class OperationFields implements Operation {
   deleteIf: Operation["deleteIf"] = undefined;
   increment: Operation["increment"] = undefined;
   set: Operation["set"] = undefined;
+  fence: Operation["fence"] = undefined;
 }
 
 function createBaseOperation(): Operation {
@@ -3445,6 +3599,9 @@ export const Operation = {
     }
     if (message.set !== undefined) {
       SetRequest.encode(message.set, writer.uint32(98).fork()).ldelim();
+    }
+    if (message.fence !== undefined) {
+      FenceRequest.encode(message.fence, writer.uint32(106).fork()).ldelim();
     }
     return writer;
   },
@@ -3540,6 +3697,13 @@ export const Operation = {
 
           message.set = SetRequest.decode(reader, reader.uint32());
           continue;
+        case 13:
+          if (tag !== 106) {
+            break;
+          }
+
+          message.fence = FenceRequest.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -3580,6 +3744,9 @@ export const Operation = {
       ? IncrementRequest.fromPartial(object.increment)
       : undefined;
     message.set = (object.set !== undefined && object.set !== null) ? SetRequest.fromPartial(object.set) : undefined;
+    message.fence = (object.fence !== undefined && object.fence !== null)
+      ? FenceRequest.fromPartial(object.fence)
+      : undefined;
     return message;
   },
 };
@@ -3670,6 +3837,7 @@ class OperationResultFields implements OperationResult {
   deleteIf: OperationResult["deleteIf"] = undefined;
   increment: OperationResult["increment"] = undefined;
   set: OperationResult["set"] = undefined;
+  fence: OperationResult["fence"] = undefined;
 }
 
 function createBaseOperationResult(): OperationResult {
@@ -3713,6 +3881,9 @@ export const OperationResult = {
     }
     if (message.set !== undefined) {
       PutResponse.encode(message.set, writer.uint32(98).fork()).ldelim();
+    }
+    if (message.fence !== undefined) {
+      FenceResponse.encode(message.fence, writer.uint32(106).fork()).ldelim();
     }
     return writer;
   },
@@ -3808,6 +3979,13 @@ export const OperationResult = {
 
           message.set = PutResponse.decode(reader, reader.uint32());
           continue;
+        case 13:
+          if (tag !== 106) {
+            break;
+          }
+
+          message.fence = FenceResponse.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -3848,6 +4026,9 @@ export const OperationResult = {
       ? IncrementResponse.fromPartial(object.increment)
       : undefined;
     message.set = (object.set !== undefined && object.set !== null) ? PutResponse.fromPartial(object.set) : undefined;
+    message.fence = (object.fence !== undefined && object.fence !== null)
+      ? FenceResponse.fromPartial(object.fence)
+      : undefined;
     return message;
   },
 };

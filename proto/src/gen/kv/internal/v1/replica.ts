@@ -293,7 +293,15 @@ export interface PingResponse {
   /** Members that did not answer the receiver's last probe. The sender probes them itself: it may otherwise ask them seldom. */
   silent: number[];
   /** Every member has said that it knows updates. Members of older releases are refused from then on. */
-  areUpdatesAllowed?: boolean | undefined;
+  areUpdatesAllowed?:
+    | boolean
+    | undefined;
+  /** As in kv.v1.StatusResponse. */
+  isSick?:
+    | boolean
+    | undefined;
+  /** The receiver has been waiting for its disk for a while, so it could not stand in for a member whose disk hangs. */
+  isDiskSlow?: boolean | undefined;
 }
 
 export interface DigestRequest {
@@ -2170,6 +2178,8 @@ class PingResponseFields implements PingResponse {
   rivalAddress: PingResponse["rivalAddress"] = "";
   silent: PingResponse["silent"] = [];
   areUpdatesAllowed: PingResponse["areUpdatesAllowed"] = undefined;
+  isSick: PingResponse["isSick"] = undefined;
+  isDiskSlow: PingResponse["isDiskSlow"] = undefined;
 }
 
 function createBasePingResponse(): PingResponse {
@@ -2218,6 +2228,12 @@ export const PingResponse = {
     writer.ldelim();
     if (message.areUpdatesAllowed !== undefined) {
       writer.uint32(104).bool(message.areUpdatesAllowed);
+    }
+    if (message.isSick !== undefined) {
+      writer.uint32(112).bool(message.isSick);
+    }
+    if (message.isDiskSlow !== undefined) {
+      writer.uint32(120).bool(message.isDiskSlow);
     }
     return writer;
   },
@@ -2330,6 +2346,20 @@ export const PingResponse = {
 
           message.areUpdatesAllowed = reader.bool();
           continue;
+        case 14:
+          if (tag !== 112) {
+            break;
+          }
+
+          message.isSick = reader.bool();
+          continue;
+        case 15:
+          if (tag !== 120) {
+            break;
+          }
+
+          message.isDiskSlow = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2361,6 +2391,8 @@ export const PingResponse = {
     message.rivalAddress = object.rivalAddress ?? "";
     message.silent = object.silent?.map((e) => e) || [];
     message.areUpdatesAllowed = object.areUpdatesAllowed ?? undefined;
+    message.isSick = object.isSick ?? undefined;
+    message.isDiskSlow = object.isDiskSlow ?? undefined;
     return message;
   },
 };

@@ -19,6 +19,8 @@ export enum UpdateKind {
   WRITE = 2,
   INCREMENT = 3,
   TOUCH = 4,
+  /** FENCE - A read that always takes a ballot, above `stamp_above`. */
+  FENCE = 5,
 }
 
 /** The fields are as in the requests of kv.v1. */

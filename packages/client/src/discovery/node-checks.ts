@@ -1,0 +1,115 @@
+/**
+ * Finds the nodes that are sick rather than dead (protocol rule 59). A frozen node keeps its connections open, and a node that is cut off
+ * from its peers even answers. So the client asks a node for its status in two cases:
+ *
+ * - before it uses a node that it has not heard from for two seconds, so that no operation is handed to a node that froze meanwhile;
+ * - while operations at that node are late, so that they can go elsewhere long before their deadlines.
+ *
+ * An idle client sends nothing, and a busy client of a healthy cluster sends nothing but its operations.
+ */
+import { contactTimeoutMs, heardMsMax, statusOverdueMs } from '../limits.js';
+import type { TimePorts } from '../ports.js';
+import type { TimestampBounds } from '../retries/timestamp-bounds.js';
+import type { EndpointPool } from './endpoint-pool.js';
+import type { Contact } from './member.js';
+import { TimedCalls } from './timed-calls.js';
+
+export interface NodeChecksPorts extends TimePorts {
+  readonly endpoints: EndpointPool;
+  readonly timestamps: TimestampBounds;
+}
+
+interface Check {
+  /** Operations stop waiting for a check when it becomes overdue. */
+  isAwaited: boolean;
+  readonly ended: Promise<void>;
+}
+
+export class NodeChecks {
+  /** Called when a node is sick and another one is not, so that the operations at the sick one should go elsewhere. */
+  onSick: (contact: Contact, reason: string) => void = () => undefined;
+  readonly #ports: NodeChecksPorts;
+  readonly #calls: TimedCalls;
+  readonly #running = new Map<Contact['queue'], Check>();
+  #isClosed = false;
+
+  constructor(ports: NodeChecksPorts) {
+    this.#ports = ports;
+    this.#calls = new TimedCalls(ports.timers);
+  }
+
+  /** Whether the node has to be checked before it gets an operation. Without another node there is nothing to gain. */
+  isDue(contact: Contact, nowMs: number): boolean {
+    if (nowMs - contact.queue.heardAtMs <= heardMsMax) return false;
+    return (
+      this.#running.get(contact.queue)?.isAwaited !== false && this.#ports.endpoints.hasAlternativeTo(contact)
+    );
+  }
+
+  /**
+   * Resolves once the node has answered, has failed, or is overdue. An overdue node gets no operations until it answers. Never rejects.
+   *
+   * @param probe makes the node probe its peers and its disk, so that a later check gets a fresh verdict
+   */
+  check(contact: Contact, { probe }: { readonly probe: boolean }): Promise<void> {
+    const { queue } = contact;
+    const running = this.#running.get(queue);
+    if (running !== undefined) return running.ended;
+    const { endpoints, clock, timers } = this.#ports;
+    const member = endpoints.member(contact.endpoint);
+    const beganAtMs = clock.monotonicMs();
+    const check: Check = {
+      isAwaited: true,
+      ended: new Promise((resolve) => {
+        const cancelTimer = timers.after(statusOverdueMs, () => {
+          check.isAwaited = false;
+          member.isOverdue = queue.heardAtMs < beganAtMs;
+          resolve();
+        });
+        void this.#ask(contact, { probe, beganAtMs }).then(() => {
+          cancelTimer();
+          member.isOverdue = false;
+          this.#running.delete(queue);
+          resolve();
+        });
+      }),
+    };
+    this.#running.set(queue, check);
+    return check.ended;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#calls.close();
+  }
+
+  async #ask(
+    contact: Contact,
+    { probe, beganAtMs }: { readonly probe: boolean; readonly beganAtMs: number },
+  ): Promise<void> {
+    const { endpoints, timestamps, clock } = this.#ports;
+    const { connection, queue } = contact;
+    try {
+      const { sick, serving, serverTime } = await this.#calls.run((call) =>
+        connection.status({ probe }, call),
+      );
+      queue.heardAtMs = clock.monotonicMs();
+      if (serving) timestamps.observe(serverTime, queue.heardAtMs);
+      if (sick === true) this.#leave(contact, 'the node is cut off from its peers, or its disk hangs');
+    } catch {
+      if (this.#isClosed || queue.heardAtMs > beganAtMs) return;
+      const waitedMs = clock.monotonicMs() - beganAtMs;
+      // A timer that comes very late shows that this process stood still. The answer may be waiting in the socket.
+      const isSilent = waitedMs > contactTimeoutMs / 2 && waitedMs < contactTimeoutMs * 1.5;
+      if (isSilent) this.#leave(contact, `the node has not answered for ${contactTimeoutMs} ms`);
+      else endpoints.blame(contact);
+    }
+  }
+
+  #leave(contact: Contact, reason: string): void {
+    const { endpoints } = this.#ports;
+    if (!endpoints.hasAlternativeTo(contact)) return;
+    endpoints.blame(contact);
+    this.onSick(contact, reason);
+  }
+}

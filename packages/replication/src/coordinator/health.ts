@@ -1,0 +1,63 @@
+/** A sick node refuses at once what it cannot do, so that its callers turn to another node without waiting (rule 59). */
+import { KvError } from '@kv/errors';
+
+import type { ConsistencyLevel } from '../quorum/consistency-level.js';
+import { type Context, partitionOfKey, requiredFor } from './context.js';
+
+/** What probes have shown of this member and its peers. The fields are read for every operation, so they must be cheap. */
+export interface Health {
+  /** `cut-off`: it reaches no quorum of any partition that it owns. `disk-hangs`: its disk does not answer, and those of its peers do. */
+  readonly sickness: 'cut-off' | 'disk-hangs' | undefined;
+  /** The peers that did not answer their last probe. */
+  readonly silent: ReadonlySet<number>;
+  /** The members that are silent or sick. They are asked last, and keep no queue of updates. */
+  readonly avoided: ReadonlySet<number>;
+  /** Begins to probe again, since the verdict may be out of date. */
+  probeNow(): void;
+}
+
+/** @throws KvError `unavailable` if this node is cut off from the owners. @param key is left out for a read of all partitions */
+export function checkCanRead(context: Context, level: ConsistencyLevel, key?: Uint8Array): void {
+  if (context.health?.sickness === 'cut-off') checkOwners(context, { level, key, isWrite: false });
+}
+
+/** @throws KvError `unavailable`, not applied, if this node is cut off from the owners or its disk hangs */
+export function checkCanWrite(context: Context, level: ConsistencyLevel, key: Uint8Array): void {
+  const sickness = context.health?.sickness;
+  if (sickness === 'cut-off') checkOwners(context, { level, key, isWrite: true });
+  else if (sickness === 'disk-hangs')
+    throw new KvError('unavailable', "this node's disk does not answer; nothing was written", {
+      outcome: 'not-applied',
+    });
+}
+
+/** Returns the members in the same order, but with the sick ones at the end. */
+export function wellFirst({ health }: Context, members: readonly number[]): readonly number[] {
+  if (health === undefined || health.avoided.size === 0) return members;
+  return members.toSorted((a, b) => Number(health.avoided.has(a)) - Number(health.avoided.has(b)));
+}
+
+interface Need {
+  readonly level: ConsistencyLevel;
+  readonly key: Uint8Array | undefined;
+  readonly isWrite: boolean;
+}
+
+function checkOwners(context: Context, { level, key, isWrite }: Need): void {
+  const { placement, options } = context;
+  const health = context.health!;
+  const reachedIn = (partition: number): number =>
+    placement.owners(partition).filter((member) => !health.silent.has(member)).length;
+  const required = requiredFor(context, level);
+  let received = key === undefined ? required : reachedIn(partitionOfKey(context, key));
+  for (let partition = 0; key === undefined && partition < options.partitions; partition += 1)
+    received = Math.min(received, reachedIn(partition));
+  if (received >= required) return;
+  health.probeNow();
+  const tally = `${received} of the ${required} replicas needed answered the probes of this node`;
+  throw new KvError('unavailable', isWrite ? `${tally}; nothing was written` : tally, {
+    required,
+    received,
+    outcome: isWrite ? 'not-applied' : undefined,
+  });
+}

@@ -1,0 +1,174 @@
+/**
+ * One node falls sick while clients of several kinds work, and the checker `available` holds them to the bounds of GUARANTEES (rules 58
+ * and 59): updates in flight end soon, and so do later operations, and no lock is lost.
+ */
+import type { Probe } from '../../history/probes.js';
+import type { Failure, SimulatedClient } from '../../history/simulated-client.js';
+import type { Machine } from '../../machines/machine.js';
+import type { KeyUse } from '../../plan/plan.js';
+import type { Undo } from '../fault.js';
+import { comeBack } from './minority-faults.js';
+import type { Stage } from './stage.js';
+
+/** An operation that begins this long after the fault waits for the sick node no more. */
+const noticedMs = 2_500;
+const operationMsMax = 100;
+const firstOperationMsMax = 500;
+const updateInFlightMsMax = 2_000;
+/** The shortest time to live with which a lock survives. */
+const lockTtlMs = 5_000;
+const sickMs = 6_000;
+
+interface Scene {
+  readonly stage: Stage;
+  readonly sick: Machine;
+  readonly peers: readonly Machine[];
+  /** The peers and the clients. */
+  readonly everybody: readonly { readonly host: string }[];
+}
+
+const sicknesses = {
+  killed: ({ sick }) => sick.kill(),
+  'without power': ({ sick }) => sick.powerLoss({ keptShare: 0 }),
+  frozen: ({ sick }) => sick.pause(sickMs),
+  'cut off from its peers': ({ stage, sick, peers }) => stage.cut([sick], peers),
+  'cut off from everybody': ({ stage, sick, everybody }) => stage.cut([sick], everybody),
+  'unheard by its peers': ({ stage, sick, peers }) => stage.cutOneWay([sick], peers),
+  'unheard by everybody': ({ stage, sick, everybody }) => stage.cutOneWay([sick], everybody),
+  'deaf to its peers': ({ stage, sick, peers }) => stage.cutOneWay(peers, [sick]),
+  'deaf to everybody': ({ stage, sick, everybody }) => stage.cutOneWay(everybody, [sick]),
+  'waiting for its disk': ({ stage, sick }) => stage.hangDisk(sick, sickMs),
+} satisfies Record<string, (scene: Scene) => unknown>;
+
+export async function sickenNode(stage: Stage): Promise<Undo> {
+  const [sick, ...peers] = stage.cast as [Machine, ...Machine[]];
+  const sickness = stage.pick(Object.keys(sicknesses) as (keyof typeof sicknesses)[])!;
+  const hosts = stage.machines.map(({ host }) => host);
+  const [busy, idle, fresh] = [
+    stage.createClient(hosts),
+    stage.createClient(hosts),
+    stage.createClient(hosts),
+  ];
+  const bound = stage.createClient([stage.pick(peers)!.host]);
+  const clients = [busy, idle, fresh, bound];
+  const judge = new Judge(stage, peers, `${sick.id} was ${sickness}`);
+
+  for (const client of [busy, idle, bound])
+    await judge.run(client, { kind: 'put', key: judge.newKey('plain') });
+  const locks = [busy, bound, busy, bound].map(async (client) => {
+    await stage.sleep(stage.pick([0, 300, 600, 900])!);
+    await judge.run(client, {
+      kind: 'lock',
+      key: judge.newKey('lock'),
+      hold: { ttlMs: lockTtlMs, forMs: sickMs },
+    });
+  });
+  await stage.sleep(stage.between(1_000, 2_000));
+
+  // Without these loops the nodes are idle when the fault comes, and have only their probes to notice it.
+  const counting = (stage.chance(0.7) ? [busy, busy, busy, bound, bound] : []).map((client) =>
+    judge.count(client),
+  );
+  await stage.sleep(stage.between(60, 30));
+  sick.holdDown();
+  judge.faultAtMs = stage.nowMs;
+  await sicknesses[sickness]({ stage, sick, peers, everybody: [...peers, ...clients] });
+
+  await stage.sleep(noticedMs);
+  await judge.run(fresh, { kind: 'increment', key: judge.newKey('counter') }, firstOperationMsMax);
+  await Promise.all([...clients.map((client) => judge.useEverything(client)), ...counting]);
+  await stage.sleep(judge.faultAtMs + sickMs - stage.nowMs);
+  await Promise.all(locks);
+
+  await stage.end();
+  await comeBack(stage, sick);
+  for (const client of clients) await client.close();
+  return stage.end;
+}
+
+class Judge {
+  faultAtMs = Infinity;
+  readonly #stage: Stage;
+  readonly #healthy: readonly Machine[];
+  readonly #fault: string;
+  readonly #keys: Record<KeyUse, string[]> = { plain: [], mixed: [], alone: [], counter: [], lock: [] };
+
+  constructor(stage: Stage, healthy: readonly Machine[], fault: string) {
+    this.#stage = stage;
+    this.#healthy = healthy;
+    this.#fault = fault;
+  }
+
+  newKey(use: KeyUse): string {
+    const key = `${use}-${Math.round(this.#stage.nowMs)}-${this.#keys[use].length}`;
+    this.#keys[use].push(key);
+    return key;
+  }
+
+  /** Runs an operation that has to succeed. */
+  async run(client: SimulatedClient, probe: Probe, msMax = Infinity): Promise<void> {
+    const failure = await this.#timed(client, probe, msMax);
+    if (failure !== undefined) this.#object(probe, `failed: ${failure.message}`);
+  }
+
+  /** Increments a key of its own, closely around the fault and slowly afterwards, until the fault must have been noticed. */
+  async count(client: SimulatedClient): Promise<void> {
+    const stage = this.#stage;
+    const probe = { kind: 'increment', key: this.newKey('counter') } as const;
+    while (stage.nowMs < this.faultAtMs + noticedMs) {
+      const before = this.#newestVersion(probe.key);
+      const failure = await this.#timed(client, probe, updateInFlightMsMax);
+      const mayBeUnknown = failure?.outcome === 'unknown' && this.#newestVersion(probe.key) > before;
+      if (failure !== undefined && !mayBeUnknown)
+        this.#object(probe, `failed, and no replica has stored it: ${failure.message}`);
+      if (stage.nowMs > this.faultAtMs) await stage.sleep(200);
+    }
+  }
+
+  async useEverything(client: SimulatedClient): Promise<void> {
+    const stage = this.#stage;
+    for (let round = 0; round < 12; round += 1) {
+      const { use, ...probe } = stage.pick(everything)!;
+      const key = (use === 'mixed' ? undefined : stage.pick(this.#keys[use])) ?? this.newKey(use);
+      await this.run(client, { ...probe, key }, operationMsMax);
+      await stage.sleep(stage.pick([0, 0, 100])!);
+    }
+  }
+
+  async #timed(client: SimulatedClient, probe: Probe, msMax: number): Promise<Failure | undefined> {
+    const stage = this.#stage;
+    const beganAtMs = stage.nowMs;
+    const [failure] = await stage.probes.run([probe], [client]);
+    const tookMs = Math.round(stage.nowMs - beganAtMs);
+    const afterMs = Math.round(beganAtMs - this.faultAtMs);
+    if (tookMs > msMax)
+      this.#object(probe, `began after ${afterMs} ms and took ${tookMs} ms, instead of at most ${msMax}`);
+    return failure;
+  }
+
+  #newestVersion(key: string): number {
+    const versions = this.#healthy.map(
+      ({ engine }) => engine?.peek(Buffer.from(key))?.version.timestamp ?? 0,
+    );
+    return Math.max(...versions);
+  }
+
+  #object({ kind, key }: Probe, what: string): void {
+    this.#stage.object('available', `while ${this.#fault}, the ${kind} of ${key} ${what}`);
+  }
+}
+
+/** Clients share the plain keys and the counters, which were in use when the fault came. A mixed key is always a new one. */
+const everything: readonly (Omit<Probe, 'key'> & { readonly use: KeyUse })[] = [
+  { use: 'plain', kind: 'get' },
+  { use: 'plain', kind: 'get', level: 'one' },
+  { use: 'plain', kind: 'put' },
+  { use: 'plain', kind: 'delete' },
+  { use: 'plain', kind: 'scan' },
+  { use: 'counter', kind: 'get' },
+  { use: 'counter', kind: 'increment' },
+  { use: 'mixed', kind: 'put', level: 'one' },
+  { use: 'mixed', kind: 'put', level: 'linearizable' },
+  { use: 'mixed', kind: 'put-if-absent' },
+  { use: 'mixed', kind: 'touch' },
+];
