@@ -138,11 +138,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     const { operationsMax: operations, bytesMax: bytes } = this.#options;
     this.#pace = new Pace({ operations, bytes });
     const parts = { endpoints, checks, router, twoOwners, busyPoll, pace: this.#pace };
-    this.#attempts = new Attempts(this.#options, {
-      ...shared,
-      ...parts,
-      backgroundTimers: background.timers,
-    });
+    this.#attempts = new Attempts(this.#options, { ...shared, ...parts });
     this.#ranges = new Ranges(
       this.#options,
       (request, bounds) => this.#begin(new Call('the next answer of a range', request, bounds)),

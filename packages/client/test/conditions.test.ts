@@ -110,7 +110,7 @@ describe('increment', () => {
 });
 
 describe('the attempts of an update', () => {
-  it('go on after not-applied, and never after unknown', async () => {
+  it('go on after not-applied, and not after one that took effect without an answer', async () => {
     const { cluster, client, sent, settle } = twoClients();
     cluster.faults.increment.push(refused, answerLost);
     await expect(settle(client.increment('n'))).rejects.toMatchObject({ outcome: 'unknown' });

@@ -109,7 +109,7 @@ describe('failover', () => {
     await cluster.settle(Promise.all(Array.from({ length: 10 }, () => client.get('k'))));
     const second = endpoints[(endpoints.indexOf(first!) + 1) % 3]!;
     expect(new Set(sentTo(cluster, 'get').slice(11))).toEqual(new Set([second]));
-    expect(sentTo(cluster, 'status').slice(endpoints.length)).toEqual([second]);
+    expect(sentTo(cluster, 'status').slice(endpoints.length)).toEqual([]);
   });
 
   it('takes no time from a node that waits for its clock', async () => {

@@ -6,6 +6,7 @@ import {
   type DeleteResponse,
   type DescribeResponse,
   type Entry,
+  type FenceRequest,
   type GetRequest,
   GetResponse,
   kvErrorToMessage,
@@ -51,6 +52,7 @@ type Method =
   | 'deleteIf'
   | 'increment'
   | 'set'
+  | 'fence'
   | 'touch'
   | 'range'
   | 'scan'
@@ -78,6 +80,7 @@ export type Fault =
 export interface FakeNode {
   up: boolean;
   serving: boolean;
+  sick: boolean;
   /** How many it says that it holds. */
   keys: number;
   /** Tells all clients that their connection to it is lost. */
@@ -163,6 +166,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
     const made: FakeNode = {
       up: true,
       serving: true,
+      sick: false,
       keys: 0,
       disconnect,
       skewMs: 0,
@@ -221,7 +225,8 @@ export function createFakeCluster(seed = 1): FakeCluster {
   function write(endpoint: string, request: PutRequest | DeleteRequest): PutResponse & DeleteResponse {
     const name = request.key.toString('latin1');
     const before = stored.get(name);
-    const timestamp = request.ticket?.timestamp ?? Math.max(serverTime(endpoint), request.stampAbove + 1);
+    const above = Math.max(request.stampAbove, newest.get(name) ?? 0);
+    const timestamp = request.ticket?.timestamp ?? Math.max(serverTime(endpoint), above + 1);
     // As in the real one, newer versions stay, and acknowledge the older one all the same.
     if (timestamp >= (newest.get(name) ?? 0)) {
       newest.set(name, timestamp);
@@ -304,6 +309,10 @@ export function createFakeCluster(seed = 1): FakeCluster {
       put: (request: PutRequest) => write(endpoint, request),
       delete: (request: DeleteRequest) => write(endpoint, request),
       ...updates,
+      fence: ({ key, stampAbove }: FenceRequest) => ({
+        notApplied: (newest.get(key.toString('latin1')) ?? 0) <= stampAbove,
+        serverTime: serverTime(endpoint),
+      }),
       set: ({ tombstone, value, ...rest }: SetRequest) =>
         write(endpoint, {
           ...rest,
@@ -368,6 +377,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
           StatusResponse.fromPartial({
             id: endpoint,
             serving: node(endpoint).serving,
+            sick: node(endpoint).sick,
             keys: node(endpoint).keys,
             serverTime: serverTime(endpoint),
           }),
@@ -418,7 +428,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
 function noFaults(): Record<Method, Fault[]> {
   return {
     ...{ get: [], put: [], delete: [], ticket: [], replicaRead: [], replicaWrite: [] },
-    ...{ putIf: [], deleteIf: [], increment: [], set: [] },
+    ...{ putIf: [], deleteIf: [], increment: [], set: [], fence: [] },
     ...{ touch: [], range: [], scan: [], describe: [], status: [] },
   };
 }

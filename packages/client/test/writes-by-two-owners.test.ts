@@ -312,6 +312,7 @@ describe('the outcome of a write that two owners were given', () => {
     await lost;
     const { stampNotAfter: ceiling } = lastPut(world);
     await cluster.timers.advanceAsync(3_000);
+    await cluster.settle(client.get('other'));
     // As in an answer that lay in a socket for so long.
     for (const member of members) {
       const { stores } = cluster.node(member);

@@ -175,6 +175,8 @@ describe('bounds of timestamps (rule 11)', () => {
     await cluster.settle(client.get('k'));
     const first = cluster.calls[0]!.endpoint;
     for (const endpoint of endpoints) cluster.node(endpoint).skewMs = endpoint === first ? 0 : -300;
+    // After this pause the client asks each node for its time before it uses the node.
+    await cluster.timers.advanceAsync(2_500);
     plan(cluster, [lost]);
     await cluster.settle(client.put('k', 'v'));
     const [before, after] = puts(cluster);

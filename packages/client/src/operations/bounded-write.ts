@@ -68,6 +68,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> implements Divi
       this.timestamps.observe(result.fence.serverTime, nowMs);
       this.#fence = undefined;
       this.mayHaveEffect = false;
+      this.failure = undefined;
       attempts.send(this, this.contact!, nowMs);
     }
   }

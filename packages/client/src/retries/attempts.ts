@@ -19,12 +19,12 @@ import {
 } from '../limits.js';
 import type { AttemptEnd, Operation, Waiter } from '../operations/base-operation.js';
 import type { Pace } from '../operations/pace.js';
-import type { SystemPorts, Timers } from '../ports.js';
+import type { SystemPorts } from '../ports.js';
 import type { Router } from '../routing/router.js';
 import type { TwoOwners } from '../routing/two-owners.js';
 import { backoffMs } from './backoff.js';
 import { attemptsMax, closedError, failedAt } from './failure.js';
-import { LateOperations } from './late-operations.js';
+import { checkLateNodes, failAttemptsAt } from './late-operations.js';
 import { Schedule } from './schedule.js';
 
 export interface AttemptsOptions {
@@ -40,15 +40,12 @@ export interface AttemptsPorts extends SystemPorts {
   readonly busyPoll: BusyPoll;
   readonly pace: Pace;
   readonly twoOwners: TwoOwners;
-  /** These timers do not keep the process alive after `unref()`. */
-  readonly backgroundTimers: Timers;
 }
 
 export class Attempts {
   readonly #options: AttemptsOptions;
   readonly ports: AttemptsPorts;
   readonly #schedule: Schedule<Operation>;
-  readonly #late: LateOperations;
   #bytes = 0;
   /** Under way: a cluster in trouble must not be flooded by thousands that come back together. */
   #retries = 0;
@@ -57,8 +54,12 @@ export class Attempts {
   constructor(options: AttemptsOptions, ports: AttemptsPorts) {
     this.#options = options;
     this.ports = ports;
-    this.#schedule = new Schedule((operation, nowMs) => this.#due(operation, nowMs), ports);
-    this.#late = new LateOperations(this.#schedule, { ...ports, timers: ports.backgroundTimers });
+    const { checks, clock } = ports;
+    const onDue = (operation: Operation, nowMs: number): void => this.#due(operation, nowMs);
+    const onTick = (nowMs: number): void => checkLateNodes(this.#schedule, checks, nowMs);
+    this.#schedule = new Schedule({ onDue, onTick }, ports);
+    checks.onSick = (contact, reason) =>
+      failAttemptsAt(this.#schedule, { contact, reason }, clock.monotonicMs());
   }
 
   /** Operations and bytes under way. */
@@ -80,8 +81,7 @@ export class Attempts {
     operation.beganAtMs = nowMs;
     operation.endsAtMs = nowMs + operation.bounds.timeoutMs;
     this.#bytes += operation.bytes;
-    this.#schedule.add(operation);
-    this.#late.watch();
+    this.#schedule.add(operation, nowMs);
     this.ports.busyPoll.expect(nowMs);
     this.ports.endpoints.watch(nowMs);
     const { signal } = operation.bounds;
@@ -141,10 +141,10 @@ export class Attempts {
     // Updates need all nodes upgraded, so no other node would do better.
     const failuresMax = code === 'unimplemented' && !operation.isRepeatable ? 1 : attemptsMax(failure);
     operation.failures += 1;
-    // An answer that counts replicas says more than the connection that was refused after it; but not than what no retry mends.
-    if (operation.failure?.required === undefined || required !== undefined || failuresMax < Infinity) {
-      operation.failure = failure;
-    }
+    // An answer that counts replicas says more than a refused connection after it, but less than an error that no retry mends.
+    const saysMore =
+      operation.failure?.required === undefined || required !== undefined || failuresMax < Infinity;
+    if (saysMore && !wasFence) operation.failure = failure;
     if (contact !== undefined && failuresMax > 1) endpoints.blame(contact);
     if (code === 'unavailable' || code === 'wrong-epoch') router.doubt();
     const isInOutage = operation.needs !== 'patience' && endpoints.outage.covers(operation.beganAtMs);
@@ -193,7 +193,6 @@ export class Attempts {
       this.#giveUp(last, () => closedError(last.outcome));
     }
     this.#schedule.rest();
-    this.#late.close();
     this.ports.checks.close();
   }
 

@@ -2,7 +2,7 @@
  * All operations under way, and one timer for the earliest moment at which one of them has to be looked at: with time-outs alike it is
  * set once in a while, and not once for each.
  */
-import { idleTimerMsMax, sweepMsMin, sweptPerMs } from '../limits.js';
+import { idleTimerMsMax, lateOperationMs, sweepMsMin, sweptPerMs } from '../limits.js';
 import type { TimePorts } from '../ports.js';
 
 export interface Scheduled {
@@ -13,19 +13,26 @@ export interface Scheduled {
   after: this | undefined;
 }
 
+export interface ScheduleListener<Entry> {
+  onDue(entry: Entry, nowMs: number): void;
+  /** Called every `lateOperationMs`, for as long as the schedule is never empty. */
+  onTick(nowMs: number): void;
+}
+
 export class Schedule<Entry extends Scheduled> {
-  readonly #onDue: (entry: Entry, nowMs: number) => void;
+  readonly #listener: ScheduleListener<Entry>;
   readonly #ports: TimePorts;
   #first: Entry | undefined;
   #last: Entry | undefined;
   #size = 0;
   #sweepAtMs = Infinity;
   #sweptAtMs = -Infinity;
+  #tickAtMs = Infinity;
   #isDueSoon = false;
   #cancelSweep: (() => void) | undefined;
 
-  constructor(onDue: (entry: Entry, nowMs: number) => void, ports: TimePorts) {
-    this.#onDue = onDue;
+  constructor(listener: ScheduleListener<Entry>, ports: TimePorts) {
+    this.#listener = listener;
     this.#ports = ports;
   }
 
@@ -37,7 +44,8 @@ export class Schedule<Entry extends Scheduled> {
     return this.#size;
   }
 
-  add(entry: Entry): void {
+  add(entry: Entry, nowMs: number): void {
+    if (this.#size === 0) this.#tickAtMs = nowMs + lateOperationMs;
     entry.before = this.#last;
     if (this.#last === undefined) this.#first = entry;
     else this.#last.after = entry;
@@ -60,7 +68,7 @@ export class Schedule<Entry extends Scheduled> {
 
   set(entry: Entry, atMs: number, nowMs: number): void {
     entry.dueAtMs = atMs;
-    this.#sweepBy(atMs, nowMs);
+    this.#sweepBy(Math.min(atMs, this.#tickAtMs), nowMs);
   }
 
   #sweepBy(atMs: number, nowMs: number): void {
@@ -85,14 +93,18 @@ export class Schedule<Entry extends Scheduled> {
     this.rest();
     const nowMs = this.#ports.clock.monotonicMs();
     this.#sweptAtMs = nowMs;
+    if (this.#size > 0 && nowMs >= this.#tickAtMs) {
+      this.#tickAtMs = nowMs + lateOperationMs;
+      this.#listener.onTick(nowMs);
+    }
     let nextMs = Infinity;
     let entry = this.#first;
     while (entry !== undefined) {
       const { after } = entry;
-      if (entry.dueAtMs <= nowMs) this.#onDue(entry, nowMs);
+      if (entry.dueAtMs <= nowMs) this.#listener.onDue(entry, nowMs);
       else nextMs = Math.min(nextMs, entry.dueAtMs);
       entry = after;
     }
-    if (nextMs < Infinity) this.#sweepBy(nextMs, nowMs);
+    if (nextMs < Infinity) this.#sweepBy(Math.min(nextMs, this.#tickAtMs), nowMs);
   };
 }

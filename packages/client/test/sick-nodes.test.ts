@@ -1,0 +1,119 @@
+import { describe, expect, it } from '@jest/globals';
+import { KvError } from '@kv/errors';
+
+import { routed } from './routed-client.js';
+import { answerLost, refused, requestLost, twoClients } from './two-clients.js';
+
+/** Node a is the first owner of every key. The clock is the fake cluster's. */
+async function timedCluster() {
+  const { cluster, client, asked } = await routed();
+  const timed = async <T>(operation: Promise<T>) => {
+    const beganAtMs = cluster.nowMs();
+    const result = await cluster.settle(operation);
+    return { result, tookMs: cluster.nowMs() - beganAtMs };
+  };
+  const freeze = (endpoint: string) => {
+    for (const faults of Object.values(cluster.node(endpoint).faults))
+      faults.push(...Array.from({ length: 50 }, () => 'hang' as const));
+  };
+  return { cluster, client, asked, timed, freeze };
+}
+
+describe('a sick node (rule 59)', () => {
+  it('that froze while the client was idle gets no operation', async () => {
+    const { cluster, client, asked, timed, freeze } = await timedCluster();
+    freeze('a:1');
+    await cluster.timers.advanceAsync(2_500);
+    const { result, tookMs } = await timed(client.increment('n'));
+    expect(result).toBe(1);
+    expect(tookMs).toBeLessThan(50);
+    expect(asked()).toEqual([{ method: 'increment', endpoint: 'b:1' }]);
+  });
+
+  it.each(['frozen', 'cut off'])(
+    'that is %s loses its updates in flight, which each count once',
+    async (how) => {
+      const { cluster, client, timed, freeze } = await timedCluster();
+      await cluster.settle(client.put('n', '10'));
+      freeze('a:1');
+      if (how === 'cut off') {
+        cluster.node('a:1').faults.status.length = 0;
+        cluster.node('a:1').sick = true;
+      }
+      const { result, tookMs } = await timed(Promise.all([1, 2, 3].map(() => client.increment('n'))));
+      expect(result).toEqual([11, 12, 13]);
+      expect(tookMs).toBeLessThan(1_500);
+    },
+  );
+
+  it('is still used when no other node answers', async () => {
+    const { cluster, client } = await timedCluster();
+    cluster.node('a:1').sick = true;
+    for (const endpoint of ['b:1', 'c:1']) {
+      cluster.node(endpoint).up = false;
+      cluster.node(endpoint).disconnect();
+    }
+    await cluster.timers.advanceAsync(2_500);
+    expect(await cluster.settle(client.get('k', { consistency: 'one' }))).toBe('v');
+  });
+
+  it('costs a busy client and an idle one no message while all nodes are well', async () => {
+    const { cluster, client } = await timedCluster();
+    const from = cluster.calls.length;
+    for (let count = 0; count < 20; count += 1) {
+      await cluster.settle(client.increment('n'));
+      await cluster.timers.advanceAsync(500);
+    }
+    await cluster.timers.advanceAsync(60_000);
+    expect(cluster.calls.slice(from).filter(({ method }) => method === 'status')).toEqual([]);
+  });
+});
+
+describe('an update whose outcome is unknown (rule 58)', () => {
+  it('is fenced between its own bounds, and sent again above them', async () => {
+    const { cluster, client, sent, settle } = twoClients();
+    await settle(client.increment('n'));
+    cluster.faults.increment.push(requestLost);
+    cluster.faults.fence.push(requestLost);
+    expect(await settle(client.increment('n'))).toBe(2);
+    const [, lost, again] = sent('increment');
+    const { key, stampAbove, stampNotAfter } = lost!;
+    expect(sent('fence')).toEqual([1, 2].map(() => ({ key, stampAbove, stampNotAfter })));
+    expect(again!['stampAbove']).toBe(stampNotAfter);
+  });
+
+  it('ends not-applied if it is refused after its fence', async () => {
+    const { cluster, client, settle } = twoClients();
+    const full = new KvError('memory-full', 'no room', { outcome: 'not-applied' });
+    cluster.faults.putIf.push(requestLost, { fail: full });
+    const put = client.put('k', 'v', { ifAbsent: true });
+    await expect(settle(put)).rejects.toMatchObject({ code: 'memory-full', outcome: 'not-applied' });
+  });
+
+  it('is repeated at LINEARIZABLE too, where it queues with updates', async () => {
+    const { cluster, client, sent, settle } = twoClients();
+    cluster.isContended = true;
+    cluster.faults.set.push(requestLost);
+    await settle(client.put('k', 'v', { consistency: 'linearizable' }));
+    expect([sent('set').length, sent('fence').length]).toEqual([2, 1]);
+  });
+
+  const olderNode = {
+    fail: new KvError('invalid-argument', 'the operation asks for nothing this node knows'),
+  };
+
+  it.each([
+    ['it took effect', answerLost, []],
+    ['the nodes know no fence', requestLost, [olderNode]],
+    ['no fence gets through', requestLost, Array.from({ length: 50 }, () => refused)],
+  ])('stays unknown, with its own error, if %s', async (_, fault, fenceFaults) => {
+    const { cluster, client, sent, settle } = twoClients();
+    cluster.faults.increment.push(fault);
+    cluster.faults.fence.push(...fenceFaults);
+    await expect(settle(client.increment('n'))).rejects.toMatchObject({
+      message: expect.stringContaining('the connection was lost'),
+      outcome: 'unknown',
+    });
+    expect(sent('increment')).toHaveLength(1);
+  });
+});
