@@ -60,6 +60,7 @@ export {
 } from './admin/cluster-description.js';
 export { type KeyExplanation, type NodeVitals, type ReplicaExplanation } from './admin/diagnosis.js';
 export { checkedLifetimeMs, type Lifetime } from './arguments/lifetime.js';
+export { isLockEntry } from './locks/lock-value.js';
 export { checkedServerTls, type ServerPems } from './transport/server-tls.adapter.js';
 export { keyBytesMax, timeoutMsDefault, valueBytesMax } from './limits.js';
 

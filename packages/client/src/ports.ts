@@ -2,7 +2,7 @@
 export interface Clock {
   /** Milliseconds since some fixed moment; fractions allowed. */
   monotonicMs(): number;
-  /** Unix milliseconds, for `expiresAtMs`; default: `Date.now()`. */
+  /** Unix milliseconds, for `expiresAtMs` and for noticing that a lock has expired during a suspend; default: `Date.now()`. */
   nowMs?(): number;
 }
 

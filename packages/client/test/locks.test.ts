@@ -1,5 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
+import type { ManualClock } from '@kv/testing';
 
+import { isLockEntry } from '../src/index.js';
 import { answerLost, refused, requestLost, twoClients } from './two-clients.js';
 
 const ttlMs = 2_000;
@@ -158,7 +160,92 @@ describe('a lock', () => {
     expect(cluster.calls).toEqual([]);
   });
 
+  it('can be told from other entries', async () => {
+    const { client, settle } = twoClients({ valueEncoding: 'binary' });
+    await settle(client.lock('l'));
+    await settle(client.put('k', 'lock:1', { ttlMs }));
+    const entries = await settle(Promise.all([client.getEntry('l'), client.getEntry('k')]));
+    expect(entries.map((entry) => isLockEntry(entry!))).toEqual([true, false]);
+  });
+
   it('refuses a time to live that leaves no lease', async () => {
     await expect(twoClients().client.lock('l', { ttlMs: 500 })).rejects.toThrow(/at least 2000, not 500/);
+  });
+});
+
+describe('a lock whose machine was suspended', () => {
+  async function suspended(forMs: number) {
+    const clients = twoClients();
+    const { signal } = await clients.settle(clients.client.lock('l', { ttlMs: 60_000 }));
+    (clients.cluster.ports.clock as ManualClock).jump(forMs);
+    return { ...clients, signal };
+  }
+
+  it('aborts its signal within a second if its lease is over', async () => {
+    const { signal, pass } = await suspended(60_000);
+    await pass(1_000);
+    expect(signal.reason).toMatchObject({ code: 'timeout' });
+  });
+
+  it('is extended in time if a part of its lease is left', async () => {
+    const { signal, other, pass, settle } = await suspended(55_000);
+    await pass(30_000);
+    expect([signal.aborted, await settle(other.tryLock('l'))]).toEqual([false, undefined]);
+  });
+
+  it('is still lost in time if the wall clock was set back instead', async () => {
+    const { cluster, signal, pass } = await suspended(-3_600_000);
+    cluster.faults.putIf.push(...many(refused), ...many(refused));
+    await pass(59_000);
+    expect(signal.aborted).toBe(true);
+  });
+});
+
+describe('a lock with minHoldMs', () => {
+  it.each([
+    ['released', 1_500],
+    ['released', 8_000],
+    ['disposed', 8_000],
+    ['closed', 8_000],
+  ])('that is %s early stays held for %i ms, and no longer', async (how, minHoldMs) => {
+    const { client, other, pass, settle } = twoClients();
+    const lock = (await settle(client.tryLock('l', { ttlMs, minHoldMs })))!;
+    await pass(1_000);
+    if (how === 'closed') await client.close();
+    else await settle(Promise.resolve(how === 'released' ? lock.release() : lock[Symbol.asyncDispose]()));
+    await pass(minHoldMs - 1_100);
+    expect(await settle(other.tryLock('l'))).toBeUndefined();
+    await pass(200);
+    expect(await settle(other.tryLock('l'))).toBeDefined();
+  });
+
+  it('counts from the acquisition, not from the start of the wait, and is free at once after that time', async () => {
+    const { cluster, client, other, pass, settle } = twoClients();
+    const first = await settle(other.lock('l'));
+    const waiting = client.lock('l', { ttlMs, minHoldMs: 4_000 });
+    await pass(2_000);
+    await settle(first.release());
+    const lock = await settle(waiting);
+    await pass(1_000);
+    expect((await settle(client.getEntry('l')))!.expiresAtMs! - cluster.nowMs()).toBeGreaterThan(2_900);
+    await pass(3_000);
+    await settle(lock.release());
+    expect(cluster.stored.size).toBe(0);
+  });
+
+  it('is freed if its caller gave up before getting it', async () => {
+    const { cluster, client, pass } = twoClients();
+    const controller = new AbortController();
+    cluster.faults.putIf.push({ slowMs: 300 });
+    const given = client.lock('l', { minHoldMs: 60_000, signal: controller.signal });
+    await pass(50);
+    controller.abort('enough');
+    await expect(given).rejects.toBe('enough');
+    await pass(2_300);
+    expect(cluster.stored.size).toBe(0);
+  });
+
+  it.each([-1, 0.5, 2 ** 31])('refuses %d', async (minHoldMs) => {
+    await expect(twoClients().client.tryLock('l', { minHoldMs })).rejects.toThrow(/minHoldMs/);
   });
 });

@@ -62,7 +62,7 @@ export const putOptionNames = namesOf<PutIfAbsentOptions & PutIfVersionOptions>(
 });
 /** Of touch, increment and update. */
 export const lifetimeOptionNames = namesOf<TouchOptions>({ ...caller, ...lifetime });
-export const lockOptionNames = namesOf<LockOptions>({ ...caller, ttlMs: true });
+export const lockOptionNames = namesOf<LockOptions>({ ...caller, ttlMs: true, minHoldMs: true });
 export const putEntryNames = new Set(['key', 'value', 'version', ...Object.keys(lifetime)]);
 const range = { prefix: true, gt: true, gte: true, lt: true, lte: true } as const;
 export const clearOptionNames = namesOf<ClearOptions>({ ...read, ...range });

@@ -5,10 +5,12 @@
 import { isKvError } from '@kv/errors';
 import { physicalMs, type Timestamp, type Version } from '@kv/hlc';
 
+import { wallClockOf } from '../arguments/lifetime.js';
 import { leaseMarginMs } from '../limits.js';
 import type { Bounds } from '../operations/base-operation.js';
 import type { Clock, Random } from '../ports.js';
 import type { StoredEntries } from '../updates/stored-entries.js';
+import { newLockValue } from './lock-value.js';
 
 export interface ClaimPorts {
   readonly entries: StoredEntries;
@@ -19,53 +21,83 @@ export interface ClaimPorts {
 /** `own`: the key holds this claim's value. `other`: it does not, and what it holds expires after this time. */
 export type Holder = { readonly is: 'own' } | { readonly is: 'other'; readonly expiresInMs: number };
 
+export interface ClaimTerms {
+  readonly ttlMs: number;
+  readonly minHoldMs: number;
+}
+
+/** One moment by both clocks. The monotonic clock stands still while the machine is suspended, and the wall clock may be set back. */
+interface Moment {
+  readonly monotonicMs: number;
+  readonly wallMs: number;
+}
+
+const longAgo: Moment = { monotonicMs: -Infinity, wallMs: -Infinity };
+
 export class Claim {
   readonly key: Buffer;
   /** How long the lock counts as held after a request was sent. */
   readonly leaseMs: number;
   /** Of the entry with this claim's value, as last seen; undefined: there is none. */
   version: Version | undefined;
-  /** By the monotonic clock. */
-  leaseEndsAtMs = -Infinity;
-  readonly #ttlMs: number;
+  readonly #terms: ClaimTerms;
   readonly #value: Buffer;
   readonly #ports: ClaimPorts;
   /** When the first request to acquire was sent whose outcome is unknown. */
-  #doubtSinceMs: number | undefined;
+  #doubtSince: Moment | undefined;
+  #leaseBegan = longAgo;
+  /** When the caller got the lock, by the monotonic clock. */
+  #grantedAtMs: number | undefined;
 
-  constructor(key: Buffer, ttlMs: number, ports: ClaimPorts) {
+  constructor(key: Buffer, terms: ClaimTerms, ports: ClaimPorts) {
     this.key = key;
-    this.leaseMs = ttlMs - leaseMarginMs;
-    this.#ttlMs = ttlMs;
-    this.#value = uniqueValue(ports.random);
+    this.leaseMs = terms.ttlMs - leaseMarginMs;
+    this.#terms = terms;
+    this.#value = newLockValue(ports.random);
     this.#ports = ports;
   }
 
   /** The key holds this claim's value, or a request may still put it there. */
   get mayBeStored(): boolean {
-    return this.version !== undefined || this.#doubtSinceMs !== undefined;
+    return this.version !== undefined || this.#doubtSince !== undefined;
   }
 
   get leaseLeftMs(): number {
-    return this.leaseEndsAtMs - this.#ports.clock.monotonicMs();
+    const [now, began] = [this.#now(), this.#leaseBegan];
+    return this.leaseMs - Math.max(now.monotonicMs - began.monotonicMs, now.wallMs - began.wallMs);
+  }
+
+  /** What is left of `minHoldMs`. It is 0 for a lock that its caller never got. */
+  get holdLeftMs(): number {
+    if (this.#grantedAtMs === undefined) return 0;
+    const heldMs = this.#ports.clock.monotonicMs() - this.#grantedAtMs;
+    return Math.max(0, Math.ceil(this.#terms.minHoldMs - heldMs));
+  }
+
+  /** Notes that the caller gets the lock, which starts `minHoldMs`. */
+  grant(): void {
+    this.#grantedAtMs = this.#ports.clock.monotonicMs();
   }
 
   /** Acquires the lock, or extends it if this claim has it. */
   async put(bounds: Bounds): Promise<Holder> {
-    const { entries, clock } = this.#ports;
-    const sentAtMs = clock.monotonicMs();
+    const { entries } = this.#ports;
+    const sentAt = this.#now();
+    // The expiry covers the least holding time from the start, so that time also holds if this process dies.
+    const holdMs = this.#grantedAtMs === undefined ? this.#terms.minHoldMs : this.holdLeftMs;
+    const ttlMs = Math.max(this.#terms.ttlMs, holdMs);
     const ifVersion = this.version;
-    const write = { key: this.key, value: this.#value, ttlMs: this.#ttlMs, ifVersion, keepTtl: false };
+    const write = { key: this.key, value: this.#value, ttlMs, ifVersion, keepTtl: false };
     const result = await entries.write(write, bounds).catch((error: unknown) => {
-      if (ifVersion === undefined && mayHaveApplied(error)) this.#doubtSinceMs ??= sentAtMs;
+      if (ifVersion === undefined && mayHaveApplied(error)) this.#doubtSince ??= sentAt;
       throw error;
     });
-    if (result.applied) return this.#hold(result.version, sentAtMs + this.leaseMs);
+    if (result.applied) return this.#hold(result.version, sentAt);
     const { current, serverTime } = result;
     if (current?.value.equals(this.#value) === true) {
       // Which request wrote it is not known, so the lease is the shortest that any of them gave.
-      const endsAtMs = (this.#doubtSinceMs ?? -Infinity) + this.leaseMs;
-      return this.#hold(current.version, Math.max(this.leaseEndsAtMs, endsAtMs));
+      const [doubted, known] = [this.#doubtSince ?? longAgo, this.#leaseBegan];
+      return this.#hold(current.version, doubted.monotonicMs > known.monotonicMs ? doubted : known);
     }
     this.version = undefined;
     if (current === undefined) return { is: 'other', expiresInMs: 0 };
@@ -73,7 +105,11 @@ export class Claim {
     return { is: 'other', expiresInMs };
   }
 
-  /** Deletes the key if it holds this claim's value. @returns whether it did */
+  /**
+   * Deletes the key if it holds this claim's value. Before `minHoldMs` has passed, it lets the key expire at that time instead.
+   *
+   * @returns whether the key held this claim's value
+   */
   async remove(bounds: Bounds): Promise<boolean> {
     const { key } = this;
     const { entries } = this.#ports;
@@ -81,7 +117,9 @@ export class Claim {
       ? { value: this.#value, version: this.version }
       : await entries.read(key, bounds);
     while (current?.value.equals(this.#value) === true) {
-      const write = { key, value: undefined, ttlMs: 0, ifVersion: current.version, keepTtl: false };
+      const ttlMs = this.holdLeftMs;
+      const value = ttlMs > 0 ? this.#value : undefined;
+      const write = { key, value, ttlMs, ifVersion: current.version, keepTtl: false };
       const result = await entries.write(write, bounds);
       if (result.applied) return true;
       current = result.current;
@@ -89,20 +127,19 @@ export class Claim {
     return false;
   }
 
-  #hold(version: Version, leaseEndsAtMs: number): Holder {
+  #hold(version: Version, leaseBegan: Moment): Holder {
     this.version = version;
-    this.leaseEndsAtMs = leaseEndsAtMs;
+    this.#leaseBegan = leaseBegan;
     return { is: 'own' };
+  }
+
+  #now(): Moment {
+    const { clock } = this.#ports;
+    return { monotonicMs: clock.monotonicMs(), wallMs: wallClockOf(clock)() };
   }
 }
 
 /** The reason of a caller's signal says nothing about the outcome. */
 export function mayHaveApplied(error: unknown): boolean {
   return !isKvError(error) || error.outcome !== 'not-applied';
-}
-
-/** A JSON string, so that a scan can decode it with each of the named encodings. */
-function uniqueValue(random: Random): Buffer {
-  const digits = Array.from({ length: 4 }, () => random.uint32().toString(16).padStart(8, '0'));
-  return Buffer.from(`"lock:${digits.join('')}"`);
 }

@@ -4,6 +4,7 @@ import {
   backoffMsFirst,
   extensionPauseShare,
   extensionsPerLease,
+  leaseCheckMs,
   lockRequestMsMin,
   lockRequestsMax,
 } from '../limits.js';
@@ -17,7 +18,7 @@ export interface Lock extends AsyncDisposable {
   readonly token: number;
   /** Aborts when the lock is lost or the client is closed, with a KvError that says why. `release` does not abort it. */
   readonly signal: AbortSignal;
-  /** Frees the lock. It can be repeated. If it rejects, the lock expires by itself. */
+  /** Frees the lock, or lets it expire when `minHoldMs` has passed. It can be repeated. If it rejects, the lock expires by itself. */
   release(): Promise<void>;
 }
 
@@ -37,6 +38,7 @@ export class HeldLock implements Lock {
   #released: Promise<void> | undefined;
   /** Of the latest extension, if it failed. */
   #failure: KvError | undefined;
+  #isExtending = false;
   #cancelExtension = (): void => undefined;
   #cancelWatch = (): void => undefined;
 
@@ -46,6 +48,7 @@ export class HeldLock implements Lock {
     this.#claim = claim;
     this.#timeoutMs = timeoutMs;
     this.#ports = ports;
+    claim.grant();
     this.#watchLease();
     this.#extendLater(0);
   }
@@ -69,10 +72,18 @@ export class HeldLock implements Lock {
     this.#lose(closedError());
   }
 
+  /** Timers stand still while the machine is suspended, so one long timer would notice the end of the lease too late. */
   #watchLease(): void {
-    this.#cancelWatch = this.#ports.timers.after(Math.max(0, this.#claim.leaseLeftMs), () => {
+    const leftMs = this.#claim.leaseLeftMs;
+    this.#cancelWatch = this.#ports.timers.after(Math.max(0, Math.min(leftMs, leaseCheckMs)), () => {
       this.#checkLease();
-      if (this.#state === 'held') this.#watchLease();
+      if (this.#state !== 'held') return;
+      // A shorter suspend has used up a part of the lease, so the next extension is due earlier than its timer fires.
+      if (leftMs - this.#claim.leaseLeftMs > 2 * leaseCheckMs && !this.#isExtending) {
+        this.#cancelExtension();
+        this.#extendLater(0);
+      }
+      this.#watchLease();
     });
   }
 
@@ -97,6 +108,7 @@ export class HeldLock implements Lock {
     if (this.#state !== 'held') return;
     // A node that is silent must leave time to ask another.
     const shareMs = Math.max(lockRequestMsMin, Math.ceil(this.#claim.leaseLeftMs / 2));
+    this.#isExtending = true;
     try {
       const holder = await this.#claim.put({
         timeoutMs: Math.min(this.#timeoutMs, shareMs),
@@ -111,6 +123,7 @@ export class HeldLock implements Lock {
     } catch (error) {
       this.#failure = toKvError(error);
     }
+    this.#isExtending = false;
     const pauseMs = Math.max(backoffMsFirst, this.#claim.leaseLeftMs * extensionPauseShare);
     if (this.#isHeld()) this.#extendLater(this.#failure === undefined ? 0 : pauseMs);
   }
@@ -130,7 +143,9 @@ export class HeldLock implements Lock {
     this.#checkLease();
     if (this.#state === 'lost') {
       // The key may outlive the lease. The holder has been told of the loss, so it need not wait for this or hear of a failure.
-      if (this.#claim.version !== undefined) this.#remove().catch(() => undefined);
+      // Within `minHoldMs` the key is left alone: it expires late enough, and after a suspend a new expiry would be too late.
+      if (this.#claim.version !== undefined && this.#claim.holdLeftMs === 0)
+        this.#remove().catch(() => undefined);
       return;
     }
     this.#stop('released');

@@ -79,8 +79,17 @@ export class Locks<K extends AnyEncoding> {
   }
 
   #callOf(key: Encodable<K>, options: LockOptions): { claim: Claim; bounds: WaitBounds } {
-    const { ttlMs = lockTtlMsDefault, timeoutMs, signal } = checkNames(options, lockOptionNames);
-    const claim = new Claim(keyBytes(this.#options.keys, key), checkedLockTtlMs(ttlMs), this.#ports);
+    const {
+      ttlMs = lockTtlMsDefault,
+      minHoldMs = 0,
+      timeoutMs,
+      signal,
+    } = checkNames(options, lockOptionNames);
+    const terms = {
+      ttlMs: checkedLockTtlMs(ttlMs),
+      minHoldMs: checkedWhole(minHoldMs, { name: 'minHoldMs', min: 0, max: timeoutMsMax }),
+    };
+    const claim = new Claim(keyBytes(this.#options.keys, key), terms, this.#ports);
     const waitMs = timeoutMs === undefined ? Infinity : checkedTimeoutMs(timeoutMs);
     const endsAtMs = this.#ports.clock.monotonicMs() + waitMs;
     const lateness = (): string => `the lock could not be acquired within ${waitMs} ms`;
