@@ -53,6 +53,18 @@ it('kv certs create keeps keys private, overwrites nothing, and renews under the
   ]).toEqual([true, '*.kv.example', '2001:db8::1']);
 });
 
+it('kv certs create writes every form of an address as it is meant, and refuses a mistyped one', async () => {
+  const certs = join(directory, 'addresses');
+  for (const host of ['10.1.2.300', '10.1.2', '010.1.2.3', '*.1.2.3'])
+    expect([host, (await kv('certs', 'create', certs, '--hosts', host)).code]).toEqual([host, 2]);
+  const hosts = ['64:ff9b::10.1.2.3', '::ffff:1.2.3.4', '1:2:3:4:5:6:7.8.9.10', '::', '1::', 'A:0:0:B::C'];
+  for (const flags of [['--hosts', `${hosts.join()},fe80::1%eth0.5`], ['--renew']]) {
+    expect(await kv('certs', 'create', certs, ...flags)).toMatchObject({ code: 0 });
+    const certificate = new X509Certificate(readFileSync(join(certs, 'node.crt')));
+    expect([...hosts, 'fe80::1'].filter((host) => certificate.checkIP(host) === undefined)).toEqual([]);
+  }
+});
+
 it('kv users adds, replaces, lists and removes, in a file that Windows saved', async () => {
   const path = join(directory, 'users.yaml');
   writeFileSync(path, '\ufeff# ours\r\n', 'utf16le');

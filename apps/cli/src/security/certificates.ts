@@ -46,7 +46,7 @@ export async function issue(
   const keys = await crypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
   const { clientAuth, serverAuth } = x509.ExtendedKeyUsage;
   const isMember = hosts.length > 0;
-  const names = hosts.map((value) => ({ type: isIP(value) === 0 ? 'dns' : 'ip', value }) as const);
+  const names = hosts.map(alternativeNameOf);
   const { notBefore, notAfter } = validity(nowMs(), days);
   // Verifiers find the issuer by the identifier that it gives itself, however that was computed.
   const issuerId = issuer.getExtension(x509.SubjectKeyIdentifierExtension)?.keyId;
@@ -67,6 +67,12 @@ export async function issue(
     ],
   };
   return pemOf(await x509.X509CertificateGenerator.create(fields, crypto), keys);
+}
+
+function alternativeNameOf(host: string): x509.JsonGeneralName {
+  if (isIP(host) !== 6) return { type: isIP(host) === 4 ? 'ip' : 'dns', value: host };
+  // The library reads only hexadecimal groups, as a URL has them. It would misread a dotted end, or a zone such as %eth0.
+  return { type: 'ip', value: new URL(`http://[${host.replace(/%.*/, '')}]`).hostname.slice(1, -1) };
 }
 
 /** From yesterday on, for machines whose clocks are behind. */

@@ -116,9 +116,14 @@ function hostList(text: string, earlier: readonly string[] = []): readonly strin
     .split(/[\s,;]+/)
     .filter((host) => host !== '')
     .map((host) => host.replace(/^\[(.*)\]$|\.$/, '$1'));
-  const wrong = hosts.find((host) => isIP(host) === 0 && !/^(\*\.)?[\w-]+(\.[\w-]+)*$/.test(host));
+  const wrong = hosts.find((host) => isIP(host) === 0 && !isHostName(host));
   if (wrong === undefined) return [...earlier, ...hosts];
   throw new InvalidArgumentError(
     `A host name or an IP address without a port is needed, not ${JSON.stringify(wrong)}.`,
   );
+}
+
+/** Numbers with dots, such as 10.1.2.300, are a mistyped address. As a name in a certificate they would match no node. */
+function isHostName(host: string): boolean {
+  return /^(\*\.)?[\w-]+(\.[\w-]+)*$/.test(host) && !/^(\*|\d+)(\.\d+)+$/.test(host);
 }
