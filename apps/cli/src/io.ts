@@ -58,8 +58,10 @@ export interface CliIo {
   readonly stdin: () => Readable;
   readonly stdout: Writable & { readonly isTTY?: boolean };
   readonly stderr: Writable & { readonly isTTY?: boolean };
-  /** Aborts when the user interrupts. */
+  /** Aborts when the user interrupts. If a signal of the system was the cause, the reason is its name. */
   readonly signal: AbortSignal;
+  /** Lets the process die of this signal after `run` has returned. Default: the exit code alone reports the signal. */
+  readonly endBy?: (signal: NodeJS.Signals) => void;
   readonly nowMs: () => number;
   readonly sleep: (delayMs: number, signal: AbortSignal) => Promise<void>;
   readonly connect: (endpoints: readonly string[], options: CliClientOptions) => CliClient;
@@ -67,6 +69,8 @@ export interface CliIo {
   readonly inspect: (directory: string) => Promise<DirectoryInspection>;
   /** `bytes` is 0 for a pipe or a device, which can be read only once. */
   readonly openFile: (path: string) => Promise<{ readonly stream: Readable; readonly bytes: number }>;
+  /** Returns whether a path or a stream leads to the same file, pipe or terminal as `stream`. Default: it does not. */
+  readonly isSameFile?: (target: string | Writable, stream: Writable) => boolean;
   /** Copies an input, so that it can be read twice. Default: into a temporary file. */
   readonly spool?: (chunks: AsyncIterable<Uint8Array>) => Promise<Spool>;
   /** `isSecret`: if it is new, only its owner may read it. */

@@ -7,6 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { KvClient } from '@kv/client';
 import { inspectDirectory, nodeFileSystem, systemTimers } from '@kv/storage';
 
+import { descriptorOf, isSameFile } from './descriptors.js';
 import { linkedFrom, lockFiles, statIfThere } from './file-locks.js';
 import type { CliIo, NewFile } from './io.js';
 
@@ -28,6 +29,7 @@ export function systemIo(signal: AbortSignal): CliIo {
       const stats = await handle.stat();
       return { stream: createReadStream(path, { fd: handle }), bytes: stats.isFile() ? stats.size : 0 };
     },
+    isSameFile,
     createFile,
     lockFiles: (paths) => lockFiles(paths, signal),
     makeDirectory: (path) => mkdir(path, { recursive: true }),
@@ -37,9 +39,11 @@ export function systemIo(signal: AbortSignal): CliIo {
 
 async function createFile(path: string, { isSecret } = { isSecret: false }): Promise<NewFile> {
   const known = await statIfThere(path);
+  // The caller has opened this file, perhaps to append to it, and would not see one that replaced it. A socket cannot be opened again.
+  const fd = known?.isFile() === true || known?.isSocket() === true ? await descriptorOf(path) : undefined;
   // A pipe or a device takes bytes as they come.
-  if (known?.isFile() === false) {
-    const stream = createWriteStream(path, { fd: await open(path, 'w') });
+  if (fd !== undefined || known?.isFile() === false) {
+    const stream = createWriteStream(path, { fd: fd ?? (await open(path, 'w')) });
     return { stream, commit: () => Promise.resolve(), discard: () => Promise.resolve() };
   }
   const target = await linkedFrom(path);

@@ -3,7 +3,7 @@ import { mkdtemp, readdir, rename, rm, truncate, writeFile } from 'node:fs/promi
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable, Writable } from 'node:stream';
-import { gunzipSync, gzipSync } from 'node:zlib';
+import { brotliCompressSync, deflateSync, gunzipSync, gzipSync } from 'node:zlib';
 
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
@@ -150,6 +150,39 @@ describe('kv import of gzip', () => {
         puts,
       ]);
     }
+  });
+});
+
+describe('kv import of an archive or another compression', () => {
+  /** Such a file may hold the records as they are, behind a header. */
+  const behind = (header: string): Buffer =>
+    Buffer.concat([Buffer.from(header, 'hex'), Buffer.from(`\n${text}`)]);
+  const tar = Buffer.from(`${`${'backup.ndjson'.padEnd(257, '\0')}ustar`.padEnd(512, '\0')}${text}`);
+
+  it.each([
+    ['tar', tar],
+    ['tar', gzipSync(tar)],
+    ['zip', behind('504b0304')],
+    ['7z', behind('377abcaf271c')],
+    ['zstd', behind('28b52ffd')],
+    ['xz', behind('fd377a585a00')],
+    ['bzip2', behind('425a6839')],
+    ['lz4', behind('04224d18')],
+    ['zlib', deflateSync(text)],
+    ['brotli', brotliCompressSync(text)],
+    ['gzip twice', gzipSync(backup)],
+  ])('names %s and stores nothing, from a file or from a slow pipe', async (name, bytes) => {
+    const refusal = { code: 3, stderr: expect.stringMatching(`^kv: the input is .*${name}.*: unpack it`) };
+    expect(await importFile(bytes)).toMatchObject({ ...refusal, written: [] });
+    const store = new FakeStore();
+    const stdin = (): Readable => Readable.from([...bytes].map((byte) => Buffer.of(byte)));
+    expect(await runCli(store, ['import'], { io: { stdin } })).toMatchObject(refusal);
+    expect(store.puts).toEqual([]);
+  });
+
+  it('does not mistake a record for one', async () => {
+    const line = `${'{"key":"k","value":"'.padEnd(257, 'm')}ustar  "}`;
+    expect(await importFile(line)).toMatchObject({ code: 0, written: ['k'] });
   });
 });
 

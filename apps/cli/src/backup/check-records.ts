@@ -1,3 +1,5 @@
+import { isLockEntry } from '@kv/client';
+
 import type { OfflineContext } from '../command.js';
 import { messageOf, UnreadableInputError } from '../errors.js';
 import { parseRecords } from './parse-records.js';
@@ -7,8 +9,10 @@ import type { Source } from './source.js';
 export interface CheckCounts {
   /** Records that an import would store or delete. */
   valid: number;
-  /** Records that an import would skip. */
+  /** Records that an import would skip, because they have expired. */
   expired: number;
+  /** Records that an import would skip, because they are locks. */
+  locks: number;
   /** Lines that are no record, or are outside the limits. */
   invalid: number;
 }
@@ -24,13 +28,14 @@ export function checkRecords(
   context: Pick<OfflineContext, 'io' | 'err' | 'signal'>,
 ): Promise<void> {
   const { io, signal } = context;
-  const describe = (): string => `checked ${counts.valid + counts.expired + counts.invalid}`;
+  const describe = (): string => `checked ${counts.valid + counts.expired + counts.locks + counts.invalid}`;
   return withPass(context, { ...source, describe }, (text, report) =>
     parseRecords(text, {
       nowMs: io.nowMs,
       signal,
-      onRecord({ expiresAtMs }) {
-        counts[expiresAtMs !== undefined && expiresAtMs <= io.nowMs() ? 'expired' : 'valid'] += 1;
+      onRecord(record) {
+        if ((record.expiresAtMs ?? Infinity) <= io.nowMs()) counts.expired += 1;
+        else counts[isLockEntry(record) ? 'locks' : 'valid'] += 1;
       },
       async onInvalid(error, { number, isCut }) {
         counts.invalid += 1;

@@ -30,26 +30,39 @@ export function addExportCommand(program: Command, act: Act): void {
     .argument('[FILE]')
     .option('--prefix <P>', 'export only the keys that begin with P')
     .option('--gzip', 'compress the output, so that kv import can tell whether the backup is complete')
-    .action(
-      act<ExportOptions>((context, path?: string) =>
-        path === undefined || path === '-' ? exportToOutput(context) : exportToFile(path, context),
-      ),
-    );
+    .action(act(exportTo));
 }
 
-async function exportToOutput(context: Context): Promise<ExitCode> {
+/** A FILE such as /dev/stdout is another name for a standard stream, so messages must keep out of that stream. */
+function exportTo(context: Context, path = '-'): Promise<ExitCode> {
+  const { stdout, stderr, isSameFile } = context.io;
+  if (path === '-' || isSameFile?.(path, stdout) === true) return exportToStream('stdout', context);
+  return isSameFile?.(path, stderr) === true
+    ? exportToStream('stderr', context)
+    : exportToFile(path, context);
+}
+
+async function exportToStream(name: 'stdout' | 'stderr', context: Context): Promise<ExitCode> {
   const { io, options, out, err } = context;
-  if (options.gzip === true && io.stdout.isTTY === true) {
+  const isTerminal = io[name].isTTY === true;
+  if (options.gzip === true && isTerminal) {
     throw new UsageError(
       '--gzip: a terminal cannot show compressed data; name a FILE, or redirect the output',
     );
   }
+  const target = name === 'stdout' ? out : err;
   const exported = await exportRecords(context, async (chunks) => {
-    for await (const chunk of chunks) await out.write(chunk);
-    await out.flushed();
+    for await (const chunk of chunks) await target.write(chunk);
+    await target.flushed();
   });
-  await err.line(`exported ${exported}`);
+  // After 2>&1 both streams lead into the backup.
+  if (!isTerminal && io.isSameFile?.(io.stdout, io.stderr) === true) return exitCodes.ok;
+  await (name === 'stdout' ? err.line(`exported ${exported}`) : out.line(summaryOf(exported, context)));
   return exitCodes.ok;
+}
+
+function summaryOf(exported: number, { global }: Context): string {
+  return global.json ? JSON.stringify({ exported }) : `exported ${exported}`;
 }
 
 async function exportToFile(path: string, context: Context): Promise<ExitCode> {
@@ -59,7 +72,7 @@ async function exportToFile(path: string, context: Context): Promise<ExitCode> {
     // It waits until the file is synced and closed, so the name is never given to bytes that a crash could still take.
     const exported = await exportRecords(context, (chunks) => pipeline(chunks, file.stream));
     await file.commit();
-    await out.line(global.json ? JSON.stringify({ exported }) : `exported ${exported}`);
+    await out.line(summaryOf(exported, context));
   } catch (error) {
     file.stream.destroy();
     await file.discard();

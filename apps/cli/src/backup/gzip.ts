@@ -6,6 +6,7 @@ import { pipeline } from 'node:stream';
 import { createGunzip, createGzip } from 'node:zlib';
 
 import { UnreadableInputError } from '../errors.js';
+import { peek } from './peek.js';
 
 type Chunks = AsyncIterable<Uint8Array>;
 
@@ -27,20 +28,10 @@ export async function* gzipped(chunks: Chunks): AsyncGenerator<Uint8Array, void,
 
 /** Reads the first bytes to tell gzip from text. `chunks` has the whole input, these bytes included. */
 export async function detectGzip(input: Chunks): Promise<{ isGzip: boolean; chunks: Chunks }> {
-  const rest = input[Symbol.asyncIterator]();
-  let head = Buffer.alloc(0);
-  while (head.length < magic.length) {
-    const step = await rest.next();
-    if (step.done === true) break;
-    head = Buffer.concat([head, step.value]);
-  }
-  async function* chunks(): AsyncGenerator<Uint8Array, void, undefined> {
-    yield head;
-    yield* { [Symbol.asyncIterator]: () => rest };
-  }
+  const { head, chunks } = await peek(input, ({ length }) => length >= magic.length);
   // A backup may be cut after its first byte.
   const isGzip = head.length > 0 && head.subarray(0, magic.length).equals(magic.subarray(0, head.length));
-  return { isGzip, chunks: chunks() };
+  return { isGzip, chunks };
 }
 
 /**

@@ -24,7 +24,8 @@ const help = `
 A file is checked completely before the first write, and so is gzip from a pipe.
 Nothing is written if the input is cut short or damaged, or if gzip holds an
 invalid line. Invalid lines of plain text are reported, and the rest is stored.
-Plain text from a pipe is stored as it arrives.`;
+Plain text from a pipe is stored as it arrives.
+Locks are skipped, and so is a record whose key is a lock that somebody holds.`;
 
 export function addImportCommand(program: Command, act: Act, actOffline: ActOffline): void {
   program
@@ -56,14 +57,14 @@ export function addImportCommand(program: Command, act: Act, actOffline: ActOffl
 function runDry(context: OfflineContext, path?: string): Promise<ExitCode> {
   const { global, out, err } = context;
   return withSource(context, { path, spoolsGzip: false }, async (source) => {
-    const counts: CheckCounts = { valid: 0, expired: 0, invalid: 0 };
+    const counts: CheckCounts = { valid: 0, expired: 0, locks: 0, invalid: 0 };
     await checkRecords(source, counts, context);
-    const { valid, expired, invalid } = counts;
-    if (!source.isGzip && valid + expired + invalid === 0) throw new UnreadableInputError(emptyInput);
+    const { valid, expired, locks, invalid } = counts;
+    if (!source.isGzip && valid + expired + locks + invalid === 0) throw new UnreadableInputError(emptyInput);
     await out.line(
       global.json
-        ? JSON.stringify({ ...counts, gzip: source.isGzip })
-        : `valid ${valid}, expired ${expired}, invalid ${invalid}`,
+        ? JSON.stringify({ valid, expired, invalid, ...(locks > 0 && { locks }), gzip: source.isGzip })
+        : `valid ${valid}, expired ${expired}, invalid ${invalid}${locks > 0 ? `, locks ${locks}` : ''}`,
     );
     if (!source.isGzip && !global.json) {
       await err.line(
@@ -98,7 +99,7 @@ function runImport(context: CommandContext<ImportOptions>, path?: string): Promi
 
 /** Throws if nothing may be written. */
 async function checkFirst(source: Source, counts: ImportCounts, context: OfflineContext): Promise<void> {
-  const checked: CheckCounts = { valid: 0, expired: 0, invalid: 0 };
+  const checked: CheckCounts = { valid: 0, expired: 0, locks: 0, invalid: 0 };
   try {
     await checkRecords(source, checked, context);
     // Scripts rely on it that the valid lines of plain text are stored.
@@ -119,12 +120,13 @@ function store(source: Source, counts: ImportCounts, context: CommandContext<Imp
   let reported = counts.invalid;
   return withPass(context, pass, (text, report) =>
     importRecords(text, counts, {
-      ...{ ...options, timeoutMs: global.timeoutMs, client, io, signal },
+      ...{ ...options, timeoutMs: global.timeoutMs, consistency: global.consistency, client, io, signal },
       async onInvalid(error, { number }) {
         if (reported-- > 0) return;
         counts.invalid += 1;
         await report(`line ${number}: invalid: ${messageOf(error)}`);
       },
+      onHeld: ({ number }) => report(`line ${number}: skipped: its key is a lock that somebody holds`),
       onFailed: (error, { number }) => report(`line ${number}: failed: ${sentenceOf(error)}`),
     }),
   );

@@ -1,6 +1,7 @@
 import { setMaxListeners } from 'node:events';
 
-import { isKvError, KvError } from '@kv/errors';
+import { type ConsistencyLevel, isLockEntry } from '@kv/client';
+import { hasCode, isKvError, KvError } from '@kv/errors';
 
 import type { CliClient, CliIo } from '../io.js';
 import type { RecordLine } from '../record-line.js';
@@ -14,13 +15,13 @@ export interface ImportCounts {
   failed: number;
   /** Not a record, or outside the limits. */
   invalid: number;
-  /** Expired already. */
+  /** Records that have expired, are locks, or would replace a lock. */
   skipped: number;
 }
 
 export interface ImportPorts {
   /** It is closed when the signal aborts. */
-  readonly client: Pick<CliClient, 'put' | 'delete' | 'close'>;
+  readonly client: Pick<CliClient, 'getEntry' | 'put' | 'delete' | 'close'>;
   readonly io: Pick<CliIo, 'nowMs' | 'sleep'>;
   readonly signal: AbortSignal;
   readonly concurrency: number;
@@ -28,9 +29,14 @@ export interface ImportPorts {
   readonly deadlineMs: number;
   /** Of one put. */
   readonly timeoutMs: number;
+  readonly consistency: ConsistencyLevel;
+  readonly onHeld: (line: Pick<Line, 'number'>) => Promise<void>;
   readonly onInvalid: (error: unknown, line: Line) => Promise<void>;
   readonly onFailed: (error: unknown, line: Pick<Line, 'number'>) => Promise<void>;
 }
+
+/** `held`: the record was skipped, because its key is a lock that somebody holds. */
+type Outcome = 'imported' | 'skipped' | 'held';
 
 const pauseMsFirst = 50;
 const pauseMsMax = 2_000;
@@ -94,9 +100,10 @@ async function importRecord(
   const answersBefore = cluster.answers;
   try {
     const outcome = await stored(record, ports);
-    counts[outcome] += 1;
+    counts[outcome === 'imported' ? 'imported' : 'skipped'] += 1;
     cluster.answers += 1;
     cluster.isAway = false;
+    if (outcome === 'held') await ports.onHeld({ number }).catch(() => undefined);
   } catch (error) {
     if (ports.signal.aborted) return; // Told once, for all.
     if (!mayRetry(error)) cluster.answers += 1;
@@ -107,27 +114,44 @@ async function importRecord(
 }
 
 /** Puts until it succeeds, cannot, or the deadline passes. Repeating is safe: the record is the same, and so is the key. */
-async function stored(
-  { key, value, expiresAtMs }: RecordLine,
-  { client, io, signal, deadlineMs, timeoutMs }: ImportPorts,
-): Promise<'imported' | 'skipped'> {
+async function stored(record: RecordLine, ports: ImportPorts): Promise<Outcome> {
+  const { io, signal, deadlineMs, timeoutMs } = ports;
+  if (isLockEntry(record)) return 'skipped';
   const endsAtMs = io.nowMs() + deadlineMs;
   for (let pauseMs = pauseMsFirst; ; pauseMs = Math.min(pauseMsMax, pauseMs * 2)) {
     const nowMs = io.nowMs();
-    if (expiresAtMs !== undefined && expiresAtMs <= nowMs) return 'skipped';
-    const ttlMs = expiresAtMs === undefined ? undefined : expiresAtMs - nowMs;
+    if ((record.expiresAtMs ?? Infinity) <= nowMs) return 'skipped';
     try {
-      const leftMs = Math.max(1, Math.min(timeoutMs, endsAtMs - nowMs));
-      // The options are literals, because the client reads an object that was made by a spread far more slowly.
-      if (value === undefined) await client.delete(key, { previous: false, timeoutMs: leftMs });
-      else await client.put(key, value, { previous: false, timeoutMs: leftMs, ttlMs });
-      return 'imported';
+      return await writeUnlessHeld(record, Math.max(1, Math.min(timeoutMs, endsAtMs - nowMs)), ports);
     } catch (error) {
       const waitMs = isKvError(error) ? Math.max(pauseMs, error.retryAfterMs ?? 0) : pauseMs;
       if (signal.aborted || !mayRetry(error) || io.nowMs() + waitMs >= endsAtMs) throw error;
       await io.sleep(waitMs, signal);
     }
   }
+}
+
+/** Looks at the key first, because a write would take a lock from its holder. */
+async function writeUnlessHeld(
+  { key, value, expiresAtMs }: RecordLine,
+  timeoutMs: number,
+  { client, io, consistency }: ImportPorts,
+): Promise<Outcome> {
+  try {
+    const present = await client.getEntry(key, { timeoutMs });
+    if (present !== undefined && isLockEntry(present)) return 'held';
+    // A dump has a delete for each released lock, and that lock may be taken again at any moment. A read of one replica may be stale.
+    if (present === undefined && value === undefined && consistency !== 'one') return 'imported';
+  } catch (error) {
+    // An import needs only the right to write.
+    if (!hasCode(error, 'permission-denied')) throw error;
+  }
+  const ttlMs = expiresAtMs === undefined ? undefined : expiresAtMs - io.nowMs();
+  if (ttlMs !== undefined && ttlMs <= 0) return 'skipped';
+  // The options are literals, because the client reads an object that was made by a spread far more slowly.
+  if (value === undefined) await client.delete(key, { previous: false, timeoutMs });
+  else await client.put(key, value, { previous: false, timeoutMs, ttlMs });
+  return 'imported';
 }
 
 function mayRetry(error: unknown): boolean {

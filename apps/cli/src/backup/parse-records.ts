@@ -3,6 +3,7 @@ import { KvError } from '@kv/errors';
 
 import { UnreadableInputError } from '../errors.js';
 import { parseRecordLine, type RecordLine } from '../record-line.js';
+import { refuseArchives } from './archives.js';
 import type { Line } from './lines.js';
 import { readRecords } from './records.js';
 
@@ -31,7 +32,7 @@ export async function parseRecords(
 ): Promise<void> {
   let hasRecords = false;
   let invalid = 0;
-  for await (const line of readRecords(text, { bytesMax: lineBytesMax })) {
+  for await (const line of readRecords(await refuseArchives(text), { bytesMax: lineBytesMax })) {
     signal.throwIfAborted();
     let record: RecordLine;
     try {

@@ -1,5 +1,6 @@
 import { close, JsonObjects, open } from './json-objects.js';
 import { type Line, readLines } from './lines.js';
+import { peek } from './peek.js';
 import { utf8Of } from './utf8.js';
 
 /** What a text begins with that is no line of NDJSON: an array, or an object on several lines. Otherwise a line begins. */
@@ -13,28 +14,20 @@ export async function* readRecords(
   input: AsyncIterable<Uint8Array>,
   { bytesMax }: { readonly bytesMax: number },
 ): AsyncGenerator<Line, void, undefined> {
-  const chunks = utf8Of(input)[Symbol.asyncIterator]();
-  let head = Buffer.alloc(0);
-  let begins: RegExpExecArray | null = null;
-  while (begins === null && head.length < headBytesMax) {
-    const step = await chunks.next();
-    if (step.done === true) break;
-    head = Buffer.concat([head, step.value]);
-    begins = beginning.exec(head.toString('latin1', 0, headBytesMax));
-  }
-  async function* whole(): AsyncGenerator<Uint8Array, void, undefined> {
-    yield head;
-    yield* { [Symbol.asyncIterator]: () => chunks };
-  }
-  if (begins?.[1] === undefined) {
-    for await (const line of readLines(whole(), { lineBytesMax: bytesMax })) {
+  const beginningOf = (head: Buffer) => beginning.exec(head.toString('latin1', 0, headBytesMax));
+  const { head, chunks } = await peek(
+    utf8Of(input),
+    (head) => head.length >= headBytesMax || beginningOf(head) !== null,
+  );
+  if (beginningOf(head)?.[1] === undefined) {
+    for await (const line of readLines(chunks, { lineBytesMax: bytesMax })) {
       if (isOneObject(line)) yield line;
       else yield* objectsOf(line, bytesMax);
     }
     return;
   }
   const objects = new JsonObjects({ bytesMax });
-  for await (const chunk of whole()) yield* objects.push(chunk);
+  for await (const chunk of chunks) yield* objects.push(chunk);
   objects.end();
 }
 

@@ -1,4 +1,4 @@
-import type { ChangePlan } from '@kv/client';
+import { type ChangePlan, isLockEntry } from '@kv/client';
 import { isExpired, type RecordView } from '@kv/storage';
 import type { Command } from 'commander';
 
@@ -77,6 +77,8 @@ async function save({ client, io, signal }: Context, record: RecordView): Promis
   const { key, value, version, expiresAtMs } = record;
   const present = await client.getEntry(key, { signal });
   if (present !== undefined && present.version.timestamp >= version.timestamp) return false;
+  // A copied lock would have no holder, and a write to a held lock would take it away.
+  if (isLockEntry(record) || (present !== undefined && isLockEntry(present))) return false;
   if (record.tombstone || record.isRemainder || isExpired(record, io.nowMs()))
     await client.delete(key, { signal });
   else await client.put(key, value, expiresAtMs === 0 ? { signal } : { signal, expiresAtMs });
