@@ -1,3 +1,5 @@
+import { constants } from 'node:os';
+
 import type { Lock } from '@kv/client';
 import { hasCode } from '@kv/errors';
 import { type Command, Option } from 'commander';
@@ -6,10 +8,12 @@ import { bytesOfArgument, printable } from '../bytes.js';
 import { type Act, type CommandContext, wholeNumber } from '../command.js';
 import { sentenceOf, UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
+import { isInForeground } from './process-tree.js';
 import { runCommand } from './run-command.js';
 
 interface LockCommandOptions {
   readonly ttlMs?: number;
+  readonly minHoldMs?: number;
   readonly wait: boolean;
   readonly waitMs?: number;
   readonly base64?: boolean;
@@ -18,11 +22,13 @@ interface LockCommandOptions {
 type LockContext = CommandContext<LockCommandOptions>;
 
 /** The longest delay that a timer of Node.js takes. */
-const waitMsMax = 2 ** 31 - 1;
+const delayMsMax = 2 ** 31 - 1;
 
 const help = `
 COMMAND runs without a shell. It gets the standard streams and signals of kv, and the fencing token in KV_LOCK_TOKEN.
-If the lock is lost, COMMAND gets SIGTERM, and SIGKILL a second later.
+If the lock is lost, COMMAND and the processes that it has started get SIGTERM, and SIGKILL 750 ms later.
+
+To run a cron job on only one of several machines: kv lock NAME --no-wait --min-hold-ms 30000 -- COMMAND
 
 Exit codes: that of COMMAND; 3 the lock was lost, or the cluster failed; 4 somebody else holds the lock;
 126 or 127 COMMAND cannot be run.`;
@@ -39,8 +45,13 @@ export function addLockCommand(program: Command, act: Act): void {
       'how long the lock stays held after its holder has crashed; default 10000, at least 2000',
       wholeNumber({ min: 0 }),
     )
+    .option(
+      '--min-hold-ms <ms>',
+      'the least time for which the lock stays held, even if COMMAND ends earlier; kv does not wait for it',
+      wholeNumber({ min: 0, max: delayMsMax }),
+    )
     .addOption(new Option('--no-wait', 'give up at once if the lock is held').conflicts('waitMs'))
-    .option('--wait-ms <ms>', 'give up after waiting this long', wholeNumber({ min: 0, max: waitMsMax }))
+    .option('--wait-ms <ms>', 'give up after waiting this long', wholeNumber({ min: 0, max: delayMsMax }))
     .option('--base64', 'NAME is given as base64')
     .addHelpText('after', help)
     .action(
@@ -52,25 +63,50 @@ export function addLockCommand(program: Command, act: Act): void {
           );
         }
         const name = bytesOfArgument(argument, { name: 'NAME', base64: context.options.base64 === true });
-        const lock = await acquire(name, context);
-        if (lock !== undefined) return runHolding(lock, words, context);
-        // Standard output belongs to the command.
-        const refusal = `not acquired: somebody else holds the lock ${printable(name)}`;
-        await context.err.line(context.global.json ? JSON.stringify({ acquired: false }) : refusal);
-        return exitCodes.refused;
+        return endAsFlockDoes(() => runLocked(name, words, context), context);
       }),
     );
+}
+
+/** A shell stops its script after Ctrl-C only if the program died of SIGINT. After an exit code, even 130, it runs the next line. */
+async function endAsFlockDoes(run: () => Promise<ExitCode>, { io, signal }: LockContext): Promise<ExitCode> {
+  const endBy = (name: 'SIGINT' | 'SIGTERM'): ExitCode => {
+    io.endBy?.(name);
+    return 128 + constants.signals[name];
+  };
+  try {
+    const exitCode = await run();
+    const diedOfIt = exitCode === 128 + constants.signals.SIGINT;
+    return io.signal.reason === 'SIGINT' && (diedOfIt || isInForeground()) ? endBy('SIGINT') : exitCode;
+  } catch (error) {
+    const cause: unknown = io.signal.reason;
+    if (error === signal.reason && (cause === 'SIGINT' || cause === 'SIGTERM')) return endBy(cause);
+    throw error;
+  }
+}
+
+async function runLocked(
+  name: Uint8Array,
+  words: readonly string[],
+  context: LockContext,
+): Promise<ExitCode> {
+  const lock = await acquire(name, context);
+  if (lock !== undefined) return runHolding(lock, words, context);
+  // Standard output belongs to the command.
+  const refusal = `not acquired: somebody else holds the lock ${printable(name)}`;
+  await context.err.line(context.global.json ? JSON.stringify({ acquired: false }) : refusal);
+  return exitCodes.refused;
 }
 
 /** Undefined if somebody else holds the lock for longer than the user wants to wait. */
 async function acquire(name: Uint8Array, context: LockContext): Promise<Lock | undefined> {
   const { client, io, err, global, options, signal } = context;
-  const { ttlMs, waitMs = options.wait ? undefined : 0 } = options;
+  const { ttlMs, minHoldMs, waitMs = options.wait ? undefined : 0 } = options;
   // The first try is outside of the bounded wait, so a cluster that is down is a failure and not a held lock.
-  const lock = await client.tryLock(name, { ttlMs, signal });
+  const lock = await client.tryLock(name, { ttlMs, minHoldMs, signal });
   if (lock !== undefined || waitMs === 0) return lock;
   if (io.stderr.isTTY === true && !global.json) await err.line(`waiting for the lock ${printable(name)}`);
-  return client.lock(name, { ttlMs, timeoutMs: waitMs, signal }).catch((error: unknown) => {
+  return client.lock(name, { ttlMs, minHoldMs, timeoutMs: waitMs, signal }).catch((error: unknown) => {
     if (waitMs !== undefined && hasCode(error, 'timeout')) return undefined;
     throw error;
   });

@@ -1,29 +1,65 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { isatty } from 'node:tty';
 
+import type { JobMark } from './job-mark.js';
+
 /**
  * The processes that a command has started. A shell that is terminated leaves its children running, and they would go on without the
- * lock. A process group of its own would reach them too, but would take the terminal and job control away from the command.
+ * lock. A process group of its own would reach most of them too, but would take the terminal and job control away from the command.
  *
- * They are found in /proc. On a system without it there are none.
+ * They are found in /proc, by their parent or by their mark. On a system without /proc there are none.
  */
 export class Descendants {
-  /** By pid, with the time of their start: a pid may be used again. They stay known when their parent ends. */
-  readonly #known = new Map<number, string>();
+  readonly #mark: JobMark;
+  readonly #known = new Set<ProcessId>();
+  readonly #signalled = new Set<ProcessId>();
 
-  /** The pids of those that still run. @param rootPid of the command, while it runs */
-  living(rootPid: number | undefined): number[] {
-    const all = processes();
-    const living = new Set(all.filter(({ pid, startedAt }) => this.#known.get(pid) === startedAt).map(pidOf));
-    if (rootPid !== undefined) living.add(rootPid);
-    // The loop also visits what it adds.
-    for (const parentPid of living) {
-      for (const child of all.filter((other) => other.parentPid === parentPid)) {
-        living.add(child.pid);
-        this.#known.set(child.pid, child.startedAt);
-      }
+  constructor(mark: JobMark) {
+    this.#mark = mark;
+  }
+
+  /** Returns whether one still runs, after the command has ended. */
+  someLive(): boolean {
+    // One look misses a process that starts another and ends while /proc is being read.
+    return this.#living().length > 0 || this.#living().length > 0;
+  }
+
+  /** Signals them and the command, if that still runs. Returns the pids that it found. */
+  signalAll(signal: NodeJS.Signals, commandPid: number | undefined): number[] {
+    const living = this.#living(commandPid);
+    for (const each of living) this.#signal(each, signal);
+    return living.map(({ pid }) => pid);
+  }
+
+  /** Sends SIGTERM to those that have had no signal. It spares the children of the others, which may be part of a clean-up. */
+  terminateRest(): void {
+    const living = this.#living();
+    const spared = withDescendants(living, ({ id }) => this.#signalled.has(id));
+    for (const each of living) if (!spared.has(each)) this.#signal(each, 'SIGTERM');
+  }
+
+  #living(commandPid?: number): ProcessStatus[] {
+    const ownStart = statusOf(process.pid)?.startedAt ?? 0;
+    // This process has the file of the mark open too, and perhaps under the same number.
+    const younger = processes().filter(({ pid, startedAt }) => pid !== process.pid && startedAt >= ownStart);
+    const living = withDescendants(
+      younger,
+      ({ id, pid }) => pid === commandPid || this.#known.has(id) || this.#mark.isOn(pid),
+    );
+    for (const { id } of living) this.#known.add(id);
+    // A shell must get a signal before its step does. Otherwise it would see the step end, and start the next one.
+    return [...living].sort((a, b) => a.startedAt - b.startedAt);
+  }
+
+  #signal({ id, pid }: ProcessStatus, signal: NodeJS.Signals): void {
+    this.#signalled.add(id);
+    try {
+      process.kill(pid, signal);
+      // A stopped process would not act on the signal.
+      process.kill(pid, 'SIGCONT');
+    } catch {
+      // The process has ended meanwhile, or belongs to another user.
     }
-    return [...living].filter((pid) => pid !== rootPid);
   }
 }
 
@@ -32,11 +68,25 @@ export function isInForeground(): boolean {
   return statusOf(process.pid)?.isInForeground ?? isatty(0);
 }
 
+/** A pid with the time of its start, because a pid may be used again. */
+type ProcessId = `${number}@${number}`;
+
 interface ProcessStatus {
+  readonly id: ProcessId;
   readonly pid: number;
   readonly parentPid: number;
-  readonly startedAt: string;
+  readonly startedAt: number;
   readonly isInForeground: boolean;
+}
+
+function withDescendants(
+  all: readonly ProcessStatus[],
+  isRoot: (status: ProcessStatus) => boolean,
+): Set<ProcessStatus> {
+  const found = new Set(all.filter(isRoot));
+  // The loop also visits what it adds.
+  for (const { pid } of found) for (const other of all) if (other.parentPid === pid) found.add(other);
+  return found;
 }
 
 function processes(): ProcessStatus[] {
@@ -56,13 +106,15 @@ function statusOf(pid: number): ProcessStatus | undefined {
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     const [state, parentPid, group, , , foregroundGroup] = fields;
     if (state === 'Z') return undefined;
-    const startedAt = fields[19] ?? '';
-    return { pid, parentPid: Number(parentPid), startedAt, isInForeground: group === foregroundGroup };
+    const startedAt = Number(fields[19]);
+    return {
+      id: `${pid}@${startedAt}`,
+      pid,
+      parentPid: Number(parentPid),
+      startedAt,
+      isInForeground: group === foregroundGroup,
+    };
   } catch {
     return undefined;
   }
-}
-
-function pidOf({ pid }: ProcessStatus): number {
-  return pid;
 }

@@ -26,6 +26,10 @@ describe('the command of kv lock', () => {
   const ready = async (): Promise<void> => {
     while (written('ready') === '') await delay(5);
   };
+  const isAlive = (): boolean => {
+    const status = `/proc/${written('ready').trim()}/status`;
+    return existsSync(status) && !readFileSync(status, 'utf8').includes('zombie');
+  };
   const idle = 'echo $$ > "$DIR/ready"; for i in $(seq 200); do sleep 0.05 & wait; done';
 
   it('gets its words as they are, and gives its exit code or the signal that ended it', async () => {
@@ -40,9 +44,9 @@ describe('the command of kv lock', () => {
   });
 
   it('gets the signals that kv gets', async () => {
-    const running = run('sh', '-c', `trap "exit 7" HUP; ${idle}`);
+    const running = run('sh', '-c', `trap "exit 7" USR2; ${idle}`);
     await ready();
-    process.emit('SIGHUP', 'SIGHUP');
+    process.emit('SIGUSR2', 'SIGUSR2');
     expect(await running).toBe(7);
   });
 
@@ -64,8 +68,33 @@ describe('the command of kv lock', () => {
     await ready();
     stop.abort();
     await running;
-    const status = `/proc/${written('ready').trim()}/status`;
-    expect(existsSync(status) ? readFileSync(status, 'utf8') : 'zombie').toContain('zombie');
-    expect(written('finished')).toBe('');
+    expect([isAlive(), written('finished')]).toEqual([false, '']);
+  });
+
+  const orphan = (start: string): string =>
+    `(${start} sleep 100 >/dev/null 2>&1 & echo $! > "$DIR/pid"); mv "$DIR/pid" "$DIR/ready"`;
+
+  itOnLinux.each([
+    ['in a session of its own', 'setsid', 'SIGTERM'],
+    ['without its environment', 'env -i', 'SIGUSR2'],
+    ['without its descriptors', '19>&-', 'lost'],
+  ] as const)('ends a process whose parent has returned, %s', async (_, start, cause) => {
+    const running = run('bash', '-c', `${orphan(start)}; sleep 100; true`);
+    await ready();
+    if (cause === 'lost') stop.abort();
+    else process.emit(cause, cause);
+    await running;
+    expect(isAlive()).toBe(false);
+  });
+
+  itOnLinux('takes its step with it when somebody else kills it', async () => {
+    expect(await run('sh', '-c', `${orphan('')}; kill -9 $$`)).toBe(137);
+    expect(isAlive()).toBe(false);
+  });
+
+  itOnLinux('may leave a daemon behind when it ends by itself', async () => {
+    expect(await run('sh', '-c', orphan(''))).toBe(0);
+    expect(isAlive()).toBe(true);
+    process.kill(Number(written('ready')));
   });
 });

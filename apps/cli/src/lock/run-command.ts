@@ -4,68 +4,119 @@ import { setTimeout as delay } from 'node:timers/promises';
 
 import { CannotRunError } from '../errors.js';
 import type { CommandOptions } from '../io.js';
+import { JobMark } from './job-mark.js';
+import { ignoringHangups, mayBeUnderNohup } from './nohup.js';
 import { Descendants, isInForeground } from './process-tree.js';
 
-/** Between SIGTERM and SIGKILL. A holder gives its lock up about this long before somebody else can get it. */
-const stopGraceMs = 1000;
+/** The time between SIGTERM and SIGKILL after the lock is lost. Somebody else can get the lock a second after its holder gave it up. */
+const killGraceMs = 750;
 
-const descendantsPollMs = 20;
+/** A terminal sends its signals to all processes of a job. They get this long for their clean-up before SIGTERM follows. */
+const terminalGraceMs = 3000;
 
-const passedOn = ['SIGHUP', 'SIGINT', 'SIGQUIT', 'SIGTERM', 'SIGUSR1', 'SIGUSR2'] as const;
+/** A command that succeeds later than this after SIGUSR1 or SIGUSR2 has survived that signal. */
+const survivalMs = 1000;
+
+const pollMs = 50;
+
+const terminalSignals: readonly NodeJS.Signals[] = ['SIGHUP', 'SIGINT', 'SIGQUIT'];
+const userSignals: readonly NodeJS.Signals[] = ['SIGUSR1', 'SIGUSR2'];
+const passedOn = [...terminalSignals, ...userSignals, 'SIGTERM'] as const;
 
 /** `CliIo.runCommand` for this process: the command gets its standard streams and its signals. */
-export async function runCommand(
-  [file = '', ...words]: readonly string[],
-  { env, stop }: CommandOptions,
-): Promise<number> {
-  /** While it runs. */
-  let child: ChildProcess | undefined;
-  const descendants = new Descendants();
-  let killTimer: NodeJS.Timeout | undefined;
-
-  const signalAll = (signal: NodeJS.Signals): void => {
-    const pids = descendants.living(child?.pid);
-    child?.kill(signal);
-    for (const pid of pids) signalIfThere(pid, signal);
-  };
-  const passOn = (signal: NodeJS.Signals): void => {
-    // The terminal has sent these to the command already, and many programs take a second one as an order to skip their clean-up.
-    if ((signal === 'SIGINT' || signal === 'SIGQUIT') && isInForeground()) return;
-    if (signal === 'SIGTERM') signalAll(signal);
-    else child?.kill(signal);
-  };
-  const onStop = (): void => {
-    signalAll('SIGTERM');
-    killTimer = setInterval(() => signalAll('SIGKILL'), stopGraceMs);
-  };
-
-  // Before the start: a signal in between would end this process, and leave the command running.
+export async function runCommand(words: readonly string[], { env, stop }: CommandOptions): Promise<number> {
+  const job = new Job();
+  const passOn = (signal: NodeJS.Signals): void => job.passOn(signal);
+  const onStop = (): void => job.stop();
+  // The listeners come first: a signal just after the start would end this process, and leave the command running.
   for (const signal of passedOn) process.on(signal, passOn);
   stop.addEventListener('abort', onStop);
   try {
-    const exitCode = await new Promise<number>((resolve, reject) => {
-      const started = spawn(file, words, { env, stdio: 'inherit' });
-      if (started.pid !== undefined) child = started;
-      started.on('exit', (code, signal) => resolve(code ?? 128 + constants.signals[signal!]));
-      started.on('error', (error) => {
-        // A signal that may not be sent, as to a command of another user, is no reason to stop waiting.
-        if (started.pid === undefined) reject(error);
-      });
-    }).catch((error: unknown) => Promise.reject(new CannotRunError(file, error)));
-    child = undefined;
-    while (descendants.living(undefined).length > 0) await delay(descendantsPollMs);
-    return exitCode;
+    return await job.run(words, env);
   } finally {
-    clearInterval(killTimer);
     stop.removeEventListener('abort', onStop);
     for (const signal of passedOn) process.off(signal, passOn);
   }
 }
 
-function signalIfThere(pid: number, signal: NodeJS.Signals): void {
-  try {
-    process.kill(pid, signal);
-  } catch {
-    // The process has ended meanwhile, or belongs to another user.
+/** A command with all the processes that it starts. */
+class Job {
+  readonly #mark = new JobMark();
+  readonly #descendants = new Descendants(this.#mark);
+  /** When the job last got each signal. */
+  readonly #signalledAtMs = new Map<NodeJS.Signals, number>();
+  #runningCommand: ChildProcess | undefined;
+  #killTimer: NodeJS.Timeout | undefined;
+
+  /** After a signal it returns only when no process is left. A command that ends by itself may leave a daemon behind. */
+  async run(words: readonly string[], env: CommandOptions['env']): Promise<number> {
+    try {
+      const { code, signal } = await this.#runCommand(words, env);
+      this.#runningCommand = undefined;
+      if (signal !== null || this.#wasAskedToEnd(code)) await this.#endDescendants();
+      return code ?? 128 + constants.signals[signal!];
+    } finally {
+      clearTimeout(this.#killTimer);
+      this.#mark.close();
+    }
   }
+
+  passOn(signal: NodeJS.Signals): void {
+    if (signal === 'SIGHUP' && mayBeUnderNohup) return;
+    this.#signalledAtMs.set(signal, performance.now());
+    // The terminal has sent these to the command already, and many programs take a second one as an order to skip their clean-up.
+    if ((signal === 'SIGINT' || signal === 'SIGQUIT') && isInForeground()) return;
+    if (signal === 'SIGTERM') this.#signalAll(signal);
+    else this.#runningCommand?.kill(signal);
+  }
+
+  stop(): void {
+    const kill = (): void => {
+      this.#signalAll('SIGKILL');
+      this.#killTimer = setTimeout(kill, pollMs);
+    };
+    this.#killTimer = setTimeout(kill, killGraceMs);
+    this.passOn('SIGTERM');
+  }
+
+  #runCommand(words: readonly string[], env: CommandOptions['env']): Promise<Exit> {
+    const [file = '', ...rest] = mayBeUnderNohup ? ignoringHangups(words, env['PATH']) : words;
+    return new Promise<Exit>((resolve, reject) => {
+      const command = spawn(file, rest, this.#mark.spawnOptions(env));
+      if (command.pid !== undefined) this.#runningCommand = command;
+      command.on('exit', (code, signal) => resolve({ code, signal }));
+      command.on('error', (error) => {
+        // A signal that may not be sent, as to a command of another user, is no reason to stop waiting.
+        if (command.pid === undefined) reject(error);
+      });
+    }).catch((error: unknown) => Promise.reject(new CannotRunError(words[0] ?? '', error)));
+  }
+
+  #wasAskedToEnd(code: number | null): boolean {
+    return [...this.#signalledAtMs].some(
+      ([signal, atMs]) =>
+        !userSignals.includes(signal) || code !== 0 || performance.now() - atMs < survivalMs,
+    );
+  }
+
+  async #endDescendants(): Promise<void> {
+    const hasGrace = terminalSignals.some((signal) => this.#signalledAtMs.has(signal));
+    const terminateAtMs = performance.now() + (hasGrace ? terminalGraceMs : 0);
+    while (this.#descendants.someLive()) {
+      if (performance.now() >= terminateAtMs) this.#descendants.terminateRest();
+      await delay(pollMs);
+    }
+  }
+
+  #signalAll(signal: NodeJS.Signals): void {
+    const command = this.#runningCommand;
+    const pids = this.#descendants.signalAll(signal, command?.pid);
+    // There may be no /proc, or it may hide the processes of other users.
+    if (command !== undefined && !pids.includes(command.pid!)) command.kill(signal);
+  }
+}
+
+interface Exit {
+  readonly code: number | null;
+  readonly signal: NodeJS.Signals | null;
 }

@@ -1,0 +1,96 @@
+/** What `kv lock` and `kv export` do with signals, terminals and redirections, which only a real process has. */
+import { spawnSync } from 'node:child_process';
+import { readFile } from 'node:fs/promises';
+import { constants } from 'node:os';
+import { join } from 'node:path';
+
+import { beforeAll, describe, expect, it } from '@jest/globals';
+import type { KvClient } from '@kv/client';
+
+import { eventually } from './eventually.js';
+import { root, type Started, startCommand } from './run-command.js';
+import { createStage } from './stage.js';
+
+const stage = createStage();
+const hasTools =
+  process.platform === 'linux' &&
+  ['script', 'perl'].every((tool) => spawnSync(tool, ['--version']).status === 0);
+const describeOnLinux = hasTools ? describe : describe.skip;
+
+let client: KvClient;
+let cwd: string;
+let env: Record<string, string>;
+beforeAll(async () => {
+  const { endpoints } = await stage.cluster({ nodes: 1 });
+  client = stage.client(endpoints);
+  cwd = await stage.directory();
+  const KV = `${process.execPath} ${join(root, 'apps/cli/dist/main.js')} --timeout-ms 30000`;
+  env = { KV, KV_ENDPOINTS: endpoints.join(), SHELL: '/bin/bash' };
+});
+
+const inShell = (script: string): Started => startCommand('bash', ['-c', script], { cwd, env });
+const onTerminal = (script: string): Started =>
+  startCommand('script', ['--quiet', '--return', '--command', script, '/dev/null'], { cwd, env });
+
+/** Waits for a line such as `ready 123`, and gives its number. */
+async function announced(word: string, started: Started): Promise<number> {
+  const find = () => new RegExp(`${word} (\\d+)\\s`).exec(started.output().stdout);
+  await eventually(`the script says ${word}`, () => find() !== null);
+  return Number(find()![1]);
+}
+
+describeOnLinux('kv lock', () => {
+  it('lets its command read the terminal, and stops the script after Ctrl-C, with the lock released', async () => {
+    const job = 'read n </dev/tty; trap "exit 1" INT; echo ready $n; while sleep 0.05; do :; done';
+    const script = onTerminal(`$KV lock typed -- sh -c '${job}'; echo went on`);
+    script.child.stdin!.write('7\n');
+    expect(await announced('ready', script)).toBe(7);
+    script.child.stdin!.write('\u0003');
+    expect((await script.outcome).stdout).not.toContain('went on');
+    expect(await client.has('typed')).toBe(false);
+  });
+
+  it('passes on the hangup of its terminal, and then dies of it', async () => {
+    const job = 'echo ready $PPID; exec sleep 100';
+    const script = onTerminal(`trap : HUP; $KV lock hangup -- sh -c '${job}'; echo $? > code`);
+    const kvPid = await announced('ready', script);
+    script.child.kill('SIGKILL');
+    await script.outcome;
+    process.kill(kvPid, 'SIGHUP');
+    const code = () => readFile(join(cwd, 'code'), 'utf8').catch(() => '');
+    await eventually('kv has ended', async () => (await code()) !== '');
+    expect([await code(), await client.has('hangup')]).toEqual(['129\n', false]);
+  });
+
+  it('survives a hangup under nohup together with its command, and keeps the lock for --min-hold-ms', async () => {
+    const job = 'kill -HUP 0; sleep 0.2; echo done';
+    const line = `setsid --wait nohup $KV lock nightly --no-wait --min-hold-ms 600000 -- sh -c '${job}'`;
+    expect(await inShell(line).outcome).toMatchObject({ exitCode: 0, stdout: 'done\n' });
+    expect(await inShell(line).outcome).toMatchObject({ exitCode: 4, stdout: '' });
+  });
+
+  it.each(['SIGINT', 'SIGTERM', 'SIGUSR1'] as const)('dies of %s while it waits', async (signal) => {
+    await client.put('busy', 'somebody else');
+    // Perl's system() gives the signal that ended a process, which a shell cannot tell from an exit code.
+    const report = `perl -e 'system @ARGV; print "signal ", $? & 127, "\\n"'`;
+    const script = onTerminal(`${report} sh -c 'echo pid $$; exec $KV lock busy -- true'`);
+    await eventually('kv waits', () => script.output().stdout.includes('waiting for the lock'));
+    process.kill(await announced('pid', script), signal);
+    expect(await announced('signal', script)).toBe(constants.signals[signal]);
+  });
+});
+
+describeOnLinux('kv export', () => {
+  it.each([
+    '$export /dev/stdout | cat >> out',
+    'ln -s /dev/stdout link; $export link >> out',
+    '$export /dev/stderr 2>> out',
+    '$export /dev/fd/3 3>> out',
+    '$export >> out 2>&1',
+  ])('appends nothing but the backup in %s', async (line) => {
+    await client.put('data', 'v');
+    const script = `set -e; export="$KV export --prefix data"; echo before > out; ${line}`;
+    expect(await inShell(script).outcome).toMatchObject({ exitCode: 0 });
+    expect(await readFile(join(cwd, 'out'), 'utf8')).toBe('before\n{"key":"data","value":"v"}\n');
+  });
+});
