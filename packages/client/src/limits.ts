@@ -249,6 +249,9 @@ export const lockTtlMsDefault = 10_000;
 /** A holder counts its lease shorter than the lock's time to live by this: twice the clocks' drift bound (protocol rule 34). */
 export const leaseMarginMs = 1_000;
 
+/** A holder compares its lease with the wall clock this often, so it notices within a second that the lease ended during a suspend. */
+export const leaseCheckMs = 500;
+
 /** A shorter time to live would leave a lease that ends before a failed extension can be repeated. */
 export const lockTtlMsMin = 2 * leaseMarginMs;
 

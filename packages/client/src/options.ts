@@ -157,6 +157,8 @@ export type MirrorOptions<K extends AnyEncoding = 'utf8'> = WatchedKeys<Encodabl
 export interface LockOptions {
   /** How long the lock outlives a holder that has died, in milliseconds. Default 10,000; at least 2,000. */
   readonly ttlMs?: number | undefined;
+  /** The least time for which the lock stays held, in milliseconds, even if its holder releases it or dies earlier. Default 0. */
+  readonly minHoldMs?: number | undefined;
   /** Gives up waiting. It has no effect on a lock that was acquired. */
   readonly signal?: AbortSignal | undefined;
   /** How long to wait for the lock, in milliseconds. Default: without limit. */
