@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 
+import { ttlMsMax } from '../limits.js';
 import { checkedLifetimeMs } from './lifetime.js';
 
 const nowMs = 1_800_000_000_000;
@@ -17,6 +18,14 @@ describe('the lifetime of a value', () => {
     expect([1, 0, -1, -nowMs].map((leftMs) => lifetimeOf({ expiresAtMs: nowMs + leftMs }))).toEqual([
       ...[1, undefined, undefined, undefined],
     ]);
+  });
+
+  it('may end as late as the longest time to live, and is cut to that', () => {
+    expect([0, 1_000].map((moreMs) => lifetimeOf({ expiresAtMs: nowMs + ttlMsMax + moreMs }))).toEqual([
+      ttlMsMax,
+      ttlMsMax,
+    ]);
+    expect(() => lifetimeOf({ expiresAtMs: nowMs * 1_000 })).toThrow(/expiresAtMs/);
   });
 
   it('may not be told in seconds, for which the value would be gone at once', () => {

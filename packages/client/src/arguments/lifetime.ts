@@ -6,6 +6,9 @@ import { checkedWhole } from '../options.js';
 import type { Clock } from '../ports.js';
 import { systemClock } from '../transport/system.adapter.js';
 
+/** A value with the longest time to live expires before this date, so its expiry can be read and given again. */
+const expiresAtMsMax = 2 * ttlMsMax;
+
 /** How long a value lives: for ever, unless one of these says otherwise. */
 export interface Lifetime {
   /** Milliseconds from now after which the value is gone; 0 or left out: never. */
@@ -26,8 +29,11 @@ export function checkedLifetimeMs({ ttlMs, expiresAtMs }: Lifetime, nowMs: () =>
     throw new KvError('invalid-argument', 'ttlMs and expiresAtMs: only one of them can be meant');
   }
   const leftMs = Math.ceil(checkedExpiresAtMs(expiresAtMs) - nowMs());
-  return leftMs > 0 ? leftMs : undefined;
+  return leftMs > 0 ? Math.min(leftMs, ttlMsMax) : undefined;
 }
+
+/** The time to live of a key that is created after its expiry: the shortest there is, since 0 means for ever. */
+export const expiredTtlMs = 1;
 
 /** Tells Unix milliseconds, by this clock if it can. */
 export function wallClockOf(clock: Clock): () => number {
@@ -36,7 +42,7 @@ export function wallClockOf(clock: Clock): () => number {
 
 /** Unix milliseconds. What must be seconds is refused: the value would be gone at once. */
 export function checkedExpiresAtMs(expiresAtMs: number): number {
-  const checked = checkedWhole(expiresAtMs, { name: 'expiresAtMs', min: 0, max: ttlMsMax });
+  const checked = checkedWhole(expiresAtMs, { name: 'expiresAtMs', min: 0, max: expiresAtMsMax });
   refuseSeconds(checked);
   return checked;
 }

@@ -1,5 +1,6 @@
 import type { Outcome } from '@kv/errors';
 
+import { checkedLifetimeMs, expiredTtlMs, wallClockOf } from '../arguments/lifetime.js';
 import { roomInMs, type TimestampBounds } from '../retries/timestamp-bounds.js';
 import { Operation } from './base-operation.js';
 
@@ -19,6 +20,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
   /** The latest version that the attempt under way may get. */
   protected upper = 0;
   #lower = 0;
+  #expiresAtMs: number | undefined = undefined;
 
   protected abstract get timestamps(): TimestampBounds;
 
@@ -32,6 +34,26 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
 
   override get isRetried(): boolean {
     return this.isRepeatable || !this.mayHaveEffect;
+  }
+
+  /** Makes the value expire at this date, in Unix milliseconds by this machine's clock, however long the write waits. */
+  expiringAt(expiresAtMs: number | undefined): this {
+    this.#expiresAtMs = expiresAtMs;
+    return this;
+  }
+
+  /**
+   * Gives an attempt that leaves now the time that is left until the date of `expiringAt`. Nodes count that time from the attempt's
+   * timestamp, and refuse the attempt once its upper bound has passed. So no delay moves the expiry by more than `timestampWindowMs`.
+   *
+   * @returns whether there is such a date
+   */
+  protected fillTtl(request: object): boolean {
+    const expiresAtMs = this.#expiresAtMs;
+    if (expiresAtMs === undefined || !('ttlMs' in request)) return false;
+    request.ttlMs =
+      checkedLifetimeMs({ expiresAtMs }, wallClockOf(this.attempts!.ports.clock)) ?? expiredTtlMs;
+    return true;
   }
 
   /**
@@ -48,6 +70,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> {
     request.stampAbove = lower;
     request.stampNotAfter = upper;
     this.upper = upper;
+    this.fillTtl(request);
     return 0;
   }
 

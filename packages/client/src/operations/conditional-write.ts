@@ -1,6 +1,7 @@
 import type { Condition } from '@kv/arguments';
 import type { PutIfResponse } from '@kv/proto';
 
+import { expiredTtlMs } from '../arguments/lifetime.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import type { Bounds, Operation } from './base-operation.js';
 import { Update } from './update.js';
@@ -12,6 +13,8 @@ export interface ConditionalWrite extends Condition {
   readonly value: Buffer | undefined;
   /** As `checkedLifetimeMs` gives it: 0 = for ever, undefined = its time has passed. */
   readonly ttlMs: number | undefined;
+  /** The date from which `ttlMs` was computed, if the caller gave one. */
+  readonly expiresAtMs?: number | undefined;
   readonly omitPrevious: boolean;
 }
 
@@ -21,11 +24,8 @@ export interface ConditionalContext<T> {
   readonly decode: (response: PutIfResponse) => T;
 }
 
-/** The time to live of a key that is created after its expiry: the shortest there is, since 0 means for ever. */
-export const expiredTtlMs = 1;
-
 export function conditionalWrite<T>(
-  { key, value, ttlMs, omitPrevious, ifVersion, keepTtl }: ConditionalWrite,
+  { key, value, ttlMs, expiresAtMs, omitPrevious, ifVersion, keepTtl }: ConditionalWrite,
   bounds: Bounds,
   context: ConditionalContext<T>,
 ): Operation<T> {
@@ -46,5 +46,5 @@ export function conditionalWrite<T>(
     stampAbove: 0,
     stampNotAfter: 0,
   };
-  return new Update('putIf', request, bounds, context);
+  return new Update('putIf', request, bounds, context).expiringAt(expiresAtMs);
 }

@@ -74,7 +74,7 @@ export class PutMessage extends WriteMessage implements PutRequest {
     key: Buffer,
     readonly value: Buffer,
     consistency: ConsistencyLevel,
-    readonly ttlMs: number,
+    public ttlMs: number,
     omitPrevious: boolean,
     operationId: Buffer,
   ) {
@@ -88,7 +88,7 @@ export class DeleteMessage extends WriteMessage implements DeleteRequest {}
 export class SetMessage implements SetRequest {
   readonly key: Buffer;
   readonly value: Buffer;
-  readonly ttlMs: number;
+  ttlMs: number;
   readonly tombstone: boolean;
   readonly omitPrevious: boolean;
   readonly operationId: Buffer;

@@ -20,7 +20,7 @@ import type {
 
 import { keyBytes, valueBytes } from '../arguments/bounded-bytes.js';
 import type { AnyEncoding, Codec, Decoded, Encodable } from '../arguments/encoding.js';
-import { checkedLifetimeMs, type Lifetime, wallClockOf } from '../arguments/lifetime.js';
+import { checkedLifetimeMs, expiredTtlMs, type Lifetime, wallClockOf } from '../arguments/lifetime.js';
 import {
   deleteOptionNames,
   lifetimeOptionNames,
@@ -43,7 +43,7 @@ import type { Clock, Random } from '../ports.js';
 import { beforeWrite, notApplied } from '../retries/failure.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import type { Bounds, Operation } from './base-operation.js';
-import { type ConditionalWrite, conditionalWrite, expiredTtlMs } from './conditional-write.js';
+import { type ConditionalWrite, conditionalWrite } from './conditional-write.js';
 import {
   type ConditionalResult,
   noAnswer,
@@ -150,7 +150,8 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
       const ttlMs = checkedLifetimeMs(checkNames(options, lifetimeOptionNames), this.#nowMs);
       const keyTouched = keyBytes(this.#keys, key);
       if (ttlMs === undefined) return undefined;
-      return new Touch({ key: keyTouched, ttlMs }, this.#boundsOf(options), this.#timestamps);
+      const touch = new Touch({ key: keyTouched, ttlMs }, this.#boundsOf(options), this.#timestamps);
+      return touch.expiringAt(options.expiresAtMs);
     });
   }
 
@@ -164,7 +165,9 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
         stampNotAfter: 0,
       };
       const context = { timestamps: this.#timestamps, decode: typeof by === 'bigint' ? sumOf : numberOf };
-      return new Update<number | bigint, 'increment'>('increment', request, this.#boundsOf(options), context);
+      const bounds = this.#boundsOf(options);
+      const update = new Update<number | bigint, 'increment'>('increment', request, bounds, context);
+      return update.expiringAt(options.expiresAtMs);
     });
   }
 
@@ -185,9 +188,10 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
     const keyPut = keyBytes(this.#keys, key);
     const valuePut = valueBytes(this.#values, value);
     const ttlMs = checkedLifetimeMs(lifetime, this.#nowMs);
+    const { expiresAtMs } = lifetime;
     const condition = options === defaultOptions ? undefined : conditionOf(options);
     if (condition !== undefined)
-      return this.#writeIf({ key: keyPut, value: valuePut, ttlMs }, condition, options);
+      return this.#writeIf({ key: keyPut, value: valuePut, ttlMs, expiresAtMs }, condition, options);
     const level = this.#levelOf(options);
     const omits = omitsPrevious(options);
     const id = this.#nextOperationId();
@@ -196,7 +200,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
       ttlMs === undefined
         ? new DeleteMessage(keyPut, level, omits, id)
         : new PutMessage(keyPut, valuePut, level, ttlMs, omits, id);
-    return new Write(request, this.#boundsOf(options), this.#writeContext);
+    return new Write(request, this.#boundsOf(options), this.#writeContext).expiringAt(expiresAtMs);
   }
 
   #delete(key: Buffer, options: WriteOptions): Operation<ConditionalResult<Decoded<V>>> {
@@ -214,7 +218,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
   }
 
   #writeIf(
-    { key, value, ttlMs }: Pick<ConditionalWrite, 'key' | 'value' | 'ttlMs'>,
+    { key, value, ttlMs, expiresAtMs }: Pick<ConditionalWrite, 'key' | 'value' | 'ttlMs' | 'expiresAtMs'>,
     { ifVersion, keepTtl }: Condition,
     options: WriteOptions,
   ): Operation<ConditionalResult<Decoded<V>>> {
@@ -226,7 +230,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
     }
     const omitPrevious = omitsPrevious(options);
     return conditionalWrite(
-      { key, value, ttlMs, ifVersion, keepTtl, omitPrevious },
+      { key, value, ttlMs, expiresAtMs, ifVersion, keepTtl, omitPrevious },
       this.#boundsOf(options),
       {
         timestamps: this.#timestamps,

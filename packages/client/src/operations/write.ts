@@ -111,6 +111,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
 
   /** Unix milliseconds; 0 = never. Undefined: a node has to set the expiry, because an owner is too old or this machine's clock is off. */
   #expiryForTwo(nowMs: number): number | undefined {
+    this.fillTtl(this.#request);
     const ttlMs = 'ttlMs' in this.#request ? this.#request.ttlMs : 0;
     if (ttlMs === 0) return 0;
     const { timestamps, router } = this.#context.ports;
@@ -124,8 +125,8 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
     if (this.kind === 'ticket') {
       this.ticket = { key: this.key, stampAbove: 0, stampNotAfter: 0 };
       const waitMs = this.fillBounds(this.ticket, nowMs);
-      // One that comes too late is used by nobody, so it needs no latest time.
-      this.ticket.stampNotAfter = 0;
+      // A ticket that comes too late is used by nobody. It needs a latest time only if it could move the date of an expiry.
+      if (!this.fillTtl(request)) this.ticket.stampNotAfter = 0;
       return waitMs;
     }
     if (this.name === 'put') this.put = request as PutRequest;

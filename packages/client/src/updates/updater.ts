@@ -114,7 +114,8 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
       const decoded = value && beforeWrite(() => values.decode(value, 'value'));
       const ifVersion = current?.version;
       const keepTtl = lifetime === undefined && current !== undefined;
-      const write = { key, value, ifVersion, keepTtl, ttlMs: this.#ttlMsOf(lifetime) };
+      const ttlMs = this.#ttlMsOf(lifetime);
+      const write = { key, value, ifVersion, keepTtl, ttlMs, expiresAtMs: lifetime?.expiresAtMs };
       const result = await entries.write(write, this.#boundsOf(call, conflicts));
       if (result.applied) return decoded;
       // No pause follows: the entry of a conflict is the freshest that this client can have.
