@@ -1,6 +1,7 @@
 import type { Outcome } from '@kv/errors';
 import type { FenceRequest } from '@kv/proto';
 
+import { checkedLifetimeMs, expiredTtlMs, wallClockOf } from '../arguments/lifetime.js';
 import { type Divided, Part } from '../batching/part.js';
 import type { Contact } from '../discovery/member.js';
 import { attemptsMax } from '../retries/failure.js';
@@ -32,6 +33,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> implements Divi
   /** Set from the unknown outcome of an update until a fence has answered. */
   #fence: FenceRequest | undefined = undefined;
   #fencePart: Part | undefined = undefined;
+  #expiresAtMs: number | undefined = undefined;
 
   protected abstract get timestamps(): TimestampBounds;
 
@@ -79,6 +81,26 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> implements Divi
     this.#fencePart = undefined;
   }
 
+  /** Makes the value expire at this date, in Unix milliseconds by this machine's clock, however long the write waits. */
+  expiringAt(expiresAtMs: number | undefined): this {
+    this.#expiresAtMs = expiresAtMs;
+    return this;
+  }
+
+  /**
+   * Gives an attempt that leaves now the time that is left until the date of `expiringAt`. Nodes count that time from the attempt's
+   * timestamp, and refuse the attempt once its upper bound has passed. So no delay moves the expiry by more than `timestampWindowMs`.
+   *
+   * @returns whether there is such a date
+   */
+  protected fillTtl(request: object): boolean {
+    const expiresAtMs = this.#expiresAtMs;
+    if (expiresAtMs === undefined || !('ttlMs' in request)) return false;
+    request.ttlMs =
+      checkedLifetimeMs({ expiresAtMs }, wallClockOf(this.attempts!.ports.clock)) ?? expiredTtlMs;
+    return true;
+  }
+
   /**
    * Fills in the bounds of an attempt that leaves now.
    *
@@ -95,6 +117,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> implements Divi
     request.stampAbove = this.#above;
     request.stampNotAfter = upper;
     this.upper = upper;
+    this.fillTtl(request);
     return 0;
   }
 
