@@ -55,6 +55,7 @@ const operations: Record<string, Need> = {
   ticket: 'write',
   replicaWrite: 'write',
   set: 'write',
+  fence: 'write',
   putIf: 'read and write',
   deleteIf: 'read and write',
   increment: 'read and write',

@@ -387,3 +387,19 @@ it('rule 33: a coordinator that was not told that all members know updates refus
     outcome: 'not-applied',
   });
 });
+
+describe('rule 58: fences', () => {
+  it('rule 58: an update below a fence can take effect no more, and the entry keeps its version', async () => {
+    const { cluster, a, c } = await start();
+    const { after } = await update(a, increment);
+    const upperBound = plusMs(a.hlc.current(), 400);
+    const fenced = await inTime(
+      cluster,
+      update(c, { kind: 'read', isFence: true }, { lowerBound: upperBound }),
+    );
+    expect(fenced.before.version).toEqual(after!.version);
+    const late = inTime(cluster, update(a, increment, { upperBound }));
+    await expect(late).rejects.toMatchObject({ outcome: 'not-applied' });
+    expect(await get(a)).toBe('1');
+  });
+});

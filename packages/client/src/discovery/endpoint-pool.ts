@@ -108,8 +108,9 @@ export class EndpointPool {
 
   /** Whether another node is known to answer, and is not sick. */
   hasAlternativeTo({ queue }: Contact): boolean {
-    for (const { base, contact, health } of this.#members.values())
-      if (base.queue !== queue && contact !== undefined && health?.isSick !== true) return true;
+    for (const member of this.#members.values())
+      if (member.base.queue !== queue && usable(member) !== undefined && member.health?.isSick !== true)
+        return true;
     return false;
   }
 

@@ -102,7 +102,7 @@ export class NodeChecks {
       // A timer that comes very late shows that this process stood still. The answer may be waiting in the socket.
       const isSilent = waitedMs > contactTimeoutMs / 2 && waitedMs < contactTimeoutMs * 1.5;
       if (isSilent) this.#leave(contact, `the node has not answered for ${contactTimeoutMs} ms`);
-      else endpoints.blame(contact);
+      endpoints.blame(contact);
     }
   }
 

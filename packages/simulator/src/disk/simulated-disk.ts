@@ -196,6 +196,11 @@ export class SimulatedDisk {
     return path;
   }
 
+  /** No operation that begins from now on completes before this time has passed. */
+  hang(forMs: number): void {
+    this.trouble.stalledUntilMs = this.#ports.world.nowMs + forMs;
+  }
+
   /** Leaves room for so many bytes more; Infinity ends that. */
   limit(roomBytes: number): void {
     let used = 0;

@@ -22,11 +22,9 @@ export const diskFaults: Record<DiskFault, Inflict> = {
     };
   },
   'disk-stall': (fault, surroundings) => {
-    const { trouble } = targetOf(fault, surroundings).disk;
-    trouble.stalledUntilMs = surroundings.world.nowMs + fault.durationMs;
-    return () => {
-      trouble.stalledUntilMs = 0;
-    };
+    const { disk } = targetOf(fault, surroundings);
+    disk.hang(fault.durationMs);
+    return () => disk.hang(0);
   },
   'disk-full': (fault, surroundings) => {
     const { disk } = targetOf(fault, surroundings);

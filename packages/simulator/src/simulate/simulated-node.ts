@@ -13,6 +13,8 @@ export interface SimulatedNode {
   stop(): Promise<void>;
   /** It does nothing for so long, then goes on. */
   pause(ms: number): void;
+  /** No operation of its disk ends for this long. The process goes on running. */
+  hangDisk(ms: number): void;
   /** Its wall clock is set forward (positive) or back. */
   jumpClock(ms: number): void;
 }
@@ -38,6 +40,7 @@ export function createSimulatedNodes(machines: readonly Machine[]): SimulatedNod
       return machine.stop();
     },
     pause: (ms) => machine.pause(ms),
+    hangDisk: (ms) => machine.disk.hang(ms),
     jumpClock: (ms) => machine.clock.jump(ms),
   }));
 }

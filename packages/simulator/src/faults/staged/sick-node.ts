@@ -37,7 +37,7 @@ const sicknesses = {
   'unheard by everybody': ({ stage, sick, everybody }) => stage.cutOneWay([sick], everybody),
   'deaf to its peers': ({ stage, sick, peers }) => stage.cutOneWay(peers, [sick]),
   'deaf to everybody': ({ stage, sick, everybody }) => stage.cutOneWay(everybody, [sick]),
-  'waiting for its disk': ({ stage, sick }) => stage.hangDisk(sick, sickMs),
+  'waiting for its disk': ({ sick }) => sick.disk.hang(sickMs),
 } satisfies Record<string, (scene: Scene) => unknown>;
 
 export async function sickenNode(stage: Stage): Promise<Undo> {

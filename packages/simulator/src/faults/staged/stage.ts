@@ -155,10 +155,6 @@ export class Stage {
     });
   }
 
-  hangDisk({ disk: { trouble } }: Machine, forMs: number): void {
-    trouble.stalledUntilMs = this.nowMs + forMs;
-  }
-
   /** Its disk takes no more: it refuses writes and repairs, and serves reads. */
   fill(machine: Machine): Undo {
     machine.disk.limit(0);
