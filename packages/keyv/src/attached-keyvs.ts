@@ -10,7 +10,7 @@ import { Namespace } from './namespace.js';
  */
 export class AttachedKeyvs {
   readonly #store: PrefixedStore;
-  /** One for each Keyv. The first is also that of an adapter that is called directly. */
+  /** Holds one name for each attached Keyv. The first also serves an adapter that is called directly. */
   readonly #names: (string | undefined)[] = [undefined];
   readonly #namespaces = new Map<string | undefined, Namespace>();
   #isAttached = false;
@@ -24,12 +24,12 @@ export class AttachedKeyvs {
     return this.#isKeyv6;
   }
 
-  /** The namespace of the Keyv that came last. */
+  /** The namespace of the Keyv that was attached last. */
   get name(): string | undefined {
     return this.#names.at(-1);
   }
 
-  /** @returns a function that gives the namespace of this Keyv, which is named afterwards */
+  /** Registers a new Keyv. Returns a function that looks up its namespace, because Keyv sets that later. */
   attach({ isKeyv6 }: { readonly isKeyv6: boolean }): () => Namespace {
     if (this.#isAttached) this.#names.push(undefined);
     this.#isAttached = true;
@@ -39,7 +39,11 @@ export class AttachedKeyvs {
     return () => this.#named(this.#names[place]);
   }
 
-  /** @throws TypeError for a Keyv 6 that cannot share the adapter; the earlier ones go on working */
+  /**
+   * Sets the namespace of the Keyv that was attached last.
+   *
+   * @throws TypeError for a Keyv 6 that cannot share the adapter; the earlier ones keep working
+   */
   rename(name: string | undefined): void {
     this.#names[this.#names.length - 1] = name === '' ? undefined : name;
     if (!this.#isKeyv6 || !this.#differ) return;
@@ -48,7 +52,11 @@ export class AttachedKeyvs {
     throw error;
   }
 
-  /** The namespace of a call, with a key or without. @throws TypeError if that cannot be told */
+  /**
+   * Finds the namespace that a call belongs to, by its key if it has one.
+   *
+   * @throws TypeError if the namespace is ambiguous
+   */
   of(key?: string): Namespace {
     if (!this.#differ) return this.#named(this.name);
     if (key === undefined || this.#isKeyv6) throw this.#sharingError();

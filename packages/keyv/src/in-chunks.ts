@@ -1,7 +1,10 @@
-/** Calls of one bulk operation that are in flight together. A client sends them in few messages, and refuses far more. */
+/**
+ * A bulk operation keeps at most this many calls in flight. A client sends them in few messages, but would
+ * refuse many more.
+ */
 const chunkItemsMax = 1_024;
 
-/** Of their values, in characters. */
+/** A chunk also ends once its values have this many characters in total. */
 const chunkLengthMax = 8 * 1024 * 1024;
 
 /** Runs the calls of a bulk operation side by side, a chunk at a time. Returns their results in order. */

@@ -6,14 +6,14 @@ import { AttachedKeyvs } from './attached-keyvs.js';
 import { inChunks } from './in-chunks.js';
 
 export interface KvKeyvOptions {
-  /** Stands before every key, so that `clear()` deletes nothing else. Default `cache:`. */
+  /** The prefix is added to every key, so that `clear()` deletes nothing else. Default `cache:`. */
   readonly prefix?: string;
 }
 
 export interface KvKeyvEntry {
   readonly key: string;
   readonly value: unknown;
-  /** Milliseconds. */
+  /** The time to live, in milliseconds. */
   readonly ttl?: number | undefined;
 }
 
@@ -22,14 +22,20 @@ type Listener = (...given: unknown[]) => void;
 const optionNames = namesOf<KvKeyvOptions>({ prefix: true });
 
 /**
- * What Keyv needs of a store: `new Keyv({ store: new KvKeyv(client) })`. Each Keyv takes one of its own.
+ * A storage adapter for Keyv 5 and 6, over a `KvClient` or an embedded store. Give each Keyv its own adapter.
  *
- * Values are the text that Keyv has serialized. The type parameter `Value` is there because Keyv's types ask for it.
+ * Values are the text that Keyv has serialized. The type parameter `Value` exists because
+ * Keyv's types ask for it.
+ *
+ * @example
+ * const users = new Keyv({ store: new KvKeyv(client), namespace: 'users' });
+ * await users.set('1', { name: 'Ada' }, 60_000);
+ * await users.get('1'); // { name: 'Ada' }
  */
 export class KvKeyv extends EventEmitter {
-  /** Keyv 5 goes only through stores of the dialects that it knows. */
+  /** Keyv 5 offers `iterator()` only for stores whose dialect it knows. */
   readonly opts = { dialect: 'redis' };
-  // Node's types say `Function` here, which those of Keyv 6 do not accept.
+  // Node's types return `Function[]` here, which the types of Keyv 6 do not accept.
   declare listeners: (event: string | symbol) => Listener[];
   declare rawListeners: (event: string | symbol) => Listener[];
   readonly #keyvs: AttachedKeyvs;
@@ -39,11 +45,12 @@ export class KvKeyv extends EventEmitter {
     super();
     const { prefix = 'cache:' } = checkNames(options, optionNames);
     this.#keyvs = new AttachedKeyvs(new PrefixedStore(store, prefix));
-    // Only Keyv 6 reads this, once for each instance. Without capabilities it gives times to live, as Keyv 5 does.
+    // Only Keyv 6 reads this property, once for each instance. If there are no capabilities, it passes times
+    // to live as Keyv 5 does.
     Object.defineProperty(this, 'capabilities', { get: () => void this.#keyvs.attach({ isKeyv6: true }) });
   }
 
-  /** Keyv sets it. */
+  /** The namespace, which Keyv sets when it takes the adapter. */
   get namespace(): string | undefined {
     return this.#keyvs.name;
   }
@@ -60,13 +67,13 @@ export class KvKeyv extends EventEmitter {
     try {
       return (await this.#keyvs.of(key).get(key)) as Value | undefined;
     } catch (error) {
-      // Keyv 5 takes it for an absent key otherwise, and tells nobody.
+      // Without this event, Keyv 5 would silently treat the failure as an absent key.
       if (!this.#keyvs.isKeyv6) this.emit('error', error);
       throw error;
     }
   }
 
-  /** A key that cannot be read gives `undefined` and the event `error`. */
+  /** Returns the values in order. A key that cannot be read gives `undefined` and emits `error`. */
   async getMany<Value = string>(keys: readonly string[]): Promise<(Value | undefined)[]> {
     const get = async (key: string) => (await this.#keyvs.of(key).get(key)) as Value | undefined;
     return inChunks(keys, this.#reporting(get, undefined));
@@ -85,9 +92,9 @@ export class KvKeyv extends EventEmitter {
     return true;
   }
 
-  /** An entry that cannot be stored gives `false` and the event `error`. */
+  /** Stores the entries. An entry that cannot be stored gives `false` and emits `error`. */
   setMany(entries: readonly KvKeyvEntry[]): Promise<boolean[]>;
-  /** As Keyv 5 declares it. */
+  /** This overload matches the types of Keyv 5. */
   setMany(entries: KvKeyvEntry[]): Promise<void>;
   async setMany(entries: readonly KvKeyvEntry[]): Promise<unknown> {
     const set = ({ key, value, ttl }: KvKeyvEntry) => this.set(key, value, ttl);
@@ -96,14 +103,14 @@ export class KvKeyv extends EventEmitter {
     );
   }
 
-  /** @returns whether it was there */
+  /** Deletes the key, and returns whether it existed. */
   async delete(key: string): Promise<boolean> {
     return this.#keyvs.of(key).delete(key);
   }
 
-  /** A key that cannot be deleted gives `false` and the event `error`. */
+  /** Returns whether each key existed. A key that cannot be deleted gives `false` and emits `error`. */
   deleteMany(keys: readonly string[]): Promise<boolean[]>;
-  /** As Keyv 5 declares it. */
+  /** This overload matches the types of Keyv 5. */
   deleteMany(keys: string[]): Promise<boolean>;
   async deleteMany(keys: readonly string[]): Promise<unknown> {
     return inChunks(
@@ -122,13 +129,14 @@ export class KvKeyv extends EventEmitter {
 
   #attachKeyv5(): void {
     const ownNamespace = this.#keyvs.attach({ isKeyv6: false });
-    // Keyv 5 keeps the function that it finds here now, so each instance goes through its own namespace.
+    // Keyv 5 keeps the function that it finds here now, so each instance iterates over its own namespace.
     this.iterator = () => ownNamespace().entries();
-    // Without these two Keyv 5 issues the single calls together, which is as fast. With them it would skip its hooks.
+    // Without these two methods Keyv 5 issues the single calls together, which is as fast. With them it would
+    // skip its hooks.
     Object.assign(this, { setMany: undefined, deleteMany: undefined });
   }
 
-  /** One failure must not hide what became of the other keys of a bulk call. */
+  /** Turns a failure into an `error` event, so that it does not hide the other results of a bulk call. */
   #reporting<Item, Result>(
     call: (item: Item) => Promise<Result>,
     failed: Result,

@@ -9,29 +9,34 @@
  * in an area of their namespace, and their plain place is only read, for what an earlier release left there.
  */
 
-/** Ends the name of a namespace before its area. No plain place holds it. */
+/** In the keys of an area, this character follows the namespace. No plain place contains it. */
 const mark = '\u001f';
 
-/** Ends a value that its owner has put in a plain place, so that no other namespace takes it for a leftover. JSON ignores it. */
+/**
+ * This suffix is appended to a value that its owner stores in a plain place, so that no other namespace
+ * mistakes it for a leftover. JSON ignores it.
+ */
 const ownedSuffix = '\t\r\t';
 
 export interface Place {
   readonly key: string;
-  /** It is a plain place. */
   readonly isPlain: boolean;
-  /** Where an earlier release stored the entry, if that is elsewhere. */
+  /** The key under which an earlier release stored the entry, if that differs from `key`. */
   readonly earlier?: string;
 }
 
 export class Layout {
-  /** Begins the keys of the area. */
+  /** The prefix of all keys in the namespace's area. */
   readonly area: string;
-  /** Begins the plain places that name the namespace. */
+  /** The prefix of the plain places that contain the namespace's name. */
   readonly plainBase: string;
   readonly ownsPlainPlaces: boolean;
-  /** The key of a note that hides the leftovers without a namespace in their names, which `clear()` cannot find. */
+  /**
+   * The key of a marker that `clear()` writes. It hides the leftovers that `clear()` cannot find because
+   * their names contain no namespace.
+   */
   readonly clearedNote: string;
-  /** Keyv 5 puts the namespace before a key by itself. Keyv 6 leaves that to the adapter. */
+  /** The prefix that the adapter adds to a key. Keyv 5 adds the namespace itself, and Keyv 6 does not. */
   readonly #added: string;
 
   constructor(namespace: string | undefined, { isKeyv6 }: { readonly isKeyv6: boolean }) {
@@ -52,7 +57,7 @@ export class Layout {
     return { key: this.area + key, isPlain: false, earlier: plain };
   }
 
-  /** The key that Keyv knows the entry of a plain place by. */
+  /** Converts a plain place to the key by which Keyv knows the entry. */
   keyAt(plain: string): string {
     return plain.slice(this.#added.length);
   }
@@ -62,7 +67,8 @@ export function isPlainPlace(key: string): boolean {
   return !key.includes(mark);
 }
 
-// A value is no string if Keyv's serialization is off and the store has an encoding of its own.
+// Appends the owner's mark. A value that is not a string stays as it is: that occurs if Keyv's serialization
+// is off and the store has its own encoding.
 
 export function markOwned(value: string): string {
   return typeof value === 'string' ? value + ownedSuffix : value;

@@ -7,7 +7,7 @@ import { isOwned, isPlainPlace, type Layout, markOwned, type Place, unmarked } f
 export class Namespace {
   readonly #store: PrefixedStore;
   readonly #layout: Layout;
-  /** A key came without the namespace before it, as with `useKeyPrefix: false`. */
+  /** Is true once a key has arrived without its namespace in front, as with `useKeyPrefix: false`. */
   #hasBareKeys = false;
   #wasCleared = false;
 
@@ -30,14 +30,14 @@ export class Namespace {
 
   async set(key: string, value: string, lifetime: Lifetime): Promise<void> {
     const place = this.#placeOf(key);
-    // A leftover would show again when the new value has expired.
+    // Delete any leftover too, or it would reappear when the new value expires.
     await Promise.all([
       this.#store.put(place.key, place.isPlain ? markOwned(value) : value, lifetime),
       this.#deleteLeftover(place),
     ]);
   }
 
-  /** @returns whether it was there */
+  /** Deletes the key, and returns whether it existed. */
   async delete(key: string): Promise<boolean> {
     const place = this.#placeOf(key);
     const found = await Promise.all([this.#store.has(place.key), this.#deleteLeftover(place)]);

@@ -10,8 +10,9 @@ interface Database extends Record<'clear' | 'iterator' | 'keys' | 'values', Rang
 }
 
 /**
- * Makes a database and its sublevels refuse what is no range. abstract-level takes a RegExp or a string for the range of all
- * keys, and has copied the options before `_clear` sees them, so the public methods have to check.
+ * Makes a database and its sublevels refuse options that are not a range. abstract-level treats a RegExp or a
+ * string as the range of all keys. It copies the options before `_clear` sees them, so the public methods
+ * have to check.
  */
 export function checkRanges<Given extends object>(given: Given): Given {
   const database = given as unknown as Database;
@@ -21,7 +22,7 @@ export function checkRanges<Given extends object>(given: Given): Given {
     database[name] = (options) => methodOf(name)(checkedRange(options));
   }
   database.clear = async (options) => {
-    // The store below has this option, so it is easily tried here. Level would ignore it and delete every key.
+    // `@kv/storage` has this option, so users may try it here. Level would ignore it and delete every key.
     if ((options as { prefix?: unknown } | null | undefined)?.prefix !== undefined) {
       throw new TypeError('prefix: Level has no such option; give gte and lt, or clear a sublevel');
     }

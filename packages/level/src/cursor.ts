@@ -5,25 +5,25 @@ import { type LevelRange, type Range, rangeFrom, rangeOf } from './range.js';
 import type { KvSnapshot } from './snapshot.js';
 import type { Store, StoreView } from './store.js';
 
-/** What abstract-level hands to an iterator, as far as it is read here. */
+/** The options that abstract-level passes to an iterator and that the cursor uses. */
 export interface CursorOptions extends LevelRange {
   readonly snapshot?: KvSnapshot | null | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** What the three kinds of iterators have in common: a place in a view. */
+/** A position in a view. The iterators over entries, keys and values are all built on it. */
 export class Cursor<Item> {
   readonly #view: StoreView;
   /** The view is closed with the cursor, unless it belongs to a snapshot. */
   readonly #ownsView: boolean;
   readonly #range: Range;
-  /** What it is yet to show; undefined = nothing. */
+  /** The part of the range that is read since the last seek, or undefined if nothing is to be read. */
   #left: Range | undefined;
   readonly #signal: AbortSignal | undefined;
   readonly #itemsOf: (view: StoreView, range: Range) => Entries<Item>;
   #items: AsyncIterator<Item> | undefined;
 
-  /** @param itemsOf entries, keys or values of a range */
+  /** @param itemsOf lists the entries, keys or values of a range */
   constructor(
     store: Store,
     options: CursorOptions,
@@ -38,18 +38,19 @@ export class Cursor<Item> {
     this.#left = this.#range;
   }
 
-  /** Up to so many; fewer only at the end. The store lets others have their turn every so often. */
+  /** Reads `size` items, or fewer at the end. The store yields to the event loop from time to time. */
   read(size: number): Promise<Item[]> {
     return inLevelTerms(() => this.#read(size));
   }
 
   async #read(size: number): Promise<Item[]> {
-    // An abort that follows the call in the same turn counts.
+    // Wait a moment, so that an abort right after the call is noticed.
     if (this.#signal !== undefined) await Promise.resolve();
     this.#throwIfAborted();
     const items: Item[] = [];
     if (this.#left === undefined) return items;
-    // Not before: abstract-level makes iterators of closed snapshots, too, and refuses to read them.
+    // Start iterating only now: abstract-level also creates iterators for closed snapshots, and
+    // refuses to read them.
     const from = (this.#items ??= this.#itemsOf(this.#view, this.#left)[Symbol.asyncIterator]());
     while (items.length < size) {
       const next = await from.next();

@@ -2,7 +2,7 @@ import { isPromise } from 'node:util/types';
 
 import { type ErrorCode, isKvError, type KvError } from '@kv/errors';
 
-/** With a code of Level's: applications tell errors by it, whichever database is below. */
+/** An error with one of Level's codes, by which applications recognize errors of any Level database. */
 export class LevelError extends Error {
   readonly code: string;
 
@@ -13,7 +13,7 @@ export class LevelError extends Error {
   }
 }
 
-/** What Level has a code for, as classic-level gives it. */
+/** Maps the store's error codes to those that classic-level uses in the same situation. */
 const levelCodes: Partial<Record<ErrorCode, string>> = {
   unavailable: 'LEVEL_LOCKED',
   corrupt: 'LEVEL_CORRUPTION',
@@ -22,7 +22,7 @@ const levelCodes: Partial<Record<ErrorCode, string>> = {
   closed: 'LEVEL_DATABASE_NOT_OPEN',
 };
 
-/** Does something with the store; its errors become Level's, with the store's own as their cause. */
+/** Runs a store operation and converts its errors to Level's, with the original error as the cause. */
 export function inLevelTerms<Result>(act: () => Result): Result {
   try {
     const result = act();
@@ -38,7 +38,7 @@ function rethrow(error: unknown): never {
 }
 
 function codeOf({ code, cause }: KvError): string | undefined {
-  // Refused by the system: a directory that may not be written, a file in the place of one.
+  // The operating system may have refused, for example because the directory is read-only or is a file.
   const isOfSystem = /^E[A-Z0-9]+$/.test(String((cause as { code?: unknown } | undefined)?.code));
   return levelCodes[code] ?? (isOfSystem ? 'LEVEL_IO_ERROR' : undefined);
 }

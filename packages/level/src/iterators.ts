@@ -11,8 +11,8 @@ import { Cursor, type CursorOptions } from './cursor.js';
 import { bufferOf, type Store } from './store.js';
 
 /*
- * Three faces of a cursor. abstract-level counts, decodes, refuses overlapping calls and closes; it calls what begins with
- * an underscore.
+ * The three iterators wrap a cursor. abstract-level counts, decodes, refuses overlapping calls and closes; it
+ * calls the methods that begin with an underscore.
  */
 
 type EncodedEntry = [key: Buffer, value: Buffer];

@@ -2,7 +2,10 @@ import { bytesOf, codecs } from '@kv/arguments';
 
 import { bufferOf } from './store.js';
 
-/** Level's own writes `{}` or `null` for what JSON cannot hold; here that is refused, as by `@kv/storage`. */
+/**
+ * This encoding refuses values that JSON cannot hold, as `@kv/storage` does. Level's own `json` encoding
+ * would write `{}` or `null` for them.
+ */
 const json = {
   name: 'json',
   format: 'buffer',
@@ -15,13 +18,13 @@ interface EncodingOptions {
   readonly valueEncoding?: unknown;
 }
 
-/** What abstract-level has, and its types leave out. */
+/** Methods of abstract-level that its types leave out. */
 interface Database {
   valueEncoding(encoding: unknown): unknown;
   _sublevel(name: unknown, options: EncodingOptions): Database;
 }
 
-/** For the options that make a database, which decide its encodings before `useJson` can. */
+/** Replaces `json` in a constructor's options, which set the encodings before `useJson` can run. */
 export function withJson<Options extends EncodingOptions>(options: Options): Options {
   return {
     ...options,
@@ -30,7 +33,7 @@ export function withJson<Options extends EncodingOptions>(options: Options): Opt
   };
 }
 
-/** From now on `json` names this encoding, in options of single operations and in sublevels as well. */
+/** Makes the name `json` refer to the strict encoding, also in single operations and in sublevels. */
 export function useJson<Given extends object>(given: Given): Given {
   const database = given as unknown as Database;
   database.valueEncoding(json);

@@ -25,7 +25,7 @@ type EncodedOperation =
   | { readonly type: 'put'; readonly key: Uint8Array; readonly value: Uint8Array }
   | { readonly type: 'del'; readonly key: Uint8Array };
 
-/** Nothing of abstract-level is left out. (Its published types have not heard of `getSync`.) */
+/** Every feature of abstract-level is supported. Its published types do not list `getSync`. */
 const supports = {
   encodings: { buffer: true },
   getSync: true,
@@ -37,8 +37,14 @@ const supports = {
 };
 
 /**
- * The Level API over `@kv/storage`: what begins with an underscore is called by abstract-level, with keys and values as
- * Buffers, once the database is open.
+ * A Level database over `@kv/storage`. The methods that begin with an underscore are for abstract-level,
+ * which calls them with keys and values as Buffers once the database is open.
+ *
+ * @example
+ * const db = new KvLevel('db');
+ * await db.put('greeting', 'hello');
+ * await db.get('greeting'); // 'hello'
+ * await db.close();
  */
 export class KvLevel<Key = string, Value = string> extends AbstractLevel<Buffer, Key, Value> {
   readonly location: string;
@@ -49,7 +55,7 @@ export class KvLevel<Key = string, Value = string> extends AbstractLevel<Buffer,
 
   /**
    * @param location a directory, or `':memory:'`
-   * @param ports the real ones by default
+   * @param ports replacements for the real file system, clock and other ports
    */
   constructor(location: string, options: KvLevelOptions<Key, Value> = {}, ports: Partial<EnginePorts> = {}) {
     if (typeof location !== 'string' || location === '') {
@@ -57,7 +63,7 @@ export class KvLevel<Key = string, Value = string> extends AbstractLevel<Buffer,
     }
     const isDirectory = location !== ':memory:';
     super(
-      // What is in memory is never there before, and gone with its object.
+      // A database in memory never exists beforehand, and does not outlive its object.
       { ...supports, permanence: isDirectory, createIfMissing: isDirectory, errorIfExists: isDirectory },
       withJson(options),
     );
@@ -69,7 +75,10 @@ export class KvLevel<Key = string, Value = string> extends AbstractLevel<Buffer,
     void this.#openSoon();
   }
 
-  /** abstract-level opens by queueMicrotask, which fake timers hold back; all that was asked of the database would wait for it. */
+  /**
+   * Opens the database even under fake timers. abstract-level opens it with `queueMicrotask`, which fake
+   * timers hold back, so every operation would hang.
+   */
   async #openSoon(): Promise<void> {
     await Promise.resolve();
     if (this.status === 'opening' && !this.#isOpening) await this.open().catch(() => undefined);
@@ -84,15 +93,15 @@ export class KvLevel<Key = string, Value = string> extends AbstractLevel<Buffer,
   }
 
   async _close(): Promise<void> {
-    // As in other databases in memory, what is in it outlives a close, and goes with the object.
+    // As in other in-memory Level databases, the data survives a close and is freed with the object.
     if (!this.#isDirectory) return;
     const store = this.#opened;
-    // Also if closing fails for want of room: the store is closed then, and its directory free.
+    // Even if closing fails on a full disk, the store is closed and its directory is unlocked.
     this.#opened = undefined;
     await inLevelTerms(() => store?.close());
   }
 
-  // Reads are synchronous; abstract-level makes promises of what it awaits, and rejections of what is thrown.
+  // Reads are synchronous. abstract-level turns their results into promises and their errors into rejections.
   _getSync(key: Buffer, { snapshot }: ReadOptions): Buffer | undefined {
     return inLevelTerms(() => bufferOf((snapshot?.view ?? this.#store).get(key)));
   }
@@ -122,7 +131,7 @@ export class KvLevel<Key = string, Value = string> extends AbstractLevel<Buffer,
   }
 
   async _batch(operations: readonly EncodedOperation[]): Promise<void> {
-    // abstract-level adds options of its own to them.
+    // Copy the operations, because abstract-level adds its own options to them.
     const own = operations.map((operation): BatchOperation<Uint8Array, Uint8Array> =>
       operation.type === 'put'
         ? { type: 'put', key: operation.key, value: operation.value }
@@ -131,7 +140,10 @@ export class KvLevel<Key = string, Value = string> extends AbstractLevel<Buffer,
     await inLevelTerms(() => this.#store.batch(own));
   }
 
-  /** What was there at the call. Not atomic as a whole: in batches, so that others have their turn. */
+  /**
+   * Deletes the keys that existed at the call. It works in batches so that other work can run, and is
+   * therefore not atomic.
+   */
   async _clear({
     snapshot,
     limit,
@@ -171,7 +183,7 @@ export class KvLevel<Key = string, Value = string> extends AbstractLevel<Buffer,
   }
 
   get #store(): Store {
-    // abstract-level calls only while the database is open, for which it takes one whose closing failed, too.
+    // abstract-level calls only an open database, but it also regards one as open whose closing failed.
     if (this.#opened !== undefined) return this.#opened;
     throw new LevelError('LEVEL_DATABASE_NOT_OPEN', 'Database is not open');
   }

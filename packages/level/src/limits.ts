@@ -1,7 +1,10 @@
 /** Every limit of this package, with its reason. */
 
-/** Bytes of a key, unless the option `keyBytesMax` says less: what the record format can carry, as Level has no limit of its own. */
+/**
+ * The default of `keyBytesMax`. Level has no limit on keys, so this is the most that the record
+ * format allows.
+ */
 export const levelKeyBytesMaxDefault = 65_535;
 
-/** Keys that `clear` deletes in one batch: about a millisecond. */
+/** `clear` deletes this many keys in one batch, which takes about a millisecond. */
 export const levelKeysPerBatch = 1_000;

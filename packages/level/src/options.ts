@@ -7,13 +7,16 @@ import { levelKeyBytesMaxDefault } from './limits.js';
 export interface KvLevelOptions<Key, Value>
   extends AbstractDatabaseOptions<Key, Value>, Omit<StoreOptions, 'keyEncoding' | 'valueEncoding'> {}
 
-/** What abstract-level hands to `_open`: the options of the constructor and of `open()`, with its own defaults filled in. */
+/**
+ * The options that abstract-level passes to `_open`: those of the constructor and of `open()`, with its
+ * defaults filled in.
+ */
 export interface OpenOptions extends Omit<StoreOptions, 'keyEncoding' | 'valueEncoding'> {
   readonly createIfMissing: boolean;
   readonly errorIfExists: boolean;
 }
 
-/** Applications may pass options of their own, for hooks: of all that is given, these go on to the store. */
+/** Only these options are passed on to the store, because applications may add their own for hooks. */
 const storeOptions = [
   'durability',
   'durabilityIntervalMs',
@@ -31,7 +34,7 @@ export function storeOptionsOf(
   const given = Object.fromEntries(storeOptions.map((name) => [name, options[name]]));
   return {
     ...given,
-    // A store in memory is never closed: a timer would hold it, and all that is in it, for ever.
+    // A store in memory is never closed, so a timer would keep it and its data alive forever.
     ...(inMemory ? { snapshotIntervalMs: 0 } : {}),
     keyBytesMax: options.keyBytesMax ?? levelKeyBytesMaxDefault,
     keyEncoding: 'binary',
@@ -39,7 +42,7 @@ export function storeOptionsOf(
   };
 }
 
-/** @throws Error if the directory is not as `createIfMissing` and `errorIfExists` want it */
+/** @throws Error if the state of the directory conflicts with `createIfMissing` or `errorIfExists` */
 export async function checkExistence(
   directory: string,
   options: Pick<OpenOptions, 'createIfMissing' | 'errorIfExists'>,

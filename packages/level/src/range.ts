@@ -1,6 +1,6 @@
 import type { RangeOptions } from '@kv/storage';
 
-/** What abstract-level hands over: bounds encoded; `limit` is counted by the iterators themselves. */
+/** A range as abstract-level passes it, with encoded bounds. The iterators count `limit` themselves. */
 export interface LevelRange {
   readonly gt?: Uint8Array | undefined;
   readonly gte?: Uint8Array | undefined;
@@ -9,12 +9,13 @@ export interface LevelRange {
   readonly reverse: boolean;
 }
 
-/** For the store: at most one bound at each end. */
+/** A range as the store takes it, with at most one bound at each end. */
 export type Range = Pick<RangeOptions<Uint8Array>, 'gt' | 'gte' | 'lt' | 'lte' | 'reverse'>;
 
 /**
- * Where both are given, Level lets `gte` precede `gt`, and `lte` precede `lt`, whichever is narrower. Copies: an
- * application may use its buffers again while the iterator is open, and seek in it.
+ * Converts a range for the store. As in Level, `gte` overrides `gt` and `lte` overrides `lt`, no matter which
+ * is narrower. The bounds are copied, because an application may reuse its buffers while the iterator is open
+ * and then seek.
  */
 export function rangeOf({ gt, gte, lt, lte, reverse }: LevelRange): Range {
   return {
@@ -28,7 +29,10 @@ function copyOf(bytes: Uint8Array | undefined): Uint8Array | undefined {
   return bytes === undefined ? undefined : Uint8Array.from(bytes);
 }
 
-/** The part of the range from this key on, in its direction; undefined if the key lies outside, as Level wants it. */
+/**
+ * Returns the rest of the range from this key on, in the range's direction. As Level requires, there is no
+ * rest (undefined) if the key lies outside the range.
+ */
 export function rangeFrom(range: Range, key: Uint8Array): Range | undefined {
   if (!isWithin(range, key)) return undefined;
   return range.reverse === true

@@ -2,7 +2,7 @@ import { AbstractSnapshot } from 'abstract-level';
 
 import type { StoreView } from './store.js';
 
-/** Its constructor takes options; the published types leave them out. */
+/** The constructor of `AbstractSnapshot` takes options, which its published types leave out. */
 const SnapshotBase = AbstractSnapshot as new (options: object) => AbstractSnapshot;
 
 export class KvSnapshot extends SnapshotBase {

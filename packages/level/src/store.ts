@@ -1,11 +1,11 @@
 import type { KvStore, KvView } from '@kv/storage';
 
-/** abstract-level encodes; what it hands over, and is given, is bytes. */
+/** The store holds bytes, because abstract-level does the encoding and decoding. */
 export type Store = KvStore<'binary', 'binary'>;
 
 export type StoreView = KvView<'binary', 'binary'>;
 
-/** The same bytes, as Level wants them. */
+/** Wraps the bytes in the Buffer that Level expects, without copying them. */
 export function bufferOf(bytes: Uint8Array): Buffer;
 export function bufferOf(bytes: Uint8Array | undefined): Buffer | undefined;
 export function bufferOf(bytes: Uint8Array | undefined): Buffer | undefined {

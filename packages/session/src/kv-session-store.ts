@@ -12,16 +12,23 @@ import {
 import { type SessionData, Store } from 'express-session';
 
 export interface KvSessionStoreOptions {
-  /** Stands before every session's id. Default `session:`. */
+  /** The key of a session is this prefix followed by its id. Default `session:`. */
   readonly prefix?: string;
-  /** For how long a session is kept whose cookie lives as long as the browser, from its last request. Default a day. */
+  /** How long a session is kept after its last request if its cookie has no expiry. Default one day. */
   readonly ttlMs?: number;
 }
 
 const optionNames = namesOf<KvSessionStoreOptions>({ prefix: true, ttlMs: true });
 const dayMs = 86_400_000;
 
-/** `session({ store: new KvSessionStore(client), … })`. Whoever opened the client or the store closes it. */
+/**
+ * A session store for express-session, over a `KvClient` or an embedded store. It never closes
+ * the client or the store.
+ *
+ * @example
+ * const store = new KvSessionStore(client);
+ * app.use(session({ store, secret, resave: false, saveUninitialized: false }));
+ */
 export class KvSessionStore extends Store {
   readonly #sessions: PrefixedStore;
   readonly #ttlMs: number;
@@ -79,7 +86,7 @@ const parse = (stored: string): SessionData => JSON.parse(stored) as SessionData
 
 type Callback<Result = void> = (error: unknown, result?: Result) => void;
 
-/** What the callback throws is an error of the application, and not of the store. */
+/** Passes the result to the callback. An error that the callback throws is not reported as the store's. */
 function answer<Result>(callback: Callback<Result> = ignore, work: () => Promise<Result>): void {
   callbackify(work)(callback);
 }

@@ -2,7 +2,7 @@ import type { KeyEvent } from '@kv/arguments';
 
 export type WatchCallback = (event: 'update' | 'remove', key: string) => unknown;
 
-/** A write of this driver: a value, or undefined for a removal. */
+/** A write made through this driver. The value is undefined for a removal. */
 export interface OwnWrite {
   readonly key: string;
   readonly value: string | undefined;
@@ -10,25 +10,27 @@ export interface OwnWrite {
 
 type Change = Extract<KeyEvent, { readonly key: string }>;
 
-/** An own write whose echo has not come from the store. */
+/** A write of this driver that the store's watch has not reported back yet. */
 interface PendingEcho extends OwnWrite {
-  /** What the store has told of the key instead. */
+  /** The last event that the store reported for the key instead of the echo. */
   told: Change['type'] | undefined;
-  /** Since the write has ended. */
+  /** The number of `synced` events since the write ended. */
   marks: number;
 }
 
 /**
- * One watch in the form that unstorage wants: a callback, and no events for what was there before.
+ * One watch in the form that unstorage expects: it calls a callback, and does not report the items that
+ * existed before.
  *
- * Without a driver's watch, unstorage tells its own writes before they resolve, and applications rely on that. So these are told at once
- * here too, also where the store refuses watches, and their echo from the store is left out.
+ * If a driver has no watch, unstorage reports its own writes before they resolve, and
+ * applications rely on that. So this class also reports them at once, even if the store refuses
+ * watches, and drops their echo from the store.
  */
 export class ItemWatch {
   readonly #callback: WatchCallback;
   readonly #onError: (error: unknown) => void;
   readonly #end = new AbortController();
-  /** The latest one of each key. */
+  /** Holds the latest pending write of each key. */
   readonly #awaited = new Map<string, PendingEcho>();
   #isFollowing = true;
 
@@ -54,13 +56,13 @@ export class ItemWatch {
     });
   }
 
-  /** @returns what is to be called when the write has ended */
+  /** Notes that a write begins. The caller must call the returned function when the write has ended. */
   beginWrite(write: OwnWrite): (outcome: { readonly hasFailed: boolean }) => void {
     const awaited: PendingEcho = { ...write, told: undefined, marks: -Infinity };
     if (this.#isFollowing) this.#awaited.set(write.key, awaited);
     return ({ hasFailed }) => {
       awaited.marks = 0;
-      // A write that failed may have taken effect, and its echo may have been left out already.
+      // A failed write may have taken effect, so report it if its echo has already been dropped.
       if (hasFailed && (!this.#isFollowing || this.#awaited.delete(write.key))) return;
       this.#tell(write.value === undefined ? 'remove' : 'update', write.key);
     };
@@ -71,7 +73,7 @@ export class ItemWatch {
   }
 
   async #follow(events: AsyncIterable<KeyEvent>, onStarted: () => void): Promise<void> {
-    // After a `stale` at the start nobody knows what was there before, so everything is told.
+    // After a `stale` at the start it is unknown which items existed before, so all of them are reported.
     let hasStarted = false;
     for await (const event of events) {
       if (event.type === 'synced') this.#settleOldWrites();
@@ -92,7 +94,10 @@ export class ItemWatch {
     return false;
   }
 
-  /** The second mark after a write vouches for it. If its echo is still missing, another writer came between, so the store's word is told last. */
+  /**
+   * The second `synced` event after a write is sure to cover it. If its echo is still missing, another writer
+   * came in between, so the store's state is reported last.
+   */
   #settleOldWrites(): void {
     for (const awaited of this.#awaited.values()) {
       const { key, value, told } = awaited;

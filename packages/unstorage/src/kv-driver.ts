@@ -5,18 +5,21 @@ import { type AnyStore, checkNames, lifetimeOf, nameOfType, namesOf, PrefixedSto
 import { ItemWatch, type OwnWrite, type WatchCallback } from './item-watch.js';
 
 export interface KvDriverOptions {
-  /** Stands before every key, so that `clear()` deletes nothing else. Default `storage:`. */
+  /** The prefix is added to every key, so that `clear()` deletes nothing else. Default `storage:`. */
   readonly prefix?: string;
-  /** Is told why the store has refused or ended a watch, and what a watch's callback has thrown. Default: a warning of the process. */
+  /**
+   * Receives the error if the store refuses or ends a watch, or if a watch's callback throws. By default the
+   * error becomes a process warning.
+   */
   readonly onWatchError?: (error: unknown) => void;
 }
 
 export interface ItemOptions {
-  /** Seconds, as in other drivers. */
+  /** The time to live in seconds, as in other drivers. */
   readonly ttl?: number;
 }
 
-/** What unstorage needs of a driver. */
+/** The driver interface that unstorage expects. */
 export interface KvDriver {
   readonly name: string;
   readonly options: KvDriverOptions;
@@ -27,7 +30,10 @@ export interface KvDriver {
   removeItem(key: string): Promise<void>;
   getKeys(base?: string): Promise<string[]>;
   clear(base?: string): Promise<void>;
-  /** Absent over a client or a store of an earlier release. Then unstorage reports its own writes by itself. */
+  /**
+   * Reports changes by all writers. This method is missing if the client or store is of a release without
+   * watches; unstorage then reports its own writes itself.
+   */
   watch?(callback: WatchCallback): Promise<() => void>;
   /** Ends the watches. */
   dispose?(): void;
@@ -35,7 +41,15 @@ export interface KvDriver {
 
 const optionNames = namesOf<KvDriverOptions>({ prefix: true, onWatchError: true });
 
-/** `createStorage({ driver: kvDriver(client) })`. Whoever opened the client or the store closes it. */
+/**
+ * Creates an unstorage driver over a `KvClient` or an embedded store. The driver never closes
+ * the client or the store.
+ *
+ * @example
+ * const storage = createStorage({ driver: kvDriver(client) });
+ * await storage.setItem('users:1', { name: 'Ada' }, { ttl: 60 });
+ * await storage.getItem('users:1'); // { name: 'Ada' }
+ */
 export function kvDriver(store: AnyStore, options: KvDriverOptions = {}): KvDriver {
   const { prefix = 'storage:', onWatchError = warn } = checkNames(options, optionNames);
   if (typeof onWatchError !== 'function')

@@ -9,7 +9,10 @@ import { kvDriver } from '../src/index.js';
 const cluster = await testCluster({ nodes: 3 });
 afterAll(() => cluster.stop());
 
-/** A storage that is watched. `next` waits for so many events, and gives them sorted, since keys have no order among each other. */
+/**
+ * A storage that is watched. `next` waits for a number of events, and gives them sorted, since keys have no
+ * order among each other.
+ */
 async function watched(store: AnyStore, prefix: string) {
   const told: string[] = [];
   const errors: unknown[] = [];
