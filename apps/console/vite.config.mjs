@@ -4,7 +4,7 @@ import { defineConfig } from 'vite';
 
 export default defineConfig({
   root: fileURLToPath(new URL('web', import.meta.url)),
-  // Relative, so that it works under any path of a proxy.
+  // The base is relative, so that the console works under any path of a proxy.
   base: './',
   // Nothing is inlined: the content security policy allows files of the node only.
   build: {

@@ -2,14 +2,14 @@
 
 /** `GET api/ring` */
 export interface Ring {
-  /** Index = partition; member numbers in order of preference. */
+  /** The owners of each partition, as member numbers in order of preference. */
   readonly owners: readonly (readonly number[])[];
 }
 
 /** `GET api/overview` */
 export interface Overview {
   readonly clusterId: string;
-  /** With another one the ring may be another. */
+  /** When the epoch changes, the ring may have changed too. */
   readonly epoch: number;
   /** Id of the node that answers. */
   readonly self: string;
@@ -21,7 +21,7 @@ export interface Overview {
 
 export interface PartitionCounts {
   readonly withoutQuorum: number;
-  /** Those of which fewer copies count than the replication factor asks for. */
+  /** The number of partitions with fewer usable copies than the replication factor asks for. */
   readonly lackingCopy: number;
 }
 
@@ -31,11 +31,11 @@ export interface NodeView {
   readonly address: string;
   /** `joining`, `leaving`, `waiting` or `standby`; undefined for an ordinary member. */
   readonly role?: string | undefined;
-  /** That it has yet to merge in the change under way. */
+  /** The number of partitions that the node has yet to merge in the current change. */
   readonly partitionsLeft?: number | undefined;
-  /** Undefined: it does not answer. */
+  /** The status is undefined if the node does not answer. */
   readonly status?: StatusView | undefined;
-  /** Undefined also for a node of an earlier release. */
+  /** The activity is undefined if the node does not answer or is of an earlier release. */
   readonly activity?: Activity | undefined;
 }
 
@@ -48,10 +48,13 @@ export interface StatusView {
   readonly memoryBytes: number;
   readonly memoryBytesMax: number;
   readonly damagedPartitions: readonly number[];
-  /** How far its wall clock is at least ahead of the answering node's; negative: behind. */
+  /**
+   * A lower bound on how far this node's wall clock is ahead of the answering node's. It is negative if the
+   * clock is behind.
+   */
   readonly clockOffsetMs: number;
   readonly leadMs: number;
-  /** Undefined for a node of an earlier release. */
+  /** A node of an earlier release does not report this. */
   readonly purging?: Purging | undefined;
 }
 
@@ -82,20 +85,20 @@ export interface KeyText {
 /** `POST api/list` */
 export interface ListRequest {
   readonly prefix: string;
-  /** `next` of the page before. */
+  /** To continue a listing, pass the `next` of the previous page. */
   readonly after?: string | undefined;
 }
 
 /**
- * A line of its answer. The first is a page, and each further page replaces it. `live` comes every second while the latest page is current.
- * `stale` is the last line.
+ * One line of the answer to `api/list`. The first is a page, and each further page replaces it. `live` comes
+ * every second while the latest page is current. `stale` is the last line.
  */
 export type ListLine =
   ({ readonly type: 'page' } & KeyPage) | { readonly type: 'live' } | ({ readonly type: 'stale' } & Failure);
 
 export interface KeyPage {
   readonly rows: readonly KeyRow[];
-  /** Undefined on the last page. */
+  /** The cursor for the next page. The last page has none. */
   readonly next?: string | undefined;
 }
 
@@ -103,20 +106,20 @@ export interface KeyRow extends KeyText {
   /** The beginning of the value, on one line. */
   readonly preview: string;
   readonly bytes: number;
-  /** 0 = never. */
+  /** The expiry time, or 0 if the key never expires. */
   readonly expiresAtMs: number;
 }
 
 /** `POST api/get`, with a `KeyText`. `api/delete` takes the same, and `api/put` a `value` besides. */
 export interface ValueView {
   readonly found: boolean;
-  /** Base64 of what is no UTF-8. */
+  /** The value as text, or as Base64 if it is not valid UTF-8. */
   readonly text: string;
   readonly isBase64: boolean;
-  /** Only its beginning is shown. */
+  /** Is true if `text` holds only the beginning of the value. */
   readonly isCut: boolean;
   readonly bytes: number;
-  /** 0 = never. */
+  /** The expiry time, or 0 if the key never expires. */
   readonly expiresAtMs: number;
 }
 
@@ -134,7 +137,7 @@ export interface Explanation {
   }[];
 }
 
-/** With every status but 200. */
+/** The body of every response whose status is not 200. */
 export interface Failure {
   readonly code: string;
   readonly message: string;

@@ -14,7 +14,7 @@ interface ChartProps {
 
 const height = 160;
 
-/** Its legend has the figures as text: the latest, or those under the pointer. */
+/** A line chart whose legend shows the latest values, or those under the pointer. */
 export function Chart({ title, lines, samples }: ChartProps) {
   const box = useRef<HTMLDivElement>(null);
   const [plot, setPlot] = useState<uPlot | undefined>(undefined);
@@ -98,7 +98,7 @@ function optionsOf(lines: readonly Line[]): Omit<uPlot.Options, 'width' | 'heigh
   };
 }
 
-/** At least half a minute: by itself uPlot spreads a single sample over years. */
+/** Spans at least half a minute, because uPlot would spread a single sample over years. */
 function spanOf(times: ArrayLike<number>): [number, number] {
   const last = times[times.length - 1] ?? 0;
   return [Math.min(times[0] ?? 0, last - 30), last];

@@ -68,11 +68,11 @@ function Pages({ trail, onTrail, ...table }: PagesProps) {
 
 interface TurnProps extends Pick<PagesProps, 'onTrail'> {
   readonly name: string;
-  /** Undefined: there is no such page. */
+  /** The trail that leads to the page, or undefined if there is no such page. */
   readonly to: PagesProps['trail'] | undefined;
 }
 
-/** Never `disabled`, which would take the keyboard's focus away while the next page loads. */
+/** The button is never `disabled`, because that would drop the keyboard focus while the next page loads. */
 function Turn({ name, to, onTrail }: TurnProps) {
   return (
     <button aria-disabled={to === undefined} onClick={() => to && onTrail(to)}>

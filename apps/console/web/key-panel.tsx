@@ -5,7 +5,7 @@ import { KeyResult, type Lookup } from './key-result.js';
 import { request } from './request.js';
 
 interface KeyPanelProps {
-  /** The key that was chosen in the list; a new object for each click. */
+  /** The key that was chosen in the list. Each click makes a new object. */
   readonly opened: KeyText | undefined;
   readonly onPartition: (partition: number) => void;
 }
@@ -81,7 +81,10 @@ export function KeyPanel({ opened, onPartition }: KeyPanelProps) {
   );
 }
 
-/** The copies first, because a read repairs them. Either may fail alone: for want of a right, or of a quorum. */
+/**
+ * Fetches the copies first, because a read repairs them. Either request may fail alone, for lack of a right
+ * or of a quorum.
+ */
 async function lookUp(asked: KeyText): Promise<Lookup> {
   const failure = (error: unknown) => error as Error;
   const explanation = await request<Explanation>('explain', asked).catch(failure);

@@ -3,7 +3,7 @@ import { formatBytes, formatTime } from './format.js';
 
 export interface Lookup {
   readonly key: string;
-  /** What was done to it before. */
+  /** Confirms the put or delete that preceded the lookup. */
   readonly done?: string | undefined;
   readonly value: ValueView | Error;
   readonly explanation: Explanation | Error;

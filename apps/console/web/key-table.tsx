@@ -3,7 +3,7 @@ import { formatBytes, formatDuration, formatTime } from './format.js';
 
 export interface KeyTableProps {
   readonly rows: readonly KeyRow[];
-  /** By the node's clock, which decides when keys expire. */
+  /** The time on the node's clock, which decides when keys expire. */
   readonly nowMs: number;
   readonly opened: KeyText | undefined;
   readonly onOpen: (key: KeyText) => void;
@@ -41,7 +41,7 @@ export function KeyTable({ rows, nowMs, opened, onOpen }: KeyTableProps) {
   );
 }
 
-/** The watch tells of an expiry about two seconds late, so a row says "now" for a few seconds. */
+/** The watch reports an expiry about two seconds late, so a row says "now" for a few seconds. */
 function Expiry({ expiresAtMs, nowMs }: Readonly<Record<'expiresAtMs' | 'nowMs', number>>) {
   if (expiresAtMs === 0) return <td class="number muted expiry never">never</td>;
   const leftMs = expiresAtMs - nowMs;

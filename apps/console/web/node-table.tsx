@@ -10,7 +10,7 @@ export function NodeTable({ overview, ring }: Cluster) {
     for (const owner of ring.owners.flat()) counts.set(owner, (counts.get(owner) ?? 0) + 1);
     return counts;
   }, [ring]);
-  // Those in trouble first: among fifty, nobody should have to look for them.
+  // List nodes in trouble first, so that nobody has to search for them among fifty.
   const isWell = (node: NodeView): number => Number(stateOf(node).tone === 'good');
   const nodes = overview.nodes.toSorted(
     (a, b) => isWell(a) - isWell(b) || a.id.localeCompare(b.id, 'en', { numeric: true }),

@@ -1,7 +1,7 @@
-/** From the totals of two overviews to what happened between them. */
+/** Computes rates and latencies from the totals of two overviews. */
 import type { Activity, Overview } from '../src/api.js';
 
-/** Of the whole cluster: counts a second, latencies in milliseconds. Null is a gap in a chart. */
+/** The whole cluster's counts per second and latencies in milliseconds. Null is a gap in a chart. */
 export interface Sample extends Readonly<
   Record<'reads' | 'writes' | 'errors' | 'repaired' | 'purged' | 'p50' | 'p95' | 'p99', number | null>
 > {
@@ -39,7 +39,7 @@ export function sampleBetween(before: Overview, now: Overview): Sample {
   };
 }
 
-/** Interpolated within its bucket, as Prometheus does. */
+/** Interpolates the quantile within its bucket, as Prometheus does. */
 function quantile(
   share: number,
   { counts, bounds }: Record<'counts' | 'bounds', readonly number[]>,

@@ -1,11 +1,11 @@
 import type { Failure } from '../src/api.js';
 
-/** The node counts as not answering after so long. */
+/** The node counts as not answering after this time. */
 export const timeoutMs = 10_000;
 
 export const noAnswer = 'The node does not answer.';
 
-/** A GET, or a POST of the body. Rejects with a sentence for people. */
+/** Sends a GET, or a POST if there is a body. It rejects with a message that can be shown to the user. */
 export async function request<Answer>(name: string, body?: object): Promise<Answer> {
   let response: Response;
   let answer: unknown;
@@ -20,7 +20,7 @@ export async function request<Answer>(name: string, body?: object): Promise<Answ
 }
 
 export function send(name: string, body: object | undefined, signal: AbortSignal): Promise<Response> {
-  // Not a relative URL: it would inherit a user and password from the page's, and fetch refuses those.
+  // A relative URL would inherit the user and password of the page's URL, and fetch refuses those.
   const url = new URL(`api/${name}`, location.origin + location.pathname);
   const post = body && {
     method: 'POST',

@@ -4,13 +4,13 @@ import type { Ring } from '../src/api.js';
 export const outerRadius = 100;
 export const innerRadius = 58;
 
-/** More would be far thinner than a pixel, so of a larger ring evenly spaced partitions are drawn. */
+/** More slices would be far thinner than a pixel, so a larger ring is drawn from evenly spaced partitions. */
 const slicesMax = 1_024;
 
-/** One path for each member: thousands of elements would be slow to draw. */
+/** Makes one path for each member, because thousands of elements would be slow to draw. */
 export function pathsByMember({ owners }: Ring): ReadonlyMap<number, string> {
   const paths = new Map<number, string>();
-  // At least 64, so that straight edges look round.
+  // Draw at least 64 slices, so that straight edges look round.
   const slices = Math.max(64, Math.min(slicesMax, owners.length));
   for (let slice = 0; slice < slices; slice += 1) {
     const list = owners[Math.floor((slice * owners.length) / slices)] ?? [];
@@ -26,7 +26,7 @@ export function pathsByMember({ owners }: Ring): ReadonlyMap<number, string> {
   return paths;
 }
 
-/** @param turn 0 to 1 */
+/** @param turn the angle as a fraction of the full circle */
 export function point(turn: number, radius: number): string {
   const angle = 2 * Math.PI * turn;
   return `${(radius * Math.sin(angle)).toFixed(2)} ${(-radius * Math.cos(angle)).toFixed(2)}`;

@@ -63,7 +63,7 @@ function Drawing({ overview, ring, partition, onPartition, shown }: RingProps & 
   const paths = useMemo(() => pathsByMember(ring), [ring]);
   const count = ring.owners.length;
   const turn = (partition + 0.5) / count;
-  // Drawn once more and wider: among many nodes the slices of one are too thin to find.
+  // These nodes are drawn again and wider, because among many nodes the slices of one are too thin to find.
   const standingOut = overview.nodes.filter(({ id, status }) =>
     shown === '' ? status === undefined : id === shown,
   );

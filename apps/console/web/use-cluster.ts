@@ -13,14 +13,14 @@ export interface Cluster {
 const intervalMs = 1_000;
 const historyMs = 300_000;
 
-/** The cluster as of the last answer, and why there is no newer one. */
+/** Returns the cluster as of the last answer, and the failure if a later request failed. */
 export function useCluster(): { readonly cluster?: Cluster | undefined; readonly failure?: string } {
   const [state, setState] = useState<ReturnType<typeof useCluster>>({});
   useEffect(() => {
     let cluster: Cluster | undefined;
     let isAsking = false;
     const look = async (): Promise<void> => {
-      // Each look costs every member two calls, which a hidden tab is not worth.
+      // Each poll costs every member two calls, so a hidden tab does not poll.
       if (isAsking || (document.hidden && cluster !== undefined)) return;
       isAsking = true;
       try {

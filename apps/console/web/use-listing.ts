@@ -4,16 +4,16 @@ import type { Failure, KeyPage, ListLine, ListRequest } from '../src/api.js';
 import { noAnswer, send, sentenceOf, timeoutMs } from './request.js';
 
 export interface Listing {
-  /** The latest that came. It stays while the node is asked again. */
+  /** The latest page that arrived. It stays while the node is asked again. */
   readonly page?: KeyPage | undefined;
-  /** `refused`: asking again would not help, and nobody does. */
+  /** `refused` means that a retry would not help, so none is made. */
   readonly state: 'loading' | 'live' | 'stale' | 'refused';
   readonly reason?: string | undefined;
 }
 
 const pauseMsFirst = 500;
 const pauseMsMax = 5_000;
-/** A live list has a line every second. */
+/** A live list sends a line every second, so a longer silence means that the connection is lost. */
 const liveSilenceMsMax = 5_000;
 
 const refusals = ['invalid-argument', 'unauthenticated', 'permission-denied'];
@@ -72,7 +72,10 @@ async function keepListing(
   }
 }
 
-/** The lines of one answer; a failure is told as its only line. They just end if the connection breaks or falls silent. */
+/**
+ * Yields the lines of one answer, or a failure as the only line. The lines simply end if the connection
+ * breaks or falls silent.
+ */
 async function* linesOf(request: ListRequest, ended: AbortSignal): AsyncGenerator<ListLine> {
   const over = new AbortController();
   const abort = (): void => over.abort();
@@ -94,7 +97,7 @@ async function* linesOf(request: ListRequest, ended: AbortSignal): AsyncGenerato
       for (const line of lines) yield JSON.parse(line) as ListLine;
     }
   } catch {
-    // The caller tells that the node does not answer.
+    // The caller reports that the node does not answer.
   } finally {
     clearTimeout(timer);
     ended.removeEventListener('abort', abort);

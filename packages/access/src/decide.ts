@@ -2,7 +2,7 @@
 import type { Grants, Right } from './grants.js';
 
 export type Identity =
-  /** Nothing is asked of callers, or the node is in transition. */
+  /** The node does not require authentication, or it is in transition to requiring it. */
   | { readonly kind: 'trusted' }
   | { readonly kind: 'member' }
   | { readonly kind: 'user'; readonly name: string; readonly grants: Grants }
@@ -33,7 +33,7 @@ export const actions = {
   ticket: 'write',
   replicaWrite: 'write',
   set: 'write',
-  // A conflict or a sum shows the value.
+  // These need `read` too, because a conflict or a sum reveals the value.
   putIf: 'read-write',
   deleteIf: 'read-write',
   increment: 'read-write',
@@ -45,14 +45,14 @@ export type Action = keyof typeof actions;
 
 export interface Refusal {
   readonly code: 'unauthenticated' | 'permission-denied';
-  /** It names no key: keys may be secrets, and messages reach logs. */
+  /** The message never names a key, because keys may be secret and messages reach logs. */
   readonly message: string;
 }
 
 /**
- * Undefined: it is allowed.
+ * Returns why the action is refused, or undefined if it is allowed.
  *
- * @param key undefined as long as the request is not read: then the right on any key is enough
+ * @param key undefined if the request has not been read yet; then the right on any key is enough
  */
 export function refusalOf(who: Identity, action: Action, key?: Uint8Array): Refusal | undefined {
   // A member holds the data anyway.

@@ -15,7 +15,7 @@ export class Grants {
     };
   }
 
-  /** In the order of their bytes; none begins with another. */
+  /** Returns the prefixes in byte order. None of them begins with another. */
   prefixes(right: Right): readonly Uint8Array[] {
     return this.#prefixes[right];
   }
@@ -26,7 +26,7 @@ export class Grants {
   }
 }
 
-/** A loop, because it runs for every operation, and a view of the key's beginning would cost more. */
+/** This is a loop because it runs for every operation, and making a subarray would cost more. */
 export function startsWith(key: Uint8Array, prefix: Uint8Array): boolean {
   if (key.length < prefix.length) return false;
   for (let index = 0; index < prefix.length; index += 1) if (key[index] !== prefix[index]) return false;

@@ -1,12 +1,13 @@
 /**
- * A token is `NAME.SECRET`, and its secret is 256 random bits that nobody chooses. So a fast salted hash is enough: there is nothing to
- * guess, and a slow one such as scrypt would let strangers spend a node's processor.
+ * A token is `NAME.SECRET`, and its secret is 256 random bits that nobody chooses. So a fast salted hash is
+ * enough: there is nothing to guess, and a slow one such as scrypt would let unauthenticated clients use up a
+ * node's CPU time.
  */
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 
 import type { User, Users } from './users-file.js';
 
-/** @param randomBytes a source that is fit for secrets */
+/** @param randomBytes a cryptographically secure source */
 export function createToken(
   name: string,
   randomBytes: (count: number) => Buffer,
@@ -15,7 +16,7 @@ export function createToken(
   return { token, hash: hashOf(token, randomBytes(16).toString('base64url')) };
 }
 
-/** Does the same work whether the name is known or not. */
+/** Finds the token's user. It does the same work for an unknown name, so timing reveals no names. */
 export function userOfToken(users: Users, token: string): User | undefined {
   const user = users.get(token.slice(0, token.lastIndexOf('.')));
   const hash = user?.hash ?? hashOfNobody;
@@ -23,12 +24,12 @@ export function userOfToken(users: Users, token: string): User | undefined {
   return isSameSecret(hashOf(token, salt), hash) ? user : undefined;
 }
 
-/** In constant time; hashing first gives both the same length. */
+/** Compares in constant time. Hashing first gives both strings the same length. */
 export function isSameSecret(one: string, other: string): boolean {
   return timingSafeEqual(sha256(one), sha256(other));
 }
 
-/** Equal for files that name the same users, tokens and rights, whatever their layout. */
+/** The digest is the same for files with the same users, tokens and rights, whatever their layout. */
 export function digestOf(users: Users): string {
   const lines = [...users.values()].map(({ name, hash, read, write, admin }) =>
     JSON.stringify([name, hash, read.toSorted(), write.toSorted(), admin.toSorted()]),

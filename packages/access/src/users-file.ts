@@ -23,16 +23,19 @@ export interface User extends UserEntry {
   readonly grants: Grants;
 }
 
-/** By name. */
+/** Maps each user's name to the user. */
 export type Users = ReadonlyMap<string, User>;
 
 interface UsersFile {
-  /** For messages. */
+  /** The file's name, for error messages. */
   readonly name: string;
   readonly text: string;
 }
 
-/** @throws KvError `invalid-argument`; also for an empty file, which is more likely half written than meant to lock everybody out */
+/**
+ * @throws KvError `invalid-argument`, also for an empty file, which is more likely half written than meant to
+ * lock everybody out
+ */
 export function parseUsers(file: UsersFile): Users {
   try {
     const content: unknown = documentOf(file).toJS({ mapAsMap: true });
@@ -47,7 +50,11 @@ export function parseUsers(file: UsersFile): Users {
   }
 }
 
-/** The text with this user added or replaced. Comments stay. @throws KvError `invalid-argument` */
+/**
+ * Returns the file's text with this user added or replaced. Comments are kept.
+ *
+ * @throws KvError `invalid-argument`
+ */
 export function withUser(file: UsersFile, user: UserEntry): string {
   const document = documentOf(file);
   const granted = rights.filter((right) => user[right].length > 0);
@@ -71,7 +78,7 @@ function documentOf({ text }: UsersFile): Document {
 }
 
 function checkedText(document: Document, { name, text: before }: UsersFile): string {
-  // In quotes, a prefix in a file that was cut short is an error, and not a shorter prefix.
+  // Quote the prefixes, so that a truncated file is an error instead of granting a shorter prefix.
   const text = before.trimStart().startsWith('{')
     ? `${JSON.stringify(document, undefined, 2)}\n`
     : document.toString({ defaultStringType: 'QUOTE_DOUBLE', defaultKeyType: 'PLAIN', lineWidth: 0 });

@@ -2,12 +2,13 @@ import { createRequire } from 'node:module';
 
 import type * as yaml from 'yaml';
 
-/** @throws Error of one line, which names the place */
+/** @throws Error with a one-line message that gives the position of the problem */
 export function parseYaml(text: string, options: Parameters<typeof yaml.parseDocument>[1]): yaml.Document {
-  // Loaded only now: it takes some 50 ms, and most commands and many nodes read no such file.
+  // Load the parser lazily: that takes about 50 ms, and most commands and many nodes read no YAML.
   const { parseDocument, visit } = createRequire(import.meta.url)('yaml') as typeof yaml;
   const document = parseDocument(text, options);
-  // A warning, too: `!admin` is an unknown tag on the empty text, which as a prefix would grant every key.
+  // Warnings are errors too: `!admin` parses as an unknown tag on an empty string, and that prefix would
+  // grant every key.
   const [problem] = [...document.errors, ...document.warnings];
   if (problem !== undefined) {
     // After a colon the library quotes the file, and the value there may be a secret.

@@ -4,21 +4,21 @@ import { isUint8Array } from 'node:util/types';
 
 import { KvError } from '@kv/errors';
 
-/** What is encoded, for messages. */
+/** Names what is being encoded, for error messages. */
 export type Subject = 'key' | 'value' | 'prefix';
 
-/** Also those of another realm (`vm`, jsdom, jest), for which `instanceof` fails. */
+/** Also recognizes a Uint8Array of another realm (`vm`, jsdom, jest), for which `instanceof` fails. */
 export function isBytes(value: unknown): value is Uint8Array {
   return value instanceof Uint8Array || isUint8Array(value);
 }
 
-/** @throws TypeError for all but text and bytes */
+/** @throws TypeError unless the argument is a string or a Uint8Array */
 export function plainBytes(given: Uint8Array | string, subject: Subject): Uint8Array | string {
   if (typeof given === 'string' || isBytes(given)) return given;
   throw new TypeError(`${subject}: a string or a Uint8Array is needed, not ${nameOfType(given)}`);
 }
 
-/** @throws also KvError `invalid-argument` for bytes that are no UTF-8 */
+/** @throws TypeError like `plainBytes`, or KvError `invalid-argument` for bytes that are not valid UTF-8 */
 export function plainText(given: Uint8Array | string, subject: Subject): Uint8Array | string {
   const plain = plainBytes(given, subject);
   if (typeof plain !== 'string' && !isUtf8(plain)) throw notUtf8(subject);
@@ -28,14 +28,14 @@ export function plainText(given: Uint8Array | string, subject: Subject): Uint8Ar
 /** @throws KvError `invalid-argument` for a text that UTF-8 cannot carry */
 export function bytesOf(plain: Uint8Array | string, subject: Subject): Uint8Array {
   if (typeof plain !== 'string') return plain;
-  // Encoding would replace it by another character, under which a key is never found again.
+  // Encoding would replace a lone surrogate with another character, and the key would never be found again.
   if (!isWellFormed(plain)) {
     throw new KvError(
       'invalid-argument',
       `the ${subject} holds half of a surrogate pair, which no UTF-8 can carry`,
     );
   }
-  // From Node's pool, unlike a TextEncoder's: short ones need no allocation of their own.
+  // Unlike TextEncoder, Buffer uses Node's pool, so short texts need no allocation of their own.
   return Buffer.from(plain, 'utf8');
 }
 
@@ -54,7 +54,9 @@ export function nameOfType(value: unknown): string {
   return value === null ? 'null' : typeof value;
 }
 
-/** Part of the language since ES2024, and of Node 20; not of the types that this compiles with. */
+/**
+ * The method exists since ES2024 and Node 20, but is missing from the types that this package compiles with.
+ */
 function isWellFormed(text: string): boolean {
   return (text as string & { isWellFormed(): boolean }).isWellFormed();
 }

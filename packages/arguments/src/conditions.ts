@@ -11,7 +11,7 @@ export interface VersionFields {
 
 /** A checked condition. */
 export interface Condition {
-  /** The version that the key must have; undefined: the key must be absent. */
+  /** The version that the key must have. If it is undefined, the key must be absent. */
   readonly ifVersion: VersionFields | undefined;
   /** The new value expires when the replaced one would have. */
   readonly keepTtl: boolean;
@@ -26,8 +26,9 @@ interface ConditionOptions {
 }
 
 /**
- * The condition in the options of a put or delete; undefined if the write is unconditional. An `ifVersion` that is present but
- * undefined is refused: `{ ifVersion: entry?.version }` would otherwise overwrite whatever another writer has just created.
+ * Returns the condition in the options of a put or delete, or undefined if the write is unconditional. An
+ * `ifVersion` that is present but undefined is refused: `{ ifVersion: entry?.version }` would otherwise
+ * overwrite whatever another writer has just created.
  *
  * @throws TypeError, or KvError `invalid-argument` for options that contradict each other
  */
@@ -51,7 +52,11 @@ export function conditionOf(options: object): Condition | undefined {
   return needsAbsence ? ifAbsentCondition : undefined;
 }
 
-/** For methods that write many keys, or give no result. @throws KvError `invalid-argument` if the options name a condition */
+/**
+ * Refuses conditions in the options of a method that writes many keys or returns no result.
+ *
+ * @throws KvError `invalid-argument` if the options name a condition
+ */
 export function refuseConditions(options: unknown, method: string): void {
   if (typeof options !== 'object' || options === null) return;
   const name = ['ifAbsent', 'ifVersion', 'keepTtl'].find((option) => option in options);
@@ -66,7 +71,9 @@ function isSet(flag: unknown, name: string): boolean {
   throw new TypeError(`${name}: true or false is needed, not ${nameOfType(flag)}`);
 }
 
-/** A copy, since the caller may change its object while the write is in flight. */
+/**
+ * Checks a version and returns a copy, since the caller may change its object while the write is in flight.
+ */
 export function checkedVersion(version: unknown, option: string): VersionFields {
   const { timestamp, node } = (version ?? {}) as Partial<Record<keyof VersionFields, unknown>>;
   if (typeof timestamp !== 'number' || typeof node !== 'number') {

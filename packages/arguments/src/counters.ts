@@ -6,7 +6,10 @@ import { nameOfType } from './bytes.js';
 export const counterMin = -(2n ** 63n);
 export const counterMax = 2n ** 63n - 1n;
 
-/** Undefined if the bytes are no counter. Each number has one spelling: no plus sign, leading zero, space or "-0". */
+/**
+ * Returns undefined if the bytes are not a counter. Each number has one spelling: no plus sign, leading zero,
+ * space or "-0".
+ */
 export function parseCounter(bytes: Uint8Array): bigint | undefined {
   if (bytes.length > counterBytesMax) return undefined;
   const text = String.fromCharCode(...bytes);
@@ -16,9 +19,9 @@ export function parseCounter(bytes: Uint8Array): bigint | undefined {
 }
 
 /**
- * The text of the sum. An absent value counts as 0.
+ * Returns the sum as decimal text. An absent value counts as 0.
  *
- * @throws KvError `invalid-argument`, not applied, if the value is no counter or the sum would be none
+ * @throws KvError `invalid-argument`, not applied, if the value is not a counter or the sum overflows
  */
 export function addToCounter(value: Uint8Array | undefined, by: bigint): Uint8Array {
   const counter = value === undefined ? 0n : parseCounter(value);
@@ -29,7 +32,11 @@ export function addToCounter(value: Uint8Array | undefined, by: bigint): Uint8Ar
   return Buffer.from(sum.toString(), 'latin1');
 }
 
-/** The `by` of an increment. @throws TypeError, or KvError `invalid-argument` unless it is an exact integer of 64 bits */
+/**
+ * Checks the `by` of an increment.
+ *
+ * @throws TypeError, or KvError `invalid-argument` unless it is an exact integer of 64 bits
+ */
 export function checkedBy(by: unknown): bigint {
   if (typeof by === 'bigint') {
     if (by >= counterMin && by <= counterMax) return by;
@@ -46,7 +53,7 @@ export function checkedBy(by: unknown): bigint {
 }
 
 /**
- * The sum for a caller whose `by` was a number.
+ * Converts the sum to a number, for a caller whose `by` was a number.
  *
  * @param outcome `not-applied` if the sum is checked before it is written, else `unknown`
  * @throws KvError `invalid-argument` if a number would round the sum

@@ -5,18 +5,18 @@ import { KvError } from '@kv/errors';
 import { isBytes, nameOfType } from './bytes.js';
 import type { Codec } from './encodings.js';
 
-/** An encoding of the application's own: for Dates, BigInts, MessagePack and everything else. */
+/** An encoding that the application supplies, for example for Dates, BigInts or MessagePack. */
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- whatever type it is for
 export interface CustomEncoding<Value = any> {
-  /** For messages. */
+  /** Error messages call the encoding by this name. */
   readonly name: string;
-  /** Bytes, or a text that stands for its UTF-8. */
+  /** Returns bytes, or a string that is stored as UTF-8. */
   encode(value: Value): Uint8Array | string;
-  /** @param bytes a copy; `String(bytes)` is its text */
+  /** @param bytes a copy of the stored bytes; `String(bytes)` gives their text */
   decode(bytes: Buffer): Value;
 }
 
-/** @throws TypeError for an object that is no encoding */
+/** @throws TypeError if the object is not an encoding */
 export function codecOfCustom<Given, Returned>(option: string, given: object): Codec<Given, Returned> {
   const encoding = given as CustomEncoding<unknown>;
   const { name, encode, decode } = encoding as Partial<typeof encoding>;
@@ -27,7 +27,7 @@ export function codecOfCustom<Given, Returned>(option: string, given: object): C
     plain(value, subject) {
       const encoded = attempt(`the ${subject} cannot be encoded as '${name}'`, () => encoding.encode(value));
       if (typeof encoded === 'string') return encoded;
-      // A copy: encoders may use the bytes that they return again.
+      // Copy the bytes, because an encoder may reuse the buffer that it returns.
       if (isBytes(encoded)) return Buffer.from(encoded);
       throw new TypeError(
         `${option} '${name}': encode must return a string or a Uint8Array, not ${nameOfType(encoded)}`,

@@ -24,7 +24,7 @@ describe('encodings', () => {
     for (const encoding of ['utf8', 'json', 'binary'] as const) {
       fc.assert(
         fc.property(given[encoding], (input) => {
-          // Through JSON for JSON: it cannot hold -0.
+          // JSON cannot hold -0, so the expected value takes the same round trip.
           const expected: unknown = encoding === 'json' ? JSON.parse(JSON.stringify(input)) : input;
           expect(decode(encoding, encode(encoding, input))).toEqual(expected);
         }),

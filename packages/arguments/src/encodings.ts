@@ -4,24 +4,27 @@ import { decodeText, nameOfType, plainBytes, plainText, type Subject } from './b
 import { codecOfCustom, type CustomEncoding } from './custom-encoding.js';
 import { parseJson, toJson } from './json.js';
 
-/** What each encoding returns. */
+/** The type that each encoding returns. */
 export interface DecodedTypes {
-  /** Text. Bytes that are no valid UTF-8 are refused, both ways: replacing them would lose data silently. */
+  /**
+   * Returns text. Invalid UTF-8 is refused on reading and writing, because replacing it would
+   * silently lose data.
+   */
   readonly utf8: string;
   readonly json: unknown;
-  /** Copies of the bytes as they are. */
+  /** Returns a copy of the stored bytes. */
   readonly binary: Uint8Array;
 }
 
-/** What each encoding takes. Text stands for its UTF-8. */
+/** The type that each encoding accepts. A string is stored as UTF-8. */
 export interface EncodableTypes {
   readonly utf8: string | Uint8Array;
-  /** What JSON can hold; anything else is refused, by the name of its place. */
+  /** Accepts what JSON can hold. Anything else is refused, with its path in the error message. */
   readonly json: unknown;
   readonly binary: string | Uint8Array;
 }
 
-/** What an encoding, by name or of the application's own, returns or takes, as `Types` says. */
+/** Looks up the type of a named encoding in `Types`, or infers the type of a custom encoding. */
 export type TypeBy<Encoding, Types> = Encoding extends keyof Types
   ? Types[Encoding]
   : Encoding extends CustomEncoding<infer Value>
@@ -29,9 +32,11 @@ export type TypeBy<Encoding, Types> = Encoding extends keyof Types
     : never;
 
 export interface Codec<Given, Returned> {
-  /** Bytes, or a text that stands for its UTF-8: `bytesOf` makes bytes of both. They may be the caller's own. */
+  /**
+   * Encodes to bytes or a string; `bytesOf` turns both into bytes. The result may be the caller's own buffer.
+   */
   plain(given: Given, subject: Subject): Uint8Array | string;
-  /** What lies in `bytes` from `start` to `end`, as a value of its own. */
+  /** Decodes the bytes from `start` to `end`. The result shares no memory with them. */
   decode(bytes: Uint8Array, start: number, end: number, subject: Subject): Returned;
 }
 
@@ -44,9 +49,9 @@ export const codecs: {
 };
 
 /**
- * @param option where it was given, for messages
- * @param named those that have a name
- * @throws TypeError, or KvError `invalid-argument` for a name that there is not
+ * @param option the name of the option, for error messages
+ * @param named the encodings that can be chosen by name
+ * @throws TypeError, or KvError `invalid-argument` for an unknown name
  */
 export function codecFor<Given, Returned>(
   option: string,

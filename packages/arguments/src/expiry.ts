@@ -1,10 +1,10 @@
 import { KvError } from '@kv/errors';
 
-/** 2001 to 2286 in seconds; in milliseconds, some months of 1970. */
+/** As seconds, this range covers the years 2001 to 2286. As milliseconds, it covers a few months of 1970. */
 const secondsMin = 1e9;
 const secondsMax = 1e10;
 
-/** @throws KvError `invalid-argument` for what must be seconds: the value would be gone at once */
+/** @throws KvError `invalid-argument` if the time looks like seconds, since the value would expire at once */
 export function refuseSeconds(expiresAtMs: number): void {
   if (expiresAtMs < secondsMin || expiresAtMs > secondsMax) return;
   throw new KvError(

@@ -5,16 +5,16 @@ import { escapeControls, KvError } from '@kv/errors';
 import { decodeText, type Subject } from './bytes.js';
 
 /**
- * `JSON.stringify`, which leaves out or turns into `null` or `{}` what JSON cannot hold: here that is refused, by the name
- * of its place. As ever, what has a `toJSON` decides itself (a Date becomes text), properties that are undefined are left out,
- * and an object of a class becomes one of its fields.
+ * Works like `JSON.stringify`, but refuses what that would drop or turn into `null` or `{}`, and names its
+ * path in the error. As usual, `toJSON` is honoured (a Date becomes text), undefined properties are left out,
+ * and a class instance becomes an object with its fields.
  *
- * @throws TypeError for what is no value of JSON at all, KvError `invalid-argument` for something within
+ * @throws TypeError if the value itself has no JSON form, KvError `invalid-argument` if a part of it has none
  */
 export function toJson(value: unknown, subject: Subject): string {
-  // Of ten values nine are ordinary, and a function that looks at each property makes JSON.stringify twice as slow.
+  // Most values are ordinary, and a replacer function makes JSON.stringify twice as slow.
   if (isOrdinary(value, ordinaryLevels)) return JSON.stringify(value);
-  // Declared as string, but undefined for what JSON has no form for.
+  // JSON.stringify is declared to return a string, but returns undefined for a value without a JSON form.
   const text = JSON.stringify(value, refuseLoss(subject)) as string | undefined;
   if (text === undefined) throw new TypeError(`${subject}: JSON cannot hold ${typeof value}`);
   return text;
@@ -31,10 +31,13 @@ export function parseJson(bytes: Uint8Array, start: number, end: number, subject
   }
 }
 
-/** Deeper values, and with them those without an end, are looked at in detail. */
+/** Values that are nested deeper, including circular ones, get the detailed check. */
 const ordinaryLevels = 32;
 
-/** Whether JSON surely holds all of it: text, finite numbers, valid dates, and plain objects and arrays of them. */
+/**
+ * Returns true if JSON surely holds the whole value: text, finite numbers, valid dates, and plain objects and
+ * arrays of them.
+ */
 function isOrdinary(value: unknown, levels: number): boolean {
   if (typeof value === 'string' || typeof value === 'boolean' || value === null) return true;
   if (typeof value === 'number') return Number.isFinite(value);
@@ -54,16 +57,18 @@ function isOrdinary(value: unknown, levels: number): boolean {
   return true;
 }
 
-/** Where something was found: in what, under which name. */
+/** The object in which a value was found, and the name of the property. */
 interface Place {
   readonly holder: object;
   readonly name: string;
 }
 
-/** Of an object that is being written: where it was found. */
+/** Records where each object that is being serialized was found. */
 type Places = Map<unknown, Place>;
 
-/** For `JSON.stringify`, which calls it with everything that it writes, from the outside in, after `toJSON`. */
+/**
+ * Makes a replacer for `JSON.stringify`, which calls it for every value, from the outside in, after `toJSON`.
+ */
 function refuseLoss(subject: Subject): (this: object, name: string, value: unknown) => unknown {
   const places: Places = new Map();
   return function (name, value) {
@@ -83,7 +88,7 @@ function refuseLoss(subject: Subject): (this: object, name: string, value: unkno
 
 const jsonTypes: ReadonlySet<string> = new Set(['string', 'number', 'boolean', 'object']);
 
-/** @returns what would be left out or replaced, undefined if nothing */
+/** Describes what JSON would drop or replace, or returns undefined if nothing is lost. */
 function lossOf(value: unknown, { holder, name }: Place): string | undefined {
   if (typeof value === 'number') return Number.isFinite(value) ? undefined : String(value);
   if (value === undefined) return Array.isArray(holder) ? 'undefined' : undefined;
@@ -97,7 +102,10 @@ function lossOf(value: unknown, { holder, name }: Place): string | undefined {
     : undefined;
 }
 
-/** What an object of a class without enumerable fields holds (a RegExp, a Promise, private fields) cannot be seen. */
+/**
+ * A class instance without enumerable fields (a RegExp, a Promise, private fields) hides its
+ * content from JSON.
+ */
 function isOpaque(value: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(value);
   // A plain object of another realm has that realm's Object.prototype.
@@ -110,7 +118,7 @@ function classOf(value: object): string {
   return typeof constructor === 'function' ? constructor.name : 'object';
 }
 
-/** Whether the place is inside of the value: an object that holds itself has no end. */
+/** Returns whether the place lies inside the value, which means that the value is circular. */
 function isWithin(value: unknown, place: Place, places: Places): boolean {
   for (let at: Place | undefined = place; at !== undefined; at = places.get(at.holder)) {
     if (at.holder === value) return true;

@@ -6,7 +6,7 @@ import { Buffer } from 'node:buffer';
 
 import { sha256 } from './sha256.adapter.js';
 
-/** What a cluster allows, and an embedded store by default. */
+/** This is the limit of a cluster, and the default limit of an embedded store. */
 const keyBytesMax = 1024;
 
 const separator = '\u001e';
@@ -22,7 +22,7 @@ export function isHashed(key: string): boolean {
 }
 
 export function hashedKey(key: string): string {
-  // It stops before a character that does not fit whole.
+  // `encodeInto` stops before a character that does not fit completely.
   const { read } = new TextEncoder().encodeInto(key, new Uint8Array(keyBytesMax - suffixBytes));
   return key.slice(0, read) + separator + sha256(JSON.stringify(key));
 }
@@ -37,7 +37,9 @@ export function unpackEntry(packed: string): [key: string, value: string] {
   return [JSON.parse(packed.slice(0, end)) as string, packed.slice(end + 1)];
 }
 
-/** Undefined if `packEntry` did not make the value. One foreign entry must not end a watch. */
+/**
+ * Returns undefined if `packEntry` did not make the value, because one foreign entry must not end a watch.
+ */
 export function tryUnpackEntry(packed: string | undefined): [key: string, value: string] | undefined {
   try {
     const entry = unpackEntry(packed ?? '');

@@ -2,17 +2,17 @@ import { KvError } from '@kv/errors';
 
 import { checkOptionsObject } from './options-object.js';
 
-/** A record of all of them: one that is added to the type and not here does not compile. */
+/** Lists the names of all options. It takes a record, so that forgetting an option is a compile error. */
 export function namesOf<Options>(names: Record<keyof Required<Options>, true>): ReadonlySet<string> {
   return new Set(Object.keys(names));
 }
 
 /**
- * A misspelt option is an error, and not a default.
+ * Refuses unknown options, so that a misspelt one does not silently get its default.
  *
  * @returns the options
- * @throws KvError `invalid-argument` that names the option, and the one that was probably meant; TypeError for what is no object of
- *   options
+ * @throws KvError `invalid-argument` that names the option and the one that was probably meant
+ * @throws TypeError if the argument is not an options object
  */
 export function checkNames<Options extends object>(options: Options, names: ReadonlySet<string>): Options {
   checkOptionsObject(options, names);
@@ -29,7 +29,7 @@ function refuseName(name: string, names: ReadonlySet<string>): never {
   );
 }
 
-/** The name that takes the fewest edits, unless that is more than half of it. */
+/** Returns the known name with the smallest edit distance, unless more than half of it would change. */
 function nearest(name: string, known: readonly string[]): string | undefined {
   let nearest: string | undefined;
   let fewest = Infinity;
@@ -42,7 +42,7 @@ function nearest(name: string, known: readonly string[]): string | undefined {
   return nearest;
 }
 
-/** Letters to insert, delete or replace. */
+/** Returns the edit distance: the number of letters to insert, delete or replace. */
 function editsBetween(from: string, to: string): number {
   let row = Array.from({ length: to.length + 1 }, (_, index) => index);
   for (let index = 0; index < from.length; index += 1) {

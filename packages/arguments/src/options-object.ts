@@ -16,7 +16,7 @@ export function checkOptionsObject(options: unknown, names: ReadonlySet<string>)
   throw new TypeError(`options: an object is needed, not ${kind}; it may have ${example}`);
 }
 
-/** What the value is, unless it is an ordinary object. */
+/** Describes the value for an error message, or returns undefined if it is an ordinary object. */
 function otherKindOf(value: unknown): string | undefined {
   if (typeof value !== 'object' || value === null) return nameOfType(value);
   if (typeof (value as { then?: unknown }).then === 'function') return 'a promise (await it)';
@@ -25,7 +25,7 @@ function otherKindOf(value: unknown): string | undefined {
   return Symbol.iterator in value || Symbol.asyncIterator in value ? 'an iterable' : undefined;
 }
 
-/** A method is no option: arrays have `reverse`. */
+/** A method does not count as an option, since arrays have `reverse`. */
 function setsOption(value: unknown, names: ReadonlySet<string>): boolean {
   if (typeof value !== 'object' || value === null) return false;
   return [...names].some((name) => {

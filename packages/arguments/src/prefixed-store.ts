@@ -11,7 +11,10 @@ export interface Lifetime {
   readonly expiresAtMs?: number | undefined;
 }
 
-/** What a `KvClient` and an embedded store have in common, with keys and values of text: an adapter to this works over both. */
+/**
+ * The methods that a `KvClient` and an embedded store share, with text keys and values. An adapter that uses
+ * only these works over both.
+ */
 export interface AnyStore {
   get(key: string): unknown;
   has(key: string): boolean | Promise<boolean>;
@@ -21,7 +24,7 @@ export interface AnyStore {
   keys(range: { readonly prefix: string }): AsyncIterable<unknown>;
   entries(range: { readonly prefix: string }): AsyncIterable<[key: unknown, value: unknown]>;
   clear(range: { readonly prefix: string }): Promise<unknown>;
-  /** Clients and stores of earlier releases have none. */
+  /** Clients and stores of earlier releases have no `watch`. */
   watch?(options: { readonly prefix: string; readonly signal: AbortSignal }): AsyncIterable<AnyWatchEvent>;
 }
 
@@ -37,12 +40,15 @@ type WatchState =
 export type KeyEvent =
   { readonly type: 'put' | 'gone'; readonly key: string; readonly value: string | undefined } | WatchState;
 
-/** The part of a store whose keys begin with a prefix, which is added and taken away here. Keys may have any length. */
+/**
+ * The part of a store whose keys begin with a prefix. This class adds and removes the prefix, and accepts
+ * keys of any length.
+ */
 export class PrefixedStore {
   readonly #store: AnyStore;
   readonly #prefix: string;
 
-  /** @throws TypeError for what is no store */
+  /** @throws TypeError if `store` is neither a client nor a store */
   constructor(store: AnyStore, prefix: string) {
     if (typeof (store as Partial<AnyStore> | undefined)?.put !== 'function') {
       throw new TypeError(
@@ -67,7 +73,7 @@ export class PrefixedStore {
   }
 
   async put(key: string, value: string, lifetime: Lifetime): Promise<void> {
-    // The store would take a condition, and its refusal would look like success here.
+    // The store would accept a condition, and a failed condition would look like success here.
     refuseConditions(lifetime, 'PrefixedStore');
     await this.#at(key, (stored) =>
       this.#store.put(stored, isHashed(stored) ? packEntry(key, value) : value, lifetime),
@@ -88,7 +94,7 @@ export class PrefixedStore {
     return keys;
   }
 
-  /** Reads no values, but for those that hold a long key. */
+  /** Lists the keys that begin with `base`. It reads a value only if that holds a long key. */
   async *eachKey(base = ''): AsyncGenerator<string, void, undefined> {
     for await (const key of this.#store.keys(this.#rangeOf(base))) {
       const stored = textOf(key)!;
@@ -113,11 +119,14 @@ export class PrefixedStore {
     await this.#store.clear(this.#rangeOf(base));
   }
 
-  /** The keys that are there as `put`, then `synced`, then changes, until the signal aborts. It throws what the store's watch throws. */
+  /**
+   * Yields the existing keys as `put`, then `synced`, then changes, until the signal aborts. Errors of the
+   * store's watch are passed on.
+   */
   async *watch(signal: AbortSignal): AsyncGenerator<KeyEvent, void, undefined> {
     if (this.#store.watch === undefined)
       throw new KvError('unimplemented', 'watch: the client or the store is of an earlier release');
-    // Only its value holds a long key, and `gone` comes without one.
+    // A long key is stored only in its value, and a `gone` event has no value.
     const longKeys = new Map<string, string>();
     for await (const event of this.#store.watch({ prefix: this.#prefix, signal })) {
       if (event.type === 'synced' || event.type === 'stale') {
@@ -146,29 +155,32 @@ export class PrefixedStore {
     try {
       return await call(whole);
     } catch (error) {
-      // The store decides, since an embedded one may allow longer keys, and hold some already.
+      // Let the store decide, since an embedded one may allow longer keys and may already hold some.
       if (!isLong(whole) || !hasCode(error, 'invalid-argument')) throw error;
       return call(hashedKey(whole));
     }
   }
 
   #rangeOf(base: string): { readonly prefix: string } {
-    // An empty array would be taken for the empty text, which means all keys.
+    // An empty array would turn into the empty string, which matches all keys.
     if (typeof base !== 'string') throw new TypeError(`base: a string is needed, not ${nameOfType(base)}`);
     return { prefix: this.#prefix + base };
   }
 }
 
-/** Stores refuse times that are much later, or longer. Whoever gives one means for ever. */
+/** Stores refuse times that are much larger than this, so a larger time is taken to mean forever. */
 const foreverMs = 3e12;
 
-/** For a time to live as others compute it: 0 or nothing means never, and it may be a fraction, negative or infinite. */
+/**
+ * Converts a time to live from another library. Zero or no value means no expiry, and the number may be
+ * fractional, negative or infinite.
+ */
 export function lifetimeOf(ttlMs: number | null | undefined): Lifetime {
   if (ttlMs === undefined || ttlMs === null || ttlMs === 0 || ttlMs > foreverMs) return {};
   return ttlMs < 0 ? lifetimeUntil(0) : { ttlMs: Math.ceil(ttlMs) };
 }
 
-/** For the time when something ends, in Unix milliseconds. */
+/** Converts an expiry time in Unix milliseconds. A time in the far future means no expiry. */
 export function lifetimeUntil(expiresAtMs: number): Lifetime {
   return expiresAtMs > foreverMs ? {} : { expiresAtMs };
 }

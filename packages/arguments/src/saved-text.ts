@@ -1,10 +1,11 @@
 import { KvError } from '@kv/errors';
 
 /**
- * The text of a file as editors and shells save it: UTF-8 or UTF-16, with a byte order mark or without, with any line ends.
+ * Decodes a text file as editors and shells save it: UTF-8 or UTF-16, with or without a byte order mark, with
+ * any line endings.
  *
- * @param name of the file, for the message
- * @throws KvError `invalid-argument` for another encoding: guessing it would change what the file says
+ * @param name the file's name, for the error message
+ * @throws KvError `invalid-argument` for another encoding, since a guess could change the text
  */
 export function savedText(bytes: Uint8Array, name: string): string {
   try {

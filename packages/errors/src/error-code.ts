@@ -5,7 +5,7 @@
  * is told by the error's `outcome`, never by its code.
  */
 export const errorCodes = [
-  /** A value outside its documented range; fix the call, a retry fails alike. */
+  /** A value is outside its documented range. Fix the call; a retry fails the same way. */
   'invalid-argument',
   /** Too few replicas (or no node at all) could be reached; retry later. */
   'unavailable',
@@ -13,9 +13,12 @@ export const errorCodes = [
   'timeout',
   /** A bounded queue is full; retry after `retryAfterMs`. */
   'overloaded',
-  /** The store holds as many bytes as it may; raise the limit, or delete from an embedded store. Reads go on. */
+  /**
+   * The store has reached its memory limit. Raise the limit, or delete keys from an embedded
+   * store. Reads still work.
+   */
   'memory-full',
-  /** The disk refused a write for lack of space; free some. Reads go on. */
+  /** The disk refused a write for lack of space. Free some space. Reads still work. */
   'disk-full',
   /** Clocks are further apart than the bound; repair the node's clock. */
   'clock-drift',
@@ -23,15 +26,15 @@ export const errorCodes = [
   'wrong-epoch',
   /** Stored bytes failed their checksum, or the files are not what they should be; restore or rebuild. */
   'corrupt',
-  /** Known, but not offered by this version. */
+  /** The operation is known, but this version does not offer it. */
   'unimplemented',
   /** The object, or the node, was closed; open it again or ask another node. */
   'closed',
-  /** The node does not know who calls: the token or certificate is missing or wrong. */
+  /** The node cannot identify the caller: the token or certificate is missing or wrong. */
   'unauthenticated',
-  /** The user has no right to do this with this key; a retry fails alike. */
+  /** The user has no right to do this with this key; a retry fails the same way. */
   'permission-denied',
-  /** A defect or an unforeseen failure of the system below; see `cause`. */
+  /** A defect or an unexpected failure of the underlying system occurred; see `cause`. */
   'internal',
 ] as const;
 

@@ -2,19 +2,19 @@ import type { ErrorCode } from './error-code.js';
 import { escapeControls } from './escape-controls.js';
 
 /**
- * What may have happened to a write that failed:
- * `not-applied` is a promise over all its attempts, `unknown` may take effect now, later or never.
+ * What happened to a write that failed. `not-applied` guarantees that none of its attempts took effect. With
+ * `unknown` it may take effect now, later or never.
  */
 export type Outcome = 'not-applied' | 'unknown';
 
 export interface KvErrorFacts {
-  /** Of a failed write; absent where no write was concerned. */
+  /** What happened to the failed write. It is absent if the error does not concern a write. */
   readonly outcome?: Outcome | undefined;
-  /** Replicas that the level asks for. */
+  /** The number of replicas that the consistency level requires. */
   readonly required?: number | undefined;
-  /** Replicas that acknowledged. */
+  /** The number of replicas that acknowledged. */
   readonly received?: number | undefined;
-  /** Do not try again sooner, in milliseconds. */
+  /** The caller should wait at least this many milliseconds before it retries. */
   readonly retryAfterMs?: number | undefined;
   readonly cause?: unknown;
 }

@@ -4,20 +4,22 @@ import { type ErrorCode, isErrorCode } from './error-code.js';
 import { KvError, type KvErrorFacts } from './kv-error.js';
 
 /**
- * True for a KvError, also one of another copy of this package or of another realm, where `instanceof` fails.
+ * Returns true for a KvError, even one from another copy of this package or another realm,
+ * where `instanceof` fails.
  */
 export function isKvError(error: unknown): error is KvError {
   return isNativeError(error) && error.name === 'KvError' && hasKnownCode(error);
 }
 
-/** True for an error with this very code, whichever class it has. */
+/** Returns true for an error of any class that has this code. */
 export function hasCode(error: unknown, code: ErrorCode): boolean {
   return isNativeError(error) && (error as { code?: unknown }).code === code;
 }
 
 /**
- * The gate at which anything thrown becomes a KvError: a KvError passes unchanged, an error of a package that has no
- * dependencies keeps its code, everything else is `internal` with the original as cause.
+ * Converts anything thrown to a KvError. A KvError passes unchanged, an error with a known code
+ * (from a package without dependencies) keeps that code, and everything else becomes
+ * `internal`. The original is the cause.
  */
 export function toKvError(error: unknown, facts: KvErrorFacts = {}): KvError {
   if (isKvError(error)) return error;

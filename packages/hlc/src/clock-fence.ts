@@ -28,21 +28,40 @@ import { PeerClocks, type PeerObservation } from './peer-clocks.js';
  * jump forward would be merged, and after the jump was undone every timestamp would lie that far ahead, for hours.
  */
 export interface ClockFence extends WallClock {
-  /** Unix milliseconds as far as they are trusted, with the lead: while `jumped`, the time before the jump carried on. */
+  /**
+   * Returns the trusted time in Unix milliseconds, including the lead. While `jumped`, it continues from the
+   * time before the jump.
+   */
   nowMs(): number;
-  /** By how much this member's time is ahead of its wall clock; 0 unless the clocks of most members were set back. */
+  /**
+   * Returns how far this member's time is ahead of its wall clock. That is 0 unless the clocks of most
+   * members were set back.
+   */
   leadMs(): number;
-  /** Whether others may be told what it reads. */
+  /** Returns whether this clock's reading may be shared with other members. */
   isTold(): boolean;
-  /** Looks at the clocks. `verdict()` does so too; a jump forth and back in between goes unseen and harms nobody. */
+  /**
+   * Reads the clocks, as `verdict()` also does. A jump that is undone between two samples goes
+   * unseen and does no harm.
+   */
   sample(): void;
-  /** Tells what a peer's wall clock read. @throws TypeError, InvalidArgumentError if the observation makes no sense. */
+  /**
+   * Records what a peer's wall clock read.
+   *
+   * @throws TypeError, InvalidArgumentError if the observation makes no sense.
+   */
   observePeer(observation: PeerObservation): void;
-  /** A member left the cluster: it has no say any more. */
+  /** Forgets a member that has left the cluster, so that its clock no longer counts. */
   forgetPeer(member: number): void;
-  /** Samples, then judges. Anything but `ok`: refuse to timestamp, nothing was applied. */
+  /**
+   * Samples the clocks and judges them. Unless the verdict is `ok`, the caller must refuse to timestamp a
+   * write, as not applied.
+   */
   verdict(): ClockVerdict;
-  /** The verdict is `ok`, and no peer's clock disagrees. Otherwise it may soon change, and all peers should be asked often. */
+  /**
+   * Returns true if the verdict is `ok` and no peer's clock disagrees. Otherwise the verdict may soon change,
+   * and all peers should be asked often.
+   */
   isUndisputed(): boolean;
 }
 
@@ -51,7 +70,10 @@ export type ClockVerdict = 'ok' | 'jumped' | 'disagrees';
 export interface ClockFenceOptions {
   /** How far clocks may be apart, milliseconds. Default 500; 10 to 3,600,000. */
   readonly maxDriftMs?: number | undefined;
-  /** How the cluster goes on when wrong clocks are put right. Default: it waits until they have caught up. */
+  /**
+   * Lets the cluster continue when wrong clocks are corrected. Without it, the cluster waits
+   * until they have caught up.
+   */
   readonly lead?: LeadOptions | undefined;
 }
 
@@ -65,7 +87,7 @@ export function createClockFence(options: ClockFenceOptions, ports: ClockFencePo
 }
 
 interface Jump {
-  /** The offset after the jump; follows the real one slowly. */
+  /** The offset after the jump. It slowly follows the real offset. */
   offsetMs: number;
   readonly sinceMonotonicMs: number;
 }
@@ -77,9 +99,8 @@ class OffsetFence implements ClockFence {
   readonly #jumpMsMax: number;
   readonly #peers: PeerClocks;
   readonly #lead: Lead;
-  /** The offset last believed. */
   #trustedOffsetMs: number;
-  /** Present from the moment the offset left the bound until it is back or the new one is believed. */
+  /** Is set from the moment the offset leaves the bound until it returns or the new offset is trusted. */
   #jump: Jump | undefined;
   #disagrees = false;
   #hasDissent = false;
@@ -135,7 +156,7 @@ class OffsetFence implements ClockFence {
   }
 
   observePeer(observation: PeerObservation): void {
-    this.sample(); // a jump while the answer travelled makes the observation worthless
+    this.sample(); // a jump while the answer was in flight invalidates the observation
     this.#peers.observe(observation, this.#monotonicMs);
     this.#vote();
   }
@@ -180,7 +201,7 @@ class OffsetFence implements ClockFence {
   }
 
   #believe(offsetMs: number): void {
-    this.#lead.look(this.#sight()); // how late it was until now
+    this.#lead.look(this.#sight()); // records how far the time had advanced
     this.#trustedOffsetMs = offsetMs;
     this.#jump = undefined;
     this.#lead.clockChanged(this.#sight());
@@ -215,7 +236,7 @@ class OffsetFence implements ClockFence {
   }
 }
 
-/** `reference` moved towards `offset`, at most as fast as sound clocks slide. */
+/** Moves `reference` towards `offset`, at most as fast as sound clocks drift apart. */
 function followed(reference: number, offset: number, elapsedMs: number): number {
   const step = (elapsedMs * slewPartsPerMillionMax) / 1_000_000;
   return reference + min(max(offset - reference, -step), step);

@@ -1,17 +1,17 @@
 import { ClockDriftError } from './errors.js';
 import { epochUnixMs, physicalMsMax } from './limits.js';
 
-/** The port this package consumes. Whole or fractional milliseconds. */
+/** The clock port that this package uses. It may return whole or fractional milliseconds. */
 export interface WallClock {
-  /** Unix milliseconds; may jump either way. */
+  /** Returns Unix milliseconds. The time may jump in either direction. */
   nowMs(): number;
-  /** Whether others may be told what it reads. Default: they may. */
+  /** Returns whether the reading may be shared with other members. By default it may. */
   isTold?(): boolean;
 }
 
-/** The port of what must tell a wall clock that jumped from time that passed. */
+/** The port for code that must distinguish a jump of the wall clock from elapsed time. */
 export interface Clock extends WallClock {
-  /** Milliseconds since some fixed moment; never goes back. */
+  /** Returns the milliseconds since some fixed moment. The result never decreases. */
   monotonicMs(): number;
 }
 
@@ -30,7 +30,11 @@ export function wallMsSinceEpoch(clock: WallClock): number {
   return ms;
 }
 
-/** A reading as it came from the port. @throws TypeError for anything but a finite number. */
+/**
+ * Checks a reading from the port.
+ *
+ * @throws TypeError for anything but a finite number.
+ */
 export function clockReading(reading: unknown, name: string): number {
   // NaN is what arithmetic on a missing field gives; every comparison with it is false, so no later check would see it.
   if (isFinite(reading)) return reading as number;

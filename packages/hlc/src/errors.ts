@@ -1,4 +1,4 @@
-/** A value that no correct caller passes. Do not retry; nothing happened. */
+/** An argument is invalid. Nothing has happened, and a retry would fail the same way. */
 export class InvalidArgumentError extends Error {
   override readonly name = 'InvalidArgumentError';
   readonly code = 'invalid-argument';

@@ -35,9 +35,10 @@ export interface HybridLogicalClock {
    */
   receive(remote: Timestamp): void;
   /**
-   * As `receive`, for a time that a client may have chosen. It is checked, but merged only if it lies at most 20 ms ahead of the wall
-   * clock. Otherwise one client could move the clock beyond the upper bounds of all other clients' writes.
-   * @throws ClockDriftError as `receive`.
+   * Works like `receive`, for a time that a client may have chosen. It is checked, but merged only if it lies
+   * at most 20 ms ahead of the wall clock. Otherwise one client could move the clock beyond the upper bounds
+   * of all other clients' writes.
+   * @throws ClockDriftError like `receive`.
    */
   witness(remote: Timestamp): void;
   /**
@@ -46,22 +47,24 @@ export interface HybridLogicalClock {
    * @throws ClockDriftError as `receive` and `now`.
    */
   nowAbove(bound: Timestamp): Timestamp;
-  /** Whether `receive(remote)` would merge it. */
+  /** Returns whether `receive(remote)` would merge the timestamp. */
   admits(remote: Timestamp): boolean;
   /**
-   * A reading: the newest timestamp known or the wall clock, whichever is later; the former alone while others may not be
-   * told what the clock reads. Issues nothing; every later `now()` is above it.
+   * Returns the newest known timestamp or the wall clock, whichever is later. The wall clock is ignored while
+   * its reading may not be shared. This issues no timestamp, but every later `now()` is above the result.
    */
   current(): Timestamp;
   /**
-   * The wall clock alone, whatever was received. Bounds of later timestamps are made from it: made from `current()`, a bound
-   * that somebody timestamps above would push the next one further ahead, up to the drift bound.
-   * @throws ClockDriftError as `now()`.
+   * Returns the wall clock alone, ignoring received timestamps. Bounds for later timestamps are made from it.
+   * If they were made from `current()`, each timestamp above a bound would push the next bound further ahead,
+   * up to the drift bound.
+   * @throws ClockDriftError like `now()`.
    */
   wallTime(): Timestamp;
   /**
-   * After a restart, how long to wait before the first `now()`, in milliseconds: until the wall clock is within half of
-   * `maxDriftMs` of the ceiling. Timestamped sooner, timestamps would lie so far ahead that peers refuse them. 0 = go ahead.
+   * Returns how many milliseconds to wait after a restart before the first `now()`, or 0. The wait ends when
+   * the wall clock is within half of `maxDriftMs` of the ceiling. Earlier timestamps would lie so far ahead
+   * that peers refuse them.
    */
   readyInMs(): number;
   /**
@@ -69,7 +72,7 @@ export interface HybridLogicalClock {
    * durable one. A step is half of `maxDriftMs`. It stays due until `ceilingPersisted`: do not start a second write of it.
    */
   ceilingDue(): Timestamp | undefined;
-  /** Tells that `ceiling` is durable. Calls may come in any order; the largest counts. */
+  /** Records that `ceiling` is durable. Calls may come in any order; the largest ceiling counts. */
   ceilingPersisted(ceiling: Timestamp): void;
   /** The durable ceiling. A timestamp above it must not leave the process: after a crash it would be issued again. */
   ceiling(): Timestamp;
@@ -78,7 +81,7 @@ export interface HybridLogicalClock {
 export interface HybridLogicalClockOptions {
   /** How far ahead of the wall clock a remote timestamp may lie, milliseconds. Default 500; 10 to 3,600,000. */
   readonly maxDriftMs?: number | undefined;
-  /** The durable ceiling of the life before this one. Default: none, a new data directory. */
+  /** The ceiling that was durable before the restart. A new data directory has none. */
   readonly ceiling?: Timestamp | undefined;
 }
 
@@ -96,7 +99,10 @@ export function createHybridLogicalClock(
 
 const { ceil, floor, max, min } = Math;
 
-/** A class: V8 updates number fields in place, where a closure's variables are boxed anew on every timestamp. */
+/**
+ * This is a class because V8 updates number fields in place, but would box a closure's variables anew for
+ * every timestamp.
+ */
 class SingleIntegerClock implements HybridLogicalClock {
   readonly #clock: WallClock;
   readonly #maxDriftMs: number;
@@ -105,7 +111,7 @@ class SingleIntegerClock implements HybridLogicalClock {
   readonly #ceilingAtStart: Timestamp;
   /** The newest timestamp issued by `now`, merged or read. Never decreases. */
   #newest: number;
-  /** The largest timestamp issued in this life; 0 before the first. */
+  /** The largest timestamp issued since the start, or 0 before the first. */
   #issued = 0;
   readonly #issuedAhead = new IssuedAhead();
   #ceiling: Timestamp;

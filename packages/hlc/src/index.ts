@@ -30,7 +30,7 @@ export {
 } from './hybrid-logical-clock.js';
 export { type Clock, type WallClock } from './clock.js';
 
-// Whether this machine's clock may be trusted.
+// The check of this machine's clock.
 export {
   createClockFence,
   type ClockFence,

@@ -5,7 +5,9 @@ import { timestampsPerMs } from './limits.js';
  * not do: every timestamp would have to lie above it, and one writer could push all others ahead.
  */
 export class IssuedAhead {
-  /** For each millisecond, a mark for each counter. The drift bound limits their number. */
+  /**
+   * Holds, for each millisecond, one mark per counter value. The drift bound limits the number of entries.
+   */
   readonly #marks = new Map<number, Uint8Array>();
   #largest = 0;
 

@@ -62,7 +62,10 @@ class Member {
     return this.#isTaken(this.#hlc.current(), up);
   }
 
-  /** A write: Unix milliseconds of its stamp, or undefined if it gets none, or no majority takes it. */
+  /**
+   * Tries a write, and returns its stamp in Unix milliseconds, or undefined if it gets none or
+   * no majority accepts it.
+   */
   stamp(up: readonly Member[]): number | undefined {
     if (this.#fence.verdict() !== 'ok' || this.#hlc.readyInMs() > 0) return undefined;
     const stamp = this.#hlc.now();
@@ -88,7 +91,7 @@ class Cluster {
   readonly #chance: (share: number) => boolean;
   readonly #starts: { readonly atMs: number; readonly member: Member }[] = [];
   #trueMs = startMs;
-  /** What the stamps of members whose clocks are right were ahead of true time at most. */
+  /** The most that a stamp of a member with a correct clock was ahead of true time. */
   aheadMsMax = 0;
 
   constructor(options: ClusterOptions = {}) {

@@ -2,46 +2,65 @@ import { agreedSlackMs } from './limits.js';
 import type { PeerClocks } from './peer-clocks.js';
 
 /**
- * Time goes on when the clocks of most members were ahead and are put right: it is the wall clock plus a _lead_.
+ * Keeps time moving when the clocks of most members were ahead and are corrected: the time is the wall clock
+ * plus a _lead_.
  *
- * Without it the cluster refuses everything until its clocks have caught up, an hour after an hour. The lead is 0 when a
- * member starts and lives in its memory only. No two members need the same: it decides when operations are possible and
- * records expire, never which write wins.
+ * Without a lead, a cluster whose clocks are set back by an hour refuses everything for an hour. The lead is
+ * 0 when a member starts and is kept only in memory. Members need not have the same lead: it decides when
+ * operations are possible and records expire, never which write wins.
  */
 export interface LeadOptions {
-  /** Of the cluster, this one included. */
+  /** The number of members in the cluster, including this one. */
   readonly members: number;
-  /** Unix milliseconds that this member's time had reached in its life before; 0 = none. */
+  /** The time that this member had reached before its restart, in Unix milliseconds, or 0. */
   readonly reachedMs: number;
-  /** Whether every member knows of leads. Until then there are none, and all is as without. */
+  /** Returns whether every member supports leads. Until then no lead is used. */
   readonly isKnownToAll: () => boolean;
-  /** Default: the sound ones. */
+  /** Replaces some of the sound decisions. Only a simulator does that. */
   readonly decisions?: Partial<LeadDecisions> | undefined;
 }
 
-/** One function for each clause whose absence was seen to go wrong: a simulator replaces them, to prove its checkers. */
+/**
+ * Each function is one safeguard whose absence was seen to cause failures. A simulator replaces them to prove
+ * that its checkers notice.
+ */
 export interface LeadDecisions {
-  /** Whether this member's time may be used and remembered: one wrong clock would drag all others along. */
+  /**
+   * Decides whether this member's time may be used and remembered. Without this check, one wrong clock would
+   * drag all others along.
+   */
   isVouchedFor(votes: Votes): boolean;
-  /** What a member knows after a restart of the time that it had reached; else nobody can write above what is stored. */
+  /**
+   * Returns the time that a member remembers after a restart. Without it, nobody could write
+   * above the stored versions.
+   */
   remembered(reachedMs: number): number;
-  /** Whether to go on from the latest time that was agreed on: this clock may be the wrong one. */
+  /**
+   * Decides whether to continue from the latest agreed time. That takes a vote, because this
+   * clock may be the wrong one.
+   */
   mayRaise(votes: Votes): boolean;
-  /** Whether to take over a larger lead from a member. Added to another clock, it makes a time that nobody has. */
+  /**
+   * Decides whether to adopt another member's larger lead. Added to a different clock, it would give a time
+   * that nobody has.
+   */
   mayTakeOver(member: { readonly clockAgrees: boolean }): boolean;
-  /** Whether a wall clock that was set is right now. Judged without this member, one peer that is wrong can hold it up. */
+  /**
+   * Decides whether a wall clock that was set is now right. If this member had no vote, one
+   * wrong peer could block it.
+   */
   believesClock(votes: Votes): boolean;
-  /** Whether others are told what this clock reads, or only times that this member was told itself. */
+  /** Decides whether this clock's reading is shared with others, or only times that this member received. */
   tellsOwnTime(own: { readonly isVouchedFor: boolean; readonly disagrees: boolean }): boolean;
 }
 
-/** Members that agree, this one included, of those that count. */
+/** The number of members that agree, including this one, out of those that count. */
 export interface Votes {
   readonly agreeing: number;
   readonly members: number;
 }
 
-/** Of a clock that knows no others. */
+/** The options for a clock without peers. */
 export const noLead: LeadOptions = { members: 1, reachedMs: 0, isKnownToAll: () => false };
 
 export const soundLeadDecisions: LeadDecisions = {
@@ -58,17 +77,17 @@ export interface ClockSight {
   readonly monotonicMs: number;
   /** Wall clock minus monotonic clock, as far as it is trusted. */
   readonly offsetMs: number;
-  /** The wall clock was set, and nobody knows yet whether it is right now. */
+  /** Is true if the wall clock was set and is not yet known to be right. */
   readonly isJumped: boolean;
 }
 
-/** A core: the fence tells it what it sees, and adds `ms` to what the wall clock reads. */
+/** Computes the lead, without I/O. The fence passes in its observations, and adds `ms` to the wall clock. */
 export class Lead {
   readonly #options: LeadOptions;
   readonly #decisions: LeadDecisions;
   readonly #peers: PeerClocks;
   #ms = 0;
-  /** Unix milliseconds: the latest time on which a majority agreed, as far as this member took part. */
+  /** The latest time on which this member saw a majority agree, in Unix milliseconds. */
   #agreedMs: number;
   #isVouchedFor = false;
   #isInForce: boolean;
@@ -82,7 +101,7 @@ export class Lead {
     this.#isVouchedFor = this.#decisions.isVouchedFor({ agreeing: 1, members: options.members });
   }
 
-  /** Told others that were heard since the wall clock was set: whether it is right now. */
+  /** Decides whether a wall clock that was set is now right, from the peers that were heard since. */
   believesClock({ agreeing, sampled }: { readonly agreeing: number; readonly sampled: number }): boolean {
     return agreeing > 0 && this.#decisions.believesClock({ agreeing: agreeing + 1, members: sampled + 1 });
   }
@@ -91,7 +110,7 @@ export class Lead {
     return this.#ms;
   }
 
-  /** Since it started, or its time changed, enough others had the same time. */
+  /** Is true if enough members have had the same time since this one started or its time changed. */
   get isVouchedFor(): boolean {
     return this.#isVouchedFor || !this.#isInForce;
   }
@@ -100,16 +119,17 @@ export class Lead {
     return !this.#isInForce || this.#decisions.tellsOwnTime({ isVouchedFor: this.#isVouchedFor, disagrees });
   }
 
-  /** The wall clock was set, and is believed. */
+  /** The fence calls this when the wall clock was set and its new time is trusted. */
   clockChanged(sight: ClockSight): void {
     this.#isVouchedFor = false;
     this.look(sight);
   }
 
-  /** Whenever something was heard, and now and then. */
+  /** Updates the lead. The fence calls this after every observation, and periodically. */
   look(sight: ClockSight): void {
     this.#isInForce ||= this.#options.isKnownToAll();
-    // The agreed time is noted before leads are in force, too: the clocks may be put right in the very moment in which that begins.
+    // Record the agreed time even before leads are in force, because the clocks may be corrected at the very
+    // moment that they come into force.
     if (this.#isInForce) {
       if (!sight.isJumped) this.#raise(sight);
       this.#takeOver(sight);
@@ -132,7 +152,7 @@ export class Lead {
     }
   }
 
-  /** @param leadMs compare times; otherwise wall clocks */
+  /** @param leadMs this member's lead, to compare times; without it wall clocks are compared */
   #votes({ offsetMs, monotonicMs }: ClockSight, leadMs?: number): Votes {
     const { sampled, agreeing, disagreeing } = this.#peers.poll(offsetMs, monotonicMs, leadMs);
     // An answer that took long proves nothing about a clock, and must not keep a member out either.

@@ -5,9 +5,9 @@ import { memberMax, peerSampleFreshMs } from './limits.js';
 export interface PeerObservation {
   /** The peer's member number, 1 to 65,535. */
   readonly member: number;
-  /** Its wall clock when it answered, Unix milliseconds. */
+  /** The peer's wall clock when it answered, in Unix milliseconds. */
   readonly peerWallMs: number;
-  /** How far its time was ahead of that. Default 0. */
+  /** How far the peer's time was ahead of its wall clock. Default 0. */
   readonly peerLeadMs?: number | undefined;
   /** Our monotonic clock when the question left. */
   readonly sentAtMonotonicMs: number;
@@ -16,7 +16,7 @@ export interface PeerObservation {
 }
 
 export interface Poll {
-  /** Peers with a fresh sample. */
+  /** The number of peers with a fresh sample. */
   readonly sampled: number;
   readonly agreeing: number;
   readonly disagreeing: number;
@@ -31,9 +31,12 @@ export interface Poll {
  */
 export class PeerClocks {
   readonly #maxDriftMs: number;
-  /** Every peer ever heard and not forgotten; undefined while it has no sample that counts. At most one per member. */
+  /**
+   * Has an entry for every peer that was heard and not forgotten. The entry is undefined while the peer has
+   * no valid sample.
+   */
   readonly #samples = new Map<number, Sample | undefined>();
-  /** Questions sent before this moment count for nothing. */
+  /** Answers to requests that were sent before this moment are ignored. */
   #validFromMs = Number.NEGATIVE_INFINITY;
 
   constructor(maxDriftMs: number) {
@@ -44,12 +47,12 @@ export class PeerClocks {
     return this.#samples.size;
   }
 
-  /** @throws TypeError, InvalidArgumentError; nothing was taken in then. */
+  /** @throws TypeError, InvalidArgumentError; the observation is then ignored. */
   observe(observation: PeerObservation, nowMonotonicMs: number): void {
     check(observation, nowMonotonicMs);
     const { member, peerWallMs, peerLeadMs = 0, sentAtMonotonicMs, receivedAtMonotonicMs } = observation;
     const newest = this.#samples.get(member);
-    // Kept even if the sample counts for nothing: from now on the peer is known.
+    // The peer is known from now on, even if this sample is ignored.
     this.#samples.set(member, newest);
     if (sentAtMonotonicMs < this.#validFromMs) return;
     if (newest !== undefined && newest.receivedAtMs > receivedAtMonotonicMs) return;
@@ -65,7 +68,10 @@ export class PeerClocks {
     this.#samples.delete(member);
   }
 
-  /** The monotonic clock may have stood still for an unknown time: what was heard before, or asked before, is void. */
+  /**
+   * Discards all samples and the answers still in flight, because the monotonic clock may have stood still
+   * for an unknown time.
+   */
   dropSamples(nowMonotonicMs: number): void {
     this.#validFromMs = nowMonotonicMs;
     for (const member of this.#samples.keys()) this.#samples.set(member, undefined);
@@ -86,7 +92,7 @@ export class PeerClocks {
     return { sampled, agreeing, disagreeing };
   }
 
-  /** What was heard of leads, and whether the wall clocks of those who told agree with this one. */
+  /** Yields each peer's lead, and whether that peer's wall clock agrees with this one. */
   *leads(
     offsetMs: number,
     nowMonotonicMs: number,

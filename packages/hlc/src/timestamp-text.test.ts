@@ -30,7 +30,7 @@ describe('timestamp text', () => {
   });
 
   it('texts sort as their timestamps do', () => {
-    // Neighbours too: independent draws almost never share a millisecond.
+    // Include close pairs, because independent draws almost never share a millisecond.
     const pair = fc
       .tuple(anyTimestamp, fc.oneof(anyTimestamp, fc.integer({ min: -5000, max: 5000 })))
       .map(([a, b]) => [a, Math.abs(b) <= 5000 ? Math.min(Math.max(0, a + b), maxTimestamp) : b]);

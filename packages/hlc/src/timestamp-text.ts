@@ -8,15 +8,16 @@ export function toDate(timestamp: Timestamp): Date {
 
 /** The first timestamp of the date's millisecond. @throws TypeError, InvalidArgumentError */
 export function fromDate(date: Date): Timestamp {
-  // By its tag: a Date of another realm (a worker, a vm context, a test runner) is no `instanceof Date`.
+  // Check the tag, because a Date of another realm (a worker, a vm context, a test runner)
+  // fails `instanceof Date`.
   if (Object.prototype.toString.call(date) !== '[object Date]')
     throw new TypeError('fromDate() takes a Date');
   return timestampOf(date.getTime());
 }
 
 /**
- * ISO 8601 with the counter behind it, `2026-11-22T09:30:00.125Z.0042`: for people, yet exact. Always 29 characters, and
- * texts sort as their timestamps do.
+ * Formats a timestamp as ISO 8601 followed by the counter: `2026-11-22T09:30:00.125Z.0042`. The text is
+ * exact, always has 29 characters, and sorts as the timestamps do.
  */
 export function format(timestamp: Timestamp): string {
   return `${toDate(timestamp).toISOString()}.${String(counterOf(timestamp)).padStart(4, '0')}`;
@@ -36,7 +37,7 @@ export function parse(text: string): Timestamp {
   } catch {
     throw notATimestamp(text);
   }
-  // Date.parse takes 24:00:00, and some days that no month has, for the day after.
+  // Date.parse accepts 24:00:00 and some days that do not exist, and rolls them over.
   if (format(timestamp) !== text) throw notATimestamp(text);
   return timestamp;
 }

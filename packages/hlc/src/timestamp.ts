@@ -7,20 +7,22 @@ import { epochUnixMs, physicalMsMax, timestampsPerMs } from './limits.js';
  */
 export type Timestamp = number & { readonly __brand: 'Timestamp' };
 
-/** Before every timestamp that a clock issues. */
+/** This is smaller than every timestamp that a clock issues. */
 export const zeroTimestamp = 0 as Timestamp;
-/** After every timestamp that a clock issues; 2089-09-06. */
+/** No clock issues a larger timestamp. It lies on 2089-09-06. */
 export const maxTimestamp = Number.MAX_SAFE_INTEGER as Timestamp;
 
 const { floor } = Math;
 const { isSafeInteger } = Number;
 
-/** Whether `value` is a timestamp. Ask it of every number that comes from outside: a wire or a file can carry anything. */
+/**
+ * Returns whether `value` is a timestamp. Check every number that comes from the network or a file with it.
+ */
 export function isTimestamp(value: unknown): value is Timestamp {
   return isSafeInteger(value) && (value as number) >= 0;
 }
 
-/** `value`, checked. @throws TypeError if it is no number, InvalidArgumentError if no timestamp. */
+/** @throws TypeError if `value` is not a number, InvalidArgumentError if it is not a timestamp. */
 export function checkedTimestamp(value: unknown): Timestamp {
   if (isTimestamp(value)) return value;
   throw badTimestamp(value);
@@ -29,7 +31,7 @@ export function checkedTimestamp(value: unknown): Timestamp {
 /**
  * The timestamp of a wall clock reading.
  * @param unixMs Unix milliseconds from 2020-01-01 to 2089-09-06; a fraction is cut off.
- * @param counter 0 to 4,095: the how-manieth of its millisecond.
+ * @param counter 0 to 4,095: the position within the millisecond.
  * @throws TypeError, InvalidArgumentError
  */
 export function timestampOf(unixMs: number, counter = 0): Timestamp {
@@ -46,12 +48,12 @@ export function timestampOf(unixMs: number, counter = 0): Timestamp {
   return (ms * timestampsPerMs + counter) as Timestamp;
 }
 
-/** Its wall clock part, Unix milliseconds. */
+/** Returns the timestamp's wall clock part, in Unix milliseconds. */
 export function physicalMs(timestamp: Timestamp): number {
   return floor(timestamp / timestampsPerMs) + epochUnixMs;
 }
 
-/** Its counter, 0 to 4,095. */
+/** Returns the timestamp's counter, 0 to 4,095. */
 export function counterOf(timestamp: Timestamp): number {
   return timestamp % timestampsPerMs;
 }

@@ -2,10 +2,16 @@ import { InvalidArgumentError } from './errors.js';
 import { incarnationMax, memberMax } from './limits.js';
 import type { Timestamp } from './timestamp.js';
 
-/** What orders two writes of one key. Unique, because no node issues a timestamp twice and no node number is used twice. */
+/**
+ * A version orders the writes of a key. It is unique, because no node issues a timestamp twice and no node
+ * number is used twice.
+ */
 export interface Version {
   readonly timestamp: Timestamp;
-  /** Who timestamped it: `versionNode()` of a data directory, assigned once and never reused. */
+  /**
+   * The `versionNode()` of the data directory that issued the timestamp. It is assigned once
+   * and never reused.
+   */
   readonly node: number;
 }
 
@@ -31,12 +37,10 @@ export function versionNode({ member, incarnation }: VersionNodeParts): number {
   );
 }
 
-/** The member number in a version's node. */
 export function memberOf(node: number): number {
   return node >>> 16;
 }
 
-/** The incarnation in a version's node. */
 export function incarnationOf(node: number): number {
   return node & incarnationMax;
 }

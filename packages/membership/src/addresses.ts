@@ -6,14 +6,14 @@ import type { View, ViewMember } from './view.js';
 
 export type MemberAddress = Pick<ViewMember, 'number' | 'address' | 'moves'>;
 
-/** The addresses of the members that have moved, to be told to others. */
+/** Returns the addresses of the members that have moved, to be sent to other members. */
 export function movedAddresses({ members }: View): MemberAddress[] {
   return members
     .filter(({ moves }) => moves > 0)
     .map(({ number, address, moves }) => ({ number, address, moves }));
 }
 
-/** Takes over the addresses that are newer. @returns the same object if none is */
+/** Adopts the addresses that are newer. Returns the same view object if none is. */
 export function withAddresses(view: View, told: readonly MemberAddress[]): View {
   const members = view.members.map((member) => {
     const newer = told.find(({ number, moves }) => number === member.number && moves > member.moves);
@@ -22,13 +22,16 @@ export function withAddresses(view: View, told: readonly MemberAddress[]): View 
   return members.every((member, index) => member === view.members[index]) ? view : { ...view, members };
 }
 
-/** The address with which a member answers what others tell of it: it knows best where it is, so it outbids any other address. */
+/**
+ * Returns the address that a member announces after hearing what others believe it to be. The member knows
+ * best where it is, so it outbids any other address.
+ */
 export function defendedAddress(own: MemberAddress, told: MemberAddress): MemberAddress {
   if (told.address === own.address) return told;
   return told.moves < own.moves ? own : { ...own, moves: told.moves + 1 };
 }
 
-/** @param addresses new ones, by member id */
+/** @param addresses the new addresses, by member id */
 export function withMoves(view: View, addresses: ReadonlyMap<string, string>): View {
   const moved = view.members.flatMap(({ id, number, address: before, moves }) => {
     const address = addresses.get(id) ?? before;

@@ -1,4 +1,4 @@
-/** Whether members have the memory for the partitions that a change gives them. */
+/** A member that lacks the memory for the partitions that a change gives it. */
 import type { Heartbeats } from './heartbeat.js';
 import { type Layout, receivedBy, shareOf } from './layout.js';
 import { withFewestMoves } from './successors.js';
@@ -6,16 +6,16 @@ import type { View } from './view.js';
 
 export interface Shortage {
   readonly member: number;
-  /** Estimated from the mean size of a partition. */
+  /** This is estimated from the mean size of a partition. */
   readonly bytesNeeded: number;
   readonly bytesMax: number;
 }
 
 /**
- * The members whose share would exceed their memory limit.
+ * Lists the members whose share would exceed their memory limit.
  *
- * @param view the present one, which may be the joint view of this very change
- * @param limits by member; a limit that is not known passes
+ * @param view the current view, which may be the joint view of this very change
+ * @param limits the memory limits by member; a member whose limit is unknown passes
  */
 export function shortagesOf(
   { view, next }: { readonly view: View; readonly next: Layout },
@@ -55,8 +55,9 @@ export function fullDisksIn({ layout, next = layout }: View, heartbeats: Heartbe
 }
 
 /**
- * Keeping replica sets few moves partitions between members that stay. Where these lack the room, the change moves as little as
- * possible instead. Otherwise a full cluster could not grow.
+ * A change that keeps the number of replica sets small also moves partitions between members
+ * that stay. If these lack the room, the change moves as little as possible instead. Otherwise
+ * a full cluster could not grow.
  */
 export function withinRoom(joint: View, heartbeats: Heartbeats): View {
   const fits = transitShortagesOf(joint, heartbeats).length + fullDisksIn(joint, heartbeats).length === 0;
@@ -75,8 +76,8 @@ export function growingMembers(layout: Layout, next: Layout): number[] {
 }
 
 /**
- * Measured on the members that hold just what they own. What a full member keeps in its reserve is left out, so that a machine of the
- * same size can take its place.
+ * Returns the mean size of a partition, measured on the members that hold just what they own. What a full
+ * member keeps in its reserve is left out, so that a machine of the same size can take its place.
  */
 function bytesPerPartition({ layout, next = layout }: View, heartbeats: Heartbeats): number {
   let [bytes, partitions] = [0, 0];

@@ -3,10 +3,10 @@ import { failuresTolerated, receivedBy, shareOf } from './layout.js';
 import { type Spread, spreadOf } from './spread.js';
 import type { View } from './view.js';
 
-/** What a change would move, for the operator who thinks of it. */
+/** A preview of what a change would move, for the operator. */
 export interface Forecast {
   readonly moves: Move[];
-  /** Members that may fail meanwhile, beside those that are down, without an operation failing. */
+  /** The number of further members that may fail during the change without an operation failing. */
   readonly failuresTolerated: number;
   readonly spreadBefore: Spread;
   readonly spreadAfter: Spread;
@@ -17,7 +17,7 @@ export interface Move {
   readonly partitionsBefore: number;
   readonly partitionsAfter: number;
   readonly partitionsReceived: number;
-  /** Estimated from the mean size of a partition. */
+  /** This is estimated from the mean size of a partition. */
   readonly bytesReceived: number;
 }
 
@@ -38,7 +38,7 @@ export function forecast(before: View, after: View, heartbeats: Heartbeats): For
       bytesReceived: Math.round(received * bytesEach),
     };
   });
-  // A newcomer is waited for.
+  // A newcomer counts as up, because the change waits for it.
   const isUp = (member: number): boolean => heartbeats.has(member) || !layout.members.includes(member);
   return {
     moves,

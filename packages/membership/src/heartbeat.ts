@@ -1,29 +1,35 @@
 import type { Votes } from './paxos.js';
 import type { Standing } from './quorum.js';
 
-/** What a member says of itself in answers to probes. It holds for the epoch of the answer. */
+/** The state that a member reports in its answer to a probe. It is valid for the epoch of the answer. */
 export interface Heartbeat extends Standing {
-  /** Partitions that it owns are suspect. A member that owns nothing says so of any suspect partition. */
+  /**
+   * Is true if a partition that the member owns is suspect. For a member that owns nothing, any suspect
+   * partition counts.
+   */
   readonly isRebuilding: boolean;
-  /** That it has yet to merge in this joint view. */
+  /** The number of partitions that the member has yet to merge in this joint view. */
   readonly partitionsLeft: number;
-  /** Grows while it merges or drops partitions. */
+  /** This counter grows while the member merges or drops partitions. */
   readonly progress: number;
-  /** Of its records. */
+  /** The total size of the member's records. */
   readonly bytes: number;
-  /** The figure that its memory limit applies to. This and the limit are 0 for a member of an earlier release. */
+  /** The memory use that the limit applies to. Both are 0 for a member of an earlier release. */
   readonly memoryBytes: number;
   readonly memoryBytesMax: number;
-  /** It has recently had no room for records that it merged. */
+  /** Is true if the member recently had no room for records that it merged. */
   readonly hasFilledUp: boolean;
-  /** How much more it can take (rule 48). A member of an earlier release does not say. */
+  /** How much more the member can take (rule 48). A member of an earlier release does not report it. */
   readonly headroom?:
     { readonly putBytes: number; readonly missedBytes: number; readonly isDiskFull: boolean } | undefined;
-  /** As it was started; empty and 0 = as the view has them. */
+  /**
+   * The zone and weight that the member was started with. An empty zone or a weight of 0 keeps
+   * the value in the view.
+   */
   readonly zone: string;
   readonly weight: number;
   readonly votes: Votes;
 }
 
-/** By member: those that answer in this epoch, this one included. */
+/** The heartbeats of the members that answer in this epoch, including this one, by member number. */
 export type Heartbeats = ReadonlyMap<number, Heartbeat>;

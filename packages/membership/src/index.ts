@@ -19,7 +19,7 @@ export {
   withMoves,
 } from './addresses.js';
 
-// Whether they have quorums.
+// Quorums.
 export {
   counting,
   judgeQuorums,
@@ -32,7 +32,7 @@ export {
   type Standings,
 } from './quorum.js';
 
-// What may follow, and when.
+// Changes of the view, and when they are due.
 export {
   entering,
   firstView,
@@ -59,7 +59,7 @@ export {
 export { planRecovery } from './recovery.js';
 export { forecast, type Forecast } from './forecast.js';
 
-// Who decides it.
+// Consensus on the next view.
 export {
   areVotesRebuilt,
   type Ballot,

@@ -1,30 +1,38 @@
 import { type Assignment, claim, claimGroups, claimInOrder, replicaSets, type RingMember } from '@kv/ring';
 import { sharedLists } from '@kv/ring/shared-lists';
 
-/** Who owns which partitions, and who decides what follows. */
+/** Says which members own each partition, and which members vote on the next view. */
 export interface Layout {
-  /** As it was asked for. */
+  /** The replication factor that the operator asked for. */
   readonly replicationFactor: number;
-  /** N: the same, or as many as there are members if these are fewer. */
+  /**
+   * The actual number of replicas (N): the replication factor, or the number of members if that is smaller.
+   */
   readonly copies: number;
   /** Member numbers, `copies` for each partition, in order of preference; 0 = nobody. */
   readonly owners: readonly number[];
-  /** Among whom they are shared. */
+  /** The members among which the partitions are shared. */
   readonly members: readonly number[];
   readonly voters: readonly number[];
 }
 
-/** More would slow a decision down, and hardly make it more available. */
+/** More voters would slow a decision down, and hardly make it more available. */
 const votersMax = 5;
 
 export interface FirstLayoutOptions {
   readonly partitions: number;
   readonly replicationFactor: number;
-  /** Otherwise the owners are those that earlier releases compute. */
+  /**
+   * Groups the partitions into few replica sets. Without it, the owners are those that earlier
+   * releases compute.
+   */
   readonly isGrouped?: boolean | undefined;
 }
 
-/** The same on every member that is told the same list. All of them vote: they are each other's witnesses from the start. */
+/**
+ * Every member computes the same layout from the same list. All of them vote, since they are each other's
+ * witnesses from the start.
+ */
 export function firstLayout(
   ids: readonly string[],
   { partitions, replicationFactor, isGrouped = false }: FirstLayoutOptions,
@@ -38,8 +46,9 @@ export function firstLayout(
 }
 
 /**
- * Even, and by default of the same kind as before: few replica sets stay few, and scattered partitions move as little as possible.
- * The kind is read from the owners. A flag would be dropped by members of earlier releases, which pass views on.
+ * Computes an even layout, by default of the same kind as before: few replica sets stay few, and scattered
+ * partitions move as little as possible. The kind is inferred from the owners, because members of earlier
+ * releases would drop a flag when they pass a view on.
  */
 export function nextLayout(
   before: Layout,
@@ -57,7 +66,10 @@ export function nextLayout(
   return { replicationFactor, copies, owners: [...owners], members: numbers, voters: votersAmong(members) };
 }
 
-/** No more replica sets than members, which is what grouping achieves with any zones and weights. */
+/**
+ * Returns whether there are no more replica sets than members, which grouping achieves with any
+ * zones and weights.
+ */
 export function hasFewSets(layout: Pick<Layout, 'copies' | 'owners' | 'members'>): boolean {
   return replicaSets(assignmentOf(layout)).length <= layout.members.length;
 }
@@ -72,7 +84,10 @@ export function ringMembersOf(members: readonly RingMember[]): RingMember[] {
   return members.map((member) => (member.zone === '' ? { ...member, zone: undefined } : member));
 }
 
-/** The oldest member of each zone, then the second oldest: one zone that fails should not take a majority. */
+/**
+ * Picks the oldest member of each zone, then the second oldest, so that one failing zone is unlikely to take
+ * a majority with it.
+ */
 export function votersAmong(members: readonly RingMember[]): number[] {
   const rankOf = ({ zone = '', number }: RingMember): number =>
     zone === '' ? 0 : members.filter((other) => other.zone === zone && other.number < number).length;
@@ -88,7 +103,7 @@ export function partitionsOf({ owners, copies }: Pick<Layout, 'copies' | 'owners
 
 const listsOf = new WeakMap<Layout, readonly (readonly number[])[]>();
 
-/** Preference lists; index = partition. Equal lists are one object. */
+/** Returns the preference list of each partition. Equal lists share one object. */
 export function ownerLists(layout: Layout): readonly (readonly number[])[] {
   const { owners, copies } = layout;
   const rowOf = (partition: number): number[] =>
@@ -113,7 +128,10 @@ export function receivedBy(layout: Layout, next: Layout, member: number): number
   ).length;
 }
 
-/** How many more of these members may fail before the voters, or the owners of some partition, have no majority; negative: too many have. */
+/**
+ * Returns how many more members may fail before the voters, or the owners of some partition, lose their
+ * majority. The result is negative if too many have failed already.
+ */
 export function failuresTolerated(layout: Layout, isUp: (member: number) => boolean): number {
   let least = Infinity;
   for (const set of new Set([layout.voters, ...ownerLists(layout)])) {

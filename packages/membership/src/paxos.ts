@@ -1,6 +1,7 @@
 /**
- * The successor of a view is decided once, by single-decree Paxos among its voters (rule 39; Lamport, "Paxos Made Simple", 2001).
- * Each epoch is an instance of its own. Whoever uses this makes a voter's state durable before it answers.
+ * The successor of a view is decided once, by single-decree Paxos among its voters (rule 39; Lamport, "Paxos
+ * Made Simple", 2001). Each epoch is an instance of its own. The caller must make a voter's state durable
+ * before it answers.
  */
 import type { ViewDecisions } from './decisions.js';
 import { majorityOf } from './layout.js';
@@ -9,20 +10,23 @@ import type { View } from './view.js';
 /** A voter's state. */
 export interface Votes {
   readonly promised: number;
-  /** Of `accepted`; 0 = none. */
+  /** The ballot in which `accepted` was accepted, or 0. */
   readonly ballot: number;
   readonly accepted?: View | undefined;
 }
 
 export const noVotes: Votes = { promised: 0, ballot: 0 };
 
-/** Without a value it asks for a promise. */
+/** A proposer's request. Without a value it asks for a promise, and with one for acceptance. */
 export interface Ballot {
   readonly ballot: number;
   readonly value?: View | undefined;
 }
 
-/** The voter's next state; undefined = it refuses. A ballot is promised once, so a proposer that forgot it cannot use it again. */
+/**
+ * Returns the voter's next state, or undefined if it refuses. A ballot is promised only once, so a proposer
+ * that forgot it cannot use it again.
+ */
 export function vote(votes: Votes, { ballot, value }: Ballot): Votes | undefined {
   if (value === undefined) return ballot > votes.promised ? { ...votes, promised: ballot } : undefined;
   return ballot >= votes.promised ? { promised: ballot, ballot, accepted: value } : undefined;
@@ -34,7 +38,10 @@ export function mergedVotes(all: readonly Votes[]): Votes {
   return { ...newest, promised: Math.max(0, ...all.map(({ promised }) => promised)) };
 }
 
-/** Whether one that may have lost its votes has heard enough of the others to vote again, as in rule 14. */
+/**
+ * Returns whether a voter that may have lost its votes has heard enough of the others to vote
+ * again, as in rule 14.
+ */
 export function areVotesRebuilt(
   voters: readonly number[],
   self: number,
@@ -45,7 +52,7 @@ export function areVotesRebuilt(
   return whole.length > voters.length - majorityOf(voters) || others.every((member) => heard.has(member));
 }
 
-/** Each member has ballots of its own. */
+/** Returns a ballot above `highest` that no other member can use. */
 export function ballotAbove(highest: number, member: number): number {
   return (Math.floor(highest / 2 ** 16) + 1) * 2 ** 16 + member;
 }
@@ -58,12 +65,15 @@ export interface Vote {
 export interface ProposerPorts<Reply extends Vote> {
   /** Rejects if the voter does not answer, or abstains. */
   ask(voter: number, ballot: Ballot): Promise<Reply>;
-  /** False: other replies tell that this voter has lost its disk since (rule 15). */
+  /** Returns false if other replies show that this voter has since lost its disk (rule 15). */
   counts(voter: number, reply: Reply): boolean;
   readonly decisions: Pick<ViewDecisions, 'electorates' | 'proposal'>;
 }
 
-/** One attempt. @returns the successor, which may be somebody else's; undefined: whether there is one is not known */
+/**
+ * Runs one round of Paxos. Returns the decided successor, which may be another proposer's, or undefined if
+ * the outcome is unknown.
+ */
 export async function propose<Reply extends Vote>(
   view: View,
   { ballot, value: own }: { readonly ballot: number; readonly value: View },
@@ -76,7 +86,10 @@ export async function propose<Reply extends Vote>(
   return (await poll(electorates, { ballot, value }, ports)) && value;
 }
 
-/** @returns the states of those who granted it, as soon as they are a majority */
+/**
+ * Resolves to the states of the voters that granted the ballot as soon as they are a majority, or to
+ * undefined if they never are.
+ */
 function poll<Reply extends Vote>(
   electorates: readonly (readonly number[])[],
   ballot: Ballot,

@@ -1,4 +1,7 @@
-/** What a cluster does next by itself, as decisions only (rule 20): take newcomers in, begin and end a change, or give it up. */
+/**
+ * Decides, without I/O, what a cluster does next by itself (rule 20): admit newcomers, begin or end a change,
+ * or give it up.
+ */
 import { growingMembers, type Shortage, shortagesOf, withinRoom } from './capacity.js';
 import type { ViewDecisions } from './decisions.js';
 import type { Heartbeat, Heartbeats } from './heartbeat.js';
@@ -9,14 +12,14 @@ import { begun, entering, finalView, viewBack, withOwners } from './successors.j
 import { roleOf, type View, type ViewMember } from './view.js';
 
 export interface PlannerOptions {
-  /** New owners without a quorum hold up operations: after so long the change is given up. */
+  /** A change is given up if its new owners have no quorum for this long, because they hold up operations. */
   readonly noQuorumMs: number;
-  /** New owners that make no progress for so long are not waited for. */
+  /** The planner stops waiting for new owners that make no progress for this long. */
   readonly noProgressMs: number;
   readonly decisions: Pick<ViewDecisions, 'goesBack'>;
 }
 
-/** For one view. Times are of a monotonic clock. */
+/** Plans the successor of one view. All times come from a monotonic clock. */
 export class Planner {
   /** The members whose lack of memory held up a change in the last step. */
   shortages: readonly Shortage[] = [];
@@ -35,7 +38,8 @@ export class Planner {
   /** @returns the successor to propose, if any is due */
   step(heartbeats: Heartbeats, nowMs: number): View | undefined {
     const due = this.#due(heartbeats, nowMs);
-    // What a proposer left half decided is finished now, not by surprise with the next change.
+    // Finish a decision that a proposer left half made now, so that it does not take effect unexpectedly with
+    // the next change.
     return mergedVotes([...heartbeats.values()].map(({ votes }) => votes)).accepted ?? due;
   }
 
@@ -118,7 +122,7 @@ export function readinessOf(heartbeats: Heartbeats): (member: number) => boolean
   };
 }
 
-/** A joint view that operations would have no quorums in is not begun. */
+/** Returns false for a joint view in which operations would have no quorums. */
 export function canBegin(view: View, heartbeats: Heartbeats): boolean {
   if (view.next === undefined) return true;
   const { partitions, voters } = judgeQuorums(replicaSetsOf(view), heartbeats);
@@ -151,7 +155,10 @@ function firstAlone({ layout }: View, newcomers: readonly ViewMember[]): ViewMem
   return [[newcomers.find(({ replaces }) => replaces !== 0) ?? newcomers[0]!]];
 }
 
-/** The same object if it was started with the zone and weight that it has. */
+/**
+ * Applies the zone and weight that the member was started with. Returns the same object if they
+ * are unchanged.
+ */
 function asStarted(member: ViewMember, heartbeat: Heartbeat | undefined): ViewMember {
   if (heartbeat === undefined) return member;
   const zone = heartbeat.zone || member.zone;

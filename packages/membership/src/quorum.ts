@@ -1,32 +1,39 @@
 /**
- * Whether partitions have a quorum, and whether they get one back without an operator. Changes of members, `kv recover`, `kv doctor`,
- * the console and `/safe-to-restart` all ask here. Otherwise two of them could each send the operator to the other.
+ * Judges whether partitions have a quorum, and whether they get one back without an operator. Changes of
+ * members, `kv recover`, `kv doctor`, the console and `/safe-to-restart` all ask here. Otherwise two of them
+ * could each send the operator to the other.
  */
 import { majorityOf, ownerLists } from './layout.js';
 import type { View } from './view.js';
 
-/** What decides whether the copies of a member count. */
+/** The facts that decide whether a member's copies count in quorums. */
 export interface Standing {
-  /** Its peers have accepted its data directory (rule 15). */
+  /** Is true if the peers have accepted the member's data directory (rule 15). */
   readonly isAdmitted: boolean;
-  /** Partitions of which its copy does not count (rule 14). */
+  /** The partitions for which the member's copy does not count (rule 14). */
   readonly suspects: ReadonlySet<number>;
-  /** It has lost no data. Its suspect partitions only missed a transfer, or were given away (rule 20). */
+  /**
+   * Is true if the member has lost no data: its suspect partitions only missed a transfer, or
+   * were given away (rule 20).
+   */
   readonly isIntact: boolean;
-  /** Its directory took the place of a lost one, and is not rebuilt yet. */
+  /** Is true if the member's directory replaced a lost one and is not rebuilt yet. */
   readonly hasLostDisk: boolean;
-  /** It has lost none of its votes, or has merged those of the other voters since (rule 39). */
+  /**
+   * Is true if the member has lost none of its votes, or has since merged those of the other
+   * voters (rule 39).
+   */
   readonly areVotesWhole: boolean;
 }
 
-/** By member number, for the members that answer. */
+/** The standing of each member that answers, by member number. */
 export type Standings = ReadonlyMap<number, Standing>;
 
-/** The part of a view that quorums depend on. Clients can tell it from a description of the cluster. */
+/** The part of a view that quorums depend on. Clients can derive it from a description of the cluster. */
 export interface ReplicaSets {
   readonly members: readonly number[];
   readonly voters: readonly number[];
-  /** N; during a change the old one. */
+  /** The number of replicas (N). During a change it is the old number. */
   readonly copies: number;
   /** The owners of each partition; during a change the old ones. */
   readonly owners: readonly (readonly number[])[];
@@ -35,15 +42,18 @@ export interface ReplicaSets {
   readonly isRecovery: boolean;
 }
 
-/** `healing`: the members that answer restore the quorum by themselves. `lost`: that needs an absent member, or a recovery. */
+/**
+ * With `healing`, the members that answer restore the quorum by themselves. With `lost`, that needs an absent
+ * member or a recovery.
+ */
 export type QuorumState = 'present' | 'healing' | 'lost';
 
 export interface Quorums {
-  /** Index = partition. */
+  /** The state of each partition. */
   readonly partitions: readonly QuorumState[];
   /** Without a quorum of voters no change can be decided, and a member that restarts is not admitted. */
   readonly voters: QuorumState;
-  /** The worst of all these. */
+  /** The worst state among the partitions and the voters. */
   readonly overall: QuorumState;
 }
 
@@ -85,11 +95,11 @@ export function counting(owners: readonly number[], partition: number, standings
   });
 }
 
-/** What a member's `Status` tells of its standing. */
+/** The fields of a member's `Status` that describe its standing. */
 export interface StandingStatus {
   readonly serving: boolean;
   readonly damagedPartitions: readonly number[];
-  /** Undefined for a node of an earlier release. */
+  /** A node of an earlier release does not report this. */
   readonly standing?: Omit<Standing, 'suspects'> | undefined;
 }
 
@@ -117,7 +127,10 @@ function votesOf(voters: readonly number[], standings: Standings): Copy[] {
   });
 }
 
-/** Follows the rebuilds of rules 14 and 20 to their end. Where all members answer, each of them is admitted in the end. */
+/**
+ * Predicts the state after the rebuilds of rules 14 and 20 have finished. If all members answer, each of them
+ * is admitted eventually.
+ */
 function stateOf(
   copies: readonly Copy[],
   { required, areAllThere }: { readonly required: number; readonly areAllThere: boolean },

@@ -1,4 +1,7 @@
-/** Going on without a majority that is lost for good. No vote decides this: the operator does, and is told what it may cost. */
+/**
+ * Plans how a cluster continues after it has permanently lost a majority. No vote decides this: the operator
+ * does, and is told what it may cost.
+ */
 import { shortagesOf } from './capacity.js';
 import type { Heartbeats } from './heartbeat.js';
 import { type Layout, majorityOf, nextLayout, ownerLists, votersAmong } from './layout.js';
@@ -13,10 +16,12 @@ export interface Recovery {
   readonly doubtfulPartitions: number[];
 }
 
-/** Far above what the lost members may have decided without the survivors. */
+/**
+ * A recovery skips this many epochs, far more than the lost members may have decided without the survivors.
+ */
 const recoveryEpochs = 1_000;
 
-/** @param heartbeats of the survivors */
+/** @param heartbeats the heartbeats of the survivors */
 export function planRecovery(view: View, heartbeats: Heartbeats): Recovery {
   const { copies } = view.layout;
   const survivors = view.members.filter(({ number }) => heartbeats.has(number));
@@ -73,7 +78,10 @@ function holdersOf(view: View, partition: number, heartbeats: Heartbeats): numbe
   return [...owners, ...spares.slice(0, Math.max(0, sourcesNeeded(layout) - owners.length))];
 }
 
-/** Every write quorum of these owners includes a survivor that has lost nothing, and one of the survivors missed no transfer. */
+/**
+ * Returns whether every write quorum of these owners includes a survivor that has lost nothing, and one of
+ * the survivors missed no transfer.
+ */
 function keepsAllWrites(layout: Layout, partition: number, heartbeats: Heartbeats): boolean {
   const survivors = ownerLists(layout)
     [partition]!.flatMap((owner) => heartbeats.get(owner) ?? [])
@@ -83,7 +91,7 @@ function keepsAllWrites(layout: Layout, partition: number, heartbeats: Heartbeat
   return whole.length > 0 && intact.length >= sourcesNeeded(layout);
 }
 
-/** N - W + 1. */
+/** Returns N - W + 1, the number of copies that is sure to overlap every write quorum. */
 function sourcesNeeded({ copies }: Layout): number {
   return copies - majorityOf({ length: copies }) + 1;
 }

@@ -6,7 +6,7 @@ import type { ViewMember } from './view.js';
 
 export interface Spread {
   readonly replicaSets: number;
-  /** Of all pairs of members, 0 to 1: those whose loss costs some partition its quorum. */
+  /** The fraction of all pairs of members whose loss would cost some partition its quorum. */
   readonly fatalPairShare: number;
 }
 
@@ -17,9 +17,9 @@ export function spreadOf(layout: Owned): Spread {
 }
 
 /**
- * What a rebalance would make of these owners. Weights are judged by the members' shares.
+ * Predicts the spread after a rebalance. Weights are estimated from the members' shares.
  *
- * @returns undefined if the replica sets are few already
+ * @returns undefined if there are already few replica sets
  */
 export function spreadAfterRebalance(
   layout: Owned,

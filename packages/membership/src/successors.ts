@@ -8,7 +8,7 @@ import { awaitsThird, memberNamed, roleOf, type View, type ViewMember } from './
 export type Newcomer = Pick<ViewMember, 'id' | 'address'> &
   Partial<Pick<ViewMember, 'zone' | 'weight' | 'replaces'>>;
 
-/** @param founders by id */
+/** @param founders the first members, ordered by id */
 export function firstView(founders: readonly Newcomer[], options: FirstLayoutOptions): View {
   const members = founders.map((founder, index) => memberOf(founder, index + 1));
   const layout = firstLayout(
@@ -18,7 +18,7 @@ export function firstView(founders: readonly Newcomer[], options: FirstLayoutOpt
   return { epoch: 1, members, nextNumber: members.length + 1, layout, isRecovery: false };
 }
 
-/** It waits until it is ready; then it is given partitions. */
+/** Adds a member that owns nothing yet. It is given partitions once it is ready. */
 export function withNewcomer(view: View, newcomer: Newcomer, number = view.nextNumber): View {
   const { id, address } = newcomer;
   if (memberNamed(view, id) !== undefined) throw refusal(`${id} is a member already: choose another id`);
@@ -32,14 +32,17 @@ export function withNewcomer(view: View, newcomer: Newcomer, number = view.nextN
   return following(view, { members: [...view.members, memberOf(newcomer, number)], nextNumber: number + 1 });
 }
 
-/** Of the waiting members that are ready, those that can be given partitions now. */
+/** Returns the waiting members that are ready and can be given partitions now. */
 export function entering(view: View, isReady: (member: number) => boolean): readonly ViewMember[] {
   const ready = view.members.filter(({ number }) => roleOf(view, number) === 'waiting' && isReady(number));
   const staysStandby = awaitsThird(view) && ownersWith(view, ready).length === 2;
   return staysStandby ? ready.filter(({ replaces }) => replaces !== 0).slice(0, 1) : ready;
 }
 
-/** The joint view in which these get their share. Without any it places the present members anew. */
+/**
+ * Returns the joint view in which the newcomers get their share. Without newcomers it reassigns the
+ * partitions among the current members.
+ */
 export function withOwners(
   view: View,
   newcomers: readonly ViewMember[],
@@ -60,7 +63,10 @@ export function withFactor(
   return withOwners(view, ready, replicationFactor);
 }
 
-/** The joint view that moves scattered partitions into few replica sets. The same view if the sets are few already. */
+/**
+ * Returns the joint view that moves scattered partitions into few replica sets, or the same view if the sets
+ * are already few.
+ */
 export function rebalanced(view: View): View {
   const { layout } = view;
   if (hasFewSets(layout)) return view;
@@ -75,7 +81,10 @@ export function withFewestMoves(joint: View): View {
   return { ...joint, next: nextLayout(joint.layout, owners, replicationFactor, { isGrouped: false }) };
 }
 
-/** @param lowered a replication factor to go to in the same step, since a member that is gone cannot take part in a step of its own */
+/**
+ * @param lowered a lower replication factor to adopt in the same step, since a member that is gone cannot
+ * take part in a separate one
+ */
 export function without(view: View, ids: readonly string[], lowered?: number): View {
   const { layout } = view;
   const copies = lowered ?? layout.copies;
@@ -88,7 +97,7 @@ export function without(view: View, ids: readonly string[], lowered?: number): V
       `too few members would be left for the copies of a key, ${staying.length} for ${copies}: replace it, or keep fewer copies with kv node remove --factor N`,
     );
   }
-  // Those that own nothing go at once.
+  // Members that own nothing leave at once.
   const members = view.members.filter(
     (member) => !leaving.includes(member) || layout.members.includes(member.number),
   );
@@ -99,7 +108,11 @@ export function without(view: View, ids: readonly string[], lowered?: number): V
   });
 }
 
-/** Ends a change. @param behind new owners that have not merged */
+/**
+ * Returns the stable view that ends a change.
+ *
+ * @param behind the new owners that have not merged
+ */
 export function finalView(view: View, behind: readonly number[]): View {
   const members = view.members
     .filter(({ number }) => roleOf(view, number) !== 'leaving')
@@ -112,7 +125,7 @@ export function viewBack(view: View): View {
   return following(view, { next: undefined, planned: undefined });
 }
 
-/** In the place of a joint view that cannot begin yet: a stable view that remembers the change. */
+/** Replaces a joint view that cannot begin yet with a stable view that remembers the change. */
 export function postponed(joint: View): View {
   return { ...joint, next: undefined, planned: joint.next };
 }

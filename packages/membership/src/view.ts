@@ -5,38 +5,45 @@ import type { Layout } from './layout.js';
  * the present one, and from there to a stable one again: forward, or back. Plain data, as it is stored and sent.
  */
 export interface View {
-  /** 1 for the view that a cluster is created with. */
+  /** The epoch is 1 when the cluster is created, and grows with each new view. */
   readonly epoch: number;
-  /** Those of no layout wait for their turn. */
+  /** All members. A member that is in neither layout is waiting for partitions. */
   readonly members: readonly ViewMember[];
-  /** For whoever joins next: numbers are part of versions, and are never given twice. */
+  /** The number of the next member to join. Numbers are part of versions, so they are never reused. */
   readonly nextNumber: number;
   readonly layout: Layout;
-  /** Of a joint view. */
+  /** The layout after the change. Only a joint view has it. */
   readonly next?: Layout | undefined;
-  /** Of a change that waits until members have dropped the partitions that it gives back to them. */
+  /**
+   * The layout of a change that waits until members have dropped the partitions that it gives back to them.
+   */
   readonly planned?: Layout | undefined;
-  /** An operator gave up a majority: `layout` has holes, and there is no way back to it. */
+  /**
+   * Is true if an operator gave up a lost majority. Then `layout` has holes, and there is no way back to it.
+   */
   readonly isRecovery: boolean;
 }
 
 export interface ViewMember {
   readonly id: string;
   readonly number: number;
-  /** host:port; empty for a first member that nobody has had to reach. */
+  /** The address as host:port. It is empty for a first member that nobody has had to reach. */
   readonly address: string;
   /** How often the address has changed. */
   readonly moves: number;
-  /** Empty = a zone of its own. */
+  /** An empty name means that the member is a zone of its own. */
   readonly zone: string;
   readonly weight: number;
   /** Number of the member that leaves when this one gets its partitions; 0 = none. */
   readonly replaces: number;
-  /** The last epoch that began without waiting for its merge; 0 = none. It abstains until it has made up for that (rule 20). */
+  /**
+   * The last epoch that began without waiting for this member's merge, or 0. The member abstains until it has
+   * caught up (rule 20).
+   */
   readonly behindSince: number;
 }
 
-/** `waiting`: it owns nothing, and no change under way gives it anything. */
+/** A `waiting` member owns nothing, and no change in progress gives it anything. */
 export type MemberRole = 'active' | 'joining' | 'leaving' | 'waiting';
 
 export function roleOf({ layout, next = layout }: View, member: number): MemberRole {
@@ -45,7 +52,7 @@ export function roleOf({ layout, next = layout }: View, member: number): MemberR
   return stays ? 'joining' : 'waiting';
 }
 
-/** Partitions are moving, or will as soon as they can. */
+/** Returns whether partitions are moving, or will move as soon as they can. */
 export function isChanging({ next, planned }: View): boolean {
   return next !== undefined || planned !== undefined;
 }
@@ -58,14 +65,18 @@ export function memberNamed({ members }: View, id: string): ViewMember | undefin
   return members.find((member) => member.id === id);
 }
 
-/** Beside a single owner a second member counts for nothing until a third is there: else either of the two could stop both. */
+/**
+ * Returns whether a second member must wait for a third before it owns partitions. With two owners, the
+ * failure of either would stop both.
+ */
 export function awaitsThird({ layout }: View): boolean {
   return layout.members.length === 1 && layout.replicationFactor > 2;
 }
 
 /**
- * That second member copies everything meanwhile. The third does not: such a copy is suspect when the change begins, and two
- * suspects would leave the new owners without a quorum.
+ * Returns whether this is the second member, which copies everything while it waits for a third. The third
+ * does not copy: such a copy is suspect when the change begins, and two suspects would leave the new owners
+ * without a quorum.
  */
 export function isStandby(view: View, member: number): boolean {
   const waiting = view.members.find(({ number }) => roleOf(view, number) === 'waiting');

@@ -15,9 +15,9 @@ export const plannerOf = (view: View) =>
   new Planner(view, { noQuorumMs: 5, noProgressMs: 60, decisions: soundViewDecisions }, 0);
 
 export const allPartitions = new Set(Array.from({ length: 64 }, (_, partition) => partition));
-/** It missed a transfer. */
+/** The state of a member that missed a transfer. */
 export const behind = { suspects: allPartitions, isRebuilding: true };
-/** It was started with an empty directory in the place of its own. */
+/** The state of a member that was started with an empty directory in place of its own. */
 export const wiped = { ...behind, isIntact: false, hasLostDisk: true, areVotesWhole: false };
 
 const well: Heartbeat = {

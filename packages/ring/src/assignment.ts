@@ -1,6 +1,9 @@
 import { InvalidArgumentError } from './errors.js';
 
-/** Who owns which partition. Plain data: it travels in the cluster view. Do not change it. */
+/**
+ * Says which members own each partition. It is plain data that is sent in the cluster view, and
+ * must not be modified.
+ */
 export interface Assignment {
   /** A power of two, fixed when the cluster is created. */
   readonly partitions: number;
@@ -37,8 +40,9 @@ export function replicaSets(assignment: Assignment): (readonly number[])[] {
 }
 
 /**
- * How many (partition, member) pairs `after` has and `before` has not: the partitions to transfer. The order within a list
- * does not matter. @throws InvalidArgumentError if the numbers of partitions differ.
+ * Counts the (partition, member) pairs that are new in `after`, which are the partitions to transfer. The
+ * order within a list does not matter.
+ * @throws InvalidArgumentError if the numbers of partitions differ.
  */
 export function movedShares(before: Assignment, after: Assignment): number {
   if (before.partitions !== after.partitions) {
@@ -54,13 +58,13 @@ export function movedShares(before: Assignment, after: Assignment): number {
 
 /** What one member holds. */
 export interface MemberShare {
-  /** Partitions of which it holds a replica: its virtual nodes. */
+  /** The number of partitions of which the member holds a replica (its virtual nodes). */
   readonly replicas: number;
-  /** Partitions of which it comes first. */
+  /** The number of partitions of which the member is the primary. */
   readonly primaries: number;
 }
 
-/** What every member that owns something holds, by member number, ascending. */
+/** Returns the share of every member that owns something, in ascending order of member numbers. */
 export function sharesByMember(assignment: Assignment): Map<number, MemberShare> {
   const replicas = new Map<number, number>();
   const primaries = new Map<number, number>();

@@ -2,14 +2,14 @@ import { moveByChains } from './chains.js';
 import { nobody, type Placement } from './placement.js';
 import { tieHash } from './tie-hash.js';
 
-// Inside jest every read of a global costs many times what it costs in plain node.
+// Inside jest, reading a global costs many times as much as in plain Node.
 const { floor, imul } = Math;
 
 /**
- * Brings every member to its quota and fills every slot, moving as little as it can: first empty slots to whoever lacks
- * most, then single partitions straight from members above their quota to members below, and where neither can be done
- * directly, along the shortest chain of members.
- * @throws Error if that fails, which is a defect here: nothing was changed, the assignment before still holds.
+ * Brings every member to its quota and fills every slot, moving as little as it can. First, empty slots go to
+ * the members that lack most. Then single partitions move from members above their quota to members below it.
+ * If neither works directly, partitions move along the shortest chain of members.
+ * @throws Error if that fails, which is a defect here. The previous assignment is unchanged and still holds.
  */
 export function balance(placement: Placement, quotas: Uint32Array): void {
   fillEmptySlots(placement, quotas);
@@ -42,7 +42,10 @@ function fillEmptySlots(placement: Placement, quotas: Uint32Array): void {
   }
 }
 
-/** Each member below its quota goes through the partitions in an order of its own and takes from whoever has most too many. */
+/**
+ * Each member below its quota visits the partitions in its own order, and takes each from the owner with the
+ * largest surplus.
+ */
 function moveDirectly(placement: Placement, quotas: Uint32Array): void {
   const { loads, partitions, roster, rows, shape } = placement;
   const lack = (member: number) => quotas[member]! - loads[member]!;

@@ -20,7 +20,11 @@ export function moveByChains(placement: Placement, quotas: Uint32Array): void {
     if (source === -1 || !moveAlongChain(source)) return;
   }
 
-  /** @param slot the empty one, if that is the source. Returns whether there was a chain. */
+  /**
+   * Returns whether there was a chain.
+   *
+   * @param slot the empty slot, if that is the source
+   */
   function moveAlongChain(source: number, slot = -1): boolean {
     const lack = (member: number) => quotas[member]! - loads[member]!;
     const partition = floor(slot / shape.width);
@@ -46,7 +50,10 @@ const { floor } = Math;
 /** An empty slot as the source of a chain; no member has this index. */
 const emptySlot = -2;
 
-/** Which partitions each member holds. A partition given away stays listed, and is passed over when it comes up. */
+/**
+ * Lists the partitions that each member holds. A partition that is given away stays listed, and
+ * is skipped in searches.
+ */
 class Holdings {
   readonly #placement: Placement;
   readonly #partitions: number[][];

@@ -9,7 +9,7 @@ import { Room } from './room.js';
 import { rosterOf } from './roster.js';
 import { survivorsOf } from './survivors.js';
 
-/** The partitions that had the same owners, of which `members` are left. */
+/** Partitions that had the same owners. `members` are the owners that remain. */
 interface PreviousGroup extends Group {
   readonly partitions: number[];
 }
@@ -19,7 +19,7 @@ interface PreviousGroup extends Group {
  * `claim`, but a change moves about twice as much, and also between members that stay.
  *
  * Pure and deterministic: the order of `members` does not matter, and every machine computes the same.
- * @param previous what holds now, from either function; undefined for a new cluster.
+ * @param previous the current assignment, from either function; undefined for a new cluster.
  * @throws TypeError, InvalidArgumentError
  */
 export function claimGroups(previous: Assignment | undefined, options: ClaimOptions): Assignment {
@@ -58,7 +58,7 @@ function regrouped(previous: Assignment | undefined, options: ClaimOptions): Ass
   return inOrderOfPreference(placement, previous, replicationFactor);
 }
 
-/** The largest first. */
+/** Groups the partitions by their remaining owners, the largest group first. */
 function previousGroups(survivors: readonly number[][]): PreviousGroup[] {
   const byMembers = new Map<string, { members: number[]; partitions: number[] }>();
   survivors.forEach((members, partition) => {

@@ -17,9 +17,10 @@ import { loadsOf, settle, survivorsOf } from './survivors.js';
 /**
  * Assigns partitions to members: evenly, and with as few moves from the previous assignment as evenness allows.
  *
- * Why not a stateless function of the member list? Measured with 1,024 partitions: random tokens give the fullest node
- * 1.2 to 1.4 times the mean; bounding that costs 1.5 to 3 times the moves. Knowing what was before, both are had.
- * (DeCandia et al., "Dynamo", SOSP 2007, section 6.2, strategy 3, is the model of equal partitions.)
+ * Why not a stateless function of the member list? Measured with 1,024 partitions: random tokens give the
+ * fullest node 1.2 to 1.4 times the mean; bounding that costs 1.5 to 3 times the moves. Starting from the
+ * previous assignment gives both evenness and few moves. (DeCandia et al., "Dynamo", SOSP 2007, section 6.2,
+ * strategy 3, is the model of equal partitions.)
  *
  * The steps:
  * 1. Ideal shares by weight, capped by what a member or zone can hold; quotas are these, rounded.
@@ -33,7 +34,7 @@ import { loadsOf, settle, survivorsOf } from './survivors.js';
  * join takes from others only what the new member gets.
  *
  * Pure and deterministic: the order of `members` does not matter, and every machine computes the same.
- * @param previous what holds now; undefined for a new cluster.
+ * @param previous the current assignment; undefined for a new cluster.
  * @throws TypeError, InvalidArgumentError for anything that does not make sense; the message says what to do.
  */
 export function claim(previous: Assignment | undefined, options: ClaimOptions): Assignment {

@@ -1,4 +1,4 @@
-/** A value that no correct caller passes; the message says what to do instead. Do not retry. */
+/** An argument is invalid, and the message says what to do instead. A retry would fail the same way. */
 export class InvalidArgumentError extends Error {
   override readonly name = 'InvalidArgumentError';
   readonly code = 'invalid-argument';

@@ -16,9 +16,9 @@ export interface Group {
 }
 
 interface Candidate extends Group {
-  /** All its members have their share afterwards, so they appear in no other set. */
+  /** Is true if all its members have their full share afterwards, so that they appear in no other set. */
   readonly isClosing: boolean;
-  /** 1 if it is a previous set with its previous amount, and the lower the more it differs. */
+  /** Is 1 for a previous set with its previous amount, and lower the more the set differs from that. */
   readonly likeness: number;
 }
 

@@ -1,4 +1,4 @@
-// Who owns what.
+// Assignments of partitions to members.
 export { claim, claimInOrder } from './claim.js';
 export { claimGroups } from './claim-groups.js';
 export { type ClaimOptions, type RingMember, type RingOptions } from './options.js';

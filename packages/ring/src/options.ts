@@ -3,13 +3,15 @@ import { InvalidArgumentError } from './errors.js';
 import { memberNumberMax, partitionsMax, replicationFactorMax, weightMax, weightMin } from './limits.js';
 
 export interface RingMember {
-  /** Its name; unique. */
+  /** The member's unique name. */
   readonly id: string;
-  /** 1 to 65,535; unique, and never given to another member. */
+  /** The member's number, 1 to 65,535. It is unique, and never given to another member. */
   readonly number: number;
-  /** Its share relative to others; 0.001 to 1,000,000. Default 1. */
+  /** The member's share relative to the others, 0.001 to 1,000,000. Default 1. */
   readonly weight?: number | undefined;
-  /** What fails together: a machine, a rack, a site. Default: the member is a zone of its own. */
+  /**
+   * The member's failure domain: a machine, a rack or a site. By default each member is a zone of its own.
+   */
   readonly zone?: string | undefined;
 }
 
@@ -21,7 +23,7 @@ export interface RingOptions {
 }
 
 export interface ClaimOptions extends RingOptions {
-  /** Everybody who shall own partitions, in any order; at least one. */
+  /** All members that are to own partitions, in any order. There must be at least one. */
   readonly members: readonly RingMember[];
 }
 

@@ -6,6 +6,6 @@ const { clz32 } = Math;
  * @param partitions a power of two; not checked, this runs once per operation.
  */
 export function partitionOf(keyHash: number, partitions: number): number {
-  // A shift by 32 would be one by 0, so a single partition needs its own answer.
+  // JavaScript treats a shift by 32 as a shift by 0, so a single partition is a special case.
   return partitions === 1 ? 0 : keyHash >>> (clz32(partitions) + 1);
 }

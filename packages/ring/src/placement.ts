@@ -1,12 +1,12 @@
 import type { RowShape } from './quotas.js';
 import type { Roster } from './roster.js';
 
-/** An empty place in a row, or "nobody" where an owner is meant. */
+/** Marks an empty slot in a row, or the absence of an owner. */
 export const nobody = -1;
 
 /**
- * Rows being worked on: who holds which partition, by member index, unordered. It keeps the loads in step and answers
- * whether a member may come in; it decides nothing.
+ * An assignment under construction: each partition has an unordered row of member indexes. The class keeps
+ * the loads up to date and says whether a member may enter a row, but decides nothing.
  */
 export class Placement {
   readonly roster: Roster;
@@ -25,7 +25,10 @@ export class Placement {
     this.loads = new Uint32Array(roster.numbers.length);
   }
 
-  /** The slot, an index into `rows`, that `owner` (or `nobody`: an empty one) has in a partition, or -1. */
+  /**
+   * Returns the index in `rows` of the owner's slot in a partition, or -1. With `nobody` it
+   * finds an empty slot.
+   */
   slotOf(partition: number, owner: number): number {
     const start = partition * this.shape.width;
     for (let slot = start; slot < start + this.shape.width; slot += 1)
@@ -33,7 +36,7 @@ export class Placement {
     return -1;
   }
 
-  /** Whether `member` may come into a partition when `leaving` (or `nobody`) goes out of it. */
+  /** Returns whether `member` may enter a partition if `leaving` (or `nobody`) leaves it. */
   admits(partition: number, member: number, leaving: number): boolean {
     const { zones } = this.roster;
     const { width, perZoneMax } = this.shape;
@@ -47,7 +50,7 @@ export class Placement {
     return inZone < perZoneMax;
   }
 
-  /** Puts a member (or `nobody`) into a slot in place of whoever is there. */
+  /** Puts a member (or `nobody`) into a slot, replacing its owner. */
   put(slot: number, member: number): void {
     const before = this.rows[slot]!;
     if (before !== nobody) this.loads[before]! -= 1;

@@ -21,7 +21,10 @@ function previousPrimaries({ partitions, roster }: Placement, previous: Assignme
   return primaries.map((_, partition) => roster.numbers.indexOf(owners[partition * replicationFactor]!));
 }
 
-/** Primary first, the others by hash: if a member fails, its work spreads over many. */
+/**
+ * Puts the primary first and orders the others by hash, so that the work of a failed member
+ * spreads over many.
+ */
 function ownersInOrder(placement: Placement, primaries: Int32Array, replicationFactor: number): Uint16Array {
   const { partitions, roster, rows, shape } = placement;
   const owners = new Uint16Array(partitions * replicationFactor);

@@ -3,8 +3,9 @@ import { shortestChain } from './shortest-chain.js';
 import { tieHash } from './tie-hash.js';
 
 /**
- * Chooses the primary of every partition among its owners, so that each member comes first in its part of those it holds,
- * rounded down or up. A partition keeps its primary where it can: coordinators and caches follow it.
+ * Chooses the primary of every partition among its owners, so that each member is primary for a
+ * fair share of its partitions, rounded down or up. A partition keeps its primary where it can:
+ * coordinators and caches follow it.
  * @param previous member index of each partition's primary until now, or `nobody`.
  * @returns member index by partition.
  */
@@ -27,7 +28,10 @@ interface Imbalance {
   readonly sourceGives: boolean;
 }
 
-/** Counts primaries while they are appointed. Which members round up is not fixed beforehand: not every choice can be met. */
+/**
+ * Counts primaries while they are appointed. It is not fixed beforehand which members round up, because not
+ * every such choice is feasible.
+ */
 class Election {
   readonly #placement: Placement;
   readonly #primaries: Int32Array;
@@ -57,8 +61,8 @@ class Election {
   }
 
   /**
-   * First nobody above their most: those with too many give. Then nobody below their fewest: those with too few take. See
-   * `balance` for why a chain always exists.
+   * First, members above their maximum give primaries away. Then members below their minimum take some. See
+   * `moveByChains` for why a chain always exists.
    */
   appointByChains(): void {
     const counts = this.#counts;

@@ -1,9 +1,9 @@
 import type { Roster } from './roster.js';
 import { tieHash } from './tie-hash.js';
 
-/** What holds for every row of an assignment. */
+/** The constraints that every row of an assignment meets. */
 export interface RowShape {
-  /** Replicas a partition really has: the factor, or all members if they are fewer. */
+  /** The actual number of replicas: the replication factor, or the number of members if that is smaller. */
   readonly width: number;
   /** The most replicas of one partition in one zone: the smallest number with which `width` can be reached. */
   readonly perZoneMax: number;
@@ -25,8 +25,9 @@ export function rowShape(roster: Roster, replicationFactor: number): RowShape {
 }
 
 /**
- * The share of all partitions that each member should hold, 0 to 1: in proportion to weight, but nobody holds a partition
- * twice (at most 1) and no zone more than it may. What a capped one cannot take, the others share by weight.
+ * Returns the fraction of all partitions that each member should hold. It is proportional to
+ * weight, but capped so that no member holds a partition twice and no zone exceeds its limit.
+ * The others share the excess by weight.
  */
 export function idealShares(roster: Roster, { width, perZoneMax }: RowShape): Float64Array {
   const { weights, zones, zoneCount } = roster;
@@ -77,10 +78,10 @@ export function shareBounds(shares: Float64Array, partitions: number): ShareBoun
 }
 
 export interface Rounding {
-  /** What each should get; the sum is `total`. */
+  /** The exact share of each member. The shares add up to `total`. */
   readonly ideals: Float64Array;
   readonly total: number;
-  /** What each has now. */
+  /** The number of partitions that each member holds now. */
   readonly loads: Uint32Array;
   readonly roster: Roster;
   /** The most that the members of one zone may get together. */
@@ -88,8 +89,8 @@ export interface Rounding {
 }
 
 /**
- * Whole quotas, each its ideal rounded down or up. Up goes first to who has that much already, since taking it away would
- * be a move; the zones' maxima are kept.
+ * Rounds each ideal share down or up, within the zones' maxima. Members that already hold the larger number
+ * are rounded up first, since that saves a move.
  */
 export function wholeQuotas({ ideals, total, loads, roster, perZoneMax }: Rounding): Uint32Array {
   const { numbers, zones, zoneCount } = roster;
@@ -117,7 +118,7 @@ export function wholeQuotas({ ideals, total, loads, roster, perZoneMax }: Roundi
   return quotas;
 }
 
-/** Undoes what floating point adds to or takes from a whole number. */
+/** Removes the floating-point error from a number that should be whole. */
 function exact(ideal: number): number {
   const nearest = round(ideal);
   return abs(ideal - nearest) < 1e-6 ? nearest : ideal;

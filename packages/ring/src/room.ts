@@ -1,12 +1,13 @@
 import type { RowShape, ShareBounds } from './quotas.js';
 import type { Roster } from './roster.js';
 
-// Inside jest every read of a global costs many times what it costs in plain node.
+// Inside jest, reading a global costs many times as much as in plain Node.
 const { max, min } = Math;
 
 /**
- * What is left to assign while replica sets take their partitions one after the other. No set may take so many that the rest could
- * not be assigned. Which members round their share up is left open, so that the members of a set can round alike.
+ * Tracks what is left to assign while replica sets take their partitions one after the other. No set may take
+ * so many that the rest could not be assigned. It is left open which members round their share up, so that
+ * the members of a set can round alike.
  */
 export class Room {
   /** Partitions that no set has taken yet. */
@@ -54,7 +55,10 @@ export class Room {
     return max(0, this.#fewest[member]!);
   }
 
-  /** One way to share out the rest: partitions by member index. A member that has enough gets more only if no other can. */
+  /**
+   * Returns one way to share out the rest, as partitions by member index. A member that has enough gets more
+   * only if no other can take them.
+   */
   quotas(): Int32Array {
     const { zones } = this.#roster;
     const quotas = this.#fewest.map((_, member) => this.lackOf(member));

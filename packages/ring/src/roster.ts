@@ -2,7 +2,7 @@ import type { RingMember } from './options.js';
 
 /** The members as the algorithm sees them: dense indexes instead of numbers, parallel arrays. */
 export interface Roster {
-  /** Ascending; a member's place in it is its index. */
+  /** The member numbers in ascending order. A member's position here is its index. */
   readonly numbers: Uint16Array;
   readonly weights: Float64Array;
   /** Index of each member's zone. */

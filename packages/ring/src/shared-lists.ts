@@ -1,6 +1,6 @@
 /**
- * The same lists, but one object for all that are equal. The partitions of a cluster have few different lists of owners, and
- * what is looked up for every operation should stay in the processor's cache.
+ * Returns the lists with one shared object for all that are equal. A cluster has few distinct lists of
+ * owners, and data that every operation looks up should stay in the CPU cache.
  */
 export function sharedLists(lists: Iterable<readonly number[]>): (readonly number[])[] {
   const different = new Map<string, readonly number[]>();

@@ -6,9 +6,8 @@ export interface Handover {
 }
 
 export interface ChainSearch {
-  /** All nodes, those to be tried first in front. */
+  /** All nodes, in the order in which they are tried. */
   readonly nodes: readonly number[];
-  /** Where the chain begins. */
   readonly source: number;
   /** An item that `from` could give to `to`, or -1. */
   readonly itemFor: (from: number, to: number) => number;

@@ -42,7 +42,7 @@ export function settle(placement: Placement, survivors: readonly number[][], quo
     row.forEach((member, place) => placement.put(partition * shape.width + place, member));
   });
 
-  /** Members of which one has to leave the row; none if all may stay. */
+  /** Returns the members of which one has to leave the row, or an empty list if all may stay. */
   function tooMany(row: number[]): number[] {
     for (const member of row) {
       const zone = roster.zones[member];

@@ -16,7 +16,7 @@ const prime5 = 0x165667b1 | 0;
 
 const littleEndian = new Uint8Array(Uint32Array.of(1).buffer)[0] === 1;
 
-/** Below this many bytes, making a view of words costs more than it saves. */
+/** For fewer bytes than this, making a view of words costs more than it saves. */
 const wordViewBytesMin = 128;
 
 /**

@@ -191,7 +191,8 @@ describe.each([
           }
         }
       }),
-      // Once: primaries rounded before it was known which rounding can be met.
+      // This example once failed, because primaries were rounded before it was known which
+      // rounding is feasible.
       { numRuns: 40, examples: [[2_147_483_644, 3]] },
     );
     expect(crowdedZones).toBeGreaterThan(50);
