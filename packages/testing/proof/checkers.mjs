@@ -1,10 +1,11 @@
-// The checkers held against more histories than a test can take: npm run -s checkers [-- --histories 100000].
+// Runs the checkers on more histories than a test can afford: npm run -s checkers [-- --histories 100000].
 //
 // - valid histories: none may be rejected;
 // - short registers, right or wrong: zones, search with memory, and all orders must agree;
 // - valid histories with one fact made wrong: most must be rejected, though not all of them are wrong then.
 //
-// In plain Node (in a test runner each access to a global costs many times more), on two threads. Prints JSON.
+// It runs on two threads in plain Node, because a test runner makes each access to a global
+// much slower. It prints JSON.
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
@@ -32,7 +33,7 @@ function add(total, other) {
   return total;
 }
 
-/** Small ones are the more likely to be telling; a few are longer. */
+/** Most histories are short, since those reveal the most. A few are longer. */
 function optionsOf(seed) {
   return { seed, clients: 2 + (seed % 3), operationsPerClient: seed % 10 === 0 ? 12 : 2 + (seed % 5) };
 }

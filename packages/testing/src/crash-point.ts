@@ -4,7 +4,7 @@ import { type HashSum, scramble } from './sector.js';
 
 const imul = Math.imul;
 
-/** Something that a crash may or may not have brought to the disk, each independently of the others. */
+/** A change that may or may not survive a crash, independently of all others. */
 export interface UnsyncedChange {
   /**
    * `sector`: 512 bytes written since the file's last sync. `size`: the file's new size without its bytes (zeros where
@@ -12,9 +12,12 @@ export interface UnsyncedChange {
    */
   readonly kind: 'sector' | 'size' | 'name';
   readonly path: string;
-  /** For a sector: which of the file's. */
+  /** The number of the sector within its file, if `kind` is `sector`. */
   readonly sector?: number;
-  /** How often it changed: a crash leaves the state after 0 (as synced) to this many of the changes. */
+  /**
+   * The number of changes since the last sync. A crash keeps the first n of them, for any n
+   * from 0 to this number.
+   */
   readonly versions: number;
 }
 
@@ -25,18 +28,21 @@ export interface UnsyncedChange {
  */
 export interface CrashPoint {
   readonly unsynced: readonly UnsyncedChange[];
-  /** A 53-bit hash of what the disk would hold, names and all: equal images have equal hashes. Costs no image. */
+  /**
+   * Returns a 53-bit hash of what the disk would hold, including names, without building the image. Equal
+   * images have equal hashes.
+   */
   imageHash(choice: ArrayLike<number>): number;
 }
 
 interface PointFile {
   readonly file: MemoryFile;
   readonly sectors: readonly PointSector[];
-  /** Of the change of size in the choice; -1: none. */
+  /** The position of the size change in a choice, or -1 if there is none. */
   readonly sizeAt: number;
 }
 
-/** What the hash of an image needs of a file. */
+/** The sums of one file from which the hash of an image is computed. */
 interface FileSums {
   readonly sum: HashSum;
   readonly before: (HashSum & { readonly size: number }) | undefined;
@@ -52,13 +58,13 @@ interface PointSector {
 interface PointName {
   readonly path: string;
   readonly pathHash: number;
-  /** Of the name in the choice; -1: it did not change. */
+  /** The position of the name in a choice, or -1 if it did not change. */
   readonly at: number;
-  /** Index of the file it leads to, by version; -1: none. */
+  /** Holds, for each version of the name, the index of the file that it leads to, or -1. */
   readonly files: readonly number[];
 }
 
-/** The moment as the disk has it, worked out once for many choices. */
+/** Analyses the disk's state once, so that many choices can be tried cheaply. */
 export class DiskCrashPoint implements CrashPoint {
   readonly unsynced: UnsyncedChange[] = [];
   readonly #disk: MemoryDisk;
@@ -74,7 +80,7 @@ export class DiskCrashPoint implements CrashPoint {
   }
 
   imageHash(choice: ArrayLike<number>): number {
-    // Whoever only wants an image need not wait for hashes.
+    // Compute the sums lazily, because a caller that only wants an image does not need them.
     const sums = (this.#sums ??= this.#files.map(({ file }) => sumsOf(file)));
     const hash = this.#hash;
     let low = 0;
@@ -91,7 +97,7 @@ export class DiskCrashPoint implements CrashPoint {
 
   image(choice: ArrayLike<number>): MemoryDisk {
     const made = new Map<number, MemoryFile>();
-    // Both go through the names in the same order.
+    // `afterCrash` visits the names in the order of `#names`.
     let next = 0;
     return this.#disk.afterCrash(() => {
       const { at, files } = this.#names[next]!;
@@ -156,7 +162,7 @@ function sumsOf(file: MemoryFile): FileSums {
   return { sum: { ...file.stableSum }, before, changes };
 }
 
-/** As `MemoryFile.afterCrash` would leave it. */
+/** Hashes the file as `MemoryFile.afterCrash` would leave it. */
 function hashFile(
   { file, sectors, sizeAt }: PointFile,
   { sum, before, changes }: FileSums,
@@ -188,7 +194,7 @@ function hashText(text: string): number {
   return scramble(hash);
 }
 
-/** A choice of everything: as if nothing but the process had ended. */
+/** Returns the choice that keeps everything, as if only the process had died. */
 export function keepAll({ unsynced }: CrashPoint): number[] {
   return unsynced.map(({ versions }) => versions);
 }

@@ -11,7 +11,7 @@ export interface Fault {
   readonly on: FileOperationKind;
   /** Begins at the n-th operation of this kind, counted from 1. Default 1. */
   readonly nth?: number | undefined;
-  /** How many in a row; Infinity until `heal()`. Default 1. */
+  /** The number of consecutive operations that are hit. Infinity lasts until `heal()`. Default 1. */
   readonly times?: number | undefined;
   /** Only operations on such paths are counted and hit. */
   readonly path?: RegExp | undefined;
@@ -19,21 +19,22 @@ export interface Fault {
 }
 
 /**
- * A code (`EIO`, `ENOSPC`, `EACCES` …): the operation has no effect and rejects with it. A number, for reads and writes:
- * takes at most so many bytes. `delayMs`: a slow disk, the effect comes late (needs timers). `lie`: the operation
- * reports success and does nothing; for sync, syncDirectory, write, rename and remove.
+ * What a fault does. With a code (`EIO`, `ENOSPC`, `EACCES`), the operation has no effect and
+ * rejects with that code. With a number, a read or write transfers at most that many bytes.
+ * `delayMs` delays the operation, and needs timers. With `lie`, a sync, syncDirectory, write,
+ * rename or remove reports success and does nothing.
  */
 export type FaultEffect = string | number | { readonly delayMs: number } | { readonly lie: true };
 
 export interface FaultyFileSystemPorts {
-  /** For faults that delay. */
+  /** Only faults with `delayMs` need timers. */
   readonly timers?: { after(delayMs: number, callback: () => void): () => void } | undefined;
 }
 
 export interface FaultyFileSystem extends FileSystemShape {
   /** How many operations were hit. */
   readonly fired: number;
-  /** Adds a fault, counting from now. Returns what ends it. */
+  /** Adds a fault, which counts operations from now on. Returns a function that removes it. */
   inject(fault: Fault): () => void;
   /** Ends all faults so far. */
   heal(): void;
@@ -107,7 +108,7 @@ export function createFaultyFileSystem(
 type Before = <Result>(
   operation: FileOperation,
   act: (bytesMax: number) => Promise<Result>,
-  /** The answer of an operation that only pretends. */
+  /** Returns the result of an operation that only pretends to succeed. */
   lied?: () => Result,
 ) => Promise<Result>;
 
@@ -163,7 +164,7 @@ function hitWrites(path: string, file: WritableFileShape, { before, isAwaited }:
         (bytesMax) => file.writev(firstBytes(parts, bytesMax), position),
         () => parts.reduce((sum, part) => sum + part.length, 0),
       ),
-    // Where a fault is awaited, in the way that it can delay.
+    // If a fault may hit this write, force the asynchronous path, where it can be delayed.
     writevAtOnce: (parts, position) =>
       isAwaited({ kind: 'write', path }) ? undefined : file.writevAtOnce(parts, position),
     sync: () => before({ kind: 'sync', path }, () => file.sync(), nothing),

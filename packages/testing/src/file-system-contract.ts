@@ -2,7 +2,7 @@ import type { FileSystemShape } from './file-system-shape.js';
 
 export interface FileSystemSubject {
   readonly fileSystem: FileSystemShape;
-  /** Of a path that does not exist yet, below one that does. */
+  /** A path that does not exist yet, in a directory that does. */
   readonly directory: string;
 }
 
@@ -12,7 +12,10 @@ export interface FileSystemContractCase {
   readonly run: (subject: FileSystemSubject) => Promise<void>;
 }
 
-/** What every file system must do, real or fake: run each case against a fresh subject, in any test framework. */
+/**
+ * The cases that every file system must pass, real or fake. Run each against a fresh subject,
+ * in any test framework.
+ */
 export const fileSystemContract: readonly FileSystemContractCase[] = [
   {
     name: 'makes directories with their parents, and finds those that exist already fine',
@@ -174,7 +177,7 @@ async function write(
   }
 }
 
-/** What of the parts comes after the first `done` bytes. */
+/** Returns the parts without their first `done` bytes. */
 function remaining(parts: readonly Uint8Array[], done: number): readonly Uint8Array[] {
   let before = 0;
   return parts.map((part) => {

@@ -21,9 +21,15 @@ export interface ReadableFileShape {
 
 export interface WritableFileShape {
   write(bytes: Uint8Array, position: number): Promise<number>;
-  /** As if the parts were one; returns how many bytes of them were taken. Its operations are of kind `write`. */
+  /**
+   * Writes the parts as if they were one, and returns the number of bytes written. It counts as an operation
+   * of kind `write`.
+   */
   writev(parts: readonly Uint8Array[], position: number): Promise<number>;
-  /** The same within the call; undefined: it might have to wait, and nothing was written. */
+  /**
+   * Works like `writev`, but synchronously. If it might have to wait, it writes nothing and
+   * returns undefined.
+   */
   writevAtOnce(parts: readonly Uint8Array[], position: number): number | undefined;
   sync(): Promise<void>;
   close(): Promise<void>;
@@ -42,7 +48,7 @@ export type FileOperationKind =
 
 export interface FileOperation {
   readonly kind: FileOperationKind;
-  /** Of the file or directory; of the old name in a rename. */
+  /** The path of the file or directory. For a rename it is the old path. */
   readonly path: string;
 }
 

@@ -1,6 +1,6 @@
 import { settleMicrotasks } from './settle.adapter.js';
 
-/** What the timers need of a clock; `createManualClock()` fits. */
+/** The part of a clock that the timers need. `createManualClock()` provides it. */
 export interface AdvanceableClock {
   monotonicMs(): number;
   advance(ms: number): void;
@@ -15,13 +15,13 @@ export interface ManualTimers {
   /** Runs one turn: every callback queued with `nextTurn` before this call. Returns how many ran. */
   runTurn(): number;
   /**
-   * Lets `ms` pass: moves the clock from timer to timer and runs what is due in the order of its time, turns first.
-   * Promise reactions wait until the caller awaits; `advanceAsync` lets them run in between.
+   * Lets `ms` pass: moves the clock from timer to timer and runs what is due in time order, queued turns
+   * first. Promise reactions wait until the caller awaits; `advanceAsync` lets them run in between.
    */
   advance(ms: number): void;
   /** Like `advance`, and lets promises settle after every callback. */
   advanceAsync(ms: number): Promise<void>;
-  /** Timers neither fired nor cancelled. */
+  /** The number of timers that have neither fired nor been cancelled. */
   readonly pending: number;
 }
 
@@ -31,7 +31,9 @@ interface Timer {
   readonly callback: () => void;
 }
 
-/** Turns in a row without a timer in between; more is a callback that queues itself for ever. */
+/**
+ * More consecutive turns than this, without a timer in between, mean that a callback queues itself forever.
+ */
 const turnsMax = 100_000;
 
 export function createManualTimers(clock: AdvanceableClock): ManualTimers {

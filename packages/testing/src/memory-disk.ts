@@ -1,15 +1,17 @@
 import { FileSystemError } from './file-system-shape.js';
 import { MemoryFile } from './memory-file.js';
 
-/** What a name leads to: as everybody sees it, and what a crash may find instead. */
+/** A directory entry, with the file that it leads to now and those that a crash may leave instead. */
 export interface Name {
-  /** As of the directory's last sync; undefined: nothing. */
+  /** The file that the name led to at the directory's last sync, if any. */
   stable: MemoryFile | undefined;
-  /** What it led to since, in order. Empty: unchanged. */
+  /**
+   * The files that the name has led to since the last sync, in order. The list is empty if it is unchanged.
+   */
   versions: (MemoryFile | undefined)[];
 }
 
-/** Names and files of a memory file system: every effect, none of the waiting. */
+/** Holds the names and files of a memory file system. All its operations are synchronous. */
 export class MemoryDisk {
   capacityBytes = Infinity;
   readonly #directories = new Set<string>();
@@ -127,7 +129,10 @@ export class MemoryDisk {
     this.#usedBytes = 0;
   }
 
-  /** @param choose called for each name in order: what it leads to on the disk, the file made of what that file had */
+  /**
+   * @param choose is called for each name in order, and returns the file that the name leads to
+   * after the crash
+   */
   afterCrash(choose: () => MemoryFile | undefined): MemoryDisk {
     const after = new MemoryDisk();
     after.capacityBytes = this.capacityBytes;

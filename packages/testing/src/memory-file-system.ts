@@ -12,9 +12,12 @@ import { MemoryDisk } from './memory-disk.js';
 import { MemoryFile } from './memory-file.js';
 
 export interface MemoryFileSystemOptions {
-  /** Bytes that all files may have together; a write takes what fits, the next one fails with ENOSPC. Default Infinity. */
+  /**
+   * The total size that the files may have. A write stores what fits, and the next one fails with ENOSPC.
+   * Default Infinity.
+   */
   readonly capacityBytes?: number | undefined;
-  /** Called after each operation has had its effect, before its caller learns of it: the place to take a `crash()`. */
+  /** Is called after each operation has taken effect and before its caller resumes. Call `crash()` here. */
   readonly afterOperation?: AfterOperation | undefined;
   /** Keep the list of operations. Default true; false for long runs, as the list only grows. */
   readonly listOperations?: boolean | undefined;
@@ -24,13 +27,15 @@ export type AfterOperation = (operation: FileOperation, fileSystem: MemoryFileSy
 
 export interface CrashOptions {
   /**
-   * Which sectors written since a file's last sync reached the disk all the same; a number: with so many of the writes to
-   * it. Default none.
+   * Chooses the unsynced sectors that survive the crash. A number says how many of the sector's writes
+   * survive. By default none do.
    */
   readonly keep?: ((where: KeepWhere) => boolean | number) | undefined;
-  /** Which names changed since the directory's last sync are changed on the disk all the same. Default none. */
+  /** Chooses the unsynced changes of names that survive the crash. By default none do. */
   readonly keepName?: ((path: string) => boolean | number) | undefined;
-  /** Which files have their new size on the disk, with zeros where sectors are missing. Default none. */
+  /**
+   * Chooses the files whose new size survives the crash, with zeros for missing sectors. By default none do.
+   */
   readonly keepSize?: ((path: string) => boolean | number) | undefined;
   /** A choice as for `crashPoint()`, instead of the functions above. */
   readonly choice?: ArrayLike<number> | undefined;
@@ -39,16 +44,19 @@ export interface CrashOptions {
 export interface KeepWhere {
   readonly path: string;
   readonly sector: number;
-  /** How many writes to the sector no sync has followed. */
+  /** The number of writes to the sector since the last sync. */
   readonly versions: number;
 }
 
 export interface MemoryFileSystem extends FileSystemShape {
-  /** What the machine finds after it lost power now. This one goes on as if nothing had happened. */
+  /** Returns the file system that the machine would find after losing power now. This one is unaffected. */
   crash(options?: CrashOptions): MemoryFileSystem;
-  /** What the next process finds after this one was killed now: everything, synced or not, and no locks. */
+  /**
+   * Returns the file system that the next process would find after a kill now: all data, synced
+   * or not, and no locks.
+   */
   kill(): MemoryFileSystem;
-  /** Everything that a crash now may or may not leave, for whoever wants to try all of it. */
+  /** Describes every state that a crash could leave now, so that a test can try them all. */
   crashPoint(): CrashPoint;
   /** Every operation so far, in the order of their effects. */
   readonly operations: readonly FileOperation[];
@@ -56,11 +64,14 @@ export interface MemoryFileSystem extends FileSystemShape {
   paths(): string[];
   /** A copy of a file's content. */
   contents(path: string): Uint8Array;
-  /** Puts content on the disk behind everybody's back, as rot does; creates the file if need be. */
+  /**
+   * Replaces a file's content without a recorded operation, as corruption would. It creates the
+   * file if necessary.
+   */
   replace(path: string, bytes: Uint8Array): void;
   /** Flips one bit at rest. Bit 0 is the lowest of the first byte. */
   flip(path: string, bit: number): void;
-  /** Another disk was put in: no files, the directories are made anew by whoever needs them. */
+  /** Removes all files, as if the disk had been replaced. */
   wipe(): void;
   /**
    * Makes the next sync of a matching file fail with the code, as Linux does it: what it should have made durable counts
@@ -69,16 +80,20 @@ export interface MemoryFileSystem extends FileSystemShape {
   failSync(code: string, path?: RegExp): void;
   /** Bytes of all files that have a name. */
   readonly usedBytes: number;
-  /** As in the options; may be changed at any time. */
+  /** The option `capacityBytes`, which may be changed at any time. */
   capacityBytes: number;
-  /** As in the options; may be changed at any time. A copy made by a crash begins without. */
+  /**
+   * The option `afterOperation`, which may be changed at any time. A copy made by a crash does
+   * not inherit it.
+   */
   afterOperation: AfterOperation | undefined;
 }
 
 /**
- * Files in memory that lose in a crash what a disk may lose: writes are visible at once but durable only after `sync`,
- * creations, renames and removals only after `syncDirectory`. What was not synced may be lost, kept or kept in part, each
- * sector and each name for itself. Deterministic; nothing takes time. A crash costs little: what both have is shared.
+ * Files in memory that lose in a crash what a disk may lose: writes are visible at once but durable only
+ * after `sync`, creations, renames and removals only after `syncDirectory`. What was not synced may be lost,
+ * kept or kept in part, each sector and each name for itself. Deterministic; nothing takes time. A crash is
+ * cheap, because the copy shares unchanged data with the original.
  *
  * The idea is that of Pebble's and of LevelDB's strict in-memory file systems; the choice among what was not synced is
  * that of ALICE ("All File Systems Are Not Created Equal", OSDI 2014).
@@ -92,8 +107,9 @@ export function createMemoryFileSystem(options: MemoryFileSystemOptions = {}): M
 }
 
 /**
- * Its methods are functions of its own, so that what wraps it may copy them and replace some. A class, as crash copies are
- * made by the million: an object put together from parts takes fifty times as long.
+ * The port's methods are own properties, so that a wrapper can copy them and replace some. It
+ * is a class because crash copies are made by the million, and assembling an object from parts
+ * takes fifty times as long.
  */
 class DiskFileSystem implements MemoryFileSystem {
   readonly operations: FileOperation[] = [];
@@ -223,7 +239,7 @@ class DiskFileSystem implements MemoryFileSystem {
     return promised(() => this.#did(kind, path, effect));
   }
 
-  /** Runs one operation; a callback may look at the file system between the effect and its telling. */
+  /** Runs one operation, and calls `afterOperation` before returning its result. */
   #did<Result>(kind: FileOperationKind, path: string, effect: () => Result): Result {
     const result = effect();
     const { afterOperation } = this;

@@ -5,27 +5,27 @@ type Content = (Sector | undefined)[];
 /** One write to a sector that no sync has followed. */
 export interface SectorVersion {
   readonly content: Sector;
-  /** The file reaches at least so far if this version reached the disk. */
+  /** The file has at least this size if this version reached the disk. */
   readonly fileBytes: number;
 }
 
 /** A sector that the disk may hold in any of several versions. */
 export interface UnsyncedSector {
-  /** As of the last sync. Undefined: zeros. */
+  /** The content at the last sync. It is undefined for a sector of zeros. */
   readonly stable: Sector | undefined;
-  /** What was written since, in order; the last is what everybody sees. */
+  /** The writes since the last sync, in order. Readers see the last one. */
   readonly versions: SectorVersion[];
-  /** A sync of it failed: no later sync brings it to the disk, only a later write. */
+  /** Is true if a sync of the sector failed. Later syncs skip it until it is written again. */
   abandoned: boolean;
 }
 
-/** How much of what was not synced a crash leaves of one file. */
+/** Says how many of one file's unsynced changes survive a crash. */
 export interface FileChoice {
-  /** How many of its writes a sector got, 0 = none. */
+  /** Returns how many of a sector's writes reached the disk. */
   readonly versionsOf: (sector: number) => number;
-  /** The new size reached the disk, whatever became of the bytes: zeros where they did not. */
+  /** Is true if the new size reached the disk. Bytes that did not reach it read as zeros. */
   readonly size: boolean;
-  /** The emptying of an older content reached the disk. Implied by any sector. */
+  /** Is true if the truncation reached the disk. Any surviving sector implies that. */
   readonly truncation: boolean;
 }
 
@@ -34,17 +34,17 @@ export interface FileChoice {
  * shared, so a copy costs an array at most, and nothing while it is only read.
  */
 export class MemoryFile {
-  /** How many names lead to it. */
+  /** The number of names that lead to this file. */
   links = 0;
   #content: Content;
-  /** The array belongs to another file, too. */
+  /** Is true if another file shares the `#content` array. */
   #shared = false;
   #size: number;
   #stableSize: number;
   #unsynced = new Map<number, UnsyncedSector>();
-  /** What the disk holds if an emptying since the last sync did not reach it. */
+  /** The content that the disk holds if a truncation since the last sync did not reach it. */
   #truncated: { readonly content: Content; readonly size: number } | undefined;
-  /** Of the stable content; undefined until somebody asks. */
+  /** The hash sum of the synced content, which is computed on demand. */
   #stableSum: HashSum | undefined;
 
   constructor(content: Content = [], size = 0) {
@@ -64,7 +64,7 @@ export class MemoryFile {
     return this.#size;
   }
 
-  /** Of the stable content. */
+  /** The size of the synced content. */
   get stableSize(): number {
     return this.#truncated === undefined ? this.#stableSize : 0;
   }
@@ -123,7 +123,7 @@ export class MemoryFile {
     }
   }
 
-  /** Rot: whatever holds this bit now holds the other, synced or not. */
+  /** Flips one bit of the current content, synced or not, as bit rot would. */
   flip(bit: number): void {
     const byte = bit >>> 3;
     if (byte >= this.#size) throw new Error(`a file of ${this.#size} bytes has no bit ${bit}`);
@@ -164,12 +164,14 @@ export class MemoryFile {
     this.#truncated = undefined;
   }
 
-  /** A sync that failed as Linux fails: what is unsynced counts as written from now on, and never will be. */
+  /**
+   * Fails a sync as Linux does: the unsynced data counts as written from now on, but never reaches the disk.
+   */
   failSync(): void {
     for (const unsynced of this.#unsynced.values()) unsynced.abandoned = true;
   }
 
-  /** What a crash leaves. */
+  /** Returns the file as a crash with this choice would leave it. */
   afterCrash(choice: FileChoice): MemoryFile {
     if (this.isStable) {
       this.#shared = true;
@@ -191,7 +193,7 @@ export class MemoryFile {
     return new MemoryFile(content, size);
   }
 
-  /** @returns undefined if it is as before an emptying that did not reach the disk */
+  /** @returns undefined if a truncation did not reach the disk, so that the file has its earlier content */
   sizeAfterCrash({ versionsOf, size, truncation }: FileChoice): number | undefined {
     let reach = size ? this.#size : this.stableSize;
     let any = size || truncation || this.#truncated === undefined;
@@ -204,7 +206,7 @@ export class MemoryFile {
     return any ? reach : undefined;
   }
 
-  /** Sum of the stable sectors' hashes; the content before an emptying that is not synced is not in it. */
+  /** The sum of the synced sectors' hashes, without any content from before an unsynced truncation. */
   get stableSum(): HashSum {
     if (this.#stableSum === undefined) {
       const sum = { low: 0, high: 0 };
@@ -217,7 +219,7 @@ export class MemoryFile {
     return this.#stableSum;
   }
 
-  /** Likewise, of the content before the emptying. */
+  /** The hash sum and the size of the content before an unsynced truncation. */
   get sumBeforeTruncation(): HashSum & { readonly size: number } {
     const sum = { low: 0, high: 0, size: this.#truncated?.size ?? 0 };
     this.#truncated?.content.forEach((sector, index) => sector?.addTo(sum, index, 1));
@@ -244,7 +246,7 @@ export class MemoryFile {
     return content;
   }
 
-  /** Neighbours that lie in their chunk as they lie in the file are read in one piece. */
+  /** Finds a run of sectors that are also adjacent in their chunk, and so can be read in one piece. */
   #runFrom(
     sector: number,
     sectorMax: number,

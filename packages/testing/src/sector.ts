@@ -4,7 +4,10 @@ export const sectorBytes = 512;
 const wordsPerSector = sectorBytes / 4;
 const imul = Math.imul;
 
-/** What one write put down, laid on whole sectors. Never changed afterwards, so that any number of files may share it. */
+/**
+ * The bytes of one write, padded to whole sectors. A chunk never changes, so any number of
+ * files may share it.
+ */
 export class Chunk {
   readonly bytes: Uint8Array;
   #words: Uint32Array | undefined;
@@ -21,7 +24,7 @@ export class Chunk {
 /** The content of one sector: immutable. An absent one is all zeros. */
 export class Sector {
   readonly chunk: Chunk;
-  /** Byte of the chunk at which it begins. */
+  /** The offset in the chunk at which the sector begins. */
   readonly at: number;
   #hashed = false;
   #low = 0;
@@ -32,7 +35,10 @@ export class Sector {
     this.at = at;
   }
 
-  /** Adds what this sector, as the `index`-th of a file, counts for in the sum that is the file's hash. Zeros count nothing. */
+  /**
+   * Adds or subtracts this sector's part of a file's hash, given its `index` in the file. A
+   * sector of zeros adds nothing.
+   */
   addTo(sum: HashSum, index: number, sign: 1 | -1): void {
     if (!this.#hashed) this.#hash();
     if (this.#low === 0 && this.#high === 0) return;

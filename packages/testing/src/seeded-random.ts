@@ -1,18 +1,17 @@
 /** Randomness that one seed replays exactly; fits every `Random` port of this repository. */
 export interface SeededRandom {
-  /** 0 to 2^32 - 1. */
+  /** Returns an integer from 0 to 2^32 - 1. */
   uint32(): number;
-  /** 0 inclusive to 1 exclusive, 32 bits of it. */
+  /** Returns a number from 0 (inclusive) to 1 (exclusive), with 32 random bits. */
   float(): number;
-  /** An integer from 0 to `bound` - 1; `bound` from 1 to 2^32. */
+  /** Returns an integer from 0 to `bound` - 1. The bound must be from 1 to 2^32. */
   below(bound: number): number;
-  /** One element; the array must not be empty. */
+  /** Returns a random element. The array must not be empty. */
   pick<T>(from: readonly T[]): T;
-  /** `length` random bytes. */
   bytes(length: number): Uint8Array;
 }
 
-// Inside jest every read of a global costs many times what it costs in plain node.
+// Inside jest, reading a global costs many times as much as in plain Node.
 const { floor, imul } = Math;
 
 /**
@@ -25,7 +24,7 @@ export function createSeededRandom(seed: number): SeededRandom {
   let a = nextSeedWord();
   let b = nextSeedWord();
   let c = nextSeedWord();
-  let d = nextSeedWord() | 1; // the one state that never leaves itself is all zeros
+  let d = nextSeedWord() | 1; // an all-zero state would stay zero forever
 
   function uint32(): number {
     const result = imul(rotateLeft(imul(b, 5), 7), 9) >>> 0;

@@ -22,7 +22,7 @@ import { checkWatchEvents } from './watches/watch-events.js';
 import { checkWatchMarks } from './watches/watch-marks.js';
 
 export interface CheckOptions {
-  /** Violations told in words for each checker; all are counted. Default 20. */
+  /** Each checker describes at most this many violations, but counts all. Default 20. */
   readonly violationsMax?: number;
 }
 

@@ -8,7 +8,7 @@ import { isSameVersion, textOfVersion } from './version-order.js';
  * same newest record of every key, tombstones and expired records included. (Records are compared beside digests because a
  * digest may be blind.)
  *
- * Judged: each final state of a partition that another replica has one of.
+ * Judged: each replica's final state of a partition, against that of the first replica.
  */
 export function checkConvergent(history: IndexedHistory, findings: Findings): void {
   const partitions = new Map<number, FinalState[]>();

@@ -1,7 +1,7 @@
 import type { Operation, ReadOperation, Scan } from './history.js';
 import { textOfVersion } from './version-order.js';
 
-/** One line for people: what was asked, what was told, when. */
+/** Describes the request, the answer and the times in one line. */
 export function describeOperation(operation: Operation): string {
   const { id, client, key, level, beganMs, endedMs } = operation;
   const when = `#${id}, client ${client}, ${level}, ${beganMs.toFixed(3)}-${endedMs.toFixed(3)}`;

@@ -1,12 +1,18 @@
 import type { ReadOperation } from './history.js';
 import { isStrong, type KeyHistory } from './key-history.js';
 
-/** Of the reads (not at ONE) that began after a moment and saw something else than a given write: which ended first. */
+/**
+ * Finds the read that ended first among the strong reads that began after a given moment and
+ * did not see a given write.
+ */
 export class EarliestOthers {
   readonly #reads: readonly ReadOperation[];
-  /** For each read the write whose value it saw, -1 for none. */
+  /** Holds, for each read, the index of the write whose value it saw, or -1. */
   readonly #seen: Int32Array;
-  /** Of the reads from this index on: the one that ended first, and the first to end of those that saw another write. */
+  /**
+   * Among the reads from an index on, `#first` is the one that ended first, and `#second` the first to end
+   * that saw a different write.
+   */
   readonly #first: Int32Array;
   readonly #second: Int32Array;
 

@@ -2,7 +2,10 @@ import type { History, Operation } from './history.js';
 import type { UpdateOperation } from './updates/update-history.js';
 import type { WatchedChange } from './watches/watch-history.js';
 
-/** From this moment on, a key may lack what was written or read before: an operator gave up a majority of its replicas. */
+/**
+ * Marks the moment from which a key may lack what was written or read before, because an operator gave up a
+ * majority of its replicas.
+ */
 export interface Loss {
   readonly atMs: number;
   includes(key: string): boolean;
@@ -42,7 +45,10 @@ function weakened(history: History, losses: readonly Loss[]): History {
   };
 }
 
-/** What clients knew at that moment. The evidence is of the whole run, and is judged with the last era. */
+/**
+ * Cuts the history down to what clients knew at that moment. The evidence covers the whole run, and is judged
+ * with the last era.
+ */
 function cutAt(history: History, endMs: number): History {
   const operations = history.operations
     .filter(({ beganMs }) => beganMs <= endMs)

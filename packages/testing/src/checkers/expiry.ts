@@ -6,11 +6,11 @@ import type { KeyHistory } from './key-history.js';
 import { isSameVersion } from './version-order.js';
 
 /**
- * *Expiry*, at every level, as exact as the clocks of the run were: a put with a time to live is not found expired earlier
- * than so long after it began, nor alive later than so long after it was acknowledged, but for the tolerance that the
- * history names. (That what was once seen expired stays expired is *monotonic*.)
+ * *Expiry*, at every level: a put with a time to live is not found expired before that time has passed since
+ * it began, nor alive after that time has passed since it was acknowledged. Both bounds allow for the
+ * history's clock tolerance. (That an expired value stays expired is checked by *monotonic*.)
  *
- * Judged: each read whose version is of a put with a known time to live, in histories that name a tolerance.
+ * Judged: each read of a put with a known time to live, in histories that name a tolerance.
  */
 export function checkExpiry(history: IndexedHistory, findings: Findings): void {
   const toleranceMs = history.history.expiryToleranceMs;

@@ -1,7 +1,7 @@
 import type { Operation } from './history.js';
 import type { CheckerName, Violation } from './verdict.js';
 
-/** What one checker found; messages are written for the first few only. */
+/** Collects the violations that one checker finds. Only the first few get a message. */
 export class Findings {
   readonly violations: Violation[] = [];
   judged = 0;

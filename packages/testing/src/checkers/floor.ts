@@ -3,7 +3,7 @@ import type { IndexedHistory } from './indexed-history.js';
 import type { KeyHistory } from './key-history.js';
 import { compareVersions } from './version-order.js';
 
-/** The newest version of some kind so far, and the operation that it comes from. */
+/** Tracks the newest version seen so far, and the operation that it comes from. */
 export class Floor {
   version: Version | undefined;
   operation: Operation | undefined;
@@ -14,13 +14,13 @@ export class Floor {
     this.operation = operation;
   }
 
-  /** By every version of the write that a replica may hold. */
+  /** Raises the floor to the newest version of the write that a replica may hold. */
   raiseByStamps(write: WriteOperation): void {
     for (const { version, disowned } of write.stamps) if (!disowned) this.raise(version, write);
   }
 }
 
-/** The version that a read's answer stands for, if it tells one. */
+/** Returns the version in a read's answer, if it has one. */
 export function versionRead({ answer }: ReadOperation): Version | undefined {
   return answer?.kind === 'value' || answer?.kind === 'hidden' ? answer.version : undefined;
 }

@@ -1,7 +1,7 @@
 import type { Version, WriteOperation } from './history.js';
 import { compareVersions } from './version-order.js';
 
-/** Deletes and expiring puts in the order in which they began, with the newest version of all that began so far. */
+/** Lists deletes and expiring puts in the order in which they began, each with the newest version so far. */
 export class HidingWrites {
   readonly #beganMs: number[] = [];
   readonly #newest: Version[] = [];

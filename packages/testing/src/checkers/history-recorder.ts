@@ -28,11 +28,11 @@ export interface WriteStart {
   readonly client: number;
   readonly key: string;
   readonly level: Level;
-  /** Undefined = a delete. */
+  /** The value is undefined for a delete. */
   readonly value: string | undefined;
-  /** A put with a time to live. */
+  /** Is true for a put with a time to live. */
   readonly expires?: boolean;
-  /** Where it is known; it says that the put expires, too. */
+  /** The time to live, if it is known. A positive one implies `expires`. */
   readonly ttlMs?: number;
 }
 
@@ -42,26 +42,30 @@ export interface ReadStart {
   readonly level: Level;
 }
 
-/** A write that is being recorded. An operation that is never ended is one whose client never heard. */
+/**
+ * A write that is being recorded. An operation that is never ended counts as one whose client got no answer.
+ */
 export interface RecordedWrite {
   readonly id: number;
-  /** At any time, also after the end. The same version again (a ticket used twice) is one stamp. */
+  /**
+   * Records a stamp, even after the write has ended. A repeated version (a ticket used twice) counts once.
+   */
   stamped(version: Version, facts?: { readonly isTry: boolean }): void;
-  /** The attempt that these stamps belong to was answered `not applied`. */
+  /** Records that the attempt with these stamps was answered `not applied`. */
   disown(versions: readonly Version[]): void;
-  /** Once; `previous` defaults to `not-asked`. */
+  /** Ends the write, and may be called only once. `previous` defaults to `not-asked`. */
   ended(result: { outcome: Outcome; version?: Version | undefined; previous?: PreviousReport }): void;
 }
 
 export interface RecordedRead {
   readonly id: number;
-  /** Once; undefined = it failed. */
+  /** Ends the read, and may be called only once. The answer is undefined if the read failed. */
   ended(answer: ReadAnswer | undefined): void;
 }
 
 export interface RecordedScan {
   entry(entry: ScannedEntry): void;
-  /** Once. */
+  /** Ends the scan, and may be called only once. */
   ended(result: { complete: boolean }): void;
 }
 
@@ -71,31 +75,34 @@ export interface HistoryRecorder {
   update(start: UpdateStart): RecordedUpdate;
   lock(start: LockStart): RecordedLock;
   watch(start: WatchStart): RecordedWatch;
-  /** Of all keys. One that is never ended is no part of the history. */
+  /** Begins a scan of a range, or of all keys. A scan that is never ended is left out of the history. */
   scan(start: { client: number; level: Level; range?: ScannedRange | undefined }): RecordedScan;
   acknowledged(acknowledgement: Acknowledgement): void;
   appended(appended: Appended): void;
   final(state: FinalState): void;
   /** See `History.expiryToleranceMs`. */
   expiresWithin(toleranceMs: number): void;
-  /** So far; what is recorded later does not change it. */
+  /** Returns a snapshot of the history, which later events do not change. */
   history(): History;
 }
 
 export interface HistoryRecorderOptions {
-  /** Default false: see `History.purges`. */
+  /** See `History.purges`. Default false. */
   readonly purges?: boolean;
 }
 
-/** Simulated time of the whole run, in milliseconds; no node's clock. */
+/** Gives the simulated time of the whole run in milliseconds, not the time of any node. */
 export interface RecorderClock {
   nowMs(): number;
 }
 
-/** What lies between two events of one moment: far below any delay, far above the resolution of a double. */
+/**
+ * Simultaneous events are spaced this far apart: far below any delay, and far above the
+ * resolution of a double.
+ */
 const tieMs = 1e-6;
 
-/** Keeps a history while it happens. Events of one moment are told apart: those recorded first came first. */
+/** Records a history while it happens. Simultaneous events are ordered as they were recorded. */
 export function createHistoryRecorder(
   options: HistoryRecorderOptions,
   ports: { readonly clock: RecorderClock },

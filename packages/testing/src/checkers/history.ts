@@ -1,9 +1,9 @@
 /**
- * What a run of a key-value cluster looked like from outside, for the checkers: who asked for what when and what they were
- * told, and beside it the evidence that only an observer from above has. Nothing here knows of the code under test; a
- * version is two plain numbers.
+ * A history describes a run of a key-value cluster for the checkers: the clients' requests and answers with
+ * their times, and evidence that only an all-seeing observer has. Nothing here knows of the code under test;
+ * a version is two plain numbers.
  *
- * Rules for whoever records one:
+ * A recorder must follow these rules:
  *
  * - Time is one clock that no node sees (of the simulation, not of a node). An operation came before another if it ended
  *   strictly before the other began, so events of one moment need an order: `createHistoryRecorder` sees to it.
@@ -15,7 +15,7 @@
 import type { LockOperation, UpdateOperation } from './updates/update-history.js';
 import type { WatchHistory } from './watches/watch-history.js';
 
-/** Ordered by timestamp, then node. */
+/** Versions are ordered by timestamp, then by node. */
 export interface Version {
   readonly timestamp: number;
   readonly node: number;
@@ -26,7 +26,7 @@ export type Level = 'one' | 'quorum' | 'all' | 'linearizable';
 export type Operation = WriteOperation | ReadOperation;
 
 interface Common {
-  /** Unique within the history. */
+  /** The id is unique within the history. */
   readonly id: number;
   readonly client: number;
   readonly key: string;
@@ -38,20 +38,20 @@ interface Common {
 
 export interface WriteOperation extends Common {
   readonly kind: 'put' | 'delete';
-  /** Of a put, unique; undefined for a delete. */
+  /** The unique value of a put. A delete has none. */
   readonly value: string | undefined;
-  /** A put with a time to live: from some moment on it reads like a delete. */
+  /** Is true for a put with a time to live, which reads like a delete from some moment on. */
   readonly expires: boolean;
-  /** How long, where that is known; 0 = for ever. */
+  /** The time to live, if it is known. 0 means forever. */
   readonly ttlMs?: number | undefined;
   /**
-   * Every version under which a record of this operation may have been sent to a replica: of all attempts, rounds and
-   * coordinators, whether or not the client learnt of it. A ticket that nobody stored with is none.
+   * Every version under which a record of this operation may have been sent to a replica, in any attempt or
+   * round and by any coordinator, whether or not the client learnt of it. An unused ticket does not count.
    */
   readonly stamps: readonly Stamp[];
-  /** Over all attempts. */
+  /** The outcome of all attempts together. */
   readonly outcome: Outcome;
-  /** The acknowledged one, with `ok`. */
+  /** The acknowledged version, if the outcome is `ok`. */
   readonly version: Version | undefined;
   readonly previous: PreviousReport;
 }
@@ -60,20 +60,25 @@ export type Outcome = 'ok' | 'not-applied' | 'unknown';
 
 export interface Stamp {
   readonly version: Version;
-  /** Of an attempt that was answered `not applied`, whatever came of the operation: no replica may ever hold it. */
+  /**
+   * Is true if the stamp's attempt was answered `not applied`. No replica may ever hold it, whatever the
+   * operation's outcome.
+   */
   readonly disowned: boolean;
-  /** Given in a key's queue of updates: replicas may hold it though it never takes effect. */
+  /**
+   * Is true for a stamp from a key's queue of updates. Replicas may hold it even if it never takes effect.
+   */
   readonly isTry?: boolean;
 }
 
 export type PreviousReport =
   | { readonly kind: 'not-asked' | 'unknown' | 'none' }
-  /** `version` where the interface tells it. */
+  /** `version` is set only if the interface reports it. */
   | { readonly kind: 'value'; readonly value: string; readonly version: Version | undefined };
 
 export interface ReadOperation extends Common {
   readonly kind: 'get';
-  /** Undefined: it failed, and so says nothing. */
+  /** The answer is undefined if the read failed. */
   readonly answer: ReadAnswer | undefined;
 }
 
@@ -86,27 +91,30 @@ export type ReadAnswer =
   /** Not found, and the interface does not tell which of the two. */
   | { readonly kind: 'untold' };
 
-/** Keys of a scan that goes through them in order. Bounds are compared as texts, so keys have to be ASCII. */
+/** The keys that an ordered scan covers. Bounds are compared as strings, so keys have to be ASCII. */
 export interface ScannedRange {
   readonly prefix: string;
-  /** The scan began behind this key; empty = at the first, or the last one. */
+  /**
+   * The scan began after this key. If it is empty, the scan began at the first key, or at the
+   * last in reverse.
+   */
   readonly after: string;
   readonly reverse: boolean;
 }
 
-/** A client walks over keys. */
+/** One client's iteration over keys. */
 export interface Scan {
-  /** Unique among the scans of the history. */
+  /** The id is unique among the scans of the history. */
   readonly id: number;
   readonly client: number;
   readonly level: Level;
   readonly beganMs: number;
   readonly endedMs: number;
-  /** Undefined: all keys, in any order. */
+  /** Without a range the scan covers all keys, in any order. */
   readonly range?: ScannedRange | undefined;
-  /** It came to its end; else it failed after these entries. */
+  /** Is true if the scan reached its end, and false if it failed after these entries. */
   readonly complete: boolean;
-  /** In the order in which they came. */
+  /** The entries in the order in which they arrived. */
   readonly entries: readonly ScannedEntry[];
 }
 
@@ -116,22 +124,25 @@ export interface ScannedEntry {
   readonly version: Version;
 }
 
-/** Seen from above, not by a client. What is left out is not judged; `judged` of the verdict shows it. */
+/**
+ * Facts that only the simulation sees, and no client. Missing evidence is not judged, which `judged` in the
+ * verdict shows.
+ */
 export interface Evidence {
   /**
-   * Of each acknowledgement that a coordinator gave, whether or not it arrived: how many replicas held this version of
-   * the key or a newer one *on stable storage* at that moment, and how many its level asks for. Left out where
-   * durability is not `always`.
+   * Says for each acknowledgement of a coordinator, whether or not it arrived, how many replicas then held
+   * this version or a newer one *on stable storage*, and how many its level requires. It is left out unless
+   * durability is `always`.
    */
   readonly acknowledgements?: readonly Acknowledgement[];
   /** Every version that any replica ever appended to its log; repetitions do no harm. */
   readonly appended?: readonly Appended[];
-  /** Of each partition at each of its replicas, after the liveness phase. */
+  /** The state of each replica of each partition after the liveness phase. */
   readonly finals?: readonly FinalState[];
 }
 
 export interface Acknowledgement {
-  /** Id of the write. */
+  /** The id of the write. */
   readonly operation: number;
   readonly holders: number;
   readonly required: number;
@@ -145,33 +156,36 @@ export interface Appended {
 export interface FinalState {
   readonly partition: number;
   readonly replica: number;
-  /** Any text that is equal where the digests are. */
+  /** The digest as text. Equal digests must have equal text. */
   readonly digest: string;
-  /** Newest record of each key, tombstones and expired ones included. */
+  /** The newest record of each key, including tombstones and expired records. */
   readonly records: readonly FinalRecord[];
 }
 
 export interface FinalRecord {
   readonly key: string;
   readonly version: Version;
-  /** Undefined for a tombstone. */
+  /** A tombstone has no value. */
   readonly value: string | undefined;
-  /** It expired, and its value was dropped: other replicas may have it still. */
+  /** Is true if the record expired and its value was dropped. Other replicas may still have the value. */
   readonly isRemainder?: boolean;
 }
 
 export interface History {
   readonly operations: readonly Operation[];
   readonly evidence: Evidence;
-  /** Tombstones and expired records may have been purged: a key that nobody knows any more may have been deleted. */
+  /**
+   * Is true if tombstones and expired records may have been purged, so that a key that nobody
+   * knows may have been deleted.
+   */
   readonly purges?: boolean;
   readonly scans?: readonly Scan[];
   readonly updates?: readonly UpdateOperation[];
   readonly locks?: readonly LockOperation[];
   readonly watches?: readonly WatchHistory[];
   /**
-   * How much too early or too late a record may expire, given how far clocks were apart while this history was made. Left
-   * out: that is not judged.
+   * How much too early or too late a record may expire, given the clock skew during the run. Without it,
+   * expiry times are not judged.
    */
   readonly expiryToleranceMs?: number | undefined;
 }

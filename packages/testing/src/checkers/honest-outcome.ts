@@ -6,14 +6,14 @@ import type { KeyHistory } from './key-history.js';
 import { isSameVersion, textOfVersion } from './version-order.js';
 
 /**
- * *Honest outcome*, at every level: of a write answered `not applied`, and of an attempt answered so, nothing exists: no
- * replica ever appended one of its stamps, no read returned its value or version, no write reported it as the previous
- * value. And a write answered `ok` tells a version that it was stamped with.
+ * *Honest outcome*, at every level: a write or an attempt that was answered `not applied` leaves no trace: no
+ * replica ever appended one of its stamps, no read returned its value or version, no write reported it as the
+ * previous value. And a write answered `ok` tells a version that it was stamped with.
  *
  * Judged: each write that ended `ok` or `not applied`, and each attempt that was disowned.
  */
 export function checkHonestOutcome(history: IndexedHistory, findings: Findings): void {
-  /** Writes of which something, or all, was answered `not applied`: few. */
+  /** Collects the few writes that were answered `not applied`, as a whole or in one attempt. */
   const denied = new Set<WriteOperation>();
   for (const key of history.keys.values()) {
     for (const write of key.writes) {

@@ -1,4 +1,4 @@
-// What is judged.
+// Histories and their recorders.
 export type {
   Acknowledgement,
   Appended,
@@ -48,7 +48,7 @@ export type {
 } from './watches/watch-history.js';
 export type { RecordedWatch, WatchStart } from './watches/watch-recorder.js';
 
-// Judging it.
+// Checkers and verdicts.
 export { check, type CheckOptions } from './check.js';
 export {
   type CheckerFigures,
@@ -67,7 +67,7 @@ export { describeLock, describeUpdate } from './updates/describe-update.js';
 // Short histories of one register, judged by search.
 export { isLinearizable, isLinearizableByAllOrders, refereeOperationsMax } from './referee.js';
 
-// Histories to test checkers with: valid ones, what is wrong with them then, and short ones of either kind.
+// Generators of valid histories, corrupted histories and short arbitrary ones, to test the checkers with.
 export { generateHistory, type GenerateOptions } from './generator/generate-history.js';
 export { corruptHistory, type Corruption } from './generator/corrupt-history.js';
 export { generateRegister, type RegisterOptions } from './generator/generate-register.js';

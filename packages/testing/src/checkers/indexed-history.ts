@@ -3,11 +3,14 @@ import { isWrite, KeyHistory } from './key-history.js';
 import { plainOperationsOf } from './updates/plain-operations.js';
 import { readsOfWatches } from './watches/watch-reads.js';
 
-/** A history, prepared once for all checkers. Its keys have the updates and the events of watches too, as plain operations. */
+/**
+ * A history that is indexed once for all checkers. Its keys also list updates and watch events, converted to
+ * plain operations.
+ */
 export interface IndexedHistory {
   readonly history: History;
   readonly keys: ReadonlyMap<string, KeyHistory>;
-  /** For each appended version of the evidence the write that it belongs to. */
+  /** Holds, for each appended version of the evidence, the write that it belongs to. */
   readonly appendedWrites: readonly (WriteOperation | undefined)[];
   operation(id: number): Operation | undefined;
 }
@@ -31,7 +34,7 @@ export function indexHistory(history: History): IndexedHistory {
     keys,
     appendedWrites: appended.map(({ key, version }) => keys.get(key)?.writerOf(version)),
     operation: (id) => {
-      // Recorders number them in order; others may not.
+      // Our recorder numbers operations in order, but other sources may not.
       const atIndex = history.operations[id];
       if (atIndex?.id === id) return atIndex;
       byId ??= new Map(operations.map((operation) => [operation.id, operation]));

@@ -5,25 +5,25 @@ import { isTried } from './updates/plain-operations.js';
 import { compareVersions } from './version-order.js';
 import { VersionIndex } from './version-index.js';
 
-/** Globals taken once: in some test runners each access to one is slow. */
+/** These globals are read once, because each access is slow in some test runners. */
 const TextMap = Map<string, number>;
 const Integers = Int32Array;
 
 /** The operations on one key, sorted and indexed once for all checkers. */
 export class KeyHistory {
   readonly key: string;
-  /** In the order in which they began, as are `writes` and `reads`. */
+  /** All operations in the order in which they began. `writes` and `reads` have the same order. */
   readonly began: readonly Operation[];
-  /** Those that ended, in that order. */
+  /** The operations that ended, in the order in which they ended. */
   readonly ended: readonly Operation[];
   readonly writes: readonly WriteOperation[];
-  /** Those that were answered. */
+  /** The reads that were answered. */
   readonly reads: readonly ReadOperation[];
-  /** For each read the index of the write that its version belongs to; -1 if it tells none, or nobody's. */
+  /** Holds, for each read, the index of the write that has its version, or -1 if there is none. */
   readonly versionsRead: Int32Array;
-  /** For each read the index of the write that its value belongs to; -1 if it returned none, or nobody's. */
+  /** Holds, for each read, the index of the write that has its value, or -1 if there is none. */
   readonly valuesRead: Int32Array;
-  /** Versions that stamp more than one write: rule 17 forbids them. */
+  /** Pairs of writes that share a version, which rule 17 forbids. */
   readonly clashes: (readonly [WriteOperation, WriteOperation])[] = [];
   readonly #byVersion: VersionIndex;
   readonly #byValue = new TextMap();
@@ -53,19 +53,22 @@ export class KeyHistory {
     for (let index = 0; index < this.reads.length; index += 1) this.#resolve(this.reads[index]!, index);
   }
 
-  /** The write that was stamped so, disowned or not. */
+  /** Returns the write that has this stamp, even if the stamp is disowned. */
   writerOf(version: Version): WriteOperation | undefined {
     return this.writes[this.#byVersion.get(version)];
   }
 
-  /** One plain put at most, and any number of tries. */
+  /** Returns the writes of this value: at most one plain put, and any number of tries. */
   writersOfValue(value: string): readonly WriteOperation[] {
     const put = this.writes[this.#byValue.get(value) ?? -1];
     const tries = this.#triesByValue?.get(value) ?? [];
     return put === undefined ? tries : [put, ...tries];
   }
 
-  /** Whether a delete or an expiring put that began before then may have a version of at least this. */
+  /**
+   * Returns whether a delete or an expiring put that began before `beforeMs` may have a version
+   * of `atLeast` or above.
+   */
   mayBeHidden(atLeast: Version, beforeMs: number): boolean {
     this.#hiding ??= new HidingWrites(this.writes.filter(hides));
     const newest = this.#hiding.newestBefore(beforeMs);
@@ -97,7 +100,7 @@ export class KeyHistory {
   }
 }
 
-/** After it a key may be not found. */
+/** Returns whether a read after this write may find nothing. */
 export function hides({ kind, expires }: WriteOperation): boolean {
   return kind === 'delete' || expires;
 }
@@ -106,12 +109,12 @@ export function isWrite(operation: Operation): operation is WriteOperation {
   return operation.kind !== 'get';
 }
 
-/** The guarantees are about these among themselves (rule 23). */
+/** Returns whether the level is above ONE. The guarantees hold among such operations (rule 23). */
 export function isStrong({ level }: Pick<Operation, 'level'>): boolean {
   return level !== 'one';
 }
 
-/** Histories come sorted as a rule. */
+/** Sorts only if necessary, because histories usually arrive sorted. */
 function inOrderOfBeginning(operations: Operation[]): Operation[] {
   for (let index = 1; index < operations.length; index += 1) {
     if (operations[index]!.beganMs < operations[index - 1]!.beganMs) {

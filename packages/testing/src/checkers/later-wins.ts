@@ -15,10 +15,10 @@ import { compareVersions } from './version-order.js';
  * - every version that a read at these levels returned before it began;
  * - every stamp of every attempt of the same client's earlier writes at these levels whose outcome is unknown.
  *
- * So whatever still travels of an earlier write loses to it, whatever the clocks say. It is judged over stamps because
- * acknowledged versions alone hide two losses: an acknowledgement of an old stamp that arrives after a second one was
- * issued, and an abandoned attempt that comes back. Stamps of attempts answered `not applied` do not count: nothing of
- * them may exist, which *honest outcome* judges.
+ * So whatever is still in flight of an earlier write loses to it, whatever the clocks say. It is judged over
+ * stamps because acknowledged versions alone hide two losses: an acknowledgement of an old stamp that arrives
+ * after a second one was issued, and an abandoned attempt that comes back. Stamps of attempts answered `not
+ * applied` do not count: nothing of them may exist, which *honest outcome* judges.
  *
  * Judged: each acknowledged write at those levels that something came before.
  */
@@ -28,7 +28,7 @@ export function checkLaterWins(history: IndexedHistory, findings: Findings): voi
 
 function checkKey(key: KeyHistory, findings: Findings): void {
   const beaten = new Floor();
-  /** By client. */
+  /** Holds the newest stamp of unknown outcome for each client. */
   const abandoned = new Map<number, Floor>();
   sweep(key, {
     ended: (operation) => {

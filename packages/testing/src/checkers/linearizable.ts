@@ -7,10 +7,11 @@ import type { RegisterFigures } from './verdict.js';
 import { untoldConflicts, zoneConflicts } from './zones.js';
 
 /**
- * *Linearizable*: a key that is written at LINEARIZABLE only is a linearizable register for reads at QUORUM, ALL and
- * LINEARIZABLE: every write that took effect and every read can be given one moment between its beginning and its end, so
- * that each read returns what was written last before it. A delete writes nothing; an expiry is a delete at a moment that
- * nobody told; a write of unknown outcome took effect at any moment after it began, or never.
+ * *Linearizable*: a key that is written at LINEARIZABLE only is a linearizable register for reads at QUORUM,
+ * ALL and LINEARIZABLE: every write that took effect and every read can be given one moment between its
+ * beginning and its end, so that each read returns what was written last before it. A delete writes "no
+ * value"; an expiry is a delete at an unknown moment; a write of unknown outcome took effect at any moment
+ * after it began, or never.
  *
  * Keys written at QUORUM or ALL, too, are judged alike, but only reported: a put that is stamped twice may appear, be
  * overwritten and appear again. Keys with writes at ONE are left out.
@@ -43,7 +44,7 @@ function noFigures(): Figures {
 interface KeyContext {
   readonly purges: boolean;
   readonly figures: Figures;
-  /** Undefined = only count. */
+  /** Without findings, violations are only counted. */
   readonly findings: Findings | undefined;
 }
 

@@ -2,22 +2,22 @@ import type { History, Operation } from './history.js';
 import { indexHistory } from './indexed-history.js';
 import { isWrite } from './key-history.js';
 
-/** What a history consists of, so that a run can prove that it tested something. */
+/** Counts what a history contains, so that a run can prove that it tested something. */
 export interface HistoryFigures {
-  /** Updates and locks included. */
+  /** The number of operations, including updates and locks. */
   readonly operations: number;
-  /** Updates that were answered, and locks that were granted. */
+  /** The numbers of updates that were answered and of locks that were granted. */
   readonly updates: number;
   readonly locks: number;
   readonly writes: Readonly<Record<'ok' | 'not-applied' | 'unknown', number>>;
-  /** Reads that were answered. */
+  /** The number of reads that were answered. */
   readonly checkedReads: number;
-  /** Pairs of operations on one key, at least one of them a write, that overlapped in time. */
+  /** The number of pairs of overlapping operations on one key of which at least one is a write. */
   readonly concurrentPairs: number;
-  /** Scans, and what they told. */
+  /** The numbers of scans and of the entries that they returned. */
   readonly scans: number;
   readonly scannedEntries: number;
-  /** What watches told: `put` and `gone`, `synced`, and `stale`. */
+  /** The numbers of `put` and `gone` events, of `synced` events, and of `stale` events. */
   readonly watchEvents: number;
   readonly watchMarks: number;
   readonly watchGaps: number;

@@ -8,9 +8,9 @@ import { sweep } from './sweep.js';
 import { isSameVersion } from './version-order.js';
 
 /**
- * *Monotonic*: a read at QUORUM, ALL or LINEARIZABLE that began after another such read had ended returns no older
- * version, whoever wrote it at whatever level; and a version that a read found deleted or expired is not alive for a later
- * one.
+ * *Monotonic*: a read at QUORUM, ALL or LINEARIZABLE that began after another such read had ended returns no
+ * older version, no matter which client wrote it at which level; and a version that a read found deleted or
+ * expired is not alive for a later one.
  *
  * Judged: each answered read at those levels against the newest version told by reads that ended before it began.
  */
@@ -20,7 +20,10 @@ export function checkMonotonic(history: IndexedHistory, findings: Findings): voi
 
 function checkKey(history: IndexedHistory, key: KeyHistory, findings: Findings): void {
   const seen = new Floor();
-  /** Newest version found hidden. An older one that comes back is older than what was read, too. */
+  /**
+   * Tracks the newest version that was found hidden. If an older one reappears, the check
+   * against `seen` catches it.
+   */
   const hidden = new Floor();
   const isTold = (operation: Operation): operation is ReadOperation =>
     !isWrite(operation) && isStrong(operation) && operation.answer !== undefined;

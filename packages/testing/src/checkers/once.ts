@@ -13,9 +13,10 @@ import { isSameVersion, textOfVersion } from './version-order.js';
  * value, something else, the value); no replica appends it, and no read returns it, under two versions. (Replicas may append
  * several tries of a write that queued with updates; only one of them may take effect.)
  *
- * A put at QUORUM or ALL may do so while it runs: it is stamped twice, and somebody may write in between. Here the
- * something else has to be read by a read that began after the put was acknowledged. What happened before is counted in
- * `returnsWhileRunning`; a put of unknown outcome counts as still running.
+ * A put at QUORUM or ALL may do so while it runs: it is stamped twice, and somebody may write
+ * in between. For such a put it is a violation only if the other value was seen by a read that
+ * began after the put was acknowledged. Earlier cases are counted in `returnsWhileRunning`; a
+ * put of unknown outcome counts as still running.
  *
  * Judged: each write at LINEARIZABLE that was stamped, each put at QUORUM or ALL that was read.
  */
@@ -99,7 +100,10 @@ function checkReturns(key: KeyHistory, findings: Findings): number {
   return returns;
 }
 
-/** What reads saw of each write, by its index: the first and the last of them to begin (-1: none), when the first ended. */
+/**
+ * Holds, for each write, the first and last read to begin that saw it (or -1), and the earliest
+ * end of such a read.
+ */
 interface Sightings {
   readonly firstRead: Int32Array;
   readonly lastRead: Int32Array;

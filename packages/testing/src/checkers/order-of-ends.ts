@@ -1,8 +1,8 @@
 import type { Operation } from './history.js';
 
 /**
- * Operations that ended, in the order in which they did, given all in the order in which they began. A heap holds those
- * that run: few at any time, so that this costs far less than sorting.
+ * Takes operations sorted by their beginning, and returns those that ended, sorted by their end. A heap holds
+ * the running ones. They are few at any time, so this costs far less than sorting.
  */
 export function inOrderOfEnd(began: readonly Operation[]): Operation[] {
   const ended: Operation[] = [];

@@ -17,7 +17,10 @@ interface State {
   readonly expired: boolean;
 }
 
-/** Operations of one key, judged as `linearizable` describes. Throws for more than `refereeOperationsMax`. */
+/**
+ * Judges the operations of one key as `checkLinearizable` describes. Throws for more than
+ * `refereeOperationsMax`.
+ */
 export function isLinearizable(operations: readonly Operation[]): boolean {
   const relevant = operations.filter(takesPart);
   if (relevant.length > refereeOperationsMax) throw new Error(`${relevant.length} operations are too many`);
@@ -46,7 +49,10 @@ export function isLinearizable(operations: readonly Operation[]): boolean {
   return search(0, { write: undefined, expired: false });
 }
 
-/** The same question by trying all orders: for a handful of operations. */
+/**
+ * Answers the same question as `isLinearizable` by trying all orders, which is feasible for a
+ * handful of operations.
+ */
 export function isLinearizableByAllOrders(operations: readonly Operation[]): boolean {
   const extend = (left: readonly Operation[], state: State): boolean => {
     if (!left.some(mustHappen)) return true;
@@ -60,7 +66,7 @@ export function isLinearizableByAllOrders(operations: readonly Operation[]): boo
   return extend(operations.filter(takesPart), { write: undefined, expired: false });
 }
 
-/** The state after it, or undefined if it cannot happen in this one. */
+/** Returns the state after the operation, or undefined if it cannot happen in this state. */
 function apply(operation: Operation, state: State): State | undefined {
   if (operation.kind !== 'get') return { write: operation, expired: false };
   return readable(operation, state);

@@ -5,9 +5,10 @@
  * version that hides the key, so a delete is a write of a unique nothing, and the reads hidden by it are its reads. A key
  * that nobody knew shows the initial state, which is a cluster of its own, written before everything.
  *
- * An expiring put becomes a second, unasked write of nothing at a moment that nobody told. It takes effect only on the
- * value itself, so no other write may lie between: value, reads of it, expiry and hidden reads are one contiguous stretch
- * of the order, hence one cluster, with one rule inside it: no read sees the value after one that had ended saw it hidden.
+ * An expiring put becomes a second, unasked write of nothing at an unknown moment. It takes effect only on
+ * the value itself, so no other write may lie between: value, reads of it, expiry and hidden reads are one
+ * contiguous stretch of the order, hence one cluster, with one rule inside it: no read sees the value after
+ * one that had ended saw it hidden.
  *
  * A write of unknown outcome takes effect at any moment after it began, or never: with reads it is a cluster without an
  * end of its own, without reads it is left out. Failed reads, reads at ONE and writes answered `not applied` are left out.
@@ -18,12 +19,12 @@ import type { ReadOperation, WriteOperation } from './history.js';
 import { hides, isStrong, type KeyHistory } from './key-history.js';
 
 export interface Cluster {
-  /** Undefined = the initial state. */
+  /** The write is undefined for the initial state. */
   readonly write: WriteOperation | undefined;
-  /** When the first of its operations ended, and which that is. */
+  /** The operation of the cluster that ended first, and its end. */
   firstEndedMs: number;
   firstEnded: WriteOperation | ReadOperation | undefined;
-  /** When the last of its operations began, and which that is. */
+  /** The operation of the cluster that began last, and its beginning. */
   lastBeganMs: number;
   lastBegan: WriteOperation | ReadOperation | undefined;
   reads: number;
@@ -74,7 +75,10 @@ export function registerClusters(key: KeyHistory, { purges }: { purges: boolean 
   return { clusters, untold, contradictions };
 }
 
-/** By its value if the read returned one, else by the version that hid the key. */
+/**
+ * Finds the write that a read saw: by its value if it returned one, otherwise by the version
+ * that hid the key.
+ */
 function writeSeenBy(key: KeyHistory, index: number): number {
   if (key.reads[index]!.answer?.kind === 'value') return key.valuesRead[index]!;
   const write = key.versionsRead[index]!;

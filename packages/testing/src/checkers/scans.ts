@@ -83,7 +83,7 @@ function wrongEntry(
   return writer.value === entry.value ? undefined : 'that version has another value';
 }
 
-/** Scans in the order in which they began, beside what was known of the key by then. */
+/** Compares each scan, in the order in which they began, with what was known of the key by then. */
 function checkKey(key: KeyHistory, scans: readonly JudgedScan[], findings: Findings): void {
   const known = new Floor();
   const hidden = new Floor();

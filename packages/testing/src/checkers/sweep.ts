@@ -7,8 +7,9 @@ export interface SweepVisitor {
 }
 
 /**
- * Walks the operations of a key in the order in which they began; before each, every operation that ended strictly before
- * that moment is told once. So a checker keeps one running maximum instead of comparing all pairs.
+ * Visits the operations of a key in the order in which they began. Before each, it reports once
+ * every operation that ended strictly earlier. So a checker can keep a running maximum instead
+ * of comparing all pairs.
  */
 export function sweep({ began, ended }: KeyHistory, visitor: SweepVisitor): void {
   let next = 0;

@@ -1,4 +1,4 @@
-/** Those that have something to judge in a history without updates and watches. */
+/** The checkers that have something to judge in a history without updates and watches. */
 export const plainCheckerNames = [
   'durable',
   'visible',
@@ -30,14 +30,17 @@ export interface Violation {
   readonly checker: CheckerName;
   /** What was promised and what was seen, with versions and times. */
   readonly message: string;
-  /** Undefined where it is about a partition. */
+  /** The key is undefined if the violation concerns a whole partition. */
   readonly key: string | undefined;
-  /** Ids of the operations that contradict each other; empty where it is about replicas. */
+  /**
+   * The ids of the operations that contradict each other. The list is empty if the violation
+   * concerns replicas.
+   */
   readonly operations: readonly number[];
 }
 
 export interface CheckerFigures {
-  /** Facts that were held against the statement: 0 means that the checker proved nothing. */
+  /** The number of facts that were checked. If it is 0, the checker proved nothing. */
   readonly judged: number;
   readonly violations: number;
 }
@@ -49,18 +52,28 @@ export interface RegisterFigures {
   readonly clusters: number;
   readonly violatingKeys: number;
   readonly violatingClusters: number;
-  /** Reads that found nothing and do not tell why: judged by what is certain only. */
+  /**
+   * The number of reads that found nothing and do not say why. Only certain conclusions are drawn from them.
+   */
   readonly untoldReads: number;
 }
 
 export interface Verdict {
-  /** Of each checker the first `violationsMax`; `figures` counts all. */
+  /** The first `violationsMax` violations of each checker. `figures` counts all of them. */
   readonly violations: readonly Violation[];
   readonly figures: Readonly<Record<CheckerName, CheckerFigures>>;
-  /** Keys written at LINEARIZABLE only: each violation here is one of the verdict. */
+  /**
+   * Covers the keys that are written only at LINEARIZABLE. Each violation here also counts in the verdict.
+   */
   readonly linearizable: RegisterFigures;
-  /** The other keys without writes at ONE: reported only, because QUORUM does not promise it. */
+  /**
+   * Covers the other keys without writes at ONE. It is only informative, because QUORUM does not promise
+   * linearizability.
+   */
   readonly quorum: RegisterFigures;
-  /** Values of QUORUM and ALL that were seen, overwritten and seen again while their put ran: allowed, reported. */
+  /**
+   * Counts the values of QUORUM and ALL puts that were seen, overwritten and seen again while their put ran,
+   * which is allowed.
+   */
   readonly returnsWhileRunning: number;
 }

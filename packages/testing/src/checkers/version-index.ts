@@ -5,8 +5,8 @@ const Timestamps = Float64Array;
 const Integers = Int32Array;
 
 /**
- * Which write a version belongs to, by open addressing in plain arrays: with a million versions a Map of doubles costs
- * several times as much. Writes are named by small integers, nobody is -1.
+ * Maps versions to the indexes of their writes, or to -1. It uses open addressing in plain arrays, because
+ * with a million versions a Map of doubles costs several times as much.
  */
 export class VersionIndex {
   readonly #mask: number;
@@ -32,7 +32,7 @@ export class VersionIndex {
     return -1;
   }
 
-  /** The first write of a version stays its write; returns whose version it is. */
+  /** Adds a version unless it has a write already. Returns the write that the version belongs to. */
   add({ timestamp, node }: Version, write: number): number {
     let slot = this.#slotOf(timestamp, node);
     while (this.#writes[slot]! >= 0) {
@@ -45,7 +45,10 @@ export class VersionIndex {
     return write;
   }
 
-  /** Timestamps may be milliseconds in their upper bits and zeros below: every bit has to reach every bit (MurmurHash3). */
+  /**
+   * Mixes all bits (MurmurHash3), because timestamps may have milliseconds in their upper bits
+   * and only zeros below.
+   */
   #slotOf(timestamp: number, node: number): number {
     let mixed =
       (timestamp | 0) ^ imul((timestamp / 0x1_0000_0000) | 0, 0x27d4_eb2f) ^ imul(node | 0, 0x9e37_79b1);

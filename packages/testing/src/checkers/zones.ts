@@ -21,13 +21,13 @@ import type { ReadOperation } from './history.js';
 import { hides } from './key-history.js';
 import type { Cluster } from './register-clusters.js';
 
-/** `within` is a forward zone; the two cannot be ordered. */
+/** Two clusters that cannot be ordered. `within` has a forward zone. */
 export interface ZoneConflict {
   readonly cluster: Cluster;
   readonly within: Cluster;
 }
 
-/** At most one conflict for each cluster; none if and only if the clusters can be ordered. */
+/** Returns at most one conflict for each cluster, and none if and only if the clusters can be ordered. */
 export function zoneConflicts(clusters: readonly Cluster[]): ZoneConflict[] {
   const { forward, backward } = split(clusters);
   const conflicts: ZoneConflict[] = [];
@@ -79,7 +79,7 @@ function split(clusters: readonly Cluster[]): { forward: Cluster[]; backward: Cl
   return { forward, backward };
 }
 
-/** Asked with growing starts: of the forward zones that began before, the one that reaches furthest. */
+/** Finds the forward zone that contains an interval. It must be queried in ascending order of `startMs`. */
 class Surrounding {
   readonly #forward: readonly Cluster[];
   #next = 0;

@@ -27,7 +27,7 @@ interface Words {
 }
 
 export interface WriteWords extends Words {
-  /** Undefined = a delete. */
+  /** The value is undefined for a delete. */
   readonly value?: string;
   readonly stamps?: readonly number[];
   /** Default: the last stamp. */

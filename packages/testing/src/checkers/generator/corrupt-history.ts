@@ -17,8 +17,9 @@ export interface Corruption {
 }
 
 /**
- * One fact of a history made wrong at random, for tests of checkers. Not every corruption contradicts a guarantee: a stale
- * answer to a read that ran beside the write is as good as the right one. Undefined if there is nothing to corrupt.
+ * Falsifies one random fact of a history, to test the checkers. Not every corruption breaks a
+ * guarantee: a stale answer to a read that overlapped the write is also valid. Returns
+ * undefined if there is nothing to corrupt.
  */
 export function corruptHistory(history: History, random: SeededRandom): Corruption | undefined {
   const name = random.pick(Object.keys(corruptions) as CorruptionName[]);

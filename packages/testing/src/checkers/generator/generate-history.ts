@@ -1,8 +1,9 @@
 /**
- * Valid histories, for tests of checkers: what clients may see of a store that is right. The store is one atomic cell a
- * key that keeps the newest version; around it are coordinators with skewed clocks that stamp twice if they have to, die,
- * and leave stragglers; clients that give up, retry and remember; expiries; tickets; and operations at ONE, which see and
- * leave whatever they like. Nothing in it is simulated but the order of things, so a hundred thousand take seconds.
+ * Generates valid histories to test the checkers with: what clients may see of a correct store. The store has
+ * one atomic cell per key, which keeps the newest version; around it are coordinators with skewed clocks that
+ * stamp twice if they have to, die, and leave stragglers; clients that give up, retry and remember; expiries;
+ * tickets; and operations at ONE, which may see and leave anything. Nothing in it is simulated but the order
+ * of things, so a hundred thousand take seconds.
  */
 import { createSeededRandom, type SeededRandom } from '../../seeded-random.js';
 import { createHistoryRecorder } from '../history-recorder.js';
@@ -13,17 +14,17 @@ import { GeneratedStore } from './generated-store.js';
 
 export interface GenerateOptions {
   readonly seed: number;
-  /** Default 4. */
+  /** The number of clients. Default 4. */
   readonly clients?: number;
-  /** Of each client, default 8. */
+  /** Default 8. */
   readonly operationsPerClient?: number;
-  /** Default: one or two, by seed. */
+  /** The number of keys. By default the seed chooses one or two. */
   readonly keys?: number;
-  /** Of writes; default: by key and seed. */
+  /** The levels that writes use. By default the seed chooses them for each key. */
   readonly writeLevels?: readonly Level[];
 }
 
-/** The same history for the same options. */
+/** Generates a valid history. The same options always give the same history. */
 export function generateHistory(options: GenerateOptions): History {
   const random = createSeededRandom(options.seed);
   const keyCount = options.keys ?? 1 + random.below(2);
@@ -62,7 +63,7 @@ const levelMixes: readonly (readonly Level[])[] = [
   ['quorum', 'linearizable', 'one'],
 ];
 
-/** One step of one task after the other, in random order, until none is left. */
+/** Runs single steps of randomly chosen tasks until all have finished. */
 function run(tasks: Task[], store: GeneratedStore, random: SeededRandom): void {
   const stepMs = random.pick([0, 0.5, 1]);
   while (tasks.length > 0) {

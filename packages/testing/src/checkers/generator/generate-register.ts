@@ -4,13 +4,16 @@ import type { Operation, ReadAnswer, WriteOperation } from '../history.js';
 export interface RegisterOptions {
   readonly seed: number;
   readonly operations: number;
-  /** Reads that found nothing and do not tell why. Default false. */
+  /** Includes reads that found nothing and do not say why. Default false. */
   readonly untold?: boolean;
 }
 
 const key = 'register';
 
-/** A short history of one register, as likely right as wrong: any operations, times and answers. */
+/**
+ * Generates a short history of one register with arbitrary operations, times and answers. It is as likely to
+ * be valid as invalid.
+ */
 export function generateRegister(options: RegisterOptions): Operation[] {
   const random = createSeededRandom(options.seed);
   const momentsMax = random.pick([4, 8, 16]);

@@ -16,23 +16,26 @@ export interface ClientOptions {
   readonly number: number;
   readonly operations: number;
   readonly keys: readonly string[];
-  /** Of writes, by key: how each key is written. */
+  /** Returns the levels at which a key is written. */
   readonly levelsOf: (key: string) => readonly Level[];
   readonly expiringShare: number;
 }
 
-/** Longer than the clocks' skew. */
+/** The window is longer than the clocks' skew. */
 const stampWindowMs = 80;
 
 const scanShare = 0.1;
 
 const readLevels: readonly Level[] = ['quorum', 'quorum', 'all', 'linearizable', 'one'];
 
-/** One application: one operation after the other, and for each key what rule 11 makes a client remember. */
+/**
+ * Models one application. It runs operations one after the other, and remembers for each key what rule 11
+ * requires of a client.
+ */
 export class GeneratedClient {
   readonly #world: World;
   readonly #options: ClientOptions;
-  /** The largest stamp that an attempt of unknown outcome may still get. */
+  /** Holds, for each key, the largest stamp that an attempt of unknown outcome may still get. */
   readonly #ceilings = new Map<string, number>();
   #written = 0;
 
@@ -52,7 +55,7 @@ export class GeneratedClient {
     }
   }
 
-  /** Each key at a moment of its own, in any order. */
+  /** Reads each key at a different moment, in any order. */
   *#scan(): Task {
     const { store, random, recorder, lostShare } = this.#world;
     const level = random.pick(['quorum', 'all', 'one'] as const);
@@ -100,7 +103,7 @@ export class GeneratedClient {
     );
   }
 
-  /** Undefined: the client died with the operation, as far as anybody can tell. */
+  /** Returns undefined if the client dies during the operation. */
   *#attempts(intent: Intent): Generator<undefined, AttemptResult | undefined> {
     const { random } = this.#world;
     const { key, level } = intent;
@@ -119,7 +122,7 @@ export class GeneratedClient {
         result = yield* this.#wait(attempt, coordinate(this.#world, attempt));
       }
       if (result.kind === 'ok') {
-        // A write at ONE proves nothing about what is still under way.
+        // A write at ONE proves nothing about attempts that are still in flight.
         if (level !== 'one') this.#ceilings.delete(key);
         return result;
       }
@@ -140,7 +143,7 @@ export class GeneratedClient {
     return { above: this.#ceilings.get(key) ?? 0, notAfter };
   }
 
-  /** Stamped above everything that a quorum knows. */
+  /** Issues a ticket above every version that a quorum knows. */
   #ticket({ intent: { key }, above, notAfter }: Attempt): Version | undefined {
     const { store } = this.#world;
     const known = store.newest.get(key)?.version.timestamp ?? 0;
@@ -151,7 +154,7 @@ export class GeneratedClient {
     return this.#wait(attempt, storeWithTicket(this.#world, attempt, ticket, isFirst));
   }
 
-  /** Until the answer comes, or its time is over: then the attempt may go on by itself. */
+  /** Waits for the answer or a timeout. After a timeout the attempt may continue on its own. */
   *#wait(attempt: Attempt, task: Task): Generator<undefined, AttemptResult> {
     const { random, start } = this.#world;
     start(task);

@@ -3,14 +3,14 @@ import type { Level, PreviousReport, Version } from '../history.js';
 import type { HistoryRecorder, RecordedWrite } from '../history-recorder.js';
 import type { GeneratedRecord, GeneratedStore, StampBounds } from './generated-store.js';
 
-/** Something that goes on: after each step others may take theirs. */
+/** A concurrent activity. Other tasks may run after each of its steps. */
 export type Task = Generator<undefined, void>;
 
 export interface World {
   readonly store: GeneratedStore;
   readonly random: SeededRandom;
   readonly recorder: HistoryRecorder;
-  /** Of attempts whose coordinator or reply is lost. */
+  /** The fraction of attempts whose coordinator or reply is lost. */
   readonly lostShare: number;
   readonly start: (task: Task) => void;
 }
@@ -42,7 +42,10 @@ export function chance(random: SeededRandom, share: number): boolean {
   return random.float() < share;
 }
 
-/** A put or delete without a ticket, as a coordinator of the default mode goes about it: at most two stamps. */
+/**
+ * Models how a coordinator in the default mode runs a put or delete without a ticket. It stamps
+ * at most twice.
+ */
 export function* coordinate(world: World, attempt: Attempt): Task {
   const { store, random } = world;
   const { intent } = attempt;
@@ -87,7 +90,7 @@ export function* coordinate(world: World, attempt: Attempt): Task {
   acknowledge(world, attempt, { version: second, previous: spreadEarly ? unknownPrevious : previous });
 }
 
-/** Stores with a ticket; `first`: nobody stored with it before. */
+/** Stores a write with a ticket. `first` says that the ticket has not been used before. */
 export function* storeWithTicket(world: World, attempt: Attempt, ticket: Version, first: boolean): Task {
   const { store, random } = world;
   const { intent } = attempt;
@@ -116,7 +119,7 @@ function recordOf({ store }: World, { write, key, value, ttlMs }: Intent, versio
   return { write, key, value, version, expiresAtMs: ttlMs > 0 ? store.nowMs + ttlMs : Infinity };
 }
 
-/** The coordinator dies: what it has sent may arrive at any time, or never. */
+/** Decides whether the coordinator dies. What it has sent may then arrive at any time, or never. */
 function isLost(world: World, record: GeneratedRecord): boolean {
   if (!chance(world.random, world.lostShare)) return false;
   if (chance(world.random, 0.6)) world.start(straggler(world, record));

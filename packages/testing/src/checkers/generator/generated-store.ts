@@ -8,9 +8,9 @@ export interface GeneratedRecord {
   readonly key: string;
   readonly write: RecordedWrite;
   readonly version: Version;
-  /** Undefined = a tombstone. */
+  /** The value is undefined for a tombstone. */
   readonly value: string | undefined;
-  /** Infinity = never. */
+  /** The time is Infinity if the record never expires. */
   readonly expiresAtMs: number;
 }
 
@@ -19,10 +19,13 @@ export interface StampBounds {
   readonly notAfter: number;
 }
 
-/** Timestamps a millisecond. */
+/** The number of timestamps in one millisecond. */
 export const ticksPerMs = 16;
 
-/** One atomic cell a key that keeps the newest version, and coordinators with skewed clocks that stamp for it. */
+/**
+ * Models a store with one atomic cell per key, which keeps the newest version, and coordinators that stamp
+ * with skewed clocks.
+ */
 export class GeneratedStore {
   nowMs = 0;
   readonly newest = new Map<string, GeneratedRecord>();
@@ -40,7 +43,7 @@ export class GeneratedStore {
     this.#issued = this.#skewsMs.map(() => 0);
   }
 
-  /** By any coordinator; undefined if it may not stamp within the bounds. */
+  /** Lets a random coordinator issue a version. Returns undefined if it cannot stay within the bounds. */
   stamp({ above, notAfter }: StampBounds): Version | undefined {
     const node = this.#random.below(this.#skewsMs.length);
     const wall = Math.floor((1_000 + this.nowMs - this.#skewsMs[node]!) * ticksPerMs);
@@ -50,7 +53,7 @@ export class GeneratedStore {
     return { timestamp, node: node + 1 };
   }
 
-  /** Some replica holds it; no quorum shows it yet. */
+  /** Stores the record on some replica, where no quorum sees it yet. */
   append(record: GeneratedRecord): void {
     const known = this.#everything.get(record.key);
     if (known === undefined) this.#everything.set(record.key, [record]);
@@ -80,7 +83,7 @@ export class GeneratedStore {
     return this.#answer(this.newest.get(key));
   }
 
-  /** What one replica may say. */
+  /** Returns an answer that a single replica might give. */
   readOne(key: string): ReadAnswer {
     const known = this.#everything.get(key) ?? [];
     return this.#answer(

@@ -73,7 +73,7 @@ const ruledOut = 'took effect, though its client was told otherwise';
 interface Surroundings {
   readonly key: KeyHistory;
   readonly purges: boolean;
-  /** What took effect last before it. */
+  /** The write that took effect just before this one. */
   readonly previous: Stamped | undefined;
 }
 

@@ -7,9 +7,10 @@ import { counterOf } from './update-function.js';
 import type { UpdateOperation } from './update-history.js';
 
 /**
- * *Counters*: on a key that only increments change, and that never expires, every sum that an increment or a strong read tells
- * lies between two bounds. It has all increments that were acknowledged before, and at most those that had begun and were not
- * answered `not applied`. This needs no tries, so it also judges a history of real processes.
+ * *Counters*: on a key that only increments change, and that never expires, every sum that an increment or a
+ * strong read tells lies between two bounds. It includes all increments that were acknowledged before, and at
+ * most those that had begun and were not answered `not applied`. This needs no tries, so it also judges a
+ * history of real processes.
  *
  * Judged: each such sum.
  */

@@ -7,7 +7,7 @@ import type {
   UpdateRequest,
 } from './update-history.js';
 
-/** One line for people: what was asked, what was told, what was tried, when. */
+/** Describes the request, the answer, the tries and the times in one line. */
 export function describeUpdate(update: UpdateOperation): string {
   const { key, request, outcome, answer, tries } = update;
   const told = answer === undefined ? outcome : describeAnswer(answer);

@@ -34,7 +34,10 @@ export function byVersion(a: Stamped, b: Stamped): number {
   return compareVersions(a.version, b.version);
 }
 
-/** Whether an update's client was told that this try is not what came of it. Only a touch may be repeated. */
+/**
+ * Returns whether the client's answer says that this write or try did not take effect. Only a
+ * touch may be repeated.
+ */
 export function isRuledOut(write: WriteOperation): boolean {
   if (!isTried(write) || write.outcome === 'ok') return write.outcome === 'not-applied';
   const { outcome, request } = write.update;

@@ -7,11 +7,11 @@ import type { LockOperation } from './update-history.js';
  * *Fencing*: no two grants of a lock have the same token, and a lock that was asked for after another was granted has a higher
  * one. Where the history tells how long holders relied on their leases, each had stopped before a higher token was granted.
  *
- * Judged: each grant that has one with a higher token.
+ * Judged: each grant for which another grant has a higher token.
  */
 export function checkFencing({ locks = [] }: History, findings: Findings): void {
   const granted = locks.filter(({ token }) => token !== undefined).sort((a, b) => b.token! - a.token!);
-  /** By key, among the higher tokens: the lowest, and the one that was granted first. */
+  /** Holds two of each key's grants with higher tokens: the lowest, and the one that was granted first. */
   const higher = new Map<string, Higher>();
   for (const lock of granted) {
     const above = higher.get(lock.key);

@@ -1,6 +1,7 @@
 /**
- * Updates in the terms of plain operations, so that every checker judges them too. Each try is a write of its own, and only the
- * try that was answered is acknowledged. What an update found under its key is a strong read.
+ * Converts updates to plain operations, so that every checker judges them too. Each try is a
+ * write of its own, and only the try that was answered is acknowledged. What an update found
+ * under its key is a strong read.
  */
 import type { History, Operation, ReadAnswer, ReadOperation, Scan, WriteOperation } from '../history.js';
 import { isSameVersion } from '../version-order.js';
@@ -15,7 +16,10 @@ export function isTried(write: WriteOperation): write is TriedWrite {
   return 'tried' in write;
 }
 
-/** They have the id of their update. Entries of strong scans are among them, as reads, once an update has been answered. */
+/**
+ * The resulting operations have the id of their update. Once an update has been answered, the entries of
+ * strong scans are included as reads.
+ */
 export function plainOperationsOf({ updates = [], scans = [] }: History): Operation[] {
   const allowedMs = updates.reduce(
     (first, { outcome, endedMs }) => (outcome === 'ok' ? Math.min(first, endedMs) : first),
@@ -52,7 +56,7 @@ function operationsOf(update: UpdateOperation): Operation[] {
   return answer === undefined ? writes : [{ ...common, kind: 'get', answer }, ...writes];
 }
 
-/** Undefined where the try keeps the expiry that it found. */
+/** Returns the time to live that the try sets, or undefined if it keeps the expiry that it found. */
 export function ownTtlMs({ request }: UpdateOperation, { before }: Try): number | undefined {
   if (request.kind === 'delete' || request.ttlMs === 'kept') return undefined;
   return request.kind === 'increment' && before?.value !== undefined ? undefined : request.ttlMs;
@@ -72,7 +76,7 @@ function answerOf(state: KeyState | undefined): ReadAnswer {
   return value === undefined ? { kind: 'hidden', version } : { kind: 'value', value, version };
 }
 
-/** Their ids are negative: -1 stands for the first scan. */
+/** Converts a scan's entries to reads. Their ids are negative: -1 stands for the first scan. */
 function readsOf({ id, client, level, beganMs, endedMs, entries }: Scan): ReadOperation[] {
   return entries.map(({ key, value, version }) => ({
     ...{ id: -1 - id, client, key, level, beganMs, endedMs },

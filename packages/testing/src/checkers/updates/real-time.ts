@@ -52,7 +52,10 @@ class Places {
   readonly #stamps: readonly Stamped[];
   readonly #ranks: ReadonlyMap<string, number>;
   readonly #effects: ReadonlyMap<WriteOperation, Version>;
-  /** They lie between an update and the state that it was applied to, so the key never was there. */
+  /**
+   * Holds the places between an update and the state that it was applied to. The key was never
+   * in those states.
+   */
   readonly #skipped = new Map<number, WriteOperation>();
   readonly #toleranceMs: number;
 
@@ -84,7 +87,10 @@ class Places {
     return version && this.#of(version, { isGone: false });
   }
 
-  /** Undefined if it failed. `initial` if it found nothing, and no place from `least` on explains that. */
+  /**
+   * Returns the place of a read, or undefined if it failed. The place is `initial` if the read found nothing
+   * and no place from `least` on explains that.
+   */
   ofRead(read: ReadOperation, least: number): number | undefined {
     if (read.answer === undefined) return undefined;
     const version = versionRead(read);

@@ -1,4 +1,7 @@
-/** What an update has to make of an entry. This is the checkers' own statement of it, and shares no code with a node. */
+/**
+ * Specifies how an update must change an entry. This is the checkers' own specification, and
+ * shares no code with a node.
+ */
 import { isSameVersion } from '../version-order.js';
 import { ownTtlMs } from './plain-operations.js';
 import type { KeyState, Try, UpdateOperation, UpdateRequest } from './update-history.js';
@@ -20,7 +23,7 @@ export function appliesTo(request: UpdateRequest, found: Found): boolean {
   }
 }
 
-/** Why this try is not what the update asked for; undefined = it is. */
+/** Returns why this try is not what the update asked for, or undefined if it is. */
 export function wrongTry(update: UpdateOperation, tried: Try): string | undefined {
   const { before, after } = tried;
   if (!appliesTo(update.request, before)) return 'applied though its condition did not hold';
@@ -34,7 +37,7 @@ export function wrongTry(update: UpdateOperation, tried: Try): string | undefine
   return isRight ? undefined : 'wrote another expiry than it should';
 }
 
-/** An absent key counts as 0. Undefined: the value is no integer. */
+/** Parses a counter. An absent key counts as 0, and a value that is not an integer gives undefined. */
 export function counterOf(value: string | undefined): bigint | undefined {
   if (value === undefined) return 0n;
   return /^-?\d+$/.test(value) ? BigInt(value) : undefined;

@@ -2,20 +2,23 @@
 import type { Level, Outcome, Version } from '../history.js';
 
 export interface UpdateOperation {
-  /** Unique among the operations, updates and locks of the history. */
+  /** The id is unique among the operations, updates and locks of the history. */
   readonly id: number;
   readonly client: number;
   readonly key: string;
-  /** `linearizable`, unless the update's era has lost the key. */
+  /** The level is `linearizable`, unless a loss of the key has weakened it: see `erasOf`. */
   readonly level: Level;
   readonly beganMs: number;
   readonly endedMs: number;
   readonly request: UpdateRequest;
-  /** A refused condition is an answer, and so is `ok`. */
+  /** A refused condition is an answer, so its outcome is `ok`. */
   readonly outcome: Outcome;
-  /** With `ok`. */
+  /** The answer is present if the outcome is `ok`. */
   readonly answer: UpdateAnswer | undefined;
-  /** Seen from above, over all attempts and ballots. The checkers verify each try that took effect, and believe none. */
+  /**
+   * The tries of all attempts and ballots, as the simulation saw them. The checkers trust none, and verify
+   * each that took effect.
+   */
   readonly tries: readonly Try[];
 }
 
@@ -32,25 +35,25 @@ export type UpdateRequest =
   | { readonly kind: 'touch'; readonly ttlMs: number };
 
 export type UpdateAnswer =
-  /** `sum` is that of an increment. */
+  /** Only an increment has a `sum`. */
   | { readonly kind: 'applied'; readonly version: Version; readonly sum?: bigint }
-  /** `current` was in the way; undefined = the key had no entry. */
+  /** `current` is the entry that failed the condition, or undefined if the key had none. */
   | { readonly kind: 'refused'; readonly current: { value: string; version: Version } | undefined }
   /** An increment met a value that is no integer. */
   | { readonly kind: 'no-counter' };
 
 /** A coordinator applied the update to one state of the key, and began to store the outcome. */
 export interface Try {
-  /** Undefined: no record of the key was left. */
+  /** The state is undefined if no record of the key was left. */
   readonly before: KeyState | undefined;
   readonly after: KeyState;
 }
 
 export interface KeyState {
   readonly version: Version;
-  /** Undefined: deleted, or expired. */
+  /** The value is undefined if the key is deleted or expired. */
   readonly value: string | undefined;
-  /** 0 = never. */
+  /** The time is 0 if the key never expires. */
   readonly expiresAtMs: number;
 }
 
@@ -62,7 +65,7 @@ export interface LockOperation {
   readonly beganMs: number;
   /** When the lock was granted, or the client gave up. */
   readonly endedMs: number;
-  /** Undefined: it was not granted. */
+  /** The token is undefined if the lock was not granted. */
   readonly token: number | undefined;
   /** The last moment at which the holder relied on its lease. Left out where clocks jump or clients are paused. */
   readonly heldUntilMs?: number | undefined;

@@ -7,21 +7,21 @@ export type LockStart = Pick<LockOperation, 'client' | 'key'>;
 
 export interface RecordedUpdate {
   readonly id: number;
-  /** At any time, also after the end. The same version again is one try. */
+  /** Records a try, even after the update has ended. A repeated version counts once. */
   tried(tried: Try): void;
-  /** Once: with the answer, or with the outcome of a failure. */
+  /** Ends the update with its answer, or with the outcome of a failure. It may be called only once. */
   ended(result: UpdateAnswer | Exclude<Outcome, 'ok'>): void;
 }
 
 export interface RecordedLock {
   readonly id: number;
-  /** Once; undefined = it was not granted. */
+  /** Ends the request, and may be called only once. The token is undefined if the lock was not granted. */
   ended(token: number | undefined): void;
-  /** The holder relies on its lease at this moment. */
+  /** Records that the holder relies on its lease at this moment. */
   held(): void;
 }
 
-/** Shared with the rest of the history. */
+/** The source of ids and times, which is shared with the rest of the history. */
 export interface Numbering {
   nextId(): number;
   moment(): number;

@@ -5,7 +5,7 @@ export function describeWatch({ id, client, keys }: WatchHistory): string {
   return `watch ${id} of ${'key' in keys ? keys.key : `${keys.prefix}*`} (client ${client})`;
 }
 
-/** Undefined: the watch has told nothing of the key. */
+/** The change is undefined if the watch has had no event for the key. */
 export function describeChange(change: WatchedChange | undefined): string {
   if (change === undefined) return 'no event';
   const { key, entry, endedMs } = change;

@@ -36,7 +36,10 @@ export function checkWatchEvents(history: IndexedHistory, findings: Findings): v
 
 interface Told {
   readonly change: WatchedChange;
-  /** The version of a put. Of a `gone`: the lowest version that explains it; undefined if none does. */
+  /**
+   * The version of a put. For a `gone` it is the lowest version that explains the event, or
+   * undefined if none does.
+   */
   readonly reached: Version | undefined;
 }
 

@@ -5,24 +5,27 @@ export type WatchedKeys = { readonly key: string } | { readonly prefix: string }
 
 /** A client keeps a copy of some keys. A watch that resumes with the copy of an earlier one is the same watch. */
 export interface WatchHistory {
-  /** Unique among the watches of the history. */
+  /** The id is unique among the watches of the history. */
   readonly id: number;
   readonly client: number;
   readonly keys: WatchedKeys;
   readonly beganMs: number;
-  /** In the order in which they came. */
+  /** The events in the order in which they arrived. */
   readonly events: readonly WatchedEvent[];
-  /** It was still open when the final states of the evidence were taken, and had time to catch up afterwards. */
+  /**
+   * Is true if the watch was still open when the final states were taken, and had time to catch
+   * up afterwards.
+   */
   readonly lastsToEnd: boolean;
 }
 
 export type WatchedEvent = WatchedChange | WatchedMark | { readonly kind: 'stale'; readonly endedMs: number };
 
-/** A `put` or a `gone`. It is the result of a read, which lies between its two times. */
+/** A `put` or a `gone`. It counts as the result of a read that took place between `beganMs` and `endedMs`. */
 export interface WatchedChange {
   readonly kind: 'change';
   readonly key: string;
-  /** Undefined = the key is gone. */
+  /** The entry is undefined if the key is gone. */
   readonly entry: { readonly value: string; readonly version: Version } | undefined;
   /** `quorum`, unless a loss of the key has weakened it: see `erasOf`. */
   readonly level: Level;
@@ -33,7 +36,10 @@ export interface WatchedChange {
 
 export interface WatchedMark {
   readonly kind: 'synced';
-  /** The time that it names, on the clock of the history. A recorder that knows it only roughly gives the earliest that it may be. */
+  /**
+   * The time that the mark names, on the history's clock. A recorder that knows it only roughly gives the
+   * earliest possible time.
+   */
   readonly vouchedMs: number;
   readonly endedMs: number;
 }

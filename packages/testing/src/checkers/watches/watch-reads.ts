@@ -2,11 +2,11 @@ import type { History, ReadOperation } from '../history.js';
 import { changesOf, type WatchedChange, type WatchHistory } from './watch-history.js';
 
 /**
- * The events of watches as strong reads, so that every checker judges them too. That is how an event is found out which a later read
- * takes back, or which shows a try that never takes effect.
+ * Converts watch events to strong reads, so that every checker judges them too. That catches an event that a
+ * later read contradicts, or that shows a try that never takes effect.
  */
 export function readsOfWatches({ watches = [], scans = [] }: History): ReadOperation[] {
-  // Negative, and below those of scans. All events of a watch share one.
+  // The ids are negative, and below those of scans. All events of a watch share one id.
   return watches.flatMap((watch) =>
     changesOf(watch).map((change) => readOf(change, { ...watch, id: -1 - scans.length - watch.id })),
   );

@@ -4,7 +4,7 @@ export type WatchStart = Pick<WatchHistory, 'client' | 'keys'>;
 
 /** Each event is recorded at the moment at which the application gets it. */
 export interface RecordedWatch {
-  /** Undefined = the key is gone. */
+  /** Records a change. The entry is undefined if the key is gone. */
   changed(key: string, entry: WatchedChange['entry']): void;
   /** See `WatchedMark.vouchedMs`. */
   synced(vouchedMs: number): void;
@@ -22,7 +22,7 @@ export class WatchRecorder {
     this.#moment = moment;
   }
 
-  /** What is recorded later does not change them. */
+  /** Returns copies of the watches, which later events do not change. */
   get watches(): WatchHistory[] {
     return this.#watches.map((watch) => ({ ...watch, events: [...watch.events] }));
   }

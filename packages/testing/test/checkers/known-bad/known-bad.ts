@@ -2,8 +2,8 @@ import type { CheckerName, History } from '../../../src/checkers/index.js';
 
 export interface KnownBad {
   readonly name: string;
-  /** All that must object, the one whose statement it is first. */
+  /** All checkers that must reject the history. The first is the one whose guarantee it breaks. */
   readonly rejectedBy: readonly CheckerName[];
-  /** The same history but for one fact: with it it is bad, mended it must be accepted. */
+  /** Builds the history with or without its one bad fact. Without that fact it must be accepted. */
   readonly tell: (isBad: boolean) => History;
 }

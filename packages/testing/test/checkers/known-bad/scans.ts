@@ -14,7 +14,7 @@ const ofKeys = ['k1', 'k2', 'l'].map((key, index) => ({
   key,
 }));
 
-/** Of these keys, each of which is there. */
+/** Builds a history in which all these keys exist and a scan returns them. */
 function ranged(range: Partial<ScannedRange>, keys: readonly string[]): History {
   const entries = keys.map((key) => entry(key, ['k1', 'k2', 'l'].indexOf(key) + 1, key));
   return scanning(ofKeys, entries, { range: { prefix: '', after: '', reverse: false, ...range } });
