@@ -3,7 +3,10 @@ import { encodePromise, readRecord, type StorageEngine } from '../index.js';
 
 import type { AtomicBatch, WrittenKey } from './write-history.js';
 
-/** Hands a batch of records, or a promise, to the engine, and notes its position. @returns why it was refused */
+/**
+ * Applies a batch of records, or a promise, and notes its log position. Returns the error code
+ * if it was refused.
+ */
 export function applyBatch(engine: StorageEngine, batch: AtomicBatch): ErrorCode | undefined {
   const [first] = batch.records;
   if (first?.key.isPromise === true) {
@@ -21,7 +24,7 @@ export function applyBatch(engine: StorageEngine, batch: AtomicBatch): ErrorCode
   return undefined;
 }
 
-/** The same where nothing may be refused. */
+/** Works like `applyBatch`, but throws if the batch is refused. */
 export function storeBatch(engine: StorageEngine, batch: AtomicBatch): void {
   const refusal = applyBatch(engine, batch);
   if (refusal !== undefined) throw new Error(`a write was not stored: ${refusal}`);

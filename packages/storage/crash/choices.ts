@@ -1,6 +1,6 @@
 import type { SeededRandom, UnsyncedChange } from '@kv/testing';
 
-/** Operations after which a crash may leave something else than before them. */
+/** These operations can change what a crash leaves on the disk. */
 export const changing: ReadonlySet<string> = new Set([
   'create',
   'write',
@@ -11,10 +11,11 @@ export const changing: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Which unsynced changes reached the disk. All combinations, if there are at most `max`; else none, all, each alone, all
- * but each, every prefix, and random ones up to `max`.
+ * Yields choices of the unsynced changes that reach the disk. If there are at most `max`
+ * combinations, it yields all. Otherwise it yields none, all, each alone, all but each, every
+ * prefix, and then random ones up to `max`.
  *
- * The array given out is used again for the next choice.
+ * The yielded array is reused for the next choice.
  */
 export function* choicesOf(
   unsynced: readonly UnsyncedChange[],
@@ -36,7 +37,7 @@ export function* choicesOf(
     given += 1;
   }
   for (; given < max; given += 1) {
-    // Some crashes lose most of it, some little.
+    // Some crashes lose most of the changes, and some lose few.
     const share = random.float();
     for (let index = 0; index < choice.length; index += 1) {
       choice[index] = random.float() < share ? 1 + Math.floor(random.float() * all[index]!) : 0;

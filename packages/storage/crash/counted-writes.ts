@@ -3,8 +3,8 @@ import { encodeRecord } from '../index.js';
 import { versionsOf } from './engine-ports.js';
 
 /**
- * Writes that are functions of their number, so that a process that only hears how far another got knows all that must be
- * there: write `n` (from 1) puts key `n % keys` to a value that says `n` all over.
+ * Each write is a function of its number, so a process that only hears how far another got knows what must be
+ * stored. Write `n` (from 1) sets key `n % countedKeys` to a value that repeats `n`.
  */
 export const countedKeys = 512;
 
@@ -26,13 +26,13 @@ export function countedRecord(write: number, { isRenewed = false } = {}): Uint8A
   });
 }
 
-/** Reads a key of a store; undefined: absent. */
+/** Reads a key of a store, and returns undefined if it is absent. */
 export type ReadCounted = (key: Uint8Array) => Uint8Array | undefined;
 
 /**
- * @param acknowledged all writes up to this number were
- * @param begunMax no write above it can have been begun
- * @returns the newest write that is there
+ * @param acknowledged all writes up to this number were acknowledged
+ * @param begunMax no write above this number can have begun
+ * @returns the newest write that is stored
  */
 export function throwUnlessAllThere(
   read: ReadCounted,

@@ -5,9 +5,12 @@ import { both, type Requirement } from './requirement.js';
 export interface CrashImage {
   readonly disk: MemoryFileSystem;
   required: Requirement;
-  /** The boot in which it is recovered: another one after a crash of the machine. */
+  /** The boot in which the image is recovered. It differs after a crash of the machine. */
   readonly bootId: string;
-  /** For messages: the operation after which it was found first, and what of the unsynced was kept. */
+  /**
+   * The operation after which the image first occurred, and the unsynced changes that it kept.
+   * Both are for messages.
+   */
   readonly at: number;
   readonly choice: readonly number[];
 }
@@ -15,13 +18,13 @@ export interface CrashImage {
 export interface CrashMoment {
   readonly point: CrashPoint;
   readonly choice: ArrayLike<number>;
-  /** '': the boot is the same, or plays no part. */
+  /** The id is empty if the boot is the same, or does not matter. */
   readonly bootId: string;
-  /** How many operations there were. */
+  /** The number of operations so far. */
   readonly at: number;
 }
 
-/** The different disks that crashes left, each with everything that it has to do for. */
+/** Collects the distinct disk images that crashes leave, each with all the requirements that it must meet. */
 export class CrashImages {
   states = 0;
   readonly #images = new Map<string | number, CrashImage>();
@@ -42,7 +45,7 @@ export class CrashImages {
     }
   }
 
-  /** Takes them out, so that memory is given free as they are dealt with. */
+  /** Removes each image as it yields it, so that its memory can be freed. */
   *drain(): Generator<CrashImage> {
     for (const [name, image] of this.#images) {
       this.#images.delete(name);

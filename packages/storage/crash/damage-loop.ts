@@ -11,17 +11,17 @@ import { throwUnlessMet } from './requirement.js';
 import type { WrittenKey, WrittenRecord } from './write-history.js';
 
 const bases = 10;
-/** Each base is shared out, so that all workers end at the same time. */
+/** Each base is split into this many jobs, so that all workers finish together. */
 const slices = 8;
 const manifestJobs = bases;
-/** One damage in so many is followed by a crash, to see that its mark stays. */
+/** Every n-th damage is followed by a crash, to check that its mark survives. */
 const crashEvery = 97;
 
 export const damageLoop: Loop = {
   name: 'damage',
   title: 'logs and checkpoints cut at every byte, with every bit flipped that is not of a value',
   counts: 'states',
-  // Each byte is cut off, and has a bit flipped at least.
+  // The file is cut at each byte, and at least one bit of each byte is flipped.
   minimum: bases * targetBytesMin * 2,
   jobs: bases * slices + manifestJobs,
   secondsMax: 600,
@@ -29,7 +29,7 @@ export const damageLoop: Loop = {
 };
 
 export interface DamageJobOptions {
-  /** Only every so many-th offset and bit. */
+  /** Tries only every n-th offset. */
   readonly step?: number;
 }
 
@@ -43,7 +43,7 @@ export async function runDamageJob(
   const slice = index % slices;
   for (let offset = slice * step; offset < base.content.length; offset += slices * step) {
     await trial.cut(offset);
-    // The bits of a value are alike: one of each byte will do.
+    // All bits of a value behave alike, so one bit of each byte is enough.
     const [first, last] = trial.isOfValue(offset) ? [offset % 8, offset % 8] : [0, 7];
     for (let bit = first; bit <= last; bit += 1) await trial.flip(offset, bit);
   }
@@ -57,10 +57,10 @@ export async function runDamageJob(
 class Trials {
   cuts = 0;
   flips = 0;
-  /** Crashed after they were found, and opened once more. */
+  /** Counts the damaged stores that were crashed and opened again. */
   again = 0;
   suspects = 0;
-  /** Damage in a value that made just the partitions of its atomic batch suspect. */
+  /** Counts damages in a value that made only the partitions of its atomic batch suspect. */
   named = 0;
   readonly #base: DamagedBase;
   readonly #newest: ReadonlyMap<WrittenKey, WrittenRecord>;
@@ -83,7 +83,8 @@ class Trials {
     this.cuts += 1;
     await this.#trying(`cut at byte ${length}`, async () => {
       const engine = await this.#open(cut);
-      // What a later file, the manifest or the file's own header tells of cannot have been cut off by a crash.
+      // A crash cannot have cut off bytes that a later file, the manifest or the file's own
+      // header accounts for.
       const isUnsaid = kind === 'newest-log' && length >= lengthAfter[1]!;
       if (isUnsaid) this.#expectPrefix(engine, length);
       else this.#expectNothingLostUnsaid(engine);
@@ -111,7 +112,7 @@ class Trials {
     return this.#values.find(({ start, end }) => start <= offset && offset < end);
   }
 
-  /** Damage in a value is that of its atomic batch, and of nothing else. */
+  /** Damage in a value may make only the partitions of its atomic batch suspect. */
   #expectRightSuspects(suspects: number, offset: number): void {
     if (suspects !== 0) this.suspects += 1;
     const value = this.#valueAt(offset);
@@ -136,7 +137,7 @@ class Trials {
     throwUnlessMet(state, { ...exactly, mustSuspect: 0, maySuspect: 0 });
   }
 
-  /** @returns the suspects, as bits */
+  /** Checks that every loss is marked, and returns the suspect partitions as bits. */
   #expectNothingLostUnsaid(engine: StorageEngine): number {
     let suspects = 0;
     for (const partition of engine.suspectPartitions) suspects |= 1 << partition;
@@ -145,13 +146,13 @@ class Trials {
     if (engine.incarnation !== incarnation) {
       throw new Error(`incarnation ${engine.incarnation}, not ${incarnation}`);
     }
-    // Nobody ever persisted one.
+    // No ceiling was ever persisted.
     if (suspects === 0 && engine.ceiling !== 0)
       throw new Error(`a ceiling of ${engine.ceiling} out of nothing`);
     return suspects;
   }
 
-  /** No wrong value anywhere; where nothing is suspect, everything that was written. */
+  /** Checks that no key has a wrong value, and that partitions that are not suspect have lost nothing. */
   #expectAllBut(suspects: number, engine: StorageEngine): void {
     for (const [key, newest] of this.#newest) {
       const found = heldBytes(engine, key);
@@ -172,7 +173,10 @@ class Trials {
     throw new Error(`${key.text} has a value that was never written`);
   }
 
-  /** What was found once is found again, and is no second loss; what is written now stays. */
+  /**
+   * Checks that the same damage is found after another crash without counting as a second loss, and that a
+   * new write survives.
+   */
   async #expectStable(disk: MemoryFileSystem, engine: StorageEngine): Promise<void> {
     const order = this.#base.history.records.length;
     const key = 'probe';
@@ -206,7 +210,7 @@ class Trials {
   }
 }
 
-/** Its damage cannot be told from another program's file, so opening refuses; nothing is overwritten. */
+/** A damaged manifest looks like another program's file, so opening must refuse and overwrite nothing. */
 async function damageManifest({ disk, history, retainTombstones }: DamagedBase): Promise<Tally> {
   const manifest = `${directory}/MANIFEST`;
   const content = disk.contents(manifest);
@@ -242,7 +246,7 @@ async function damageManifest({ disk, history, retainTombstones }: DamagedBase):
 interface ValuePlace {
   readonly start: number;
   readonly end: number;
-  /** Of its atomic batch, as bits. */
+  /** The partitions of the value's atomic batch, as bits. */
   readonly partitions: number;
 }
 

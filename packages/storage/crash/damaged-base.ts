@@ -19,20 +19,23 @@ export interface DamagedBase {
   readonly retainTombstones: boolean;
   readonly target: string;
   readonly content: Uint8Array;
-  /** Of a newest log: its length when this many batches were durable. It was made with the first one in it. */
+  /**
+   * For a newest log, holds its length at the time when n batches were durable. The file was created with the
+   * first batch in it.
+   */
   readonly lengthAfter: readonly number[];
 }
 
 /**
- * `newest-log`: the process was killed, the log was the last file written. `older-log`: another one follows.
- * `snapshot`: under a log with more. `closed-log`: closed in order.
+ * The file to damage. `newest-log` is the last file that a killed process wrote. `older-log` is followed by
+ * another log. `snapshot` is followed by a log with more writes. `closed-log` was closed cleanly.
  */
 export const baseKinds = ['newest-log', 'older-log', 'snapshot', 'closed-log'] as const;
 export type BaseKind = (typeof baseKinds)[number];
 
-/** Long enough for many records, and for several sectors. */
+/** This is long enough for many records, and for several sectors. */
 export const targetBytesMin = 3 * 1024;
-/** Where records are long, there are to be some all the same. */
+/** A base has at least this many batches, even if its records are long. */
 const batchesMin = 8;
 
 /** Sizes of values: many small records, a mixture, few large ones. */
@@ -97,7 +100,7 @@ class Writer {
     this.#sizes = sizes;
   }
 
-  /** One durable batch. */
+  /** Writes one batch and waits until it is durable. */
   async write(engine: StorageEngine): Promise<void> {
     const count = this.#random.float() < 0.6 ? 1 : 2 + this.#below(3);
     const keys = new Set<string>();
@@ -107,7 +110,7 @@ class Writer {
     await engine.durable(batch.position!);
   }
 
-  /** Ever more, or a checkpoint of small records would never be long. */
+  /** The number of keys keeps growing, or a checkpoint of small records would never become long enough. */
   get #keys(): number {
     return this.#sizes.keys + Math.floor(this.#history.count / 3);
   }

@@ -47,7 +47,7 @@ export interface CrashTestOpen extends Partial<EngineOptions> {
   readonly timers?: Timers;
 }
 
-/** In mode `rebuild`, so that a suspect partition can be looked into. */
+/** Opens in mode `rebuild`, so that suspect partitions can be read. */
 export function openForTest(
   fileSystem: FileSystem,
   { bootId = 'first boot', onFatal, timers = turningTimers, ...options }: CrashTestOpen = {},
@@ -58,7 +58,7 @@ export function openForTest(
       directory,
       partitions,
       snapshotIntervalMs: 0,
-      // So little that also little dead memory is cleaned.
+      // The limit is small, so that even a little dead memory is cleaned.
       memoryBytesMax: 64 * 1024 * 1024,
       damage: 'rebuild',
       ...options,
@@ -67,7 +67,7 @@ export function openForTest(
   );
 }
 
-/** The stamp's timestamp tells which write a record is of. */
+/** The stamp's timestamp identifies the write that a record comes from. */
 export function stampOf(order: number): Timestamp {
   return (base + order) as Timestamp;
 }
@@ -78,7 +78,7 @@ export function orderOf(timestamp: Timestamp): number {
 
 export interface Mutation {
   readonly key: string;
-  /** Undefined: a tombstone. */
+  /** The value is undefined for a tombstone. */
   readonly value: Uint8Array | undefined;
   readonly order: number;
   readonly batchContinues: boolean;

@@ -1,7 +1,7 @@
 import type { Job, Loop, Tally } from './loop.js';
 import { type FaultKind, FaultTrial } from './fault-trial.js';
 
-/** Each with workloads of its own. */
+/** Each entry gets its own workloads. */
 const kinds: readonly FaultKind[] = ['sync', 'sync-linux', 'names', 'full', 'full-short', 'sync-linux'];
 
 export const faultLoop: Loop = {
@@ -14,7 +14,7 @@ export const faultLoop: Loop = {
   run: (job) => runFaultJob(job),
 };
 
-/** One workload, again and again, until it is over before the operation that is to fail. */
+/** Repeats one workload with the fault at each later operation, until the workload ends before the fault. */
 export async function runFaultJob({ seed, index }: Job): Promise<Tally> {
   const kind = kinds[index % kinds.length]!;
   const isFull = kind === 'full' || kind === 'full-short';

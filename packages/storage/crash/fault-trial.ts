@@ -20,16 +20,16 @@ import { watchFailures } from './watch-failures.js';
 import { WriteHistory } from './write-history.js';
 
 /**
- * `sync-linux`: what the failed sync should have saved is never saved by a later one. `names`: of a directory.
- * `full-short`: the last write takes some bytes.
+ * With `sync-linux`, no later sync saves what the failed one should have saved. `names` fails the sync of a
+ * directory. With `full-short`, the last write stores only some bytes.
  */
 export type FaultKind = 'sync' | 'sync-linux' | 'names' | 'full' | 'full-short';
 
-/** Crashes tried after each fault. */
+/** At most this many crash states are tried after each fault. */
 const choicesMax = 24;
-/** Turns in which a wrong acknowledgement would come. */
+/** The trial waits this many turns for a wrong acknowledgement. */
 const turnsAfter = 12;
-/** Turns in which an engine finds out that there is room again. */
+/** An engine must notice within this many turns that the disk has room again. */
 const turnsToResumeMax = 2_000;
 
 /** One workload with one fault. */
@@ -46,7 +46,7 @@ export class FaultTrial {
   readonly #background: Promise<void>[] = [];
   #engine: StorageEngine | undefined;
   #acknowledged = 0;
-  /** When the fault struck, before anybody knew. */
+  /** The number of batches that were acknowledged when the fault struck, before the engine knew of it. */
   #acknowledgedBefore: number | undefined;
 
   constructor({
@@ -83,7 +83,7 @@ export class FaultTrial {
     return true;
   }
 
-  /** In a run of its own, without faults. */
+  /** Allows updates in a separate run, without faults. */
   async #allowUpdates(): Promise<void> {
     const engine = await openForTest(this.#disk);
     await engine.allowUpdates();
@@ -186,7 +186,7 @@ export class FaultTrial {
       throw new Error(`${this.#count() - before} batches were acknowledged after the fault`);
   }
 
-  /** Reads go on: each key is as it was written last, acknowledged or not. */
+  /** Checks that reads still work: each key has its last written value, acknowledged or not. */
   #expectReads(engine: StorageEngine): void {
     const history = this.#history;
     for (const key of history.keys.values()) {
@@ -215,7 +215,7 @@ export class FaultTrial {
   async #recover(disk: MemoryFileSystem, required: Parameters<typeof throwUnlessMet>[1]): Promise<void> {
     this.states += 1;
     if (this.#kind === 'full' || this.#kind === 'full-short') {
-      // No byte of room: it opens, or says why not.
+      // On a completely full disk, the store must open or fail with `disk-full`.
       disk.capacityBytes = disk.usedBytes;
       try {
         const engine = await openForTest(disk);
@@ -233,7 +233,7 @@ export class FaultTrial {
     return recoveredState(engine, this.#history, { retainTombstones: true });
   }
 
-  /** There is room again: the engine goes on by itself, or the next opening does. */
+  /** Frees the disk, and checks that the engine resumes by itself or after the next opening. */
   async #expectResumption(): Promise<void> {
     this.#faulty.heal();
     const engine = this.#engine ?? (await this.#openAfterwards());
@@ -255,7 +255,7 @@ export class FaultTrial {
     if (holds < this.#history.count) throw new Error(`after the disk was full, batch ${holds + 1} is lost`);
   }
 
-  /** What the last engine could not write before it closed is gone, as it said. */
+  /** Writes that the last engine could not store before it closed are lost, as it reported. */
   async #openAfterwards(): Promise<StorageEngine> {
     const engine = await openForTest(this.#fileSystem);
     const { holds } = this.#stateOf(engine);

@@ -36,7 +36,7 @@ export async function runFullDiskJob(): Promise<Tally | { readonly skipped: stri
       skipped: `no tmpfs can be mounted here (${(error as { code?: unknown }).code === 'ENOENT' ? 'no mount command' : 'not allowed'})`,
     };
   }
-  // Also if the run is stopped: nothing of ours stays mounted.
+  // Unmount even if the run is stopped by a signal.
   const unmount = (): Promise<unknown> => run('umount', ['-l', mountPoint]);
   const onSignal = (): void => void unmount().finally(() => process.exit(1));
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, onSignal);
@@ -54,7 +54,7 @@ async function fillAndEmpty(directory: string, filler: string): Promise<Tally> {
   let engine = await open(directory);
   const first = await writeUntilFull(engine, 1);
   expectAll(engine, first);
-  // Reopened on the full disk, or refused with the reason.
+  // Reopening on the full disk must succeed or fail with `disk-full`.
   await engine.close().catch(expectDiskFull);
   let reopenedFull = 0;
   try {
@@ -68,7 +68,7 @@ async function fillAndEmpty(directory: string, filler: string): Promise<Tally> {
   }
   await rm(filler, { force: true });
   let acknowledged = await writeAgain(engine, first.begun + 1);
-  // And full once more, in the middle of life; there is room again when a checkpoint lets the log go.
+  // Fill the disk again while the engine runs. A checkpoint that releases the log would make room again.
   const second = await writeUntilFull(engine, acknowledged.begun + 1);
   expectAll(engine, { ...second, acknowledged: Math.max(second.acknowledged, acknowledged.acknowledged) });
   await engine.close().catch(expectDiskFull);

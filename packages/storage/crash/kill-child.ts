@@ -5,7 +5,10 @@ import { type Durability, nodeFileSystem, openEngine, systemClock, systemTimers 
 import { countedKey, countedRecord } from './counted-writes.js';
 import { ballotOf, partitions } from './engine-ports.js';
 
-/** Writes until it is killed; whenever writes are acknowledged, says up to which one. That one has a promise, too. */
+/**
+ * This process writes until it is killed. After each acknowledgement it prints the number of the newest
+ * write, whose key also has a promise.
+ */
 const [directory = '', durability = 'always', from = '1', writersText = '1'] = process.argv.slice(2);
 const writers = Number(writersText);
 const acknowledgedPipe = 1;

@@ -13,7 +13,7 @@ import type { Job, Loop, Tally } from './loop.js';
 
 const childFile = fileURLToPath(new URL('./kill-child.js', import.meta.url));
 const killsPerJob = 10;
-/** More than a child writes between two acknowledgements. */
+/** A child makes at most this many writes between two acknowledgements. */
 const writersMax = 256;
 
 export const killLoop: Loop = {
@@ -26,7 +26,7 @@ export const killLoop: Loop = {
   run: (job) => runKillJob(job),
 };
 
-/** One directory, and processes that write to it one after the other, each killed. */
+/** Lets processes write to one directory one after the other, and kills each. */
 export async function runKillJob({ seed, index }: Job, kills = killsPerJob): Promise<Tally> {
   const random = createSeededRandom((seed * 31 + index) >>> 0);
   const directory = await mkdtemp(join(tmpdir(), 'kv-kill-'));
@@ -79,7 +79,7 @@ async function killedChild({
     stdio: ['ignore', 'pipe', 'inherit', 'ipc'],
   });
   let text = '';
-  // One in ten dies while it opens; the others a random time after.
+  // One child in ten is killed while it opens the store, and the others at a random time afterwards.
   const early = random.float() < 0.1;
   const delayMs = early ? 40 + random.float() * 80 : 20 + random.float() * 350;
   let timer = early ? setTimeout(() => child.kill('SIGKILL'), delayMs) : undefined;

@@ -3,23 +3,26 @@ export type Tally = Readonly<Record<string, number>>;
 
 export interface Job {
   readonly seed: number;
-  /** Which of the loop's jobs. */
+  /** The number of the job within its loop. */
   readonly index: number;
 }
 
 /** One kind of evidence: many independent jobs, each a function of its seed and number, so that any can be run again. */
 export interface Loop {
   readonly name: string;
-  /** What is shown, as a sentence that follows "lost nothing over". */
+  /** Describes the faults, as a phrase that could follow "lost nothing over". */
   readonly title: string;
-  /** The count that the loop is measured by, and below which a whole run fails. */
+  /** The name of the count by which the loop is measured. A whole run fails if it stays below `minimum`. */
   readonly counts: string;
   readonly minimum: number;
-  /** How many jobs there are; Infinity: as many as the wanted count takes. */
+  /** The number of jobs. Infinity means as many as it takes to reach the wanted count. */
   readonly jobs: number;
-  /** No job is begun after this; a bound for slow machines, not a goal. */
+  /** No job starts after this time. It is a bound for slow machines, not a target. */
   readonly secondsMax: number;
-  /** Throws what is wrong. `undefined` with a reason: could not be tried on this machine. */
+  /**
+   * Runs one job, and throws if it finds a fault. It returns `skipped` with a reason if it
+   * cannot run on this machine.
+   */
   run(job: Job): Promise<Tally | { readonly skipped: string }>;
 }
 

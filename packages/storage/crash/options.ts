@@ -1,12 +1,12 @@
 import { parseArgs } from 'node:util';
 
 export interface CrashOptions {
-  /** Names of loops; empty: all. */
+  /** The names of the loops to run. An empty list means all. */
   readonly loops: readonly string[];
   readonly seed: number;
-  /** Only this job. */
+  /** Runs only the job with this number. */
   readonly job: number | undefined;
-  /** Instead of each loop's minimum. */
+  /** Replaces each loop's minimum count. */
   readonly states: number | undefined;
   readonly workers: number;
 }

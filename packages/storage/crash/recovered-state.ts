@@ -6,13 +6,13 @@ import type { WriteHistory, WrittenKey } from './write-history.js';
 
 /** What an engine holds after a recovery, measured against the history. */
 export interface RecoveredState {
-  /** The newest batch of which anything is there: so many must have been begun. */
+  /** The newest batch of which anything is stored. At least this many must have been begun. */
   readonly reaches: number;
-  /** Every key is as of this batch, or newer: so many may have been acknowledged. */
+  /** Every key is as of this batch or newer, so at most this many may have been acknowledged. */
   readonly holds: number;
-  /** Likewise, of the keys in unsuspected partitions alone. */
+  /** The same as `holds`, but only for the keys of partitions that are not suspect. */
   readonly holdsUnsuspected: number;
-  /** A bit for each suspect partition. */
+  /** The suspect partitions, as bits. */
   readonly suspects: number;
   readonly incarnation: number;
   readonly ceiling: number;
@@ -21,7 +21,7 @@ export interface RecoveredState {
 }
 
 export interface StateOptions {
-  /** Tombstones are dropped, so an absent key may be a deleted one. */
+  /** If this is false, tombstones are dropped, so an absent key may be a deleted one. */
   readonly retainTombstones: boolean;
 }
 

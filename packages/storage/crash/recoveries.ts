@@ -8,11 +8,11 @@ import { recoveredState, type RecoveredState } from './recovered-state.js';
 import { throwUnlessMet } from './requirement.js';
 import type { WriteHistory } from './write-history.js';
 
-/** Choices among the unsynced changes, after one operation of a recovery. */
+/** At most this many choices of unsynced changes are tried after each operation of a recovery. */
 const choicesMax = 12;
-/** One recovery in so many is itself crashed, after each of its operations. */
+/** Every n-th recovery is itself crashed, after each of its operations. */
 const recoveriesPerCrashedOne = 12;
-/** One recovery in so many is written to, and the machine crashed after that. */
+/** Every n-th recovery is followed by a write and a crash of the machine. */
 const recoveriesPerWrittenOne = 3;
 
 const probeKey = 'probe';
@@ -73,7 +73,10 @@ export class Recoveries {
     };
   }
 
-  /** What is recovered is written to, and neither it nor what was recovered is lost by the next crash. */
+  /**
+   * Writes to the recovered engine, and checks that another crash loses neither the write nor
+   * the recovered data.
+   */
   async #writeAndCrash(image: CrashImage, engine: StorageEngine, before: RecoveredState): Promise<void> {
     const order = this.#history.records.length;
     const value = new Uint8Array(20).fill(order);

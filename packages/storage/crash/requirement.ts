@@ -5,9 +5,12 @@ import type { RecoveredState } from './recovered-state.js';
 export interface Requirement {
   /** All batches up to this one were acknowledged. */
   readonly acknowledged: number;
-  /** Likewise, at a level that a crash of the machine may take writes of: if it took some, every partition is suspect. */
+  /**
+   * All batches up to this one were acknowledged at a level that may lose writes in a machine crash. If any
+   * is lost, every partition must be suspect.
+   */
   readonly acknowledgedAtLevel: number;
-  /** So many were begun. */
+  /** The number of batches that were begun. */
   readonly begun: number;
   readonly ceiling: number;
   readonly incarnation: number;
@@ -15,7 +18,7 @@ export interface Requirement {
   readonly maySuspect: number;
 }
 
-/** Two moments that leave the same image: it has to do for both. */
+/** Combines the requirements of two moments that leave the same image, which must meet both. */
 export function both(a: Requirement, b: Requirement): Requirement {
   return {
     acknowledged: Math.max(a.acknowledged, b.acknowledged),

@@ -12,7 +12,7 @@ import type { Job, Loop, Tally } from './loop.js';
 import { Recoveries } from './recoveries.js';
 import { Workload, type WorkloadShape } from './workload.js';
 
-/** Choices among the unsynced changes, after one operation. */
+/** At most this many choices of unsynced changes are tried after each operation. */
 const choicesMax = 96;
 
 export const sectorLoop: Loop = {
@@ -26,7 +26,7 @@ export const sectorLoop: Loop = {
 };
 
 export interface SectorJobOptions {
-  /** For showing that a broken engine, or disk, is caught. */
+  /** Wraps the file system, so that a test can show that a broken engine or disk is caught. */
   readonly wrap?: (fileSystem: MemoryFileSystem) => FileSystemShape;
 }
 

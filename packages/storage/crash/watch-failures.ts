@@ -1,6 +1,6 @@
 import type { FileSystemShape } from '@kv/testing';
 
-/** Tells of the first operation that fails to write or sync, before whoever called it knows. */
+/** Reports a failed write or sync before its caller learns of it. */
 export function watchFailures(inner: FileSystemShape, onFailed: () => void): FileSystemShape {
   async function watched<Result>(task: () => Promise<Result>): Promise<Result> {
     try {

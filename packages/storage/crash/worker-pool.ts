@@ -5,12 +5,13 @@ import type { WorkerReply, WorkerRequest } from './loop.js';
 
 const workerFile = fileURLToPath(new URL('./worker.js', import.meta.url));
 
-/** An engine that never comes to an end is a failure, too. Of a busy machine's seconds. */
+/** A job that takes longer fails, because the engine may hang. The limit allows for a busy machine. */
 const answerSecondsMax = 180;
 
 /**
- * A state leaves garbage and nothing else. So the young generation is small enough for the caches, the old one is let grow, and
- * as there is a worker for each core, helping threads would only take the cores from them.
+ * Checking a state leaves only garbage. So the young generation is small enough for the CPU
+ * caches, and the old one may grow. Each core has a worker, so helper threads of the garbage
+ * collector would only compete with them.
  */
 const memoryFlags = [
   '--single-threaded-gc',
@@ -19,7 +20,7 @@ const memoryFlags = [
   '--initial-old-space-size=200',
 ];
 
-/** One request at a time for each of a few processes of our own. */
+/** A few child processes, each of which runs one job at a time. */
 export class WorkerPool {
   readonly #idle: ChildProcess[] = [];
   readonly #all: ChildProcess[] = [];
@@ -32,7 +33,7 @@ export class WorkerPool {
     return this.#all.length;
   }
 
-  /** At most as many calls at once as there are workers. */
+  /** The caller must not have more calls in flight than there are workers. */
   async ask(request: WorkerRequest): Promise<WorkerReply> {
     const worker = this.#idle.pop();
     if (worker === undefined) throw new Error('no worker is idle');

@@ -1,7 +1,7 @@
 import type { WorkerReply, WorkerRequest } from './loop.js';
 import { loops } from './loops.js';
 
-// A promise that nobody looks at must not hide what went wrong in it.
+// An unhandled rejection must fail the job instead of going unnoticed.
 process.on('unhandledRejection', (error) => {
   reply({ kind: 'failed', message: `unhandled rejection: ${stackOf(error)}` });
 });

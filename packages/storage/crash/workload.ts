@@ -18,40 +18,45 @@ export interface WorkloadShape extends CrashTestOpen {
   readonly durability: 'always' | 'interval' | 'os';
   readonly retainTombstones: boolean;
   readonly keys: number;
-  /** Of most values; some are many times as long. */
+  /** Most values stay below this size, but some are several times as long. */
   readonly valueBytesMax: number;
-  /** Now and then, so much at once that the memory makes room for it alone. */
+  /** If this is true, some inputs are so long that the memory allocates room for them alone. */
   readonly longInputs: boolean;
-  /** Before this step of the first opening, updates are allowed. Infinity = never. */
+  /** Updates are allowed from this step of the first opening on. Infinity means never. */
   readonly updatesFromStep: number;
-  /** Openings of the directory. */
+  /** The number of times that the directory is opened. */
   readonly openings: number;
-  /** Steps in each. */
+  /** The number of steps after each opening. */
   readonly steps: number;
 }
 
-/** Written with every batch where deletions leave no trace, so that the state says how far the history got. */
+/**
+ * If deletions leave no trace, every batch writes this key, so that the state shows how far the history got.
+ */
 const counterKey = 'counter';
 
 /**
- * Random writes, deletions, atomic batches, promises, checkpoints beside them, ceilings, marks and reopenings on one directory; knows at
- * every moment what a crash must not take.
+ * Runs random writes, deletions, atomic batches, promises, concurrent checkpoints, ceilings, marks and
+ * reopenings on one directory. It knows at every moment what a crash must not lose.
  */
 export class Workload {
   readonly history = new WriteHistory();
   readonly shape: WorkloadShape;
-  /** How often memory was cleaned, at least. */
+  /** A lower bound on how often the memory was cleaned. */
   cleanings = 0;
   #memoryBytes = 0;
   readonly #fileSystem: FileSystemShape;
   readonly #random: SeededRandom;
   #engine: StorageEngine | undefined;
   #acknowledged = 0;
-  /** Acknowledged when the log was last synced: what a crash of the machine must leave at every level. */
+  /**
+   * The number of batches that were acknowledged at the last sync of the log. They must survive a machine
+   * crash at every level.
+   */
   #synced = 0;
   #ceiling = 0;
   #incarnation = 1;
-  /** Marked for sure, and possibly, as bits. */
+  /** The partitions that are certainly marked, and those that may be, as bits. */
   #marked = 0;
   #maybeMarked = 0;
   readonly #checkpoints: Promise<void>[] = [];
@@ -77,13 +82,13 @@ export class Workload {
     return this.#acknowledged;
   }
 
-  /** To be told of every operation, before the requirement is asked for. */
+  /** Must be called after every file operation, before `requirement`. */
   afterOperation({ kind, path }: FileOperation): void {
     const { acknowledged } = this;
     if (kind === 'sync' && path.includes('/log-')) this.#synced = acknowledged;
   }
 
-  /** Of a crash now: of the process, or of the machine. */
+  /** Returns what must survive if the process or the machine crashes now. */
   requirement(kind: 'process' | 'machine'): Requirement {
     const { acknowledged } = this;
     const lossy = kind === 'machine' && this.shape.durability !== 'always';
@@ -116,7 +121,7 @@ export class Workload {
     this.history.areUpdatesAllowed = true;
   }
 
-  /** Memory gets less only by cleaning. */
+  /** Only cleaning reduces the memory in use. */
   #noteCleaning(engine: StorageEngine): void {
     const { memoryBytes } = engine.stats();
     if (memoryBytes < this.#memoryBytes) this.cleanings += 1;
@@ -139,7 +144,7 @@ export class Workload {
     storeBatch(engine, this.history.addOrPromise(this.#nextMutations(0)));
   }
 
-  /** Many atomic batches in one input. */
+  /** Applies many atomic batches in one input. */
   #writeLong(engine: StorageEngine): void {
     const batches = Array.from({ length: 60 }, () => this.history.add(this.#nextMutations(900)));
     const records = batches.flatMap((batch) => batch.records);

@@ -3,7 +3,7 @@ import { encodePromise, hashKey, type LogPosition, partitionOfHash } from '../in
 import { ballotOf, type Mutation, partitions, recordBytes } from './engine-ports.js';
 
 export interface WrittenRecord {
-  /** Of the atomic batch: 1 for the first one applied. */
+  /** The number of the record's atomic batch, counted from 1. */
   readonly batch: number;
   readonly key: WrittenKey;
   readonly tombstone: boolean;
@@ -16,15 +16,15 @@ export interface WrittenKey {
   readonly isPromise: boolean;
   readonly bytes: Uint8Array;
   readonly hash: number;
-  /** As a bit. */
+  /** The key's partition, as a bit. */
   readonly partition: number;
-  /** Which atomic batches wrote it, in order. */
+  /** The numbers of the atomic batches that wrote the key, in order. */
   readonly batches: number[];
 }
 
 export interface AtomicBatch {
   readonly records: readonly WrittenRecord[];
-  /** Of its last record; undefined until the engine told. */
+  /** The log position of the batch's last record. It is undefined until the engine has stored the batch. */
   position: LogPosition | undefined;
 }
 
@@ -37,17 +37,17 @@ const batchesPerPromise = 4;
 export class WriteHistory {
   readonly batches: AtomicBatch[] = [];
   readonly keys = new Map<string, WrittenKey>();
-  /** By the order in the stamp's timestamp. */
+  /** Holds each record at the index that is encoded in its stamp's timestamp. */
   readonly records: (WrittenRecord | undefined)[] = [];
 
-  /** From then on some records are renewed, and some batches are promises. */
+  /** Once this is true, some records are renewed, and some batches are promises. */
   areUpdatesAllowed = false;
 
   get count(): number {
     return this.batches.length;
   }
 
-  /** The next atomic batch; its bytes are to be applied at once. */
+  /** Adds the next atomic batch. The caller must apply its bytes at once. */
   add(mutations: readonly Pick<Mutation, 'key' | 'value'>[]): AtomicBatch {
     const number = this.batches.length + 1;
     const records = mutations.map(({ key: text, value }, index) => {
@@ -76,7 +76,7 @@ export class WriteHistory {
     return this.#push([record]);
   }
 
-  /** The newest batch was refused: it never happened. */
+  /** Removes the newest batch, because the engine refused it. */
   withdraw(): void {
     const batch = this.batches.pop();
     for (const { key } of batch?.records ?? []) {

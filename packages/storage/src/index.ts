@@ -101,7 +101,7 @@ export type {
   RecoveryForecast,
 } from './inspect/inspection.js';
 
-// The real surroundings.
+// The real ports.
 export { nodeFileSystem } from './system/node-file-system.adapter.js';
 export { systemBootId } from './system/boot-id.adapter.js';
 export { memoryBytesMaxDefault } from './system/machine-memory.adapter.js';

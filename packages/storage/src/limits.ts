@@ -2,28 +2,33 @@
 
 const mebibyte = 1024 * 1024;
 
-/** Bytes of a key: the record format has 16 bits for its length. */
+/** The longest key. The record format has 16 bits for its length. */
 export const keyBytesFormatMax = 65_535;
 
-/** Bytes of one record, header included: bounds what a damaged length field can make recovery allocate. */
+/**
+ * The largest record, including its header. It bounds what a damaged length field can make recovery allocate.
+ */
 export const recordBytesMax = 256 * mebibyte;
 
-/** Partitions of an engine: a power of two up to this; each costs a table, and damage is listed by partition. */
+/**
+ * An engine's number of partitions is a power of two up to this. Each costs a table, and damage
+ * is listed by partition.
+ */
 export const partitionsMax = 65_536;
 
-/** Partitions of an engine for replication: as many as the ring has by default. */
+/** By default an engine for replication has as many partitions as the default ring. */
 export const partitionsDefault = 1024;
 
-/** Between syncs at durability `interval`. */
+/** The default time between syncs at durability `interval`. */
 export const durabilityIntervalMsDefault = 100;
 
-/** A minute of lost writes is no interval, it is `os`. */
+/** An application that can lose more than a minute of writes should use durability `os`. */
 export const durabilityIntervalMsMax = 60_000;
 
-/** Between checkpoints. */
+/** The default time between checkpoints. */
 export const snapshotIntervalMsDefault = 300_000;
 
-/** A day: longer ones belong into the caller's own schedule, with 0 here. */
+/** For intervals longer than a day, set the option to 0 and schedule checkpoints yourself. */
 export const snapshotIntervalMsMax = 86_400_000;
 
 export function isPartitionCount(value: unknown): value is number {
@@ -36,182 +41,247 @@ export function isPartitionCount(value: unknown): value is number {
   );
 }
 
-/** A log file that reached this is followed by a new one: what opening has to copy of the newest stays short. */
+/** A new log file begins at this size, so that opening never has much of the newest file to copy. */
 export const logFileBytesMax = 64 * mebibyte;
 
-/** A log file that a run left shorter than this is written anew by the next run, with more in it: so files do not pile up. */
+/**
+ * A log file that a run left shorter than this is copied into the next run's first file, so
+ * that files do not pile up.
+ */
 export const shortLogBytesMax = mebibyte;
 
-/** Bytes of one batch, unless a single atomic batch of the caller's is longer: bounds the copy made to write it. */
+/**
+ * The largest batch of the log, unless a single atomic batch is larger. It bounds the copy that
+ * is made to write it.
+ */
 export const logBatchBytesMax = 8 * mebibyte;
 
-/** Bytes of an atomic batch: its length is a 32-bit field, and it is written in one piece. */
+/** The largest atomic batch. Its length is a 32-bit field, and it is written in one piece. */
 export const atomicBatchBytesMax = 512 * mebibyte;
 
-/** While the disk is full, the log is tried again after this, then after twice as long each time … */
+/** While the disk is full, the log retries after this delay, which doubles each time. */
 export const diskFullRetryMsMin = 100;
 
-/** … up to this. */
+/** The longest delay between retries on a full disk. */
 export const diskFullRetryMsMax = 5_000;
 
-/** A checkpoint is taken once the log exceeds this, and … */
+/** A long log triggers a checkpoint once it exceeds both this size and `checkpointLogRatio`. */
 export const checkpointLogBytesMin = 256 * mebibyte;
 
-/** … this many times the bytes of live records. */
+/** A log triggers a checkpoint only if it is more than this many times the size of the live records. */
 export const checkpointLogRatio = 3;
 
-/** Opening takes a checkpoint itself if it had to read a log longer than this, and so does who dropped what expired, and … */
+/**
+ * Opening, and dropping expired records, take a checkpoint if the log exceeds both this size and
+ * `openedLogRatio`.
+ */
 export const openedLogBytesMax = 16 * mebibyte;
 
-/** … longer than so many times the bytes of live records: runs that are too short never come to one. */
+/**
+ * Opening takes a checkpoint only if the log is more than this many times the size of the live records. Short
+ * runs would otherwise never take one.
+ */
 export const openedLogRatio = 2 * checkpointLogRatio;
 
-/** A replica that drops records replaces large files at so many times their live bytes: a cache's disk is level after two lifetimes. */
+/**
+ * A replica that drops records replaces large files at this multiple of the live bytes, so a cache's disk use
+ * levels off after two lifetimes.
+ */
 export const replicaFilesRatio = 2;
 
-/** After a checkpoint failed, none is tried because of the log's length for so long: each trial costs the disk. */
+/**
+ * After a checkpoint has failed, the log's length triggers no other for this long, because each
+ * attempt loads the disk.
+ */
 export const checkpointRetryMs = 60_000;
 
-/** After a slice of a checkpoint that nobody waits for, everybody else goes first for so many times as long as it took, … */
+/** After each slice, a background checkpoint rests this many times as long as the slice took. */
 export const backgroundRestRatio = 4;
 
-/** … at most so long. */
+/** The longest rest between two slices of a background checkpoint. */
 export const backgroundRestMsMax = 20;
 
-/** Bytes of records that a checkpoint copies before it lets others have their turn. */
+/** A checkpoint copies this many bytes of records before it yields to the event loop. */
 export const checkpointSliceBytes = 256 * 1024;
 
 /** A checkpoint is synced in steps of this size: the log's next sync waits until the disk has taken a step. */
 export const checkpointUnsyncedBytesMax = 4 * mebibyte;
 
-/** When memory is full, expired entries of an embedded store are looked for, but no more often than this. */
+/** When its memory is full, an embedded store sweeps for expired entries at most this often. */
 export const expiryForRoomMsMin = 1_000;
 
-/** Between two looks for expired entries of an embedded store. */
+/** The time between an embedded store's regular sweeps for expired entries. */
 export const expirySweepMs = 5_000;
 
-/** Dead memory below this share of what records may take is not worth cleaning, … */
+/**
+ * Dead memory is not worth cleaning while it is below both this share of `memoryBytesMax` and
+ * `idleDeadBytesMax`.
+ */
 export const idleDeadShare = 1 / 2048;
 
-/** … nor is it below this: few keys overwritten without pause would be moved about without pause, and save nothing. */
+/**
+ * This caps the dead memory that `idleDeadShare` tolerates. Without some tolerance, a few keys that are
+ * constantly overwritten would be constantly moved, and save nothing.
+ */
 export const idleDeadBytesMax = 4 * mebibyte;
 
-/** Appended between two looks at whether memory should be cleaned, or a checkpoint taken. */
+/** After this many appended bytes the engine checks whether to clean the memory or take a checkpoint. */
 export const cleaningCheckBytes = 64 * 1024;
 
-/** Versions that an embedded store issues between two readings of the clock, in one turn of the event loop. */
+/**
+ * An embedded store issues this many versions between two readings of the clock, within one
+ * turn of the event loop.
+ */
 export const stampsPerReading = 64;
 
-/** Received bytes that are copied and verified in one piece; longer ones go record by record. */
+/** Input up to this size is copied and verified in one piece. Longer input is applied record by record. */
 export const stagedBytesMax = mebibyte;
 
-/** Share of the available memory that records may take: the rest is for the runtime, copies under way, and others. */
+/**
+ * Records may take this share of the available memory. The rest is for the runtime, copies in flight, and
+ * other processes.
+ */
 export const memoryShareDefault = 0.6;
 
-/** Above its memory limit a replica takes records that another replica has stored, up to this share of the limit, … */
+/** A replica may exceed its memory limit by this share, for records that another replica has stored. */
 export const memoryReserveShare = 0.25;
 
-/** … or this much if that is more: replicas that fill up together differ by all writes in flight, however small the limit. */
+/**
+ * The smallest memory reserve. Replicas that fill up together differ by all writes in flight,
+ * however small the limit is.
+ */
 export const memoryReserveBytesMin = 64 * mebibyte;
 
 /** The other owners refuse puts once those that a full replica has missed come to this share of its memory reserve. */
 export const missedReserveShare = 0.25;
 
-/** A refused put counts as missed for up to so long. By then repair has brought it, or no replica has stored it. */
+/**
+ * A refused put counts as missed for up to this long. By then repair has brought it, or no
+ * replica has stored it.
+ */
 export const missedPutsMs = 60_000;
 
-/** A replica's disk reserve is so many times its live records, which is room for a checkpoint and the deletes before it, … */
+/**
+ * A replica's disk reserve is this many times its live records, which is room for a checkpoint and the
+ * deletes before it.
+ */
 export const diskReservePerLiveBytes = 1.25;
 
-/** … and at least this, for the small files. */
+/** The smallest disk reserve, which leaves room for the small files. */
 export const diskReserveBytesMin = 256 * 1024;
 
-/** A replica keeps up to so much of its disk free for deletes, repairs and small files, once puts have filled the rest. */
+/**
+ * A replica keeps up to this much of its disk free for deletes, repairs and small files, once puts have
+ * filled the rest.
+ */
 export const diskReserveBytesMax = 64 * mebibyte;
 
-/** A checkpoint leaves so much of the reserve to the log, or reads would fail while it is written. */
+/** A checkpoint leaves this much of the reserve to the log, or reads would fail while it is written. */
 export const diskReserveKeptBytes = 128 * 1024;
 
 /** Repairs are refused once only this share of the disk reserve is left: it is for deletes, the clock and small files. */
 export const diskReserveWithoutRepairsShare = 0.25;
 
-/** Between two tries to win the disk reserve back. */
+/** The time between two attempts to restore the disk reserve. */
 export const diskReserveRetryMs = 500;
 
-/** The first files of the reserve, … */
+/** The size of the first files of the disk reserve. */
 export const reserveFileBytesMin = 64 * 1024;
 
-/** … and the longest: below `removedAtOnceBytesMax`, so that the room is there when the file is removed. */
+/**
+ * The largest file of the disk reserve. It is below `removedAtOnceBytesMax`, so that removing
+ * it frees the room at once.
+ */
 export const reserveFileBytesMax = 4 * mebibyte;
 
-/** On a full disk a checkpoint is taken once it would free this share of the live bytes, … */
+/**
+ * On a full disk a checkpoint is taken once it would free both this share of the live bytes and
+ * `roomCheckpointDeadBytesMin`.
+ */
 export const roomCheckpointDeadShare = 1 / 16;
 
-/** … and at least this. */
+/** On a full disk a checkpoint must free at least this many bytes to be taken. */
 export const roomCheckpointDeadBytesMin = 32 * 1024;
 
-/** Partitions of an embedded store: damage costs one of so many parts. */
+/** An embedded store has this many partitions, so that damage costs only a part of its keys. */
 export const storePartitions = 64;
 
-/** Bytes of a key of an embedded store, unless told otherwise: long keys are mostly values in disguise. */
+/** The default limit on an embedded store's keys. Longer keys are mostly values in disguise. */
 export const keyBytesMaxDefault = 1024;
 
-/** Bytes of a value of an embedded store, unless told otherwise: a value is written, and held, in one piece. */
+/** The default limit on an embedded store's values. A value is written and held in one piece. */
 export const valueBytesMaxDefault = 16 * mebibyte;
 
-/** What `valueBytesMax` may be raised to: a record's limit, less a longest key and the header. */
+/**
+ * `valueBytesMax` can be raised to this: the limit of a record, less room for the longest key and the header.
+ */
 export const valueBytesFormatMax = recordBytesMax - mebibyte;
 
-/** A hundred years: beyond it a time to live is a mistake of unit. */
+/** A time to live of more than a hundred years is probably in the wrong unit. */
 export const ttlMsMax = 3_155_760_000_000;
 
-/** Entries that an asynchronous iteration gives before it lets others have their turn. */
+/** An asynchronous iteration yields to the event loop after this many entries. */
 export const entriesPerTurn = 256;
 
 /**
- * Bytes of a batch that are written to a file within the turn, as Redis does with its own: they are only copied into the
- * system's cache, which takes less time than handing them to another thread and hearing back.
+ * A batch up to this size is written synchronously, as Redis does. It is only copied into the page cache,
+ * which is faster than a round trip to another thread.
  */
 export const writtenAtOnceBytesMax = mebibyte / 8;
 
-/** A write that held up the process for longer shows a disk in trouble: … */
+/** A synchronous write that blocks the process for longer indicates a slow disk. */
 export const writtenAtOnceMsMax = 20;
 
-/** … for so long the file is written by another thread alone. */
+/** After a slow write, the file is written only by another thread for this long. */
 export const slowDiskMs = 10_000;
 
-/** A file of so many bytes is removed in one go, which takes some milliseconds. */
+/** A file up to this size is removed in one step, which takes some milliseconds. */
 export const removedAtOnceBytesMax = 8 * mebibyte;
 
-/** Longer ones go in such pieces, or in larger ones where much is to be removed, … */
+/** A larger file is removed in steps of this size, or in larger steps if much is waiting to be removed. */
 export const removalStepBytes = 4 * mebibyte;
 
-/** … with such a pause before each. */
+/** The pause before each step of a gradual removal. */
 export const removalPauseMs = 40;
 
-/** Records that purging looks at in one turn of the event loop: less than a millisecond. */
+/** Purging examines this many records in one turn of the event loop, which takes less than a millisecond. */
 export const purgeSliceRecords = 2_048;
 
-/** They are fetched ahead so many at a time: more would not stay in the processor's caches. */
+/** Purging prefetches this many records at a time. More would not stay in the CPU caches. */
 export const purgeStepRecords = 256;
 
-/** For the asynchronous function of an embedded `update`. Otherwise one that never returns would hold up all updates of its key. */
+/**
+ * The default timeout for the asynchronous function of an embedded `update`. Without it, a function that
+ * never returns would block all updates of its key.
+ */
 export const updateTimeoutMsDefault = 5_000;
 
 /** The longest delay that a timer of Node.js takes. */
 export const updateTimeoutMsMax = 2 ** 31 - 1;
 
-/** Between two `synced` events of an embedded watch, as in a cluster. */
+/** The time between two `synced` events of an embedded watch, as in a cluster. */
 export const watchMarkIntervalMs = 1_000;
 
-/** Keys that have changed and that an embedded watch has not read yet. Beyond it the watch reports `stale`, and lists again. */
+/**
+ * The memory for changed keys that an embedded watch has not read yet. Beyond it the watch reports `stale`,
+ * and lists again.
+ */
 export const watchNotedBytesMax = 16 * mebibyte;
 
-/** A noted key counts for so many bytes more than it has, which is about what its string and its place in a map take. */
+/**
+ * A noted key counts for this many bytes more than it has, which is about what its string and
+ * its place in a map take.
+ */
 export const watchNotedOverheadBytes = 48;
 
-/** Keys and values that a watch copies at a time, and holds until its reader has taken them. One entry may be larger. */
+/**
+ * A watch copies this many bytes of keys and values at a time, and holds them until its reader has taken
+ * them. A single entry may be larger.
+ */
 export const watchPageBytesMax = mebibyte;
 
-/** Keys of such a page. A watch reads one page in a turn of the event loop, so with fewer it would not keep up with large batches. */
+/**
+ * The most keys in a page of a watch. A watch reads one page per turn of the event loop, so with fewer it
+ * would not keep up with large batches.
+ */
 export const watchPageKeysMax = 4_096;

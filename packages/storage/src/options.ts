@@ -13,10 +13,10 @@ import {
 import type { DiskReserve } from './reserve/disk-reserve.js';
 
 /**
- * When an acknowledged write survives what:
- * `always`: it was fsynced, so it survives everything but the disk's loss. `interval`: handed to the operating system, and
- * fsynced every `durabilityIntervalMs`; survives the death of the process, a crash of the machine may take the last
- * interval. `os`: as the operating system likes.
+ * What an acknowledged write survives. With `always` it was fsynced, and survives everything but the loss of
+ * the disk. With `interval` the operating system has it, and it is fsynced every `durabilityIntervalMs`: it
+ * survives the death of the process, but a machine crash may lose the last interval. With `os` the operating
+ * system decides when it reaches the disk.
  */
 export type Durability = 'always' | 'interval' | 'os';
 
@@ -29,17 +29,26 @@ export type Durability = 'always' | 'interval' | 'os';
 export type DamageMode = 'refuse' | 'rebuild' | 'accept';
 
 export interface EngineOptions {
-  /** Created if absent, for this engine alone; `':memory:'` keeps nothing. */
+  /**
+   * The data directory, which is created if absent and locked by this engine. `':memory:'`
+   * writes nothing to disk.
+   */
   readonly directory: string;
-  /** A power of two up to 65,536, fixed at the directory's creation. Default 1,024. */
+  /**
+   * The number of partitions: a power of two up to 65,536, fixed when the directory is created.
+   * Default 1,024.
+   */
   readonly partitions?: number | undefined;
-  /** Default `always`. */
+  /** When a write counts as durable. Default `always`. */
   readonly durability?: Durability | undefined;
-  /** Between syncs at durability `interval`: 1 to 60,000 ms. Default 100. */
+  /** The time between syncs at durability `interval`, from 1 to 60,000 ms. Default 100. */
   readonly durabilityIntervalMs?: number | undefined;
-  /** Between checkpoints, 0 = none by time; at most a day. Default 300,000. */
+  /** The time between checkpoints, at most a day. 0 turns the timer off. Default 300,000. */
   readonly snapshotIntervalMs?: number | undefined;
-  /** Puts are refused above it, in bytes. Default 60 % of the machine's or container's memory. */
+  /**
+   * The memory limit in bytes, above which puts are refused. Default 60 % of the machine's or
+   * container's memory.
+   */
   readonly memoryBytesMax?: number | undefined;
   /** Room that a replica keeps for repairs once it is full. Default: none. */
   readonly reserves?: Reserves | undefined;
@@ -53,9 +62,15 @@ export interface EngineOptions {
 }
 
 export interface Reserves {
-  /** On top of `memoryBytesMax`. Default a quarter of that limit, and at least 64 MiB. */
+  /**
+   * The memory that repairs may use on top of `memoryBytesMax`. Default a quarter of that
+   * limit, and at least 64 MiB.
+   */
   readonly memoryBytes?: number | undefined;
-  /** The engine fills it and draws on it. Its maker may draw on it too, from before the opening. Default: none. */
+  /**
+   * The engine fills this reserve and draws on it. Its creator may draw on it too, even before the engine
+   * opens. Default: none.
+   */
   readonly disk?: DiskReserve | undefined;
 }
 

@@ -1,16 +1,19 @@
-/** What the engine needs from its surroundings. Structural: a fake fits without knowing this package. */
+/**
+ * The ports that the engine needs from its surroundings. They are structural, so a fake need
+ * not import this package.
+ */
 
 export interface Clock {
-  /** Unix milliseconds; may jump. */
+  /** Returns Unix milliseconds. The time may jump. */
   nowMs(): number;
-  /** Milliseconds from an arbitrary start; never goes back. */
+  /** Returns the milliseconds since an arbitrary start. The result never decreases. */
   monotonicMs(): number;
 }
 
 export interface Timers {
-  /** Calls back once, after the delay. Returns what cancels it. */
+  /** Calls back once, after the delay. Returns a function that cancels the call. */
   after(delayMs: number, callback: () => void): () => void;
-  /** Calls back in a later turn of the event loop, after pending input and output had theirs. */
+  /** Calls back in a later turn of the event loop, after pending I/O. */
   nextTurn(callback: () => void): void;
 }
 
@@ -22,8 +25,8 @@ export interface Logger {
 }
 
 /**
- * Files, as little of them as a log needs. Paths are joined with `/`. Every method rejects with an `Error` that has
- * the operating system's `code` (`ENOENT`, `EEXIST`, `ENOSPC`, `EACCES`, `EIO` …).
+ * The few file operations that a log needs. Paths are joined with `/`. Every method rejects with an `Error`
+ * that has the operating system's `code` (`ENOENT`, `EEXIST`, `ENOSPC`, `EACCES`, `EIO` …).
  *
  * What a crash of the machine may lose: bytes written since the file's last `sync`, and names created, renamed or
  * removed since the directory's last `syncDirectory`.
@@ -36,11 +39,11 @@ export interface FileSystem {
   /** Opens an existing file for reading. */
   openForRead(path: string): Promise<ReadableFile>;
   /**
-   * Creates a file for writing, or empties the one that is there. `syncsWrites` asks for one whose writes need no `sync`;
-   * the file says whether it is one.
+   * Creates a file for writing, or truncates an existing one. `syncsWrites` asks for writes that need no
+   * `sync`; the file's `syncsWrites` says whether that was granted.
    */
   create(path: string, options?: { readonly syncsWrites?: boolean | undefined }): Promise<WritableFile>;
-  /** Gives a file another name, atomically, over one that may exist. */
+  /** Renames a file atomically, and replaces any file of the new name. */
   rename(from: string, to: string): Promise<void>;
   remove(path: string): Promise<void>;
   /** Makes the directory's names durable. */
@@ -54,19 +57,28 @@ export interface FileSystem {
 
 export interface ReadableFile {
   size(): Promise<number>;
-  /** Fills `into` from `position` of the file; returns how many bytes it got: fewer near the end, or at will. */
+  /**
+   * Reads from `position` into `into`, and returns the number of bytes read. That may be fewer than
+   * requested, even before the end of the file.
+   */
   read(into: Uint8Array, position: number): Promise<number>;
   close(): Promise<void>;
 }
 
 export interface WritableFile {
-  /** Each write is on stable storage when it resolves: one call instead of a write and a `sync`. */
+  /** If this is true, each write is on stable storage when it resolves, and needs no `sync`. */
   readonly syncsWrites?: boolean | undefined;
   /** Writes at `position`; returns how many bytes were taken, which may be fewer than given. */
   write(bytes: Uint8Array, position: number): Promise<number>;
-  /** The same for the parts laid end to end, without joining them: up to 1,024 parts, none of them empty. */
+  /**
+   * Works like `write` for the parts laid end to end, without joining them. It takes up to 1,024 parts, none
+   * of them empty.
+   */
   writev(parts: readonly Uint8Array[], position: number): Promise<number>;
-  /** The same within the call, where it is not expected to wait for the disk; undefined: it may, and nothing was written. */
+  /**
+   * Works like `writev`, but synchronously. If it might have to wait for the disk, it writes nothing and
+   * returns undefined.
+   */
   writevAtOnce(parts: readonly Uint8Array[], position: number): number | undefined;
   /** Resolves once everything written is on stable storage. */
   sync(): Promise<void>;
@@ -82,8 +94,9 @@ export interface EnginePorts {
   readonly clock: Clock;
   readonly timers: Timers;
   /**
-   * Identity of this boot of the machine: tells the death of a process, which loses nothing that the system has, from a
-   * crash of the machine. Undefined if it cannot be told; matters for durability `interval` and `os` only.
+   * Identifies this boot of the machine. It distinguishes the death of a process, which loses nothing that
+   * the operating system has, from a machine crash. It is undefined if unknown, and matters only for
+   * durability `interval` and `os`.
    */
   readonly bootId?: string | undefined;
   readonly logger?: Logger | undefined;

@@ -79,7 +79,7 @@ describe('a checkpoint that nobody waits for', () => {
   it('hurries when somebody comes to wait for it', async () => {
     const { inner, engine, rest, close } = await openWithDueCheckpoint();
     const snapshot = engine.snapshot();
-    // The one that has begun.
+    // Finish the rest that has already begun.
     await rest();
     await snapshot;
     expect(isTaken(inner.paths())).toBe(true);

@@ -62,7 +62,7 @@ interface Mutant {
   readonly file: string;
   readonly code: string;
   readonly instead: string;
-  /** Part of the loops that must find it. */
+  /** The arguments that select the part of the loops that must find the bug. */
   readonly words: string;
   readonly finding: RegExp;
 }

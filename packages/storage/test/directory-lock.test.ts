@@ -102,7 +102,7 @@ describe('directory lock', () => {
     const written = JSON.parse(await readFile(join(directory, 'LOCK'), 'utf8')) as { pid: number };
     expect(written.pid).toBe(process.pid);
     await lock.release();
-    // The very process does.
+    // The lock of the very same process does block.
     const parent = await identityOf(process.ppid);
     await writeFile(join(directory, 'LOCK'), JSON.stringify({ ...owner, ...parent }));
     await expect(lockDirectory(directory)).rejects.toThrow(`process ${process.ppid}`);

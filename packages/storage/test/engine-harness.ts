@@ -23,9 +23,9 @@ export const stamp = (order: number): Timestamp => (timestampOf(epochMs) + order
 
 export interface Mutation {
   readonly key: string;
-  /** Undefined: a tombstone. */
+  /** The value is undefined for a tombstone. */
   readonly value?: string | undefined;
-  /** Of its stamp: later ones win. */
+  /** Determines the stamp. A higher order wins. */
   readonly order: number;
   /** The record is renewed, and has the version of this order. */
   readonly renews?: number;

@@ -391,7 +391,7 @@ describe('engine', () => {
       await until(() => inner.paths().some((path) => path.includes('snapshot')));
       let release = (): void => undefined;
       hold = new Promise((resolve) => (release = resolve));
-      // Beside the checkpoint: of many keys, so that some are in it.
+      // Write beside the checkpoint, to many keys so that some are in it.
       const keys = Array.from({ length: 50 }, (_, index) => `key${index}`);
       for (const key of keys) store(engine, { key, value: '1', order: 2 });
       await turns(50);

@@ -11,7 +11,7 @@ import { openOn, read, recordOf, store, storeDurably } from './engine-harness.js
 
 type AtOnce = WritableFileShape['writevAtOnce'];
 
-/** What a file says when it is to write at once, which may change. */
+/** Controls how a file answers a synchronous write. A test may change it. */
 interface Ways {
   atOnce: (inner: AtOnce) => AtOnce;
 }

@@ -125,7 +125,7 @@ describe('log corruption', () => {
       if (round === 2) await engine.snapshot();
       await engine.close();
     }
-    // Set aside for whoever wants to look.
+    // The damaged file is set aside for inspection.
     expect(fileSystem.paths().some((path) => path.includes('damaged-log-0000000001.kv'))).toBe(true);
   });
 

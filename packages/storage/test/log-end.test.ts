@@ -75,7 +75,7 @@ describe('a power failure', () => {
     for (let order = 1; order <= 8; order += 1)
       await storeDurably(engine, { key: `key${order}`, value: value(order), order });
     const whole = fileSystem.contents(log);
-    // All but the last batch, of which no header tells.
+    // Take all but the last batch, which no header calls synced.
     const lastSector = Math.floor(
       (whole.length - recordOf({ key: 'key8', value: value(8), order: 8 }).length - batchHeaderBytes) / 512,
     );
@@ -113,7 +113,7 @@ describe('a log that was closed', () => {
         const { engine: opened } = await openOn(copy, { durability });
         expect(opened.suspectPartitions.size).toBe(8);
         await opened.close();
-        // For good.
+        // The marks survive another opening.
         expect((await openOn(copy, { durability })).engine.suspectPartitions.size).toBe(8);
       }
     },

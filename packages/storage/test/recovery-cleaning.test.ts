@@ -26,7 +26,7 @@ describe('recovery of a log that is mostly of what it superseded itself', () => 
     }
     expect(engine.stats().logBytes).toBeGreaterThan(rounds * keys * valueBytes);
     const { engine: recovered } = await openOn(fileSystem.kill());
-    // Read are 16 MiB at a time: what is being read, and what came before it.
+    // Recovery reads 16 MiB at a time, and holds the current chunk and the one before it.
     expect(recovered.stats().memoryBytes).toBeLessThan(36 * mebibyte);
     for (let index = 0; index < keys; index += 1) {
       expect(read(recovered, `key ${index}`)?.slice(0, 3)).toBe(`${rounds - 1} `);

@@ -47,7 +47,7 @@ describe('backup', () => {
     let slices = 0;
     await backUp(
       taskOf(fileSystem, opened, {
-        // Keys at both ends of the walk, in one batch: the walk meets the old one of one of them.
+        // One batch writes keys at both ends of the walk, so the walk meets the old value of one of them.
         beforeSlice: () => {
           slices += 1;
           for (let index = 1; index <= 200; index += 1) {

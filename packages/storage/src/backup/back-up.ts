@@ -14,26 +14,26 @@ import { writeCheckpoint } from '../checkpoint/checkpoint-writer.js';
 export interface BackupTask {
   readonly fileSystem: FileSystem;
   readonly timers: Pick<Timers, 'nextTurn'>;
-  /** Created if absent; must be empty. */
+  /** The directory is created if it is absent, and must be empty. */
   readonly directory: string;
   readonly memory: RecordMemory;
   readonly log: WriteAheadLog;
   readonly suspects: Pick<SuspectMarks, 'partitions' | 'incarnation'>;
   readonly updates: Pick<UpdatesMark, 'areAllowed'>;
   readonly retainTombstones: boolean;
-  /** Throws to give up. */
+  /** Is called before each slice, and throws to abort the backup. */
   readonly beforeSlice: () => void;
 }
 
-/** Of the only checkpoint and the only log of a backup. */
+/** The sequence number of the backup's only checkpoint and only log. */
 const sequence = 1;
 
 /**
- * Makes a directory that opens to everything that was in the memory at one moment, the last of the backup: a checkpoint, taken
- * in slices while writes go on, and a log of everything that was appended meanwhile, so that what the checkpoint has only
- * half of is whole again. The manifest comes last: without it the directory does not open.
+ * Writes a directory that holds the state of the memory at the end of the backup. It has a checkpoint, taken
+ * in slices while writes continue, and a log of everything appended meanwhile, which completes batches that
+ * the checkpoint has only in part. The manifest comes last, because the directory does not open without it.
  *
- * @throws KvError `invalid-argument` if the directory is not empty, or may not be written; `disk-full`; `closed`
+ * @throws KvError `invalid-argument` if the directory is not empty or not writable; `disk-full`; `closed`
  */
 export async function backUp(task: BackupTask): Promise<void> {
   const { fileSystem, directory, memory } = task;
@@ -51,7 +51,7 @@ export async function backUp(task: BackupTask): Promise<void> {
       const lastBatch = await writeFiles(task, place);
       await writeManifest(task, { place, lastBatch });
     } catch (error) {
-      // So that the next try finds it empty. The first error is the one to tell.
+      // Clean up, so that the next attempt finds the directory empty. Only the first error is reported.
       for (const name of [checkpointName(sequence), logName(sequence)]) {
         await fileSystem.remove(joinPath(directory, name)).catch(() => undefined);
       }
@@ -68,10 +68,10 @@ async function writeFiles(task: BackupTask, place: FilePlace): Promise<number> {
   const writer = await LogWriter.create(place, start);
   let written = Promise.resolve();
   const untap = log.tap((batch) => {
-    // Written later than the log's own, when the memory may be used for other records.
+    // Copy the batch, because it is written later, when its memory may already hold other records.
     const copy = { ...batch, ranges: [Buffer.concat(batch.ranges)] };
     written = written.then(() => writer.write(copy, ceiling));
-    // Seen at the end.
+    // A failure is reported when `written` is awaited at the end.
     written.catch(() => undefined);
   });
   try {
@@ -83,7 +83,7 @@ async function writeFiles(task: BackupTask, place: FilePlace): Promise<number> {
       liveBytes: memory.liveBytes,
       beforeNaming: async () => {
         beforeSlice();
-        // What was appended while the records were read, and not taken for the log yet.
+        // Flush the records that were appended during the checkpoint and that the log has not taken yet.
         await log.drain();
         untap();
         await written;

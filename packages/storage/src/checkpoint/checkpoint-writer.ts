@@ -15,22 +15,23 @@ export interface CheckpointTask {
   readonly timers: Pick<Timers, 'nextTurn'>;
   readonly sequence: number;
   readonly cursor: LiveCursor;
-  /** What there is now, about: the numbers of records and promises, and their bytes. */
+  /** The approximate current numbers of records and promises, and their bytes. */
   readonly keys: number;
   readonly promises: number;
   readonly liveBytes: number;
   readonly ceiling: Timestamp;
-  /** Throws to give up. */
+  /** Is called before each slice, and throws to abort the checkpoint. */
   readonly beforeSlice: () => void;
   /** Runs after the last record was read and before the checkpoint gets its name. */
   readonly beforeNaming: () => Promise<void>;
 }
 
 /**
- * Writes every record to a new checkpoint, in slices between which others have their turn, and reads it back before it gets
- * its name. Records that change meanwhile may be in it old or new, or not at all: a log has the change either way.
+ * Writes every record to a new checkpoint, in slices that yield to the event loop, and reads it back before
+ * it gets its name. Records that change meanwhile may be in it old or new, or not at all: a log has the
+ * change either way.
  *
- * @returns the checkpoint's bytes
+ * @returns the checkpoint's size in bytes
  */
 export async function writeCheckpoint(task: CheckpointTask): Promise<number> {
   const { place, sequence, timers } = task;
@@ -46,7 +47,7 @@ export async function writeCheckpoint(task: CheckpointTask): Promise<number> {
       return bytes;
     },
   );
-  // Synced and verified: that the handle does not close cleanly changes nothing.
+  // The file is synced and verified, so a failure to close it does not matter.
   await file.close().catch(() => undefined);
   return result;
 }
@@ -70,7 +71,7 @@ async function writeRecords(
   let syncedBytes = 0;
   let total = 0;
   let batch = 0;
-  // Goes out with the first batch.
+  // The file header is written with the first batch.
   let begin: readonly Uint8Array[] = [encodeFileHeader(header)];
   const write = async (parts: readonly Uint8Array[], records: number): Promise<void> => {
     batch += 1;

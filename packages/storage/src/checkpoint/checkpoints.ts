@@ -1,17 +1,24 @@
 /** Checkpoints of a running engine: one at a time, each replacing the one before together with the log below it. */
 export interface Checkpoints {
   readonly running: boolean;
-  /** Nothing was appended since the last one. */
+  /** Is true if nothing was appended since the last checkpoint. */
   readonly covered: boolean;
-  /** Size of the current one; 0 without one. */
+  /** The size of the current checkpoint, or 0 if there is none. */
   readonly bytes: number;
-  /** Of all checkpoints of this run. */
+  /** The total size of all checkpoints since the engine was opened. */
   readonly bytesWritten: number;
-  /** Unix milliseconds; 0 if this run took none. */
+  /** The time of the last checkpoint in Unix milliseconds, or 0 if none was taken since opening. */
   readonly lastAtMs: number;
-  /** A call while one is being taken joins it. @param inBackground nobody waits for it, so that all others go first */
+  /**
+   * Takes a checkpoint, or joins the one in progress.
+   *
+   * @param inBackground nobody waits for the checkpoint, so other work goes first
+   */
   take(options?: { readonly inBackground?: boolean }): Promise<void>;
-  /** Gives up one that is being taken, unless it is nearly done; resolves once none is. None can be taken after. */
+  /**
+   * Aborts a checkpoint in progress unless it is nearly done, and resolves once none is running. None can be
+   * taken afterwards.
+   */
   stop(): Promise<void>;
 }
 

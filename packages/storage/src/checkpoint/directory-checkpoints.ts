@@ -18,7 +18,7 @@ export interface DirectoryCheckpointsParts {
   readonly memory: RecordMemory;
   readonly log: WriteAheadLog;
   readonly manifest: ManifestFile;
-  /** Of the current checkpoint. */
+  /** The size of the current checkpoint. */
   readonly bytes: number;
 }
 
@@ -101,7 +101,7 @@ class DirectoryCheckpoints implements Checkpoints {
   }
 }
 
-/** @returns the new checkpoint's bytes */
+/** @returns the new checkpoint's size in bytes */
 async function replaceChain(
   { place, memory, log, manifest }: DirectoryCheckpointsParts,
   { timers, beforeSlice }: Pick<CheckpointTask, 'timers' | 'beforeSlice'>,
@@ -123,14 +123,15 @@ async function replaceChain(
       batchFirst: firstBatch,
       ceiling: log.ceiling,
       newestTimestamp: memory.newestTimestamp,
-      // Older ones were set aside by earlier checkpoints.
+      // Older quarantined files were set aside by earlier checkpoints.
       quarantine: current.quarantine.filter((name) => inChain(current, name)),
     }));
     log.release(sequence);
     await releaseOldFiles(place, manifest.current);
     return bytes;
   } catch (error) {
-    // One chain counts, and is complete. But a disk that failed to sync is not to be trusted with another acknowledgement.
+    // The chain that counts is still complete. But a disk that failed to sync cannot be trusted with another
+    // acknowledgement.
     if (isSystemError(error) && !isDiskFull(error)) log.fail(error, 'writing a snapshot failed');
     throw error;
   }

@@ -2,7 +2,7 @@ import type { FileSystem, Timers } from '../ports.js';
 import { FileWalk } from '../recovery/file-walk.js';
 import { recycledMemory } from '../recovery/scratch-memory.js';
 
-/** Reads a checkpoint that was just written back from the file system, every checksum. */
+/** Reads a newly written checkpoint back from the file system, and verifies every checksum. */
 export async function verifyCheckpoint(
   path: string,
   {

@@ -33,7 +33,9 @@ const putNames = namesOf<PutIfAbsentOptions & PutIfVersionOptions>({
 const deleteNames = namesOf<DeleteIfOptions>({ ifVersion: true });
 const updateNames = namesOf<UpdateOptions>({ ...lifetime, timeoutMs: true });
 
-/** Of a delete as well: many make their operations alike, with a value that is not used. */
+/**
+ * A delete accepts these names too, because many callers build all operations alike, with an unused value.
+ */
 const operationNames = namesOf<Extract<BatchOperation<unknown, unknown>, { type: 'put' }>>({
   type: true,
   key: true,
@@ -58,14 +60,14 @@ export function checkRange<Range extends RangeOptions<unknown>>(range: Range): R
 
 export function checkOperation(operation: BatchOperation<unknown, unknown>): void {
   for (const name in operation) {
-    // Nearly all operations have just these, and a look into the set takes longer.
+    // Nearly all operations have only these names, and comparing is faster than the set lookup.
     if (name === 'type' || name === 'key' || name === 'value' || operationNames.has(name)) continue;
     refuseConditions(operation, 'batch');
     checkNames(operation, operationNames);
   }
 }
 
-/** @throws TypeError for what is no list; a text is none, though its letters could be gone through */
+/** @throws TypeError unless `items` is an iterable other than a string */
 export function listOf<Item>(items: Iterable<Item>, what: string): readonly Item[] {
   if (Array.isArray(items)) return items as Item[];
   if (
@@ -79,13 +81,13 @@ export function listOf<Item>(items: Iterable<Item>, what: string): readonly Item
   );
 }
 
-/** Instead of an expiry: it lies in the past. */
+/** Stands for an expiry that lies in the past. */
 export const gone = -1;
 
-/** The value of a delete. */
+/** A delete stores this empty value. */
 export const nothing = new Uint8Array(0);
 
-/** @returns when the entry expires, in Unix milliseconds; 0 = never; or `gone` */
+/** @returns when the entry expires, in Unix milliseconds, or 0 for never, or `gone` */
 export function expiryOfPut(options: PutOptions, clock: Clock): number {
   return expiryOf(checkNames(options, putNames), clock);
 }
@@ -109,7 +111,7 @@ export function conditionOfDelete(options: object | number): Condition | undefin
   return typeof options === 'number' ? undefined : conditionOf(checkNames(options, deleteNames));
 }
 
-/** A copy, since the call may have to wait for its turn. */
+/** Checks the options and returns a copy, since the call may have to wait for its turn. */
 export function checkedUpdateOptions(
   options: UpdateOptions,
   clock: Clock,

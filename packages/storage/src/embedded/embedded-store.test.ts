@@ -249,7 +249,7 @@ describe('embedded store', () => {
     expect(() => store.keys({ limits: 5 } as object)).toThrow(/did you mean limit\?/);
     expect(() => store.view().entries({ revers: true } as object)).toThrow(/did you mean reverse\?/);
     expect(store.has('a')).toBe(false);
-    // As many make them: a value that a delete does not need.
+    // Many callers pass a value that a delete does not need.
     await store.batch([{ ...put, type: 'delete' }]);
   });
 

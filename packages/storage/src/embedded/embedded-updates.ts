@@ -9,7 +9,7 @@ import type { ConditionalResult, ValueEntry } from './store.js';
 import type { ValueCodec } from './store-codecs.js';
 import { entryAt, valueBytesAt, versionAt } from './stored-entry.js';
 
-/** The store's own way to read and write a key that was encoded. */
+/** The store's internal access to an encoded key. */
 export interface KeyAccess {
   /** The location of the key's record; 0 if there is none, or it has expired. */
   find(key: Uint8Array): number;
@@ -21,7 +21,9 @@ export interface KeyAccess {
 export interface Write {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
-  /** Unix milliseconds; 0 = never; `gone` deletes the key; undefined keeps its expiry. */
+  /**
+   * The expiry in Unix milliseconds. 0 means never, `gone` deletes the key, and undefined keeps its expiry.
+   */
   readonly expiresAtMs: number | undefined;
 }
 
@@ -51,14 +53,14 @@ export class EmbeddedUpdates<ValueEncoding extends AnyEncoding> {
     return isSame(location === 0 ? undefined : versionAt(this.#engine.memory, location), version);
   }
 
-  /** Takes effect at once, and resolves when it is durable. */
+  /** Applies the write at once, and resolves when it is durable. */
   async write(key: Uint8Array, value: Uint8Array, expiresAtMs: number): Promise<Version> {
     const version = this.#keys.append(key, value, expiresAtMs);
     await this.#engine.written();
     return version;
   }
 
-  /** @param condition undefined: it always holds */
+  /** @param condition if it is undefined, the write is always applied */
   async writeIf(
     { key, value, expiresAtMs }: Write,
     condition: { readonly ifVersion: VersionFields | undefined } | undefined,
@@ -72,7 +74,7 @@ export class EmbeddedUpdates<ValueEncoding extends AnyEncoding> {
     return { applied: true, version, previous: current?.value };
   }
 
-  /** @param expiresAtMs of a key that is created */
+  /** @param expiresAtMs the expiry of the key if this call creates it */
   async increment(key: Uint8Array, by: number | bigint, expiresAtMs: number): Promise<number | bigint> {
     const { memory } = this.#engine;
     const addend = checkedBy(by);
@@ -89,8 +91,8 @@ export class EmbeddedUpdates<ValueEncoding extends AnyEncoding> {
   }
 
   /**
-   * Resolves when the key's present state is durable. A caller who is refused acts on what was in the way, as by answering that a
-   * request was carried out, and a crash must not take that back.
+   * Resolves when the key's current state is durable. A caller whose condition failed acts on that state, for
+   * example by answering that a request was already carried out, and a crash must not undo it.
    */
   async #settled(key: Uint8Array): Promise<void> {
     const location = this.#keys.find(key);

@@ -103,7 +103,7 @@ describe('a view of the store', () => {
     }
     const kept = store.stats().memoryBytes - before;
     expect(kept).toBeGreaterThan(100_000);
-    // What was written since takes 0.4 of what lives at most, and some.
+    // Dead records take at most 0.4 of the live bytes, plus some overhead.
     expect(kept).toBeLessThan(250_000);
     for (const view of views) expect(view.getMany(names)).toEqual(names.map(() => '0'.padEnd(1_000)));
     views[0]!.close();

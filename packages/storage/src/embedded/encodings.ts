@@ -11,24 +11,25 @@ import {
 
 import { copyOf } from '../memory/copies.js';
 
-/** What is returned at each encoding that has a name. */
+/** The type that each named encoding returns. */
 export interface Decoded extends DecodedTypes {
   /**
-   * Views of the store's own memory, without a copy: they stay right for as long as they are held, whatever is written later;
-   * they must not be written to; and each one held keeps up to 16 MiB of memory from being given back.
+   * Returns views of the store's own memory, without a copy. They stay valid as long as you
+   * hold them, whatever is written later, and must not be modified. Each one keeps up to 16 MiB
+   * of memory from being freed.
    */
   readonly view: Uint8Array;
 }
 
-/** What is accepted at each encoding that has a name. */
+/** The type that each named encoding accepts. */
 export interface Encodable extends EncodableTypes {
   readonly view: Uint8Array | string;
 }
 
-/** How keys and values become bytes. */
+/** The name of a built-in encoding, which converts keys or values to bytes. */
 export type Encoding = keyof Decoded;
 
-/** By name, or of the application's own. */
+/** The name of a built-in encoding, or a custom encoding. */
 export type AnyEncoding = Encoding | CustomEncoding;
 
 export type DecodedBy<E extends AnyEncoding> = TypeBy<E, Decoded>;

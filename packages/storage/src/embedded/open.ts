@@ -10,11 +10,17 @@ import { systemBootId } from '../system/boot-id.adapter.js';
 import { systemClock, systemTimers } from '../system/system-ports.adapter.js';
 
 /**
- * Opens the store in a directory, creating it if need be; `':memory:'` keeps nothing.
+ * Opens the store in a directory, and creates it if necessary. With `':memory:'` nothing is written to disk.
  *
- * @param ports the real ones by default
- * @throws TypeError, or KvError: `invalid-argument` (an option, permissions), `unavailable` (another process has the
- * directory, which is named), `corrupt` (it is of another program, or a newer version), `disk-full`
+ * @param ports replacements for the real file system, clock and other ports
+ * @throws TypeError, or KvError: `invalid-argument` (a wrong option, missing permissions), `unavailable` (the
+ * directory is open in another process, which the message names), `corrupt` (the directory belongs to another
+ * program or a newer version), `disk-full`
+ * @example
+ * const store = await open('data', { valueEncoding: 'json' });
+ * await store.put('user:1', { name: 'Ada' });
+ * store.get('user:1'); // { name: 'Ada' }
+ * await store.close();
  */
 export async function open<
   KeyEncoding extends AnyEncoding = 'utf8',

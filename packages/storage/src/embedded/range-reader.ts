@@ -13,11 +13,11 @@ export interface RangeReaderParts<KeyEncoding extends AnyEncoding, ValueEncoding
   readonly codecs: StoreCodecs<KeyEncoding, ValueEncoding>;
   readonly clock: Clock;
   readonly timers: Timers;
-  /** Called when an iteration begins: its snapshot. */
+  /** Opens the snapshot that an iteration reads. It is called when the iteration begins. */
   readonly open: (scan: ScanOptions) => KeyView;
 }
 
-/** The ranges of a store, or of a view. */
+/** Iterates over ranges of a store or a view. */
 export class RangeReader<KeyEncoding extends AnyEncoding, ValueEncoding extends AnyEncoding> {
   readonly #parts: RangeReaderParts<KeyEncoding, ValueEncoding>;
 
@@ -40,7 +40,7 @@ export class RangeReader<KeyEncoding extends AnyEncoding, ValueEncoding extends 
     return this.#each(range, ({ value }) => this.#parts.codecs.decodeValue(value));
   }
 
-  /** As they are stored, to be kept. */
+  /** Yields copies of the encoded keys. */
   storedKeys(range: RangeOptions<EncodableBy<KeyEncoding>>): Entries<Uint8Array> {
     return this.#each(range, ({ key }) => new Uint8Array(key));
   }

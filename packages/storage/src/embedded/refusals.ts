@@ -10,7 +10,7 @@ export function refuseLonger(role: 'key' | 'value', bytes: Uint8Array, bytesMax:
   );
 }
 
-/** Whoever does not look at the promise does not want to be ended by it. */
+/** Returns a rejected promise that causes no unhandled rejection if the caller ignores it. */
 export function quietRejection(error: unknown): Promise<never> {
   // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- what was thrown, as it was
   return quiet(Promise.reject(error));
@@ -21,7 +21,7 @@ export function quiet<Result>(promise: Promise<Result>): Promise<Result> {
   return promise;
 }
 
-/** What `begin` throws rejects the promise, too. */
+/** Works like `quiet`, and also turns an error that `begin` throws into a rejection. */
 export function quietly<Result>(begin: () => Promise<Result>): Promise<Result> {
   try {
     return quiet(begin());

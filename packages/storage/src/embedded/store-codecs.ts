@@ -12,11 +12,11 @@ export type ValueCodec<ValueEncoding extends AnyEncoding> = Pick<
   'encodeValue' | 'checkValue' | 'decodeValue' | 'decodeValueAt'
 >;
 
-/** Between what a store's caller sees and bytes, within the limits. */
+/** Encodes and decodes a store's keys and values, and enforces their size limits. */
 export class StoreCodecs<KeyEncoding extends AnyEncoding, ValueEncoding extends AnyEncoding> {
   readonly #keys: StoreCodec<KeyEncoding>;
   readonly #values: StoreCodec<ValueEncoding>;
-  /** What `decode` returns lies in the store's memory. */
+  /** Is true if decoded values point into the store's memory. */
   readonly #valuesAreViews: boolean;
   readonly #keyBytesMax: number;
   readonly #valueBytesMax: number;
@@ -36,8 +36,8 @@ export class StoreCodecs<KeyEncoding extends AnyEncoding, ValueEncoding extends 
   }
 
   /**
-   * Lays a key out in the memory, for what is done with it next. An encoding may call the application, which may use the store:
-   * whatever else is encoded comes before.
+   * Loads a key into the memory's key buffer for the next operation. Encode everything else first, because an
+   * encoding may call the application, which may use the store and load another key.
    */
   loadKey(key: EncodableBy<KeyEncoding>, { key: into }: ReadableMemory): void {
     const plain = this.#keys.plain(key, 'key');
@@ -47,14 +47,14 @@ export class StoreCodecs<KeyEncoding extends AnyEncoding, ValueEncoding extends 
     into.load(bytes);
   }
 
-  /** A copy, for a call that needs the key more than once. */
+  /** Returns a copy of the encoded key, for a call that needs it more than once. */
   encodeKey(key: EncodableBy<KeyEncoding>): Buffer {
     const bytes = bytesOf(this.#keys.plain(key, 'key'), 'key');
     if (bytes.length > this.#keyBytesMax) refuseLonger('key', bytes, this.#keyBytesMax);
     return Buffer.from(bytes);
   }
 
-  /** A copy, of any length: one end of a range is no key of a record. */
+  /** Returns a copy of an encoded range bound. It may have any length, because it is never stored. */
   encodeBound(key: EncodableBy<KeyEncoding> | undefined): Uint8Array | undefined {
     return key === undefined ? undefined : new Uint8Array(bytesOf(this.#keys.plain(key, 'key'), 'key'));
   }
@@ -63,7 +63,7 @@ export class StoreCodecs<KeyEncoding extends AnyEncoding, ValueEncoding extends 
     return this.checkValue(bytesOf(this.#values.plain(value, 'value'), 'value'));
   }
 
-  /** @returns the bytes, unless they are too many */
+  /** Returns the bytes, or throws if they exceed `valueBytesMax`. */
   checkValue(bytes: Uint8Array): Uint8Array {
     if (bytes.length > this.#valueBytesMax) refuseLonger('value', bytes, this.#valueBytesMax);
     return bytes;
@@ -77,7 +77,7 @@ export class StoreCodecs<KeyEncoding extends AnyEncoding, ValueEncoding extends 
     return this.#values.decode(value, 0, value.length, 'value');
   }
 
-  /** Straight from where the record lies. */
+  /** Decodes a value directly from its record in memory. */
   decodeValueAt(memory: ReadableMemory, location: number): DecodedBy<ValueEncoding> {
     if (this.#valuesAreViews) memory.hold(location);
     const start = memory.valueStartAt(location);

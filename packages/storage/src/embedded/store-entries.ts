@@ -4,9 +4,9 @@ import type { Clock, Timers } from '../ports.js';
 import { isExpired, type RecordView } from '../record/record.js';
 
 /**
- * Entries to be gone through once or more: by `for … of`, in one go, or by `for await … of`, which lets others have their
- * turn every so often. Each time begins anew, with what is there at that moment, and shows just that, whatever is written
- * meanwhile; only what expires is left out.
+ * A range that can be iterated any number of times. `for … of` is synchronous, and `for await … of` yields to
+ * the event loop from time to time. Each iteration shows the state at its start, whatever is written
+ * meanwhile, except that entries that expire are left out.
  */
 export interface Entries<Item> extends Iterable<Item>, AsyncIterable<Item> {}
 
@@ -25,7 +25,7 @@ export function createEntries<Item>(of: EntriesOf<Item>): Entries<Item> {
   };
 }
 
-/** The view is made when the iterator is, not when it is first asked: that is the moment it shows. */
+/** The iterator shows the state at its creation, not at its first `next()`. */
 class EntryIterator<Item> implements IterableIterator<Item, undefined> {
   readonly #of: EntriesOf<Item>;
   readonly #view: KeyView;
@@ -43,7 +43,7 @@ class EntryIterator<Item> implements IterableIterator<Item, undefined> {
     return this;
   }
 
-  /** One slice of what must be done before the next entry. @returns whether that is all */
+  /** Does one slice of the work that precedes the next entry. Returns whether that work is finished. */
   prepare(): boolean {
     return this.#at < this.#page.length || this.#view.prepare();
   }

@@ -16,14 +16,15 @@ export interface StoreOptions<
   EngineOptions,
   'durability' | 'durabilityIntervalMs' | 'snapshotIntervalMs' | 'memoryBytesMax' | 'damage'
 > {
-  // The union types the functions of an encoding that is written in place: alone, the parameter would take its default there.
-  /** `utf8` (default), `json`, `binary`, `view`, or `{ name, encode, decode }`. */
+  // The union with `CustomEncoding` types the functions of an inline encoding. Without it, the type parameter
+  // would take its default there.
+  /** How keys are encoded: `utf8` (default), `json`, `binary`, `view`, or `{ name, encode, decode }`. */
   readonly keyEncoding?: KeyEncoding | CustomEncoding | undefined;
-  /** Likewise. */
+  /** How values are encoded: `utf8` (default), `json`, `binary`, `view`, or `{ name, encode, decode }`. */
   readonly valueEncoding?: ValueEncoding | CustomEncoding | undefined;
-  /** Default 1,024, at most 65,535. */
+  /** The maximum size of an encoded key. Default 1,024, at most 65,535. */
   readonly keyBytesMax?: number | undefined;
-  /** Default 16 MiB, at most 255 MiB. */
+  /** The maximum size of an encoded value. Default 16 MiB, at most 255 MiB. */
   readonly valueBytesMax?: number | undefined;
 }
 
@@ -48,7 +49,7 @@ const optionNames = namesOf<StoreOptions>({
   valueBytesMax: true,
 });
 
-/** The engine checks its own part when it opens. */
+/** Checks the store's options. The engine checks its own when it opens. */
 export function resolveStoreOptions<KeyEncoding extends AnyEncoding, ValueEncoding extends AnyEncoding>(
   options: StoreOptions<KeyEncoding, ValueEncoding>,
 ): ResolvedStoreOptions<KeyEncoding, ValueEncoding> {

@@ -6,19 +6,26 @@ import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
 import type { Entries } from './store-entries.js';
 
 export interface PutOptions {
-  /** From now, in whole milliseconds, 1 to a hundred years. Absent = for ever. */
+  /**
+   * The time to live in whole milliseconds, from 1 to a hundred years. Without an expiry the key lives
+   * forever.
+   */
   readonly ttlMs?: number | undefined;
-  /** Instead of `ttlMs`: when, in Unix milliseconds. A time that is over means gone at once: what was there is deleted. */
+  /**
+   * The expiry time in Unix milliseconds, as an alternative to `ttlMs`. A time in the past deletes the key.
+   */
   readonly expiresAtMs?: number | undefined;
 }
 
 export interface PutIfAbsentOptions extends PutOptions {
-  /** Only if the key is absent, deleted or expired. False is no condition. */
+  /** Writes only if the key is absent, deleted or expired. With `false` the write is unconditional. */
   readonly ifAbsent: boolean;
 }
 
 export interface DeleteIfOptions {
-  /** Only if the key has this version. `undefined` is an error: an absent key has no version. */
+  /**
+   * Applies only if the key has this version. `undefined` is an error, because an absent key has no version.
+   */
   readonly ifVersion: Version;
 }
 
@@ -29,26 +36,35 @@ export interface PutIfVersionOptions extends DeleteIfOptions, PutOptions {
 
 export type PutIfOptions = PutIfAbsentOptions | PutIfVersionOptions;
 
-/** Without a lifetime the key keeps its expiry; `ttlMs: 0` removes it. */
+/** Without `ttlMs` or `expiresAtMs` the key keeps its expiry. `ttlMs: 0` removes it. */
 export interface UpdateOptions extends PutOptions {
-  /** How long an asynchronous function may take, repetitions included, from when the call has its turn. Default 5,000. */
+  /**
+   * How long an asynchronous function may take, including retries, counted from when the call has its turn.
+   * Default 5,000.
+   */
   readonly timeoutMs?: number | undefined;
 }
 
 export interface ValueEntry<Value> {
   readonly value: Value;
-  /** Every write of the key, also a touch, gives it a greater one. */
+  /** Every write of the key, including a touch, gives it a greater version. */
   readonly version: Version;
-  /** Unix milliseconds; undefined = never. */
+  /** The expiry time in Unix milliseconds, or undefined if the key never expires. */
   readonly expiresAtMs: number | undefined;
 }
 
-/** `previous` is the value that was replaced, and `current` the entry that was in the way. Both are undefined for an absent key. */
+/**
+ * `previous` is the value that was replaced, and `current` is the entry that failed the condition. Both are
+ * undefined for an absent key.
+ */
 export type ConditionalResult<Value> =
   | { readonly applied: true; readonly version: Version; readonly previous: Value | undefined }
   | { readonly applied: false; readonly current: ValueEntry<Value> | undefined };
 
-/** Computes a key's next value. `undefined` stands for an absent key, both ways. */
+/**
+ * Computes a key's next value. It receives `undefined` for an absent key, and returns `undefined` to delete
+ * the key.
+ */
 export type Change<ValueEncoding extends AnyEncoding, Next = EncodableBy<ValueEncoding> | undefined> = (
   current: DecodedBy<ValueEncoding> | undefined,
 ) => Next | PromiseLike<Next>;
@@ -57,93 +73,150 @@ export type BatchOperation<Key, Value> =
   | ({ readonly type: 'put'; readonly key: Key; readonly value: Value } & PutOptions)
   | { readonly type: 'delete'; readonly key: Key };
 
-/** Keys are ordered by their bytes; a bound left out is none. */
+/**
+ * Selects a range of keys, which are ordered by their bytes. Without a bound the range is open at that end.
+ */
 export interface RangeOptions<Key> {
-  /** Only keys whose bytes begin with this one's; not at key encoding `json`. */
+  /** Selects the keys whose bytes begin with this prefix. It does not work with the key encoding `json`. */
   readonly prefix?: Key | undefined;
   readonly gt?: Key | undefined;
   readonly gte?: Key | undefined;
   readonly lt?: Key | undefined;
   readonly lte?: Key | undefined;
-  /** From the last to the first. Default false. */
+  /** Iterates from the last key to the first. Default false. */
   readonly reverse?: boolean | undefined;
-  /** At most so many entries. Default all. */
+  /** The maximum number of entries. By default there is no limit. */
   readonly limit?: number | undefined;
 }
 
-/** What can be read: of the store as it is, or of a view as it was. */
+/** The reading methods, which a store and its views share. */
 export interface KvReads<
   KeyEncoding extends AnyEncoding = 'utf8',
   ValueEncoding extends AnyEncoding = 'utf8',
 > {
-  /** Undefined if there is none, or it has expired. */
+  /**
+   * Returns the key's value, or `undefined` if the key does not exist or has expired.
+   *
+   * @example
+   * const name = store.get('user:1') ?? 'anonymous';
+   */
   get(key: EncodableBy<KeyEncoding>): DecodedBy<ValueEncoding> | undefined;
-  /** The value with its version and expiry. */
+  /**
+   * Returns the value with its version and expiry, or `undefined` if the key does not exist.
+   *
+   * @example
+   * const entry = store.getEntry('page');
+   * if (entry) await store.put('page', `${entry.value}!`, { ifVersion: entry.version });
+   */
   getEntry(key: EncodableBy<KeyEncoding>): ValueEntry<DecodedBy<ValueEncoding>> | undefined;
-  /** In the order asked. */
+  /**
+   * Returns the values in the order of the keys, with `undefined` for each absent key.
+   *
+   * @example
+   * const [first, second] = store.getMany(['user:1', 'user:2']);
+   */
   getMany(keys: Iterable<EncodableBy<KeyEncoding>>): (DecodedBy<ValueEncoding> | undefined)[];
+  /** Returns whether the key exists and has not expired, without decoding its value. */
   has(key: EncodableBy<KeyEncoding>): boolean;
+  /**
+   * Iterates over the entries of a range, or all entries, in the order of their keys' bytes.
+   *
+   * @example
+   * for (const [key, value] of store.entries({ prefix: 'user:', limit: 10 })) console.log(key, value);
+   */
   entries(
     range?: RangeOptions<EncodableBy<KeyEncoding>>,
   ): Entries<[key: DecodedBy<KeyEncoding>, value: DecodedBy<ValueEncoding>]>;
+  /** Iterates over the keys of a range, or all keys, in the order of their bytes. */
   keys(range?: RangeOptions<EncodableBy<KeyEncoding>>): Entries<DecodedBy<KeyEncoding>>;
+  /** Iterates over the values of a range, or all values, in the order of their keys. */
   values(range?: RangeOptions<EncodableBy<KeyEncoding>>): Entries<DecodedBy<ValueEncoding>>;
 }
 
 /**
- * The store as it was when the view was made, whatever is written later: any number of reads and ranges show the same, and
- * fit together. Only what expires is left out from then on, as everywhere.
+ * A read-only snapshot of the store. All its reads show the state at its creation, whatever is written later,
+ * except that entries still expire.
  *
- * Making one costs nothing. While it is open, the first change of a key keeps a copy of what the key had: a view takes as
- * much memory as changes while it is open, at most about what was there and what came; it counts for `memoryBytesMax`.
- * One that nobody holds any more is closed by the collector of garbage, some time.
+ * Creating a view costs nothing. While it is open, the first change of each key keeps a copy of the old
+ * record. So its memory grows with the changes, at most to about the old data plus the new, and counts
+ * against `memoryBytesMax`. A view that is no longer referenced is eventually closed by the garbage
+ * collector.
  *
- * Reads throw like those of the store, and KvError `closed` after `close()`.
+ * Reads throw like those of the store, and throw KvError `closed` after `close()`.
  */
 export interface KvView<
   KeyEncoding extends AnyEncoding = 'utf8',
   ValueEncoding extends AnyEncoding = 'utf8',
 > extends KvReads<KeyEncoding, ValueEncoding> {
-  /** May be called again. Iterations that have begun go on to their end, and keep what they have yet to show until then. */
+  /**
+   * Closes the view, and may be called again. Iterations that have begun continue, and keep their remaining
+   * entries until they end.
+   */
   close(): void;
   [Symbol.dispose](): void;
 }
 
 /**
- * A key-value store in this process. Reading is synchronous. Writing takes effect at once, for every later read, and the
- * promise tells when it will survive as the durability level says; one that is left alone never ends the process.
+ * A key-value store in this process. Reads are synchronous. A write is visible to reads at once, and its
+ * promise resolves when it is as durable as the option `durability` asks. A failed write that you do not
+ * await causes no unhandled rejection.
  *
- * A write rejects with KvError `invalid-argument`, `memory-full`, `corrupt` or `closed` (outcome `not-applied`), `disk-full`
- * (`not-applied` if refused at once, else `unknown`: it stays in memory and becomes durable if there is room again), `internal`
- * (`unknown`: after a failed sync nothing is acknowledged any more). A value of a wrong type is a TypeError.
+ * A write rejects with KvError `invalid-argument`, `memory-full`, `corrupt` or `closed` (outcome
+ * `not-applied`), with `disk-full` (`not-applied` if refused at once, otherwise `unknown`: it stays in memory
+ * and becomes durable if there is room again), or with `internal` (`unknown`: after a failed sync nothing is
+ * acknowledged any more). A value of the wrong type causes a TypeError.
  *
- * A read throws KvError `corrupt` for keys in damaged partitions, `closed` after `close()`, and `invalid-argument` if stored
- * bytes do not fit the encoding.
+ * A read throws KvError `corrupt` for keys in damaged partitions, `closed` after `close()`, and
+ * `invalid-argument` if stored bytes do not fit the encoding.
  */
 export interface KvStore<
   KeyEncoding extends AnyEncoding = 'utf8',
   ValueEncoding extends AnyEncoding = 'utf8',
 > extends KvReads<KeyEncoding, ValueEncoding> {
-  /** Stores the value only if the key is absent, or has a given version. A refused condition is no error: look at `applied`. */
+  /**
+   * Stores the value only if the key is absent, or has a given version. A failed condition is not an error:
+   * check `applied`.
+   *
+   * @example
+   * const claim = await store.put('name:ada', 'user 7', { ifAbsent: true });
+   * if (!claim.applied) console.log('taken by', claim.current?.value);
+   */
   put(
     key: EncodableBy<KeyEncoding>,
     value: EncodableBy<ValueEncoding>,
     options: PutIfOptions,
   ): Promise<ConditionalResult<DecodedBy<ValueEncoding>>>;
+  /**
+   * Stores the value, and replaces any earlier value and expiry.
+   *
+   * @example
+   * await store.put('session:7', 'Ada', { ttlMs: 60_000 });
+   */
   put(key: EncodableBy<KeyEncoding>, value: EncodableBy<ValueEncoding>, options?: PutOptions): Promise<void>;
   /** Removes the key only if it has a given version. */
   delete(
     key: EncodableBy<KeyEncoding>,
     options: DeleteIfOptions,
   ): Promise<ConditionalResult<DecodedBy<ValueEncoding>>>;
-  /** One of a key that is not there is fine. */
+  /**
+   * Removes the key. It is not an error if the key does not exist.
+   *
+   * @example
+   * await store.delete('user:1');
+   */
   delete(key: EncodableBy<KeyEncoding>): Promise<void>;
   /**
-   * Adds to a counter, which is decimal text of 64 bits at every encoding, and gives the sum. An absent key counts as 0. The lifetime
-   * applies only if this call creates the key.
+   * Adds to a counter and returns the sum. A counter is the decimal text of a signed 64-bit integer at every
+   * encoding. An absent key counts as 0. The expiry options apply only if this call creates the key.
    */
   increment(key: EncodableBy<KeyEncoding>, by: bigint, options?: PutOptions): Promise<bigint>;
-  /** With a number, a sum beyond the safe integers is refused. */
+  /**
+   * Adds to a counter (1 by default) and returns the sum. An absent key counts as 0. The expiry options apply
+   * only if this call creates the key. A sum beyond the safe integers is refused unless `by` is a bigint.
+   *
+   * @example
+   * const requests = await store.increment('rate:ada', 1, { ttlMs: 60_000 });
+   */
   increment(key: EncodableBy<KeyEncoding>, by?: number, options?: PutOptions): Promise<number>;
   increment(
     key: EncodableBy<KeyEncoding>,
@@ -151,8 +224,12 @@ export interface KvStore<
     options?: PutOptions,
   ): Promise<number | bigint>;
   /**
-   * Replaces the value by what the function makes of it, atomically, and gives the new value. Returning `undefined` deletes the key.
-   * Updates of one key take turns. An asynchronous function is called again if another write has changed the key meanwhile.
+   * Atomically replaces the value with the function's result, and returns the new value. Returning
+   * `undefined` deletes the key. Updates of one key take turns. An asynchronous function is called again if
+   * another write has changed the key meanwhile.
+   *
+   * @example
+   * await store.update('log', (text = '') => `${text}one more line\n`);
    */
   update(
     key: EncodableBy<KeyEncoding>,
@@ -164,46 +241,77 @@ export interface KvStore<
     change: Change<ValueEncoding>,
     options?: UpdateOptions,
   ): Promise<DecodedBy<ValueEncoding> | undefined>;
-  /** All or nothing, also after a crash. In order: of two operations on one key the later counts. */
+  /**
+   * Applies all operations or none, also across a crash. Of two operations on one key, the later one wins.
+   *
+   * @example
+   * await store.batch([
+   *   { type: 'put', key: 'done:7', value: 'ok' },
+   *   { type: 'delete', key: 'todo:7' },
+   * ]);
+   */
   batch(
     operations: Iterable<BatchOperation<EncodableBy<KeyEncoding>, EncodableBy<ValueEncoding>>>,
   ): Promise<void>;
   /**
-   * Gives an entry another life, from now on, without its value: without options it lives for ever.
+   * Sets a new expiry without passing the value again. Without options the key never expires. Returns `false`
+   * if the key does not exist.
    *
-   * @returns whether it is there
+   * @example
+   * await store.touch('session:7', { ttlMs: 60_000 });
    */
   touch(key: EncodableBy<KeyEncoding>, options?: PutOptions): Promise<boolean>;
   /**
-   * Deletes what was in the range when it began, all without one, and nothing that was written since; in slices, so that
-   * others have their turn, and not as a whole.
+   * Deletes the keys in the range, or all keys without one, and returns their number. Keys that are written
+   * after the call are kept. It works in slices that yield to the event loop, so it is not atomic.
    *
-   * @returns how many there were
+   * @example
+   * const deleted = await store.clear({ prefix: 'session:' });
    */
   clear(range?: RangeOptions<EncodableBy<KeyEncoding>>): Promise<number>;
-  /** Everything as it is now, to be read later. Close it. @throws KvError `closed` */
+  /**
+   * Returns a read-only snapshot of the store. Close it when you are done.
+   *
+   * @throws KvError `closed`
+   * @example
+   * const view = store.view();
+   * await store.delete('user:1');
+   * view.get('user:1'); // still the old value
+   * view.close();
+   */
   view(): KvView<KeyEncoding, ValueEncoding>;
   /**
-   * Keeps a copy of a key or a prefix current: tells the entries as `put`, then `synced`, then changes and a `synced` every second. It is
-   * no log, so states in between may be skipped. A change is told once it is as durable as an acknowledged write.
+   * Watches a key or a prefix. It reports the existing entries as `put`, then `synced`, then changes and a
+   * `synced` every second. It is not a log, so intermediate states may be skipped. A change is reported once
+   * it is as durable as an acknowledged write.
+   *
+   * @example
+   * for await (const event of store.watch({ prefix: 'api/' })) {
+   *   if (event.type === 'put') console.log(event.key, event.value);
+   * }
    */
   watch(
     options: WatchOptions<EncodableBy<KeyEncoding>>,
   ): Watch<DecodedBy<KeyEncoding>, DecodedBy<ValueEncoding>>;
-  /** Writes everything to a new checkpoint and lets the log before it go. */
+  /** Writes all entries to a new checkpoint, and deletes the log before it. */
   snapshot(): Promise<void>;
   /**
-   * Makes a directory that opens to everything that is here at the moment when it is done, while writes go on.
+   * Copies the store to an empty directory while writes continue. The copy holds the state at the end of the
+   * backup, and opens like any store.
    *
-   * @throws KvError `invalid-argument` if there is something in the directory, or it may not be written; `disk-full`; `closed`
+   * @throws KvError `invalid-argument` if the directory is not empty or not writable; `disk-full`; `closed`
+   * @example
+   * await store.backup('backups/monday');
    */
   backup(directory: string): Promise<void>;
+  /** Returns the current counts of keys, memory use and file sizes. */
   stats(): EngineStats;
   /** From now on a watch that waits for an event does not keep the process alive. An open store alone never does. */
   unref(): this;
   /**
-   * Makes everything durable, whatever the level, ends all watches, and gives the directory free. May be called again. Rejects, once all is
-   * closed, with KvError `disk-full` (outcome unknown) if there was no room for a write that was taken in.
+   * Syncs all writes at any durability level, ends all watches, and unlocks the directory. It may be called
+   * again. If an accepted write did not fit on the disk, it still closes, and then rejects with KvError
+   * `disk-full` (outcome `unknown`).
    */
   close(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;

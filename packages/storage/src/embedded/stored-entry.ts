@@ -18,12 +18,12 @@ export function entryAt<ValueEncoding extends AnyEncoding>(
   return { value: codecs.decodeValueAt(memory, location), version, expiresAtMs };
 }
 
-/** Read from the header, since a view of the record would keep its memory from being used again. */
+/** Reads the version from the header, since a view of the record would keep its memory from being reused. */
 export function versionAt(memory: ReadableMemory, location: number): Version {
   return stampAt(memory.wordsAt(location), wordOf(location));
 }
 
-/** Not a copy: the next write may change these bytes. */
+/** The result is not a copy, so the next write may change these bytes. */
 export function valueBytesAt(memory: ReadableMemory, location: number): Uint8Array {
   const start = memory.valueStartAt(location);
   return memory.bytesAt(location).subarray(start, start + memory.valueBytesAt(location));

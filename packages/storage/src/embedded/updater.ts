@@ -15,7 +15,9 @@ export class Updater<ValueEncoding extends AnyEncoding> {
   readonly #updates: EmbeddedUpdates<ValueEncoding>;
   readonly #codecs: ValueCodec<ValueEncoding>;
   readonly #ports: { readonly clock: Clock; readonly timers: Timers };
-  /** For each key with calls in flight, what resolves when the last of them has had its turn. */
+  /**
+   * Holds, for each key with calls in flight, a promise that resolves when the last of them has had its turn.
+   */
   readonly #lastTurns = new Map<string, Promise<void>>();
   /** The keys whose functions are on the stack. */
   readonly #changing = new Set<string>();
@@ -54,7 +56,7 @@ export class Updater<ValueEncoding extends AnyEncoding> {
         const isPending = isPromiseLike(returned);
         const next = isPending ? await this.#within(returned, endsAtMs) : returned;
         if (next === late) break;
-        // Encodings may call the application, so they come before the look at the version.
+        // Encodings may call the application, so they run before the version is checked.
         const value = next === undefined ? nothing : this.#codecs.encodeValue(next);
         const result = next === undefined ? undefined : this.#codecs.decodeValue(value);
         if (this.#updates.has(key, current?.version)) {
@@ -63,7 +65,8 @@ export class Updater<ValueEncoding extends AnyEncoding> {
           durable = this.#updates.write(key, value, expiresAtMs).then(() => result);
           break;
         }
-        // Beside a synchronous function only expiry can change the key. If the function did it, it would do so for ever.
+        // During a synchronous function, only expiry or the function itself can change the key. In the latter
+        // case a retry would loop forever.
         if (!isPending && !this.#updates.has(key, undefined)) throw writesOwnKey();
       } while (clock.monotonicMs() < endsAtMs);
     } finally {

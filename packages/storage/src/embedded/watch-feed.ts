@@ -5,8 +5,9 @@
  * 2. list: the entries, page by page. It holds no snapshot, which would grow with every write while the reader is away
  * 3. follow: take noted keys out of the set and read them. A mark follows the keys that were noted before it
  *
- * Each step happens only when the reader asks for the next page. So a slow reader costs its noted keys and one page, and skips states.
- * A page is held back until what it tells is durable. It waits for no later write, or a backlog would shrink by one page for each sync.
+ * Each step happens only when the reader asks for the next page. So a slow reader costs its noted keys and
+ * one page, and skips states. A page is held back until its content is durable. It waits for no later write,
+ * or a backlog would shrink by one page for each sync.
  */
 import { KvError } from '@kv/errors';
 import {
@@ -42,7 +43,10 @@ export interface WatchFeedParts {
 export class WatchFeed {
   readonly #selector: KeySelector;
   readonly #parts: WatchFeedParts;
-  /** With the position of each key's last change: a delete leaves no record that could tell it. */
+  /**
+   * Maps each changed key to the log position of its last change, because a delete leaves no
+   * record that has one.
+   */
   readonly #noted = new Map<KeyName, LogPosition>();
   readonly #end = new AbortController();
   #notedBytes = 0;
@@ -57,7 +61,10 @@ export class WatchFeed {
     signal.addEventListener('abort', () => this.end(signal.reason), { signal: this.#end.signal });
   }
 
-  /** It throws the reason of `end`, KvError `overloaded` if too many keys are noted, or what the engine throws. */
+  /**
+   * Yields pages until it throws: the reason given to `end`, KvError `overloaded` if too many keys are noted,
+   * or an error of the engine.
+   */
   async *pages({ pauseMs }: { readonly pauseMs: number }): AsyncGenerator<WatchPage, never> {
     const { engine, clock, beforeMark } = this.#parts;
     const { bytes, isPrefix } = this.#selector;
@@ -74,7 +81,7 @@ export class WatchFeed {
         if (leftMs <= 0) {
           beforeMark();
           markDueAtMs = clock.monotonicMs() + watchMarkIntervalMs;
-          // 0 would mean no mark, and fake dates of tests often begin there.
+          // A time of 0 would mean no mark, and the fake clocks of tests often start at 0.
           const syncedAtMs = Math.max(1, Math.floor(clock.nowMs()));
           yield* this.#readNoted();
           yield { entries: [], gone: [], syncedAtMs };
@@ -127,7 +134,10 @@ export class WatchFeed {
     }
   }
 
-  /** Reads the keys that are noted now. Those that are noted meanwhile come behind them in the set, so writers cannot hold up a mark. */
+  /**
+   * Reads the keys that are noted now. Keys that are noted meanwhile come behind them in the set, so writers
+   * cannot hold up a mark.
+   */
   async *#readNoted(): AsyncGenerator<WatchPage, void> {
     const { engine, clock } = this.#parts;
     const noted = this.#noted.entries();
@@ -154,20 +164,23 @@ export class WatchFeed {
     }
   }
 
-  /** Without it a long listing, or a reader that writes the keys it watches, would keep the event loop to itself. */
+  /**
+   * Yields to the event loop. Otherwise a long listing, or a reader that writes the keys it
+   * watches, would block it.
+   */
   async #turn(): Promise<void> {
     await new Promise<void>((resolve) => this.#parts.timers.nextTurn(resolve));
     this.#end.signal.throwIfAborted();
   }
 
-  /** It ends early at `wake`. */
+  /** Sleeps until the delay has passed or `wake` is called. */
   async #sleep(delayMs: number): Promise<void> {
     const woken = new Promise<void>((resolve) => (this.#wake = resolve));
     const cancel = this.#parts.timers.after(delayMs, () => this.wake());
     await this.#until(woken).finally(cancel);
   }
 
-  /** The end of the watch must not wait for a disk that hangs. */
+  /** Waits for the promise or the end of the watch, which must not wait for a disk that hangs. */
   #until<Result>(pending: Promise<Result>): Promise<Result> {
     return new Promise((resolve, reject) => {
       pending.then(resolve, reject);
@@ -177,7 +190,7 @@ export class WatchFeed {
   }
 }
 
-/** Copies, because the memory of a record is used again, and a reader may keep an entry for long. */
+/** Copies the bytes, because a record's memory is reused and a reader may keep an entry for long. */
 function entryOf({ key, value, version, expiresAtMs }: RecordView): WatchedEntry {
   return { key: copyOf(key, 0, key.length), value: copyOf(value, 0, value.length), version, expiresAtMs };
 }

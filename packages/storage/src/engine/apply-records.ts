@@ -22,10 +22,11 @@ export interface ApplyParts {
 }
 
 /**
- * Takes records in, the newest stamp wins, and says of each what became of it.
+ * Applies records so that the newest stamp wins, and reports the result of each.
  *
- * Bytes as they were received are copied to where they are to lie, verified there, and then decided upon one by one: what
- * is new stays, what is not is written over by the next. Views, and what is longer than fits, go one record at a time.
+ * Received bytes are copied to the end of the memory, verified there, and then decided one by one: a new
+ * record stays, and any other is overwritten by the next. Views, and inputs too long for that, are applied
+ * one record at a time.
  */
 export class RecordApplier {
   readonly #parts: ApplyParts;
@@ -54,7 +55,7 @@ export class RecordApplier {
 
   #applyBytes(input: Uint8Array, options: ApplyOptions): ApplyResults {
     const { memory, capacity, updates } = this.#parts;
-    // Else by views: a refusal of some must not be one of all.
+    // If some records may be refused, apply them as views, so that the others still get through.
     const isOpen = this.#parts.refused.size === 0 && capacity.stateRefusal() === undefined;
     if (!isOpen || !this.#isRoomyFor(input.length, options))
       return this.apply(readRecords(input.slice()), options);
@@ -135,13 +136,13 @@ export class RecordApplier {
     return needs.growth > 0 ? options.growthGate?.(group[0]!.keyHash) : undefined;
   }
 
-  /** So many bytes are taken without a look at what they replace. */
+  /** Returns whether this many bytes can be accepted without checking what they replace. */
   #isRoomyFor(bytes: number, { growthGate }: ApplyOptions): boolean {
     const { capacity } = this.#parts;
     return growthGate === undefined && !capacity.isDiskFull && capacity.isRoomyFor(bytes);
   }
 
-  /** What is here already, or older than what is, needs no room. */
+  /** A record that is already stored, or older than the stored one, needs no room. */
   #needsOf(group: readonly RecordView[]): Needs {
     const { memory } = this.#parts;
     let bytes = 0;
@@ -159,7 +160,7 @@ export class RecordApplier {
 
 const noOptions: ApplyOptions = {};
 
-/** Records that are accepted or refused together. */
+/** Splits records into atomic batches, each of which is accepted or refused as a whole. */
 function groupsOf(records: readonly RecordView[]): (readonly RecordView[])[] {
   const groups: (readonly RecordView[])[] = [];
   for (let start = 0; start < records.length;) {
@@ -175,7 +176,7 @@ function bytesOf(group: readonly RecordView[]): number {
   return group.reduce((sum, { bytes }) => sum + bytes.length, 0);
 }
 
-/** @throws KvError `invalid-argument` above what the log can write in one piece */
+/** @throws KvError `invalid-argument` if the batch is larger than the log can write in one piece */
 export function refuseTooLong(batchBytes: number): void {
   if (batchBytes <= atomicBatchBytesMax) return;
   throw new KvError(

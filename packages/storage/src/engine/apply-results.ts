@@ -6,7 +6,7 @@ import type { Segment } from '../memory/segment.js';
 import type { RecordView } from '../record/record.js';
 import type { ApplyOptions, ApplyResult, ApplyResults, LogPosition, RefusalCode } from './engine.js';
 
-/** A refusal is told by its code, which is none of the other words. */
+/** A refusal is represented by its code, which never equals one of the other kinds. */
 type Outcome = Exclude<ApplyResult['kind'], 'refused'> | RefusalCode | ErrorCode;
 
 /** Results in columns, filled from front to back. */
@@ -16,13 +16,13 @@ export class ResultColumns implements ApplyResults {
   #position = 0;
   readonly #outcomes: Outcome[];
   readonly #positions: number[];
-  /** The records that were here before, of those of whom that is told. */
+  /** Holds the previously stored record for each result that reports it. */
   #present: (RecordView | undefined)[] | undefined;
-  /** The promises that records were below. */
+  /** Holds, for each record below a promise, that promise's ballot. */
   #promises: (Version | undefined)[] | undefined;
   readonly #tellsPrevious: boolean;
   readonly #expected: Uint8Array | undefined;
-  /** Of each, whether it replaced what was expected. */
+  /** Holds, for each record, whether it replaced the expected one. */
   readonly #asExpected: boolean[] | undefined;
 
   constructor(length: number, { tellsPrevious = true, expected }: ApplyOptions) {
@@ -38,7 +38,7 @@ export class ResultColumns implements ApplyResults {
     return this.#position as LogPosition;
   }
 
-  /** @param segment of the record that was here before, at `offset`; undefined if there was none */
+  /** @param segment holds the previously stored record at `offset`; undefined if there was none */
   add(
     outcome: Exclude<ApplyResult['kind'], 'refused'>,
     position: number,
@@ -56,7 +56,7 @@ export class ResultColumns implements ApplyResults {
     if (position > this.#position) this.#position = position;
   }
 
-  /** The record that is added next is below this promise. */
+  /** Notes that the next record to be added is below this promise. */
   notePromise(ballot: Version): void {
     this.#promises ??= new Array<Version | undefined>(this.length);
     this.#promises[this.#filled] = ballot;
@@ -102,7 +102,7 @@ export class ResultColumns implements ApplyResults {
     for (let index = 0; index < this.length; index += 1) yield this.at(index)!;
   }
 
-  /** Whether what was here before is told. */
+  /** Returns whether the result must include the previously stored record. */
   #isTold(index: number, outcome: Outcome, segment: Segment | undefined, offset: number): boolean {
     if (outcome !== 'stored') return outcome === 'newer';
     if (this.#asExpected === undefined) return this.#tellsPrevious;
@@ -112,7 +112,9 @@ export class ResultColumns implements ApplyResults {
   }
 }
 
-/** Whether the record at `offset` has the stamp at `at`; no segment: whether that stamp is none. */
+/**
+ * Returns whether the record at `offset` has the stamp at `at`. An absent record matches a stamp of zeros.
+ */
 function hasStamp(segment: Segment | undefined, offset: number, stamps: Uint8Array, at: number): boolean {
   if (at + versionBytes > stamps.length) return false;
   const start = offset + timestampOffset;

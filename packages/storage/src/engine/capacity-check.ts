@@ -10,10 +10,10 @@ import type { ApplyOptions, EngineStats, Headroom, RefusalCode } from './engine.
 
 export interface CapacityCheckParts {
   readonly memory: SegmentedMemory;
-  /** What is kept for them is no room for others. */
+  /** The records that are kept for snapshots count against the limit. */
   readonly snapshots: Snapshots;
   readonly cleaner: Cleaner;
-  /** Only where this is the only copy. */
+  /** The sweep exists only if this store is the only copy of its data. */
   readonly sweep: ExpirySweep | undefined;
   readonly log: WriteAheadLog;
   readonly clock: Clock;
@@ -23,7 +23,7 @@ export interface CapacityCheckParts {
 }
 
 export interface Needs {
-  /** Of the records that would be appended. */
+  /** The size of the records that would be appended. */
   readonly bytes: number;
   /** By how much live records grow, which is less where records are replaced. */
   readonly growth: number;
@@ -38,11 +38,14 @@ export interface Needs {
 export class CapacityCheck {
   readonly #parts: CapacityCheckParts;
   #credit = 0;
-  /** On the monotonic clock. */
+  /** The time is on the monotonic clock. */
   #expiryNotBeforeMs = -Infinity;
-  /** Of this run. */
+  /** The lowest `usedBytes` since the engine was opened. */
   #usedBytesLowest = Infinity;
-  /** Growth that puts were refused of late: other replicas may have stored them. Forgotten at `untilMs`, on the monotonic clock. */
+  /**
+   * The growth of recently refused puts, which other replicas may have stored. It is forgotten at `untilMs`,
+   * on the monotonic clock.
+   */
   #missed = { bytes: 0, untilMs: -Infinity };
 
   constructor(parts: CapacityCheckParts) {
@@ -50,7 +53,10 @@ export class CapacityCheck {
     this.#reserveEndBytes();
   }
 
-  /** What lives takes up to 1.4 times its bytes; the index, and what is kept for snapshots, come on top. */
+  /**
+   * Live records count with 1.4 times their size, the most that they can occupy. The index and the records
+   * kept for snapshots are added.
+   */
   get usedBytes(): number {
     const { memory, snapshots, memoryBytesMax } = this.#parts;
     const other = memory.bytes - memory.space.usedBytes + snapshots.bytes;
@@ -59,7 +65,7 @@ export class CapacityCheck {
     return memory.space.segmentsLeft < segmentsLeftForPutsMin ? Math.max(bytes, memoryBytesMax) : bytes;
   }
 
-  /** Puts are refused. Deletes and repairs may still be taken, from the reserve. */
+  /** While this is true, puts are refused. Deletes and repairs may still use the reserve. */
   get isDiskFull(): boolean {
     return this.#parts.diskReserve?.isFull === true || this.#parts.log.state.kind === 'full';
   }
@@ -87,7 +93,7 @@ export class CapacityCheck {
     };
   }
 
-  /** What the state of the log refuses. */
+  /** Returns the code with which the log's state refuses writes, if it does. */
   stateRefusal(): RefusalCode | undefined {
     switch (this.#parts.log.state.kind) {
       case 'open':
@@ -101,18 +107,18 @@ export class CapacityCheck {
     }
   }
 
-  /** So many more bytes of records fit, whatever they replace: the usual case, told cheaply. */
+  /** Cheaply checks the usual case, in which this many more bytes fit no matter what they replace. */
   isRoomyFor(bytes: number): boolean {
     this.#credit -= bytes;
     return this.#credit >= 0 || this.#renewCredit(bytes);
   }
 
-  /** So many bytes were appended without asking. */
+  /** Accounts for bytes that were appended without a check. */
   taken(bytes: number): void {
     this.#credit -= bytes;
   }
 
-  /** Whether the records fit. May clean first. */
+  /** Returns whether the records fit, after cleaning the memory if necessary. */
   fits(needs: Needs, { isRepair = false }: ApplyOptions = {}): boolean {
     if (this.isRoomyFor(needs.bytes)) return true;
     if (this.#parts.memory.space.segmentsLeft < segmentsLeftMin) return false;
@@ -135,7 +141,7 @@ export class CapacityCheck {
     this.#missed.bytes += bytes;
   }
 
-  /** What may be appended before it is looked again how much there is. */
+  /** Computes how much may be appended before the memory in use is checked again. */
   #renewCredit(bytes: number): boolean {
     const { memory, snapshots, memoryBytesMax } = this.#parts;
     const taken = memory.bytes * usedPerLiveBytesMax + snapshots.bytes + indexGrowthBytes;
@@ -164,7 +170,7 @@ export class CapacityCheck {
     return true;
   }
 
-  /** @returns whether it looked: not again and again while refusals follow each other */
+  /** Drops expired records, but not on every one of a series of refusals. Returns whether it swept. */
   #dropExpired(): boolean {
     const { sweep, clock } = this.#parts;
     const nowMs = clock.monotonicMs();
@@ -178,14 +184,14 @@ export class CapacityCheck {
 
 const usedPerLiveBytesMax = 1.4;
 
-/** Cleaning needs some, and so does a batch that was let in. */
+/** Cleaning needs some free segments, and so does a batch that was already accepted. */
 const segmentsLeftMin = 16;
 
-/** The rest is for repairs. */
+/** Puts are refused with fewer free segments, to leave the rest for repairs. */
 const segmentsLeftForPutsMin = 256;
 
-/** Between two looks at how much there is. */
+/** At most this many bytes are appended between two checks of the memory in use. */
 const creditBytes = 256 * 1024;
 
-/** A table that doubles. */
+/** This leaves room for a hash table that doubles. */
 const indexGrowthBytes = 1024 * 1024;

@@ -1,4 +1,4 @@
-/** What a recovery found: which partitions may have lost records, and why. Only ever grows. */
+/** Records which partitions may have lost records, and why. A recovery only ever adds to it. */
 export class Damage {
   readonly #count: number;
   readonly #partitions = new Set<number>();
@@ -12,7 +12,7 @@ export class Damage {
     return this.#partitions;
   }
 
-  /** One sentence for each, in the order found. */
+  /** Holds one sentence for each damage, in the order in which they were found. */
   get reasons(): readonly string[] {
     return this.#reasons;
   }
@@ -22,7 +22,7 @@ export class Damage {
     this.#reasons.push(reason);
   }
 
-  /** Nothing says which partitions the lost records were of. */
+  /** Marks every partition, for a loss whose partitions are unknown. */
   addAll(reason: string): void {
     for (let partition = 0; partition < this.#count; partition += 1) this.#partitions.add(partition);
     this.#reasons.push(`${reason}: every partition is concerned`);

@@ -8,10 +8,12 @@ import type { Promises } from '../promises/promises.js';
 import type { Purging } from '../purge/purging.js';
 import type { RecordView } from '../record/record.js';
 
-/** Where a record stands in the log of this run of the engine: later ones are larger. Not kept across restarts. */
+/**
+ * A record's position in the log. Later records have larger positions. Positions are not kept
+ * across restarts.
+ */
 export type LogPosition = number & { readonly __brand: 'LogPosition' };
 
-/** A record and where it stands. */
 export interface StoredRecord {
   readonly record: RecordView;
   readonly position: LogPosition;
@@ -20,55 +22,66 @@ export interface StoredRecord {
 export type RefusalCode = 'memory-full' | 'disk-full' | 'corrupt' | 'closed' | 'internal';
 
 export type ApplyResult =
-  /** Appended. `previous` is what it replaced, be it a tombstone or expired, if that is told. Not yet durable: wait for `position`. */
+  /**
+   * The record was appended, and is durable once `position` is. `previous` is the record that it replaced,
+   * even a tombstone or an expired one, if the options ask for it.
+   */
   | { readonly kind: 'stored'; readonly position: LogPosition; readonly previous: RecordView | undefined }
-  /** This very record was here before. */
+  /** This very record was already stored. */
   | { readonly kind: 'already'; readonly position: LogPosition }
-  /** A newer record is here; nothing was written. Wait for its `position` before telling anybody about it. */
+  /**
+   * A newer record is stored, so nothing was written. Wait until its `position` is durable
+   * before showing it to anybody.
+   */
   | { readonly kind: 'newer'; readonly position: LogPosition; readonly newer: RecordView }
-  /** Definitely not applied. */
+  /** The record was definitely not applied. */
   | { readonly kind: 'refused'; readonly code: RefusalCode | ErrorCode };
 
-/** What is asked of one `apply`. */
 export interface ApplyOptions {
   readonly gate?: RecordGate | undefined;
-  /** Another replica has stored these records: they may use the reserves. Default false. */
+  /** Says that another replica has stored these records, so they may use the reserves. Default false. */
   readonly isRepair?: boolean | undefined;
-  /** Asked about each record that would add to the live ones. A code refuses it. Makes the call slower. */
+  /**
+   * Is asked about each record that would increase the live bytes, and refuses it by returning a code. It
+   * makes the call slower.
+   */
   readonly growthGate?: ((keyHash: number) => RefusalCode | undefined) | undefined;
   /**
-   * Whether the results tell what was replaced. Default true. Telling keeps memory, for as long as views of it may be held,
-   * that would else be used again.
+   * Whether the results include the replaced records. Default true. Their views keep memory
+   * from being reused.
    */
   readonly tellsPrevious?: boolean | undefined;
   /**
-   * The stamps that are expected to be replaced: 12 bytes a record, as in records; all zero = none. Where that is what was
-   * here, the results say so, and tell no more of it.
+   * The stamps that the records are expected to replace: 12 bytes each, laid out as in a record, with zeros
+   * for none. Where a stamp matches, `replacedExpected` is true and the replaced record is left out.
    */
   readonly expected?: Uint8Array | undefined;
 }
 
 /**
- * What became of the records of one `apply`, in their order. The result of one is made when it is asked for: an object
- * for each would be most of the garbage of a write, and mostly says what everybody expects.
+ * The results of one `apply`, in the order of its records. A result object is made only on request, because
+ * one per record would be most of the garbage of a write.
  */
 export interface ApplyResults extends Iterable<ApplyResult> {
   readonly length: number;
-  /** Once this is durable, all that these results tell is; 0 if all were refused. */
+  /** Once this position is durable, everything in these results is. It is 0 if all records were refused. */
   readonly position: LogPosition;
-  /** As `at(index).kind`, without making anything. */
+  /** Returns `at(index).kind` without allocating an object. */
   kindAt(index: number): ApplyResult['kind'];
-  /** It was stored, and the record that it replaced had the stamp expected. */
+  /** Returns whether the record was stored and replaced a record with the expected stamp. */
   replacedExpected(index: number): boolean;
-  /** The key's promise at the moment of applying, if the record's stamp is below it. Never of a record that was refused. */
+  /**
+   * Returns the key's promise at the time of applying, if the record's stamp was below it. A
+   * refused record has none.
+   */
   promiseAt(index: number): Version | undefined;
-  /** As of an array: negative numbers count from the end, and beyond it there is nothing. */
+  /** Returns one result. As with an array, a negative index counts from the end. */
   at(index: number): ApplyResult | undefined;
 }
 
-/** What a gate learns of a record. One object serves all: it is not to be kept. */
+/** The facts that a gate learns of a record. The object is reused for the next record, so do not keep it. */
 export interface RecordFacts {
-  /** Of its stamp. */
+  /** The timestamp of the record's stamp. */
   readonly timestamp: Timestamp;
   readonly keyHash: number;
   readonly keyBytes: number;
@@ -76,50 +89,53 @@ export interface RecordFacts {
 }
 
 /**
- * Asked about each record after all checksums were verified, just before it would be appended. A code refuses it; records
- * that are joined by `batchContinues` are refused one by one, too.
+ * A gate is asked about each record after all checksums were verified, just before it is appended, and
+ * refuses it by returning a code. It refuses records one by one, even those joined by `batchContinues`.
  */
 export type RecordGate = (record: RecordFacts) => ErrorCode | undefined;
 
 export interface ScanOptions {
-  /** Only keys that begin so. */
+  /** Selects the keys that begin with these bytes. */
   readonly prefix?: Uint8Array | undefined;
-  /** Only keys above this one. */
+  /** Selects the keys above this one. */
   readonly after?: Uint8Array | undefined;
-  /** Only this key and those above it. */
+  /** Selects this key and those above it. */
   readonly from?: Uint8Array | undefined;
-  /** Only keys below this one. */
+  /** Selects the keys below this one. */
   readonly before?: Uint8Array | undefined;
-  /** Only this key and those below it. */
+  /** Selects this key and those below it. */
   readonly through?: Uint8Array | undefined;
-  /** From the last key to the first. Default false. */
+  /** Iterates from the last key to the first. Default false. */
   readonly reverse?: boolean | undefined;
 }
 
 export interface RangePageBounds {
   readonly recordsMax: number;
-  /** Unless the first record alone has more. */
+  /** The maximum size of the page. The first record is included even if it is larger. */
   readonly bytesMax: number;
-  /** Only if the range has few keys, or all keys are in order anyway. Default false. */
+  /** Reads the range only if it has few keys, or if all keys are sorted already. Default false. */
   readonly isFew?: boolean | undefined;
-  /** No other range is expected. If this one has few keys and one page, the keys are not put in order, which would cost writers. Default false. */
+  /**
+   * Says that no other range read is expected. If this range has few keys and fits one page, the keys are
+   * then not sorted, which would slow down writes. Default false.
+   */
   readonly isAlone?: boolean | undefined;
-  /** A record with a large value is given with an empty one, and must not be stored. Default false. */
+  /** Replaces large values with empty ones. Such records must not be stored. Default false. */
   readonly omitValues?: boolean | undefined;
 }
 
 /** The first records of a range, or the last ones if it is gone through in reverse. */
 export interface RangePage {
-  /** Copied, laid end to end in the order of the range. */
+  /** Copies of the records, laid end to end in the order of the range. */
   readonly records: Uint8Array;
   readonly count: number;
-  /** There may be more behind the last one; never true of an empty page. */
+  /** Is true if more records may follow. It is never true for an empty page. */
   readonly more: boolean;
-  /** Once this is durable, all of it is. */
+  /** Once this position is durable, the whole page is. */
   readonly position: LogPosition;
 }
 
-/** The first records of a range of hashes, in the order of these. */
+/** The first records of a range of hashes, in hash order. */
 export interface HashPage {
   readonly records: readonly RecordView[];
   /** What is left of the range. */
@@ -127,18 +143,19 @@ export interface HashPage {
 }
 
 /**
- * A set of records, ordered by their stamps, cut into partitions by the top bits of the key's hash. It decides nothing about
- * time: expired records and tombstones are given out as they are.
+ * A set of records, ordered by their stamps, cut into partitions by the top bits of the key's hash. It
+ * ignores time: expired records and tombstones are returned as they are.
  */
 export interface StorageEngine {
   readonly partitions: number;
   /**
-   * Takes records in, in memory at once and into the log's next batch. The newest stamp of a key wins, whatever the
-   * order of arrival. Records joined by `batchContinues` are accepted or refused together, and survive a crash together;
-   * the end of the input ends a batch.
+   * Applies records to the memory at once, and adds them to the log's next batch. The newest stamp of a key
+   * wins, whatever the order of arrival. Records joined by `batchContinues` are accepted or refused together,
+   * and survive a crash together; the end of the input ends a batch.
    *
-   * Deletes and renewed records pass the memory limit, a full disk and the `growthGate`. Before `allowUpdates` a renewed record
-   * is refused with `unavailable`. A promise is refused with `invalid-argument`: it goes to `promises.keep`.
+   * Deletes and renewed records are exempt from the memory limit, a full disk and the `growthGate`. Before
+   * `allowUpdates` a renewed record is refused with `unavailable`. A promise is refused with
+   * `invalid-argument`: it goes to `promises.keep`.
    *
    * The bytes are copied. Views must come from `readRecord` and be unchanged since.
    *
@@ -147,14 +164,15 @@ export interface StorageEngine {
    */
   apply(records: Uint8Array | readonly RecordView[], options?: ApplyOptions): ApplyResults;
   /**
-   * Resolves once everything up to `position` is as durable as the engine's level promises: fsynced (`always`), or
-   * handed to the operating system (`interval`, `os`). Leaving the promise alone is harmless.
+   * Resolves once everything up to `position` is as durable as the engine's level promises: fsynced
+   * (`always`), or handed to the operating system (`interval`, `os`). Ignoring the promise causes no
+   * unhandled rejection.
    *
    * Rejects with KvError `disk-full` (the write may become durable later: its outcome is unknown), `internal` (after a
    * failed sync; nothing is acknowledged any more) or `closed`.
    */
   durable(position: LogPosition): Promise<void>;
-  /** What `durable(position)` waits for has happened. */
+  /** Returns whether everything up to `position` is already durable. */
   isDurable(position: LogPosition): boolean;
   /**
    * The newest record of a key, tombstones and expired ones included.
@@ -163,13 +181,17 @@ export interface StorageEngine {
    * @throws KvError `corrupt` if its partition is suspect and option `damage` is `refuse`
    */
   get(key: Uint8Array, keyHash?: number): StoredRecord | undefined;
-  /** The record that `get` gives, for somebody who has it for a moment only: a copy if it is short, so that no memory is held. */
+  /**
+   * Works like `get`, for a caller that needs the record only briefly. A short record is copied, so that no
+   * memory is pinned.
+   */
   peek(key: Uint8Array): RecordView | undefined;
   /**
-   * Has the processor load what `get` of the next some keys waits for: once for all of them, and not once for each. Only a hint.
+   * Prefetches what `get` will need for the next few keys into the CPU cache, so that their cache misses
+   * overlap. It is only a hint.
    *
-   * @param start index of the first of them
-   * @returns the index behind the last
+   * @param start the index of the first key to prefetch
+   * @returns the index after the last prefetched key
    */
   fetchAhead(keyHashes: Uint32Array, start: number): number;
   /**
@@ -183,21 +205,27 @@ export interface StorageEngine {
    * Records of all partitions in the order of their keys' bytes, those of suspect ones included: every key that is present
    * from the first page to the last comes once.
    *
-   * @returns undefined where the range should have few keys, and has not
+   * @returns undefined if `isFew` is set, the range has many keys, and the keys are not sorted yet
    */
   readRange(range: ScanOptions, bounds: RangePageBounds): Promise<RangePage | undefined>;
-  /** For comparing copies, which needs no order of keys. More than `recordsMax` only where the last ones have one hash. */
+  /**
+   * Reads records in hash order, for comparing replicas without sorting keys. It exceeds `recordsMax` only if
+   * the last records share a hash.
+   */
   readHashes(range: HashRange, recordsMax: number): HashPage;
   /**
-   * Tells the listener each selected key whose record is replaced or removed, or loses its value: at once, and so before the change is
-   * durable. Promises are no change.
+   * Calls the listener for each selected key whose record is replaced or removed, or loses its value. The
+   * call comes at once, before the change is durable. Promises do not count as changes.
    *
-   * @returns what ends that
+   * @returns a function that removes the listener
    */
   listen(selector: KeySelector, listener: KeyListener): () => void;
   readonly purging: Purging;
   readonly promises: Promises;
-  /** Whether promises and renewed records are taken. It outlives restarts, goes with backups, and never ends. */
+  /**
+   * Whether promises and renewed records are accepted. Once true, it stays true across restarts
+   * and in backups.
+   */
   readonly areUpdatesAllowed: boolean;
   /**
    * Raises the format version of the directory, so that releases without updates refuse to open it (protocol rule 33). Durable
@@ -206,32 +234,51 @@ export interface StorageEngine {
    * @throws KvError `invalid-argument` without `retainTombstones`; `disk-full`; `closed`
    */
   allowUpdates(): Promise<void>;
-  /** When a record expires next whose value is here, or earlier. Unix milliseconds; Infinity = never. */
+  /**
+   * A lower bound on the next expiry of a record that still has its value, in Unix milliseconds, or Infinity.
+   */
   readonly nextExpiryMs: number;
   /**
-   * Begins to drop the values of records that had expired by then, beside the traffic. What stays of each, a remainder, is equal to
-   * the whole record wherever copies are compared. Only for when nobody can find one of them alive any more (rule 16).
+   * Begins to drop, in the background, the values of records that had expired by `throughMs`. Each leaves a
+   * remainder, which compares equal to the whole record. Call it only when no reader can find these records
+   * alive any more (rule 16).
    */
   dropExpired(throughMs: number): void;
-  /** The latest expiry of a record here whose value was dropped: by some clock in order that time is over. Unix milliseconds. */
+  /**
+   * The latest expiry of a record whose value was dropped, in Unix milliseconds. Some sound
+   * clock has passed that time.
+   */
   readonly passedMs: number;
   /** Partitions that may have lost acknowledged records (protocol rules 14, 15). The marks outlive restarts. */
   readonly suspectPartitions: ReadonlySet<number>;
-  /** Marks at once; durable when it resolves. Rejects like `durable`. */
+  /**
+   * Marks the partitions as suspect at once, and resolves when the marks are durable. It
+   * rejects like `durable`.
+   */
   markSuspect(partitions: Iterable<number>): Promise<void>;
-  /** After everything applied so far is on stable storage, takes the marks away; they are gone when it resolves. */
+  /** Syncs everything applied so far, and then removes the marks. They are gone when it resolves. */
   clearSuspect(partitions: Iterable<number>): Promise<void>;
-  /** Of this data directory: 1 for a new one, the next odd number after each loss, durable together with the marks (rule 15). */
+  /**
+   * The incarnation of this data directory. It is 1 for a new one and the next odd number after each loss,
+   * and becomes durable together with the marks (rule 15).
+   */
   readonly incarnation: number;
   /**
-   * For a wiped or restored disk that only peers can notice: marks all partitions suspect; durable when it resolves.
+   * Begins a new incarnation and marks all partitions as suspect, for a wiped or restored disk that only
+   * peers can notice. It resolves when that is durable.
    *
-   * @throws KvError `invalid-argument` if it is not above the present one
+   * @throws KvError `invalid-argument` if the incarnation is not above the current one
    */
   beginIncarnation(incarnation: number): Promise<void>;
-  /** Sequence of the newest durable batch of the log, 0 before the first; grows across restarts of one incarnation. */
+  /**
+   * The sequence of the newest durable batch of the log, or 0 before the first. It grows across restarts of
+   * one incarnation.
+   */
   readonly logSequence: number;
-  /** Position of the newest record appended: what whoever tells about a digest has to wait for (rule 7). */
+  /**
+   * The position of the newest appended record. A caller must wait until it is durable before sharing a
+   * digest (rule 7).
+   */
   readonly appended: LogPosition;
   /**
    * Sums over the hashes of the partition's newest records, in `digestBuckets` buckets of two words each. Equal sets of
@@ -246,79 +293,88 @@ export interface StorageEngine {
   persistCeiling(ceiling: Timestamp): Promise<void>;
   /** The largest timestamp of any record or promise ever taken in. */
   readonly newestTimestamp: Timestamp;
-  /** Writes all records to a new checkpoint and lets the log before it go. One at a time: a second call joins the first. */
+  /** Writes all records to a new checkpoint, and deletes the log before it. A second call joins the first. */
   snapshot(): Promise<void>;
   /**
-   * Makes a directory that opens to everything that was here at one moment, the last of the backup, while writes go on. It is
-   * complete, and on stable storage, when this resolves; suspect marks and incarnation go with it.
+   * Copies the engine to an empty directory while writes continue. The copy holds the state at the end of the
+   * backup, with suspect marks and incarnation, and is on stable storage when this resolves.
    *
-   * @throws KvError `invalid-argument` if there is something in the directory, or it may not be written; `disk-full`; `closed`
+   * @throws KvError `invalid-argument` if the directory is not empty or not writable; `disk-full`; `closed`
    */
   backup(directory: string): Promise<void>;
-  /** Of the newest records and promises of all keys: what a copy of everything takes. */
+  /** The total size of the newest records and promises of all keys, which is what a full copy takes. */
   readonly liveBytes: number;
   headroom(): Headroom;
   stats(): EngineStats;
   /**
-   * Makes everything durable, gives the directory free. A second call joins the first.
+   * Makes everything durable and unlocks the directory. A second call joins the first.
    *
-   * Rejects, after closing everything, with KvError `disk-full` (outcome unknown) if there was no room for a write that
-   * was taken in, and `internal` if the disk failed.
+   * Rejects, after closing everything, with KvError `disk-full` (outcome unknown) if there was no room for a
+   * write that was accepted, and `internal` if the disk failed.
    */
   close(): Promise<void>;
 }
 
 /** How much more a replica can take, in bytes of records. The other owners of its partitions go by it (protocol rule 48). */
 export interface Headroom {
-  /** Until it refuses puts. */
+  /** The bytes that the replica can take before it refuses puts. */
   readonly putBytes: number;
-  /** That the others may store, with or without it, and that its memory reserve can still make up for. */
+  /**
+   * The bytes that the other replicas may store, with or without this one, before its memory reserve can no
+   * longer catch up.
+   */
   readonly missedBytes: number;
   readonly isDiskFull: boolean;
 }
 
 export interface EngineStats {
   readonly keys: number;
-  /** What stays of deleted and expired records. */
+  /** The number of tombstones and of remainders of expired records. */
   readonly tombstones: number;
-  /** Keys that have a promise. They count neither as keys nor as tombstones. */
+  /** The number of keys that have a promise. Promises count neither as keys nor as tombstones. */
   readonly promises: number;
-  /** How many may have lost records. */
+  /** The number of partitions that may have lost records. */
   readonly suspectPartitions: number;
-  /** Records in memory with their bookkeeping, and superseded ones that still wait for the log. */
+  /**
+   * The memory that records and their indexes take now, including superseded records that are
+   * not cleaned yet.
+   */
   readonly memoryBytes: number;
-  /** What counts against `memoryBytesMax`: 1.4 times the live records, for what they take between cleanings, and the index. */
+  /**
+   * The amount that counts against `memoryBytesMax`: the index, plus 1.4 times the live records to allow for
+   * dead space between cleanings.
+   */
   readonly memoryUsedBytes: number;
   /** Puts are refused once `memoryUsedBytes` has reached it. Without a reserve, so is a put that would exceed it. */
   readonly memoryBytesMax: number;
-  /** Repairs may exceed the limit by so much. */
+  /** Repairs may exceed the limit by this many bytes. */
   readonly memoryReserveBytes: number;
-  /** Records of repairs that this run refused because a reserve was used up too. */
+  /** The number of repair records that were refused since opening because a reserve was used up too. */
   readonly refusedRepairs: number;
-  /** Puts are refused for want of room on the disk. */
+  /** Is true while puts are refused because the disk is full. */
   readonly diskFull: boolean;
   /** Bytes in log files that no checkpoint covers. */
   readonly logBytes: number;
-  /** Size of the current checkpoint; 0 without one. */
+  /** The size of the current checkpoint, or 0 if there is none. */
   readonly snapshotBytes: number;
-  /** Unix milliseconds; 0 if this run took none. */
+  /** The time of the last checkpoint in Unix milliseconds, or 0 if none was taken since opening. */
   readonly lastSnapshotAtMs: number;
-  /** Records and promises appended by this run. */
+  /** The number of records and promises that were appended since opening. */
   readonly appended: number;
-  /** Of these, durable. */
+  /** The number of appended records and promises that are durable. */
   readonly durable: number;
-  /** Batches written by this run: `appended / batches` is how well group commit groups. */
+  /** The number of batches written since opening. `appended / batches` shows how well group commit works. */
   readonly batches: number;
-  /** Syncs of log files by this run. */
+  /** The number of syncs of log files since opening. */
   readonly syncs: number;
   readonly recovery: RecoveryReport;
 }
 
 /** What opening found. */
 export interface RecoveryReport {
-  /** Records read from checkpoint and log. */
+  /** The number of records that were read from the checkpoint and the log. */
   readonly records: number;
-  /** Bytes of a last batch that a crash left incomplete: cut off, never acknowledged. */
+  /** The size of a last batch that a crash left incomplete. It was never acknowledged, and was cut off. */
   readonly cutBytes: number;
   /** One sentence for each damage found at this opening. */
   readonly damage: readonly string[];

@@ -3,7 +3,10 @@ import type { Timestamp } from '@kv/hlc';
 import type { RecordFacts } from './engine.js';
 import { keyBytesAt, keyHashWord, timestampAt, valueLengthWord } from '../memory/record-words.js';
 
-/** Facts of the record that it stands at. One for all records: a gate is asked too often for an object each. */
+/**
+ * Exposes the facts of one record at a time. It is reused, because a gate is called too often to allocate an
+ * object each time.
+ */
 export class FactsCursor implements RecordFacts {
   timestamp = 0 as Timestamp;
   keyHash = 0;

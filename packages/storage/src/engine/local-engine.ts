@@ -64,7 +64,10 @@ export interface LocalEnginePorts {
   readonly logger: Logger | undefined;
 }
 
-/** Records in memory, a log, and checkpoints: decides what is taken in, leaves bytes to the memory and files to theirs. */
+/**
+ * Combines records in memory, a log and checkpoints. It decides what is accepted, and leaves the bytes and
+ * the files to those parts.
+ */
 export class LocalEngine implements StorageEngine {
   readonly partitions: number;
   readonly memory: SegmentedMemory;
@@ -154,8 +157,8 @@ export class LocalEngine implements StorageEngine {
   }
 
   /**
-   * For the only writer of a store: whether a record of the key that is loaded into the memory may be appended, as far as
-   * that does not depend on room. Allocates nothing.
+   * Returns the code with which a write to this key hash must be refused, apart from lack of room. It
+   * allocates nothing, and is meant for the store's only writer.
    */
   refusalOf(keyHash: number): RefusalCode | undefined {
     if (this.#closing !== undefined) return 'closed';
@@ -164,24 +167,29 @@ export class LocalEngine implements StorageEngine {
     return this.#refused.has(partitionOfHash(keyHash >>> 0, this.partitions)) ? 'corrupt' : state;
   }
 
-  /** So many more bytes of records fit, whatever they replace. */
+  /** Returns whether this many more bytes of records fit, no matter what they replace. */
   isRoomyFor(bytes: number): boolean {
     return this.#capacity.isRoomyFor(bytes);
   }
 
-  /** Like `isRoomyFor`, after some tidying up, for records by which what lives grows so much. */
+  /**
+   * Returns whether records of `bytes` fit that increase the live bytes by `growth`. It cleans
+   * the memory if necessary.
+   */
   fits(bytes: number, growth: number): boolean {
     return this.#capacity.fits({ bytes, growth });
   }
 
-  /** Whoever appended to the memory says so. @returns the promise that it is durable */
+  /**
+   * Must be called after appending directly to the memory. It resolves when the appended records are durable.
+   */
   written(): Promise<void> {
     this.#log.kick();
     this.#maintenance.appended();
     return this.#log.durable(this.memory.appended);
   }
 
-  /** What was appended expires. */
+  /** Must be called after appending a record that has an expiry. */
   expiryNoted(): void {
     this.#maintenance.expiryNoted();
   }
@@ -244,19 +252,19 @@ export class LocalEngine implements StorageEngine {
     return end;
   }
 
-  /** The same of the key that was loaded last into the memory. */
+  /** Works like `find`, for the key that was last loaded into the memory. */
   findLoaded(): number {
     this.#throwUnlessServed();
     return this.memory.findLoaded();
   }
 
-  /** The same as of a snapshot. */
+  /** Works like `findLoaded`, in a snapshot. */
   findLoadedAt(snapshot: Snapshot): Found | undefined {
     this.#throwUnlessServed();
     return snapshot.findLoaded();
   }
 
-  /** Everything as it is now, to be read while writes go on. */
+  /** Returns a snapshot of the current state, which can be read while writes continue. */
   openSnapshot(): Snapshot {
     this.throwIfClosed();
     return this.#snapshots.now();
@@ -341,7 +349,8 @@ export class LocalEngine implements StorageEngine {
   }
 
   get ceiling(): Timestamp {
-    // What had expired below a floor stays so after a restart, whatever the wall clock says then.
+    // A record that expired below a purge floor must stay expired after a restart, whatever the
+    // wall clock says then.
     return Math.max(this.#log.ceiling, this.purging.durableFloor) as Timestamp;
   }
 
@@ -404,7 +413,7 @@ export class LocalEngine implements StorageEngine {
     if (this.#closing !== undefined) throw new KvError('closed', 'the store was closed');
   }
 
-  /** A range has keys in every partition. */
+  /** Throws if any partition is refused, because a range may have keys in all of them. */
   throwUnlessAllServed(): void {
     this.throwIfClosed();
     for (const partition of this.#refused) this.#throwIfRefused(partition);
@@ -424,7 +433,7 @@ export class LocalEngine implements StorageEngine {
     }
   }
 
-  /** Of the key that is loaded. */
+  /** Throws if the engine is closed or the loaded key's partition is refused. */
   #throwUnlessServed(): void {
     this.throwIfClosed();
     if (this.#refused.size === 0) return;

@@ -9,7 +9,7 @@ interface LossesPorts {
   readonly purging: Purging;
 }
 
-/** Marks of what may be lost, and when they may go (protocol rules 14, 15). */
+/** Sets and clears the marks of partitions that may have lost records (protocol rules 14, 15). */
 export class Losses {
   readonly #files: LocalEngineFiles;
   readonly #ports: LossesPorts;
@@ -26,7 +26,7 @@ export class Losses {
   async clear(partitions: readonly number[]): Promise<void> {
     const clear = this.#files.suspects.clear(partitions);
     await noting(this.#files.log.sync());
-    // Or the next opening would find the damage again, and take it for another loss.
+    // Without a checkpoint, the next opening would find the damage again and count it as another loss.
     if (this.#files.damaged) await this.#ports.checkpoint();
     await noting(this.#ports.purging.flush());
     await noting(clear());

@@ -23,21 +23,21 @@ export interface MaintenanceParts {
   readonly log: WriteAheadLog;
   readonly checkpoints: Checkpoints;
   readonly reserveKeeper: ReserveKeeper | undefined;
-  /** 0 = none by time. */
+  /** 0 turns periodic checkpoints off. */
   readonly snapshotIntervalMs: number;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger | undefined;
 }
 
-/** What is done beside the traffic, in slices: cleaning, forgetting what has expired, checkpoints. */
+/** Does the background work, in slices: cleaning, dropping expired records, and checkpoints. */
 export class Maintenance {
   readonly #parts: MaintenanceParts;
-  /** Bytes appended at which it is looked again whether something is due. */
+  /** When this many bytes have been appended, the next check for due work runs. */
   #checkAtBytes = cleaningCheckBytes;
   #cleaning = false;
   #stopped = false;
-  /** On the monotonic clock. */
+  /** The time is on the monotonic clock. */
   #checkpointNotBeforeMs = -Infinity;
   #cancelCheckpoint: (() => void) | undefined;
   #cancelSweep: (() => void) | undefined;
@@ -46,18 +46,18 @@ export class Maintenance {
   constructor(parts: MaintenanceParts) {
     this.#parts = parts;
     this.#scheduleCheckpoint();
-    // What recovery left behind.
+    // Clean up what recovery left behind.
     this.#cleanInTurns();
     this.expiryNoted();
   }
 
-  /** Something was appended: cheap, as it is called at every write. */
+  /** Is called after every write, so it must be cheap. */
   appended(): void {
     const { memory, log } = this.#parts;
     if (memory.appended * 8 >= this.#checkAtBytes || log.needsCheckpoint) this.#check();
   }
 
-  /** Something that expires is there. The only copy sees to it by itself. */
+  /** Schedules a sweep for records with an expiry. Only a store that is the only copy sweeps by itself. */
   expiryNoted(): void {
     const { memory, sweep, timers, clock } = this.#parts;
     if (memory.retainTombstones || this.#cancelSweep !== undefined || sweep.nextExpiryMs === Infinity) return;
@@ -71,7 +71,7 @@ export class Maintenance {
     return this.#parts.sweep.nextExpiryMs;
   }
 
-  /** Of a call while the one before is under way, the next will take care. */
+  /** A call is ignored while a sweep is running; the next call makes up for it. */
   dropExpired(throughMs: number): void {
     if (this.#sweeping) return;
     this.#sweeping = true;
@@ -89,7 +89,7 @@ export class Maintenance {
     turn();
   }
 
-  /** Records went without anything being appended. */
+  /** Is called when records were removed without anything being appended. */
   freed(): void {
     if (this.#stopped) return;
     this.#cleanInTurns();
@@ -120,7 +120,7 @@ export class Maintenance {
         timers.nextTurn(turn);
         return;
       }
-      // If what is left waits for the log, the next writes bring it here again.
+      // If the remaining work waits for the log, the next writes restart the cleaning.
       this.#cleaning = false;
     };
     timers.nextTurn(turn);
@@ -141,7 +141,7 @@ export class Maintenance {
     this.#checkpointInBackground();
   }
 
-  /** Nothing has to be appended for that: what expired may have been all there was. */
+  /** This check does not depend on new writes, because all the data may have expired. */
   #checkpointIfMostlyDropped(): void {
     const { checkpoints, log, memory } = this.#parts;
     const bytes = log.stats().logBytes + checkpoints.bytes;

@@ -28,7 +28,7 @@ export function openEngine(options: EngineOptions, ports: EnginePorts): Promise<
   return openLocalEngine(options, ports);
 }
 
-/** The same, with what only this package sees. */
+/** Works like `openEngine`, but returns the class with its package-internal methods. */
 export async function openLocalEngine(options: EngineOptions, ports: EnginePorts): Promise<LocalEngine> {
   const resolved = resolveEngineOptions(options, { memoryBytesMax: memoryBytesMaxDefault });
   const memory = new SegmentedMemory(resolved);
@@ -51,7 +51,7 @@ export async function openLocalEngine(options: EngineOptions, ports: EnginePorts
   return engine;
 }
 
-/** So that the next opening does not read again what was superseded long ago. */
+/** Takes a checkpoint if the log is long, so that the next opening does not read superseded records again. */
 async function shortenLog(engine: LocalEngine): Promise<void> {
   const { logBytes } = engine.stats();
   if (logBytes <= openedLogBytesMax || logBytes <= openedLogRatio * engine.memory.liveBytes) return;
@@ -72,7 +72,7 @@ function filesOf(
   const nowMs = ports.clock.nowMs();
   return openFiles(options, ports, {
     memory,
-    // What was read is durable; what was appended meanwhile has a position.
+    // Replayed records are durable and have position 0, unlike those that recovery appends.
     tidy: (bytesMax) => cleaner.clean({ durableUpTo: 0 as LogPosition, nowMs, bytesMax }),
     append: (segment, offset, length) => memory.appendAgain(viewRecord(segment.bytes, offset, length)),
   });

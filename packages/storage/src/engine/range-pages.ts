@@ -17,8 +17,8 @@ export interface RangePagesParts {
 }
 
 /**
- * Pages of all records in the order of their keys. The order is made when somebody asks first, which takes a second for each
- * million keys; whoever wants a few of them does not wait for that.
+ * Reads pages of records in key order. The keys are sorted on the first request, which takes a second per
+ * million keys. A request for a few keys does not wait for that.
  */
 export class RangePages {
   readonly #parts: RangePagesParts;
@@ -39,7 +39,7 @@ export class RangePages {
       const found = search.isInVain ? undefined : this.#pageOf(search.found(), bounds);
       if (found?.more === false && bounds.isAlone === true) return found;
       const prepared = this.#prepare();
-      // Nobody may wait for it; whoever does is told.
+      // The sort may have no waiter. A caller that does wait still gets the error.
       prepared.catch(() => undefined);
       if (found !== undefined) return found;
       await prepared;
@@ -47,7 +47,7 @@ export class RangePages {
     return this.#pageOf(range.in(orders.whole().keys(), undefined), bounds);
   }
 
-  /** What is being prepared is left as it is. */
+  /** Abandons any sort or search in progress. */
   stop(): void {
     this.#isStopped = true;
   }
@@ -59,7 +59,7 @@ export class RangePages {
     return this.#preparing;
   }
 
-  /** A slice in each turn, until it says that it was the last. */
+  /** Runs one slice per turn of the event loop, until it returns true. */
   async #inTurns(slice: () => boolean): Promise<void> {
     const { timers } = this.#parts;
     while (!this.#isStopped && !slice()) {
@@ -69,7 +69,7 @@ export class RangePages {
     }
   }
 
-  /** Keys are looked up some at a time, so that their waits for the memory become one. */
+  /** Looks keys up in groups, so that their cache misses overlap. */
   #pageOf(keys: Iterable<Uint8Array>, bounds: RangePageBounds): RangePage {
     const { memory } = this.#parts;
     const page = new PageBuilder(memory, bounds);
@@ -95,17 +95,17 @@ export class RangePages {
   }
 }
 
-/** Takes the places of records, and copies them once it is known how many bytes they have. */
+/** Collects the locations of records, and copies them once their total size is known. */
 class PageBuilder {
   readonly #memory: SegmentedMemory;
   readonly #bytesMax: number;
   readonly #omitValues: boolean;
   readonly #locations: number[] = [];
-  /** By location, what is given in the place of a record with a large value. */
+  /** Holds, by location, the copies without a value that replace records with large values. */
   readonly #emptied = new Map<number, Uint8Array>();
   #bytes = 0;
   #position = 0;
-  /** Without a use, a load would be left out. */
+  /** The prefetched words end up here, or the compiler would remove the loads. */
   #touched = 0;
 
   constructor(memory: SegmentedMemory, { bytesMax, omitValues = false }: RangePageBounds) {
@@ -118,7 +118,7 @@ class PageBuilder {
     return this.#locations.length;
   }
 
-  /** @returns false if it does not fit; the first one always does */
+  /** @returns false if the record does not fit; the first one always fits */
   add(location: number): boolean {
     if (location === 0) return true;
     const isEmptied = this.#omitValues && this.#memory.valueBytesAt(location) > keptValueBytesMax;
@@ -151,7 +151,7 @@ class PageBuilder {
     return record.length;
   }
 
-  /** Has the processor load the ends of records, too, before the first of them is copied. */
+  /** Prefetches the middle and the end of each record before the first one is copied. */
   #touch(start: number, end: number): void {
     let sum = 0;
     for (let index = start; index < end; index += 1) {
@@ -163,7 +163,7 @@ class PageBuilder {
     this.#touched ^= sum;
   }
 
-  /** @returns where the next one goes */
+  /** @returns the word offset for the next record */
   #copy(location: number, into: Int32Array, at: number): number {
     const emptied = this.#omitValues ? this.#emptied.get(location) : undefined;
     if (emptied !== undefined) {
@@ -172,7 +172,7 @@ class PageBuilder {
     }
     const from = this.#memory.wordsAt(location);
     const record = wordOf(location);
-    // Records are whole words, and of a short one a loop makes a copy before a call has begun.
+    // Records are whole words. For a short one, a loop is faster than a call to `set`.
     const length = lengthAt(from, record) >>> 2;
     if (length > wordsCopiedInLoop) into.set(from.subarray(record, record + length), at);
     else for (let word = 0; word < length; word += 1) into[at + word] = from[record + word]!;
@@ -182,7 +182,7 @@ class PageBuilder {
 
 const wordsCopiedInLoop = 128;
 
-/** Copying and sending a value of so many bytes costs about as much as encoding its record anew. */
+/** Copying and sending a value of this many bytes costs about as much as encoding its record anew. */
 const keptValueBytesMax = 512;
 
 const noBytes = new Uint8Array(0);

@@ -3,7 +3,10 @@ import type { KeyOrder } from '../memory/key-order.js';
 import type { KeyRange } from '../memory/key-range.js';
 import type { ReadableMemory } from '../memory/readable-memory.js';
 
-/** Records of the keys of an order that are in the range, each read when its turn comes; writes may go on meanwhile. */
+/**
+ * Yields the records of a range in key order. Each is read only when it is reached, so writes
+ * may continue meanwhile.
+ */
 export function* scanKeys(
   memory: ReadableMemory,
   orderOf: () => KeyOrder,
@@ -13,7 +16,7 @@ export function* scanKeys(
   for (let count = keysAtOnceMin; ; count = keysAtOnceMax) {
     const keys: Uint8Array[] = [];
     for (const key of range.in(orderOf().keys(), last)) {
-      // The list's own is good only until it changes.
+      // Copy the key, because the list's view is valid only until the list changes.
       keys.push(key.slice());
       if (keys.length === count) break;
     }
@@ -27,6 +30,6 @@ export function* scanKeys(
   }
 }
 
-/** Whoever wants one record only does not wait for many. */
+/** The first group is small, so that a caller that wants one record does not wait for many. */
 const keysAtOnceMin = 4;
 const keysAtOnceMax = 64;

@@ -11,7 +11,7 @@ describe('a long end of the log that was never synced', () => {
     const value = 'v'.repeat(3_000_000);
     const keys = Array.from({ length: 6 }, (_, index) => `key${index}`);
     for (const [index, key] of keys.entries()) {
-      // Each in a batch of its own.
+      // Each write gets its own batch.
       await engine.durable(store(engine, { key, value, order: index + 1 }));
     }
     const killed: MemoryFileSystem[] = [];

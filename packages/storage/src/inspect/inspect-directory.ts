@@ -18,8 +18,8 @@ export interface InspectPorts {
 }
 
 /**
- * Reads a data directory offline: every checksum, and what opening it would do. Nothing is changed, and its lock is not
- * looked at: of a directory that is in use, what is found may be a mixture of before and after.
+ * Reads a data directory offline: every checksum, and what opening it would do. It changes nothing and
+ * ignores the lock, so the result for a directory in use may be inconsistent.
  *
  * @throws KvError `invalid-argument` if there is no such directory, or it may not be read
  */
@@ -65,7 +65,7 @@ interface Forecast {
   readonly refusal?: string;
 }
 
-/** What opening does, without what it writes. */
+/** Runs a recovery without writing anything. */
 async function forecastOf(
   directory: string,
   manifest: Manifest,
@@ -115,7 +115,7 @@ function summaryOf({ suspect, running, ...manifest }: Manifest): ManifestInspect
   };
 }
 
-/** @returns undefined if the lock does not say */
+/** Returns the process id in the lock file, or undefined if it has none. */
 async function ownerOf(directory: string, { fileSystem }: InspectPorts): Promise<number | undefined> {
   try {
     const file = await fileSystem.openForRead(joinPath(directory, 'LOCK'));

@@ -61,7 +61,7 @@ function roleOf(name: string, manifest: Manifest | undefined): FileRole {
   return counts ? file.kind : 'not counted';
 }
 
-/** @returns undefined if it is gone, or a directory */
+/** @returns undefined if the file has vanished or is a directory */
 async function inspectFile(
   path: string,
   {
@@ -93,7 +93,7 @@ async function inspectFile(
   }
 }
 
-/** Counts what a walk meets. */
+/** Counts the batches, records and damage that a walk finds. */
 class Look {
   readonly reasons: string[] = [];
   #batches = 0;

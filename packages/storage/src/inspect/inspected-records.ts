@@ -23,7 +23,7 @@ export function* liveRecords(memory: ReadableMemory): Generator<RecordView> {
   }
 }
 
-/** Of one file after the other; the records of a file are held while they are given out. */
+/** Yields the records of one file after the other. All records of the current file are held in memory. */
 export async function* loggedRecords(
   directory: string,
   { manifest }: { readonly manifest: Manifest | undefined },

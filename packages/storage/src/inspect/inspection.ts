@@ -5,13 +5,13 @@ import type { RecordView } from '../record/record.js';
 /** What a data directory holds and what opening it would do, found out without changing anything. */
 export interface DirectoryInspection {
   readonly directory: string;
-  /** Undefined: missing or unreadable; `refusal` says why. */
+  /** The manifest is undefined if it is missing or unreadable; `refusal` then says why. */
   readonly manifest: ManifestInspection | undefined;
-  /** Why it would not be opened at all; undefined: it would be. */
+  /** The reason why opening would fail, or undefined if it would succeed. */
   readonly refusal: string | undefined;
   /** Id of the process that has the directory, or had it when it died; undefined if none. */
   readonly lockedBy: number | undefined;
-  /** Of every file there is: manifest, checkpoint, logs in their order, then the others. */
+  /** All files: the manifest, the checkpoint, the logs in order, and then the others. */
   readonly files: readonly FileInspection[];
   /** What opening would find; undefined if it would be refused. */
   readonly recovery: RecoveryForecast | undefined;
@@ -25,9 +25,12 @@ export interface DirectoryInspection {
 
 export interface ManifestInspection {
   readonly partitions: number;
-  /** Kept for replication; false: an embedded store. */
+  /** Is true for a replica, and false for an embedded store. */
   readonly retainTombstones: boolean;
-  /** The files may hold promises and renewed records, and releases without updates refuse the directory. */
+  /**
+   * If this is true, the files may hold promises and renewed records, and releases without
+   * updates refuse the directory.
+   */
   readonly areUpdatesAllowed: boolean;
   readonly incarnation: number;
   /** Partitions marked as having lost records. */
@@ -38,7 +41,10 @@ export interface ManifestInspection {
   readonly logFirst: number;
   readonly logLast: number;
   readonly ceiling: Timestamp;
-  /** Durability of a run that did not end by closing, or has the directory open; undefined: everything was synced. */
+  /**
+   * The durability level of a run that has the directory open or did not close it. It is undefined if
+   * everything was synced.
+   */
   readonly openAt: 'always' | 'interval' | 'os' | undefined;
 }
 
@@ -47,11 +53,11 @@ export type FileRole =
   | 'lock'
   | 'snapshot'
   | 'log'
-  /** Left by a crash while it was made; opening removes it. */
+  /** A crash left the file unfinished. Opening removes it. */
   | 'temporary'
   /** A log or checkpoint that nothing depends on any more, or never did; opening removes it, or sets it aside. */
   | 'not counted'
-  /** Set aside by an earlier opening. */
+  /** An earlier opening set the file aside. */
   | 'set aside'
   | 'unknown';
 
@@ -59,40 +65,42 @@ export interface FileInspection {
   readonly name: string;
   readonly role: FileRole;
   readonly bytes: number;
-  /** Of logs and checkpoints, whether they count or not. */
+  /** Only logs and checkpoints have content, whether they count or not. */
   readonly content: FileContent | undefined;
 }
 
 export interface FileContent {
   readonly batches: number;
-  /** Sequences; 0 without a batch. */
+  /** The sequence numbers of the first and the last batch, or 0 if there is none. */
   readonly firstBatch: number;
   readonly lastBatch: number;
-  /** Intact records, tombstones and promises included. */
+  /** The number of intact records, including tombstones and promises. */
   readonly records: number;
   readonly tombstones: number;
   readonly promises: number;
   /** Bytes of intact records. */
   readonly recordBytes: number;
-  /** `short`: it ends within a batch that was never synced. */
+  /** `short` means that the file ends within a batch that was never synced. */
   readonly end: 'complete' | 'short' | 'damaged';
-  /** Bytes behind the last whole batch. */
+  /** The number of bytes after the last whole batch. */
   readonly cutBytes: number;
   /** One sentence for each thing that is not as it was written. */
   readonly damage: readonly string[];
 }
 
 export interface RecoveryForecast {
-  /** Records that would be read. */
+  /** The number of records that would be read. */
   readonly records: number;
-  /** Entries that would be there: keys with a value, expired ones included, and tombstones. */
+  /** The numbers of keys with a value, including expired ones, and of tombstones. */
   readonly keys: number;
   readonly tombstones: number;
-  /** Keys that would have a promise. */
+  /** The number of keys that would have a promise. */
   readonly promises: number;
-  /** Bytes of all these. */
+  /** The total size of the keys, tombstones and promises. */
   readonly liveBytes: number;
-  /** Bytes of a last batch that a crash left incomplete: would be cut off, was never acknowledged. */
+  /**
+   * The size of a last batch that a crash left incomplete. It was never acknowledged, and would be cut off.
+   */
   readonly cutBytes: number;
   /** One sentence for each damage. */
   readonly damage: readonly string[];
@@ -105,7 +113,7 @@ export interface RecoveryForecast {
 
 export interface InspectedRecord {
   readonly file: string;
-  /** Sequence of its batch. */
+  /** The sequence number of the record's batch. */
   readonly batch: number;
   readonly record: RecordView;
 }

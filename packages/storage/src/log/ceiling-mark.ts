@@ -2,7 +2,7 @@ import type { Timestamp } from '@kv/hlc';
 
 import { DurabilityWaiters } from './durability-waiters.js';
 
-/** The ceiling of the clock that the log carries: each batch has the largest asked for. */
+/** Tracks the clock's ceiling in the log. Each batch carries the largest ceiling that was requested. */
 export class CeilingMark {
   readonly #waiters = new DurabilityWaiters();
   #durable: Timestamp;
@@ -17,12 +17,12 @@ export class CeilingMark {
     return this.#durable;
   }
 
-  /** That was asked for. */
+  /** The largest ceiling that was requested. */
   get largest(): Timestamp {
     return this.#largest;
   }
 
-  /** Somebody waits for a larger one than is durable. */
+  /** Is true if a ceiling was requested that is not durable yet. */
   get wanted(): boolean {
     return this.#largest > this.#durable;
   }
@@ -38,7 +38,7 @@ export class CeilingMark {
     this.#waiters.resolveUpTo(ceiling);
   }
 
-  /** Nobody waits. */
+  /** Is true if nobody is waiting. */
   get idle(): boolean {
     return this.#waiters.empty;
   }

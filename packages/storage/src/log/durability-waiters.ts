@@ -1,11 +1,14 @@
-/** Who waits for which position, or for whatever else only grows. */
+/** Holds promises that wait for a log position, or for any other number that only grows. */
 export class DurabilityWaiters {
   #waiters: Waiter[] = [];
-  /** Who waits for what is not taken yet: it will be taken together, so one promise does for all. */
+  /**
+   * Waits for the records that the log has not taken yet. They will be taken together, so one
+   * promise serves all.
+   */
   #nextBatch: Waiter | undefined;
   #taken = 0;
 
-  /** Like `wait`, but shares the promise with all who wait for what `taken` has not been told of yet. */
+  /** Works like `wait`, but all positions above the last `taken` share one promise. */
   join(position: number): Promise<void> {
     const nextBatch = this.#nextBatch;
     if (nextBatch !== undefined && position > this.#taken) {
@@ -17,13 +20,13 @@ export class DurabilityWaiters {
     return promise;
   }
 
-  /** Everything up to here is on its way. */
+  /** Notes that the log has taken everything up to this position for writing. */
   taken(position: number): void {
     this.#taken = position;
     this.#nextBatch = undefined;
   }
 
-  /** The promise may be left alone: its rejection is nobody's emergency. */
+  /** Ignoring the promise causes no unhandled rejection. */
   wait(position: number): Promise<void> {
     let waiter!: Waiter;
     const promise = new Promise<void>((resolve, reject) => {
@@ -53,7 +56,8 @@ export class DurabilityWaiters {
     this.#waiters = [];
     this.#nextBatch = undefined;
     for (const { promise, reject } of waiters) {
-      // Only now: for the many that resolve, it would be a second promise each.
+      // Attach the handler only on failure, because it would cost a second promise for each
+      // waiter that resolves.
       promise?.catch(() => undefined);
       reject(error);
     }

@@ -42,9 +42,15 @@ export interface FileHeader {
   readonly partitions: number;
   readonly sequence: number;
   readonly firstBatch: number;
-  /** Of a log: batches of older files count up to this one. Of a checkpoint: about how many promises it has. */
+  /**
+   * In a log, batches of older files count up to this one. In a checkpoint, this is the
+   * approximate number of promises.
+   */
   readonly continuesAfter: number;
-  /** Of a log: batches up to this one were on stable storage when it got its name. Of a checkpoint: about how many records it has. */
+  /**
+   * In a log, batches up to this one were on stable storage when the file got its name. In a checkpoint, this
+   * is the approximate number of records.
+   */
   readonly extent: number;
 }
 
@@ -103,7 +109,7 @@ export function encodeBatchHeader(header: BatchHeader): Uint8Array {
   return bytes;
 }
 
-/** @returns undefined if the 40 bytes at `offset` are no intact header */
+/** @returns undefined if the 40 bytes at `offset` are not an intact header */
 export function readBatchHeader(bytes: Uint8Array, offset = 0): BatchHeader | undefined {
   if (readU32(bytes, offset + 4) !== batchMagic) return undefined;
   if (xxh32(bytes, offset + 4, offset + batchHeaderBytes) !== readU32(bytes, offset)) return undefined;

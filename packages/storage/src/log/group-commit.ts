@@ -34,11 +34,12 @@ export interface GroupCommitPorts {
 }
 
 /**
- * The write-ahead log: when what is written, and who is told.
+ * The write-ahead log, which decides when records are written and acknowledged.
  *
- * Group commit: whenever no write is under way, all that was appended becomes one batch, written and (durability `always`)
- * synced, and only then the next is begun. So there is one write in flight, batches lie in the order of their sequence, and a
- * sync is shared by everything that came during the one before. Nothing is copied: a batch is ranges of the memory.
+ * Group commit: whenever no write is in flight, all that was appended becomes one batch, written and
+ * (durability `always`) synced, and only then the next is begun. So there is one write in flight, batches lie
+ * in the order of their sequence, and a sync is shared by everything that came during the one before. Nothing
+ * is copied: a batch is ranges of the memory.
  *
  * A write that found the disk full is kept, and tried again in a new file: at once while there is reserve to give up, then
  * until there is room, and appending is refused meanwhile. After any error a file is never written again, as nobody knows what
@@ -56,7 +57,7 @@ export class GroupCommitLog implements WriteAheadLog {
   readonly #interval: IntervalSync;
   readonly #intake: Intake;
   #sequence: number;
-  /** Whatever touches the files goes through here, one after the other. */
+  /** Serializes everything that touches the files. */
   readonly #turns = new OneAtATime();
   #flushing = false;
   /** Files below this sequence could not be synced. */
@@ -99,7 +100,8 @@ export class GroupCommitLog implements WriteAheadLog {
   kick(): void {
     if (this.#flushing || !this.#status.isOpen()) return;
     this.#flushing = true;
-    // Not at once: a sync is dear, so whatever this turn of the event loop brings shares it; a write only what runs now brings.
+    // A sync is expensive, so wait for the next turn of the event loop to share it. Without a sync, wait only
+    // for the code that is running now.
     if (this.#options.durability === 'always') this.#ports.timers.nextTurn(() => void this.#flush());
     else void Promise.resolve().then(() => this.#flushAtOnce());
   }
@@ -173,11 +175,11 @@ export class GroupCommitLog implements WriteAheadLog {
     return this.#turns.run(async () => {
       const failedBefore = this.#status.failure() !== undefined;
       while (this.#status.isOpen() && this.#hasWork()) await this.#flushBatch();
-      // There may be room by now, and no later chance.
+      // Try once more: the disk may have room by now, and there is no later chance.
       await this.#resume();
       try {
         if (!failedBefore) {
-          // Not synced again after a failure: that one's success would be nothing to build on.
+          // Do not sync again after a failure, because its success could not be trusted.
           const failure = this.#status.failure();
           if (failure !== undefined) throw failure;
           await this.#syncFile();
@@ -205,7 +207,7 @@ export class GroupCommitLog implements WriteAheadLog {
     return failure;
   }
 
-  /** The short way: an operation that is alone is answered the sooner, the fewer promises it waits for. */
+  /** The fast path: a lone operation is answered sooner if it waits for fewer promises. */
   #flushAtOnce(): void {
     if (!this.#writesAtOnce()) {
       void this.#flush();
@@ -215,12 +217,14 @@ export class GroupCommitLog implements WriteAheadLog {
     if (this.#hasWork()) this.kick();
   }
 
-  /** False: nothing was acknowledged, and nothing failed. */
+  /**
+   * Tries to write one batch synchronously. If it returns false, nothing was acknowledged and nothing failed.
+   */
   #writesAtOnce(): boolean {
     if (!this.#turns.isIdle || !this.#status.isOpen() || !this.#hasWork()) return false;
     if (this.#intake.pending.length === 0) this.#intake.take();
     const batch = this.#intake.pending[0]!;
-    // A file that is full is ended in the long way.
+    // Leave a full file to the slow path, which ends it.
     if (this.#files.currentBytes + batch.bytes >= logFileBytesMax) return false;
     const ceiling = this.#progress.ceiling.largest;
     try {
@@ -236,7 +240,7 @@ export class GroupCommitLog implements WriteAheadLog {
     return true;
   }
 
-  /** One batch at a time: whoever else wants the file has its turn in between, however many write. */
+  /** Writes one batch per turn, so that other tasks get the file in between, however many writes arrive. */
   async #flush(): Promise<void> {
     while (this.#status.isOpen() && this.#hasWork()) await this.#turns.run(() => this.#flushBatch());
     this.#flushing = false;
@@ -246,11 +250,12 @@ export class GroupCommitLog implements WriteAheadLog {
     return !this.#intake.empty || this.#progress.ceiling.wanted;
   }
 
-  /** Never throws: what goes wrong changes the state and rejects who waits. */
+  /** This never throws. A failure changes the state and rejects the waiters. */
   async #flushBatch(): Promise<void> {
     if (!this.#status.isOpen() || !this.#hasWork()) return;
     if (this.#intake.pending.length === 0) this.#intake.take();
-    // A file that is yet to be made begins with all there is: nothing that was in doubt is left to the one before it.
+    // A new file begins with all pending batches, so that nothing in doubt is left only in the
+    // file before it.
     if (!this.#files.open) this.#intake.takeAll();
     const { pending } = this.#intake;
     const ceiling = this.#progress.ceiling.largest;
@@ -266,13 +271,13 @@ export class GroupCommitLog implements WriteAheadLog {
       if (this.#options.durability === 'always') await this.#syncFile();
       else this.#syncLater();
     } catch {
-      return; // It has refused what waits already.
+      return; // The waiters have been rejected already.
     }
-    if (!this.#status.isOpen()) return; // A checkpoint's sync failed meanwhile: nothing to build on.
+    if (!this.#status.isOpen()) return; // A checkpoint's sync has failed meanwhile.
     this.#retry.reset();
     this.#reach(batches, ceiling);
     if (this.#files.currentBytes < logFileBytesMax) return;
-    await this.#endFile().catch(() => undefined); // Likewise.
+    await this.#endFile().catch(() => undefined); // A failure has rejected the waiters already.
   }
 
   #reach(batches: readonly AppendedBatch[], ceiling: Timestamp): void {
@@ -286,7 +291,7 @@ export class GroupCommitLog implements WriteAheadLog {
       await this.#files.sync();
     } catch (error) {
       if (!isDiskFull(error)) throw this.fail(error, 'a sync of the log failed');
-      // Not synced again: the system may have dropped what had no room, and tells it once.
+      // Do not sync again: the system may have dropped the data that had no room, and reports that only once.
       const isAcknowledged = this.#options.durability !== 'always';
       await this.#files.end({ repeatsUnsynced: !isAcknowledged });
       if (isAcknowledged) this.#unsyncedBelow = this.#files.nextSequence;
@@ -304,7 +309,7 @@ export class GroupCommitLog implements WriteAheadLog {
     });
   }
 
-  /** The next batch begins a new file. */
+  /** Syncs and ends the current file, so that the next batch begins a new one. */
   async #endFile(): Promise<void> {
     await this.#syncFile();
     await this.#files.end();
@@ -314,10 +319,10 @@ export class GroupCommitLog implements WriteAheadLog {
     return this.#ports.reserve !== undefined && isDiskFull(error);
   }
 
-  /** The log stays open, and nobody who waits is refused: the next flush writes the same batches to a new file. */
+  /** The log stays open and no waiter is rejected: the next flush writes the same batches to a new file. */
   async #drawOnReserve(error: unknown): Promise<void> {
     if ((await this.#ports.reserve?.spend()) !== true) this.#writeFailed(error);
-    // A sync that fails has refused what waits already.
+    // A failed sync has rejected the waiters already.
     else if (this.#status.isOpen()) await this.#endFile().catch(() => undefined);
   }
 
@@ -339,12 +344,13 @@ export class GroupCommitLog implements WriteAheadLog {
   async #resume(): Promise<void> {
     if (!this.#status.isFull()) return;
     this.#intake.takeAll();
-    // A new file begins with a batch, and be it an empty one.
+    // A new file must begin with a batch, even an empty one.
     if (this.#intake.pending.length === 0) this.#intake.take();
     const { pending: batches } = this.#intake;
     const ceiling = this.#progress.ceiling.largest;
     try {
-      // What the old file took before is acknowledged at the levels that do not wait for a sync.
+      // Sync the old file, because its batches are already acknowledged at the levels that do
+      // not wait for a sync.
       await this.#endFile();
       await this.#files.write(batches, ceiling);
     } catch (error) {

@@ -2,7 +2,7 @@ import { logBatchBytesMax } from '../limits.js';
 import type { AppendedBatch } from '../memory/record-memory.js';
 import type { LogSource, LogTap } from './write-ahead-log.js';
 
-/** What was taken from the memory, and is not yet as durable as the log promises. */
+/** Holds the batches that were taken from the memory and are not yet as durable as the log promises. */
 export class Intake {
   readonly #source: LogSource;
   readonly #onTaken: (batch: AppendedBatch) => void;
@@ -14,7 +14,7 @@ export class Intake {
     this.#onTaken = onTaken;
   }
 
-  /** Here, or still in the memory. */
+  /** Is true if nothing is pending, either here or in the memory. */
   get empty(): boolean {
     return this.#pending.length === 0 && this.#source.untakenBytes === 0;
   }
@@ -23,7 +23,7 @@ export class Intake {
     return this.#pending;
   }
 
-  /** Of what was appended, one batch; an empty one if there is nothing. */
+  /** Takes one batch of appended records, which is empty if there are none. */
   take(): void {
     const batch = this.#source.takeAppended(logBatchBytesMax);
     this.#pending.push(batch);
@@ -35,7 +35,7 @@ export class Intake {
     while (this.#source.untakenBytes > 0) this.take();
   }
 
-  /** The first so many are durable. */
+  /** Drops this many batches from the front, because they are durable. */
   done(batches: number): void {
     this.#pending = this.#pending.slice(batches);
   }

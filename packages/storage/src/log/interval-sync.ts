@@ -1,6 +1,6 @@
 import type { Timers } from '../ports.js';
 
-/** Durability `interval`: a sync so long after the first write that none has followed yet. */
+/** Schedules the sync of durability `interval`, one interval after the first unsynced write. */
 export class IntervalSync {
   readonly #timers: Pick<Timers, 'after'>;
   readonly #intervalMs: number;

@@ -25,7 +25,7 @@ export function failed(what: string, cause: unknown): KvError {
   });
 }
 
-/** A rejection that may be left alone. */
+/** Returns a rejected promise that causes no unhandled rejection if the caller ignores it. */
 export function quietRejection(error: Error): Promise<never> {
   const rejected = Promise.reject(error);
   rejected.catch(() => undefined);

@@ -14,24 +14,24 @@ export interface FoundLog {
   readonly sequence: number;
   readonly firstBatch: number;
   readonly continuesAfter: number;
-  /** Up to the end of the last batch that counts. */
+  /** The size of the file up to the end of the last batch that counts. */
   readonly bytes: number;
 }
 
 export interface LogFilesStart {
   readonly place: FilePlace;
   readonly manifest: ManifestFile;
-  /** Noted in the manifest before the first batch is acknowledged. */
+  /** The run is recorded in the manifest before the first batch is acknowledged. */
   readonly run: Run;
   /** Newest batch of the files that were found. */
   readonly lastBatch: number;
-  /** They count up to this one. */
+  /** The batches of the files that were found count up to this one. */
   readonly continuesAfter: number;
-  /** Bytes in each of them, by sequence. */
+  /** The size of each file that was found, by its sequence. */
   readonly olderBytes: ReadonlyMap<number, number>;
-  /** Undefined if there is none, or something is wrong with it. */
+  /** The newest log is undefined if there is none or it is damaged. */
   readonly newestLog: FoundLog | undefined;
-  /** What has to be durable before anything is written. */
+  /** Makes durable whatever must precede the first write. */
   readonly beforeFirst: () => Promise<void>;
 }
 
@@ -40,16 +40,17 @@ export interface LogFilesStart {
  * opening a directory and not writing to it leaves it as it is. It is durable, and named by the manifest, before anything
  * in it is acknowledged.
  *
- * The first file of a run takes the place of a short one that the last run left, and begins with what that one had: so many
- * short runs leave one file, not one each. The old file is whole under its name until the new one is.
+ * The first file of a run takes the place of a short one that the last run left, and begins with what that
+ * one had: that way a series of short runs leaves one file, not one each. The old file is whole under its
+ * name until the new one is.
  */
 export class LogFiles {
   readonly #start: LogFilesStart;
   readonly #olderBytes: Map<number, number>;
   #current: LogWriter | undefined;
-  /** Until a file was made behind it, or may be. */
+  /** The newest log of earlier runs, until a later file has been or may have been created. */
   #newestFound: FoundLog | undefined;
-  /** Nothing is wrong with the newest file. */
+  /** Is true if the newest file is undamaged. */
   #newestIsWhole: boolean;
   #nextSequence: number;
   #lastBatch: number;
@@ -67,17 +68,17 @@ export class LogFiles {
     this.#newestIsWhole = start.newestLog !== undefined;
   }
 
-  /** There is a file, and it may be written. */
+  /** Is true if there is a current file that may be written. */
   get open(): boolean {
     return this.#current !== undefined;
   }
 
-  /** Of the newest batch that was written whole. */
+  /** The sequence of the newest batch that was written completely. */
   get lastBatch(): number {
     return this.#lastBatch;
   }
 
-  /** Of the file that is yet to be made. */
+  /** The sequence of the next file to be created. */
   get nextSequence(): number {
     return this.#nextSequence;
   }
@@ -86,7 +87,7 @@ export class LogFiles {
     return this.#current?.bytes ?? 0;
   }
 
-  /** In all files that no checkpoint covers. */
+  /** The total size of the files that no checkpoint covers. */
   get bytes(): number {
     let bytes = this.currentBytes;
     for (const older of this.#olderBytes.values()) bytes += older;
@@ -101,7 +102,7 @@ export class LogFiles {
     return this.#syncs + (this.#current?.syncs ?? 0);
   }
 
-  /** Into the current file, or a new one. After a failure `end` comes before the next try. */
+  /** Writes to the current file, or creates a new one. After a failure, call `end` before trying again. */
   async write(batches: readonly AppendedBatch[], ceiling: Timestamp): Promise<void> {
     if (this.#current === undefined) {
       await this.#create(batches, ceiling);
@@ -113,7 +114,9 @@ export class LogFiles {
     }
   }
 
-  /** Into the current file, within the call. False: it is yet to be written, from its beginning. */
+  /**
+   * Writes to the current file synchronously. If it returns false, the whole batch still has to be written.
+   */
   writeAtOnce(batch: AppendedBatch, ceiling: Timestamp): boolean {
     if (this.#current?.writeAtOnce(batch, ceiling) !== true) return false;
     this.#lastBatch += 1;
@@ -127,7 +130,7 @@ export class LogFiles {
   /**
    * Ends the current file: what follows goes into a new one.
    *
-   * @param repeatsUnsynced its batches that were not synced come again in the next file
+   * @param repeatsUnsynced the unsynced batches will be repeated in the next file
    */
   async end({ repeatsUnsynced = false } = {}): Promise<void> {
     this.#newestFound = undefined;
@@ -139,9 +142,9 @@ export class LogFiles {
     this.#bytesWritten += file.bytes;
     this.#syncs += file.syncs;
     this.#nextSequence = file.sequence + 1;
-    // What was not synced is read if it is there, and not missed.
+    // Recovery reads unsynced batches if they are there, but does not count their absence as a loss.
     this.#continuesAfter = file.syncedThrough;
-    // It was synced, or is not relied on: that the handle does not close cleanly changes nothing.
+    // The file was synced or is not relied on, so a failure to close it does not matter.
     await file.close().catch(() => undefined);
   }
 
@@ -153,11 +156,14 @@ export class LogFiles {
     await this.#current?.close().catch(() => undefined);
   }
 
-  /** After `close`, if all is on stable storage: so the next opening sees whether something was cut off since. */
+  /**
+   * Records the end of the log in the manifest, so that the next opening notices a truncation. Call it after
+   * `close`, if everything is on stable storage.
+   */
   async noteEnd(): Promise<void> {
     const { manifest } = this.#start;
     const { running, logLast } = manifest.current;
-    // Nobody wrote since it was noted last.
+    // Nothing was written since the end was last recorded.
     if (running === null) return;
     const closed = this.#newestIsWhole ? { log: logLast, lastBatch: this.#lastBatch } : undefined;
     await manifest.update({ running: null, closed });
@@ -186,7 +192,7 @@ export class LogFiles {
     this.#lastBatch = file.nextBatch - 1;
   }
 
-  /** What the new file begins with, if it takes the place of the newest one. */
+  /** Reads the newest log of an earlier run if it is short, so that the new file can replace it. */
   async #shortLog(): Promise<Omit<NewLogFile, 'batches' | 'ceiling'> | undefined> {
     const found = this.#newestFound;
     if (found === undefined || found.bytes > shortLogBytesMax) return undefined;
@@ -197,7 +203,7 @@ export class LogFiles {
     try {
       await withFile(fileSystem, path, (file) => readFully(file, copied, fileHeaderBytes));
     } catch {
-      // It stays, and the next one follows it.
+      // Keep the old file, and let the new one follow it.
       return undefined;
     }
     return { ...log, copied: { bytes: copied, batches: this.#lastBatch + 1 - found.firstBatch } };

@@ -5,7 +5,7 @@ import type { AppendedBatch } from '../memory/record-memory.js';
 import { CeilingMark } from './ceiling-mark.js';
 import { DurabilityWaiters } from './durability-waiters.js';
 
-/** How far the log has come, and who waits for it to come further. */
+/** Tracks how far the log is durable, and the callers that wait for more. */
 export class LogProgress {
   readonly waiters = new DurabilityWaiters();
   readonly ceiling: CeilingMark;
@@ -29,7 +29,7 @@ export class LogProgress {
     return this.#batches;
   }
 
-  /** These are as durable as the level promises, and so is the ceiling that they carried. */
+  /** Records that these batches, and the ceiling that they carried, are as durable as the level promises. */
   reach(batches: readonly AppendedBatch[], ceiling: Timestamp): void {
     this.#batches += batches.length;
     for (const { records, position } of batches) {
@@ -40,7 +40,7 @@ export class LogProgress {
     this.ceiling.persisted(ceiling);
   }
 
-  /** @param error is not made if nobody waits: it costs its stack */
+  /** @param error is called only if somebody waits, because capturing a stack is expensive */
   rejectAll(error: () => Error): void {
     if (this.waiters.empty && this.ceiling.idle) return;
     const made = error();

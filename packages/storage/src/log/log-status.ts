@@ -3,7 +3,7 @@ import type { KvError } from '@kv/errors';
 import { closed, diskFull, failed } from './log-errors.js';
 import type { LogState } from './write-ahead-log.js';
 
-/** Whether the log takes records, and what it says if not. A failure is for good. */
+/** Tracks whether the log accepts records. A failure is permanent. */
 export class LogStatus {
   #state: LogState = { kind: 'open' };
 
@@ -23,7 +23,7 @@ export class LogStatus {
     return this.#state.kind === 'failed' ? this.#state.error : undefined;
   }
 
-  /** Why it does not take records; undefined if it does. */
+  /** Returns why the log refuses records, or undefined if it accepts them. */
   refusal(): KvError | undefined {
     switch (this.#state.kind) {
       case 'open':

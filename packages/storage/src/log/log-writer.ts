@@ -8,12 +8,12 @@ import { bytesOfParts } from '../system/parts.js';
 import { encodeBatchHeader, encodeFileHeader } from './frame.js';
 import { createWhole, writePartsFully, writePartsMax } from './write-file.js';
 
-/** What is the same for every file of a directory. */
+/** The settings that all files of a directory share. */
 export interface FilePlace {
   readonly fileSystem: FileSystem;
   readonly directory: string;
   readonly partitions: number;
-  /** Each batch of a log is synced as it is written. */
+  /** If this is true, each batch of a log is synced as it is written. */
   readonly syncsBatches?: boolean | undefined;
 }
 
@@ -22,9 +22,9 @@ export interface NewLogFile {
   readonly firstBatch: number;
   /** Batches of older files count up to this one. */
   readonly continuesAfter: number;
-  /** What it begins with: batches of a file whose place it takes, as they lay there. */
+  /** The raw batches of the file that this one replaces, which come first. */
   readonly copied?: { readonly bytes: Uint8Array; readonly batches: number };
-  /** Then come these. */
+  /** The new batches, which follow the copied ones. */
   readonly batches: readonly AppendedBatch[];
   readonly ceiling: Timestamp;
 }
@@ -91,7 +91,7 @@ export class LogWriter {
     return this.#syncedThrough;
   }
 
-  /** Something was written since the last sync. */
+  /** Is true if something was written since the last sync. */
   get dirty(): boolean {
     return this.#dirty;
   }
@@ -106,7 +106,7 @@ export class LogWriter {
     if (this.#file.syncsWrites === true) this.#synced(this.#nextBatch - 1);
   }
 
-  /** Within the call. False: it is yet to be written, from its beginning. */
+  /** Writes synchronously. If it returns false, the whole batch still has to be written. */
   writeAtOnce(batch: AppendedBatch, ceiling: Timestamp): boolean {
     if (batch.bytes > writtenAtOnceBytesMax || batch.ranges.length >= writePartsMax) return false;
     const parts = this.#lay(this.#nextBatch, batch, ceiling);
@@ -134,7 +134,7 @@ export class LogWriter {
     this.#syncs += 1;
   }
 
-  /** The batch as it will lie in the file. */
+  /** Returns the batch's header and records, as they are written to the file. */
   #lay(sequence: number, { ranges, bytes, records }: AppendedBatch, ceiling: Timestamp): Uint8Array[] {
     const header = encodeBatchHeader({
       sequence,

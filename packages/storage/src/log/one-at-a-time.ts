@@ -1,10 +1,10 @@
 /** Runs tasks in the order in which they came, each after the one before it has ended, however that ended. */
 export class OneAtATime {
   #last: Promise<unknown> = Promise.resolve();
-  /** Begun or waiting. */
+  /** The number of tasks that are running or waiting. */
   #tasks = 0;
 
-  /** Whoever does something within a call is alone with it. */
+  /** While this is true, synchronous work cannot overlap with any task. */
   get isIdle(): boolean {
     return this.#tasks === 0;
   }

@@ -1,7 +1,7 @@
 import { diskFullRetryMsMax, diskFullRetryMsMin } from '../limits.js';
 import type { Timers } from '../ports.js';
 
-/** When to look again whether there is room on the disk: after twice as long each time. */
+/** Schedules the retries on a full disk, with exponential backoff. */
 export class RetryTimer {
   readonly #timers: Pick<Timers, 'after'>;
   #delayMs = diskFullRetryMsMin;

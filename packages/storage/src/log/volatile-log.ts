@@ -5,10 +5,10 @@ import type { LogPosition } from '../engine/engine.js';
 import { closed, failed, quietRejection } from './log-errors.js';
 import type { LogSource, LogState, LogStats, LogTap, WriteAheadLog } from './write-ahead-log.js';
 
-/** Forgotten in pieces of this. */
+/** Appended records are taken and discarded once they exceed this size. */
 const untakenBytesMax = 1024 * 1024;
 
-/** The log of an engine that keeps nothing: everything is as durable at once as it will ever be. */
+/** Creates the log of an engine without files. It treats every record as durable at once. */
 export function createVolatileLog(source: LogSource): WriteAheadLog {
   return new VolatileLog(source);
 }
@@ -30,7 +30,7 @@ class VolatileLog implements WriteAheadLog {
   }
 
   get written(): LogPosition {
-    // Whoever asks may drop what was written, so nothing of it may be left to take.
+    // The caller may free what was written, so nothing of it may be left to take.
     this.#takeAll();
     return this.#source.appended;
   }
@@ -48,7 +48,7 @@ class VolatileLog implements WriteAheadLog {
   }
 
   kick(): void {
-    // Ranges cost nothing until they are taken.
+    // Appended ranges cost nothing until they are taken, so take them in bulk.
     if (this.#taps.size > 0 || this.#source.untakenBytes > untakenBytesMax) this.#takeAll();
   }
 

@@ -4,28 +4,30 @@ import type { Timestamp } from '@kv/hlc';
 import type { LogPosition } from '../engine/engine.js';
 import type { AppendedBatch, RecordMemory } from '../memory/record-memory.js';
 
-/** Where the log takes what was appended from, when it is ready for more. */
+/** The part of the memory from which the log takes appended records. */
 export type LogSource = Pick<RecordMemory, 'appended' | 'untakenBytes' | 'takeAppended'>;
 
-/** Whether the log takes records now. */
 export type LogState =
   | { readonly kind: 'open' }
-  /** Refuses, and tries by itself to write what it holds. */
+  /** The disk is full. The log refuses records, and keeps retrying those that it holds. */
   | { readonly kind: 'full' }
-  /** For good: see the error. */
+  /** The log has failed permanently. */
   | { readonly kind: 'failed'; readonly error: KvError }
   | { readonly kind: 'closed' };
 
-/** What makes the records of a memory durable. */
+/** The write-ahead log makes the records of a memory durable. */
 export interface WriteAheadLog {
   readonly state: LogState;
-  /** Something was appended to the memory: it becomes part of the next batch. */
+  /** Tells the log that records were appended to the memory, which become part of the next batch. */
   kick(): void;
   /** Everything up to here is as durable as the level promises. */
   readonly written: LogPosition;
-  /** Records were acknowledged whose file the disk had no room to sync: only a checkpoint makes them durable now. */
+  /**
+   * Is true if acknowledged records could not be synced because the disk was full. Only a
+   * checkpoint can make them durable.
+   */
   readonly needsCheckpoint: boolean;
-  /** Of the newest batch that is as durable as the level promises. */
+  /** The sequence of the newest batch that is as durable as the level promises. */
   readonly sequence: number;
   durable(position: LogPosition): Promise<void>;
   isDurable(position: LogPosition): boolean;
@@ -35,9 +37,9 @@ export interface WriteAheadLog {
   rotate(): Promise<{ readonly sequence: number; readonly firstBatch: number }>;
   /** Resolves once everything appended before is on stable storage, whatever the durability level. */
   sync(): Promise<void>;
-  /** Forgets the files below, which a checkpoint replaced. */
+  /** Forgets the files with a sequence below this one, which a checkpoint has replaced. */
   release(below: number): void;
-  /** Ends everything because of an error on the same disk; returns the error that ended it first. */
+  /** Fails the log because of an error on the same disk. Returns the first error that failed it. */
   fail(error: unknown, what: string): KvError;
   /** Hands each batch of records taken from now on to `tap`, too, until the returned function is called. */
   tap(tap: LogTap): () => void;
@@ -47,13 +49,13 @@ export interface WriteAheadLog {
   close(): Promise<void>;
 }
 
-/** The ranges are views of segments, good until the log has written them: copy what is needed longer. */
+/** The ranges are views of segments, valid until the log has written them: copy what is needed longer. */
 export type LogTap = (batch: AppendedBatch) => void;
 
 export interface LogStats {
-  /** In files that no checkpoint covers. */
+  /** The total size of the files that no checkpoint covers. */
   readonly logBytes: number;
-  /** Records durable at the log's level, of those appended by this run. */
+  /** The number of records appended since opening that are durable at the log's level. */
   readonly durable: number;
   readonly batches: number;
   readonly syncs: number;

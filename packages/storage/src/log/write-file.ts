@@ -10,7 +10,7 @@ export async function writeFully(file: WritableFile, bytes: Uint8Array, position
   }
 }
 
-/** Parts of one gather write: the system takes 1,024 (IOV_MAX). */
+/** One gather write takes at most this many parts (IOV_MAX). */
 export const writePartsMax = 1024;
 
 /** Writes all of the parts, laid end to end; none of them is empty. */
@@ -29,7 +29,7 @@ export async function writePartsFully(
   }
 }
 
-/** What is left of the parts behind their first `bytes` bytes. */
+/** Returns the parts without their first `bytes` bytes. */
 function without(parts: readonly Uint8Array[], bytes: number): readonly Uint8Array[] {
   let taken = bytes;
   for (let index = 0; index < parts.length; index += 1) {
@@ -45,7 +45,7 @@ function without(parts: readonly Uint8Array[], bytes: number): readonly Uint8Arr
 export interface NewFile {
   readonly directory: string;
   readonly name: string;
-  /** As the file system's `create` takes it. */
+  /** The option is passed on to the file system's `create`. */
   readonly syncsWrites?: boolean | undefined;
 }
 
@@ -68,7 +68,7 @@ export async function createWhole<Result>(
     await fileSystem.syncDirectory(directory);
     return { file, result };
   } catch (error) {
-    // Best effort: the next opening removes what stays behind. The first error is the one to tell.
+    // Best effort: the next opening removes what stays behind. Only the first error is reported.
     await file.close().catch(() => undefined);
     await fileSystem.remove(temporaryPath).catch(() => undefined);
     throw error;

@@ -4,18 +4,20 @@ import type { AppendedBatch } from './record-memory.js';
 import { flagsAt, lengthAt } from './record-words.js';
 import type { Segment } from './segment.js';
 
-/** What was appended and not yet taken for the log, in order. Records that come one after the other cost nothing here. */
+/**
+ * Tracks the ranges that were appended and not yet taken for the log. Consecutive records add no cost here.
+ */
 export class AppendedRanges {
   readonly #closed: Range[] = [];
   #open: Range | undefined;
-  /** In words. */
+  /** The position up to which records were taken, in units of 8 bytes. */
   #taken = 0;
 
   get taken(): LogPosition {
     return this.#taken as LogPosition;
   }
 
-  /** From here on, records are appended to this segment, at its end. */
+  /** Notes that records are appended to the end of this segment from now on. */
   begin(segment: Segment): void {
     this.#close();
     this.#open = { segment, start: segment.usedBytes, end: segment.usedBytes };
@@ -26,7 +28,7 @@ export class AppendedRanges {
     const ranges: Uint8Array[] = [];
     let bytes = 0;
     let records = 0;
-    // Whether a batch may end here: behind a record that the next one does not belong to.
+    // A batch may end only after a record that completes its atomic batch.
     let whole = true;
     while (this.#closed.length > 0 && !(whole && bytes >= bytesMax && bytes > 0)) {
       const range = this.#closed[0]!;
@@ -47,7 +49,7 @@ export class AppendedRanges {
     return { ranges, bytes, records, position: this.taken };
   }
 
-  /** The open range goes on behind what is closed. */
+  /** Closes what was appended so far. The open range continues after it. */
   #close(): void {
     const open = this.#open;
     if (open === undefined) return;

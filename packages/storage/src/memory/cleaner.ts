@@ -7,33 +7,34 @@ import { segmentBytesMin } from './segment-space.js';
 import type { SegmentedMemory } from './segmented-memory.js';
 
 export interface CleanerOptions {
-  /** So much dead memory is left alone, however little lives. Default 0 */
+  /** This much dead memory is left alone, however little is live. Default 0. */
   readonly deadBytesMin?: number | undefined;
 }
 
 export interface CleaningLimits {
-  /** What the log has not written yet is left where it is. */
+  /** Records after this position stay where they are, because the log has not written them yet. */
   readonly durableUpTo: LogPosition;
-  /** For expired records, which a single copy forgets. Unix milliseconds. */
+  /** The time in Unix milliseconds, by which a store that is the only copy drops expired records. */
   readonly nowMs: number;
-  /** How much to go through, in bytes. Default a slice of a millisecond or two. */
+  /** The number of bytes to examine. The default takes a millisecond or two. */
   readonly bytesMax?: number | undefined;
-  /** Also what is hardly worth it. Default false. */
+  /** Cleans even if little is gained. Default false. */
   readonly eager?: boolean | undefined;
 }
 
 /**
- * Takes back the memory of what was superseded.
+ * Reclaims the memory of superseded records.
  *
- * Which segment to clean: the one with the greatest (1 - u) · age / (1 + u), u being the share of it that lives. The cost is
- * what must be moved, the gain what comes free, and the age says how long it will stay so: records that were not
- * overwritten for long will not be soon, so it pays to clean old segments while much of them lives, and to leave young ones
- * to empty themselves (Rosenblum and Ousterhout, 1992). One in which nothing lives costs nothing.
+ * It cleans the segment with the greatest (1 - u) · age / (1 + u), u being the share of it that lives. The
+ * cost is what must be moved, the gain what comes free, and the age says how long it will stay so: records
+ * that were not overwritten for long will not be soon, so it pays to clean old segments while much of them
+ * lives, and to leave young ones to empty themselves (Rosenblum and Ousterhout, 1992). One in which nothing
+ * lives costs nothing.
  */
 export class Cleaner {
   readonly #memory: SegmentedMemory;
   #victim: Segment | undefined;
-  /** Up to here the victim is done. */
+  /** The victim is cleaned up to this offset. */
   #offset = 0;
   readonly #live = new Int32Array(fetchedAhead);
   readonly #deadBytesMin: number;
@@ -43,7 +44,7 @@ export class Cleaner {
     this.#deadBytesMin = deadBytesMin;
   }
 
-  /** More of the memory is dead than should be. */
+  /** Is true if too much of the memory is dead. */
   get due(): boolean {
     const { space, liveBytes } = this.#memory;
     if (this.#victim !== undefined) return true;
@@ -51,14 +52,14 @@ export class Cleaner {
     return deadBytes > Math.max(liveBytes * deadPerLiveBytes + slackBytes, this.#deadBytesMin);
   }
 
-  /** Whoever writes does not let others have their turn, so that nobody cleans. */
+  /** Is true if cleaning has fallen behind, because a writer does not yield to the event loop. */
   get overdue(): boolean {
     const { space, liveBytes } = this.#memory;
     const deadBytes = space.usedBytes - liveBytes;
     return deadBytes > Math.max(liveBytes * deadPerLiveBytesOverdue + slackBytes, this.#deadBytesMin * 1.25);
   }
 
-  /** One slice of cleaning. @returns false if there was nothing that could be done */
+  /** Does one slice of cleaning. Returns false if nothing could be done. */
   clean({ durableUpTo, nowMs, bytesMax = sliceBytes, eager = false }: CleaningLimits): boolean {
     let left = bytesMax;
     let done = false;
@@ -91,7 +92,7 @@ export class Cleaner {
     return best;
   }
 
-  /** @returns the bytes gone through */
+  /** @returns the number of bytes examined */
   #cleanOf(victim: Segment, bytesMax: number, nowMs: number): number {
     const { ahead } = this.#memory;
     const start = this.#offset;
@@ -100,7 +101,8 @@ export class Cleaner {
     let offset = start;
     while (offset < end && offset - start < bytesMax && victim.liveBytes > 0) {
       let count = 0;
-      // The bound holds for each record: a whole group of long ones would be no slice.
+      // Check the bound for each record, because a whole group of long records would be too
+      // much for one slice.
       while (offset < end && offset - start < bytesMax && count < fetchedAhead) {
         const next = victim.next(offset);
         if (next > 0 && !victim.isDead(offset)) {
@@ -131,7 +133,7 @@ export class Cleaner {
     const length = lengthAt(words, record);
     const to = this.#memory.space.roomForMoved(length);
     const at = to.usedBytes;
-    // If it is not what the index points at, what was copied is written over by the next.
+    // If the index no longer points at the record, the next copy overwrites this one.
     copyWords(words, record, to.words, at >>> 2, length);
     const index = isPromiseAt(words, record) ? this.#memory.promises : this.#memory.index;
     if (!index.move(words[record + keyHashWord]!, location, locationOf(to, at))) return;
@@ -158,14 +160,14 @@ function copyWords(from: Int32Array, start: number, to: Int32Array, at: number, 
 }
 
 /**
- * Cleaning begins above it. The lower, the more is moved for each record overwritten at random: at 0.37 about one. What
- * comes in until it is done, and the segments not yet full, stay within 0.4.
+ * Cleaning begins above this ratio. The lower it is, the more records are moved for each random overwrite:
+ * about one at 0.37. With the writes during cleaning and the open segments, the ratio stays within 0.4.
  */
 const deadPerLiveBytes = 0.37;
 
 const deadPerLiveBytesOverdue = 0.39;
 
-/** Not worth cleaning: the first two segments. */
+/** The first two segments are not worth cleaning. */
 const slackBytes = 2 * segmentBytesMin;
 
 const sliceBytes = 512 * 1024;

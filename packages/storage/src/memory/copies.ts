@@ -1,4 +1,4 @@
-/** Memory that short copies are cut from, one after the other: an allocation of its own costs ten times as much. */
+/** Short copies are cut from this pool, because a separate allocation costs ten times as much. */
 let pool = new Uint8Array(0);
 let used = 0;
 
@@ -11,7 +11,7 @@ export function copyOf(bytes: Uint8Array, start: number, end: number): Uint8Arra
     used = 0;
   }
   const at = used;
-  // Aligned, as some readers of bytes want it.
+  // Align the next copy to 8 bytes, as some readers need.
   used += (length + 7) & ~7;
   for (let index = 0; index < length; index += 1) pool[at + index] = bytes[start + index]!;
   return new Uint8Array(pool.buffer, at, length);
@@ -19,5 +19,5 @@ export function copyOf(bytes: Uint8Array, start: number, end: number): Uint8Arra
 
 const poolBytes = 32 * 1024;
 
-/** Above it a copy has memory of its own. */
+/** A longer copy gets its own allocation. */
 export const pooledBytesMax = 512;

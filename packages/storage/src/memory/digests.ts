@@ -15,7 +15,7 @@ const wordsEach = 2 * digestBuckets;
  */
 export class Digests {
   readonly #sums: Int32Array;
-  /** The same memory. */
+  /** An unsigned view of `#sums`. */
   readonly #unsigned: Uint32Array;
   readonly #partitionShift: number;
 
@@ -38,18 +38,18 @@ export class Digests {
     this.#sums[place + 1] = (this.#sums[place + 1]! + sign * secondHashAt(words, record, checksum)) | 0;
   }
 
-  /** Has what `add` will change for a key loaded. @returns anything */
+  /** Prefetches the sum that `add` will change for this key. The result has no meaning. */
   touch(keyHash: number): number {
     return this.#sums[this.#placeOf(keyHash)]!;
   }
 
   #placeOf(keyHash: number): number {
-    // A shift by 32, for one partition, is one by 0.
+    // JavaScript treats a shift by 32 as a shift by 0, so a single partition is a special case.
     const partition = this.#partitionShift === 32 ? 0 : keyHash >>> this.#partitionShift;
     return partition * wordsEach + 2 * (keyHash & (digestBuckets - 1));
   }
 
-  /** A copy: two unsigned words a bucket. */
+  /** Returns a copy of a partition's digest, with two unsigned words per bucket. */
   of(partition: number): Uint32Array {
     return this.#unsigned.slice(partition * wordsEach, (partition + 1) * wordsEach);
   }

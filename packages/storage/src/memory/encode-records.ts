@@ -4,7 +4,8 @@ import { sealRecord } from './write-record.js';
 import { xxh32Words } from './xxh32-words.js';
 
 /**
- * Encodes mutations end to end, as `encodeRecord` does each. Hashed as words, of which one view is made for all of them.
+ * Encodes mutations end to end, as `encodeRecord` does each. All of them are hashed through one
+ * view of words.
  *
  * @param target as many bytes as `recordBytesOf` says that they take, still zero, at a multiple of 4 in their buffer
  */

@@ -7,8 +7,8 @@ import type { SegmentedMemory } from './segmented-memory.js';
  * Forgets expired records, in slices, or drops their values where this is not the only copy: forgotten by one replica, they would come
  * back from another.
  *
- * Each segment knows a time before which none of its records expires, so records without a time to live cost nothing, and
- * the others are gone through when there is something to find.
+ * Each segment knows a time before which none of its records expires, so records without a time to live cost
+ * nothing, and a segment is swept only when something in it may have expired.
  */
 export class ExpirySweep {
   readonly #memory: SegmentedMemory;
@@ -19,7 +19,7 @@ export class ExpirySweep {
     this.#memory = memory;
   }
 
-  /** When the next one expires, or earlier. Unix milliseconds; Infinity = never. */
+  /** A lower bound on the next expiry in Unix milliseconds, or Infinity if there is none. */
   get nextExpiryMs(): number {
     let next = Infinity;
     for (const segment of this.#memory.space.segments) {
@@ -44,12 +44,12 @@ export class ExpirySweep {
     );
     if (found === undefined) return undefined;
     this.#offset = 0;
-    // What is found to be left, or comes in meanwhile, is noted anew.
+    // The sweep notes the expiries of the remaining records again, as do new writes.
     found.earliestExpiryMs = Infinity;
     return found;
   }
 
-  /** @returns the bytes gone through */
+  /** @returns the number of bytes examined */
   #sweepOf(segment: Segment, bytesMax: number, limits: CleaningLimits): number {
     const start = this.#offset;
     const stands = this.#memory.space.segments[segment.slot] === segment;
@@ -72,7 +72,7 @@ export class ExpirySweep {
     if (this.#memory.entryOf(words[(offset >>> 2) + keyHashWord]!, location) === undefined) return;
     if (expiresAtMs > nowMs) segment.noteExpiry(offset);
     else if (!this.#memory.retainTombstones) this.#memory.forget(location);
-    // What the log has not written yet is left to the next time.
+    // A record that the log has not written yet is left for the next sweep.
     else if (segment.positionAt(offset) > durableUpTo) segment.expiresFrom(nowMs + 1);
     else this.#memory.dropValue(location);
   }

@@ -6,13 +6,13 @@ import { keyHashWord, lengthAt, lengthWord } from './record-words.js';
 import { type Segment, slotOf, wordOf } from './segment.js';
 
 /**
- * Has the processor fetch what a number of look-ups will need, before the first of them is made.
+ * Prefetches what a group of lookups will need into the CPU cache, before the first of them is made.
  *
- * With more keys than its caches hold, a look-up is a chain of waits for the memory: for the table of the index, for its array,
- * for the slot in that, and for the record that it points at. These waits, one after the other, are most of what a write
- * takes. A processor goes on to loads that depend on nothing it waits for, though, as far as some hundred instructions; so
- * here each link of the chain is touched in a loop of its own, for all that come, and their waits become one.
- * Only a hint: whatever it finds may be different by the time of the look-up.
+ * With more keys than the caches hold, a lookup is a chain of cache misses: the index's table,
+ * its array, the slot, and the record. These misses are most of the time that a write takes.
+ * But a CPU runs ahead to independent loads, by some hundred instructions. So each link of the
+ * chain is touched for all keys in its own loop, and their misses overlap. This is only a hint:
+ * the data may have changed by the time of the lookup.
  */
 export class FetchAhead {
   readonly #index: HashIndex;
@@ -22,17 +22,20 @@ export class FetchAhead {
   readonly #hashes = new Int32Array(fetchedAhead);
   readonly #locations = new Int32Array(fetchedAhead);
   #count = 0;
-  /** Of what was touched: without a use, a load would be left out. */
+  /** The touched words end up here, or the compiler would remove the loads. */
   #sum = 0;
 
-  /** @param digests if records that come change any */
+  /** @param digests the digests, if incoming records change them */
   constructor(index: HashIndex, segments: readonly (Segment | undefined)[], digests?: Digests) {
     this.#index = index;
     this.#segments = segments;
     this.#digests = digests;
   }
 
-  /** For records that lie end to end, or seem to. @returns the end of those that were fetched for, a few at most */
+  /**
+   * Prefetches for a few of the records that lie end to end, which need not be verified yet. Returns the
+   * offset after the last of them.
+   */
   forRecords(words: Int32Array, start: number, end: number): number {
     let offset = start;
     while (offset + fixedBytes <= end && this.#count < fetchedAhead) {
@@ -47,23 +50,23 @@ export class FetchAhead {
     return Math.max(offset, start + 1);
   }
 
-  /** One more key; `fetchedAhead` at most. */
+  /** Adds a key for the next `fetch`, which takes at most `fetchedAhead`. */
   add(hash: number): void {
     this.#hashes[this.#count] = hash;
     this.#count += 1;
   }
 
-  /** A key that will be encoded, if it is a text: where that lies is one more wait. */
+  /** Prefetches a key that is a string, because reading it for encoding is one more cache miss. */
   text(key: unknown): void {
     if (typeof key === 'string') this.#sum ^= key.length;
   }
 
-  /** Only the slot of the index. */
+  /** Prefetches only the key's slot in the index. */
   slot(hash: number): void {
     this.#sum ^= this.#index.tableOf(hash).touch(hash);
   }
 
-  /** For all that were added since the last time. */
+  /** Prefetches for all keys that were added since the last call. */
   fetch(): void {
     const count = this.#count;
     const hashes = this.#hashes;
@@ -82,12 +85,12 @@ export class FetchAhead {
     this.#sum ^= sum;
   }
 
-  /** The record of a key whose slot was fetched. */
+  /** Prefetches the record of a key whose slot was prefetched. */
   record(hash: number): void {
     this.#sum ^= this.#touchRecord(this.#index.tableOf(hash).locationOf(hash));
   }
 
-  /** Of records that a walk of the index has found. */
+  /** Prefetches the headers of records that a walk of the index has found. */
   headers(locations: readonly number[]): void {
     const segments = this.#segments;
     let sum = 0;
@@ -110,10 +113,10 @@ export class FetchAhead {
 }
 
 /**
- * Within most keys, whether an operation id lies before them or not. With the first words of the record it makes two cache
- * lines, which are all that is looked at.
+ * This word lies within most keys, with or without an operation id before them. Together with the record's
+ * first words it covers the two cache lines that a lookup reads.
  */
 const keyWord = 14;
 
-/** As many as a processor has loads under way, and some. */
+/** This is a little more than the number of loads that a CPU can have in flight. */
 export const fetchedAhead = 32;

@@ -9,17 +9,17 @@ import { capacityMax, HashTable } from './hash-table.js';
 export class HashIndex {
   readonly #partitionBits: number;
   #directory: HashTable[];
-  /** Top bits of the hash that the directory takes. */
+  /** The number of top bits of the hash that index the directory. */
   #bits: number;
   #bytes = 0;
   #entries = 0;
-  /** Of a table with its first entry, if it is known how many will come. */
+  /** The size of a table when it gets its first entry, if the number of entries is known in advance. */
   #firstSlots = 0;
 
   constructor(partitions: number) {
     this.#partitionBits = 31 - Math.clz32(partitions);
     this.#bits = this.#partitionBits;
-    // One for all: it has no room, so the first entry puts another in its place.
+    // All partitions share one table without room, which the first entry of each replaces.
     this.#directory = new Array<HashTable>(partitions).fill(HashTable.without(this.#bits));
   }
 
@@ -28,7 +28,7 @@ export class HashIndex {
     return this.#bytes + this.#directory.length * 8;
   }
 
-  /** The same without the directory, which an empty index has too. */
+  /** The memory of the tables without the directory, which even an empty index has. */
   get tableBytes(): number {
     return this.#bytes;
   }
@@ -38,9 +38,9 @@ export class HashIndex {
   }
 
   /**
-   * So many entries are coming: if there are none yet, each table is made as large as it will be, when its first one comes.
-   * Entries in the order of their hashes would else make the front of each table as dense as all of it will be, again and
-   * again: 4 times the work.
+   * Announces how many entries will come. If the index is empty, each table then gets its final size with its
+   * first entry. Otherwise entries that arrive in hash order would crowd the front of each table again and
+   * again, which is 4 times the work.
    */
   expect(entries: number): void {
     if (this.#entries > 0) return;
@@ -55,7 +55,7 @@ export class HashIndex {
   }
 
   tableOf(hash: number): HashTable {
-    // A shift by 32 is one by 0.
+    // JavaScript treats a shift by 32 as a shift by 0.
     return this.#directory[this.#bits === 0 ? 0 : hash >>> (32 - this.#bits)]!;
   }
 
@@ -95,13 +95,13 @@ export class HashIndex {
     }
   }
 
-  /** The table with the first hash that is not below, and those above it, in order. For walking all entries. */
+  /** Yields the table of this hash and all tables above it, in order. */
   *tablesFrom(hash: number): Generator<HashTable, void> {
     const first = this.#bits === 0 ? 0 : hash >>> (32 - this.#bits);
     let before: HashTable | undefined;
     for (let place = first; place < this.#directory.length; place += 1) {
       const table = this.#directory[place]!;
-      // One that was not split yet has several places, side by side.
+      // A table that has not been split yet occupies several adjacent places.
       if (table !== before) yield table;
       before = table;
     }
@@ -115,7 +115,7 @@ export class HashIndex {
     } else this.#put(hash, table, [table.grown()]);
   }
 
-  /** Many keys of one hash would be split in vain, for ever. */
+  /** Limits splitting, because many keys with the same hash would otherwise be split forever in vain. */
   #maySplit(table: HashTable): boolean {
     if (table.depth < this.#bits) return true;
     return this.#bits < bitsMax && this.#directory.length < Math.max(64, this.#entries >>> 9);
@@ -129,7 +129,7 @@ export class HashIndex {
     this.#put(hash, table, table.halves());
   }
 
-  /** Puts tables, each with the same share of the hashes, in the place of one. */
+  /** Replaces one table with others, which share its hashes equally. */
   #put(hash: number, table: HashTable, by: readonly HashTable[]): void {
     const span = 2 ** (this.#bits - table.depth);
     const first = table.depth === 0 ? 0 : (hash >>> (32 - table.depth)) * span;
@@ -141,7 +141,7 @@ export class HashIndex {
   }
 }
 
-/** Of tables that are made in advance: some will get more than their share. */
+/** Tables that are sized in advance aim at this load, because some will get more than their share. */
 const expectedLoad = 0.65;
 
 /** A directory of 2^24 tables stands for 10^11 keys. */

@@ -5,18 +5,18 @@ import { wordOf } from './segment.js';
 import type { ReadableMemory } from './readable-memory.js';
 
 /**
- * A walk of all records in the order of their hashes. Where it stands is a hash, so nothing that happens to the tables or
- * segments between two steps matters to it. Records of one hash are given out in one step.
+ * Walks all records in hash order. Its position is a hash, so changes to the tables or segments between two
+ * steps do not affect it. Records with the same hash are returned in one step.
  */
 export class HashOrderCursor implements LiveCursor {
   readonly #memory: ReadableMemory;
-  /** Signed, as hashes are in the index: code that meets both kinds is slower. */
+  /** The hash is signed, as in the index, because code that sees both kinds is slower. */
   #hash = 0;
   #isDone = false;
 
   constructor(memory: ReadableMemory) {
     this.#memory = memory;
-    // No key is present throughout.
+    // In an empty index, no key can be present throughout the walk.
     this.#isDone = memory.index.entries === 0;
   }
 
@@ -65,7 +65,7 @@ export function oneAfterTheOther(first: LiveCursor, second: LiveCursor): LiveCur
 
 const greatestHash = -1;
 
-/** The slot behind those with the same hash. */
+/** Returns the slot after the entries with the same hash. */
 function endOfHash({ words }: HashTable, slot: number): number {
   let end = slot + 1;
   while (words[2 * end + 1] !== 0 && words[2 * end] === words[2 * slot]) end += 1;
@@ -84,7 +84,10 @@ class Slice implements LiveSlice {
     this.#into = into;
   }
 
-  /** @returns false if these do not fit any more, or, given out as views, were the last */
+  /**
+   * Returns false if the slice is finished: the records do not fit, or they are so large that
+   * they were added as views.
+   */
   add({ words }: HashTable, slot: number, end: number): boolean {
     if (this.records >= recordsMax) return false;
     let bytes = 0;
@@ -113,5 +116,5 @@ class Slice implements LiveSlice {
   }
 }
 
-/** A slice is short also if records are. */
+/** This keeps a slice quick even if its records are small. */
 const recordsMax = 512;

@@ -15,8 +15,8 @@ export function hashesOfPartition(partition: number, partitions: number): HashRa
 }
 
 /**
- * Where the first records of a range lie, in the order of their hashes. Records of one hash are never parted, so a walk can go on
- * with `rest`, whatever happened to the index meanwhile.
+ * Returns the locations of the first records of a range, in hash order. Records with the same hash are never
+ * separated, so a walk can continue with `rest`, whatever happened to the index meanwhile.
  */
 export function locationsIn({ index, ahead }: ReadableMemory, range: HashRange, countMax: number): Located {
   const located = lookUp(index, range, countMax);

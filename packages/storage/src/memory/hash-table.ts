@@ -12,11 +12,11 @@
  * There is no wrapping around. A few slots behind the last place take what is pushed out of it.
  */
 export class HashTable {
-  /** Two words a slot: hash, location; location 0 = empty. */
+  /** Each slot has two words, hash and location. Location 0 marks an empty slot. */
   readonly words: Int32Array;
-  /** Slots, without those behind the last place. */
+  /** The number of slots, without the spare ones at the end. */
   readonly capacity: number;
-  /** Top bits of the hash that are the same for all entries. */
+  /** The number of top bits of the hash that all entries share. */
   readonly depth: number;
   readonly #shift: number;
   readonly #spare: number;
@@ -27,7 +27,7 @@ export class HashTable {
     this.#shift = 32 - capacityBits;
     this.#spare = spare;
     this.capacity = capacityBits === 0 ? 0 : 1 << capacityBits;
-    // Without room there is still one slot to look into.
+    // Even a table without room has one slot to look into.
     this.words = new Int32Array(2 * (Math.max(1, this.capacity) + spare));
   }
 
@@ -36,7 +36,7 @@ export class HashTable {
     return new HashTable(0, depth, 1);
   }
 
-  /** An empty table of at least so many slots, up to the largest. */
+  /** An empty table of at least this many slots, up to the largest. */
   static withRoomFor(slots: number, depth: number): HashTable {
     let bits = capacityBitsMin;
     while (1 << bits < slots && 1 << bits < capacityMax) bits += 1;
@@ -55,9 +55,12 @@ export class HashTable {
     return this.capacity >= capacityMax;
   }
 
-  /** The first slot that an entry of this hash may be in: that one, or one to the right, of the same hash. */
+  /**
+   * Returns the first slot that an entry with this hash may be in. Further entries with the
+   * same hash follow it.
+   */
   firstOf(hash: number): number {
-    // Without room the shift would be one by 32, which is one by 0.
+    // Without room the shift would be by 32, which JavaScript treats as 0.
     let slot = this.capacity === 0 ? 0 : (hash << this.depth) >>> this.#shift;
     const { words } = this;
     while (words[2 * slot + 1] !== 0 && words[2 * slot]! >>> 0 < hash >>> 0) slot += 1;
@@ -70,7 +73,7 @@ export class HashTable {
     return hash + span - (hash % span);
   }
 
-  /** Has the memory around the place of this hash loaded. @returns anything */
+  /** Prefetches the slot of this hash. The result has no meaning. */
   touch(hash: number): number {
     return this.words[this.capacity === 0 ? 0 : 2 * ((hash << this.depth) >>> this.#shift)]!;
   }
@@ -115,7 +118,7 @@ export class HashTable {
   /** A copy with room for more. */
   grown(): HashTable {
     const bits = this.capacity === 0 ? capacityBitsMin : 32 - this.#shift;
-    // Rarely it is only the end that is crowded: more than a few of nearly the same hash.
+    // In rare cases only the end is crowded, by many entries with nearly the same hash.
     const crowded = this.capacity > 0 && this.#entries < this.capacity >>> 1;
     for (let spare = crowded ? 2 * this.#spare : spareMin; ; spare *= 2) {
       const table = new HashTable(crowded || this.capacity === 0 ? bits : bits + 1, this.depth, spare);
@@ -123,7 +126,7 @@ export class HashTable {
     }
   }
 
-  /** A smaller table would do. */
+  /** Is true if a smaller table would do. */
   get isSparse(): boolean {
     const isSmallest = this.#entries > 0 && this.capacity === 1 << capacityBitsMin;
     return !isSmallest && this.#entries < this.capacity >>> 2;
@@ -140,7 +143,7 @@ export class HashTable {
   halves(): [HashTable, HashTable] {
     const bit = 31 - this.depth;
     let middle = 0;
-    // Entries are in order, empty slots between them: up to the last one without the bit.
+    // Entries are in order, with empty slots between them. Find the end of the last one without the bit.
     for (let word = 0; word < this.words.length; word += 2) {
       if (this.words[word + 1] !== 0 && ((this.words[word]! >>> bit) & 1) === 0) middle = word + 2;
     }
@@ -159,7 +162,7 @@ export class HashTable {
     }
   }
 
-  /** From front to back. @returns false if the end is crowded */
+  /** Copies entries in order. Returns false if they overflow the end of the table. */
   #fill(from: Int32Array, start: number, end: number): boolean {
     const { words } = this;
     let free = 0;
@@ -182,8 +185,8 @@ export class HashTable {
 const capacityBitsMin = 3;
 const spareMin = 8;
 
-/** Slots: half a mebibyte is copied in less than a millisecond. */
+/** The most slots in a table. Its half a mebibyte is copied in less than a millisecond. */
 export const capacityMax = 1 << 16;
 
-/** Of the object and its array, beside the words. */
+/** The overhead of a table's object and array, apart from the words. */
 const tableObjectBytes = 160;

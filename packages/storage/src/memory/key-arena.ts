@@ -5,11 +5,11 @@
  */
 export class KeyArena {
   readonly #chunks: Uint8Array[] = [];
-  /** Of the last chunk, in units of 4 bytes. */
+  /** The used part of the last chunk, in units of 4 bytes. */
   #used = 0;
   #room = 0;
   #bytes = 0;
-  /** Places given back, by their size in units. */
+  /** The freed places, by their size in units. */
   readonly #free = new Map<number, number[]>();
 
   get bytes(): number {
@@ -36,7 +36,7 @@ export class KeyArena {
     else free.push(ref);
   }
 
-  /** A view: only good until the key is removed. */
+  /** Returns a view, which is valid only until the key is removed. */
   get(ref: number): Uint8Array {
     const chunk = this.#chunks[ref >>> unitBits]!;
     const at = (ref & unitMask) << 2;
@@ -49,14 +49,14 @@ export class KeyArena {
     return chunk[at]! | (chunk[at + 1]! << 8);
   }
 
-  /** The byte at `index`, plus 1; 0 behind the end, so that a prefix comes before what it begins. */
+  /** Returns the byte at `index` plus 1, or 0 past the end, so that a prefix sorts before longer keys. */
   byteAt(ref: number, index: number): number {
     const chunk = this.#chunks[ref >>> unitBits]!;
     const at = (ref & unitMask) << 2;
     return index < (chunk[at]! | (chunk[at + 1]! << 8)) ? chunk[at + 2 + index]! + 1 : 0;
   }
 
-  /** Negative if the key comes before `other`. */
+  /** Returns a negative number if the key comes before `other`. */
   compare(ref: number, other: Uint8Array): number {
     const chunk = this.#chunks[ref >>> unitBits]!;
     const start = (ref & unitMask) << 2;
@@ -69,7 +69,7 @@ export class KeyArena {
     return length - other.length;
   }
 
-  /** The same of two keys that are here. */
+  /** Works like `compare`, for two keys in the arena. */
   compareRefs(ref: number, other: number): number {
     const chunk = this.#chunks[ref >>> unitBits]!;
     const start = (ref & unitMask) << 2;
@@ -97,18 +97,18 @@ export class KeyArena {
     this.#room = Math.min(Math.max(2 * this.#room, unitsFirst, unitsMin + 1), unitsPerChunk);
     this.#chunks.push(new Uint8Array(this.#room * 4));
     this.#bytes += this.#room * 4;
-    // 0 is no reference.
+    // Skip the first unit, because 0 is not a valid reference.
     this.#used = isFirst ? 1 : 0;
   }
 }
 
 const unitBits = 16;
 const unitMask = (1 << unitBits) - 1;
-/** At most. */
+/** The size of the largest chunk. */
 const unitsPerChunk = 1 << unitBits;
 const unitsFirst = 256;
 
-/** With the two bytes of its length. */
+/** The size includes the two bytes that hold the key's length. */
 function unitsOf(keyBytes: number): number {
   return (keyBytes + 2 + 3) >>> 2;
 }

@@ -17,7 +17,7 @@ export class KeyChanges implements KeyObserver {
     this.#memory = memory;
   }
 
-  /** @returns what removes the listener from this selector */
+  /** @returns a function that removes the listener from this selector */
   listen(selector: KeySelector, listener: KeyListener): () => void {
     const { observers } = this.#memory;
     if (this.#listeners.isEmpty) observers.add(this);

@@ -1,17 +1,17 @@
 import type { KeyWords } from './key-words.js';
 
 /**
- * Keys as they were laid out in words, one after the other, so that what goes over many keys more than once (to look whether
- * it may, to fetch ahead, to do it) encodes and hashes each once. Used again and again; makes no object for a key.
+ * A reusable list of keys laid out in words. An operation that passes over many keys several times (to check,
+ * prefetch and write) thus encodes and hashes each only once, and allocates no object per key.
  */
 export class KeyList {
   #words: Int32Array = new Int32Array(wordsMin);
-  /** Of each key three: where it begins, its bytes, its hash. */
+  /** Each key has three entries: its start, its length in bytes, and its hash. */
   #entries: Int32Array = new Int32Array(3 * keysMin);
   #count = 0;
   #used = 0;
 
-  /** Also gives memory back, if there were many. */
+  /** Empties the list, and frees its memory if it had grown large. */
   clear(): void {
     this.#count = 0;
     this.#used = 0;
@@ -40,7 +40,7 @@ export class KeyList {
     return this.#entries[3 * index + 2]!;
   }
 
-  /** Lays the key out again where it came from: there is room for it. */
+  /** Loads a key back into the `KeyWords` that it came from, which has room for it. */
   restore(index: number, into: KeyWords): void {
     const start = this.#entries[3 * index]!;
     into.bytes = this.bytesOf(index);
@@ -63,5 +63,5 @@ function enlarged(array: Int32Array, length: number): Int32Array {
 const keysMin = 64;
 const wordsMin = 256;
 
-/** What some thousand keys of usual length take. */
+/** This is enough for a few thousand keys of usual length. */
 const wordsKept = 64 * 1024;

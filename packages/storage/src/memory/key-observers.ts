@@ -1,12 +1,15 @@
-/** Who wants to know when a key comes, goes, or changes: ordered lists of keys, snapshots and watches. */
+/**
+ * An observer is told when a key is added, removed or changed. Ordered key lists, snapshots and
+ * watches are observers.
+ */
 export interface KeyObserver {
-  /** `previous` is the location before, `next` the one after; 0 = the key is not there. Called after the change. */
+  /** Is called after a change with the old and the new location. Location 0 means that the key is absent. */
   changed(previous: number, next: number): void;
-  /** An expired record has lost its value, and is the same record otherwise. */
+  /** Is called when an expired record has lost its value but is otherwise the same. */
   valueDropped?(location: number): void;
 }
 
-/** Those who want to know: nearly always nobody, which costs nearly nothing. */
+/** The list of observers. It is nearly always empty, and then costs nearly nothing. */
 export class KeyObservers {
   #observers: readonly KeyObserver[] = [];
 

@@ -7,25 +7,29 @@ import type { ReadableMemory } from './readable-memory.js';
 import { sortKeys } from './sort-keys.js';
 
 /**
- * The keys of a range of hashes in the order of their bytes: made when somebody asks first, in slices, and kept up to date
- * from then on. Stores that never scan pay nothing; one that stops scanning stops paying after as many changes as it has keys.
+ * Keeps the keys of a range of hashes in byte order. The order is built in slices on the first request, and
+ * maintained from then on. A store that never scans pays nothing, and one that stops scanning stops paying
+ * after as many changes as it has keys.
  *
- * Made so: keys are copied and sorted in runs of some thousands; the runs are merged; and what came and went meanwhile is
- * done again.
+ * To build it, keys are copied and sorted in runs of some thousands, the runs are merged, and the keys that
+ * were added or removed meanwhile are replayed.
  */
 export class KeyOrder implements KeyObserver {
   readonly #memory: ReadableMemory;
-  /** Both inclusive. */
+  /** Both ends are inclusive. */
   readonly #hashes: { readonly first: number; readonly last: number };
-  /** Of the runs. They are copied once more as they are merged, so that what is read in order lies in order. */
+  /**
+   * Holds the keys of the runs. Merging copies them once more, so that keys that are read in order are
+   * adjacent in memory.
+   */
   #arena = new KeyArena();
   readonly #keys = new OrderedKeys();
   #state: 'collecting' | 'merging' | 'catching up' | 'ready' = 'collecting';
   #nextHash: number;
   readonly #runs: Run[] = [];
-  /** Keys that came or went since the start, in order; only until it is ready. */
+  /** The keys that were added or removed while the order is being built, oldest first. */
   #missed: Missed[] = [];
-  /** How many of them there were after the last slice. */
+  /** The length of `#missed` after the last slice. */
   #missedBefore = 0;
   #changesUnused = 0;
 
@@ -43,12 +47,12 @@ export class KeyOrder implements KeyObserver {
     return this.#state === 'ready';
   }
 
-  /** More changed than it is worth, without anybody looking at it. */
+  /** Is true if so many keys have changed since the last use that the order is not worth maintaining. */
   get forsaken(): boolean {
     return this.#changesUnused > changesUnusedMin && this.#changesUnused > this.#keys.size;
   }
 
-  /** One slice of work. @returns whether it is ready */
+  /** Does one slice of the work, and returns whether the order is ready. */
   prepare(): boolean {
     switch (this.#state) {
       case 'collecting':
@@ -67,7 +71,7 @@ export class KeyOrder implements KeyObserver {
     return false;
   }
 
-  /** Ready for use, whatever that takes. */
+  /** Returns the ordered keys, and first finishes building them synchronously if necessary. */
   keys(): OrderedKeys {
     while (!this.prepare());
     this.#changesUnused = 0;
@@ -94,7 +98,7 @@ export class KeyOrder implements KeyObserver {
     for (const { words } of index.tablesFrom(hash)) {
       for (let word = 0; word < words.length; word += 2) {
         if (words[word + 1] === 0 || words[word]! >>> 0 < this.#nextHash) continue;
-        // Never between two keys of one hash.
+        // Never end a run between two keys with the same hash.
         if (words[word]! >>> 0 !== hash && refs.length >= runKeys) {
           this.#nextHash = words[word]! >>> 0;
           if (this.#nextHash > this.#hashes.last) this.#collected(refs);
@@ -175,7 +179,7 @@ export class KeyOrder implements KeyObserver {
 
 interface Run {
   readonly refs: Uint32Array;
-  /** Of the next key to merge. */
+  /** The index of the next key to merge. */
   at: number;
 }
 
@@ -184,10 +188,10 @@ interface Missed {
   readonly came: boolean;
 }
 
-/** Slices of some milliseconds. */
+/** These sizes keep each slice at a few milliseconds. */
 const runKeys = 4096;
 const mergedAtOnce = 4096;
 const caughtUpAtOnce = 1024;
 
-/** Below it, keeping an order that nobody uses is no matter. */
+/** Up to this many changes, maintaining an unused order costs too little to matter. */
 const changesUnusedMin = 10_000;

@@ -5,7 +5,7 @@ import type { ReadableMemory } from './readable-memory.js';
 import { keyHashWord } from './record-words.js';
 import { wordOf } from './segment.js';
 
-/** The orders of keys that somebody asked for: of everything, or of single partitions. */
+/** Holds the key orders that were requested, for the whole store or for single partitions. */
 export class KeyOrders implements KeyObserver {
   readonly #memory: ReadableMemory;
   #whole: KeyOrder | undefined;
@@ -23,7 +23,10 @@ export class KeyOrders implements KeyObserver {
     return bytes;
   }
 
-  /** Asking begins no order. One that is begun and never prepared would keep every key that comes or goes, for ever. */
+  /**
+   * Unlike `whole()`, this does not begin an order. One that is begun and never prepared would collect every
+   * added or removed key forever.
+   */
   get isWholeReady(): boolean {
     return this.#whole?.isReady === true;
   }

@@ -26,7 +26,7 @@ export class KeyRange {
     );
   }
 
-  /** Whether the key of so many bytes that begins there is in the range. */
+  /** Returns whether the key of `length` bytes at `start` is in the range. */
   holds(bytes: Uint8Array, start: number, length: number): boolean {
     const [lower, upper] = [this.#lower, this.#upper];
     if (lower !== undefined) {
@@ -38,7 +38,10 @@ export class KeyRange {
     return order < 0 || (order === 0 && !upper.open);
   }
 
-  /** Those of the list that are in the range, behind `last` if given. Only good until the list changes. */
+  /**
+   * Yields the list's keys that are in the range, after `last` if that is given. The keys are valid only
+   * until the list changes.
+   */
   *in(list: OrderedKeys, last: Uint8Array | undefined): Generator<Uint8Array, void> {
     const [begin, end] = this.reverse ? [this.#upper, this.#lower] : [this.#lower, this.#upper];
     const start = last ?? begin?.key;
@@ -72,7 +75,7 @@ function opened(key: Uint8Array | undefined): Bound | undefined {
   return key === undefined ? undefined : { key, open: true };
 }
 
-/** The first key that is above all that begin so; undefined if there is none. */
+/** Returns the first key above all keys with this prefix, or undefined if there is none. */
 function endOfPrefix(prefix: Uint8Array): Bound | undefined {
   const at = prefix.findLastIndex((byte) => byte !== 0xff);
   if (at < 0) return undefined;

@@ -5,8 +5,8 @@ import { wordOf } from './segment.js';
 import type { SegmentedMemory } from './segmented-memory.js';
 
 /**
- * Finds the few keys of a range among all keys, in slices: a tenth of the work of putting all in order, for whoever asks before
- * that has been done. Keys that are there from its beginning to its end are found.
+ * Finds the few keys of a range by scanning all keys in slices. That is a tenth of the work of sorting them,
+ * and serves requests until they are sorted. Every key that exists throughout the search is found.
  */
 export class KeySearch {
   readonly #memory: SegmentedMemory;
@@ -20,18 +20,18 @@ export class KeySearch {
     this.#range = range;
   }
 
-  /** More keys than it is for: they are found only in part. */
+  /** Is true if the range has too many keys, so that only some were found. */
   get isInVain(): boolean {
     return this.#found.length > foundMax;
   }
 
-  /** One slice of work. @returns whether it was the last */
+  /** Does one slice of the search, and returns whether it has finished. */
   search(): boolean {
     if (!this.#isDone) this.#isDone = this.#look();
     return this.#isDone || this.isInVain;
   }
 
-  /** In the order of the range. */
+  /** Returns the keys that were found, in the order of the range. */
   found(): readonly Uint8Array[] {
     const sign = this.#range.reverse ? -1 : 1;
     return this.#found.sort((a, b) => sign * compareBytes(a, b));
@@ -44,7 +44,7 @@ export class KeySearch {
       for (let word = 0; word < words.length; word += 2) {
         const location = words[word + 1]!;
         if (location === 0 || words[word]! >>> 0 < this.#nextHash) continue;
-        // Never between two keys of one hash.
+        // Never end a slice between two keys with the same hash.
         if (looked >= lookedAtOnce && words[word]! >>> 0 !== hash) {
           this.#nextHash = words[word]! >>> 0;
           return false;
@@ -66,8 +66,8 @@ export class KeySearch {
   }
 }
 
-/** Sorted within a millisecond. */
+/** This many keys are sorted within a millisecond. */
 const foundMax = 1_024;
 
-/** A slice of about a millisecond. */
+/** This keeps a slice at about a millisecond. */
 const lookedAtOnce = 8_192;

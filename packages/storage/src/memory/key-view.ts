@@ -27,12 +27,12 @@ export class KeyView {
     return this.#done;
   }
 
-  /** One slice of what must be done before the first `next`. @returns whether that is all */
+  /** Does one slice of the work that precedes the first `next`. Returns whether that work is finished. */
   prepare(): boolean {
     return this.#done || this.#orderOf().prepare();
   }
 
-  /** The next records, at most so many; there may be more even if none is returned: see `done`. */
+  /** Returns at most `count` further records. More may follow even if none is returned, so check `done`. */
   next(count: number): RecordView[] {
     if (this.#done) return [];
     const records: RecordView[] = [];
@@ -42,7 +42,7 @@ export class KeyView {
       if (found !== undefined) records.push(found.memory.viewAt(found.location));
       looked += 1;
       if (records.length < count && looked < 4 * count) continue;
-      // Its place in the list may be gone by the time of the next call.
+      // Copy the key, because its place in the list may be gone by the next call.
       this.#last = key.slice();
       return records;
     }
@@ -56,7 +56,7 @@ export class KeyView {
     this.#snapshot.release();
   }
 
-  /** Those that are there now and those that went since, in order. */
+  /** Yields, in order, the keys that exist now and those that were removed since the snapshot. */
   *#keys(): Generator<Uint8Array, void> {
     const present = this.#range.in(this.#orderOf().keys(), this.#last);
     const gone = this.#range.in(this.#snapshot.gone, this.#last);

@@ -1,6 +1,6 @@
 import { xxh32Words } from './xxh32-words.js';
 
-/** A key that somebody gave, laid out in words: to be hashed, compared and written faster than from bytes. */
+/** Holds a key as 32-bit words, which are faster to hash, compare and write than bytes. */
 export class KeyWords {
   /** The bytes behind the key, up to the next word, are zeros. */
   words = new Int32Array(64);
@@ -10,7 +10,7 @@ export class KeyWords {
 
   /**
    * @param key at most 65,535 bytes
-   * @param hash of it, if it is known
+   * @param hash the key's hash, if it is known
    */
   load(key: Uint8Array, hash?: number): void {
     const bytes = key.length;
@@ -33,9 +33,9 @@ export class KeyWords {
   }
 
   /**
-   * The same of a text in UTF-8 without making bytes of it first, which is most of what a look-up of a text would take.
+   * Works like `load` for a string, without encoding it first, which would be most of the cost of a lookup.
    *
-   * @returns whether it did: only short texts of ASCII are worth it. Otherwise what is laid out here is of no use.
+   * @returns false unless the text is short and ASCII; the loaded words are then invalid
    */
   loadText(text: string): boolean {
     const bytes = text.length;
@@ -68,5 +68,5 @@ export class KeyWords {
   }
 }
 
-/** Beyond it the system's own encoder is faster than a loop; the words have room for more. */
+/** For longer texts the native encoder is faster than a loop. The words have room for more. */
 const textBytesMax = 64;

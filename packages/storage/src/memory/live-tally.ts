@@ -3,7 +3,7 @@ import type { Digests } from './digests.js';
 import { expiryAt, flagsAt, isRemainderAt, lengthAt } from './record-words.js';
 import type { Segment } from './segment.js';
 
-/** What the index points at, in numbers: of each segment, of all, and, if they are kept, as digests. */
+/** Counts the live records, per segment and in total, and maintains the digests if there are any. */
 export class LiveTally {
   readonly digests: Digests | undefined;
   #keys = 0;
@@ -16,12 +16,12 @@ export class LiveTally {
     this.digests = digests;
   }
 
-  /** Entries that have a value. */
+  /** The number of entries that have a value. */
   get keys(): number {
     return this.#keys;
   }
 
-  /** What stays of deleted and expired records. */
+  /** The number of tombstones and of remainders of expired records. */
   get tombstones(): number {
     return this.#tombstones;
   }
@@ -53,7 +53,7 @@ export class LiveTally {
     this.digests?.add(words, record, 1);
   }
 
-  /** The record is superseded. */
+  /** Subtracts a record that was superseded, and marks it as dead. */
   remove(segment: Segment, offset: number): void {
     const { words } = segment;
     const record = offset >>> 2;

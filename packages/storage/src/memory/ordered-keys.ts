@@ -24,7 +24,7 @@ export class OrderedKeys {
     return this.arena.bytes + refs * 4 + this.#blocks.length * blockObjectBytes;
   }
 
-  /** A key that comes after all others, and is in the arena already. */
+  /** Appends a key that is already in the arena and sorts after all others. */
   push(ref: number): void {
     let block = this.#blocks.at(-1);
     if (block === undefined || block.count >= blockKeysFilled) this.#blocks.push((block = emptyBlock()));
@@ -62,7 +62,10 @@ export class OrderedKeys {
     if (block.count === 0) this.#blocks.splice(place.block, 1);
   }
 
-  /** The keys from `key` on upwards, it included unless `after`. Only good until the next change. */
+  /**
+   * Yields the keys from `key` upwards, including it unless `after` is set. They are valid only
+   * until the next change.
+   */
   *from(key: Uint8Array | undefined, { after }: { readonly after: boolean }): Generator<Uint8Array, void> {
     const place = key === undefined ? { block: 0, index: 0 } : this.#lowerBound(key);
     let index = place.index + (after && key !== undefined && this.#isAt(place, key) ? 1 : 0);
@@ -72,7 +75,10 @@ export class OrderedKeys {
     }
   }
 
-  /** The keys from `key` on downwards, it included unless `after`. Only good until the next change. */
+  /**
+   * Yields the keys from `key` downwards, including it unless `after` is set. They are valid
+   * only until the next change.
+   */
   *downFrom(
     key: Uint8Array | undefined,
     { after }: { readonly after: boolean },
@@ -96,7 +102,7 @@ export class OrderedKeys {
     return found !== undefined && index < found.count && this.arena.compare(found.refs[index]!, key) === 0;
   }
 
-  /** Where the first key is that is not below: it may be behind the end of the last block. */
+  /** Returns the place of the first key that is not below `key`. It may lie past the end of a block. */
   #lowerBound(key: Uint8Array): Place {
     let low = 0;
     let high = this.#blocks.length - 1;
@@ -142,7 +148,7 @@ function emptyBlock(): Block {
   return { refs: new Uint32Array(blockKeysFirst), count: 0 };
 }
 
-/** For one more. */
+/** Makes room for one more key. */
 function makeRoom(block: Block): void {
   const { refs, count } = block;
   if (count < refs.length) return;
@@ -152,11 +158,13 @@ function makeRoom(block: Block): void {
 
 const blockKeysMax = 512;
 
-/** The objects around its references, roughly. */
+/** The approximate overhead of a block's objects, apart from its references. */
 const blockObjectBytes = 160;
 
-/** There is an order for each of a thousand partitions, most of them of a handful of keys. */
+/**
+ * A block starts small, because each of a thousand partitions has an order, and most have a handful of keys.
+ */
 const blockKeysFirst = 16;
 
-/** When filled in order: leaves room for some that come in between. */
+/** Blocks that are filled in order stop at this count, to leave room for later insertions. */
 const blockKeysFilled = 384;

@@ -20,7 +20,7 @@ export class PromiseMemory extends ReadableMemory implements KeyObserver {
   readonly orders = new KeyOrders(this);
   readonly #records: ReadableMemory;
   readonly #open: ReadableMemory;
-  /** Index = partition. */
+  /** Holds the number of promises in each partition. */
   readonly #sizes: Uint32Array;
   #liveBytes = 0;
 
@@ -60,7 +60,7 @@ export class PromiseMemory extends ReadableMemory implements KeyObserver {
     return stampAt(this.wordsAt(location), wordOf(location));
   }
 
-  /** Takes the promise at `offset` in, if it is above its key's. @returns whether it did */
+  /** Keeps the promise at `offset` if it is above its key's current one, and returns whether it did. */
   raise(segment: Segment, offset: number): boolean {
     const { words } = segment;
     const promise = offset >>> 2;
@@ -89,7 +89,9 @@ export class PromiseMemory extends ReadableMemory implements KeyObserver {
     this.observers.tell(location, 0);
   }
 
-  /** The cleaner has copied a promise. @returns false if it is not one that is kept */
+  /**
+   * Points the indexes at the cleaner's copy of a promise. Returns false if the promise is no longer kept.
+   */
   move(hash: number, from: number, to: number): boolean {
     this.#open.index.move(hash, from, to);
     return this.index.move(hash, from, to);
@@ -101,19 +103,19 @@ export class PromiseMemory extends ReadableMemory implements KeyObserver {
     this.orders.release(partition);
   }
 
-  /** A key's record has changed. */
+  /** Updates the open promises after a key's record has changed. */
   changed(previous: number, next: number): void {
     if (next === 0) this.#reopen(this.wordsAt(previous), wordOf(previous));
     else if (this.#open.index.entries > 0) this.#settle(this.wordsAt(next), wordOf(next));
   }
 
-  /** The record has come: an open promise that is not above it is open no longer. */
+  /** Closes the key's open promise, unless it is above the new record. */
   #settle(words: Int32Array, record: number): void {
     const location = this.#open.findSame(words, record);
     if (location !== 0 && this.compareStamps(words, record, location) >= 0) this.#open.unlist(location);
   }
 
-  /** The record has gone: a promise that it had settled is open again. */
+  /** Reopens a promise that the removed record had closed. */
   #reopen(words: Int32Array, record: number): void {
     const location = this.findSame(words, record);
     if (location === 0 || this.compareStamps(words, record, location) < 0) return;

@@ -29,22 +29,22 @@ import type { SegmentSpace } from './segment-space.js';
 export interface ReadableMemoryOptions {
   /** Several indexes may point into one space. */
   readonly space: SegmentSpace;
-  /** Kept by whoever writes. */
+  /** The digests, which the writing subclass maintains. */
   readonly digests?: Digests | undefined;
 }
 
 /** The half of the memory that finds and reads; `segmented-memory.ts` says what it promises, and why it is made so. */
 export class ReadableMemory {
-  /** A power of two. */
+  /** The number of partitions, a power of two. */
   readonly partitions: number;
   readonly space: SegmentSpace;
   readonly index: HashIndex;
   readonly ahead: FetchAhead;
   readonly observers = new KeyObservers();
-  /** The key that was laid out last, for `findLoaded` and `putLoaded`. */
+  /** The key that was loaded last, for `findLoaded` and `putLoaded`. */
   readonly key = new KeyWords();
   protected readonly segments: readonly (Segment | undefined)[];
-  /** What the last search found. */
+  /** The table and slot that the last successful search found. */
   protected foundTable: HashTable | undefined;
   protected foundSlot = 0;
 
@@ -56,7 +56,7 @@ export class ReadableMemory {
     this.ahead = new FetchAhead(this.index, this.segments, digests);
   }
 
-  /** Lays a key out. @returns its hash, as a signed integer */
+  /** Loads a key into `key`, and returns its hash as a signed integer. */
   loadKey(key: Uint8Array, hash?: number): number {
     this.key.load(key, hash);
     return this.key.hash;
@@ -67,7 +67,7 @@ export class ReadableMemory {
     return this.findKey(this.key);
   }
 
-  /** The same of a key that was laid out elsewhere. */
+  /** Works like `findLoaded`, for a key that was loaded elsewhere. */
   findKey({ hash, words, bytes }: KeyWords): number {
     return this.search(hash, words, 0, bytes);
   }
@@ -77,7 +77,7 @@ export class ReadableMemory {
     return this.findLoaded();
   }
 
-  /** The location of the newest record of the key of a record, wherever that lies; 0 if there is none. */
+  /** Returns the location of the newest record with the same key as the given one, or 0 if there is none. */
   findSame(words: Int32Array, record: number): number {
     const hash = words[record + keyHashWord]!;
     return this.search(hash, words, record + headerWords(flagsAt(words, record)), keyBytesAt(words, record));
@@ -91,17 +91,20 @@ export class ReadableMemory {
     return this.segments[slotOf(location)]!.words;
   }
 
-  /** All bytes of the segment that a location is in, for a look: never to be written, and not to be kept without `hold`. */
+  /** Returns all bytes of the location's segment. Never write to them, and call `hold` if you keep them. */
   bytesAt(location: number): Uint8Array {
     return this.segments[slotOf(location)]!.bytes;
   }
 
-  /** The record at a location stays as it is for as long as somebody has a view of it, even if another takes its place. */
+  /**
+   * Keeps the segment's memory from being reused, so that a view of the record stays valid
+   * after it is replaced.
+   */
   hold(location: number): void {
     this.segments[slotOf(location)]!.isHeld = true;
   }
 
-  /** Where in these the value begins. */
+  /** Returns the offset of the record's value in `bytesAt(location)`. */
   valueStartAt(location: number): number {
     const { words } = this.segments[slotOf(location)]!;
     const record = wordOf(location);
@@ -112,7 +115,7 @@ export class ReadableMemory {
     return this.segments[slotOf(location)]!.words[wordOf(location) + valueLengthWord]!;
   }
 
-  /** Unix milliseconds; 0 = never. */
+  /** Returns the expiry in Unix milliseconds, or 0 for never. */
   expiryAt(location: number): number {
     return expiryAt(this.segments[slotOf(location)]!.words, wordOf(location));
   }
@@ -121,7 +124,7 @@ export class ReadableMemory {
     return lengthAt(this.segments[slotOf(location)]!.words, wordOf(location));
   }
 
-  /** The record at a location; valid for as long as it is held. */
+  /** Returns a view of the record, which stays valid for as long as it is referenced. */
   viewAt(location: number): RecordView {
     return this.segments[slotOf(location)]!.viewAt(wordOf(location) << 2);
   }
@@ -151,7 +154,7 @@ export class ReadableMemory {
     return entry !== undefined;
   }
 
-  /** Frees the room that the index has for what went from a partition. */
+  /** Frees the index's room for the entries that were removed from a partition. */
   shrink(partition: number): void {
     this.index.shrink(hashesOfPartition(partition, this.partitions));
   }
@@ -177,7 +180,10 @@ export class ReadableMemory {
     }
   }
 
-  /** Negative if the record loses to the one present. Of equal stamps the larger bytes win. */
+  /**
+   * Returns a negative number if the record loses to the stored one. If the stamps are equal,
+   * the larger bytes win.
+   */
   protected compare(words: Int32Array, record: number, present: number): number {
     return this.compareStamps(words, record, present) || this.compareBytes(words, record, present);
   }

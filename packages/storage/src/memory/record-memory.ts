@@ -21,23 +21,29 @@ export interface RecordMemory {
 
   // --- recovery
 
-  /** So many entries and promises are coming, about, in the order of their hashes. Only a hint: makes room for them at once. */
+  /**
+   * Hints that about this many entries and promises will come in hash order, so that room can
+   * be made at once.
+   */
   expect(entries: number, promises?: number): void;
   /**
-   * Memory for at least so many bytes of a file, to be read into straight away. All of `segment.bytes` may be filled, with
-   * whatever lies between the records, as long as records begin at multiples of 8 bytes, below `recordStartsBelow`.
+   * Allocates at least this many bytes, for reading a file into. All of `segment.bytes` may be filled, also
+   * with data between the records. Records must begin at multiples of 8 bytes, below `recordStartsBelow`.
    */
   reserve(bytes: number): RecoverySegment;
   /**
-   * What seems to be records, laid end to end and not verified yet, will be adopted: has what that needs loaded for the first
-   * of them. Only a hint. @returns the end of those
+   * Prefetches what `adopt` will need for the first few of these unverified records, and returns the offset
+   * after them. It is only a hint.
    */
   fetchAhead(segment: RecoverySegment, offset: number, end: number): number;
   /** The newest stamp wins, as in apply. The record must have been verified (`verify` or `inspectRecord`). */
   adopt(segment: RecoverySegment, offset: number): void;
-  /** No more will be adopted from it: from now on it may be cleaned, or is dropped if none of its records was kept. */
+  /**
+   * Ends adoption from a segment. It may be cleaned from now on, and is dropped if none of its
+   * records was kept.
+   */
   seal(segment: RecoverySegment): void;
-  /** The largest timestamp of any record taken in; `raiseNewest` for what a manifest remembers. */
+  /** The largest timestamp of any record so far. `raiseNewest` adds the one that a manifest remembers. */
   readonly newestTimestamp: Timestamp;
   raiseNewest(timestamp: Timestamp): void;
 
@@ -45,7 +51,7 @@ export interface RecordMemory {
 
   /** Position of the newest record appended; 0 before the first. */
   readonly appended: LogPosition;
-  /** Appended, and not yet taken for the log. */
+  /** The bytes that were appended and not yet taken for the log. */
   readonly untakenBytes: number;
   /**
    * Takes what was appended since the last call off the front, in order: all of it, or whole atomic batches up to about
@@ -56,21 +62,23 @@ export interface RecordMemory {
   // --- checkpoints
 
   /**
-   * All records, then all promises, in the order of their keys' hashes, read as the walk goes: a key present throughout comes once, whatever
-   * is written, cleaned or grown between two steps. Of a key that changes meanwhile some version comes, or none.
+   * Walks all records, then all promises, in the order of their keys' hashes. A key that exists throughout
+   * comes once, whatever is written, cleaned or grown between two steps. A key that changes meanwhile may
+   * come in any of its versions, or not at all.
    */
   liveRecords(): LiveCursor;
-  /** Keys that have a record, tombstones included: what a checkpoint holds … */
+  /**
+   * The number of keys that have a record, including tombstones. A checkpoint holds these and the promises.
+   */
   readonly entries: number;
-  /** … beside the promises, … */
   readonly promises: { readonly size: number };
-  /** … and the bytes of both. */
+  /** The total size of the live records and promises. */
   readonly liveBytes: number;
 }
 
 /** A piece of memory into which recovery reads a file. */
 export interface RecoverySegment {
-  /** Zeros at first. Its start is aligned to 8 bytes. */
+  /** The segment's memory, which is not zeroed. Its start is aligned to 8 bytes. */
   readonly bytes: Uint8Array;
   /** Records that begin here or later cannot be adopted from this segment: copy them into the next one. */
   readonly recordStartsBelow: number;
@@ -80,16 +88,19 @@ export interface RecoverySegment {
    * @returns its length in bytes, or 0 if it is not intact
    */
   verify(offset: number, end: number): number;
-  /** The same of a long record, a millisecond or two of work at each step. */
+  /** Works like `verify` for a long record, with a millisecond or two of work in each step. */
   verifyInSlices(offset: number, end: number): Generator<undefined, number>;
 }
 
 export interface AppendedBatch {
-  /** Views of segments, to be written one after the other; good until cleaning is told that this batch is written. */
+  /**
+   * Views of segments, to be written in order. They are valid until the cleaner is told that
+   * this batch is written.
+   */
   readonly ranges: readonly Uint8Array[];
   readonly bytes: number;
   readonly records: number;
-  /** Of the last record: once it is written, everything up to here is. */
+  /** The position of the last record. Once that is written, everything before it is too. */
   readonly position: LogPosition;
 }
 
@@ -103,9 +114,9 @@ export interface LiveCursor {
 }
 
 export interface LiveSlice {
-  /** Copied into the buffer. */
+  /** The numbers of bytes and records that were copied into the buffer. */
   readonly bytes: number;
   readonly records: number;
-  /** Not copied: write them from where they lie. Empty but for records longer than the buffer. */
+  /** Records that are longer than the buffer and were not copied. Write them from where they lie. */
   readonly views: readonly RecordView[];
 }

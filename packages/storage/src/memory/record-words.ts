@@ -22,12 +22,12 @@ export const lengthWord = 1;
 export const timestampLowWord = 2;
 export const timestampHighWord = 3;
 export const nodeWord = 4;
-/** Format version, flags, key length: 8, 8 and 16 bits. */
+/** This word holds the format version, the flags and the key length, in 8, 8 and 16 bits. */
 export const shapeWord = 5;
 export const valueLengthWord = 6;
 export const keyHashWord = 7;
 export const expiryWord = 8;
-/** Of a remainder. */
+/** Only a remainder has these two words. */
 export const wholeChecksumWord = 10;
 export const wholeValueLengthWord = 11;
 
@@ -53,15 +53,15 @@ export function timestampAt(words: Int32Array, record: number): number {
   );
 }
 
-/** Unix milliseconds; 0 = never. */
+/** Returns the expiry in Unix milliseconds, or 0 for never. */
 export function expiryAt(words: Int32Array, record: number): number {
   if ((flagsAt(words, record) & expiryFlag) === 0) return 0;
   return (words[record + expiryWord + 1]! >>> 0) * 0x1_0000_0000 + (words[record + expiryWord]! >>> 0);
 }
 
 /**
- * Words before the key. The bits of expiry and operation id happen to be what their fields take: 2 words, and 4; that of a
- * remainder is 8 times as much. A version takes 3 words.
+ * Returns the number of words before the key. The flags for expiry and operation id happen to equal the sizes
+ * of their fields, 2 and 4 words. The remainder flag is 8 times its field's size. A version takes 3 words.
  */
 export function headerWords(flags: number): number {
   return (
@@ -89,7 +89,7 @@ export function isRemainderAt(words: Int32Array, record: number): boolean {
   return (flagsAt(words, record) & remainderFlag) !== 0;
 }
 
-/** Whether two keys of one length are the same, each beginning with a word of its own. */
+/** Returns whether two keys of the same length are equal. Each must begin at a word boundary. */
 export function sameKey(
   a: Int32Array,
   aStart: number,
@@ -100,7 +100,7 @@ export function sameKey(
   const whole = bytes >>> 2;
   for (let word = 0; word < whole; word += 1) if (a[aStart + word] !== b[bStart + word]) return false;
   const over = bytes & 3;
-  // What lies in the last word behind the key belongs to the value, or to nobody.
+  // Ignore the bytes after the key in its last word, which are value or padding.
   return over === 0 || (a[aStart + whole]! ^ b[bStart + whole]!) << (32 - (over << 3)) === 0;
 }
 
@@ -112,7 +112,9 @@ export function verifyAt(words: Int32Array, record: number, endBytes: number): n
   return fieldsAreRight(words, record) ? length : 0;
 }
 
-/** The same, for whoever lets others have their turn after each step: of hashing so many bytes, at most. */
+/**
+ * Works like `verifyAt`, but yields after every `hashSliceBytes`, so that the caller can let other work run.
+ */
 export function* verifyInSlices(
   words: Int32Array,
   record: number,
@@ -132,7 +134,7 @@ export function* verifyInSlices(
   return fieldsAreRight(words, record) ? length : 0;
 }
 
-/** Longer records should be verified in slices where others wait: a millisecond or two each. */
+/** Hashing this much takes a millisecond or two. Verify longer records in slices if other work is waiting. */
 export const hashSliceBytes = 2 * 1024 * 1024;
 
 /** The record's length, if its fields agree about it and it ends at or before `endBytes`; else 0. */
@@ -148,13 +150,13 @@ function consistentLengthAt(words: Int32Array, record: number, endBytes: number)
   return ((used + 7) & ~7) === length && used <= length ? length : 0;
 }
 
-/** Without the padding. */
+/** Returns the record's length without its padding. */
 function usedBytesAt(words: Int32Array, record: number): number {
   const shape = words[record + shapeWord]!;
   return (headerWords((shape >>> 8) & 0xff) << 2) + (shape >>> 16) + (words[record + valueLengthWord]! >>> 0);
 }
 
-/** Of a record whose length is consistent and whose checksum is right: all else that could be wrong. */
+/** Checks the remaining fields of a record whose length and checksum are right. */
 function fieldsAreRight(words: Int32Array, record: number): boolean {
   const flags = flagsAt(words, record);
   const keyHash = xxh32Words(words, record + headerWords(flags), keyBytesAt(words, record));
@@ -182,7 +184,10 @@ function fieldsAreRight(words: Int32Array, record: number): boolean {
   return paddingIsZero(words, record, { used: usedBytesAt(words, record), length: lengthAt(words, record) });
 }
 
-/** Of a renewed record: its version, the last three words before the key, is in range and is not its stamp. */
+/**
+ * Checks that a renewed record's version, in the three words before the key, is in range and
+ * differs from its stamp.
+ */
 function versionIsRight(words: Int32Array, record: number): boolean {
   const version = record + headerWords(flagsAt(words, record)) - 3;
   const isStamp =

@@ -6,26 +6,27 @@ import { allocateMemory, Segment, segmentBytesMax, segmentSlots, type SegmentSta
 import { SpareMemory } from './spare-memory.js';
 
 /**
- * All segments: where records are appended, where cleaning moves them, and what was sealed. Small at first, so that a
- * small store is small, then in proportion to what there is, so that the unused ends are.
+ * Manages all segments: those for appending, those that cleaning moves records to, and the sealed ones. New
+ * segments are small at first, so that a small store stays small. Later they grow with the store, so that
+ * their unused ends stay in proportion.
  */
 export class SegmentSpace {
-  /** By slot. */
+  /** The segments, indexed by slot. */
   readonly segments: (Segment | undefined)[] = [undefined];
   readonly #freeSlots: number[] = [];
   readonly ranges: AppendedRanges | undefined;
   #appending: Segment | undefined;
-  /** For an input that is long, made for it alone: it is full with it. */
+  /** A segment that was made for one long input, which fills it. */
   #long: Segment | undefined;
   #receiving: Segment | undefined;
-  /** Words appended by this run. */
+  /** The bytes that were appended since opening, in units of 8. */
   #appended = 0;
   #usedBytes = 0;
   readonly #spare = new SpareMemory();
   #reservedBytes = 0;
   #sealed = 0;
 
-  /** @param options.logged whether somebody takes what was appended */
+  /** @param options.logged whether a log takes the appended records */
   constructor({ logged }: { readonly logged: boolean }) {
     this.ranges = logged ? new AppendedRanges() : undefined;
   }
@@ -34,12 +35,12 @@ export class SegmentSpace {
     return this.#appended as LogPosition;
   }
 
-  /** Of all segments: live records, dead ones, and what lies between. */
+  /** The used bytes of all segments: live records, dead ones, and gaps. */
   get usedBytes(): number {
     return this.#usedBytes;
   }
 
-  /** Of these, what recovery has not dealt with yet. */
+  /** The part of `usedBytes` that recovery has not sealed yet. */
   get reservedBytes(): number {
     return this.#reservedBytes;
   }
@@ -49,14 +50,14 @@ export class SegmentSpace {
     return segmentSlots - this.segments.length + this.#freeSlots.length;
   }
 
-  /** How many were sealed: the clock of a segment's age. */
+  /** The number of segments that were sealed so far, by which a segment's age is measured. */
   get sealed(): number {
     return this.#sealed;
   }
 
   /**
-   * The segment with room for so many bytes at its end. They are appended by `append`, in the same turn, or never: until
-   * then they may be written over.
+   * Returns a segment with room for this many bytes at its end. Call `append` in the same turn to keep them;
+   * otherwise they may be overwritten.
    */
   roomFor(bytes: number): Segment {
     if (this.#long !== undefined) this.#endLong(this.#long);
@@ -65,7 +66,7 @@ export class SegmentSpace {
     return this.#openFor(bytes);
   }
 
-  /** The next so many bytes of the segment that `roomFor` gave are records now. */
+  /** Commits the next `bytes` of the segment from `roomFor` as records. */
   append(segment: Segment, bytes: number): void {
     if (segment.usedBytes === 0 && segment === this.#long) {
       segment.breakPosition = this.#appended;
@@ -92,7 +93,7 @@ export class SegmentSpace {
     if (segment !== this.#receiving) this.#seal(segment);
   }
 
-  /** For recovery. Counted as a whole until it is sealed. */
+  /** Creates a segment for recovery. It counts as fully used until it is sealed. */
   reserve(bytes: number): Segment {
     const segment = this.#create(Math.max(8, (bytes + 7) & ~7), 'recovering');
     this.#usedBytes += segment.bytes.length;
@@ -100,7 +101,7 @@ export class SegmentSpace {
     return segment;
   }
 
-  /** @param usedBytes behind the last record adopted */
+  /** @param usedBytes the offset after the last adopted record */
   sealRecovered(segment: Segment, usedBytes: number): void {
     this.#usedBytes += usedBytes - segment.bytes.length;
     this.#reservedBytes -= segment.bytes.length;
@@ -109,7 +110,10 @@ export class SegmentSpace {
     if (segment.liveBytes === 0) this.drop(segment);
   }
 
-  /** Its slot may be given to another, and its memory, if nobody can have a view of it; else that goes to the garbage collector. */
+  /**
+   * Frees a segment's slot. Its memory is reused unless somebody may have a view of it; then it is left to
+   * the garbage collector.
+   */
   drop(segment: Segment): void {
     if (!segment.isHeld) this.#spare.put(segment.bytes.buffer as ArrayBuffer);
     this.segments[segment.slot] = undefined;
@@ -119,7 +123,10 @@ export class SegmentSpace {
     this.#spare.keepUpTo(this.#usedBytes);
   }
 
-  /** Seals the open segments that are longer than all that lives. Else a store that has shrunk could never clean them. */
+  /**
+   * Seals the open segments that are larger than all live records together. Otherwise a store that has shrunk
+   * could never clean them.
+   */
   sealOversized(liveBytes: number): void {
     const isOversized = ({ bytes }: Segment): boolean =>
       bytes.length > Math.max(liveBytes, oversizedBytesMin);
@@ -148,18 +155,21 @@ export class SegmentSpace {
     return segment;
   }
 
-  /** Whatever is appended next lies elsewhere. It may hold many records, so not at the first of them. */
+  /**
+   * Ends the segment of a long input. That input may have many records, so this waits until
+   * room for the next is requested.
+   */
   #endLong(segment: Segment): void {
     this.#long = undefined;
     if (segment.usedBytes === 0) {
-      // What it was made for came to nothing.
+      // None of its input was kept.
       this.drop(segment);
       return;
     }
     this.#seal(segment);
     const appending = this.#appending;
     if (appending === undefined) return;
-    // In the log's order: what was appended before, what the long one holds, and what is appended after.
+    // The log's order is: what was appended before, the long segment, and what is appended afterwards.
     this.ranges?.begin(appending);
     appending.breakOffset = appending.usedBytes;
     appending.breakPosition = this.#appended;
@@ -192,11 +202,11 @@ export class SegmentSpace {
   }
 }
 
-/** The first ones: a store that holds little takes little, and is opened fast. */
+/** The first segments have this size, so that a small store takes little memory and opens fast. */
 export const segmentBytesMin = 16 * 1024;
 
-/** Shorter ones waste too little to be sealed early. */
+/** Smaller segments waste too little to be sealed early. */
 const oversizedBytesMin = 256 * 1024;
 
-/** The open ones are a fraction of so much of the whole. */
+/** A new segment is sized at about the store divided by this number. */
 const segmentsAimedAt = 24;

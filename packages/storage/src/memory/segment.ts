@@ -3,7 +3,7 @@ import { copyOf, pooledBytesMax } from './copies.js';
 import type { RecoverySegment } from './record-memory.js';
 import { expiryAt, isRemainderAt, lengthAt, verifyAt, verifyInSlices } from './record-words.js';
 
-/** What a segment is for; only what is sealed may be cleaned. */
+/** The role of a segment. Only sealed segments may be cleaned. */
 export type SegmentState = 'appending' | 'receiving moved records' | 'recovering' | 'sealed';
 
 /**
@@ -18,45 +18,55 @@ export class Segment implements RecoverySegment {
   readonly bytes: Uint8Array;
   readonly words: Int32Array;
   state: SegmentState;
-  /** Records lie below it. */
+  /** All records lie below this offset. */
   usedBytes = 0;
-  /** Of records that the index knows. */
+  /** The total size of the records that the index points at. */
   liveBytes = 0;
-  /** No live record with a value expires before; only ever too early. Unix milliseconds. */
+  /**
+   * No live record with a value expires before this time, in Unix milliseconds. It may be too early, but
+   * never too late.
+   */
   earliestExpiryMs = Infinity;
-  /** When it was sealed, counted in segments. */
+  /** The value of `SegmentSpace.sealed` when this segment was sealed. */
   sealedAs = 0;
-  /** The end of its last record counted by the log's positions; 0 if the log has nothing to do with it. */
+  /**
+   * The log position of the end of the last record, or 0 if the segment's records were not
+   * appended for the log.
+   */
   lastPosition = 0;
-  /** Position at `breakOffset`; records below that (before something longer came in between) have this one at most. */
+  /**
+   * The log position at `breakOffset`, where a long input interrupted this segment. Records below that offset
+   * have at most this position.
+   */
   breakPosition = 0;
   breakOffset = 0;
-  /** A view of it was given to somebody who may keep it: its memory is never written over. */
+  /** Is true once a view of the segment was given out. Its memory is then never reused. */
   isHeld: boolean;
 
   /**
-   * One bit for each 8 bytes: a record that begins there is superseded. Not noted in the record, which never changes; cleaning
-   * would else ask the index about each, at a cache miss a time. Made when the first one is.
+   * Has one bit for each 8 bytes, which is set if the record that begins there is superseded. Records never
+   * change, so they cannot hold that mark, and asking the index would cost the cleaner a cache miss for each.
+   * The array is allocated on first use.
    */
   #dead: Int32Array | undefined;
 
-  /** @param memory a multiple of 8 bytes, with whatever is in them: nobody sees what was not written */
+  /** @param memory a multiple of 8 bytes; it need not be zeroed, because unwritten bytes are never exposed */
   constructor(slot: number, memory: ArrayBuffer, state: SegmentState) {
     this.slot = slot;
     this.state = state;
-    // Recovery reads files into it by itself.
+    // Recovery reads files directly into this memory.
     this.isHeld = state === 'recovering';
     this.bytes = new Uint8Array(memory);
     this.words = new Int32Array(memory);
   }
 
-  /** The record at `offset`, where it lies; it may be kept. */
+  /** Returns a view of the record at `offset`, which the caller may keep. */
   viewAt(offset: number): RecordView {
     this.isHeld = true;
     return viewRecord(this.bytes, offset, lengthAt(this.words, offset >>> 2));
   }
 
-  /** The same, of a copy if it is short, so that nothing is held. */
+  /** Works like `viewAt`, but copies a short record, so that the segment is not held. */
   recordAt(offset: number): RecordView {
     const length = lengthAt(this.words, offset >>> 2);
     if (length > pooledBytesMax) return this.viewAt(offset);
@@ -86,13 +96,13 @@ export class Segment implements RecoverySegment {
     return this.breakPosition + ((offset - this.breakOffset) >>> 3) + 1;
   }
 
-  /** The record at `offset` is superseded, for good. */
+  /** Marks the record at `offset` as superseded, permanently. */
   markDead(offset: number): void {
     const dead = (this.#dead ??= new Int32Array((Math.min(this.bytes.length, segmentBytesMax) >>> 8) + 1));
     dead[offset >>> 8]! |= 1 << (offset >>> 3);
   }
 
-  /** Has what `markDead` will look at loaded. @returns anything */
+  /** Prefetches the word that `markDead` will change. The result has no meaning. */
   touchDead(offset: number): number {
     return this.#dead === undefined ? 0 : this.#dead[offset >>> 8]!;
   }
@@ -101,18 +111,24 @@ export class Segment implements RecoverySegment {
     return this.#dead !== undefined && ((this.#dead[offset >>> 8]! >>> (offset >>> 3)) & 1) !== 0;
   }
 
-  /** Bytes that are no record: they begin with a word that no length can be. */
+  /** Marks a gap between records, with a negative number in place of a record's length. */
   skip(offset: number, bytes: number): void {
     this.words[(offset >>> 2) + 1] = ~bytes;
   }
 
-  /** The offset behind the record at `offset`, whether live or not; negated if it is no record but a gap. */
+  /**
+   * Returns the offset after the record at `offset`, live or not. The result is negated if there is a gap
+   * instead of a record.
+   */
   next(offset: number): number {
     const length = lengthAt(this.words, offset >>> 2);
     return length > 0 ? offset + length : -(offset + ~length);
   }
 
-  /** Notes when the record at `offset`, which came in, expires. Of a remainder nothing is left to be done then. */
+  /**
+   * Notes the expiry of the new record at `offset`. A remainder is ignored, because it has no
+   * value left to drop.
+   */
   noteExpiry(offset: number): void {
     const record = offset >>> 2;
     const expiresAtMs = expiryAt(this.words, record);
@@ -120,13 +136,13 @@ export class Segment implements RecoverySegment {
     this.expiresFrom(expiresAtMs);
   }
 
-  /** Something here is to be looked at when it is that late. */
+  /** Makes the sweep visit this segment once that time has come. */
   expiresFrom(expiresAtMs: number): void {
     if (expiresAtMs < this.earliestExpiryMs) this.earliestExpiryMs = expiresAtMs;
   }
 }
 
-/** Memory of its own, not of a pool. */
+/** Allocates uninitialized memory outside of Node's buffer pool. */
 export function allocateMemory(bytes: number): ArrayBuffer {
   return Buffer.allocUnsafeSlow((bytes + 7) & ~7).buffer;
 }

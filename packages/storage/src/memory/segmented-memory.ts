@@ -28,20 +28,22 @@ import { remainderBytesOf, writeRemainder } from './write-remainder.js';
 import { assertLittleEndian } from './xxh32-words.js';
 
 export interface RecordMemoryOptions {
-  /** A power of two. */
+  /** The number of partitions, a power of two. */
   readonly partitions: number;
-  /** Keep tombstones: a replica must. Otherwise a delete leaves nothing behind but its record for the log. */
+  /**
+   * Keeps tombstones, as a replica must. Otherwise a delete leaves nothing behind but its record in the log.
+   */
   readonly retainTombstones: boolean;
-  /** Whether somebody takes what is appended. Default true. */
+  /** Whether a log takes the appended records. Default true. */
   readonly logged?: boolean | undefined;
 }
 
 /**
  * The log-structured memory.
  *
- * **What it promises.** Of every key the newest record that was ever taken in can be read, as its writer encoded it; what is
- * in memory is at most 1.4 times the live records, however often they are overwritten; nothing takes longer than a few
- * milliseconds, whatever the number of keys.
+ * **What it promises.** The newest record of every key can be read, as its writer encoded it; what is in
+ * memory is at most 1.4 times the live records, however often they are overwritten; nothing takes longer than
+ * a few milliseconds, whatever the number of keys.
  *
  * **The simple version** is a `Map` from key to record object. It was the first engine: 350 bytes of JavaScript heap beside
  * each record, garbage collections that walk all of them, pauses of 30 ms and a limit of a few gigabytes by V8's heap.
@@ -86,12 +88,12 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     return this.#live.digests;
   }
 
-  /** Entries that have a value. */
+  /** The number of entries that have a value. */
   get keys(): number {
     return this.#live.keys;
   }
 
-  /** What stays of deleted and expired records. */
+  /** The number of tombstones and of remainders of expired records. */
   get tombstones(): number {
     return this.#live.tombstones;
   }
@@ -112,7 +114,7 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     return this.#live.bytes + this.promises.liveBytes;
   }
 
-  /** All of it: records, those that are superseded and not yet cleaned away, index. */
+  /** The total memory: live records, superseded ones that are not cleaned yet, and the index. */
   get bytes(): number {
     // The marks of what is dead are a bit for each 8 bytes.
     const { usedBytes } = this.space;
@@ -124,7 +126,6 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     return this.space.appended;
   }
 
-  /** How many. */
   get appendedRecords(): number {
     return this.#appendedRecords;
   }
@@ -146,17 +147,17 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     const { ranges } = this.space;
     if (ranges === undefined) return { ranges: [], bytes: 0, records: 0, position: this.appended };
     const batch = ranges.take(bytesMax);
-    // Else what is not written yet would be taken for durable.
+    // Otherwise records that are not written yet would count as durable.
     if (batch.position > this.appended) throw new KvError('internal', 'more was taken than was appended');
     return batch;
   }
 
   liveRecords(): LiveCursor {
-    // Records first: then recovery finds few promises open.
+    // Records come first, so that recovery finds few promises open.
     return oneAfterTheOther(new HashOrderCursor(this), new HashOrderCursor(this.promises));
   }
 
-  // --- writing what a caller of this process gives, encoded where it will lie
+  // --- local writes, which are encoded in place
 
   put(key: Uint8Array, value: Uint8Array, timestamp: number, expiresAtMs: number, moreFlags: number): void {
     this.key.load(key);
@@ -164,17 +165,18 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
   }
 
   /**
-   * Appends a record of the key loaded last, newer than any before.
+   * Appends a record for the key that was loaded last. It must be newer than all earlier records.
    *
-   * @param expiresAtMs Unix milliseconds; 0 = never
-   * @param moreFlags of the record, beside expiry
+   * @param expiresAtMs Unix milliseconds, or 0 for never
+   * @param moreFlags the record's flags, apart from the expiry flag
    */
   putLoaded(value: Uint8Array, timestamp: number, expiresAtMs: number, moreFlags: number): void {
     const keyWords = this.key;
-    // What the search at the end will wait for comes while the record is written.
+    // Prefetch the index slot now, so that it arrives while the record is being written.
     this.ahead.slot(keyWords.hash);
     const flags = expiresAtMs === 0 ? moreFlags : moreFlags | expiryFlag;
-    // As `recordBytes`, in whole numbers: a record that is written here is far below 2^31.
+    // This is `recordBytes` in integer arithmetic, which is safe because a record here is far
+    // below 2^31 bytes.
     const length = ((headerWords(flags) << 2) + keyWords.bytes + value.length + 7) & ~7;
     const segment = this.space.roomFor(length);
     const offset = segment.usedBytes;
@@ -199,7 +201,7 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     return this.#offerPromise(segment) ? length : 0;
   }
 
-  // --- taking in records as they came
+  // --- records that arrive already encoded
 
   /**
    * Copies records to where they would lie, and verifies them there. They are not taken in: `offer` decides about each, in
@@ -217,7 +219,7 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     for (let offset = start; offset < end;) {
       const length = verifyAt(segment.words, offset >>> 2, end);
       if (length === 0) {
-        // Says in detail what is wrong.
+        // This throws an error that says in detail what is wrong.
         readRecords(bytes);
         throw new KvError('internal', 'two verifications of the same records disagree');
       }
@@ -228,7 +230,7 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     return { segment, start, end, records, flags };
   }
 
-  /** Like `stage`, of one record that was verified before. */
+  /** Works like `stage`, for one record that is already verified. */
   stageVerified(record: RecordView): Staged {
     const { bytes } = record;
     const segment = this.space.roomFor(bytes.length);
@@ -237,7 +239,7 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     return { segment, start, end: start + bytes.length, records: 1, flags: bytes[flagsOffset]! };
   }
 
-  /** Takes the staged record at `offset` in, if it is newer than the one here. It must be no promise. */
+  /** Keeps the staged record at `offset` if it is newer than the stored one. It must not be a promise. */
   offer(segment: Segment, offset: number): Offered {
     const { words } = segment;
     const record = offset >>> 2;
@@ -251,7 +253,7 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     if (order <= 0) return offered;
     const length = lengthAt(words, record);
     const to = segment.usedBytes;
-    // What was refused before it leaves no hole.
+    // Close the hole that earlier records left if they were not kept.
     if (to !== offset) segment.bytes.copyWithin(to, offset, offset + length);
     segment.noteExpiry(to);
     this.#append(segment, length);
@@ -266,7 +268,7 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     this.promises.index.expect(promises);
   }
 
-  /** Takes a verified record or promise in, and leaves it to the log once more. */
+  /** Applies a verified record or promise, so that the log writes it again. */
   appendAgain(record: RecordView): void {
     const { segment, start } = this.stageVerified(record);
     if (record.isPromise) this.#offerPromise(segment);
@@ -311,7 +313,7 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
 
   // --- removing and moving
 
-  /** Forgets a key without a trace. Only where no other copy can bring an older record back. */
+  /** Forgets a key without a trace. That is safe only if no other copy can bring an older record back. */
   forget(location: number): void {
     if (!this.unlist(location)) return;
     this.#live.remove(this.segments[slotOf(location)]!, wordOf(location) << 2);
@@ -319,8 +321,9 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
   }
 
   /**
-   * Leaves a remainder of a record that the log has written, elsewhere: what it had comes free with its segment. Nothing is left to
-   * the log: read again from there, the record has its value until it is dropped once more.
+   * Replaces a record that the log has written with its remainder, in another segment. The
+   * value is freed with the old segment. Nothing is logged, so after a recovery the record has
+   * its value until it is dropped again.
    */
   dropValue(location: number): void {
     const segment = this.segments[slotOf(location)]!;
@@ -345,7 +348,7 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     return true;
   }
 
-  /** Counts the next so many bytes of the segment as appended, so that the log takes them. */
+  /** Counts the next `length` bytes of the segment as appended, so that the log takes them. */
   #append(segment: Segment, length: number): void {
     const timestamp = timestampAt(segment.words, segment.usedBytes >>> 2);
     if (timestamp > this.#newest) this.#newest = timestamp;
@@ -353,7 +356,7 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     this.#appendedRecords += 1;
   }
 
-  /** Lets the index point at a record, in place of `present`, which the last search found, or nothing. */
+  /** Points the index at a record. `present` is the location that the last search found, or 0. */
   #publish(segment: Segment, offset: number, present: number): void {
     const { words } = segment;
     const record = offset >>> 2;

@@ -29,13 +29,13 @@ export class Snapshot {
   #uses = 0;
   #past: Past | undefined;
 
-  /** @param onEnd nobody reads it any more */
+  /** @param onEnd is called when the last reader has released the snapshot */
   constructor(memory: SegmentedMemory, onEnd: () => void) {
     this.#memory = memory;
     this.#onEnd = onEnd;
   }
 
-  /** It is the present still. */
+  /** Is true if no key has changed since the snapshot was made. */
   get isPresent(): boolean {
     return this.#past === undefined || this.#past.records.entries === 0;
   }
@@ -44,12 +44,12 @@ export class Snapshot {
     return this.#past === undefined ? 0 : this.#past.records.bytes + this.#past.gone.bytes;
   }
 
-  /** Keys that were there and went, in order; they may have come back. */
+  /** The keys that were removed since the snapshot, in order. They may have been added again. */
   get gone(): OrderedKeys {
     return this.#past?.gone ?? none;
   }
 
-  /** Whoever reads it says so before, and calls `release` after. */
+  /** A reader calls this before it reads, and `release` afterwards. */
   retain(): void {
     this.#uses += 1;
   }
@@ -61,13 +61,13 @@ export class Snapshot {
     this.#onEnd();
   }
 
-  /** The record that a key had. */
+  /** Finds the record that a key had when the snapshot was made. */
   find(key: Uint8Array): Found | undefined {
     this.#memory.loadKey(key);
     return this.findLoaded();
   }
 
-  /** The same of the key that was loaded last into the memory. */
+  /** Works like `find`, for the key that was last loaded into the memory. */
   findLoaded(): Found | undefined {
     if (this.#past !== undefined) {
       const { records } = this.#past;
@@ -89,13 +89,13 @@ export class Snapshot {
   }
 }
 
-/** What was, of the keys that changed. */
+/** Holds the old records of the keys that have changed. */
 class Past {
   readonly records = new SegmentedMemory({ partitions: 1, retainTombstones: true, logged: false });
   readonly gone = new OrderedKeys();
   readonly #cleaner = new Cleaner(this.records);
 
-  /** @param record the first word of what the key has, or had until now */
+  /** @param record the first word of the key's old record, or of its new one if it had none */
   note(
     words: Int32Array,
     record: number,

@@ -34,7 +34,7 @@ describe('the snapshots of a memory', () => {
 
   it('that nobody holds any more are forgotten, though nobody released them', async () => {
     const { snapshots, put } = created();
-    // Not one that is held by this frame.
+    // Create the snapshot in another function, so that this frame does not hold it.
     const leak = (): void => {
       snapshots.now().retain();
     };

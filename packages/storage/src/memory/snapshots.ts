@@ -5,7 +5,7 @@ import type { SegmentedMemory } from './segmented-memory.js';
 /** The snapshots that somebody reads. As long as there are none, writes pay nothing. */
 export class Snapshots implements KeyObserver {
   readonly #memory: SegmentedMemory;
-  /** Weakly: one that nobody holds any more, and that nobody ended, must not collect changes for ever. */
+  /** The references are weak, so that an abandoned snapshot does not collect changes forever. */
   readonly #open = new Set<WeakRef<Snapshot>>();
   #newest: WeakRef<Snapshot> | undefined;
 
@@ -13,14 +13,17 @@ export class Snapshots implements KeyObserver {
     this.#memory = memory;
   }
 
-  /** Of what is kept for them. */
+  /** The memory that the open snapshots take. */
   get bytes(): number {
     let bytes = 0;
     for (const each of this.#open) bytes += each.deref()?.bytes ?? 0;
     return bytes;
   }
 
-  /** One and the same between two writes: many readers that begin together do not each keep what changes. */
+  /**
+   * Returns a snapshot of the current state. Readers that begin between the same two writes share it, so
+   * changes are kept once.
+   */
   now(): Snapshot {
     const newest = this.#newest?.deref();
     if (newest?.isPresent === true) return newest;

@@ -10,9 +10,9 @@ export function sortKeys(arena: KeyArena, refs: Uint32Array): void {
 
 interface Range {
   low: number;
-  /** Exclusive. */
+  /** The bound is exclusive. */
   high: number;
-  /** So many bytes are the same for all. */
+  /** The number of leading bytes that all keys in the range share. */
   depth: number;
 }
 

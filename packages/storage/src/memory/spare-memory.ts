@@ -1,10 +1,10 @@
 /**
- * Memory of segments that were dropped, for the next ones. Left to the garbage collector it would come back only with a
- * collection of everything, which V8 begins after each 64 MiB of it: every two seconds, at a hundred thousand writes a
- * second, with marking threads that take the processors from everybody else.
+ * Keeps the memory of dropped segments for the next ones. The garbage collector would free it only in a full
+ * collection, which V8 starts after each 64 MiB of it. At a hundred thousand writes a second that is every
+ * two seconds, and its marking threads take CPU time from everything else.
  */
 export class SpareMemory {
-  /** The oldest first. */
+  /** The oldest piece comes first. */
   #pieces: ArrayBuffer[] = [];
 
   put(piece: ArrayBuffer): void {
@@ -23,5 +23,8 @@ export class SpareMemory {
   }
 }
 
-/** Segments are a twenty-fourth of the whole. As fast as they are filled others are cleaned: there need not be many. */
+/**
+ * A segment is a twenty-fourth of the store, and segments are cleaned as fast as they are filled, so few
+ * spares are needed.
+ */
 const piecesMax = 2;

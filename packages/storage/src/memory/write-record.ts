@@ -16,10 +16,10 @@ import type { Segment } from './segment.js';
 import { xxh32Words } from './xxh32-words.js';
 
 /**
- * Writes a record (record-layout.ts) to the end of a segment that has room for it. Its node is 0: there is one writer. No
- * options object: this is what a put mostly is.
+ * Writes a record (record-layout.ts) at the end of a segment that has room for it. Its node is 0, because
+ * there is only one writer. There is no options object, because this function is most of the cost of a put.
  *
- * @param length of the whole record
+ * @param length the length of the whole record
  */
 export function writeRecord(
   segment: Segment,
@@ -32,7 +32,7 @@ export function writeRecord(
 ): void {
   const { usedBytes, words } = segment;
   const record = usedBytes >>> 2;
-  // Padding: first, as key, value and even the header reach into these words.
+  // Write the padding first, because key, value and even the header may reach into these words.
   const last = record + (length >>> 2) - 1;
   words[last] = 0;
   words[last - 1] = 0;
@@ -55,7 +55,7 @@ export function writeRecord(
   else copyShort(value, segment.bytes, keyEnd);
 }
 
-/** The checksum, over all the rest. */
+/** Writes the checksum, which covers the rest of the record. */
 export function sealRecord(words: Int32Array, record: number, length: number): void {
   words[record + checksumWord] = xxh32Words(words, record + lengthWord, length - 4);
 }
@@ -64,5 +64,5 @@ function copyShort(from: Uint8Array, to: Uint8Array, at: number): void {
   for (let index = 0; index < from.length; index += 1) to[at + index] = from[index]!;
 }
 
-/** Up to it, a loop is faster than the call. */
+/** Up to this size, a loop is faster than a call to `set`. */
 const copyByLoopBytesMax = 48;

@@ -16,7 +16,7 @@ import {
 } from './record-words.js';
 import { sealRecord } from './write-record.js';
 
-/** What the remainder of a record takes. */
+/** Returns the size of a record's remainder. */
 export function remainderBytesOf(words: Int32Array, record: number): number {
   const flags = flagsAt(words, record) | remainderFlag;
   return ((headerWords(flags) << 2) + keyBytesAt(words, record) + 7) & ~7;
@@ -30,12 +30,12 @@ export function writeRemainder(
 ): void {
   const flags = flagsAt(words, record);
   const keyBytes = keyBytesAt(words, record);
-  // Padding: first, as the key may reach into these words.
+  // Write the padding first, because the key may reach into these words.
   const last = at + (length >>> 2) - 1;
   to[last] = 0;
   to[last - 1] = 0;
   to[at + lengthWord] = length;
-  // The stamp.
+  // Copy the stamp.
   for (let word = timestampLowWord; word < shapeWord; word += 1) to[at + word] = words[record + word]!;
   to[at + shapeWord] = shapeOf(flags | remainderFlag, keyBytes);
   to[at + valueLengthWord] = 0;

@@ -12,7 +12,10 @@ const prime3 = 0xc2b2ae3d | 0;
 const prime4 = 0x27d4eb2f | 0;
 const prime5 = 0x165667b1 | 0;
 
-/** Hashes `bytes` bytes that begin with word `start`. @returns a signed 32-bit integer: a small one to V8, whatever its sign */
+/**
+ * Hashes `bytes` bytes from word `start` on. The result is signed, so that V8 can treat it as a
+ * small integer.
+ */
 export function xxh32Words(words: Int32Array, start: number, bytes: number): number {
   let position = start;
   let hash = prime5;
@@ -38,8 +41,8 @@ export function xxh32Words(words: Int32Array, start: number, bytes: number): num
 }
 
 /**
- * The same of words that are hashed piece by piece, so that others have their turn in between. The loop stands here once
- * more, as keeping its state anywhere but in local variables would cost short keys as much as the hashing.
+ * Computes XXH32 piece by piece, so that other work can run in between. The loop is duplicated, because
+ * keeping its state outside of local variables would double the cost for short keys.
  */
 export class PiecewiseXxh32 {
   #a = (prime1 + prime2) | 0;
@@ -48,7 +51,7 @@ export class PiecewiseXxh32 {
   #d = -prime1 | 0;
   #bytes = 0;
 
-  /** Another piece, but not the last: `stripes` of 16 bytes. */
+  /** Adds a piece of `stripes` times 16 bytes. The last piece goes to `end`. */
   add(words: Int32Array, start: number, stripes: number): void {
     let [a, b, c, d] = [this.#a, this.#b, this.#c, this.#d];
     for (let position = start; position < start + (stripes << 2); position += 4) {
@@ -85,7 +88,7 @@ function merged(a: number, b: number, c: number, d: number): number {
   );
 }
 
-/** Takes in what is behind the stripes: the last of `total` bytes, from word `start` on. */
+/** Mixes in the `rest` bytes that follow the stripes, from word `start` on, and finishes the hash. */
 function finished(stripes: number, words: Int32Array, start: number, rest: number, total: number): number {
   let hash = (stripes + total) | 0;
   let position = start;
@@ -106,7 +109,7 @@ function finished(stripes: number, words: Int32Array, start: number, rest: numbe
   return hash ^ (hash >>> 16);
 }
 
-/** @throws where words would be read the other way round: every checksum would fail, so it is better said at once */
+/** @throws Error on a big-endian machine, where every checksum would fail */
 export function assertLittleEndian(): void {
   if (new Uint8Array(Uint32Array.of(1).buffer)[0] !== 1) {
     throw new Error('@kv/storage needs a little-endian machine');

@@ -19,7 +19,7 @@ export interface PromisesParts {
   readonly memory: SegmentedMemory;
   readonly updates: Pick<UpdatesMark, 'areAllowed'>;
   readonly purging: Pick<Purging, 'purgedBelow'>;
-  /** What would refuse a delete of the key. */
+  /** Returns the code with which a delete of the key would be refused, if any. */
   readonly refusalOf: (keyHash: number) => RefusalCode | undefined;
   readonly throwUnlessServed: (partition: number) => void;
   readonly onAppended: (bytes: number) => void;

@@ -16,9 +16,9 @@ export interface StoredPromise {
  * dropped.
  */
 export interface Promises {
-  /** How many are kept. While there are none, puts and gets pay nothing for them. */
+  /** The number of promises. While there are none, puts and gets pay nothing for them. */
   readonly size: number;
-  /** The same of one partition, in constant time. */
+  /** Returns the number of promises in one partition, in constant time. */
   sizeOf(partition: number): number;
   /**
    * @param keyHash saves hashing the key again
@@ -26,16 +26,16 @@ export interface Promises {
    */
   get(key: Uint8Array, keyHash?: number): StoredPromise | undefined;
   /**
-   * Raises the key's promise. A ballot that is not higher, or is below the partition's `purgedBelow`, changes nothing. The promise
-   * goes into the log's next batch: wait for `engine.durable(engine.appended)`. Like a delete, it passes the memory limit and a
-   * full disk.
+   * Raises the key's promise. A ballot that is not higher, or is below the partition's `purgedBelow`, changes
+   * nothing. The promise goes into the log's next batch: wait for `engine.durable(engine.appended)`. Like a
+   * delete, it is exempt from the memory limit and a full disk.
    *
    * @returns why it was refused: `unavailable` before `allowUpdates`, `invalid-argument`, or what refuses a delete
    */
   keep(key: Uint8Array, ballot: Version, keyHash?: number): ErrorCode | undefined;
   /**
-   * The promises that are above their key's record, or whose key has none, as of this call and in any order. Suspect partitions
-   * are included. The cost goes with their number, not with that of all promises.
+   * The promises that are above their key's record, or whose key has none, as of this call and in any order.
+   * Suspect partitions are included. The cost depends on their number, not on that of all promises.
    */
   open(partition?: number): Iterable<StoredPromise>;
   /**

@@ -14,7 +14,7 @@ import { isPurgedAt } from './is-purged.js';
 import type { Purging, RoundDigests } from './purging.js';
 import { takeRoundDigests } from './round-digest.js';
 
-/** The floors as opening found them, and the way to the disk for newer ones. */
+/** The floors that opening found, and a function that stores newer ones. */
 export interface StoredFloors extends PurgeFloors {
   store(floors: PurgeFloors): Promise<void>;
 }
@@ -24,7 +24,7 @@ export interface PurgingParts {
   readonly log: WriteAheadLog;
   readonly checkpoints: Checkpoints;
   readonly floors: StoredFloors;
-  /** Lets others have their turn. Rejects once the engine is closed. */
+  /** Yields to the event loop. It rejects once the engine is closed. */
   readonly betweenSlices: () => Promise<void>;
   readonly onFreed: () => void;
 }
@@ -38,13 +38,13 @@ export class LocalPurging implements Purging {
   durableFloor: Timestamp;
   purgedRecords = 0;
   readonly #parts: PurgingParts;
-  /** Index = partition. */
+  /** Holds the floor of each partition. */
   readonly #purgedBelow: Timestamp[];
-  /** The same, as of the last flush. */
+  /** Holds `#purgedBelow` as of the last flush. */
   #flushed: readonly Timestamp[];
   #discards = 0;
   #discardsFlushed = 0;
-  /** Records since others had their turn. */
+  /** The number of records visited since the last yield to the event loop. */
   #visited = 0;
   readonly #writes = new OneAtATime();
 
@@ -62,7 +62,7 @@ export class LocalPurging implements Purging {
     return memory.tombstoneBytes + memory.promises.liveBytes;
   }
 
-  /** Frees what recovery has read again. */
+  /** Frees the purged records that recovery has read from the files again. */
   recover(): Promise<void> {
     return this.#free((partition) => this.#flushed[partition] !== zeroTimestamp);
   }
@@ -125,7 +125,7 @@ export class LocalPurging implements Purging {
     if (discards === this.#discardsFlushed && !before.some((_, partition) => isChanged(partition))) return;
     await log.sync();
     if (discards > this.#discardsFlushed) {
-      // Nothing in the log says that a record was discarded, and a checkpoint under way may have copied it.
+      // Nothing in the log says that a record was discarded, and a checkpoint in progress may have copied it.
       if (checkpoints.running) await checkpoints.take({ inBackground: true });
       await checkpoints.take({ inBackground: true });
       this.#discardsFlushed = discards;

@@ -5,13 +5,13 @@ import type { Timestamp } from '@kv/hlc';
  * be raised is for replication to prove.
  */
 export interface Purging {
-  /** Of the newest round that was entered; 0 before the first. */
+  /** The floor of the newest round that was entered, or 0 before the first. */
   readonly floor: Timestamp;
-  /** The same, as far as it outlives a crash. */
+  /** The newest floor that would survive a crash. */
   readonly durableFloor: Timestamp;
   /**
-   * Raises the floor, and takes the digests of this very moment, beside the traffic. Resolves once floor and records are on stable
-   * storage.
+   * Raises the floor, and computes the digests of this moment in the background. Resolves once floor and
+   * records are on stable storage.
    */
   enter(floor: Timestamp): Promise<RoundDigests>;
   /** What was deleted, or had expired, before this time may be missing from the partition. */
@@ -26,14 +26,17 @@ export interface Purging {
   flush(): Promise<void>;
   /** Bytes of tombstones, of the remainders of expired records, and of promises. */
   readonly remainderBytes: number;
-  /** Records freed by this run. */
+  /** The number of records that were freed since opening. */
   readonly purgedRecords: number;
 }
 
 /** What all partitions held when a round was entered. */
 export interface RoundDigests {
-  /** Two words a partition: the sum of its records below the floor, but for those that were purged before. */
+  /**
+   * Has two words per partition: the sum of its records below the floor, except those that were
+   * purged before.
+   */
   readonly below: Uint32Array;
-  /** One word a partition: the sum of the keys that have a newer record (rule 35). */
+  /** Has one word per partition: the sum of the keys that have a newer record (rule 35). */
   readonly newerKeys: Uint32Array;
 }

@@ -13,7 +13,7 @@ import type { RoundDigests } from './purging.js';
 
 interface Floors {
   readonly floor: Timestamp;
-  /** Index = partition. */
+  /** Holds the floor of each partition. */
   readonly purgedBelow: readonly Timestamp[];
 }
 

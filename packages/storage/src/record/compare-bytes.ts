@@ -1,4 +1,7 @@
-/** Lexicographic order of bytes, the order of keys: negative if `a` comes first. A prefix comes before what it begins. */
+/**
+ * Compares bytes lexicographically, which is the order of keys. The result is negative if `a` comes first. A
+ * prefix sorts before longer keys.
+ */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   const shared = Math.min(a.length, b.length);
   for (let index = 0; index < shared; index += 1) {

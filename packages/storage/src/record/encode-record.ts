@@ -29,21 +29,24 @@ import {
 import { xxh32 } from './xxh32.js';
 
 export interface RecordFields {
-  /** 0 to 65,535 bytes. */
+  /** The key has 0 to 65,535 bytes. */
   readonly key: Uint8Array;
-  /** Empty for a tombstone. */
+  /** The value is empty for a tombstone. */
   readonly value: Uint8Array;
-  /** What clients see. */
+  /** The version that clients see. */
   readonly version: Version;
-  /** Orders the copies of the key. Default `version`. If it is another one, the record is renewed. */
+  /**
+   * The stamp orders the copies of the key, and defaults to `version`. If it differs from that,
+   * the record is renewed.
+   */
   readonly stamp?: Version | undefined;
-  /** The key is deleted as of this version. */
+  /** If this is true, the key is deleted as of this version. */
   readonly tombstone?: boolean | undefined;
-  /** Unix milliseconds; 0 or absent = never. */
+  /** The expiry in Unix milliseconds. With 0 or no value the record never expires. */
   readonly expiresAtMs?: number | undefined;
   /** 16 bytes that name the operation. */
   readonly operationId?: Uint8Array | undefined;
-  /** The next record belongs to the same atomic batch. */
+  /** If this is true, the next record belongs to the same atomic batch. */
   readonly batchContinues?: boolean | undefined;
 }
 
@@ -82,7 +85,7 @@ function encode(fields: RecordFields, flags: number): Uint8Array {
 }
 
 /**
- * What the record takes, a multiple of 8.
+ * Returns the size of the encoded record, a multiple of 8.
  *
  * @throws KvError `invalid-argument` if a field is outside of what the format can carry
  */
@@ -94,9 +97,10 @@ export function recordBytesOf(fields: RecordFields): number {
 }
 
 /**
- * Writes fields that `recordBytesOf` has checked into so many bytes, which are still zero: all of the record but its hashes.
+ * Writes all of a record except its hashes. `recordBytesOf` must have checked the fields, and the target
+ * bytes must be zero.
  *
- * @returns where it ends
+ * @returns the offset after the record
  */
 export function writeFields(target: Uint8Array, start: number, fields: RecordFields): number {
   const { key, value, version, stamp = version, expiresAtMs = 0, operationId } = fields;

@@ -15,7 +15,7 @@ export function readU32(bytes: Uint8Array, offset: number): number {
 export function readU64(bytes: Uint8Array, offset: number): number {
   const high = readU32(bytes, offset + 4);
   const low = readU32(bytes, offset);
-  // What is small stays a small integer for V8: a double would make all that counts with it slower.
+  // Keep small values as small integers for V8, because a double would slow down all arithmetic with them.
   return high === 0 ? low : high * 0x1_0000_0000 + low;
 }
 

@@ -1,6 +1,7 @@
 /**
- * The record: one mutation of one key, encoded once by whoever coordinates it. The same bytes travel to the replicas,
- * go into each log and checkpoint, lie in memory and are read back, so the checksum holds from end to end.
+ * The record: one mutation of one key, encoded once by its coordinator. The same bytes travel
+ * to the replicas, go into each log and checkpoint, lie in memory and are read back, so the
+ * checksum holds from end to end.
  *
  * Little-endian, a multiple of 8 bytes long, 32 bytes fixed:
  *
@@ -51,7 +52,7 @@ export const versionBytes = 12;
 
 export const expiryBytes = 8;
 export const operationIdBytes = 16;
-/** Of a remainder: checksum and value length of the whole record. */
+/** A remainder keeps the checksum and the value length of the whole record in this many bytes. */
 export const wholeBytes = 8;
 /** A remainder always has an expiry. */
 export const wholeOffset = fixedBytes + expiryBytes;
@@ -94,7 +95,7 @@ export function versionOffset(flags: number): number {
   );
 }
 
-/** The next multiple of 8; in floating point, as lengths may exceed 31 bits. */
+/** Rounds up to a multiple of 8, in floating point because lengths may exceed 31 bits. */
 export function alignUp(bytes: number): number {
   const over = bytes % 8;
   return over === 0 ? bytes : bytes + 8 - over;

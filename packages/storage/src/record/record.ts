@@ -31,22 +31,22 @@ import { copyHeadAt, identityAt, recordHeadBytes } from './remainder.js';
 import { xxh32 } from './xxh32.js';
 
 /**
- * What identifies a record, and says whether it is alive, without its value: stamp, lengths, and a checksum of all the
- * rest. Records whose heads are equal are equal.
+ * A head identifies a record without its value, and says whether it is alive. It has the stamp, the lengths,
+ * and a checksum of all the rest, so records with equal heads are equal.
  */
 export interface RecordHead {
   /** The record itself, or its first `recordHeadBytes`. */
   readonly bytes: Uint8Array;
-  /** Orders the copies of a key. Of a promise it is the ballot. */
+  /** The stamp orders the copies of a key. In a promise it is the ballot. */
   readonly stamp: Version;
   /** @deprecated A head cannot tell the version of a renewed record, and gives its stamp. Use `stamp`. */
   readonly version: Version;
-  /** The record was written again under a newer stamp, and has kept its version. */
+  /** Is true if the record was written again under a newer stamp, and has kept its version. */
   readonly isRenewed: boolean;
   readonly tombstone: boolean;
-  /** Unix milliseconds; 0 = never. */
+  /** The expiry in Unix milliseconds, or 0 for never. */
   readonly expiresAtMs: number;
-  /** It expired, and its value was dropped. A head does not tell. */
+  /** Is true if the record expired and its value was dropped. A bare head does not show that. */
   readonly isRemainder: boolean;
 }
 
@@ -56,31 +56,34 @@ export interface RecordHead {
  * write through them.
  */
 export interface RecordView extends Omit<RecordHead, 'version'> {
-  /** Exactly this record. */
+  /** The bytes of exactly this record. */
   readonly bytes: Uint8Array;
-  /** What clients see. It is the stamp, unless the record is renewed. */
+  /** The version that clients see. It equals the stamp unless the record is renewed. */
   readonly version: Version;
-  /** It is a key's promise, and no copy of the key: it has only `key` and `stamp`. */
+  /** Is true for a promise, which is not a copy of its key and has only `key` and `stamp`. */
   readonly isPromise: boolean;
   readonly key: Uint8Array;
-  /** Empty for a tombstone and a remainder. */
+  /** The value is empty for a tombstone and a remainder. */
   readonly value: Uint8Array;
   /** 16 bytes, if the writer gave one. */
   readonly operationId: Uint8Array | undefined;
   /** XXH32, seed 0, of the key. */
   readonly keyHash: number;
-  /** The next record belongs to the same atomic batch. */
+  /** Is true if the next record belongs to the same atomic batch. */
   readonly batchContinues: boolean;
 }
 
-/** Made for each record that is met, and mostly looked at in part: so what is nobody asks for is not made, `bytes` included. */
+/**
+ * Decodes each field on request, even `bytes`, because a view is made for every record and most
+ * are read only in part.
+ */
 class LazyRecord implements RecordView {
   readonly #within: Uint8Array;
   readonly #start: number;
   readonly #length: number;
   #bytes: Uint8Array | undefined;
 
-  /** Of `within[start, start + length)`. */
+  /** The record lies in `within[start, start + length)`. */
   constructor(within: Uint8Array, start: number, length: number) {
     this.#within = within;
     this.#start = start;
@@ -170,7 +173,7 @@ class LazyRecord implements RecordView {
     return { timestamp, node: readU32(this.#within, this.#start + offset + 8) };
   }
 
-  /** Always a plain Uint8Array, also of a Buffer, whose slice() would share memory where ours copies. */
+  /** Returns a plain Uint8Array even for a Buffer, whose `slice()` would share memory instead of copying. */
   #view(from: number, length: number): Uint8Array {
     return new Uint8Array(this.#within.buffer, this.#within.byteOffset + this.#start + from, length);
   }
@@ -209,7 +212,7 @@ export function readRecords(bytes: Uint8Array): RecordView[] {
   return records;
 }
 
-/** The same of bytes that were verified before: only their lengths are looked at. */
+/** Works like `readRecords` for bytes that are already verified. It reads only their lengths. */
 export function viewRecords(bytes: Uint8Array): RecordView[] {
   const records: RecordView[] = [];
   for (let offset = 0; offset < bytes.length;) {
@@ -221,8 +224,8 @@ export function viewRecords(bytes: Uint8Array): RecordView[] {
 }
 
 /**
- * How many records are laid end to end, by what their lengths say; verifies nothing. What is behind a length that makes no
- * sense counts for one.
+ * Counts records by their lengths, and verifies nothing. Everything after an invalid length
+ * counts as one record.
  */
 export function countRecords(bytes: Uint8Array): number {
   let count = 0;
@@ -249,12 +252,12 @@ export function recordLengthAt(bytes: Uint8Array, offset: number): number | unde
   return total === parts && total <= available ? total : undefined;
 }
 
-/** A view of what is known to be a record. */
+/** Returns a view of a record that is already verified. */
 export function viewRecord(within: Uint8Array, start: number, length: number): RecordView {
   return new LazyRecord(within, start, length);
 }
 
-/** A view of the record's first bytes. The record must be no shorter: its key is not empty. */
+/** Returns the record's head. Its key must not be empty, or the record would be shorter than a head. */
 export function headOf(record: RecordView): RecordHead {
   if (!record.isRemainder) return new LazyRecord(record.bytes, 0, recordHeadBytes);
   const head = new Uint8Array(recordHeadBytes);
@@ -262,19 +265,22 @@ export function headOf(record: RecordView): RecordHead {
   return new LazyRecord(head, 0, recordHeadBytes);
 }
 
-/** What the head at `offset` says it is, unverified. */
+/** Reads the timestamp of the head at `offset`, without verifying it. */
 export function headTimestamp(bytes: Uint8Array, offset: number): number {
   return readU64(bytes, offset + timestampOffset);
 }
 
-/** Writes the record's head there. The record must be no shorter: its key is not empty. */
+/**
+ * Copies the record's head to `offset`. Its key must not be empty, or the record would be
+ * shorter than a head.
+ */
 export function copyHead(record: RecordView, target: Uint8Array, offset: number): void {
   lazy(record).copyHead(target, offset);
 }
 
 /**
- * Whether the head at `offset`, or the record that begins there, is this record's: all of both is the same then. For records that
- * do not expire; what others leave is told by `compareRecords`.
+ * Returns whether the head or record at `offset` has this record's header, in which case the records are
+ * equal. Use `compareRecords` for records that expire, because a remainder has a different header.
  */
 export function headMatches(record: RecordView, bytes: Uint8Array, offset: number): boolean {
   return lazy(record).beginsAt(bytes, offset);
@@ -298,7 +304,10 @@ export function copyRecord(record: RecordView): RecordView {
   return new LazyRecord(bytes, 0, bytes.length);
 }
 
-/** True once the record's expiry has been reached; a tombstone never expires. A remainder has no value to live with. */
+/**
+ * Returns true once the record's expiry has been reached. A tombstone never expires, and a remainder is
+ * always expired.
+ */
 export function isExpired(record: RecordHead, atUnixMs: number): boolean {
   const expiresAtMs = record.expiresAtMs;
   return expiresAtMs !== 0 && (expiresAtMs <= atUnixMs || record.isRemainder);

@@ -19,7 +19,7 @@ export function isRemainderAt(bytes: Uint8Array, record: number): boolean {
   return (bytes[record + flagsOffset]! & remainderFlag) !== 0;
 }
 
-/** Writes the first `recordHeadBytes` of the record; of a remainder, those that the whole record had. */
+/** Copies the record's first `recordHeadBytes`. For a remainder it writes those that the whole record had. */
 export function copyHeadAt(bytes: Uint8Array, record: number, target: Uint8Array, offset: number): void {
   for (let index = 0; index < recordHeadBytes; index += 1) target[offset + index] = bytes[record + index]!;
   if (!isRemainderAt(bytes, record)) return;
@@ -32,7 +32,7 @@ export function copyHeadAt(bytes: Uint8Array, record: number, target: Uint8Array
   writeU32(target, offset + valueLengthOffset, valueBytes);
 }
 
-/** What identifies the record that begins there, whether its value was dropped or not. */
+/** Returns the bytes that identify a record, which are the same whether or not its value was dropped. */
 export function identityAt(bytes: Uint8Array, record: number): Uint8Array {
   const head = new Uint8Array(recordHeadBytes);
   copyHeadAt(bytes, record, head, 0);

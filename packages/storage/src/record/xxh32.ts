@@ -1,2 +1,2 @@
-/** The one hash of the project: of keys, and over records and frames. */
+/** The project's one hash function, for keys and for the checksums of records and frames. */
 export { xxh32 } from '@kv/ring/xxh32';

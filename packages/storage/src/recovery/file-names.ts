@@ -19,10 +19,10 @@ export function joinPath(directory: string, name: string): string {
 
 export type DataFile =
   | { readonly kind: 'log' | 'snapshot'; readonly sequence: number }
-  /** Left by a crash in the middle of making a file. */
+  /** A crash left the file unfinished. */
   | { readonly kind: 'temporary' };
 
-/** Which of our files a name is; undefined for anybody else's. */
+/** Classifies a file name, and returns undefined for a file that is not one of the store's data files. */
 export function dataFileOf(name: string): DataFile | undefined {
   const match = /^(log|snapshot)-(\d{10,15})\.kv(\.tmp)?$/.exec(name);
   if (match === null) return name === manifestName + temporarySuffix ? { kind: 'temporary' } : undefined;

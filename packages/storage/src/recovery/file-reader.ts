@@ -2,10 +2,13 @@ import type { RecordMemory, RecoverySegment } from '../memory/record-memory.js';
 import type { ReadableFile } from '../ports.js';
 import { readFully } from './read-fully.js';
 
-/** Bytes read at a time: as far as records may begin within one segment. */
+/** The reader loads this many bytes at a time, which is as far into a segment as records may begin. */
 const chunkBytesMax = 16 * 1024 * 1024;
 
-/** In front of what is read ahead, for the record that the chunk before it ends within; grows with the records met. */
+/**
+ * A chunk that is read ahead has this much room in front, for the record that the previous chunk cuts off.
+ * The room grows with the records' size.
+ */
 const headroomBytesMin = 4 * 1024;
 const headroomBytesMax = 1024 * 1024;
 
@@ -15,7 +18,7 @@ export type ReaderMemory = Pick<RecordMemory, 'reserve' | 'seal'>;
  * Reads files from their beginning to their end, straight into the memory where their records will stay. While one
  * chunk is looked at, the next is being read. A record that lies across the boundary is the only thing ever copied.
  *
- * Small files share a segment, as there are only so many segments.
+ * Small files share a segment, because the number of segments is limited.
  */
 export class FileReader {
   readonly #memory: ReaderMemory;
@@ -24,7 +27,7 @@ export class FileReader {
   #segment: RecoverySegment | undefined;
   /** File position at which the segment would begin; negative if the file begins within it. */
   #base = 0;
-  /** What is loaded: a range of file positions. */
+  /** The range of file positions that is loaded. */
   #start = 0;
   #end = 0;
   #ahead: Ahead | undefined;
@@ -56,7 +59,7 @@ export class FileReader {
     this.#file = file;
     this.#fileBytes = fileBytes;
     this.#start = this.#end = 0;
-    // Not `-usedBytes`: that may be -0, which is no small integer for V8, nor is what is counted from it.
+    // `-usedBytes` could be -0, which V8 does not treat as a small integer, nor anything computed from it.
     this.#base = 0 - usedBytes;
     if (fileBytes > 0) await this.#load(0, Math.min(fileBytes, chunkBytesMax));
   }
@@ -65,13 +68,13 @@ export class FileReader {
     return position >= this.#start && position + bytes <= this.#end;
   }
 
-  /** Has these bytes of the file, which must exist, lie in `segment` in one piece. */
+  /** Loads these bytes of the file, which must exist, into `segment` in one piece. */
   async need(position: number, bytes: number): Promise<void> {
     if (this.has(position, bytes)) return;
     this.#headroom = Math.min(Math.max(this.#headroom, 2 * alignUp(bytes)), headroomBytesMax);
     if (await this.#useAhead(position, bytes)) return;
     await this.#dropAhead();
-    // Behind it there may be other files' bytes, but what comes now is larger than what is left.
+    // Force a new segment: the rest of this one is too small, and may hold bytes of other files.
     this.#base = position - (this.#segment?.bytes.length ?? 0);
     await this.#load(position, Math.max(bytes, Math.min(this.#fileBytes - position, chunkBytesMax)));
   }
@@ -83,7 +86,7 @@ export class FileReader {
     return copy;
   }
 
-  /** No more is read. */
+  /** Stops reading and seals the segments. */
   async finish(): Promise<void> {
     await this.#dropAhead();
     this.#retire();
@@ -93,7 +96,7 @@ export class FileReader {
   async #load(position: number, bytes: number): Promise<void> {
     if (this.#segment === undefined || position - this.#base + bytes > this.#segment.bytes.length) {
       this.#retire();
-      // Twice as much each time, so that many small files take few segments.
+      // Double the size each time, so that many small files take few segments.
       this.#segment = this.#memory.reserve(Math.max(bytes, Math.min(this.#totalBytes, chunkBytesMax)));
       this.#base = position;
     }
@@ -111,7 +114,7 @@ export class FileReader {
     const segment = this.#memory.reserve(this.#headroom + bytes);
     const into = segment.bytes.subarray(this.#headroom, this.#headroom + bytes);
     const done = readFully(this.#file, into, this.#end);
-    // Whoever needs it will see the error; nobody may.
+    // The chunk may never be needed. If it is, its reader sees the error.
     done.catch(() => undefined);
     this.#ahead = { segment, headroom: this.#headroom, start: this.#end, end: this.#end + bytes, done };
   }
@@ -153,9 +156,9 @@ export class FileReader {
 
 interface Ahead {
   readonly segment: RecoverySegment;
-  /** Bytes in front of what is read. */
+  /** The number of free bytes in front of the chunk. */
   readonly headroom: number;
-  /** What is being read: a range of file positions. */
+  /** The range of file positions that is being read. */
   readonly start: number;
   readonly end: number;
   readonly done: Promise<void>;

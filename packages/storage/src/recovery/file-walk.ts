@@ -97,7 +97,7 @@ export class FileWalk {
   }
 }
 
-/** @returns what is wrong with a file that ends before this batch; undefined: nothing */
+/** Returns the damage of a file that ends before batch `next`, or undefined if it may end there. */
 function endBefore(
   next: number | undefined,
   { syncedThrough }: LogEnd,

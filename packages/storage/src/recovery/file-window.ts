@@ -1,7 +1,7 @@
 import type { ReadableFile } from '../ports.js';
 import { readFully } from './read-fully.js';
 
-/** As much as is looked at between two turns of the event loop. */
+/** This much is examined in one turn of the event loop. */
 const windowBytes = 256 * 1024;
 
 /** Looks at a file piece by piece, so that a long one takes no more memory than a short one. */
@@ -24,7 +24,7 @@ export class FileWindow {
     return position >= this.#start && position + length <= this.#end ? position - this.#start : -1;
   }
 
-  /** Has the file from `position` on in `bytes`. @returns 0, where it begins */
+  /** Loads the file from `position` on into `bytes`. Returns the offset of that position, which is 0. */
   async load(position: number): Promise<number> {
     const length = Math.min(this.bytes.length, this.fileBytes - position);
     this.#start = this.#end = position;

@@ -13,8 +13,8 @@ export interface LogEndTask {
 }
 
 /**
- * Where a log that the manifest names ends. The one after it says so, or, of the newest, the manifest, if a run closed in
- * order. After a crash the file has to be searched.
+ * Finds the end of a log that the manifest names. The next log records it, and for the newest log the
+ * manifest does if the run closed cleanly. After a crash the file has to be searched.
  */
 export async function logEndOf(task: LogEndTask, sequence: number): Promise<LogEnd> {
   const { fileSystem, timers, directory, manifest } = task;
@@ -26,18 +26,18 @@ export async function logEndOf(task: LogEndTask, sequence: number): Promise<LogE
     withFile(fileSystem, joinPath(directory, logName(of)), read).catch(undefinedIfUnreadable);
   if (sequence < logLast) {
     const next = await reading(sequence + 1, headerOf);
-    // What is behind that is there anew, or on its way: nobody depends on it, and it may be read.
+    // Later batches were or will be written again, so nothing depends on them, but they may be read.
     return next === undefined ? syncedWhole : { lastBatch: Infinity, syncedThrough: next.continuesAfter };
   }
   if (closed?.log === sequence) return { lastBatch: closed.lastBatch, syncedThrough: closed.lastBatch };
-  // Closed by a version that did not note where the log ended.
+  // The log was closed by a version that did not record its end.
   if (running === null) return syncedWhole;
   const search = (file: ReadableFile, fileBytes: number): Promise<LogEnd> =>
     searchLogEnd(file, { fileBytes, partitions, timers });
   return (await reading(sequence, search)) ?? unknownEnd;
 }
 
-/** Whoever reads the file for its records will tell. */
+/** Ignores an unreadable file, which is reported when its records are read. */
 function undefinedIfUnreadable(error: unknown): undefined {
   if (unreadableReason(error) === undefined) throw error;
   return undefined;

@@ -1,13 +1,16 @@
-/** Which batches of a log file count, and which of them must be there. */
+/** Says which batches of a log file count, and which of them must be there. */
 export interface LogEnd {
-  /** What is behind this batch does not count: it was never synced. Infinity: every whole batch counts. */
+  /**
+   * Batches after this one do not count, because they were never synced. With Infinity every
+   * whole batch counts.
+   */
   readonly lastBatch: number;
-  /** Batches up to this one were on stable storage. Infinity: whatever is there. */
+  /** Batches up to this one were on stable storage. Infinity means all that are in the file. */
   readonly syncedThrough: number;
 }
 
-/** Nothing is known but what the file itself says. */
+/** This end is used if nothing is known beyond what the file itself says. */
 export const unknownEnd: LogEnd = { lastBatch: Infinity, syncedThrough: 0 };
 
-/** It was synced as a whole, but nobody knows how long it was. */
+/** The whole file was synced, but its length is unknown. */
 export const syncedWhole: LogEnd = { lastBatch: Infinity, syncedThrough: Infinity };

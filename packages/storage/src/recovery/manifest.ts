@@ -21,7 +21,7 @@ import { xxh32 } from '../record/xxh32.js';
  */
 export interface Manifest extends PurgeFloors {
   readonly partitions: number;
-  /** Written with tombstones kept; a directory that let some go must never replicate. */
+  /** Is true if tombstones were kept. A directory that has dropped some must never replicate. */
   readonly retainTombstones: boolean;
   /** Sequence of the current checkpoint, 0 = none. */
   readonly snapshot: number;
@@ -31,11 +31,14 @@ export interface Manifest extends PurgeFloors {
   readonly logLast: number;
   /** Sequence of the first batch in `logFirst`. */
   readonly batchFirst: number;
-  /** The clock's, as of the last replacement; the log may know a larger one. */
+  /** The clock's ceiling when the manifest was last replaced. The log may have a larger one. */
   readonly ceiling: Timestamp;
-  /** Likewise: of records that may be gone from the files since. */
+  /**
+   * The newest timestamp when the manifest was last replaced, which covers records that have
+   * since left the files.
+   */
   readonly newestTimestamp: Timestamp;
-  /** 1 for a new directory, the next odd number after each loss. */
+  /** The incarnation is 1 for a new directory, and the next odd number after each loss. */
   readonly incarnation: number;
   /** Partitions that may have lost acknowledged records. */
   readonly suspect: readonly number[];
@@ -43,17 +46,17 @@ export interface Manifest extends PurgeFloors {
   readonly quarantine: readonly string[];
   /** The run that has the directory open; null after one that synced everything and closed. */
   readonly running: Run | null;
-  /** Where the newest log ended when a run closed in order. Of another log than `logLast` it says nothing. */
+  /** The end of the newest log when a run closed cleanly. It is ignored unless it is about `logLast`. */
   readonly closed?: ClosedLog | undefined;
   /** The files may hold promises and renewed records. It raises the format version, so that older programs stay away. */
   readonly updates?: true | undefined;
 }
 
-/** Of a replica (protocol rule 18). Absent = 0. */
+/** The purge floors of a replica (protocol rule 18). An absent floor is 0. */
 export interface PurgeFloors {
-  /** Of the newest round that was entered. */
+  /** The floor of the newest round that was entered. */
   readonly purgeFloor?: Timestamp | undefined;
-  /** Index = partition: what was deleted, or had expired, before this time is gone. */
+  /** Holds a time for each partition. What was deleted, or had expired, before that time is gone. */
   readonly purgedBelow?: readonly Timestamp[] | undefined;
 }
 
@@ -65,7 +68,7 @@ export interface ClosedLog {
 
 export interface Run {
   readonly durability: Durability;
-  /** Which boot of the machine it runs in; empty if that cannot be told. */
+  /** The id of the machine's boot, or an empty string if it is unknown. */
   readonly boot: string;
 }
 
@@ -157,7 +160,7 @@ function formatVersionOf({ updates }: Manifest): number {
   return updates === true ? formatVersions.withUpdates : formatVersions.plain;
 }
 
-/** Whether the records depend on the file. */
+/** Returns whether recovery needs this file. */
 export function inChain({ snapshot, logFirst }: Manifest, name: string): boolean {
   const file = dataFileOf(name);
   if (file === undefined || file.kind === 'temporary') return false;
@@ -166,7 +169,10 @@ export function inChain({ snapshot, logFirst }: Manifest, name: string): boolean
 
 export interface ManifestFile {
   readonly current: Manifest;
-  /** That of `current`, which is another object, at times of another shape, after each change: this is read for every message. */
+  /**
+   * A copy of `current.incarnation` that is cheap to read for every message. `current` may change its shape
+   * with each update.
+   */
   readonly incarnation: number;
   /**
    * Durably changes some fields. Changes are made one after the other, each to what the one before left; one that fails
@@ -235,7 +241,10 @@ function notOurs(path: string): KvError {
   );
 }
 
-/** Bits flipped in the name, or in what ends it: whoever reads of another program would give up data that is theirs. */
+/**
+ * Recognizes a manifest with flipped bits in its format name. If the error blamed another program, users
+ * might give up data that is theirs.
+ */
 function isNearlyOurs(text: string): boolean {
   const wrong = Array.from(formatName).filter((character, index) => text[index] !== character).length;
   return wrong <= 2;

@@ -8,8 +8,8 @@ import {
 } from '../log/frame.js';
 
 /**
- * A header is small, so one flipped bit in it is found by flipping each back: with the right one, checksum and content agree
- * again. What lies behind it can then be read; that it was damaged is told all the same.
+ * A header is small, so one flipped bit in it is found by flipping each back: with the right one, checksum
+ * and content agree again. What lies behind it can then be read; that it was damaged is still reported.
  *
  * @param expected the sequence that the batch must have, if that is known
  */

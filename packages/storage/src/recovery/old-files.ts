@@ -4,7 +4,7 @@ import { fileErrorCode } from '../system/file-errors.js';
 import { dataFileOf, joinPath } from './file-names.js';
 import { inChain, type Manifest } from './manifest.js';
 
-/** Removes what the manifest no longer counts on; sets aside what was damaged, for whoever wants to look at it. */
+/** Removes the files that the manifest no longer counts on. Damaged ones are set aside for inspection. */
 export async function releaseOldFiles(
   { fileSystem, directory }: Pick<FilePlace, 'fileSystem' | 'directory'>,
   manifest: Manifest,
@@ -27,7 +27,7 @@ export async function releaseOldFiles(
   await fileSystem.syncDirectory(directory);
 }
 
-/** What a crash left half made; nothing ever depended on it. */
+/** Removes the files that a crash left unfinished. Nothing ever depended on them. */
 export async function removeTemporaries(
   { fileSystem, directory }: Pick<FilePlace, 'fileSystem' | 'directory'>,
   names: readonly string[],
@@ -39,8 +39,9 @@ export async function removeTemporaries(
 }
 
 /**
- * Log files that the manifest does not name yet hold nothing acknowledged. They leave their names, which the log will
- * need: a directory of that name would end it, as no file can be renamed over it. Kept, as only their owner knows.
+ * Renames log files that the manifest does not name yet, which hold nothing acknowledged. The log will need
+ * their names, and would fail if a directory had one, since no file can be renamed over it. They are kept,
+ * because only their owner knows whether they matter.
  */
 export async function setStraysAside(
   { fileSystem, directory }: Pick<FilePlace, 'fileSystem' | 'directory'>,

@@ -31,12 +31,15 @@ export interface EngineFiles {
   readonly floors: StoredFloors;
   readonly updates: UpdatesMark;
   readonly recovery: RecoveryReport;
-  /** Files with damage are still part of what the next opening reads: a checkpoint takes their place. */
+  /** Is true while the next opening would still read damaged files. A checkpoint replaces them. */
   readonly damaged: boolean;
   readonly manifest: ManifestFile;
   /** See `StorageEngine.backup`. `beforeSlice` throws to give up. */
   backup(directory: string, beforeSlice: () => void): Promise<void>;
-  /** After the log was closed: notes that nothing is in the system's cache only, and gives the directory free. */
+  /**
+   * Call this after the log is closed. It records in the manifest that everything is synced, if so, and
+   * unlocks the directory.
+   */
   release(outcome: { readonly synced: boolean }): Promise<void>;
 }
 
@@ -77,11 +80,11 @@ export async function openFiles(
       tell(logger, directory, found);
       const loss = lossOf(manifest, found, floors);
       const onFatal = (error: Error): void => {
-        // While opening, it is the opening that fails.
+        // A failure during opening is reported by the opening itself.
         if (opened) ports.onFatal?.(error);
       };
       const files = assemble(options, { ...ports, onFatal }, { manifest, found, loss, into });
-      // A damaged chain may be missed less with the one before it at hand.
+      // If the chain is damaged, keep the older files, which may make up for some of the loss.
       if (found.damage.partitions.size > 0) await loss.note().catch(unlessFull);
       else await releaseOldFiles({ fileSystem, directory }, manifest.current, names).catch(unlessFull);
       await writeAgain(files.log, into.memory);
@@ -110,7 +113,7 @@ export async function openFiles(
         try {
           if (synced) await files.logFiles.noteEnd();
         } catch (error) {
-          // Nothing is lost by that: what was written is on stable storage.
+          // This failure loses nothing, because all writes are on stable storage.
           logger?.warn(
             { err: error },
             'where the log ends could not be noted: the next opening searches for it',
@@ -176,8 +179,9 @@ function assemble(
 }
 
 /**
- * Damage may have hit a tombstone, and bared the value before it. So a damaged partition has purged nothing: when it is rebuilt,
- * copies that did purge replace its old records (protocol rule 18).
+ * Resets the floors of damaged partitions, because damage may have destroyed a tombstone and exposed the
+ * value before it. When such a partition is rebuilt, replicas that did purge replace its old records
+ * (protocol rule 18).
  */
 function floorsAfter({ damage }: Replayed, { purgeFloor, purgedBelow }: PurgeFloors): PurgeFloors {
   const left = purgedBelow?.map((below, partition) =>
@@ -188,7 +192,10 @@ function floorsAfter({ damage }: Replayed, { purgeFloor, purgedBelow }: PurgeFlo
 }
 
 interface Loss {
-  /** Durable when it resolves. Does nothing after that: it would bring back marks that were taken away since. */
+  /**
+   * Records the loss durably. Later calls do nothing, because they would restore marks that
+   * have been cleared since.
+   */
   note(): Promise<void>;
 }
 
@@ -218,21 +225,24 @@ function lossOf(
   };
 }
 
-/** What was found beyond the last sync goes to a new file before it is told to anybody, if there is room for it. */
+/**
+ * Writes the records that were found after the last sync to a new file before anybody sees
+ * them, if there is room.
+ */
 async function writeAgain(log: WriteAheadLog, memory: RecordMemory): Promise<void> {
   if (memory.untakenBytes === 0) return;
   try {
     await log.sync();
   } catch (error) {
     if (isKvError(error) && error.code === 'disk-full') return;
-    // What the system said, rather than that nothing is acknowledged any more.
+    // Throw the system's own error, which says more than that the log has failed.
     throw isKvError(error) && isSystemError(error.cause) ? error.cause : error;
   }
 }
 
 /**
- * What ended the last run, if it may have taken what the operating system had not written yet. A single copy has to live
- * with that: it was told what its durability means.
+ * Describes the machine crash that ended the last run, if it may have lost unsynced writes. A store that is
+ * the only copy has to accept that loss, which its durability level allows.
  */
 function crashOfTheMachine(
   { current: { running } }: ManifestFile,

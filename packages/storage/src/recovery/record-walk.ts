@@ -9,19 +9,22 @@ import type { FileVisitor } from './file-visitor.js';
 import { salvage } from './salvage.js';
 
 /**
- * Work between two turns of the event loop: bytes verified, and for each record the cost of so many. A quarter of a
- * millisecond, as the first slices of a process are of code that is not compiled yet, and take ten times as long.
+ * The work in one turn of the event loop, in verified bytes; each record adds `recordCostBytes`. It takes
+ * only a quarter of a millisecond, because the first slices run uncompiled code that is ten times slower.
  */
 const sliceBytes = 512 * 1024;
 const recordCostBytes = 512;
 
-/** Salvaged records are copied into segments of at most so many bytes. */
+/** Salvaged records are copied into segments of at most this many bytes. */
 const salvageBytesMax = 4 * 1024 * 1024;
 
-/** One step of tidying up, at most so many bytes. A log may be mostly of what it superseded itself. @returns whether there was any */
+/**
+ * Cleans at most `bytesMax` bytes of memory, and returns whether there was anything to clean. A log may
+ * consist mostly of superseded records.
+ */
 export type Tidy = (bytesMax: number) => boolean;
 
-/** Tidied up for each byte that was read, if need be: so that what is superseded does not gather. */
+/** Up to this many bytes are cleaned for each byte read, so that superseded records do not pile up. */
 const tidiedPerByte = 2;
 const tidySliceBytes = 1024 * 1024;
 
@@ -44,7 +47,10 @@ export interface BatchReading {
   before: number;
 }
 
-/** Reads the records of batches, in slices between which others have their turn; of damaged ones, what can be had. */
+/**
+ * Reads the records of batches in slices that yield to the event loop, and salvages what it can
+ * of damaged batches.
+ */
 export class RecordWalk {
   readonly #reader: FileReader;
   readonly #memory: ReaderMemory;
@@ -114,7 +120,7 @@ export class RecordWalk {
     } while (!this.readLoaded(reading, visitor));
   }
 
-  /** Of a batch whose header was damaged, too. */
+  /** Salvages a batch whose header was damaged and had to be mended. */
   salvageWhole(reading: BatchReading, visitor: FileVisitor): Promise<void> {
     return this.#salvage(reading, { mended: true }, visitor);
   }
@@ -132,7 +138,9 @@ export class RecordWalk {
     reading.before = reading.records;
   }
 
-  /** @returns undefined if no record can begin so */
+  /**
+   * Returns the number of bytes to load for the next record, or undefined if no valid record can begin here.
+   */
   #bytesOfRecord({ position, end }: BatchReading): number | undefined {
     const { segment, base } = this.#reader;
     const left = end - position;
@@ -148,7 +156,7 @@ export class RecordWalk {
     return this.#inTurns(segment.verifyInSlices(position - base, Math.min(end, loaded) - base));
   }
 
-  /** What can be had of a damaged batch, from the atomic batch on that is being read. */
+  /** Salvages the rest of a damaged batch, from the start of the current atomic batch. */
   async #salvage(
     reading: BatchReading,
     { mended }: { readonly mended: boolean },
@@ -171,7 +179,7 @@ export class RecordWalk {
         ? `the header of batch ${batch.sequence} is damaged, with`
         : `batch ${batch.sequence} lost`;
       const reason = `${what} records of partitions ${[...lost].join(', ')}`;
-      // Of a batch without records, who knows what else is wrong.
+      // If no partition can be named, as in a batch without records, any of them may be affected.
       visitor.damage({
         batch: batch.sequence,
         position,
@@ -216,7 +224,7 @@ export class RecordWalk {
     if (this.#budget <= 0) await this.#nextTurn();
   }
 
-  /** Others have their turn between two steps. */
+  /** Runs the steps, and yields to the event loop between them. */
   async #inTurns<Result>(steps: Generator<undefined, Result>): Promise<Result> {
     for (;;) {
       const step = steps.next();

@@ -22,7 +22,7 @@ export interface ReplayTask {
   readonly directory: string;
   readonly manifest: Manifest;
   readonly memory: Pick<RecordMemory, 'reserve' | 'adopt' | 'seal' | 'expect' | 'fetchAhead'>;
-  /** Takes a verified record in as if it had just been applied: nobody knows whether it is on the disk. */
+  /** Applies a verified record as if it were new, because it is unknown whether it has reached the disk. */
   readonly append: (segment: RecoverySegment, offset: number, length: number) => void;
   readonly tidy?: Tidy;
 }
@@ -32,9 +32,9 @@ export interface Replayed {
   /** Names of files in which damage was found. */
   readonly damagedFiles: ReadonlySet<string>;
   readonly ceiling: Timestamp;
-  /** Records read. */
+  /** The number of records that were read. */
   readonly records: number;
-  /** Of an incomplete last batch. */
+  /** The size of an incomplete last batch. */
   readonly cutBytes: number;
   readonly checkpointBytes: number;
   /** Bytes of whole batches in each log file, by sequence. */
@@ -43,7 +43,7 @@ export interface Replayed {
   readonly lastBatch: number;
   /** Batches up to this one are on stable storage; what came after it was given to `append`. */
   readonly syncedThrough: number;
-  /** Undefined if there is none, or something is wrong with it. */
+  /** The newest log is undefined if there is none or it is damaged. */
   readonly newestLog: FoundLog | undefined;
 }
 
@@ -118,7 +118,7 @@ class Replay {
     const name = logName(sequence);
     const logEnd = await logEndOf(this.#task, sequence);
     const isNewest = sequence === manifest.logLast;
-    // What is wrong behind the point from which a later file began anew is nobody's loss.
+    // Damage after the point from which a later file repeats the batches loses nothing.
     const neededThrough = isNewest ? Infinity : logEnd.syncedThrough;
     let durable = true;
     const walked = await this.#read(name, logEnd, {

@@ -15,25 +15,31 @@ import {
 import { xxh32 } from '../record/xxh32.js';
 
 export interface Salvaged {
-  /** Where the intact records lie: offset, length, offset, length … */
+  /** The intact records, as pairs of offset and length. */
   readonly intact: readonly number[];
-  /** Records met, intact or not. */
+  /** The number of records that were found, intact or not. */
   readonly records: number;
   /** Partitions that lost a record, or whose record belongs to an atomic batch that did. */
   readonly damaged: ReadonlySet<number>;
-  /** Partitions of all records that could be told. */
+  /** The partitions of all records that could be identified. */
   readonly met: ReadonlySet<number>;
-  /** Some bytes could be attributed to no partition: a record of any of them may be lost. */
+  /**
+   * Is true if some bytes could not be attributed to a partition, so that any partition may
+   * have lost a record.
+   */
   readonly unattributed: boolean;
 }
 
-/** Lets others have their turn at each step, and has the result at its end. */
+/**
+ * A computation that yields between its slices, so that other work can run, and returns the
+ * result at its end.
+ */
 export type Slices<Result> = Generator<undefined, Result>;
 
 /**
  * Reads records laid end to end, some of which are damaged, and makes out what was lost, in slices.
  *
- * @param bytes the caller's own, from the beginning of their buffer: they are changed and changed back
+ * @param bytes a private copy that starts at the beginning of its buffer; it is changed temporarily
  */
 export function* salvage(
   bytes: Uint8Array,
@@ -45,7 +51,7 @@ export function* salvage(
   const met = new Set<number>();
   let unattributed = false;
   let count = 0;
-  // Of the atomic batch being walked: the partitions met, and whether one of its records is lost.
+  // Track the partitions of the current atomic batch, and whether one of its records is lost.
   let group: number[] = [];
   let torn = false;
   for (let offset = 0; offset < bytes.length; count += 1) {
@@ -72,25 +78,25 @@ export function* salvage(
 
 /** What is known of a record, though it is not intact. */
 interface Diagnosis {
-  /** Undefined: nobody knows where the next record begins. */
+  /** The length is undefined if it is unknown where the next record begins. */
   readonly length: number | undefined;
-  /** Undefined: nobody knows whose it was. */
+  /** The hash is undefined if the record's key is unknown. */
   readonly keyHash: number | undefined;
   readonly continues: boolean;
 }
 
-/** Bytes hashed in the search for one bit: beyond it the record counts as unknown. */
+/** The search for a flipped bit gives up after hashing this many bytes, and the record counts as unknown. */
 const searchBytesMax = 64 * 1024 * 1024;
 
 /**
- * Many things in a record can be told in two ways: its length (total; sum of the parts), its key (bytes; hash), all of it
- * (bytes; checksum). Damage that leaves the two in agreement does not happen by chance. One flipped bit is found by
- * flipping it back: only then does everything agree.
+ * Many things in a record are stored in two ways: its length (total; sum of the parts), its key (bytes;
+ * hash), all of it (bytes; checksum). Damage that leaves the two in agreement does not happen by chance. One
+ * flipped bit is found by flipping it back: only then does everything agree.
  */
 class DamagedRecords {
   readonly #bytes: Uint8Array;
   readonly #words: Int32Array;
-  /** Bytes that may be hashed until others have their turn. */
+  /** The number of bytes that may still be hashed before the next yield. */
   #left = hashSliceBytes;
 
   constructor(bytes: Uint8Array) {
@@ -126,7 +132,10 @@ class DamagedRecords {
     return { length: length ?? (yield* this.#likelyLength(offset)), keyHash: undefined, continues: false };
   }
 
-  /** The flag has no second way to be told, but if it is the one bit that is wrong, then all is right without it. */
+  /**
+   * The flag is not stored twice. But if it is the one wrong bit, the record verifies once it
+   * is flipped back.
+   */
   *#continues(offset: number): Slices<boolean> {
     const bytes = this.#bytes;
     const at = offset + flagsOffset;
@@ -154,7 +163,7 @@ class DamagedRecords {
       for (let bit = 1; bit < 256; bit <<= 1) {
         bytes[at]! ^= bit;
         const claimed = recordLengthAt(bytes, offset);
-        // The key is short, and tells of nearly all bits that they are not the one.
+        // Check the short key first, which rules out nearly all bits cheaply.
         const agrees = claimed !== undefined && this.#keyAgrees(offset, claimed);
         const length = agrees ? yield* this.verify(offset) : 0;
         const found = length === 0 ? undefined : this.identify(offset, length);
@@ -170,7 +179,10 @@ class DamagedRecords {
     return undefined;
   }
 
-  /** Of the two lengths that disagree, the one behind which an intact record begins, or the bytes end. */
+  /**
+   * Chooses between two lengths that disagree: the right one leads to an intact record or to
+   * the end of the bytes.
+   */
   *#likelyLength(offset: number): Slices<number | undefined> {
     const bytes = this.#bytes;
     const available = bytes.length - offset;
@@ -188,7 +200,7 @@ class DamagedRecords {
     return undefined;
   }
 
-  /** @returns whether others should have their turn, after so many bytes more were hashed */
+  /** Counts hashed bytes, and returns whether it is time to yield. */
   #isLate(bytes: number): boolean {
     this.#left -= bytes;
     if (this.#left >= 0) return false;

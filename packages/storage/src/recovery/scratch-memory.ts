@@ -2,7 +2,7 @@ import type { RecoverySegment } from '../memory/record-memory.js';
 import { allocateMemory, Segment } from '../memory/segment.js';
 import type { ReaderMemory } from './file-reader.js';
 
-/** Memory to look at records in, and throw away. */
+/** Provides temporary memory for examining records. */
 export function scratchMemory(): ReaderMemory {
   return {
     reserve: (bytes) => new Segment(1, allocateMemory(bytes), 'recovering'),
@@ -10,7 +10,10 @@ export function scratchMemory(): ReaderMemory {
   };
 }
 
-/** The same for a reader that keeps no record. Fresh memory for every chunk makes V8 collect the whole heap again and again. */
+/**
+ * Works like `scratchMemory` but reuses segments, for a reader that keeps no record. Fresh memory for every
+ * chunk would make V8 collect the whole heap again and again.
+ */
 export function recycledMemory(): ReaderMemory {
   const fresh = scratchMemory();
   let spare: RecoverySegment | undefined;

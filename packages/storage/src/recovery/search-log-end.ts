@@ -25,10 +25,11 @@ export interface LogEndSearchOptions {
 /**
  * Finds where a log ends that nobody closed.
  *
- * A power failure may leave what was not synced at its full length, with zeros for each sector that did not arrive, as file
- * systems may note a file's new size before its content is written. So a batch that no header calls synced, and that is
- * damaged and has a sector of zeros, is where the log ends: all before it is there, and nothing from there on was
- * acknowledged as synced. Every other fault is damage: whoever reads the records will tell.
+ * A power failure may leave what was not synced at its full length, with zeros for each sector that did not
+ * arrive, as file systems may note a file's new size before its content is written. So a batch that no header
+ * calls synced, and that is damaged and has a sector of zeros, is where the log ends: all before it is there,
+ * and nothing from there on was acknowledged as synced. Every other fault is damage: it is reported when the
+ * records are read.
  */
 export async function searchLogEnd(file: ReadableFile, options: LogEndSearchOptions): Promise<LogEnd> {
   const header = await headerOf(file, options.fileBytes);
@@ -53,7 +54,7 @@ export async function searchLogEnd(file: ReadableFile, options: LogEndSearchOpti
   return { lastBatch: lacksHeader ? next - 1 : Infinity, syncedThrough };
 }
 
-/** @returns undefined if it cannot be told, or is of another format */
+/** @returns undefined if the header is unreadable or has another format */
 export async function headerOf(file: ReadableFile, fileBytes: number): Promise<FileHeader | undefined> {
   if (fileBytes < fileHeaderBytes) return undefined;
   const bytes = new Uint8Array(fileHeaderBytes);
@@ -65,9 +66,9 @@ export async function headerOf(file: ReadableFile, fileBytes: number): Promise<F
 interface Headers {
   /** Where each batch begins, for as far as one header leads to the next. */
   readonly positions: readonly number[];
-  /** Of the last of them. */
+  /** The position after the last of these batches. */
   readonly end: number;
-  /** What follows should be a header, and is none. */
+  /** Is true if the bytes at `end` should be a header, but are not. */
   readonly broken: boolean;
   /** Newest batch that one of the headers calls synced. */
   readonly synced: number;
@@ -112,7 +113,7 @@ interface Place {
   readonly end: number;
 }
 
-/** The part of it that lies in some sector is all zeros. */
+/** Returns whether the range's part of any sector is all zeros. */
 async function hasZeroSector(window: FileWindow, { start, end }: Place): Promise<boolean> {
   for (let position = start; position < end;) {
     const next = Math.min(end, (Math.floor(position / sectorBytes) + 1) * sectorBytes);
@@ -129,7 +130,7 @@ function isZero(bytes: Uint8Array, start: number, end: number): boolean {
   return true;
 }
 
-/** All records of the batch are: a value may have sectors of zeros by itself. */
+/** Verifies all records of the batch. That is needed because a value may itself contain sectors of zeros. */
 async function isIntact(
   window: FileWindow,
   { start, end, sequence }: Place & { readonly sequence: number },

@@ -1,14 +1,14 @@
 import type { Manifest, ManifestFile } from './manifest.js';
 
-/** Which partitions may have lost acknowledged records, and which incarnation of the directory this is. */
+/** Tracks the partitions that may have lost acknowledged records, and the incarnation of the directory. */
 export interface SuspectMarks {
   readonly partitions: ReadonlySet<number>;
   readonly incarnation: number;
-  /** Takes effect at once, and is durable when it resolves. */
+  /** Marks the partitions at once, and resolves when the marks are durable. */
   mark(partitions: readonly number[]): Promise<void>;
-  /** @returns what clears durably, but not what was marked after this call */
+  /** Returns a function that durably clears the marks, except those that were set after this call. */
   clear(partitions: readonly number[]): () => Promise<void>;
-  /** Marks everything. */
+  /** Begins the incarnation, and marks all partitions. */
   begin(incarnation: number): Promise<void>;
 }
 
@@ -18,8 +18,8 @@ export function nextIncarnation(incarnation: number): number {
 }
 
 /**
- * @param manifest absent for an engine that keeps nothing
- * @param found marked, and perhaps not durably yet
+ * @param manifest is absent for an engine without files
+ * @param found the partitions that recovery found damaged, whose marks may not be durable yet
  */
 export function createSuspectMarks(
   { partitions }: { readonly partitions: number },

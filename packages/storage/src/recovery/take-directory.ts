@@ -16,7 +16,7 @@ import { removeTemporaries, setStraysAside } from './old-files.js';
 export interface TakenDirectory {
   readonly lock: DirectoryLock;
   readonly manifest: ManifestFile;
-  /** What was there. */
+  /** The names that the directory held before opening changed it. */
   readonly names: readonly string[];
 }
 
@@ -66,7 +66,7 @@ export async function naming<Result>(doing: string, task: () => Promise<Result>)
   }
 }
 
-/** A full disk prevents writing, not opening. */
+/** Rethrows any error but a full disk, which prevents writing but not opening. */
 export function unlessFull(error: unknown): void {
   if (!isDiskFull(error)) throw error;
 }

@@ -7,7 +7,7 @@ export class UpdatesMark {
   #areAllowed: boolean;
   #allowing: Promise<void> | undefined;
 
-  /** @param manifest absent for an engine that keeps nothing */
+  /** @param manifest is absent for an engine without files */
   constructor(manifest?: ManifestFile) {
     this.#manifest = manifest;
     this.#areAllowed = manifest?.current.updates === true;
@@ -17,7 +17,7 @@ export class UpdatesMark {
     return this.#areAllowed;
   }
 
-  /** Durable when it resolves. After a failure the next call tries again. */
+  /** Allows updates, and resolves when that is durable. After a failure the next call tries again. */
   allow(): Promise<void> {
     if (this.#areAllowed) return Promise.resolve();
     this.#allowing ??= naming('cannot write the manifest', async () => {

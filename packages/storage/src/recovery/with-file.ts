@@ -1,7 +1,7 @@
 import type { FileSystem, ReadableFile } from '../ports.js';
 import { fileErrorCode } from '../system/file-errors.js';
 
-/** Has a file open for as long as the task takes. */
+/** Keeps a file open while the task runs. */
 export async function withFile<Result>(
   fileSystem: Pick<FileSystem, 'openForRead'>,
   path: string,
@@ -11,7 +11,7 @@ export async function withFile<Result>(
   try {
     return await task(file, await file.size());
   } finally {
-    // Nothing was written: that the handle does not close cleanly changes nothing.
+    // Nothing was written, so a failure to close the file does not matter.
     await file.close().catch(() => undefined);
   }
 }

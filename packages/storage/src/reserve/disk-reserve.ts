@@ -11,9 +11,9 @@ import { isDiskFull } from '../system/file-errors.js';
 import { pieceBytes, ReserveFiles } from './reserve-files.js';
 
 export interface DiskReserveOptions {
-  /** Where its files lie: on the disk of the engine's directory. */
+  /** The directory for the reserve's files. It must be on the same disk as the engine's directory. */
   readonly directory: string;
-  /** Default 64 MiB. */
+  /** The maximum size of the reserve. Default 64 MiB. */
   readonly bytesMax?: number | undefined;
 }
 
@@ -30,7 +30,7 @@ export class DiskReserve {
   readonly #turns = new OneAtATime();
   #targetBytes = 0;
   #isFull = false;
-  /** A filling under way gives up when this changes. */
+  /** A fill in progress gives up when this counter changes. */
   #interruptions = 0;
 
   constructor({ directory, bytesMax = diskReserveBytesMax }: DiskReserveOptions, fileSystem: FileSystem) {
@@ -38,23 +38,26 @@ export class DiskReserve {
     this.#files = new ReserveFiles(fileSystem, directory);
   }
 
-  /** The disk is full, but for this reserve. */
+  /** Is true if the disk is full apart from this reserve. */
   get isFull(): boolean {
     return this.#isFull;
   }
 
-  /** What is left is not for repairs, which other replicas may send without end. */
+  /** Is true if too little is left for repairs, which other replicas may send without end. */
   get isLow(): boolean {
     return this.#isFull && this.#files.bytes <= this.#targetBytes * diskReserveWithoutRepairsShare;
   }
 
-  /** Whether `fill` has nothing to do. */
+  /** Returns whether the reserve has the right size, so that `fill` has nothing to do. */
   suits(liveBytes: number): boolean {
     const targetBytes = this.#targetFor(liveBytes);
     return !this.#isFull && this.#files.bytes >= targetBytes && !this.#hasSurplus(targetBytes);
   }
 
-  /** Gives up one file, unless no more than `keptBytes` are left. Never rejects. @returns whether it did */
+  /**
+   * Gives up one file, unless no more than `keptBytes` are left. It returns whether it did, and
+   * never rejects.
+   */
   spend(keptBytes = 0): Promise<boolean> {
     this.#isFull = true;
     this.#interruptions += 1;
@@ -68,7 +71,7 @@ export class DiskReserve {
     return spent.catch(() => false);
   }
 
-  /** Brings it to the size for so many bytes of records, as far as the disk has room. */
+  /** Resizes the reserve to suit this many bytes of live records, as far as the disk has room. */
   fill(liveBytes: number): Promise<void> {
     const interruptions = this.#interruptions;
     const isWanted = (): boolean => interruptions === this.#interruptions;
@@ -86,7 +89,7 @@ export class DiskReserve {
     });
   }
 
-  /** Ends a filling that is under way; resolves once no file is being written. */
+  /** Aborts a fill in progress, and resolves once no file is being written. */
   stop(): Promise<void> {
     this.onSpent = undefined;
     this.#interruptions += 1;
@@ -98,7 +101,7 @@ export class DiskReserve {
     return Math.min(Math.max(bytes, diskReserveBytesMin), this.bytesMax);
   }
 
-  /** With some slack, so that a store of steady size does not write and remove a file in turns. */
+  /** Allows some slack, so that a store of steady size does not keep writing and removing a file. */
   #hasSurplus(targetBytes: number): boolean {
     const { bytes, count } = this.#files;
     return count > 0 && bytes - pieceBytes(count - 1) >= 2 * targetBytes;

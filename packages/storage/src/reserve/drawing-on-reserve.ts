@@ -3,9 +3,10 @@ import { isDiskFull } from '../system/file-errors.js';
 import type { DiskReserve } from './disk-reserve.js';
 
 /**
- * A file system for locks, and for files that count only once they are whole. Where the disk is full, it gives up reserve and goes on.
+ * Wraps a file system so that it spends the reserve and retries when the disk is full. It is for locks, and
+ * for files that count only once they are complete.
  *
- * @param keptBytes of the reserve, which it leaves to others
+ * @param keptBytes the part of the reserve that is left for others
  */
 export function drawingOnReserve(
   fileSystem: FileSystem,

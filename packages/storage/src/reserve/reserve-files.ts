@@ -10,8 +10,8 @@ export function pieceBytes(index: number): number {
 }
 
 /**
- * The files `reserve-0`, `reserve-1` … of a directory. Nothing depends on them, so their names are not synced, and one that a
- * crash left short counts as whole. One call at a time.
+ * The files `reserve-0`, `reserve-1` … of a directory. Nothing depends on them, so their names are not
+ * synced, and one that a crash left short counts as whole. Calls must not overlap.
  */
 export class ReserveFiles {
   count = 0;
@@ -25,7 +25,7 @@ export class ReserveFiles {
     this.#directory = directory;
   }
 
-  /** Counts those of earlier runs; comes before any other call. */
+  /** Counts the files of earlier runs. It must precede any other call. */
   async find(): Promise<void> {
     if (this.#areFound) return;
     const names = await this.#fileSystem.list(this.#directory);
@@ -37,7 +37,7 @@ export class ReserveFiles {
     const path = joinPath(this.#directory, nameOf(this.count));
     const file = await this.#fileSystem.create(path);
     try {
-      // One write, so that it keeps pace with the log.
+      // Use a single write, to keep pace with the log.
       const parts = new Array<Uint8Array>(pieceBytes(this.count) / reserveFileBytesMin).fill(noise());
       await writePartsFully(file, parts, 0);
       // Some file systems allocate nothing before a sync.

@@ -23,12 +23,12 @@ export interface ReserveKeeperParts {
 /** Lets the disk reserve grow with the records. While the disk is full, it frees room by checkpoints and wins the reserve back. */
 export class ReserveKeeper {
   readonly #parts: ReserveKeeperParts;
-  /** It is at work, or waits for its next turn. */
+  /** Is true while the keeper is working or waiting for its next turn. */
   #isBusy = false;
   #isStopped = false;
   #wasFull = false;
   #cancelTimer: (() => void) | undefined;
-  /** Of the last checkpoint that found no room; `untilMs` is on the monotonic clock. */
+  /** Describes the last checkpoint that failed. `untilMs` is on the monotonic clock. */
   #failed = { liveBytes: 0, untilMs: -Infinity };
 
   constructor(parts: ReserveKeeperParts) {
@@ -40,7 +40,7 @@ export class ReserveKeeper {
     this.look();
   }
 
-  /** The records have grown or shrunk. */
+  /** Is called when the live records have grown or shrunk. */
   look(): void {
     const { reserve, memory } = this.#parts;
     if (this.#isBusy || this.#isStopped || reserve.suits(memory.liveBytes)) return;

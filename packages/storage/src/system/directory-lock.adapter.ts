@@ -13,12 +13,14 @@ import { pause } from './system-ports.adapter.js';
 /**
  * One process per directory, without flock(2), which Node does not have.
  *
- * The owner is recorded in `LOCK`, with the start time of its process and thread, so that neither its death nor the later use
- * of its process id by another blocks anybody. What is hard is to remove the `LOCK` of a dead owner: of two processes that found
- * it dead, the slower might remove the lock that the faster has just taken. So whoever wants the lock first announces
- * itself with a file of its own, `LOCK.<pid>.<random>`, and then looks who else did. If another live process did, it
- * withdraws and tries again after a random while. Of two that announce themselves at the same time, at least one sees the
- * other, so never more than one is past this point; only there may an announcement become `LOCK`, in place of a dead owner's.
+ * The owner is recorded in `LOCK`, with the start time of its process and thread, so that
+ * neither its death nor the later use of its process id by another blocks anybody. What is hard
+ * is to remove the `LOCK` of a dead owner: of two processes that found it dead, the slower
+ * might remove the lock that the faster has just taken. So a process that wants the lock first
+ * announces itself with a file of its own, `LOCK.<pid>.<random>`, and then looks who else did.
+ * If another live process did, it withdraws and tries again after a random while. Of two that
+ * announce themselves at the same time, at least one sees the other, so never more than one is
+ * past this point; only there may an announcement become `LOCK`, in place of a dead owner's.
  *
  * It does not hold between machines, or containers with process ids of their own, that share a directory.
  */
@@ -46,7 +48,8 @@ const pausePerTryMax = 10;
 async function tryLock(directory: string, owner: Owner): Promise<boolean> {
   const announcement = join(directory, `${lockName}.${owner.pid}.${owner.token}`);
   try {
-    // One that a full disk left empty would block this process's next try.
+    // Write it inside the `try`: an announcement that a full disk left empty would block this
+    // process's next attempt.
     await writeDurably(announcement, JSON.stringify(owner));
     if (await othersAnnounced(directory, owner)) return false;
     const path = join(directory, lockName);
@@ -54,7 +57,7 @@ async function tryLock(directory: string, owner: Owner): Promise<boolean> {
     if (present !== undefined) {
       if (await isAlive(present)) throw locked(directory, `process ${present.pid}`);
     }
-    // With the announcement's content, which is on the disk: a LOCK is never half written.
+    // The announcement's content is already on the disk, so a LOCK is never half written.
     await rename(announcement, path);
     return true;
   } finally {
@@ -69,7 +72,7 @@ async function othersAnnounced(directory: string, owner: Owner): Promise<boolean
     const path = join(directory, name);
     const other = await readOwner(path).catch(() => null);
     if (other === undefined) continue;
-    // One whose content cannot be read is being written, or was when its process died: its name says whose it is.
+    // An unreadable announcement is being written, or was when its process died. Its name tells whose it is.
     const alive = other === null ? (await identityOf(Number(match[1]))) !== undefined : await isAlive(other);
     if (alive) return true;
     await unlink(path).catch(() => undefined);
@@ -96,7 +99,7 @@ async function readOwner(path: string): Promise<Owner | undefined> {
   );
 }
 
-/** Empty, or cut short. */
+/** Returns whether the text is an empty or truncated lock of this store. */
 function isRestOfOurs(text: string): boolean {
   const begin = '{"pid":';
   return text.startsWith(begin) || begin.startsWith(text.replaceAll('\0', ''));

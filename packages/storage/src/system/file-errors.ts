@@ -1,18 +1,21 @@
 import { KvError } from '@kv/errors';
 
-/** The operating system's code of a file error, if it has one. Not by `instanceof`, which fails between realms. */
+/**
+ * The operating system's code of a file error, if it has one. It avoids `instanceof`, which
+ * fails between realms.
+ */
 export function fileErrorCode(error: unknown): string | undefined {
   if (typeof error !== 'object' || error === null) return undefined;
   const { code } = error as { code?: unknown };
   return typeof code === 'string' ? code : undefined;
 }
 
-/** The operating system refused, in whatever way. */
+/** Returns whether the error comes from the operating system. */
 export function isSystemError(error: unknown): boolean {
   return /^E[A-Z0-9]+$/.test(fileErrorCode(error) ?? '');
 }
 
-/** There is no room for the bytes; there may be later. */
+/** Returns whether the disk or the quota is full, which may pass. */
 export function isDiskFull(error: unknown): boolean {
   const code = fileErrorCode(error);
   return code === 'ENOSPC' || code === 'EDQUOT';

@@ -3,16 +3,17 @@ import { type FileHandle, open, unlink } from 'node:fs/promises';
 import { removalPauseMs, removalStepBytes, removedAtOnceBytesMax } from '../limits.js';
 import { pause } from './system-ports.adapter.js';
 
-/** A file without a name, which goes as a whole if the process does. */
+/** An open file without a name. The system frees it if the process ends. */
 interface Nameless {
   readonly handle: FileHandle;
   bytes: number;
 }
 
 /**
- * Removes long files without holding up the machine. A system that removes a file of 64 MiB gives back its 16,000 pages in one go,
- * which takes a processor for a tenth of a second, and writers wait for it; a checkpoint removes several. So the name goes at once, and
- * the rest piece by piece: of an open file without a name nothing is left after a crash.
+ * Removes large files without stalling the machine. Removing a file of 64 MiB frees its 16,000 pages at once,
+ * which takes a tenth of a second of CPU time and blocks writers, and a checkpoint removes several. So the
+ * name is removed at once and the content piece by piece. An open file without a name leaves nothing behind
+ * after a crash.
  */
 export class GradualRemoval {
   readonly #backlog: Nameless[] = [];
@@ -20,7 +21,7 @@ export class GradualRemoval {
   #isShrinking = false;
   readonly #rest: () => Promise<void>;
 
-  /** @param rest comes before each piece */
+  /** @param rest is awaited before each piece is removed */
   constructor(rest = (): Promise<void> => pause(removalPauseMs, undefined, { ref: false })) {
     this.#rest = rest;
   }
@@ -34,7 +35,7 @@ export class GradualRemoval {
       throw error;
     }
     if (file === undefined) return;
-    // Another name still shows it, as after `cp -al`.
+    // The file has another hard link, as after `cp -al`, so it must not be truncated.
     if ((await file.handle.stat()).nlink > 0) return file.handle.close();
     this.#backlog.push(file);
     this.#bytes += file.bytes;
@@ -47,7 +48,7 @@ export class GradualRemoval {
       try {
         await this.#shrink(file);
       } catch {
-        // Closed, it goes in one go.
+        // Closing the file frees the rest at once.
       }
       this.#backlog.shift();
       this.#bytes -= file.bytes;
@@ -59,7 +60,7 @@ export class GradualRemoval {
   async #shrink(file: Nameless): Promise<void> {
     while (file.bytes > removalStepBytes) {
       await this.#rest();
-      // The more there is, the faster: else a store that writes fast would fill the disk.
+      // Take larger steps if the backlog is large, or a store that writes fast would fill the disk.
       const step = Math.min(file.bytes, Math.max(removalStepBytes, Math.floor(this.#bytes / 64)));
       await file.handle.truncate(file.bytes - step);
       file.bytes -= step;
@@ -69,7 +70,7 @@ export class GradualRemoval {
 }
 
 async function openIfLong(path: string): Promise<Nameless | undefined> {
-  // There an open file cannot be removed.
+  // Windows cannot remove an open file.
   if (process.platform === 'win32') return undefined;
   let handle: FileHandle | undefined;
   try {
@@ -77,7 +78,7 @@ async function openIfLong(path: string): Promise<Nameless | undefined> {
     const { size: bytes } = await handle.stat();
     if (bytes > removedAtOnceBytesMax) return { handle, bytes };
   } catch {
-    // Whatever is wrong with it, its removal tells.
+    // If something is wrong with the file, its removal reports that.
   }
   await handle?.close();
   return undefined;

@@ -5,11 +5,11 @@ import { posix } from 'node:path';
 import { memoryShareDefault } from '../limits.js';
 
 /**
- * 60 % of the memory that this process may use: the machine's, or its container's if that is less. Records lie outside of
- * V8's heap, so its limit plays no part. In bytes.
+ * Returns 60 % of the memory that this process may use, in bytes: the machine's, or its container's if that
+ * is less. Records lie outside of V8's heap, so the heap limit does not matter.
  */
 export function memoryBytesMaxDefault(): number {
-  // 0 without a limit, and on some systems a number beyond any memory.
+  // Without a limit Node returns 0, or on some systems a number larger than any memory.
   const limit = process.constrainedMemory() || Infinity;
   const memory = Math.min(
     totalmem(),
@@ -20,15 +20,16 @@ export function memoryBytesMaxDefault(): number {
 }
 
 /**
- * The least that a control group of Linux grants, of this process's own and all above it: a pod, a systemd slice and a batch system
- * set their limits there, and Node looks at the process's own only. Infinity without a limit.
+ * Returns the lowest memory limit of this process's Linux control group and all groups above
+ * it, or Infinity. Pods, systemd slices and batch systems set limits on those groups, but Node
+ * looks only at the process's own.
  */
 export function controlGroupBytes(readText: (path: string) => string): number {
   const read = (path: string): string => {
     try {
       return readText(path);
     } catch {
-      return ''; // Another system, the other version, or a group that a container does not see.
+      return ''; // The file is absent on other systems and versions, and in some containers.
     }
   };
   let least = Infinity;
@@ -40,7 +41,7 @@ export function controlGroupBytes(readText: (path: string) => string): number {
     for (let above = group; ; above = posix.dirname(above)) {
       for (const file of version.files) {
         const bytes = parseInt(read(posix.join(version.root, above, file)), 10);
-        if (bytes > 0) least = Math.min(least, bytes); // Not `max`, which is no number.
+        if (bytes > 0) least = Math.min(least, bytes); // This skips `max`, which parses as NaN.
       }
       if (above === '/') break;
     }

@@ -34,14 +34,17 @@ export function nodeFileSystem(): FileSystem {
 
 function readable(handle: FileHandle): ReadableFile {
   return {
-    // It comes as a double; as a small integer it leaves those whom it is passed to fast.
+    // The size arrives as a double. As a small integer it keeps the code that uses it fast.
     size: async () => Math.trunc((await handle.stat()).size),
     read: async (into, position) => (await handle.read(into, 0, into.length, position)).bytesRead,
     close: () => handle.close(),
   };
 }
 
-/** With it a write and its sync are one call to another thread. Elsewhere than on Linux it promises less than a sync. */
+/**
+ * With this flag a write and its sync are one call to another thread. Outside of Linux it
+ * guarantees less than a sync.
+ */
 const writeAndSync = process.platform === 'linux' ? constants.O_DSYNC : undefined;
 
 async function create(path: string, { syncsWrites = false } = {}): Promise<WritableFile> {
@@ -52,7 +55,7 @@ async function create(path: string, { syncsWrites = false } = {}): Promise<Writa
 
 function writable(handle: FileHandle, syncsWrites: boolean): WritableFile {
   let syncs = 0;
-  /** On the monotonic clock. */
+  /** Synchronous writes are allowed from this time on the monotonic clock. */
   let atOnceFromMs = 0;
   return {
     syncsWrites,
@@ -95,7 +98,9 @@ async function syncDirectory(directory: string): Promise<void> {
   }
 }
 
-/** What file systems say that keep names durable in their own way: network, FUSE and shared folders. */
+/**
+ * Network, FUSE and shared-folder file systems return these codes. They keep names durable in their own way.
+ */
 const cannotSyncDirectories: ReadonlySet<string> = new Set([
   'EINVAL',
   'ENOTSUP',

@@ -1,4 +1,4 @@
-/** Of the parts of a gather write, laid end to end. */
+/** Returns the total length of the parts of a gather write. */
 export function bytesOfParts(parts: readonly Uint8Array[]): number {
   let bytes = 0;
   for (const { length } of parts) bytes += length;

@@ -3,12 +3,13 @@ import { readlinkSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 
-/**
- * A process beyond doubt: its id may be given to another one after its death, but not with the same start time.
- */
+/** Identifies a process uniquely: its id may be reused after its death, but not with the same start time. */
 export interface ProcessIdentity {
   readonly pid: number;
-  /** Linux: boot id and start in clock ticks since boot. Elsewhere: what `ps` says. Empty if it cannot be told. */
+  /**
+   * On Linux this is the boot id and the start time in clock ticks, and elsewhere the output of `ps`. It is
+   * empty if unknown.
+   */
   readonly startedAt: string;
 }
 
@@ -19,15 +20,15 @@ export interface ThreadIdentity {
 }
 
 export interface OwnerIdentity extends ProcessIdentity {
-  /** Linux only: elsewhere the whole process is the owner. */
+  /** The thread is known only on Linux. Elsewhere the whole process is the owner. */
   readonly thread?: ThreadIdentity | undefined;
 }
 
 const run = promisify(execFile);
 
-/** The process and thread that call. */
+/** Returns the identity of the calling process and thread. */
 export async function ownIdentity(): Promise<OwnerIdentity> {
-  // Synchronous: only so is it this thread that looks.
+  // This must be synchronous, or a thread of the pool would report its own id.
   const thread = threadIdOfCaller();
   const [self, startedAt] = await Promise.all([
     identityOf(process.pid),
@@ -45,7 +46,7 @@ export async function isAlive({ pid, startedAt, thread }: OwnerIdentity): Promis
   return thread === undefined || (await linuxStart(threadStat(pid, thread.id))) === thread.startedAt;
 }
 
-/** @returns undefined if no such process lives; one that is dead but not yet reaped by its parent does not */
+/** @returns undefined if no such process is alive; a zombie counts as dead */
 export async function identityOf(pid: number): Promise<ProcessIdentity | undefined> {
   switch (process.platform) {
     case 'linux': {

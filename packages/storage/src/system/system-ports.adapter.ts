@@ -4,8 +4,8 @@ import promises from 'node:timers/promises';
 
 import type { Clock, Timers } from '../ports.js';
 
-// Taken when this is loaded: tests that replace timers afterwards (jest, sinon, node:test) cannot make the disk wait for
-// them. Date.now is looked up at each use: a test that moves the date sees entries expire.
+// The timers are captured on import, so that tests that fake them later (jest, sinon, node:test) cannot stall
+// disk I/O. Date.now is looked up at each use, so a test that moves the date sees entries expire.
 const { clearTimeout, setImmediate, setTimeout } = timers;
 const monotonicMs = performance.now.bind(performance);
 export const pause = promises.setTimeout;
@@ -15,7 +15,7 @@ export function systemClock(): Clock {
 }
 
 export interface SystemTimersOptions {
-  /** False: a timer that waits does not keep the process alive. Default true. */
+  /** If this is false, a pending timer does not keep the process alive. Default true. */
   readonly keepAlive?: boolean | undefined;
 }
 
