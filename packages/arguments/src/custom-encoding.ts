@@ -21,7 +21,7 @@ export function codecOfCustom<Given, Returned>(option: string, given: object): C
   const encoding = given as CustomEncoding<unknown>;
   const { name, encode, decode } = encoding as Partial<typeof encoding>;
   if (typeof name !== 'string' || typeof encode !== 'function' || typeof decode !== 'function') {
-    throw new TypeError(`${option}: { name, encode, decode } are a string and two functions`);
+    throw new TypeError(`${option}: { name, encode, decode } needs a string and two functions`);
   }
   return {
     plain(value, subject) {
@@ -35,7 +35,9 @@ export function codecOfCustom<Given, Returned>(option: string, given: object): C
     },
     decode(bytes, start, end, subject) {
       const own = Buffer.from(bytes.subarray(start, end));
-      return attempt(`the stored ${subject} is not '${name}'`, () => encoding.decode(own)) as Returned;
+      return attempt(`the stored ${subject} cannot be decoded as '${name}'`, () =>
+        encoding.decode(own),
+      ) as Returned;
     },
   };
 }

@@ -59,7 +59,9 @@ describe('JSON', () => {
     const list: unknown[] = [];
     const endless = { child: { list } };
     list.push(endless);
-    expect(() => toJson(endless, 'value')).toThrow('value.child.list[0]: JSON cannot hold what holds it');
+    expect(() => toJson(endless, 'value')).toThrow(
+      'value.child.list[0]: JSON cannot hold a circular reference',
+    );
     const shared = { at: new URL('http://localhost/') };
     expect(toJson([shared, { shared }, shared], 'value')).toBe(JSON.stringify([shared, { shared }, shared]));
   });

@@ -74,7 +74,7 @@ function refuseLoss(subject: Subject): (this: object, name: string, value: unkno
   return function (name, value) {
     if (places.size === 0 && !jsonTypes.has(typeof value)) return undefined;
     const place = { holder: this, name };
-    const lost = isWithin(value, place, places) ? 'what holds it' : lossOf(value, place);
+    const lost = isWithin(value, place, places) ? 'a circular reference' : lossOf(value, place);
     if (lost !== undefined) {
       throw new KvError(
         'invalid-argument',

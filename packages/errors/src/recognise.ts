@@ -27,7 +27,7 @@ export function toKvError(error: unknown, facts: KvErrorFacts = {}): KvError {
     const code = hasKnownCode(error) ? error.code : 'internal';
     return new KvError(code, error.message, { ...facts, cause: error });
   }
-  return new KvError('internal', `something that is no error was thrown: ${String(error)}`, {
+  return new KvError('internal', `a value that is not an Error was thrown: ${String(error)}`, {
     ...facts,
     cause: error,
   });

@@ -136,6 +136,8 @@ function check(observation: PeerObservation, nowMonotonicMs: number): void {
     throw new InvalidArgumentError(`a member number is an integer from 1 to ${memberMax}, got ${member}`);
   }
   if (sentAtMonotonicMs > receivedAtMonotonicMs || receivedAtMonotonicMs > nowMonotonicMs) {
-    throw new InvalidArgumentError('an observation is sent before it is received, and received before now');
+    throw new InvalidArgumentError(
+      'an observation must be sent before it is received, and not be received in the future',
+    );
   }
 }

@@ -95,7 +95,7 @@ describe('what a cluster does by itself', () => {
 describe('what an operator asks for', () => {
   it.each([
     ['too few members would be left', () => without(founded('abc'), ['a'])],
-    ['x is no member; they are a, b, c', () => without(founded('abc'), ['x'])],
+    ['x is not a member; the members are a, b, c', () => without(founded('abc'), ['x'])],
     ['5 copies need as many members', () => withFactor(founded('abc'), 5, () => true)],
     ['a is a member already', () => joined(founded('abc'), 'a')],
     ['b is the address of b', () => joined(founded('abc'), 'd', { address: 'b' })],

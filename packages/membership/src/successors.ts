@@ -28,7 +28,8 @@ export function withNewcomer(view: View, newcomer: Newcomer, number = view.nextN
       `${address} is the address of ${other.id}: choose another, or start the node as ${other.id} to take its place`,
     );
   }
-  if (number > memberNumberMax) throw refusal(`a cluster can have ${memberNumberMax} members in its life`);
+  if (number > memberNumberMax)
+    throw refusal(`the cluster has used all ${memberNumberMax} member numbers, and never reuses one`);
   return following(view, { members: [...view.members, memberOf(newcomer, number)], nextNumber: number + 1 });
 }
 
@@ -138,7 +139,7 @@ export function begun(view: View): View {
 export function knownMember(view: View, id: string): ViewMember {
   const member = memberNamed(view, id);
   if (member !== undefined) return member;
-  throw refusal(`${id} is no member; they are ${view.members.map((each) => each.id).join(', ')}`);
+  throw refusal(`${id} is not a member; the members are ${view.members.map((each) => each.id).join(', ')}`);
 }
 
 export function refusal(message: string): KvError {

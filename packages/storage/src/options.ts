@@ -93,7 +93,7 @@ export function resolveEngineOptions(
     min: 1,
     max: partitionsMax,
   });
-  if ((partitions & (partitions - 1)) !== 0) refuse('partitions', `${partitions} is no power of two`);
+  if ((partitions & (partitions - 1)) !== 0) refuse('partitions', `${partitions} is not a power of two`);
   const memoryBytesMax = integer('memoryBytesMax', options.memoryBytesMax ?? defaults.memoryBytesMax(), {
     min: 1,
     max: Number.MAX_SAFE_INTEGER,
@@ -136,7 +136,7 @@ function directoryOption(directory: unknown): string {
 function durabilityOption(durability: unknown): Durability {
   if (typeof durability !== 'string') throw new TypeError('durability must be a string');
   if (durability !== 'always' && durability !== 'interval' && durability !== 'os') {
-    refuse('durability', `'${durability}' is none of always, interval, os`);
+    refuse('durability', `'${durability}' is not one of always, interval, os`);
   }
   return durability;
 }
@@ -144,7 +144,7 @@ function durabilityOption(durability: unknown): Durability {
 function damageOption(damage: unknown): DamageMode {
   if (typeof damage !== 'string') throw new TypeError('damage must be a string');
   if (damage !== 'refuse' && damage !== 'rebuild' && damage !== 'accept') {
-    refuse('damage', `'${damage}' is none of refuse, rebuild, accept`);
+    refuse('damage', `'${damage}' is not one of refuse, rebuild, accept`);
   }
   return damage;
 }
@@ -156,7 +156,7 @@ export function integer(
 ): number {
   if (typeof value !== 'number') throw new TypeError(`${name} must be a number`);
   if (!Number.isSafeInteger(value) || value < min || value > max) {
-    refuse(name, `${value} is no integer from ${min} to ${max}`);
+    refuse(name, `${value} is not an integer from ${min} to ${max}`);
   }
   return value;
 }

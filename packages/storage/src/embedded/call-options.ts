@@ -130,10 +130,7 @@ export function expiryOf({ ttlMs, expiresAtMs }: PutOptions, clock: Clock): numb
   const now = Math.floor(clock.nowMs());
   if (expiresAtMs === undefined) return now + integer('ttlMs', ttlMs, { min: 1, max: ttlMsMax });
   if (ttlMs !== undefined) {
-    throw new KvError(
-      'invalid-argument',
-      'ttlMs, expiresAtMs: one of them says when the entry expires, not both',
-    );
+    throw new KvError('invalid-argument', 'ttlMs, expiresAtMs: give one of them, not both');
   }
   const at = integer('expiresAtMs', expiresAtMs, { min: Number.MIN_SAFE_INTEGER, max: now + ttlMsMax });
   refuseSeconds(at);

@@ -36,8 +36,9 @@ export function refusalOf(code: RefusalCode): KvError {
 
 const refusals: Readonly<Record<RefusalCode, string>> = {
   'memory-full': 'the store holds as many bytes as memoryBytesMax allows: delete something, or raise it',
-  'disk-full': 'the disk is full: reads go on, writes are taken again once there is room',
-  corrupt: 'the key belongs to a partition that may have lost records: it is neither read nor written',
+  'disk-full': 'the disk is full: reads still work, and writes are accepted again once there is room',
+  corrupt:
+    "the key belongs to a partition that may have lost records: restore a backup, or open the store with damage: 'accept'",
   closed: 'the store was closed',
-  internal: 'the disk failed: nothing is acknowledged any more, close and open again',
+  internal: 'the disk failed: no write is acknowledged until the store is closed and opened again',
 };

@@ -25,6 +25,6 @@ export class Damage {
   /** Marks every partition, for a loss whose partitions are unknown. */
   addAll(reason: string): void {
     for (let partition = 0; partition < this.#count; partition += 1) this.#partitions.add(partition);
-    this.#reasons.push(`${reason}: every partition is concerned`);
+    this.#reasons.push(`${reason}: every partition is affected`);
   }
 }

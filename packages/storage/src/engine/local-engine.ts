@@ -455,7 +455,10 @@ export class LocalEngine implements StorageEngine {
 
   #throwUnlessPartition(partition: number): void {
     if (Number.isInteger(partition) && partition >= 0 && partition < this.partitions) return;
-    throw new KvError('invalid-argument', `partition ${partition} is not below ${this.partitions}`);
+    throw new KvError(
+      'invalid-argument',
+      `partition ${partition} is not in the range 0 to ${this.partitions - 1}`,
+    );
   }
 
   #throwIfRefused(partition: number): void {

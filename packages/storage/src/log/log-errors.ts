@@ -19,7 +19,7 @@ export function closed(): KvError {
 }
 
 export function failed(what: string, cause: unknown): KvError {
-  return new KvError('internal', `${what}: nothing is acknowledged any more, start again`, {
+  return new KvError('internal', `${what}: no write is acknowledged until the store or node is restarted`, {
     outcome: 'unknown',
     cause,
   });

@@ -142,7 +142,7 @@ function refuseOutOfRange(fields: RecordFields): void {
   refuseVersionOutOfRange(version);
   if (stamp !== undefined) refuseVersionOutOfRange(stamp);
   if (!Number.isSafeInteger(expiresAtMs) || expiresAtMs < 0) {
-    refuse(`expiresAtMs ${expiresAtMs} is no whole number of milliseconds`);
+    refuse(`expiresAtMs ${expiresAtMs} is not a whole number of milliseconds`);
   }
   if (operationId !== undefined && operationId.length !== operationIdBytes) {
     refuse(`an operation id has ${operationIdBytes} bytes, not ${operationId.length}`);
@@ -153,8 +153,8 @@ function refuseOutOfRange(fields: RecordFields): void {
 }
 
 function refuseVersionOutOfRange({ timestamp, node }: Version): void {
-  if (!isTimestamp(timestamp)) refuse(`${timestamp as number} is no timestamp`);
-  if (node !== node >>> 0) refuse(`node ${node} is no unsigned 32-bit integer`);
+  if (!isTimestamp(timestamp)) refuse(`${timestamp as number} is not a timestamp`);
+  if (node !== node >>> 0) refuse(`node ${node} is not an unsigned 32-bit integer`);
 }
 
 function refuse(reason: string): never {

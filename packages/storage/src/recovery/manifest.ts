@@ -131,7 +131,7 @@ export function parseManifest(text: string, path: string): Manifest {
   }
   if (name !== formatName || version === undefined) throw notOurs(path);
   if (!/^[1-9]\d{0,8}$/.test(version)) {
-    throw new KvError('corrupt', `${path} is damaged: its format version is no number`);
+    throw new KvError('corrupt', `${path} is damaged: its format version is not a number`);
   }
   const known = Object.values(formatVersions);
   if (!known.includes(Number(version))) {

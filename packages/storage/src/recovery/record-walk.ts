@@ -170,7 +170,7 @@ export class RecordWalk {
     if (mended) for (const partition of found.met) lost.add(partition);
     const position = start - batchHeaderBytes;
     if (found.unattributed) {
-      const reason = `records of batch ${batch.sequence} cannot be told`;
+      const reason = `records of batch ${batch.sequence} cannot be identified`;
       visitor.damage({ batch: batch.sequence, position, partitions: undefined, reason });
     } else if (before + found.records !== batch.records) {
       miscounted(reading, before + found.records, visitor);
