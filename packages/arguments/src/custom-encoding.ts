@@ -3,7 +3,7 @@ import { Buffer } from 'node:buffer';
 import { KvError } from '@kv/errors';
 
 import { isBytes, nameOfType } from './bytes.js';
-import type { Codec } from './encodings.js';
+import type { Codec } from './codec.js';
 
 /** An encoding that the application supplies, for example for Dates, BigInts or MessagePack. */
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- whatever type it is for

@@ -1,6 +1,7 @@
 import { KvError } from '@kv/errors';
 
-import { decodeText, nameOfType, plainBytes, plainText, type Subject } from './bytes.js';
+import { decodeText, nameOfType, plainBytes, plainText } from './bytes.js';
+import type { Codec } from './codec.js';
 import { codecOfCustom, type CustomEncoding } from './custom-encoding.js';
 import { parseJson, toJson } from './json.js';
 
@@ -30,15 +31,6 @@ export type TypeBy<Encoding, Types> = Encoding extends keyof Types
   : Encoding extends CustomEncoding<infer Value>
     ? Value
     : never;
-
-export interface Codec<Given, Returned> {
-  /**
-   * Encodes to bytes or a string; `bytesOf` turns both into bytes. The result may be the caller's own buffer.
-   */
-  plain(given: Given, subject: Subject): Uint8Array | string;
-  /** Decodes the bytes from `start` to `end`. Only the store's `view` encoding shares memory with them. */
-  decode(bytes: Uint8Array, start: number, end: number, subject: Subject): Returned;
-}
 
 export const codecs: {
   readonly [Name in keyof DecodedTypes]: Codec<EncodableTypes[Name], DecodedTypes[Name]>;

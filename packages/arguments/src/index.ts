@@ -1,13 +1,7 @@
 export { bytesOf, isBytes, nameOfType, plainBytes, type Subject } from './bytes.js';
 export { type CustomEncoding } from './custom-encoding.js';
-export {
-  type Codec,
-  codecFor,
-  codecs,
-  type DecodedTypes,
-  type EncodableTypes,
-  type TypeBy,
-} from './encodings.js';
+export { codecFor, codecs, type DecodedTypes, type EncodableTypes, type TypeBy } from './encodings.js';
+export type { Codec } from './codec.js';
 export { refuseSeconds } from './expiry.js';
 export { checkNames, namesOf } from './option-names.js';
 export { checkOptionsObject } from './options-object.js';

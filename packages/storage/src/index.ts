@@ -37,7 +37,6 @@ export type {
   EngineStats,
   HashPage,
   Headroom,
-  LogPosition,
   RangePage,
   RangePageBounds,
   RecoveryReport,
@@ -46,8 +45,8 @@ export type {
   RefusalCode,
   ScanOptions,
   StorageEngine,
-  StoredRecord,
 } from './engine/engine.js';
+export type { LogPosition, StoredRecord } from './log/log-position.js';
 export { type DamageMode, type Durability, type EngineOptions, type Reserves } from './options.js';
 export { digestBuckets } from './memory/digests.js';
 export { hashesOfPartition, type HashRange } from './memory/hash-range.js';
@@ -90,13 +89,14 @@ export {
 export { recordHeadBytes } from './record/remainder.js';
 
 // A data directory, read offline.
-export { inspectDirectory, type InspectPorts } from './inspect/inspect-directory.js';
+export { inspectDirectory } from './inspect/inspect-directory.js';
 export type {
   DirectoryInspection,
   FileContent,
   FileInspection,
   FileRole,
   InspectedRecord,
+  InspectPorts,
   ManifestInspection,
   RecoveryForecast,
 } from './inspect/inspection.js';

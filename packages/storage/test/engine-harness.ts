@@ -7,7 +7,8 @@ import {
 } from '@kv/testing';
 
 import { encodeRecord } from '../src/record/encode-record.js';
-import type { LogPosition, StorageEngine } from '../src/engine/engine.js';
+import type { StorageEngine } from '../src/engine/engine.js';
+import type { LogPosition } from '../src/log/log-position.js';
 import { openEngine } from '../src/engine/open-engine.js';
 import type { EngineOptions } from '../src/options.js';
 import { systemTimers } from '../src/system/system-ports.adapter.js';

@@ -19,7 +19,7 @@ import {
   type WatchPage,
 } from '@kv/watch';
 
-import type { LogPosition } from '../engine/engine.js';
+import type { LogPosition } from '../log/log-position.js';
 import type { LocalEngine } from '../engine/local-engine.js';
 import {
   watchMarkIntervalMs,

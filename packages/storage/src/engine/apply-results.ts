@@ -4,7 +4,8 @@ import type { Version } from '@kv/hlc';
 import { timestampOffset, versionBytes } from '../record/record-layout.js';
 import type { Segment } from '../memory/segment.js';
 import type { RecordView } from '../record/record.js';
-import type { ApplyOptions, ApplyResult, ApplyResults, LogPosition, RefusalCode } from './engine.js';
+import type { ApplyOptions, ApplyResult, ApplyResults, RefusalCode } from './engine.js';
+import type { LogPosition } from '../log/log-position.js';
 
 /** A refusal is represented by its code, which never equals one of the other kinds. */
 type Outcome = Exclude<ApplyResult['kind'], 'refused'> | RefusalCode | ErrorCode;

@@ -2,22 +2,12 @@ import type { ErrorCode } from '@kv/errors';
 import type { Timestamp, Version } from '@kv/hlc';
 import type { KeySelector } from '@kv/watch';
 
+import type { LogPosition, StoredRecord } from '../log/log-position.js';
 import type { HashRange } from '../memory/hash-range.js';
 import type { KeyListener } from '../memory/key-changes.js';
 import type { Promises } from '../promises/promises.js';
 import type { Purging } from '../purge/purging.js';
 import type { RecordView } from '../record/record.js';
-
-/**
- * A record's position in the log. Later records have larger positions. Positions are not kept
- * across restarts.
- */
-export type LogPosition = number & { readonly __brand: 'LogPosition' };
-
-export interface StoredRecord {
-  readonly record: RecordView;
-  readonly position: LogPosition;
-}
 
 export type RefusalCode = 'memory-full' | 'disk-full' | 'corrupt' | 'closed' | 'internal';
 

@@ -7,7 +7,8 @@ import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import { Cleaner } from '../memory/cleaner.js';
 import { ExpirySweep } from '../memory/expiry-sweep.js';
 import { fetchedAhead } from '../memory/fetch-ahead.js';
-import { type HashRange, locationsIn } from '../memory/hash-range.js';
+import type { HashRange } from '../memory/hash-range.js';
+import { locationsIn } from '../memory/locations-in.js';
 import { KeyChanges, type KeyListener } from '../memory/key-changes.js';
 import { KeyOrders } from '../memory/key-orders.js';
 import { KeyRange } from '../memory/key-range.js';
@@ -33,14 +34,13 @@ import type {
   EngineStats,
   HashPage,
   Headroom,
-  LogPosition,
   RangePage,
   RangePageBounds,
   RefusalCode,
   ScanOptions,
   StorageEngine,
-  StoredRecord,
 } from './engine.js';
+import type { LogPosition, StoredRecord } from '../log/log-position.js';
 import { Losses } from './losses.js';
 import { Maintenance } from './maintenance.js';
 import { RangePages } from './range-pages.js';
@@ -51,7 +51,7 @@ export type LocalEngineOptions = Pick<
   'damage' | 'memoryBytesMax' | 'reserves' | 'snapshotIntervalMs'
 >;
 
-export type LocalEngineFiles = Omit<EngineFiles, 'manifest'>;
+type LocalEngineFiles = Omit<EngineFiles, 'manifest'>;
 
 export interface LocalEngineParts {
   readonly memory: SegmentedMemory;

@@ -1,8 +1,10 @@
 import { isKvError, KvError } from '@kv/errors';
 
-import type { LocalEngineFiles } from './local-engine.js';
 import type { Purging } from '../purge/purging.js';
+import type { EngineFiles } from '../recovery/open-files.js';
 import { toFileError } from '../system/file-errors.js';
+
+type LossesFiles = Pick<EngineFiles, 'suspects' | 'log' | 'damaged'>;
 
 interface LossesPorts {
   checkpoint(): Promise<void>;
@@ -11,10 +13,10 @@ interface LossesPorts {
 
 /** Sets and clears the marks of partitions that may have lost records (protocol rules 14, 15). */
 export class Losses {
-  readonly #files: LocalEngineFiles;
+  readonly #files: LossesFiles;
   readonly #ports: LossesPorts;
 
-  constructor(files: LocalEngineFiles, ports: LossesPorts) {
+  constructor(files: LossesFiles, ports: LossesPorts) {
     this.#files = files;
     this.#ports = ports;
   }

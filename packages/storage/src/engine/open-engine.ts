@@ -1,7 +1,8 @@
 import { isKvError } from '@kv/errors';
 
 import { backUp } from '../backup/back-up.js';
-import type { LogPosition, StorageEngine } from './engine.js';
+import type { StorageEngine } from './engine.js';
+import type { LogPosition } from '../log/log-position.js';
 import { LocalEngine } from './local-engine.js';
 import { openedLogBytesMax, openedLogRatio } from '../limits.js';
 import { createVolatileLog } from '../log/volatile-log.js';

@@ -1,4 +1,5 @@
-import type { LogPosition, RangePage, RangePageBounds } from './engine.js';
+import type { RangePage, RangePageBounds } from './engine.js';
+import type { LogPosition } from '../log/log-position.js';
 import { fetchedAhead } from '../memory/fetch-ahead.js';
 import { KeyList } from '../memory/key-list.js';
 import type { KeyOrders } from '../memory/key-orders.js';

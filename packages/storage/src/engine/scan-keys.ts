@@ -1,4 +1,4 @@
-import type { StoredRecord } from './engine.js';
+import type { StoredRecord } from '../log/log-position.js';
 import type { KeyOrder } from '../memory/key-order.js';
 import type { KeyRange } from '../memory/key-range.js';
 import type { ReadableMemory } from '../memory/readable-memory.js';

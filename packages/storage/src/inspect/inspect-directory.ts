@@ -1,7 +1,6 @@
 import { isKvError } from '@kv/errors';
 
 import { SegmentedMemory } from '../memory/segmented-memory.js';
-import type { FileSystem, Timers } from '../ports.js';
 import { viewRecord } from '../record/record.js';
 import { joinPath } from '../recovery/file-names.js';
 import { type Manifest, readManifest } from '../recovery/manifest.js';
@@ -9,13 +8,13 @@ import { replay, type Replayed } from '../recovery/replay.js';
 import { nextIncarnation } from '../recovery/suspect-marks.js';
 import { naming, refuseWithoutManifest } from '../recovery/take-directory.js';
 import { inspectFiles } from './inspect-file.js';
-import type { DirectoryInspection, ManifestInspection, RecoveryForecast } from './inspection.js';
+import type {
+  DirectoryInspection,
+  InspectPorts,
+  ManifestInspection,
+  RecoveryForecast,
+} from './inspection.js';
 import { liveRecords, loggedRecords } from './inspected-records.js';
-
-export interface InspectPorts {
-  readonly fileSystem: FileSystem;
-  readonly timers: Pick<Timers, 'nextTurn'>;
-}
 
 /**
  * Reads a data directory offline: every checksum, and what opening it would do. It changes nothing and

@@ -8,8 +8,7 @@ import { type LogEnd, unknownEnd } from '../recovery/log-end.js';
 import { inChain, type Manifest } from '../recovery/manifest.js';
 import { scratchMemory } from '../recovery/scratch-memory.js';
 import { unreadableReason, withFile } from '../recovery/with-file.js';
-import type { FileContent, FileInspection, FileRole } from './inspection.js';
-import type { InspectPorts } from './inspect-directory.js';
+import type { FileContent, FileInspection, FileRole, InspectPorts } from './inspection.js';
 
 /** Looks into every file of the directory. */
 export async function inspectFiles(

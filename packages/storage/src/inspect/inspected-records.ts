@@ -9,8 +9,7 @@ import { type LogEnd, unknownEnd } from '../recovery/log-end.js';
 import type { Manifest } from '../recovery/manifest.js';
 import { scratchMemory } from '../recovery/scratch-memory.js';
 import { unreadableReason, withFile } from '../recovery/with-file.js';
-import type { InspectedRecord } from './inspection.js';
-import type { InspectPorts } from './inspect-directory.js';
+import type { InspectedRecord, InspectPorts } from './inspection.js';
 
 const sliceBytes = 256 * 1024;
 

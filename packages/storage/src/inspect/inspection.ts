@@ -1,6 +1,12 @@
 import type { Timestamp } from '@kv/hlc';
 
+import type { FileSystem, Timers } from '../ports.js';
 import type { RecordView } from '../record/record.js';
+
+export interface InspectPorts {
+  readonly fileSystem: FileSystem;
+  readonly timers: Pick<Timers, 'nextTurn'>;
+}
 
 /** What a data directory holds and what opening it would do, found out without changing anything. */
 export interface DirectoryInspection {

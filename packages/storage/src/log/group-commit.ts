@@ -1,7 +1,7 @@
 import type { KvError } from '@kv/errors';
 import type { Timestamp } from '@kv/hlc';
 
-import type { LogPosition } from '../engine/engine.js';
+import type { LogPosition } from './log-position.js';
 import { logFileBytesMax } from '../limits.js';
 import type { AppendedBatch } from '../memory/record-memory.js';
 import type { Durability } from '../options.js';

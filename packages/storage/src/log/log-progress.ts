@@ -1,6 +1,6 @@
 import type { Timestamp } from '@kv/hlc';
 
-import type { LogPosition } from '../engine/engine.js';
+import type { LogPosition } from './log-position.js';
 import type { AppendedBatch } from '../memory/record-memory.js';
 import { CeilingMark } from './ceiling-mark.js';
 import { DurabilityWaiters } from './durability-waiters.js';

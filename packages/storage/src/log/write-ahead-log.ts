@@ -1,7 +1,7 @@
 import type { KvError } from '@kv/errors';
 import type { Timestamp } from '@kv/hlc';
 
-import type { LogPosition } from '../engine/engine.js';
+import type { LogPosition } from './log-position.js';
 import type { AppendedBatch, RecordMemory } from '../memory/record-memory.js';
 
 /** The part of the memory from which the log takes appended records. */

@@ -1,4 +1,4 @@
-import type { LogPosition } from '../engine/engine.js';
+import type { LogPosition } from '../log/log-position.js';
 import { tombstoneFlag } from '../record/record-layout.js';
 import { fetchedAhead } from './fetch-ahead.js';
 import { expiryAt, flagsAt, isPromiseAt, keyHashWord, lengthAt } from './record-words.js';

@@ -1,7 +1,8 @@
 import type { Version } from '@kv/hlc';
 
 import { partitionOfHash } from '../record/record.js';
-import { type HashRange, locationsIn } from './hash-range.js';
+import type { HashRange } from './hash-range.js';
+import { locationsIn } from './locations-in.js';
 import type { KeyObserver } from './key-observers.js';
 import { KeyOrders } from './key-orders.js';
 import { ReadableMemory } from './readable-memory.js';

@@ -1,4 +1,4 @@
-import type { LogPosition } from '../engine/engine.js';
+import type { LogPosition } from '../log/log-position.js';
 import { compareBytes } from '../record/compare-bytes.js';
 import type { RecordView } from '../record/record.js';
 import { identityAt } from '../record/remainder.js';

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 
 import { encodeRecord } from '../record/encode-record.js';
 import { readRecord, type RecordView } from '../record/record.js';
-import type { LogPosition } from '../engine/engine.js';
+import type { LogPosition } from '../log/log-position.js';
 import { Cleaner } from './cleaner.js';
 import { ExpirySweep } from './expiry-sweep.js';
 import { SegmentedMemory } from './segmented-memory.js';

@@ -1,7 +1,7 @@
 import { KvError } from '@kv/errors';
 import { type Timestamp, type Version, zeroTimestamp } from '@kv/hlc';
 
-import type { LogPosition } from '../engine/engine.js';
+import type { LogPosition } from '../log/log-position.js';
 import { expiryFlag, flagsOffset, promiseFlag, recordBytes, tombstoneFlag } from '../record/record-layout.js';
 import { readRecords, type RecordView } from '../record/record.js';
 import { Digests } from './digests.js';

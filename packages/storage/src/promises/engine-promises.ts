@@ -1,7 +1,8 @@
 import type { ErrorCode } from '@kv/errors';
 import { isTimestamp, type Version } from '@kv/hlc';
 
-import type { RefusalCode, ScanOptions, StoredRecord } from '../engine/engine.js';
+import type { RefusalCode, ScanOptions } from '../engine/engine.js';
+import type { StoredRecord } from '../log/log-position.js';
 import { scanKeys } from '../engine/scan-keys.js';
 import { keyBytesFormatMax } from '../limits.js';
 import { allHashes, hashesOfPartition } from '../memory/hash-range.js';

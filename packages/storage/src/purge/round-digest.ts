@@ -2,7 +2,8 @@ import type { Timestamp } from '@kv/hlc';
 
 import { purgeSliceRecords, purgeStepRecords } from '../limits.js';
 import { secondHashAt } from '../memory/digests.js';
-import { allHashes, locationsIn } from '../memory/hash-range.js';
+import { allHashes } from '../memory/hash-range.js';
+import { locationsIn } from '../memory/locations-in.js';
 import type { KeyObserver } from '../memory/key-observers.js';
 import { keyHashWord, timestampAt, wholeChecksumAt } from '../memory/record-words.js';
 import { wordOf } from '../memory/segment.js';

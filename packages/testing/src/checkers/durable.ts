@@ -1,7 +1,7 @@
 import { describeOperation } from './describe-operation.js';
 import type { Findings } from './findings.js';
 import { Floor, versionRead } from './floor.js';
-import type { Version } from './history.js';
+import type { Version } from './basic-types.js';
 import type { IndexedHistory } from './indexed-history.js';
 import { isStrong, isWrite, type KeyHistory } from './key-history.js';
 import { compareVersions, textOfVersion } from './version-order.js';

@@ -1,4 +1,5 @@
-import type { Operation, ReadOperation, Version, WriteOperation } from './history.js';
+import type { Operation, ReadOperation, WriteOperation } from './history.js';
+import type { Version } from './basic-types.js';
 import type { IndexedHistory } from './indexed-history.js';
 import type { KeyHistory } from './key-history.js';
 import { compareVersions } from './version-order.js';

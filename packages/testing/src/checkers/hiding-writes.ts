@@ -1,4 +1,5 @@
-import type { Version, WriteOperation } from './history.js';
+import type { WriteOperation } from './history.js';
+import type { Version } from './basic-types.js';
 import { compareVersions } from './version-order.js';
 
 /** Lists deletes and expiring puts in the order in which they began, each with the newest version so far. */

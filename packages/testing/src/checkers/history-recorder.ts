@@ -3,8 +3,6 @@ import type {
   Appended,
   FinalState,
   History,
-  Level,
-  Outcome,
   PreviousReport,
   ReadAnswer,
   ReadOperation,
@@ -12,9 +10,9 @@ import type {
   ScannedRange,
   ScannedEntry,
   Stamp,
-  Version,
   WriteOperation,
 } from './history.js';
+import type { Level, Outcome, Version } from './basic-types.js';
 import {
   type LockStart,
   type RecordedLock,

@@ -12,16 +12,9 @@
  * - `stamps` are complete once the run is over: a stamp issued after the client gave up belongs to them too.
  * - A version is what clients see. A renewal writes a record again under a newer stamp, and is no write of the history.
  */
+import type { Level, Outcome, Version } from './basic-types.js';
 import type { LockOperation, UpdateOperation } from './updates/update-history.js';
 import type { WatchHistory } from './watches/watch-history.js';
-
-/** Versions are ordered by timestamp, then by node. */
-export interface Version {
-  readonly timestamp: number;
-  readonly node: number;
-}
-
-export type Level = 'one' | 'quorum' | 'all' | 'linearizable';
 
 export type Operation = WriteOperation | ReadOperation;
 
@@ -55,8 +48,6 @@ export interface WriteOperation extends Common {
   readonly version: Version | undefined;
   readonly previous: PreviousReport;
 }
-
-export type Outcome = 'ok' | 'not-applied' | 'unknown';
 
 export interface Stamp {
   readonly version: Version;

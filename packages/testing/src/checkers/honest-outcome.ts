@@ -1,6 +1,7 @@
 import { describeOperation } from './describe-operation.js';
 import type { Findings } from './findings.js';
-import type { Version, WriteOperation } from './history.js';
+import type { WriteOperation } from './history.js';
+import type { Version } from './basic-types.js';
 import type { IndexedHistory } from './indexed-history.js';
 import type { KeyHistory } from './key-history.js';
 import { isSameVersion, textOfVersion } from './version-order.js';

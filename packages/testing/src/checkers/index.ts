@@ -6,9 +6,7 @@ export type {
   FinalRecord,
   FinalState,
   History,
-  Level,
   Operation,
-  Outcome,
   PreviousReport,
   ReadAnswer,
   ReadOperation,
@@ -16,9 +14,9 @@ export type {
   ScannedEntry,
   ScannedRange,
   Stamp,
-  Version,
   WriteOperation,
 } from './history.js';
+export type { Level, Outcome, Version } from './basic-types.js';
 export {
   createHistoryRecorder,
   type HistoryRecorder,

@@ -1,5 +1,6 @@
 import { HidingWrites } from './hiding-writes.js';
-import type { Operation, ReadOperation, Version, WriteOperation } from './history.js';
+import type { Operation, ReadOperation, WriteOperation } from './history.js';
+import type { Version } from './basic-types.js';
 import { inOrderOfEnd } from './order-of-ends.js';
 import { isTried } from './updates/plain-operations.js';
 import { compareVersions } from './version-order.js';

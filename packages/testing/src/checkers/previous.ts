@@ -1,7 +1,8 @@
 import { describeOperation } from './describe-operation.js';
 import type { Findings } from './findings.js';
 import { Floor, versionRead } from './floor.js';
-import type { Version, WriteOperation } from './history.js';
+import type { WriteOperation } from './history.js';
+import type { Version } from './basic-types.js';
 import type { IndexedHistory } from './indexed-history.js';
 import { hides, isStrong, isWrite, type KeyHistory } from './key-history.js';
 import { sweep } from './sweep.js';

@@ -1,4 +1,4 @@
-import type { Version } from './history.js';
+import type { Version } from './basic-types.js';
 
 const { imul } = Math;
 const Timestamps = Float64Array;

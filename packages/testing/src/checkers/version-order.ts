@@ -1,4 +1,4 @@
-import type { Version } from './history.js';
+import type { Version } from './basic-types.js';
 
 export function compareVersions(a: Version, b: Version): number {
   return a.timestamp === b.timestamp ? a.node - b.node : a.timestamp - b.timestamp;

@@ -1,13 +1,6 @@
 import type { SeededRandom } from '../../seeded-random.js';
-import type {
-  FinalState,
-  History,
-  Operation,
-  ReadOperation,
-  Scan,
-  Version,
-  WriteOperation,
-} from '../history.js';
+import type { FinalState, History, Operation, ReadOperation, Scan, WriteOperation } from '../history.js';
+import type { Version } from '../basic-types.js';
 import { isStrong, isWrite } from '../key-history.js';
 import { compareVersions } from '../version-order.js';
 

@@ -7,7 +7,8 @@
  */
 import { createSeededRandom, type SeededRandom } from '../../seeded-random.js';
 import { createHistoryRecorder } from '../history-recorder.js';
-import type { History, Level } from '../history.js';
+import type { History } from '../history.js';
+import type { Level } from '../basic-types.js';
 import { GeneratedClient } from './generated-client.js';
 import type { Task, World } from './generated-coordinator.js';
 import { GeneratedStore } from './generated-store.js';

@@ -1,4 +1,5 @@
-import type { Level, ReadAnswer, Version } from '../history.js';
+import type { ReadAnswer } from '../history.js';
+import type { Level, Version } from '../basic-types.js';
 import {
   type Attempt,
   type AttemptResult,

@@ -1,5 +1,6 @@
 import type { SeededRandom } from '../../seeded-random.js';
-import type { Level, PreviousReport, Version } from '../history.js';
+import type { PreviousReport } from '../history.js';
+import type { Level, Version } from '../basic-types.js';
 import type { HistoryRecorder, RecordedWrite } from '../history-recorder.js';
 import type { GeneratedRecord, GeneratedStore, StampBounds } from './generated-store.js';
 

@@ -1,5 +1,6 @@
 import type { SeededRandom } from '../../seeded-random.js';
-import type { Appended, ReadAnswer, Version } from '../history.js';
+import type { Appended, ReadAnswer } from '../history.js';
+import type { Version } from '../basic-types.js';
 import type { RecordedWrite } from '../history-recorder.js';
 import { compareVersions } from '../version-order.js';
 

@@ -1,5 +1,6 @@
 import { versionRead } from '../floor.js';
-import type { Version, WriteOperation } from '../history.js';
+import type { WriteOperation } from '../history.js';
+import type { Version } from '../basic-types.js';
 import { isStrong, type KeyHistory } from '../key-history.js';
 import { compareVersions, textOfVersion } from '../version-order.js';
 import { isTried } from './plain-operations.js';

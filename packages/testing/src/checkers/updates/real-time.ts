@@ -8,7 +8,8 @@
 import { describeOperation } from '../describe-operation.js';
 import type { Findings } from '../findings.js';
 import { versionRead } from '../floor.js';
-import type { Operation, ReadOperation, Version, WriteOperation } from '../history.js';
+import type { Operation, ReadOperation, WriteOperation } from '../history.js';
+import type { Version } from '../basic-types.js';
 import { hides, isStrong, isWrite, type KeyHistory } from '../key-history.js';
 import { sweep } from '../sweep.js';
 import { textOfVersion } from '../version-order.js';

@@ -1,5 +1,5 @@
 /** The part of a history that is about updates: conditional writes, increments, touches and locks. */
-import type { Level, Outcome, Version } from '../history.js';
+import type { Level, Outcome, Version } from '../basic-types.js';
 
 export interface UpdateOperation {
   /** The id is unique among the operations, updates and locks of the history. */

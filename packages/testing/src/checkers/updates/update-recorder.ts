@@ -1,4 +1,4 @@
-import type { Outcome } from '../history.js';
+import type { Outcome } from '../basic-types.js';
 import { isSameVersion } from '../version-order.js';
 import type { LockOperation, Try, UpdateAnswer, UpdateOperation } from './update-history.js';
 

@@ -1,5 +1,5 @@
 import type { Findings } from '../findings.js';
-import type { Version } from '../history.js';
+import type { Version } from '../basic-types.js';
 import type { IndexedHistory } from '../indexed-history.js';
 import { hides, isStrong, type KeyHistory } from '../key-history.js';
 import { isRuledOut } from '../updates/effects.js';

@@ -1,4 +1,4 @@
-import type { Level, Version } from '../history.js';
+import type { Level, Version } from '../basic-types.js';
 
 /** One key, or all keys that begin with a prefix. */
 export type WatchedKeys = { readonly key: string } | { readonly prefix: string };
