@@ -10,7 +10,7 @@ export function refuseLonger(role: 'key' | 'value', bytes: Uint8Array, bytesMax:
   );
 }
 
-/** Whoever does not look at the promise does not want to be ended by it. */
+/** Returns a rejected promise that causes no unhandled rejection if the caller ignores it. */
 export function quietRejection(error: unknown): Promise<never> {
   // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- what was thrown, as it was
   return quiet(Promise.reject(error));
@@ -21,7 +21,7 @@ export function quiet<Result>(promise: Promise<Result>): Promise<Result> {
   return promise;
 }
 
-/** What `begin` throws rejects the promise, too. */
+/** Works like `quiet`, and also turns an error that `begin` throws into a rejection. */
 export function quietly<Result>(begin: () => Promise<Result>): Promise<Result> {
   try {
     return quiet(begin());
@@ -36,8 +36,9 @@ export function refusalOf(code: RefusalCode): KvError {
 
 const refusals: Readonly<Record<RefusalCode, string>> = {
   'memory-full': 'the store holds as many bytes as memoryBytesMax allows: delete something, or raise it',
-  'disk-full': 'the disk is full: reads go on, writes are taken again once there is room',
-  corrupt: 'the key belongs to a partition that may have lost records: it is neither read nor written',
+  'disk-full': 'the disk is full: reads still work, and writes are accepted again once there is room',
+  corrupt:
+    "the key belongs to a partition that may have lost records: restore a backup, or open the store with damage: 'accept'",
   closed: 'the store was closed',
-  internal: 'the disk failed: nothing is acknowledged any more, close and open again',
+  internal: 'the disk failed: no write is acknowledged until the store is closed and opened again',
 };

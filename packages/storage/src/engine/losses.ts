@@ -1,20 +1,22 @@
 import { isKvError, KvError } from '@kv/errors';
 
-import type { LocalEngineFiles } from './local-engine.js';
 import type { Purging } from '../purge/purging.js';
+import type { EngineFiles } from '../recovery/open-files.js';
 import { toFileError } from '../system/file-errors.js';
+
+type LossesFiles = Pick<EngineFiles, 'suspects' | 'log' | 'damaged'>;
 
 interface LossesPorts {
   checkpoint(): Promise<void>;
   readonly purging: Purging;
 }
 
-/** Marks of what may be lost, and when they may go (protocol rules 14, 15). */
+/** Sets and clears the marks of partitions that may have lost records (protocol rules 14, 15). */
 export class Losses {
-  readonly #files: LocalEngineFiles;
+  readonly #files: LossesFiles;
   readonly #ports: LossesPorts;
 
-  constructor(files: LocalEngineFiles, ports: LossesPorts) {
+  constructor(files: LossesFiles, ports: LossesPorts) {
     this.#files = files;
     this.#ports = ports;
   }
@@ -26,7 +28,7 @@ export class Losses {
   async clear(partitions: readonly number[]): Promise<void> {
     const clear = this.#files.suspects.clear(partitions);
     await noting(this.#files.log.sync());
-    // Or the next opening would find the damage again, and take it for another loss.
+    // Without a checkpoint, the next opening would find the damage again and count it as another loss.
     if (this.#files.damaged) await this.#ports.checkpoint();
     await noting(this.#ports.purging.flush());
     await noting(clear());

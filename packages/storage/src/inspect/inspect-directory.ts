@@ -1,7 +1,6 @@
 import { isKvError } from '@kv/errors';
 
 import { SegmentedMemory } from '../memory/segmented-memory.js';
-import type { FileSystem, Timers } from '../ports.js';
 import { viewRecord } from '../record/record.js';
 import { joinPath } from '../recovery/file-names.js';
 import { type Manifest, readManifest } from '../recovery/manifest.js';
@@ -9,17 +8,17 @@ import { replay, type Replayed } from '../recovery/replay.js';
 import { nextIncarnation } from '../recovery/suspect-marks.js';
 import { naming, refuseWithoutManifest } from '../recovery/take-directory.js';
 import { inspectFiles } from './inspect-file.js';
-import type { DirectoryInspection, ManifestInspection, RecoveryForecast } from './inspection.js';
+import type {
+  DirectoryInspection,
+  InspectPorts,
+  ManifestInspection,
+  RecoveryForecast,
+} from './inspection.js';
 import { liveRecords, loggedRecords } from './inspected-records.js';
 
-export interface InspectPorts {
-  readonly fileSystem: FileSystem;
-  readonly timers: Pick<Timers, 'nextTurn'>;
-}
-
 /**
- * Reads a data directory offline: every checksum, and what opening it would do. Nothing is changed, and its lock is not
- * looked at: of a directory that is in use, what is found may be a mixture of before and after.
+ * Reads a data directory offline: every checksum, and what opening it would do. It changes nothing and
+ * ignores the lock, so the result for a directory in use may be inconsistent.
  *
  * @throws KvError `invalid-argument` if there is no such directory, or it may not be read
  */
@@ -65,7 +64,7 @@ interface Forecast {
   readonly refusal?: string;
 }
 
-/** What opening does, without what it writes. */
+/** Runs a recovery without writing anything. */
 async function forecastOf(
   directory: string,
   manifest: Manifest,
@@ -115,7 +114,7 @@ function summaryOf({ suspect, running, ...manifest }: Manifest): ManifestInspect
   };
 }
 
-/** @returns undefined if the lock does not say */
+/** Returns the process id in the lock file, or undefined if it has none. */
 async function ownerOf(directory: string, { fileSystem }: InspectPorts): Promise<number | undefined> {
   try {
     const file = await fileSystem.openForRead(joinPath(directory, 'LOCK'));
