@@ -62,6 +62,7 @@ const operations: Record<string, Need> = {
 const routes: Record<string, Need> = {
   '/healthz': 'nothing',
   '/readyz': 'nothing',
+  '/rebuilt': 'nothing',
   '/safe-to-restart': 'nothing',
   '/': 'identity',
   '/metrics': 'identity',

@@ -47,7 +47,8 @@ export function createRouter(
 const notFound: Route = {
   method: 'GET',
   action: 'console',
-  answer: () => text('not found; there are /, /metrics, /healthz, /readyz and /safe-to-restart', 404),
+  answer: () =>
+    text('not found; there are /, /metrics, /healthz, /readyz, /rebuilt and /safe-to-restart', 404),
 };
 
 const safetyHeaders = {

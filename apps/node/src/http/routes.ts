@@ -3,6 +3,7 @@ import { counting, judgeQuorums, type ReplicaSets, replicaSetsOf, type Standings
 
 import { latencyBoundsMs } from '../monitoring/call-meter.js';
 import { metricsContentType } from '../monitoring/metrics.js';
+import { isRebuilt } from '../monitoring/rebuilt.js';
 import { isSafeToRestart } from '../monitoring/safe-to-restart.js';
 import { standingsIn, type Survey } from '../monitoring/survey.js';
 import type { Clock, Logger } from '../ports.js';
@@ -14,7 +15,7 @@ import { listRoute } from './list-route.js';
 import { nodeView } from './node-view.js';
 
 export interface RouteSources {
-  readonly parts: Pick<NodeParts, 'identity' | 'epochs' | 'views'>;
+  readonly parts: Pick<NodeParts, 'identity' | 'epochs' | 'views' | 'heartbeat'>;
   readonly services: NodeServices;
   readonly survey: Survey;
   readonly clock: Clock;
@@ -38,6 +39,10 @@ export function createRoutes({
   return {
     '/healthz': get('health', () => text('ok')),
     '/readyz': get('health', () => (isServing() ? text('ready') : text('not serving', 503))),
+    '/rebuilt': get('health', () => {
+      if (!isServing()) return text('not serving', 503);
+      return isRebuilt(parts.views, parts.heartbeat()) ? text('rebuilt') : text('waiting for data', 503);
+    }),
     '/safe-to-restart': get('health', async () => {
       const surveyed = await survey.take();
       return isSafeToRestart({ self: parts.views.self, sets: replicaSetsOf(parts.views.view) }, surveyed)
