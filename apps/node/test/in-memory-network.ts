@@ -74,6 +74,7 @@ export function createInMemoryNetwork(): InMemoryNetwork {
       update: call(methods.update, ({ replica }) => replica.update),
       notices: call(methods.notices, ({ replica }) => replica.notices),
       describe: call(ClusterDefinition.methods.describe, ({ cluster }) => cluster.describe),
+      status: call(ClusterDefinition.methods.status, ({ cluster }) => cluster.status),
       close: () => {
         isClosed = true;
       },

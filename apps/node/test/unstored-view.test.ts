@@ -1,7 +1,16 @@
 /** A member whose disk is full, and that has no reserve, learns of a newer view. */
 import { afterEach, expect, it } from '@jest/globals';
 
-import { changeOnceReady, cluster, foundAt, grown, keys, settled, start } from './changing-cluster.js';
+import {
+  change,
+  changeOnceReady,
+  cluster,
+  foundAt,
+  grown,
+  keys,
+  settled,
+  start,
+} from './changing-cluster.js';
 import { until } from './in-memory-cluster.js';
 
 afterEach(() => cluster.stop());
@@ -34,4 +43,24 @@ it('a member that cannot store a view pauses between its tries, says why, and fo
   disk.capacityBytes = Infinity;
   await until(() => cluster.node('c').members().length === 5);
   expect(await foundAt('c')).toBe(keys.length);
+}, 120_000);
+
+it('a member with a full disk lets a newcomer in', async () => {
+  await grown('b', 'c');
+  await cluster.node('a').stop({ drainMs: 0 });
+  await (await start('a', {}, { diskReserveBytesMax: 0 })).serving();
+  await settled(['a', 'b', 'c'], 3);
+  cluster.disk('a').capacityBytes = 0;
+
+  await (await start('d', { join: 'a:1' })).serving();
+  // The other members go on with the change, although only the full one knew that it was decided.
+  await until(() => cluster.node('b').members()[3]?.role === 'joining');
+  expect(cluster.logger('a').messages('warn')).toContainEqual(expect.stringContaining('cannot store'));
+  await expect(change('a', { remove: ['c'] })).rejects.toMatchObject({
+    code: 'unavailable',
+    message: expect.stringContaining('give its disk room'),
+  });
+
+  cluster.disk('a').capacityBytes = Infinity;
+  await settled(['a', 'b', 'c', 'd'], 3);
 }, 120_000);

@@ -8,6 +8,8 @@ import type { Judgement } from '../membership/admission/membership-status.js';
 import { knowsUpdates } from '../membership/admission/shared-rules.js';
 import type { ChangeRequests } from '../membership/changes/change-requests.js';
 import { clusterIdOf } from '../membership/identity/cluster-identity.js';
+import { dismissalToJoin, mayBePremature } from '../membership/identity/premature-founder.js';
+import type { Dismissal } from '../membership/views/view-file.js';
 import { fromJudgement, toDirectory } from '../messages/directory-messages.js';
 import { checkedHeader, checkedTimestamp, replyHeader } from '../messages/message-header.js';
 import { fromReport } from '../messages/reply-messages.js';
@@ -46,17 +48,17 @@ export function createMemberService(
 
   return {
     ping: async (request) => {
-      if (givesWay(parts, request)) await changer.dismiss({ reason: 'refounded', message: refoundedMessage });
-      else if (isStray(parts, request))
-        await changer.dismiss({ reason: 'stray', message: strayMessage(request) });
+      const dismissal = dismissalBy(parts, request);
+      if (dismissal !== undefined) await changer.dismiss(dismissal);
       const { epoch } = checkedHeader(request.header, options);
       // That a disk takes nothing now is no reason to call this member dead: it only says nothing about the directory.
       const { rivalAddress = '', judgement } = (await hear(request).catch(() => undefined)) ?? {};
+      const newest = changer.unstoredView() ?? views.view;
       return {
         header: reply(),
         ...fromJudgement(judgement),
         leadMs: Math.round(fence.leadMs()),
-        view: epoch < views.epoch ? fromView(views.view) : undefined,
+        view: epoch < newest.epoch ? fromView(newest) : undefined,
         heartbeat: fromHeartbeat(parts.heartbeat()),
         addresses: movedAddresses(views.view),
         openingId: membership.directory().openingId,
@@ -84,6 +86,14 @@ export function createMemberService(
       return { clusterId: identity.clusterId, view: fromView(view), hasLostDisk };
     },
   };
+}
+
+/** Returns why this node must stop, if the caller shows that the node has founded a cluster by mistake. */
+function dismissalBy(parts: NodeParts, request: PingRequest): Dismissal | undefined {
+  if (givesWay(parts, request)) return { reason: 'refounded', message: refoundedMessage };
+  if (!isStray(parts, request)) return undefined;
+  if (mayBePremature(parts)) return dismissalToJoin(request.address);
+  return { reason: 'stray', message: strayMessage(request) };
 }
 
 /** Rule 22: it founded a grouped cluster that never served, and the caller belongs to the scattered one of the same list. */

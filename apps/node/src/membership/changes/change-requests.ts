@@ -216,6 +216,8 @@ export class ChangeRequests {
     const { views, membership, changer, decisions } = this.#ports;
     if (!membership.areRulesShared())
       throw notNow('members can change once all of them have run this release: start or upgrade the others');
+    if (changer.unstoredView() !== undefined)
+      throw notNow('this member cannot store the newest view: give its disk room, or ask another member');
     if (decisions.isStable(views.view)) return views.view;
     if (judgeQuorums(replicaSetsOf(views.view), changer.heartbeats()).overall === 'lost')
       throw noQuorum('lost');

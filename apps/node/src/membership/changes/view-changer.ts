@@ -19,18 +19,21 @@ import type { ChangeObstacles } from '@kv/proto';
 import { incarnationOf, Incarnations, soundDecisions } from '@kv/replication';
 
 import type { Timing } from '../../options.js';
-import type { Peers, VoteReply } from '../../peers/peers.js';
+import type { VoteReply } from '../../peers/peers.js';
 import type { NodePorts } from '../../ports.js';
-import type { MembershipStatus } from '../admission/membership-status.js';
 import { rivalMessage } from '../identity/move.js';
+import {
+  dismissalToJoin,
+  findServingPeer,
+  type FounderParts,
+  mayBePremature,
+} from '../identity/premature-founder.js';
 import type { Dismissal } from '../views/view-file.js';
-import type { ViewKeeper } from '../views/view-keeper.js';
+import { ViewLearner } from '../views/view-learner.js';
 import { ObstacleWatch } from './change-obstacles.js';
 
-export interface ViewChangerPorts extends Pick<NodePorts, 'clock' | 'timers' | 'logger'> {
-  readonly views: ViewKeeper;
-  readonly peers: Peers;
-  readonly membership: MembershipStatus;
+export interface ViewChangerPorts
+  extends FounderParts, Pick<NodePorts, 'clock' | 'timers' | 'logger' | 'transport'> {
   readonly decisions: ViewDecisions;
   /** This member's own. */
   heartbeat(): Heartbeat;
@@ -43,9 +46,12 @@ export class ViewChanger {
   readonly #timing: Timing;
   readonly #ports: ViewChangerPorts;
   readonly #obstacles: ObstacleWatch;
+  readonly #learner: ViewLearner;
   #onDismissed: (dismissal: Dismissal) => void = () => undefined;
   #planner: Planner;
   #highestBallot = 0;
+  #unstoredView: View | undefined;
+  #searchAtMs: number;
   #cancelTimer: () => void = () => undefined;
   #isStopped = false;
 
@@ -55,6 +61,8 @@ export class ViewChanger {
     this.dismissed = new Promise((resolve) => (this.#onDismissed = resolve));
     this.#planner = this.#plannerOf(ports.views.view);
     this.#obstacles = new ObstacleWatch(ports.views.view, ports.logger);
+    this.#learner = new ViewLearner(ports);
+    this.#searchAtMs = ports.clock.monotonicMs() + timing.probeIntervalMs;
     ports.views.listen({
       onView: (view) => {
         this.#planner = this.#plannerOf(view);
@@ -99,6 +107,12 @@ export class ViewChanger {
     return isChanging(view) && proposerOf(view, this.heartbeats()) === self;
   }
 
+  /** Returns the view that this member has had decided, and could not store. No other member may know of it, so probes are told. */
+  unstoredView(): View | undefined {
+    const view = this.#unstoredView;
+    return view !== undefined && view.epoch > this.#ports.views.epoch ? view : undefined;
+  }
+
   /** @throws KvError `wrong-epoch`; `unavailable` while this member abstains */
   async vote(epoch: number, ballot: Ballot): Promise<VoteReply> {
     const { views, membership } = this.#ports;
@@ -111,7 +125,7 @@ export class ViewChanger {
     return { ...vote, incarnations: membership.incarnations() };
   }
 
-  /** One attempt. @returns the successor of `view`, adopted, which may be somebody else's; undefined: too few voted for it */
+  /** One attempt. @returns the successor of `view`, which may be somebody else's; undefined: too few voted for it */
   async decide(view: View, value: View): Promise<View | undefined> {
     const { views, peers, decisions } = this.#ports;
     const { promised } = mergedVotes([...this.heartbeats().values()].map(({ votes }) => votes));
@@ -132,7 +146,9 @@ export class ViewChanger {
         counts: (voter, reply) => !incarnations.isOutdated(voter, incarnationOf(voter, reply)),
       },
     );
-    if (decided !== undefined) await views.adopt(decided);
+    // The decision stands even if this member's disk is full. The learner logs that, and the peers bring the view again.
+    if (decided !== undefined)
+      await this.#learner.learnView(decided).catch(() => (this.#unstoredView = decided));
     return decided;
   }
 
@@ -156,7 +172,8 @@ export class ViewChanger {
   async #look(): Promise<void> {
     const { views, membership, clock } = this.#ports;
     if (!views.isMember) return this.#leaveIfKnown();
-    if (!membership.isAdmitted()) return;
+    if (!membership.isAdmitted()) return this.#giveWayIfPremature();
+    if (this.#unstoredView !== undefined) await this.#learner.learnView(this.#unstoredView);
     await this.#noteRebuilt();
     const { view } = views;
     const heartbeats = this.heartbeats();
@@ -194,6 +211,15 @@ export class ViewChanger {
       reason: 'removed',
       message: `this node was removed from its cluster: take its address out of the clients' endpoints. To add it again, start it with an empty data directory and --join ${address}; without --join it may create a new, empty cluster`,
     });
+  }
+
+  async #giveWayIfPremature(): Promise<void> {
+    const nowMs = this.#ports.clock.monotonicMs();
+    if (nowMs < this.#searchAtMs || !mayBePremature(this.#ports)) return;
+    this.#searchAtMs = nowMs + this.#timing.probeIntervalMs;
+    const address = await findServingPeer(this.#ports);
+    if (address === undefined || this.#isStopped || !mayBePremature(this.#ports)) return;
+    await this.dismiss(dismissalToJoin(address));
   }
 
   #plannerOf(view: View): Planner {

@@ -41,8 +41,10 @@ export async function findCluster(told: Told, ports: Ports): Promise<FoundCluste
   let mayCreate = addresses.length === 0 || told.peers?.some(({ id }) => id === told.id) === true;
   let giveUpAtMs = clock.monotonicMs() + joinTimeoutMs;
   const said = new Set<string>();
-  for (;;) {
-    const { answer, failures } = await askAll(addresses, ports.transport);
+  for (let attempt = 0; ; attempt += 1) {
+    const { answers, failures } = await askAll(addresses, ports.transport);
+    // Each attempt goes to another member, so that one with a full or frozen disk keeps nobody out.
+    const answer = answers[attempt % answers.length];
     const refusals = failures.flatMap((failure) => refusalIn(failure) ?? []);
     // One member with wrong settings must not keep the others from founding their cluster.
     if (refusals.length > 0 && refusals.length === addresses.length)
@@ -121,7 +123,7 @@ interface Answer {
   readonly cluster: DescribeResponse;
 }
 
-/** The answer with the newest view, and why the others gave none. */
+/** Returns the answers that have the newest view, and why other members gave none. */
 async function askAll(addresses: readonly string[], transport: NodeTransport) {
   const outcomes = await Promise.allSettled(
     addresses.map(async (address): Promise<Answer> => ({
@@ -130,8 +132,11 @@ async function askAll(addresses: readonly string[], transport: NodeTransport) {
     })),
   );
   const answers = outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : []));
+  const newest = answers.sort((a, b) => b.cluster.epoch - a.cluster.epoch)[0]?.cluster;
   return {
-    answer: answers.sort((a, b) => b.cluster.epoch - a.cluster.epoch)[0],
+    answers: answers.filter(
+      ({ cluster }) => cluster.clusterId === newest?.clusterId && cluster.epoch === newest.epoch,
+    ),
     failures: outcomes.flatMap((outcome) => (outcome.status === 'rejected' ? (outcome.reason as Error) : [])),
   };
 }
@@ -164,7 +169,8 @@ async function enter(told: Told, { address: asked, cluster }: Answer, ports: Por
   } catch (cause) {
     const refusal = refusalIn(cause);
     if (refusal !== undefined) throw refusedBy(told, asked, refusal);
-    if (!isKvError(cause) || hasCode(cause, 'unavailable') || hasCode(cause, 'closed')) throw cause;
+    // Any other failure is the member's own and may pass, so this node waits instead of blaming its settings.
+    if (!hasCode(cause, 'invalid-argument') && !hasCode(cause, 'unimplemented')) throw cause;
     throw new StartFailure(
       'usage',
       `${flagOf(told)}: the cluster of ${asked} refuses ${id}: ${(cause as Error).message}`,

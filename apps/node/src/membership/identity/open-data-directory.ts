@@ -5,7 +5,7 @@ import type { DirectoryLock, FileSystem } from '@kv/storage';
 import { isStartFailure, StartFailure } from '../../errors.js';
 import { memoryDirectory, type NodeOptions } from '../../options.js';
 import { readViewFile, writeViewFile } from '../views/view-file.js';
-import { readNodeFile, writeNodeFile } from './node-file.js';
+import { type NodeIdentity, readNodeFile, writeNodeFile } from './node-file.js';
 import {
   confirmIdentity,
   createIdentity,
@@ -17,6 +17,7 @@ import {
 const storeName = 'store';
 /** Of the storage engine: its first file, there before any record. */
 const storeManifestName = 'MANIFEST';
+const memberMemoryName = 'members.json';
 
 /** The data directory, locked for this process, and whose it is. */
 export interface DataDirectory extends Resolved {
@@ -63,7 +64,11 @@ async function identify(
   if (stored !== undefined) {
     const state = await readViewFile(directory, fileSystem);
     if (state?.dismissal?.reason === 'refounded') {
-      const refounded = refoundedIdentity(options, stored);
+      const { join } = state.dismissal;
+      const refounded =
+        join === undefined
+          ? refoundedIdentity(options, stored)
+          : await joinAnew({ ...options, join }, stored, ports);
       // view.json last: after a crash in between, its dismissal has this done again.
       await writeNodeFile(directory, refounded.identity, fileSystem);
       await writeViewFile(directory, refounded.state, fileSystem);
@@ -81,6 +86,25 @@ async function identify(
   await writeViewFile(directory, resolved.state, fileSystem);
   await writeNodeFile(directory, resolved.identity, fileSystem);
   return resolved;
+}
+
+/** Gives a premature founder a new identity. Its store is empty, and its files describe the cluster that it gives up. */
+async function joinAnew(
+  options: NodeOptions,
+  { id, peers }: NodeIdentity,
+  ports: IdentityPorts & { readonly fileSystem: FileSystem },
+): Promise<Resolved> {
+  const { fileSystem } = ports;
+  const { dataDirectory: directory } = options;
+  const store = `${directory}/${storeName}`;
+  for (const name of await fileSystem.list(store)) await fileSystem.remove(`${store}/${name}`);
+  await fileSystem.syncDirectory(store);
+  if ((await fileSystem.list(directory)).includes(memberMemoryName))
+    await fileSystem.remove(`${directory}/${memberMemoryName}`);
+  return createIdentity(
+    { ...options, id, peers: options.peers ?? (peers.length > 0 ? peers : undefined) },
+    ports,
+  );
 }
 
 /**

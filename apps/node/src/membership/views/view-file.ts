@@ -23,10 +23,12 @@ export interface ViewState {
 export interface Dismissal {
   /**
    * `stray`: it created a cluster of its own in the place of another's member. `duplicate`: another process runs as this member.
-   * `refounded`: it never counted, and its list has founded a scattered cluster, which it joins with its next start. Only after these
-   * last two may its directory serve again.
+   * `refounded`: it never counted, and its peers have another cluster, which it joins with its next start. Only after these last two
+   * may its directory serve again.
    */
   readonly reason: 'removed' | 'stray' | 'duplicate' | 'refounded';
+  /** With `refounded`, the address of a member of that cluster. Undefined: it is the scattered cluster of this node's own list. */
+  readonly join?: string | undefined;
   /** One sentence, and what to do. */
   readonly message: string;
 }

@@ -184,7 +184,11 @@ export class ViewKeeper {
 
   async #store(fields: Partial<ViewState>): Promise<void> {
     const state = { ...this.#state, ...fields };
-    await this.#ports.store(state);
+    await this.#ports.store(state).catch((cause: unknown) => {
+      const { code = 'unknown error' } = cause as { code?: string };
+      const message = `this member cannot store its view (${code}): check that its disk has room`;
+      throw new KvError('unavailable', message, { cause });
+    });
     this.#state = state;
     this.#epoch = state.view.epoch;
   }
