@@ -6,14 +6,16 @@ import { type ErrorCode, KvError } from '@kv/errors';
  * - `address`: it cannot listen where it should: the port is taken, or the address is not one of this machine
  * - `data-directory`: it belongs to another node or cluster, is in use, damaged or not writable
  * - `cluster`: no member of the cluster to join answered
+ * - `system`: the system failed to read a file that a setting names, and a later start may succeed
  */
-export type StartFailureReason = 'usage' | 'address' | 'data-directory' | 'cluster';
+export type StartFailureReason = 'usage' | 'address' | 'data-directory' | 'cluster' | 'system';
 
 const codeOf: Readonly<Record<StartFailureReason, ErrorCode>> = {
   usage: 'invalid-argument',
   address: 'unavailable',
   'data-directory': 'invalid-argument',
   cluster: 'unavailable',
+  system: 'unavailable',
 };
 
 /** What `createNode` rejects with. The message is one sentence for a person. */
@@ -28,6 +30,24 @@ export class StartFailure extends KvError {
     super(facts.code ?? codeOf[reason], message, { cause: facts.cause });
     this.reason = reason;
   }
+}
+
+/** These errors come from a busy machine or a network file system, and say nothing about the path. */
+const transientCodes = [
+  'EAGAIN',
+  'EBUSY',
+  'EIO',
+  'EMFILE',
+  'ENFILE',
+  'ENOMEM',
+  'ENOTCONN',
+  'ESTALE',
+  'ETIMEDOUT',
+];
+
+/** Returns the reason for a file that cannot be read. Supervisors do not restart a node after `usage`. */
+export function unreadableFileReason(code = ''): StartFailureReason {
+  return transientCodes.includes(code) ? 'system' : 'usage';
 }
 
 /** Recognised by its field: `instanceof` fails between two installed copies. */

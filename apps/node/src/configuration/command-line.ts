@@ -15,7 +15,9 @@ export type CommandLine =
   /** `--help`, `--version` or `--print-config`: print it, and be done. */
   | { readonly kind: 'answer'; readonly text: string }
   /** Print the sentence, and end with the exit code for wrong usage. */
-  | { readonly kind: 'refused'; readonly problem: string };
+  | { readonly kind: 'refused'; readonly problem: string }
+  /** The configuration file could not be read this time. Print the sentence, and end with the exit code for a failure. */
+  | { readonly kind: 'failed'; readonly problem: string };
 
 export interface CommandLineInput extends Omit<Sources, 'flags'> {
   /** Without the names of interpreter and script. */
@@ -35,7 +37,8 @@ export function readCommandLine({ argv, version, ...sources }: CommandLineInput)
       ? { kind: 'answer', text: formatSources(lookUp, sources.readFile) }
       : { kind: 'run', configuration };
   } catch (error) {
-    if (error instanceof StartFailure) return { kind: 'refused', problem: error.message };
+    if (error instanceof StartFailure)
+      return { kind: error.reason === 'system' ? 'failed' : 'refused', problem: error.message };
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return { kind: 'answer', text: output.join('') };
     // The value of a mistyped flag may be a secret, and so may a word that only begins with a dash.

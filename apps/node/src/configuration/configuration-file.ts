@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path';
 import { parseYaml } from '@kv/access';
 import { savedText } from '@kv/arguments';
 
-import { StartFailure } from '../errors.js';
+import { StartFailure, unreadableFileReason } from '../errors.js';
 import { mayBeSecret } from './may-be-secret.js';
 import { settings } from './settings.js';
 
@@ -19,7 +19,7 @@ const nullTag = {
  * The texts in a configuration file, by flag. It is YAML or JSON, and every value is read as text, like that of a flag: the id `007`
  * stays `007`. Only `null` is no text: it means that the setting is absent.
  *
- * @throws StartFailure `usage`
+ * @throws StartFailure `usage` or `system`
  */
 export function readConfigurationFile(
   path: string,
@@ -46,7 +46,7 @@ function bytesOf(path: string, readFile: (path: string) => Uint8Array): Uint8Arr
   } catch (error) {
     const { code = 'no such file' } = error as NodeJS.ErrnoException;
     const file = mayBeSecret('--config', path) ? '--config: the file that it names' : `--config ${path}: it`;
-    throw new StartFailure('usage', `${file} cannot be read (${code})`);
+    throw new StartFailure(unreadableFileReason(code), `${file} cannot be read (${code})`);
   }
 }
 

@@ -57,6 +57,19 @@ describe('a configuration file', () => {
   ])('is refused with %j', (file, problem) => {
     expect(read(file)).toEqual({ kind: 'refused', problem: expect.stringContaining(problem) });
   });
+
+  it.each([
+    ['ENOENT', 'refused'],
+    ['EACCES', 'refused'],
+    ['EIO', 'failed'],
+    ['EMFILE', 'failed'],
+  ])('is a wrong setting only if reading it cannot succeed later: %s', (code, kind) => {
+    const readFile = (): never => {
+      throw Object.assign(new Error('it failed'), { code });
+    };
+    const line = readCommandLine({ argv: ['--config', 'kv.yaml'], environment: {}, readFile, version: '' });
+    expect(line).toEqual({ kind, problem: expect.stringContaining(code) });
+  });
 });
 
 describe('a secret in place of its file name', () => {

@@ -24,6 +24,7 @@ const exitCodeOf: Readonly<Record<StartFailureReason, ExitCode>> = {
   address: exitCodes.addressInUse,
   'data-directory': exitCodes.dataDirectory,
   cluster: exitCodes.failed,
+  system: exitCodes.failed,
 };
 
 export function runCommand(process: NodeJS.Process): void {
@@ -40,8 +41,9 @@ export function runCommand(process: NodeJS.Process): void {
       process.stdout.write(line.text);
       return;
     case 'refused':
+    case 'failed':
       tell(process, line.problem);
-      process.exitCode = exitCodes.usage;
+      process.exitCode = line.kind === 'refused' ? exitCodes.usage : exitCodes.failed;
       return;
     case 'run':
       void runNode(process, line.configuration);
