@@ -31,7 +31,8 @@ services:
     build: { context: .., dockerfile: deploy/Dockerfile }
     entrypoint: [sleep, infinity]
     init: true
-    healthcheck: { disable: true }
+    # The image's check needs a node. Before Compose 5.0.2, `up --wait` fails on a service whose check is disabled.
+    healthcheck: { test: [CMD, 'true'] }
     # The cluster has neither TLS nor users, so only the host itself may reach it.
     ports:
       - 127.0.0.1:50051-50053:50051-50053

@@ -33,6 +33,9 @@ spec:
   replicas: 3 # As many as KV_PEERS names. To grow, add to both.
   serviceName: kv-nodes
   podManagementPolicy: Parallel # Otherwise the first pod would wait for the others, and they for it.
+  # With that policy a rolling update would stop a pod even while another one is not ready, and ignore the disruption budget.
+  # So applying a change stops no pod. Run deploy/restart-pods.sh afterwards.
+  updateStrategy: { type: OnDelete, rollingUpdate: null }
   selector: { matchLabels: { app: kv } }
   template:
     metadata:
@@ -73,7 +76,8 @@ spec:
             - { name: grpc, containerPort: 50051 }
             - { name: http, containerPort: 8051 }
           readinessProbe:
-            grpc: { port: 50051 }
+            # /readyz would succeed while a pod that lost its volume still rebuilds. With TLS, add `scheme: HTTPS`.
+            httpGet: { path: /rebuilt, port: http }
             periodSeconds: 2
             timeoutSeconds: 2
           resources:

@@ -29,4 +29,12 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: ${{ matrix.node }}
+      # .ci/run installs these only as root, which the runner is not. Without them the Redis and promtool tests would be skipped.
+      - name: Install redis-server and promtool
+        run: |
+          sudo apt-get update -qq
+          sudo apt-get install -y -qq --no-install-recommends redis-server prometheus
+          sudo systemctl stop redis-server prometheus
+          redis-server --version
+          promtool --version
       - run: bash .ci/run

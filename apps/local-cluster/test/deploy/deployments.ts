@@ -15,7 +15,7 @@ export interface DeployedNode {
   readonly environment: Environment;
   /** The one directory that it may write, and that outlives it. */
   readonly volume: string;
-  readonly probe: { command: readonly string[] } | { grpcPort: number } | { httpPort: number };
+  readonly probe: { command: readonly string[] } | { httpPort: number; path: string };
   readonly stopSignal: NodeJS.Signals;
 }
 
@@ -90,7 +90,8 @@ type StatefulSet = Manifest<{
 interface PodContainer {
   readonly command: string[];
   readonly env: { name: string; value?: string; valueFrom?: { fieldRef: { fieldPath: string } } }[];
-  readonly readinessProbe: { grpc: { port: number } };
+  readonly ports: { name: string; containerPort: number }[];
+  readonly readinessProbe: { httpGet: { path: string; port: string } };
   readonly volumeMounts: [{ mountPath: string }];
 }
 
@@ -99,9 +100,11 @@ export function kubernetes(namespace = 'shop'): Deployment {
   const find = (kind: string, name: string): unknown =>
     manifests.find((each) => each.get('kind') === kind && each.getIn(['metadata', 'name']) === name)!.toJS();
   const { metadata, spec } = find('StatefulSet', 'kv') as StatefulSet;
-  const [{ command, env, readinessProbe, volumeMounts }] = spec.template.spec.containers;
+  const [{ command, env, ports, readinessProbe, volumeMounts }] = spec.template.spec.containers;
   const domain = `${(find('Service', spec.serviceName) as Service).metadata.name}.${namespace}.svc`;
   const [{ port }] = (find('Service', 'kv') as Service).spec.ports;
+  const { path, port: portName } = readinessProbe.httpGet;
+  const probe = { httpPort: ports.find(({ name }) => name === portName)!.containerPort, path };
   const image = container();
   const nodes = Array.from({ length: spec.replicas }, (_, index) => {
     const pod = `${metadata.name}-${index}`;
@@ -113,7 +116,6 @@ export function kubernetes(namespace = 'shop'): Deployment {
         value?.replace(/\$\((\w+)\)/g, (text, earlier: string) => environment[earlier] ?? text) ??
         fields[valueFrom!.fieldRef.fieldPath]!;
     }
-    const probe = { grpcPort: readinessProbe.grpc.port };
     return {
       ...image,
       host: `${pod}.${domain}`,
@@ -138,7 +140,7 @@ export function systemd(): Deployment {
       command: setting('ExecStart').split(' '),
       environment: { ...first, KV_ID: own('KV_ID'), KV_HOST: own('KV_HOST') },
       volume: `/var/lib/${setting('StateDirectory')}`,
-      probe: { httpPort: Number(first['KV_HTTP_PORT']) },
+      probe: { httpPort: Number(first['KV_HTTP_PORT']), path: '/rebuilt' },
       stopSignal: setting('KillSignal') as NodeJS.Signals,
     };
   });

@@ -23,6 +23,7 @@ for (const [subject, tool, ...words] of [
   ['the cases of the alert rules', 'promtool', 'test', 'rules', 'deploy/prometheus/alerts.test.yaml'],
   ['compose.yaml', 'docker-compose', '--file', 'deploy/compose.yaml', 'config', '--quiet'],
   ['the Kubernetes manifests', 'kubernetes-validate', '--strict', 'deploy/kubernetes.yaml'],
+  ['restart-pods.sh', 'shellcheck', 'deploy/restart-pods.sh'],
   ['the Dockerfile', 'hadolint', 'deploy/Dockerfile'],
   ['the GitHub workflow', 'actionlint', '.github/workflows/ci.yml'],
 ] as const) {

@@ -4,7 +4,6 @@ import { dirname, join } from 'node:path';
 
 import { findFreePorts } from '../../src/index.js';
 import { nodeMain } from '../../src/node-process.js';
-import { waitUntilServing } from '../../src/wait-until-serving.js';
 import { eventually } from '../eventually.js';
 import { type Outcome, root, runCommand, startCommand } from '../run-command.js';
 import type { Stage } from '../stage.js';
@@ -13,8 +12,8 @@ import { type DeployedNode, type Environment, instructions } from './deployments
 export interface LoopbackSite {
   /** The loopback address that stands for this one. @throws if no node has the host */
   addressOf(address: string): string;
-  /** Resolves once its HTTP port is open. */
-  start(node: DeployedNode): Promise<RunningNode>;
+  /** Resolves once its HTTP port is open. Without a directory for its volume, it gets an empty one. */
+  start(node: DeployedNode, volume?: string): Promise<RunningNode>;
 }
 
 export interface RunningNode {
@@ -22,7 +21,9 @@ export interface RunningNode {
   readonly volume: string;
   /** Runs a command beside the node, as `docker exec` does. */
   exec(command: readonly string[]): Promise<Outcome>;
-  /** Resolves once the probe that its files name succeeds. */
+  /** Runs the probe that its files name. */
+  isReady(): Promise<boolean>;
+  /** Resolves once that probe succeeds. */
   ready(): Promise<void>;
   stop(): Promise<Outcome>;
 }
@@ -64,9 +65,9 @@ export async function createLoopbackSite(stage: Stage, hosts: readonly string[])
     };
   }
 
-  async function start(node: DeployedNode): Promise<RunningNode> {
+  async function start(node: DeployedNode, usedVolume?: string): Promise<RunningNode> {
     const { host, probe } = node;
-    const volume = await stage.directory();
+    const volume = usedVolume ?? (await stage.directory());
     const options = { cwd: installed, env: environmentOf(node, volume) };
     const [program, ...words] = node.command.map(relocate);
     const started = startCommand(program!, words, options);
@@ -82,14 +83,14 @@ export async function createLoopbackSite(stage: Stage, hosts: readonly string[])
 
     async function isReady(): Promise<boolean> {
       if ('command' in probe) return (await exec(probe.command)).exitCode === 0;
-      if ('grpcPort' in probe) return isServing(addressOf(`${host}:${probe.grpcPort}`));
-      const url = `http://${addressOf(`${host}:${probe.httpPort}`)}/readyz`;
+      const url = `http://${addressOf(`${host}:${probe.httpPort}`)}${probe.path}`;
       return (await fetch(url, { headers: { connection: 'close' } })).ok;
     }
 
     return {
       volume,
       exec,
+      isReady,
       ready: () => eventually(`the probe of ${host} succeeds`, isReady),
       stop: () => (child.kill(node.stopSignal), outcome),
     };
@@ -109,9 +110,4 @@ async function install(directory: string): Promise<string> {
     await copyFile(join(root, from!), to!.replace(prefix, directory));
   }
   return directory;
-}
-
-function isServing(address: string): Promise<boolean> {
-  const wait = { id: address, address, exit: new Promise<never>(() => undefined), timeoutMs: 2_000 };
-  return waitUntilServing(wait).then(() => true, () => false); // prettier-ignore
 }

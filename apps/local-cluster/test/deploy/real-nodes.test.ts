@@ -4,6 +4,7 @@ import { join } from 'node:path';
 
 import { describe, expect, it } from '@jest/globals';
 
+import { inFlight, range } from '../in-flight.js';
 import { runKv } from '../run-command.js';
 import { createStage } from '../stage.js';
 import { compose, container, instructions, kubernetes, systemd } from './deployments.js';
@@ -39,6 +40,34 @@ it.each([
     expect(await node.stop()).toMatchObject(stopped);
     expect((await readdir(node.volume, { recursive: true })).join()).toContain('node.json');
   }
+});
+
+it('a pod that lost its volume is not ready until it is rebuilt, and all pods get ready after a restart', async () => {
+  const { nodes, endpoints } = kubernetes();
+  const site = await createLoopbackSite(
+    stage,
+    nodes.map(({ host }) => host),
+  );
+  const reachable = endpoints.map((endpoint) => site.addressOf(endpoint));
+  const pods = await Promise.all(nodes.map((node) => site.start(node)));
+  for (const pod of pods) await pod.ready();
+  const client = stage.client(reachable);
+  // So much data that the rebuild outlasts several probes.
+  const keys = range(300).map((index) => `key${index}`);
+  await client.putMany(keys.map((key) => [key, 'v'.repeat(100_000)] as const));
+  await Promise.all(pods.map((pod) => pod.stop()));
+
+  const [first, second] = await Promise.all(
+    [0, 1].map((index) => site.start(nodes[index]!, pods[index]!.volume)),
+  );
+  const wiped = await site.start(nodes[2]!);
+  await wiped.ready();
+  expect((await client.status(reachable[2]!)).damagedPartitions).toEqual([]);
+  await first!.ready();
+  await second!.stop();
+  expect(await inFlight(10, keys, (key) => client.has(key))).not.toContain(false);
+  // A pod that is down makes no other pod unready, or the service would lose all its endpoints.
+  expect([await first!.isReady(), await wiped.isReady()]).toEqual([true, true]);
 });
 
 describe('the image', () => {
