@@ -1,7 +1,8 @@
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { expect } from '@jest/globals';
-import { open } from '@kv/storage';
+import * as storage from '@kv/storage';
 
 import { range } from './in-flight.js';
 import type { Released } from './released.js';
@@ -16,10 +17,73 @@ export async function expectEmbeddedStoreToOpen(stage: Stage, released: Released
   await before.delete('key0');
   await before.put('last', { index: -1 }, { ttlMs: 3_600_000 });
   await before.close();
-  const after = await open(directory, { valueEncoding: 'json' });
+  const after = await storage.open(directory, { valueEncoding: 'json' });
   expect([...after.keys()]).toHaveLength(1_000);
   expect(after.get('key999')).toEqual({ index: 999 });
   expect(after.get('key0')).toBeUndefined();
   expect(after.get('last')).toEqual({ index: -1 });
   await after.close();
+}
+
+/**
+ * Today's engine finds every record and promise that the release finds in the directory of its stopped node. A cluster renews
+ * records only after rare races, so the release's engine adds one to a checkpoint and one to the log.
+ *
+ * @returns the keys that have a value
+ */
+export async function expectNodeStoreToOpen(released: Released, dataDirectory: string): Promise<string[]> {
+  const directory = join(dataDirectory, 'store');
+  const ports = {
+    fileSystem: storage.nodeFileSystem(),
+    clock: storage.systemClock(),
+    timers: storage.systemTimers(),
+  };
+  const before = await released.storage.openEngine({ directory, retainTombstones: true }, ports);
+  const timestamp = before.newestTimestamp;
+  const renew = (name: string): void => {
+    const key = Buffer.from(name);
+    const stamp = { timestamp, node: 0x2_0001 };
+    before.promises.keep(key, stamp);
+    before.apply(
+      released.storage.encodeRecord({ key, value: key, version: { timestamp, node: 0x1_0001 }, stamp }),
+    );
+  };
+  renew('renewed in the checkpoint');
+  await before.snapshot();
+  renew('renewed in the log');
+  const stored = contentOf(before);
+  await before.close();
+  expect(await readFile(join(directory, 'MANIFEST'), 'utf8')).toMatch(/^kv-storage 4 /);
+  expect(stored.records.filter(({ isRenewed }) => isRenewed).length).toBeGreaterThanOrEqual(2);
+  expect(stored.promises.length).toBeGreaterThan(2);
+
+  const after = await storage.openEngine({ directory, retainTombstones: true }, ports);
+  const found = contentOf(after);
+  await after.close();
+  expect(found).toEqual(stored);
+  return found.records.flatMap(({ key, value }) => (value === '' ? [] : key));
+}
+
+function contentOf(engine: storage.StorageEngine) {
+  const fieldsOf = ({ record }: storage.StoredRecord) => {
+    const { key, value, version, stamp, isRenewed, tombstone, expiresAtMs } = record;
+    return {
+      key: Buffer.from(key).toString(),
+      value: Buffer.from(value).toString('hex'),
+      version,
+      stamp,
+      isRenewed,
+      tombstone,
+      expiresAtMs,
+    };
+  };
+  const all = (scan: (partition: number) => Iterable<storage.StoredRecord>) =>
+    range(engine.partitions)
+      .flatMap((partition) => Array.from(scan(partition), fieldsOf))
+      .sort((a, b) => a.key.localeCompare(b.key));
+  return {
+    records: all((partition) => engine.scanPartition(partition)),
+    promises: all((partition) => engine.promises.scanPartition(partition)),
+    suspects: [...engine.suspectPartitions],
+  };
 }

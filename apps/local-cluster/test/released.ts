@@ -1,19 +1,21 @@
 /** The releases, built from this repository's history, to be run beside today's code. */
 import { execFile, execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 
 import type * as client from '@kv/client';
 import type * as node from '@kv/node';
 import type * as storage from '@kv/storage';
+import { transformFileSync } from '@swc/core';
 
 import type * as cluster from '../src/index.js';
 import { root } from './run-command.js';
 
 export const firstRelease = '0ac66fff7b5db5713b5404956f0ab1ef4ffe2a07';
 export const secondRelease = '046aa7eac8860cf13c155a2d3f1f9c05ebc36903';
+export const thirdRelease = 'a324f2ac09d5d4e5830cf4097c2dfe6e26958177';
 
 export interface Released {
   readonly client: typeof client;
@@ -33,7 +35,7 @@ export function isInHistory(commit: string): boolean {
   return spawnSync('git', [ownRepository, 'cat-file', '-e', `${commit}^{tree}`]).status === 0;
 }
 
-/** Built once, and kept: outside of node_modules, where the compiler would refuse types of packages within packages. */
+/** Builds the release at its first use, and keeps it for later runs. */
 export async function loadReleased(commit: string): Promise<Released> {
   const folder = join(root, '.data/released', commit);
   if (!existsSync(folder)) await build(commit, folder);
@@ -48,23 +50,41 @@ export async function loadReleased(commit: string): Promise<Released> {
   };
 }
 
-/** With its own lock file and compiler. Its types were checked when it was released, and checking takes most of a build's time. */
+/** Installs what the release's own lock file names. Its types were checked when it was released, so they are only stripped. */
 async function build(commit: string, folder: string): Promise<void> {
   const unfinished = `${folder}.${process.pid}`;
-  const run = (command: string, ...words: string[]) =>
-    promisify(execFile)(command, words, { cwd: unfinished, env: withoutThisWorkspace(process.env) });
   mkdirSync(unfinished, { recursive: true });
   try {
     const input = execFileSync('git', [ownRepository, 'archive', commit], { cwd: root, maxBuffer: 2 ** 30 });
     execFileSync('tar', ['-x', '-C', unfinished], { input });
-    await run(join(root, 'node_modules/.bin/pnpm'), 'install', '--frozen-lockfile');
-    const projects = ['apps/local-cluster', 'apps/cli'].map((app) => `${app}/tsconfig.build.json`);
-    await run(join(unfinished, 'node_modules/.bin/tsc'), '--build', '--noCheck', ...projects);
+    await promisify(execFile)(
+      join(root, 'node_modules/.bin/pnpm'),
+      ['install', '--frozen-lockfile', '--prod', '--filter=@kv/local-cluster...', '--filter=@kv/cli...'],
+      { cwd: unfinished, env: withoutThisWorkspace(process.env) },
+    );
+    const paths = execFileSync('git', [ownRepository, 'ls-tree', '-r', '--name-only', commit], {
+      cwd: root,
+      encoding: 'utf8',
+    });
+    for (const path of paths.split('\n').filter(isSource)) stripTypes(unfinished, path);
     // Another test file may have built the same release meanwhile.
     if (!existsSync(folder)) renameSync(unfinished, folder);
   } finally {
     rmSync(unfinished, { recursive: true, force: true });
   }
+}
+
+function isSource(path: string): boolean {
+  return /^(proto|(apps|packages)\/[^/]+)\/src\/.*(?<!\.test|\.d)\.ts$/.test(path);
+}
+
+function stripTypes(folder: string, path: string): void {
+  const { code } = transformFileSync(join(folder, path), {
+    jsc: { target: 'es2022', parser: { syntax: 'typescript' }, transform: { verbatimModuleSyntax: true } },
+  });
+  const target = join(folder, path.replace('/src/', '/dist/').replace(/\.ts$/, '.js'));
+  mkdirSync(dirname(target), { recursive: true });
+  writeFileSync(target, code);
 }
 
 /** What npm and turbo tell their children about this workspace would mislead those of the other. */

@@ -21,8 +21,17 @@ export interface ReleasedCluster {
   readonly flags: readonly string[];
   /** Of every client. */
   readonly credentials: KvClientOptions;
+  /** The release has updates and watches, so they work throughout the upgrade. */
+  readonly hasUpdates?: boolean;
   readonly releasedClient: KvClient;
   readonly todaysClient: KvClient;
+}
+
+export interface UpgradeOptions {
+  /** Runs when a node serves with today's code. */
+  readonly afterEach?: (node: LocalNode, upgraded: number) => Promise<void>;
+  /** Whether a fourth node joins after the upgrade, which takes about as long again. Default true. */
+  readonly grows?: boolean;
 }
 
 export interface UpgradedNode {
@@ -37,7 +46,7 @@ export const ordered = range(50).map((index) => `${orderedPrefix}${String(index)
 export function withClients(
   stage: Stage,
   released: Released,
-  cluster: Pick<ReleasedCluster, 'nodes' | 'flags' | 'credentials'>,
+  cluster: Pick<ReleasedCluster, 'nodes' | 'flags' | 'credentials' | 'hasUpdates'>,
 ): ReleasedCluster {
   const { nodes, credentials } = cluster;
   for (const node of nodes) stage.atEnd(() => node.kill());
@@ -48,18 +57,17 @@ export function withClients(
 }
 
 /**
- * Upgrades as OPERATING.md says, without any further pause, and adds a fourth node. Meanwhile clients of both releases write and
- * read: no operation may fail, no write be lost, and no member be rebuilt. Updates and watches are refused until the last node is upgraded.
+ * Upgrades as OPERATING.md says, without any further pause. Meanwhile clients of both releases write and
+ * read: no operation may fail, no write be lost, and no member be rebuilt. Updates and watches are refused while a node lacks them.
  *
- * @param afterEach called when a node serves with today's code
  * @returns the node that was upgraded last
  */
 export async function upgradeUnderLoad(
   stage: Stage,
   cluster: ReleasedCluster,
-  afterEach?: (node: LocalNode, upgraded: number) => Promise<void>,
+  { afterEach, grows = true }: UpgradeOptions = {},
 ): Promise<UpgradedNode> {
-  const { nodes, flags, credentials, releasedClient, todaysClient } = cluster;
+  const { nodes, flags, credentials, hasUpdates = false, releasedClient, todaysClient } = cluster;
   const clients = [releasedClient, todaysClient];
   await inFlight(10, ordered, (key) => todaysClient.put(key, key));
   for (const node of nodes) await untilWhole(stage.client([node.address], credentials), node);
@@ -77,12 +85,13 @@ export async function upgradeUnderLoad(
       after.start();
       await untilServing(todaysClient, after);
       await expectUpdatesAndWatchesToWaitFor(
-        nodes.slice(index + 1),
+        hasUpdates ? [] : nodes.slice(index + 1),
         stage.client([nodes[0]!.address], credentials),
       );
       for (const client of clients) expect(await scannedKeys(client, orderedPrefix)).toEqual(ordered);
       await afterEach?.(after, index + 1);
     }
+    if (!grows) return;
     const otherFlags = flags.filter((flag) => !flag.startsWith('--peers'));
     const newcomer = await stage.node('node4', '--join', nodes[0]!.address, ...otherFlags);
     newcomer.start();
@@ -115,7 +124,7 @@ async function expectUpdatesAndWatchesToWaitFor(
 ): Promise<void> {
   const increment = client.increment('upgraded');
   if (older.length === 0) {
-    expect(await increment).toBe(1);
+    expect(await increment).toBeGreaterThan(0);
     const mirror = await client.mirror({ prefix: orderedPrefix });
     expect([...mirror.keys()].sort()).toEqual(ordered);
     mirror.close();
@@ -128,6 +137,25 @@ async function expectUpdatesAndWatchesToWaitFor(
     message: expect.stringContaining(reason),
   });
   await expectWatchesRefused(client, reason);
+}
+
+/** Runs today's code on the first node for a moment, and then the release again. */
+export async function upgradeAndRollBack(
+  stage: Stage,
+  { nodes, flags, todaysClient }: ReleasedCluster,
+): Promise<void> {
+  const before = nodes[0]!;
+  const after = createLocalNode({ ...before, arguments: flags });
+  stage.atEnd(() => after.kill());
+  for (const [from, to] of [
+    [before, after],
+    [after, before],
+  ] as const) {
+    await from.stop();
+    to.start();
+    await untilServing(todaysClient, to);
+    await todaysClient.put('rolled back', 'written', { consistency: 'all' });
+  }
 }
 
 /** Asks for the node's status, since the health check of `waitUntilServing` speaks no TLS. */
@@ -173,6 +201,8 @@ async function writeAndRead(
     await client.put(key, String(round));
     load.acknowledged.set(key, String(round));
     expect(await client.get(key)).toBe(String(round));
+    // Without a pause the writers would take the CPU time that a starting node needs.
+    await sleep(10);
     // What expires meanwhile is left in its old and its new form.
     if (round % 20 === 0) await client.put(`session/${key}`, 's'.repeat(1_000), { ttlMs: 500 });
   }

@@ -6,7 +6,7 @@ import type { KvClient, KvClientOptions } from '@kv/client';
 import type { Node, SecurityOptions } from '@kv/node';
 import { createRecordingLogger } from '@kv/testing';
 
-import { createLocalNode, findFreePorts, type LocalNode } from '../src/index.js';
+import { findFreePorts, type LocalNode } from '../src/index.js';
 import { eventually } from './eventually.js';
 import { range } from './in-flight.js';
 import { expectReleaseRefused } from './older-nodes.js';
@@ -18,6 +18,7 @@ import {
   orderedPrefix,
   type ReleasedCluster,
   untilServing,
+  upgradeAndRollBack,
   type UpgradedNode,
   upgradeUnderLoad,
   withClients,
@@ -68,21 +69,8 @@ const entriesOf = (prefix: string) => keysOf(prefix).map((key) => [key, key] as 
     it('its nodes refuse a watch, and say that it needs a newer release', () =>
       expectWatchesRefused(cluster.todaysClient, 'watches need a newer release'));
 
-    it('a node is rolled back while the others still run the release', async () => {
-      const { nodes, flags, todaysClient } = cluster;
-      const before = nodes[0]!;
-      const after = createLocalNode({ ...before, arguments: flags });
-      stage.atEnd(() => after.kill());
-      for (const [from, to] of [
-        [before, after],
-        [after, before],
-      ] as const) {
-        await from.stop();
-        to.start();
-        await untilServing(todaysClient, to);
-        await todaysClient.put('rolled back', 'written', { consistency: 'all' });
-      }
-    });
+    it('a node is rolled back while the others still run the release', () =>
+      upgradeAndRollBack(stage, cluster));
 
     it('its cluster is upgraded node by node under load, and grows: nothing is refused, lost or rebuilt', async () => {
       const { nodes, releasedClient: client } = cluster;
@@ -98,9 +86,11 @@ const entriesOf = (prefix: string) => keysOf(prefix).map((key) => [key, key] as 
         );
         expect((await client.status(node.address)).tombstones).toBeGreaterThanOrEqual(10);
       }
-      const upgrade = upgradeUnderLoad(stage, cluster, async () => {
-        expect(await orderedKeys(client, orderedPrefix)).toEqual(ordered);
-        expect(await orderedKeys(client, 'gone/')).toEqual([]);
+      const upgrade = upgradeUnderLoad(stage, cluster, {
+        afterEach: async () => {
+          expect(await orderedKeys(client, orderedPrefix)).toEqual(ordered);
+          expect(await orderedKeys(client, 'gone/')).toEqual([]);
+        },
       });
       [upgraded] = await Promise.all([upgrade, touchDuring([client, cluster.todaysClient], upgrade)]);
       expect(await cluster.todaysClient.getMany(keysOf('kept'))).toEqual(keysOf('kept'));

@@ -55,9 +55,11 @@ const stage = createStage();
       expectWatchesRefused(cluster.todaysClient, 'watches need a newer release'));
 
     it('its cluster is upgraded node by node under load, and grows: nothing is refused, lost or rebuilt', async () => {
-      upgraded = await upgradeUnderLoad(stage, cluster, async ({ address }, count) => {
-        // Two nodes that know the order of keys are enough.
-        if (count >= 2) expect(await orderedKeys(stage.client([address]), orderedPrefix)).toEqual(ordered);
+      upgraded = await upgradeUnderLoad(stage, cluster, {
+        afterEach: async ({ address }, count) => {
+          // Two nodes that know the order of keys are enough.
+          if (count >= 2) expect(await orderedKeys(stage.client([address]), orderedPrefix)).toEqual(ordered);
+        },
       });
     });
 
