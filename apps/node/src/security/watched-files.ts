@@ -5,7 +5,7 @@
 import { savedText } from '@kv/arguments';
 
 import { mayBeSecret } from '../configuration/may-be-secret.js';
-import { StartFailure } from '../errors.js';
+import { StartFailure, unreadableFileReason } from '../errors.js';
 import { reloadIntervalMs, watchedFileBytesMax } from '../limits.js';
 import type { NodePorts } from '../ports.js';
 
@@ -31,7 +31,7 @@ type Ports = Pick<NodePorts, 'fileSystem' | 'timers' | 'logger'>;
 /**
  * @param paths by flag; they change together, as a certificate and its key do
  * @param parse gets those that have a path, in the same order
- * @throws StartFailure `usage` if they cannot be used at first
+ * @throws StartFailure `usage` or `system` if they cannot be used at first
  */
 export async function watchFiles<T>(
   paths: Readonly<Record<string, string | undefined>>,
@@ -46,7 +46,9 @@ export async function watchFiles<T>(
     used = await readAll();
     current = await parse(used, undefined);
   } catch (cause) {
-    throw new StartFailure('usage', (cause as Error).message, { cause });
+    throw cause instanceof StartFailure
+      ? cause
+      : new StartFailure('usage', (cause as Error).message, { cause });
   }
   let problem: string | undefined;
   let isStopped = false;
@@ -88,7 +90,10 @@ async function readText(
   const bytes = await readBytes(path, ports).catch((error: unknown) => {
     const { code, message } = error as NodeJS.ErrnoException;
     const file = mayBeSecret(flag, path) ? 'the file that it names' : path;
-    throw new Error(`${flag}: ${file} cannot be read (${code ?? message})`);
+    throw new StartFailure(
+      unreadableFileReason(code),
+      `${flag}: ${file} cannot be read (${code ?? message})`,
+    );
   });
   const name = `${flag} ${path}`;
   return { name, text: savedText(bytes, name) };

@@ -1,0 +1,26 @@
+import { expect, it } from '@jest/globals';
+import {
+  createManualClock,
+  createManualTimers,
+  createMemoryFileSystem,
+  createRecordingLogger,
+} from '@kv/testing';
+
+import { watchFiles } from './watched-files.js';
+
+it.each([
+  ['ENOENT', 'usage'],
+  ['ESTALE', 'system'],
+])('a file that fails with %s at the start ends it for the reason %s', async (code, reason) => {
+  const fileSystem = {
+    ...createMemoryFileSystem(),
+    openForRead: () => Promise.reject(Object.assign(new Error('it failed'), { code })),
+  };
+  const timers = createManualTimers(createManualClock({ nowMs: 0 }));
+  const watching = watchFiles({ '--users': 'users.yaml' }, String, {
+    fileSystem,
+    timers,
+    logger: createRecordingLogger(),
+  });
+  await expect(watching).rejects.toMatchObject({ reason, message: expect.stringContaining(code) });
+});
