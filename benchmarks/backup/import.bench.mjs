@@ -9,7 +9,7 @@
  */
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { createReadStream, createWriteStream, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { createReadStream, createWriteStream, rmSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { parseArgs, promisify } from 'node:util';
@@ -17,7 +17,7 @@ import { createGzip } from 'node:zlib';
 
 import { startLocalCluster } from '@kv/local-cluster';
 
-import { inTurns, megabytes, printRatio, temporaryDirectory } from '../shared/stage.mjs';
+import { inTurns, megabytes, printRatio, temporaryDirectory } from '../dist/harness/index.js';
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -46,22 +46,24 @@ console.log(
 // The other checkout may know no gzip, so it always works with plain text.
 for (const [title, file] of Object.entries({ import: plain, 'import of gzip': compressed })) {
   const sides = [
-    () => withCluster((at) => rateOf(here, 'import', file, ...at)),
-    () => withCluster((at) => rateOf(other, 'import', plain, ...at)),
+    () => withCluster((at) => recordsPerSecond(here, 'import', file, ...at)),
+    () => withCluster((at) => recordsPerSecond(other, 'import', plain, ...at)),
   ];
   printRatio(`${title} ÷ the other's import`, await inTurns(sides, turns), format);
 }
 await withCluster(async (at) => {
-  await rateOf(here, 'import', plain, ...at);
+  await recordsPerSecond(here, 'import', plain, ...at);
   for (const flags of [[], ['--gzip']]) {
     const sides = [
-      () => rateOf(here, 'export', exported, ...flags, ...at),
-      () => rateOf(other, 'export', exported, ...at),
+      () => recordsPerSecond(here, 'export', exported, ...flags, ...at),
+      () => recordsPerSecond(other, 'export', exported, ...at),
     ];
     printRatio(`${['export', ...flags].join(' ')} ÷ the other's export`, await inTurns(sides, turns), format);
   }
 });
-console.log(`import --dry-run of gzip: ${format(await rateOf(here, 'import', '--dry-run', compressed))}`);
+console.log(
+  `import --dry-run of gzip: ${format(await recordsPerSecond(here, 'import', '--dry-run', compressed))}`,
+);
 
 /** Values are random hexadecimal digits, which gzip shrinks to about a half. */
 function* lines() {
@@ -74,7 +76,7 @@ function* lines() {
 }
 
 async function withCluster(use) {
-  const dataDirectory = mkdtempSync(join(directory, 'cluster-'));
+  const dataDirectory = temporaryDirectory();
   const cluster = await startLocalCluster({ dataDirectory, basePort: 0 });
   try {
     return await use(['--endpoints', cluster.endpoints.join(',')]);
@@ -84,8 +86,8 @@ async function withCluster(use) {
   }
 }
 
-/** Records a second of one kv command. It throws unless the command has handled every record. */
-async function rateOf(root, ...words) {
+/** Runs one kv command. It throws unless the command has handled every record. */
+async function recordsPerSecond(root, ...words) {
   const startMs = performance.now();
   const { stdout } = await promisify(execFile)(process.execPath, [
     join(root, 'apps/cli/dist/main.js'),

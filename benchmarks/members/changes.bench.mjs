@@ -1,11 +1,11 @@
 /**
  * The time that changes of members take, and the latency during them.
  *
- * A cluster goes from 1 to 3, 5 and 4 nodes, with one killed and one replaced, under half of the load that five nodes can do: puts and
- * gets in turn, by a client with default settings. It tells p99 in the 20 s before each change, during its transfer, and of its worst
- * second. The worst second counts from the start of the new processes until 10 s after the transfer.
+ * A cluster goes from 1 to 3, 5 and 4 nodes, with one killed and one replaced, under half of the load that five nodes can do. A client
+ * with default settings alternates puts and gets. The script prints p99 in the 20 s before each change, during its transfer, and in its
+ * worst second. The worst second counts from the start of the new processes until 10 s after the transfer.
  *
- *     node benchmarks/members/changes.bench.mjs [keys, 1000000] [operations a second, instead]
+ *     node benchmarks/members/changes.bench.mjs [keys, 1000000] [operations a second, half of the peak]
  *
  * @quick 2000 100
  */
@@ -14,12 +14,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { KvClient } from '@kv/client';
 import { createLocalNode, findFreePorts, startLocalCluster } from '@kv/local-cluster';
 
-import { fill, peakOf, quantile, steadyLoad, temporaryDirectory } from '../shared/stage.mjs';
+import { fill, rateOf, quantile, steadyLoad, temporaryDirectory } from '../dist/harness/index.js';
 
 const keys = Number(process.argv[2] ?? 1_000_000);
 const keyOf = (number) => `key:${(number * 7_919) % keys}`;
 const valueOf = (number) => String(number).padStart(100);
-/** By key, the number of its last acknowledged put. */
+/** This holds the number of the last acknowledged put of each key. */
 const written = new Float64Array(keys).fill(-1);
 const changes = [];
 const use = (client) => async (number) => {
@@ -86,15 +86,16 @@ async function measure(name, size, begin) {
   changes.push({ name, before, change, transfer, after });
 }
 
-/** Once the load has ended: sorting a million latencies would hold it up. */
+/** This runs after the load has ended, because sorting a million latencies would hold the load up. */
 function report({ name, before, change, transfer, after }) {
-  const worstMs = Math.max(...[...change, ...after].map(({ p99Ms }) => p99Ms));
+  // A second in which no operation ended has no p99. Its operations count in the second in which they end.
+  const worstMs = Math.max(...[...change, ...after].map(({ p99Ms }) => p99Ms || 0));
   console.log(
     `${name}: ${transfer.length} s, p99 ${p99Of(before)} ms before, ${p99Of(transfer)} during, ${worstMs.toFixed(0)} in the worst second, ${failuresOf([...before, ...change, ...after])}`,
   );
 }
 
-/** The load and the members, second by second. */
+/** Samples the load and the members once a second. */
 async function watch(isOver) {
   const seconds = [];
   do {
@@ -126,8 +127,8 @@ function start(node) {
 async function peakOfFive() {
   const five = await startLocalCluster({ dataDirectory: temporaryDirectory(), basePort: 0, nodes: 5 });
   const own = new KvClient(five.endpoints);
-  await peakOf(use(own), { inFlight: 256, forMs: 8_000 });
-  const peak = await peakOf(use(own), { inFlight: 256, forMs: 5_000 });
+  await rateOf(use(own), { inFlight: 256, forMs: 8_000 });
+  const peak = await rateOf(use(own), { inFlight: 256, forMs: 5_000 });
   await own.close();
   await five.stop();
   return peak;

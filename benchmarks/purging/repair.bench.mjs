@@ -13,7 +13,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { KvClient } from '@kv/client';
 import { startLocalCluster } from '@kv/local-cluster';
 
-import { fill, megabytes, processorMsOf, steadyLoad, temporaryDirectory, until } from '../shared/stage.mjs';
+import { fill, megabytes, steadyLoad, temporaryDirectory, until, usageOf } from '../dist/harness/index.js';
 
 const [keys = 1_000_000, missed = 10_000] = process.argv.slice(2).map(Number);
 const value = 'v'.repeat(1_000);
@@ -32,7 +32,7 @@ const loopbackBytes = () => Number(/lo: *(\d+)/.exec(readFileSync('/proc/net/dev
 
 await fill(client, keys, (number) => [`key:${number}`, value]);
 await holds(keys);
-// Until the garbage of filling is collected.
+// Wait until the garbage of the filling has been collected.
 await sleep(45_000);
 console.log(`at rest: ${await shareOfCore(30_000)} of a core`);
 const deletes = steadyLoad((number) => client.delete(`gone:${number}`), 0.5);
@@ -42,10 +42,10 @@ await until(async () => (await client.status(first.address)).tombstones === 0);
 
 await third.stop();
 await fill(client, missed, (number) => [`missed:${number}`, value]);
-// Until no write waits for it any more.
+// Wait until no write is still queued for the stopped node.
 await sleep(6_000);
 third.start();
-// Repair begins as soon as it listens, before it serves.
+// Repair begins as soon as the node listens, which is before it serves.
 await until(() => client.status(third.address, { timeoutMs: 100 }).catch(() => false));
 const [startMs, startBytes] = [performance.now(), loopbackBytes()];
 await holds(keys + missed);
@@ -57,7 +57,8 @@ await client.close();
 await cluster.stop();
 
 async function shareOfCore(forMs) {
-  const beforeMs = processorMsOf(first.pid);
+  const before = usageOf([first.pid]).cpuSeconds;
   await sleep(forMs);
-  return `${((100 * (processorMsOf(first.pid) - beforeMs)) / forMs).toFixed(2)} %`;
+  const cpuMs = 1_000 * (usageOf([first.pid]).cpuSeconds - before);
+  return `${((100 * cpuMs) / forMs).toFixed(2)} %`;
 }

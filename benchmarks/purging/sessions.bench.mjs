@@ -13,7 +13,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { KvClient } from '@kv/client';
 import { startLocalCluster } from '@kv/local-cluster';
 
-import { megabytes, steadyLoad, temporaryDirectory } from '../shared/stage.mjs';
+import { megabytes, steadyLoad, temporaryDirectory } from '../dist/harness/index.js';
 
 const [minutes = 10, perSecond = 2_000] = process.argv.slice(2).map(Number);
 const cluster = await startLocalCluster({ dataDirectory: temporaryDirectory(), basePort: 0 });

@@ -1,6 +1,6 @@
 /**
  * The cache of `sessions.bench.mjs` for an hour of virtual time. Three nodes with the default settings run in this process,
- * without a network. Their files are not kept, so this tells memory alone.
+ * without a network. Their files are not kept, so the script reports only memory.
  *
  *     node benchmarks/purging/simulated-hour.bench.mjs [minutes, 60]
  *
@@ -15,7 +15,7 @@ import {
   createSeededRandom,
 } from '@kv/testing';
 
-import { megabytes } from '../shared/stage.mjs';
+import { megabytes } from '../dist/harness/index.js';
 
 const clock = createManualClock({ nowMs: Date.UTC(2030, 0) });
 const timers = createManualTimers(clock);

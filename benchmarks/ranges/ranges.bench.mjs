@@ -9,7 +9,7 @@
 import { KvClient } from '@kv/client';
 import { startLocalCluster } from '@kv/local-cluster';
 
-import { temporaryDirectory } from '../shared/stage.mjs';
+import { fill, median, temporaryDirectory } from '../dist/harness/index.js';
 
 const keysMax = Number(process.argv[2] ?? 1_000_000);
 const rounds = 500;
@@ -23,7 +23,7 @@ const client = new KvClient(cluster.endpoints);
 try {
   const prefixTimes = [];
   for (const keys of [keysMax / 10, keysMax]) {
-    await load(keys);
+    await fill(client, keys, (number) => [keyOf((number * 7_919) % keys), value]);
     const first = await timeOf(() => tenOf(0));
     const times = await sideBySide(keys, { get: (number) => client.get(keyOf(number)), prefix: tenOf });
     prefixTimes.push(times.prefix);
@@ -57,22 +57,13 @@ try {
   await cluster.stop();
 }
 
-async function load(keys) {
-  function* entries() {
-    for (let number = 0; number < keys; number += 1) yield [keyOf((number * 7_919) % keys), value];
-  }
-  const results = await client.putMany(entries(), { previous: false });
-  const failed = results.find((result) => result instanceof Error);
-  if (failed !== undefined) throw failed;
-}
-
 async function tenOf(number) {
   let count = 0;
   for await (const entry of client.entries({ prefix: prefixOf(number) })) count += entry.length;
   if (count !== 20) throw new Error(`${count / 2} entries begin with ${prefixOf(number)}`);
 }
 
-/** Medians in milliseconds; taken in turn, so that both meet the same machine. */
+/** Returns the median milliseconds of each operation. The operations alternate, so that both meet the same state of the machine. */
 async function sideBySide(keys, operations) {
   const times = Object.fromEntries(Object.keys(operations).map((name) => [name, []]));
   for (let round = 0; round < rounds; round += 1) {
@@ -80,9 +71,7 @@ async function sideBySide(keys, operations) {
       times[name].push(await timeOf(() => operation((round * 104_729) % keys)));
     }
   }
-  return Object.fromEntries(
-    Object.entries(times).map(([name, all]) => [name, all.sort((a, b) => a - b)[rounds / 2]]),
-  );
+  return Object.fromEntries(Object.entries(times).map(([name, all]) => [name, median(all)]));
 }
 
 async function timeOf(work) {

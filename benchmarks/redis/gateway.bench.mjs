@@ -1,13 +1,14 @@
 /**
- * What the Redis gateway costs: ioredis through it beside @kv/client at the same level, and redis-benchmark through it beside Redis. Three
- * nodes at durability `interval`. The second part is left out where redis-server and redis-benchmark are not installed.
+ * The cost of the Redis gateway, on three nodes at durability `interval`. The first part compares ioredis through the gateway with
+ * @kv/client at the same level. The second compares the gateway with Redis under redis-benchmark, if both programs are installed.
  *
  *     node benchmarks/redis/gateway.bench.mjs [turns, 9]
  *
  * @quick 1
  */
-import { execFile, spawn, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { once } from 'node:events';
+import { connect } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
@@ -15,12 +16,14 @@ import { KvClient } from '@kv/client';
 import { findFreePorts, startLocalCluster } from '@kv/local-cluster';
 import { Redis } from 'ioredis';
 
-import { inTurns, peakOf, printRatio, temporaryDirectory } from '../shared/stage.mjs';
+import { inTurns, rateOf, printRatio, temporaryDirectory } from '../dist/harness/index.js';
+import { startProgram, versionOf } from '../dist/peers/program.js';
+import { startRedis } from '../dist/peers/redis-servers.js';
 
 const [turns = 9] = process.argv.slice(2).map(Number);
 const inFlight = 256;
 const turnMs = 500;
-/** On two cores V8 takes so long to compile the code of each operation. */
+/** On two cores V8 needs this long to compile the code of each operation. */
 const warmUpMs = 5_000;
 const value = 'v'.repeat(100);
 const keyOf = (number) => `key:${number % 10_000}`;
@@ -33,16 +36,16 @@ const cluster = await startLocalCluster({
 });
 const port = await findFreePorts(1);
 const gatewayMain = fileURLToPath(new URL('../../apps/redis/dist/main.js', import.meta.url));
-const gateway = await started(
-  process.execPath,
-  [gatewayMain, '--endpoints', cluster.endpoints.join(), '--port', port],
-  /ready/,
-);
+const stopGateway = await startProgram(process.execPath, {
+  count: 1,
+  argumentsOf: () => [gatewayMain, '--endpoints', cluster.endpoints.join(), '--port', String(port)],
+  isReady: gatewayListens,
+});
 try {
   await besideClient();
   await besideRedis();
 } finally {
-  gateway.kill();
+  await stopGateway();
   await cluster.stop();
 }
 
@@ -60,8 +63,8 @@ async function besideClient() {
   };
   try {
     for (const [title, sides] of Object.entries(pairs)) {
-      for (const side of sides) await peakOf(side, { inFlight, forMs: warmUpMs });
-      const measurements = sides.map((side) => () => peakOf(side, { inFlight, forMs: turnMs }));
+      for (const side of sides) await rateOf(side, { inFlight, forMs: warmUpMs });
+      const measurements = sides.map((side) => () => rateOf(side, { inFlight, forMs: turnMs }));
       printRatio(`ioredis ${title}, ${inFlight} in flight`, await inTurns(measurements, turns));
     }
   } finally {
@@ -71,23 +74,11 @@ async function besideClient() {
 }
 
 async function besideRedis() {
-  if (['redis-server', 'redis-benchmark'].some((program) => spawnSync(program, ['--version']).error)) {
+  if (['redis-server', 'redis-benchmark'].some((program) => versionOf(program) === undefined)) {
     return console.log('redis-server and redis-benchmark are not installed');
   }
-  const redisPort = await findFreePorts(1);
-  const flags = [
-    '--bind',
-    '127.0.0.1',
-    '--port',
-    redisPort,
-    '--appendonly',
-    'yes',
-    '--save',
-    '',
-    '--dir',
-    temporaryDirectory(),
-  ];
-  const server = await started('redis-server', flags, /Ready to accept/);
+  const redis = await startRedis('interval', 0);
+  const redisPort = redis.endpoints[0].split(':')[1];
   try {
     for (const options of [
       ['-n', 30_000],
@@ -103,11 +94,11 @@ async function besideRedis() {
       }
     }
   } finally {
-    server.kill();
+    await redis.stop();
   }
 }
 
-/** Requests a second, by the name of each test. */
+/** Returns the requests a second, by the name of each test. */
 async function redisBenchmark(port, options) {
   const words = ['-h', '127.0.0.1', '-p', port, '-t', 'set,get,incr', '--csv', ...options].map(String);
   const { stdout } = await promisify(execFile)('redis-benchmark', words);
@@ -116,12 +107,9 @@ async function redisBenchmark(port, options) {
   );
 }
 
-async function started(program, words, ready) {
-  const child = spawn(program, words.map(String), { stdio: ['ignore', 'pipe', 'inherit'] });
-  process.on('exit', () => child.kill());
-  const listens = new Promise((resolve) =>
-    child.stdout.on('data', (text) => ready.test(String(text)) && resolve(true)),
-  );
-  if ((await Promise.race([listens, once(child, 'exit')])) !== true) throw new Error(`${program} has ended`);
-  return child;
+async function gatewayListens() {
+  const socket = connect(port, '127.0.0.1');
+  await once(socket, 'connect');
+  socket.destroy();
+  return true;
 }

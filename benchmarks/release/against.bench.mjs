@@ -10,7 +10,7 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 
-import { peakOf, quantile, temporaryDirectory } from '../shared/stage.mjs';
+import { inTurns, printRatio, rateOf, temporaryDirectory } from '../dist/harness/index.js';
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -19,7 +19,8 @@ const { values: options, positionals } = parseArgs({
     durability: { type: 'string', default: 'interval' },
   },
 });
-if (positionals.length !== 1) {
+const inFlightCounts = options['in-flight'].split(',').map(Number);
+if (positionals.length !== 1 || !inFlightCounts.every((count) => Number.isInteger(count) && count > 0)) {
   console.error(
     'usage: against.bench.mjs OTHER_CHECKOUT [--in-flight 1024,256,64,8,1] [--durability interval]',
   );
@@ -28,22 +29,13 @@ if (positionals.length !== 1) {
 const value = 'v'.repeat(100);
 const keyOf = (number) => `key:${(number * 7_919) % 10_000}`;
 const sides = [await open(resolve(import.meta.dirname, '../..')), await open(positionals[0])];
-for (const inFlight of options['in-flight'].split(',').map(Number)) {
+for (const inFlight of inFlightCounts) {
   const expiring = { 256: ['putExpiring', 'getExpiring'], 1: ['putExpiring'] }[inFlight] ?? [];
   for (const kind of ['put', 'get', ...expiring]) {
-    const [ratios, timesUs] = [[], []];
-    for (const side of sides) await peakOf(side[kind], { inFlight, forMs: 5_000 });
-    for (let round = 0; round < 31; round += 1) {
-      const rates = [];
-      for (const index of round % 2 === 0 ? [0, 1] : [1, 0])
-        rates[index] = await peakOf(sides[index][kind], { inFlight, forMs: 250 });
-      ratios.push(rates[0] / rates[1]);
-      timesUs.push((inFlight * 1e6) / rates[0]);
-    }
-    const [low, median, high] = [0.25, 0.5, 0.75].map((share) => quantile(ratios, share).toFixed(2));
-    console.log(
-      `${kind}, ${inFlight} in flight: ${median} (quartiles ${low}–${high}); ${quantile(timesUs, 0.5).toFixed(0)} µs each`,
-    );
+    for (const side of sides) await rateOf(side[kind], { inFlight, forMs: 5_000 });
+    const measurements = sides.map((side) => () => rateOf(side[kind], { inFlight, forMs: 250 }));
+    const format = (rate) => `${((inFlight * 1e6) / rate).toFixed(0)} µs each`;
+    printRatio(`${kind}, ${inFlight} in flight, rate`, await inTurns(measurements, 31), format);
   }
 }
 for (const side of sides) await side.close();

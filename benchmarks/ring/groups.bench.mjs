@@ -1,5 +1,5 @@
 /**
- * What placement in few replica sets gains and costs. No cluster runs. There are 1,024 partitions and three copies, while members
+ * The gains and costs of placing partitions in few replica sets. No cluster runs. There are 1,024 partitions and three copies, while members
  * join one by one from 3 to 48, and leave again in an order drawn from a seed.
  *
  *     node benchmarks/ring/groups.bench.mjs
@@ -61,7 +61,7 @@ function fatalPairShare(assignment, count) {
   return new Set(pairs).size / ((count * (count - 1)) / 2);
 }
 
-/** Among members of one zone and weight, since zones and weights come before evenness. */
+/** Compares only members of one zone and weight, because zones and weights come before evenness. */
 function fullestOverMean({ members, assignment }) {
   const shares = sharesByMember(assignment);
   const sharesLike = ({ zone, weight }) =>

@@ -1,6 +1,6 @@
 /**
- * What more nodes cost. Real processes tell the CPU time of all nodes together for one operation, and of one node at rest. Simulated
- * clusters, which can be larger, tell the messages for both.
+ * The cost of more nodes. Real processes show the CPU time of all nodes together for one operation, and of one node at rest. Simulated
+ * clusters, which can be larger, show the number of messages in both cases.
  *
  *     node benchmarks/scale/nodes.bench.mjs [real sizes, 3,5,7,11,12] [simulated sizes, 12,96]
  *
@@ -12,7 +12,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { KvClient } from '@kv/client';
 import { startLocalCluster } from '@kv/local-cluster';
 
-import { processorMsOf, temporaryDirectory } from '../shared/stage.mjs';
+import { closedLoop, temporaryDirectory, usageOf } from '../dist/harness/index.js';
 import { startSimulatedCluster } from './simulated-cluster.mjs';
 
 const [realSizes, simulatedSizes] = [process.argv[2] ?? '3,5,7,11,12', process.argv[3] ?? '12,96'].map(
@@ -45,7 +45,7 @@ async function cpuTimes(nodes) {
   const dataDirectory = temporaryDirectory();
   const cluster = await startLocalCluster({ dataDirectory, nodes, basePort: 0, durability: 'interval' });
   const client = new KvClient(cluster.endpoints, { timeoutMs: 60_000 });
-  const cpuMs = () => cluster.nodes.reduce((sum, { pid }) => sum + processorMsOf(pid), 0);
+  const cpuMs = () => 1_000 * usageOf(cluster.nodes.map(({ pid }) => pid)).cpuSeconds;
   const { put, get } = operationsOf(client, 10_000);
   const cpuUsOf = async (operation, forMs, inFlight = inFlightPerNode * nodes) => {
     const [beforeMs, endMs] = [cpuMs(), performance.now() + forMs];
@@ -96,17 +96,4 @@ function operationsOf(client, keys) {
   let seed = 1;
   const key = () => `key:${(seed = (seed * 48_271) % 0x7fff_ffff) % keys}`;
   return { put: () => client.put(key(), value, { previous: false }), get: () => client.get(key()) };
-}
-
-/** @returns how many operations were done */
-async function closedLoop(operation, inFlight, goesOn) {
-  let begun = 0;
-  const worker = async () => {
-    while (goesOn(begun)) {
-      begun += 1;
-      await operation();
-    }
-  };
-  await Promise.all(Array.from({ length: inFlight }, worker));
-  return begun;
 }

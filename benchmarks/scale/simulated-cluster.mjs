@@ -1,4 +1,4 @@
-/** Nodes with the default settings and a client, in this process and on virtual time. Every message takes 1 ms, and is counted. */
+/** Runs nodes with the default settings and a client in this process, on virtual time. Every message takes 1 ms, and is counted. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { KvClient } from '@kv/client';
@@ -13,7 +13,7 @@ export async function startSimulatedCluster(size) {
   const time = virtualTime();
   const network = countingNetwork(time.timers);
   const ports = { clock: time.clock, timers: time.timers, random: createSeededRandom(1) };
-  // One founder more, which is then removed: all founders vote until the members change.
+  // All founders vote until the members change. So the cluster starts with one node too many, which is then removed.
   const peers = Array.from({ length: size + 1 }, (_, index) => `n${100 + index}`).map((id) => ({
     id,
     address: `${id}:1`,
@@ -37,7 +37,7 @@ export async function startSimulatedCluster(size) {
   return { client, ...time, ...network };
 }
 
-/** Timers by the millisecond: those of `@kv/testing` search all of theirs for each one that is due. */
+/** Keeps timers in one bucket for each millisecond. The timers of `@kv/testing` are too slow here, because they search all timers for the next one. */
 function virtualTime() {
   const clock = createManualClock({ nowMs: Date.UTC(2030, 0) });
   const due = new Map();
@@ -121,7 +121,7 @@ function countingNetwork(timers) {
   };
   return {
     messages: () => total,
-    /** Sent and received. */
+    /** Counts the messages that a node has sent and received. */
     messagesAt: (address) => counts.get(address) ?? 0,
     nodeTransport: (from) => ({
       listen: async ({ port }, services) => {

@@ -1,18 +1,20 @@
 #!/usr/bin/env node
-import { runAllBenchmarks } from './all/command.js';
-import { runClusterBenchmark } from './cluster/command.js';
-import { runOverview } from './overview/command.js';
-import { runStorageBenchmark } from './storage/command.js';
+/** `npm run bench`. A flag chooses the command, and only that command's code is loaded. */
+import { messageOf, progress } from './harness/output.js';
 
-run(process.argv.slice(2)).catch((error: unknown) => {
-  process.stderr.write(`bench: ${error instanceof Error ? error.message : String(error)}\n`);
-  process.exitCode = 1;
-});
+try {
+  await run(process.argv.slice(2));
+} catch (error) {
+  progress(`bench: ${messageOf(error)}`);
+  // Servers that still run would keep this process alive. They end with it.
+  process.exit(1);
+}
 
-function run(words: readonly string[]): Promise<void> {
+async function run(words: readonly string[]): Promise<void> {
+  const has = (flag: string): boolean => words.includes(flag);
   const without = (flag: string): string[] => words.filter((word) => word !== flag);
-  if (words.includes('--all') || words.includes('--list')) return runAllBenchmarks(without('--all'));
-  if (words.includes('--overview')) return runOverview(without('--overview'));
-  if (words.includes('--storage')) return runStorageBenchmark(without('--storage'));
-  return runClusterBenchmark(words);
+  if (has('--all') || has('--list')) return (await import('./all/command.js')).runAll(without('--all'));
+  if (has('--storage')) return (await import('./storage/command.js')).runStorage(without('--storage'));
+  if (has('--profile')) return (await import('./profile/command.js')).runProfile(without('--profile'));
+  return (await import('./overview/command.js')).runOverview(without('--overview'));
 }

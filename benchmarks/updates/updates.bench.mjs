@@ -1,5 +1,5 @@
 /**
- * What conditional puts, counters and locks cost on three nodes at durability `always`. A ratio is the median of short turns, since a
+ * The cost of conditional puts, counters and locks on three nodes at durability `always`. A ratio is the median of short turns, since a
  * machine's speed changes from second to second. etcd is left out where it is not installed.
  *
  *     node benchmarks/updates/updates.bench.mjs [turns, 9] [locks, 1000000]
@@ -11,14 +11,22 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { KvClient } from '@kv/client';
 import { startLocalCluster } from '@kv/local-cluster';
 
-import { etcdVersion, startEtcd } from '../dist/peers/etcd-servers.js';
+import {
+  closedLoop,
+  inTurns,
+  megabytes,
+  rateOf,
+  printRatio,
+  temporaryDirectory,
+} from '../dist/harness/index.js';
+import { startEtcd } from '../dist/peers/etcd-servers.js';
 import { openEtcdTransactions } from '../dist/peers/etcd.js';
-import { inTurns, megabytes, peakOf, printRatio, temporaryDirectory } from '../shared/stage.mjs';
+import { versionOf } from '../dist/peers/program.js';
 
 const [turns = 9, locks = 1_000_000] = process.argv.slice(2).map(Number);
 const turnMs = 500;
 const warmUpMs = 4_000;
-/** On two cores V8 compiles the nodes' code for so long, and takes its time from the load. */
+/** On two cores V8 needs this long to compile the nodes' code, and slows the load down meanwhile. */
 const compileMs = 12_000;
 const purgeMsMax = 60_000;
 const value = 'v'.repeat(100);
@@ -32,7 +40,7 @@ const client = new KvClient(cluster.endpoints, { timeoutMs: 30_000 });
 try {
   const conditionalPut = onManyKeys(putIfUnchanged);
   if (turns > 0) {
-    await peakOf(conditionalPut, { inFlight: 256, forMs: compileMs });
+    await rateOf(conditionalPut, { inFlight: 256, forMs: compileMs });
     await besideEtcd(conditionalPut);
     await besideLinearizablePut(conditionalPut);
     await oneCounter();
@@ -44,8 +52,8 @@ try {
 }
 
 async function besideEtcd(conditionalPut) {
-  if (etcdVersion() === undefined) return console.log('etcd is not installed');
-  const servers = await startEtcd({ directory: temporaryDirectory() });
+  if (versionOf('etcd') === undefined) return console.log('etcd is not installed');
+  const servers = await startEtcd();
   try {
     const etcd = await openEtcdTransactions(servers.endpoints);
     const transaction = onManyKeys((key, revision) => etcd.putIfUnchanged(key, value, revision));
@@ -80,11 +88,8 @@ function oneCounter() {
 async function memoryOfLocks() {
   const before = await settledMemory();
   const startMs = performance.now();
-  let taken = 0;
-  const worker = async () => {
-    while (taken < locks) await (await client.lock(`lock:${taken++}`, { ttlMs: 60_000 })).release();
-  };
-  await Promise.all(Array.from({ length: 1_024 }, worker));
+  const lockOnce = async (number) => (await client.lock(`lock:${number}`, { ttlMs: 60_000 })).release();
+  await closedLoop(lockOnce, 1_024, (started) => started < locks);
   const endMs = performance.now();
   const atEnd = await memory();
   const after = await settledMemory();
@@ -142,8 +147,8 @@ function onManyKeys(write) {
 
 /** Prints the rate of the first side divided by that of the second. */
 async function compare(title, sides) {
-  const rateOf = ({ operation, inFlight }, forMs) => peakOf(operation, { inFlight, forMs });
-  for (const side of sides) await rateOf(side, warmUpMs);
-  const measurements = sides.map((side) => () => rateOf(side, turnMs));
+  const measure = ({ operation, inFlight }, forMs) => rateOf(operation, { inFlight, forMs });
+  for (const side of sides) await measure(side, warmUpMs);
+  const measurements = sides.map((side) => () => measure(side, turnMs));
   printRatio(title, await inTurns(measurements, turns));
 }

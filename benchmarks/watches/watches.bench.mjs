@@ -1,5 +1,5 @@
 /**
- * What watches and mirrors cost on three nodes at durability `always`. A ratio is the median of short turns, since a machine's speed
+ * The cost of watches and mirrors on three nodes at durability `always`. A ratio is the median of short turns, since a machine's speed
  * changes from second to second. Where `etcd` or `redis-server` is not on the PATH, the part that needs it is left out.
  *
  *     node benchmarks/watches/watches.bench.mjs [latency] [get] [puts] [reads] [sync]     (default: all)
@@ -13,20 +13,21 @@ import { runInNewContext } from 'node:vm';
 import { KvClient } from '@kv/client';
 import { startLocalCluster } from '@kv/local-cluster';
 
-import { etcdVersion, startEtcd } from '../dist/peers/etcd-servers.js';
-import { openEtcd, watchEtcd } from '../dist/peers/etcd.js';
-import { openIoredis } from '../dist/peers/ioredis.js';
-import { redisVersion, startRedis } from '../dist/peers/redis-servers.js';
 import {
   fill,
   inTurns,
+  median,
   megabytes,
-  peakOf,
+  rateOf,
   printRatio,
-  quantile,
   temporaryDirectory,
   until,
-} from '../shared/stage.mjs';
+} from '../dist/harness/index.js';
+import { startEtcd } from '../dist/peers/etcd-servers.js';
+import { openEtcd, watchEtcd } from '../dist/peers/etcd.js';
+import { openIoredis } from '../dist/peers/ioredis.js';
+import { versionOf } from '../dist/peers/program.js';
+import { startRedis } from '../dist/peers/redis-servers.js';
 
 const parts = {
   latency: latencyBesideEtcd,
@@ -37,7 +38,7 @@ const parts = {
 };
 const turns = 9;
 const watchers = 1_000;
-/** On two cores V8 compiles the nodes' code for so long, and takes its time from the load. */
+/** On two cores V8 needs this long to compile the nodes' code, and slows the load down meanwhile. */
 const compileMs = 8_000;
 /** A node reads a key for its watches at most every 10 ms. Changes that come faster would measure that rest. */
 const changePauseMs = 25;
@@ -67,18 +68,17 @@ try {
 
 /** In both systems the writer and the watcher have connections of their own, and one put is in flight. */
 async function latencyBesideEtcd() {
-  if (etcdVersion() === undefined) return console.log('etcd is not installed');
-  const servers = await startEtcd({ directory: temporaryDirectory() });
+  if (versionOf('etcd') === undefined) return console.log('etcd is not installed');
+  const servers = await startEtcd();
   const watcher = new KvClient(cluster.endpoints);
   try {
     const etcd = await openEtcd(servers.endpoints);
-    const etcdPut = etcd.use({ level: 'quorum', ...plain }).put;
-    const [ours, theirs] = [(...entry) => client.put(...entry, plain), etcdPut].map(eventTimer);
+    const [ours, theirs] = [(...entry) => client.put(...entry, plain), etcd.put].map(eventTimer);
     await follow(watcher.watch({ prefix: 'latency/' }), ours.onValue);
     const endWatch = await watchEtcd(servers.endpoints, 'latency/0', theirs.onValue);
     // A change every 25 ms would leave the code of a watch uncompiled for minutes.
     for (const { put } of [ours, theirs])
-      await peakOf((number) => put(`latency/${number % 1_000}`, value), {
+      await rateOf((number) => put(`latency/${number % 1_000}`, value), {
         inFlight: 16,
         forMs: compileMs / 2,
       });
@@ -113,18 +113,17 @@ function eventTimer(put) {
     async medianMs() {
       const times = [];
       while (times.length < 31) times.push(await sleep(changePauseMs).then(timeMs));
-      return quantile(times, 0.5);
+      return median(times);
     },
   };
 }
 
 async function getBesideRedis() {
-  if (redisVersion() === undefined) return console.log('redis-server is not installed');
+  if (versionOf('redis-server') === undefined) return console.log('redis-server is not installed');
   const keys = Array.from({ length: 10_000 }, (_, number) => `get/${number}`);
-  const servers = await startRedis({ directory: temporaryDirectory(), durability: 'always' });
+  const servers = await startRedis('always');
   try {
-    const connection = await openIoredis(servers.endpoints);
-    const redis = connection.use(plain);
+    const redis = await openIoredis(servers.endpoints);
     await Promise.all(keys.map((key) => redis.put(key, value)));
     await fill(client, keys.length, (number) => [keys[number], value]);
     const mirror = await client.mirror({ prefix: 'get/' });
@@ -136,10 +135,10 @@ async function getBesideRedis() {
       return (count * 1_000) / (performance.now() - startMs);
     };
     const redisGet = async (number) => check(await redis.get(keys[number % keys.length]));
-    const redisRate = () => peakOf(redisGet, { inFlight: 1, forMs: 500 });
+    const redisRate = () => rateOf(redisGet, { inFlight: 1, forMs: 500 });
     printRatio('mirror.get ÷ an awaited ioredis GET, rate', await compare([mirrorRate, redisRate]));
     mirror.close();
-    await connection.close();
+    await redis.close();
   } finally {
     await servers.stop();
   }
@@ -153,7 +152,7 @@ function check(read) {
 /** A turn lasts whole seconds, because each watch gets a mark every second. This process reads the marks, too. */
 async function putsBesideWatches() {
   const put = (number) => client.put(`put/${number % 10_000}`, value, plain);
-  const rate = (forMs = 2_000) => peakOf(put, { inFlight: 256, forMs });
+  const rate = (forMs = 2_000) => rateOf(put, { inFlight: 256, forMs });
   await rate(compileMs);
   const watched = () => whileWatched((number) => `other/${number}/`, undefined, rate);
   printRatio(
@@ -162,7 +161,7 @@ async function putsBesideWatches() {
   );
 }
 
-/** Who coordinates a put decides when each owner gets it, and so when the notices arrive. */
+/** The coordinator of a put decides when each owner gets it, and so when the notices arrive. Both kinds of coordinator are measured. */
 async function readsOfOneChange() {
   const told = new Map();
   const onValue = (change) => told.set(change, (told.get(change) ?? 0) + 1);
@@ -180,7 +179,7 @@ async function readsOfOneChange() {
   await whileWatched(() => 'reads/', onValue, measure);
 }
 
-/** One count for each change and node. `told` has the number of events for each value. */
+/** Returns one count for each change and node. `told` has the number of events for each value. */
 async function readsOfChanges(writer, told) {
   const counts = [];
   for (let round = 0; round < 20; round += 1) {

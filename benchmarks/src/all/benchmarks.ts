@@ -7,41 +7,40 @@ export interface Benchmark {
   readonly description: string;
   readonly file: string;
   readonly arguments: readonly string[];
-  /** Replace `arguments` in a quick run. */
+  /** A quick run uses these instead of `arguments`. */
   readonly quickArguments: readonly string[];
-  /** Each is `linux`, `checkout` for another checkout as the first argument, or a program on the PATH. */
+  /** A need is `linux`, a program on the PATH, or `checkout` for another checkout as the first argument. */
   readonly needs: readonly string[];
 }
 
 const suffix = '.bench.mjs';
 const notSearched = ['node_modules', 'dist'];
 
-/** The compiled benchmarks, and then every script below the folder of the benchmarks. */
+/** Returns the compiled benchmarks, and then every script below the folder. */
 export function findBenchmarks(folder: string): Benchmark[] {
   const scripts = scriptsIn(folder, '').sort();
   return [...compiledIn(folder), ...scripts.map((path) => describeScript(folder, path))];
 }
 
 function compiledIn(folder: string): Benchmark[] {
-  const bench = (
-    name: string,
-    description: string,
-    flags: string[],
-    slowFlags: string[] = [],
-  ): Benchmark => ({
-    ...{ name, description, file: join(folder, 'dist/main.js'), needs: [] },
-    arguments: [...flags, ...slowFlags],
-    quickArguments: [...flags, '--quick'],
+  const bench = (name: string, description: string): Benchmark => ({
+    name,
+    description,
+    file: join(folder, 'dist/main.js'),
+    arguments: [`--${name}`],
+    quickArguments: [`--${name}`, '--quick'],
+    needs: [],
   });
   return [
-    bench('overview', 'Rates and latencies of a cluster beside Redis and etcd.', ['--overview']),
-    bench('cluster', 'A cluster in detail: levels, YCSB, overload, memory.', ['--peers'], ['--long']),
-    bench('storage', 'The embedded store beside classic-level, lmdb and a Map.', ['--storage']),
+    bench('overview', 'Rates and latencies of a cluster beside Redis and etcd.'),
+    bench('storage', 'The embedded store beside classic-level, lmdb and a Map.'),
     {
       name: 'security',
       description: 'What TLS, users, metrics and hostile clients cost.',
       file: join(folder, 'dist/security/main.js'),
-      ...{ arguments: [], quickArguments: ['scrape'], needs: ['linux'] },
+      arguments: [],
+      quickArguments: ['scrape'],
+      needs: ['linux'],
     },
   ];
 }

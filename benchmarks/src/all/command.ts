@@ -5,10 +5,10 @@ import { join } from 'node:path';
 
 import { Command, InvalidArgumentError } from 'commander';
 
-import { listOf } from '../arguments.js';
-import { onInterruption } from '../interruption.js';
+import { listOf } from '../harness/arguments.js';
+import { alignedTable, print } from '../harness/index.js';
+import { interruptedExitCode, stopSignals } from '../harness/temporary-directory.js';
 import { versionOf } from '../peers/program.js';
-import { alignedTable } from '../storage/markdown.js';
 import { type Benchmark, findBenchmarks } from './benchmarks.js';
 
 interface Flags {
@@ -18,7 +18,7 @@ interface Flags {
   readonly against?: string;
 }
 
-export async function runAllBenchmarks(argv: readonly string[]): Promise<void> {
+export async function runAll(argv: readonly string[]): Promise<void> {
   const all = findBenchmarks(join(import.meta.dirname, '../..'));
   const flags = read(argv, all);
   const chosen = all.filter(({ name }) => flags.only?.some((each) => namesOf(name).includes(each)) ?? true);
@@ -30,7 +30,7 @@ export async function runAllBenchmarks(argv: readonly string[]): Promise<void> {
 async function runEach(chosen: readonly Benchmark[], flags: Flags): Promise<void> {
   const rows: string[][] = [];
   const interruption = new AbortController();
-  const stopListening = onInterruption(() => interruption.abort());
+  for (const signal of stopSignals) process.once(signal, () => interruption.abort());
   for (const benchmark of chosen) {
     if (interruption.signal.aborted) break;
     const obstacle = obstacleOf(benchmark, flags);
@@ -38,8 +38,8 @@ async function runEach(chosen: readonly Benchmark[], flags: Flags): Promise<void
       obstacle === undefined ? await run(benchmark, flags, interruption.signal) : `skipped: ${obstacle}`;
     rows.push([benchmark.name, outcome]);
   }
-  stopListening();
-  process.stdout.write(`# Summary\n\n${alignedTable(['benchmark', 'outcome'], rows, 'left')}\n`);
+  if (interruption.signal.aborted) process.exitCode = interruptedExitCode;
+  print(`# Summary\n\n${alignedTable(['benchmark', 'outcome'], rows, 'left')}`);
 }
 
 function read(argv: readonly string[], all: readonly Benchmark[]): Flags {
@@ -64,7 +64,12 @@ function namesOf(name: string): string[] {
 }
 
 function builtCheckout(directory: string): string {
-  if (existsSync(join(directory, 'packages/client/dist/index.js'))) return directory;
+  const needed = [
+    'packages/client/dist/index.js',
+    'apps/local-cluster/dist/index.js',
+    'apps/cli/dist/main.js',
+  ];
+  if (needed.every((file) => existsSync(join(directory, file)))) return directory;
   throw new InvalidArgumentError('a checkout in which "node scripts/run.mjs setup" has run is expected.');
 }
 
@@ -73,7 +78,7 @@ function list(benchmarks: readonly Benchmark[], flags: Flags): void {
   for (const benchmark of benchmarks) {
     const obstacle = obstacleOf(benchmark, flags);
     const note = obstacle === undefined ? '' : ` (Would be skipped: ${obstacle}.)`;
-    process.stdout.write(`${benchmark.name.padEnd(width)}  ${benchmark.description}${note}\n`);
+    print(`${benchmark.name.padEnd(width)}  ${benchmark.description}${note}`);
   }
 }
 
@@ -88,21 +93,21 @@ function obstacleOf({ needs }: Benchmark, { against }: Flags): string | undefine
   return undefined;
 }
 
-/** @returns the outcome, in words */
+/** Returns the outcome for the summary. */
 async function run(benchmark: Benchmark, { quick, against }: Flags, signal: AbortSignal): Promise<string> {
-  process.stdout.write(`# ${benchmark.name}\n\n`);
+  print(`# ${benchmark.name}\n`);
   const words = [
     ...(benchmark.needs.includes('checkout') ? [against!] : []),
     ...(quick ? benchmark.quickArguments : benchmark.arguments),
   ];
   const startMs = performance.now();
   const child = spawn(process.execPath, [benchmark.file, ...words], { stdio: 'inherit' });
-  // Ctrl-C has reached the child already, and a second SIGINT would end it before it has deleted its data.
+  // A signal that was sent to this process alone has not reached the child.
   const stop = (): void => void child.kill('SIGTERM');
   signal.addEventListener('abort', stop);
   const [code, signalName] = (await once(child, 'exit')) as [number | null, string | null];
   signal.removeEventListener('abort', stop);
-  process.stdout.write('\n');
+  print('');
   const seconds = Math.round((performance.now() - startMs) / 1_000);
   if (signal.aborted) return `interrupted after ${seconds} s`;
   if (code === 0) return `done in ${seconds} s`;

@@ -1,164 +1,73 @@
-import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import type { Operations } from '../peers/system.js';
-import { keyOf, keysOf, valueOf } from './keys.js';
+import { build, type Histogram } from 'hdr-histogram-js';
+
+import { closedLoop, inParallel } from '../harness/index.js';
+import type { Connection } from '../peers/system.js';
+import { keysOf } from './keys.js';
 import type { Load, LoadFigures } from './load.js';
-import { Recorder } from './recorder.js';
-import { createWorkload, type Workload } from './workload.js';
+import { createWorkload } from './workload.js';
 
-export interface DriverOptions {
-  readonly load: Load;
-  /** One for each client; the operations in flight are shared among them. */
-  readonly operations: readonly Operations[];
-  /** Whose processor time counts as the system's. */
-  readonly serverPids: readonly number[];
-}
+const latencyUsMax = 60_000_000;
+/** A measurement is extended by at most this much while fewer operations have ended than are in flight. */
+const extensionMsMax = 10_000;
+const preloadInFlight = 256;
 
 /**
- * Measures one load, in a closed loop (so many operations under way, each worker starting its next one when its last one was
- * answered) or at a given rate. Only what ends between the end of the warm-up and the end of the duration counts, while the
- * load goes on at both ends: neither a cold start nor an emptying queue is part of the figures.
+ * Measures one load in a closed loop, whose workers are shared among the connections. The load runs before and after the counted
+ * time, so that neither a cold start nor a draining queue is part of the figures. The first failure ends the measurement.
  */
-export async function runLoad(options: DriverOptions): Promise<LoadFigures> {
-  const { load, operations } = options;
-  const recorder = new Recorder(options);
-  const shared: Shared = {
-    load,
-    recorder,
-    keys: keysOf(load.keys, load.valueBytes),
-    value: valueOf(load.valueBytes),
-    workload: createWorkload(load),
+export async function runLoad(load: Load, connections: readonly Connection[]): Promise<LoadFigures> {
+  const [keys, value] = [keysOf(load), 'v'.repeat(load.valueBytes)];
+  const { nextIsGet, nextKeyIndex } = createWorkload(load);
+  const latencies = build({ lowestDiscernibleValue: 1, highestTrackableValue: latencyUsMax });
+  let isRunning = true;
+
+  // This loop is written out, because a wrapper that times each operation would add a promise to it.
+  const worker = async (index: number): Promise<void> => {
+    const { get, put } = connections[index % connections.length]!;
+    let startMs = performance.now();
+    while (isRunning) {
+      const isGet = nextIsGet();
+      const key = keys[nextKeyIndex()]!;
+      const answer = await (isGet ? get(key) : put(key, value));
+      if (answer === undefined || answer === null) throw new Error(`the stored key ${key} was not found`);
+      const endMs = performance.now();
+      latencies.recordValue(Math.min(latencyUsMax, Math.max(1, Math.round((endMs - startMs) * 1_000))));
+      startMs = endMs;
+    }
   };
-  const drivers = operations.map((each) => new Driver(each, shared));
-  const measuring = recorder.run();
-  const loading =
-    load.ratePerSecond === undefined
-      ? Promise.all(
-          Array.from({ length: load.inFlight }, (_, index) => drivers[index % drivers.length]!.loop()),
-        )
-      : paced(drivers, load.ratePerSecond, recorder);
-  try {
-    await loading;
-  } catch (error) {
-    recorder.cancel();
-    throw error;
-  }
-  return measuring;
+  const stop = (): void => void (isRunning = false);
+  const [figures] = await Promise.all([
+    count(load, latencies).finally(stop),
+    inParallel(load.inFlight, worker).finally(stop),
+  ]);
+  return figures;
 }
 
-interface Shared {
-  readonly load: Load;
-  readonly recorder: Recorder;
-  readonly keys: string[];
-  readonly value: string;
-  readonly workload: Workload;
+/** Stores every key of the load, so that each get finds a value. */
+export async function preload(load: Load, { put }: Connection): Promise<void> {
+  const [keys, value] = [keysOf(load), 'v'.repeat(load.valueBytes)];
+  await closedLoop(
+    (number) => put(keys[number]!, value),
+    preloadInFlight,
+    (started) => started < load.keys,
+  );
 }
 
-/** Issues operations through one client. No closure, and no object beside the promise, is made for an operation. */
-class Driver {
-  readonly #operations: Operations;
-  readonly #shared: Shared;
-
-  constructor(operations: Operations, shared: Shared) {
-    this.#operations = operations;
-    this.#shared = shared;
-  }
-
-  async loop(): Promise<void> {
-    const { recorder } = this.#shared;
-    let beganMs = performance.now();
-    while (!recorder.isOver) {
-      try {
-        const answer = await this.#issue();
-        const endedMs = performance.now();
-        recorder.record(endedMs - beganMs, answer);
-        beganMs = endedMs;
-      } catch (error) {
-        await this.#refused(error);
-        beganMs = performance.now();
-      }
-    }
-  }
-
-  async once(beganMs: number): Promise<void> {
-    try {
-      const answer = await this.#issue();
-      this.#shared.recorder.record(performance.now() - beganMs, answer);
-    } catch (error) {
-      await this.#refused(error);
-    }
-  }
-
-  #issue(): Promise<unknown> {
-    const { workload, keys, value } = this.#shared;
-    const kind = workload.draw();
-    const { keyIndex } = workload;
-    const key = keys[keyIndex] ?? this.#newKey(keyIndex);
-    switch (kind) {
-      case 'get':
-        return this.#operations.get(key);
-      case 'put':
-      case 'insert':
-        return this.#operations.put(key, value);
-      case 'read-modify-write':
-        return this.#readModifyWrite(key);
-    }
-  }
-
-  async #readModifyWrite(key: string): Promise<unknown> {
-    await this.#operations.get(key);
-    return this.#operations.put(key, this.#shared.value);
-  }
-
-  #newKey(index: number): string {
-    const { keys, load } = this.#shared;
-    return (keys[index] = keyOf(index, load.valueBytes));
-  }
-
-  /** As an application would: counts the refusal, and waits as long as it was asked to. */
-  async #refused(error: unknown): Promise<void> {
-    const { load, recorder } = this.#shared;
-    const refusal = load.countsRefusals === true ? this.#operations.refusal?.(error) : undefined;
-    if (refusal === undefined) throw error;
-    recorder.refuse();
-    await sleep(refusal.retryAfterMs);
-  }
-}
-
-/** Timers are no finer. */
-const tickMs = 1;
-
-/**
- * Starts operations at a rate that does not depend on how fast they are answered: what is due since the last tick starts
- * together. A tick that comes later than timers do by themselves was held up by this process, the system's client included,
- * and the wait counts as latency (else: a pause hides the operations that would have been started during it).
- */
-async function paced(drivers: readonly Driver[], ratePerSecond: number, recorder: Recorder): Promise<void> {
-  const startedMs = performance.now();
-  // A count, and functions for all: operations in a Set would have this process collect garbage for longer than most last.
-  let underWay = 0;
-  let onIdle = (): void => undefined;
-  let failure: { readonly error: unknown } | undefined;
-  const ended = (): void => {
-    underWay -= 1;
-    if (underWay === 0) onIdle();
+async function count({ warmUpMs, durationMs, inFlight }: Load, latencies: Histogram): Promise<LoadFigures> {
+  // These timers must not keep the process alive after the load has failed.
+  await sleep(warmUpMs, undefined, { ref: false });
+  latencies.reset();
+  const startMs = performance.now();
+  let elapsedMs: number;
+  do {
+    await sleep(durationMs, undefined, { ref: false });
+    elapsedMs = performance.now() - startMs;
+  } while (latencies.totalCount < inFlight && elapsedMs < durationMs + extensionMsMax);
+  return {
+    opsPerSecond: Math.round((latencies.totalCount * 1_000) / elapsedMs),
+    p50Us: latencies.getValueAtPercentile(50),
+    p99Us: latencies.getValueAtPercentile(99),
   };
-  const failed = (error: unknown): void => {
-    failure = { error };
-    ended();
-  };
-  let started = 0;
-  for (let dueMs = startedMs; !recorder.isOver && failure === undefined;) {
-    await sleep(tickMs);
-    const nowMs = performance.now();
-    const beganMs = Math.min(nowMs, dueMs + 2 * tickMs);
-    dueMs = nowMs;
-    for (const due = ((nowMs - startedMs) / 1000) * ratePerSecond; started < due; started++) {
-      underWay += 1;
-      drivers[started % drivers.length]!.once(beganMs).then(ended, failed);
-    }
-  }
-  if (failure === undefined && underWay > 0) await new Promise<void>((resolve) => (onIdle = resolve));
-  if (failure !== undefined) throw failure.error;
 }

@@ -1,35 +1,15 @@
-/** Values of one length have keys of their own, so that a get finds the length that it is to measure. 14 characters. */
-export function keyOf(index: number, valueBytes: number): string {
-  return `${valueBytes.toString(36).padStart(3, '0')}-${String(index).padStart(10, '0')}`;
-}
+import type { Load } from './load.js';
 
-let made: { readonly valueBytes: number; readonly keys: string[] } = { valueBytes: -1, keys: [] };
+let cache: { readonly valueBytes: number; readonly keys: string[] } = { valueBytes: -1, keys: [] };
 
 /**
- * The first so many keys for values of a length, and perhaps more. Made once for loads of one length that follow each other:
- * else they are most of what a load leaves to the garbage collector, and its pauses count as the client's.
+ * Returns at least as many keys as the load needs, each of 14 characters. Each size of value has keys of its own, so that a get finds
+ * the size that is measured. The keys are cached, because their garbage would otherwise cause pauses that count as the client's.
  */
-export function keysOf(count: number, valueBytes: number): string[] {
-  if (made.valueBytes !== valueBytes) made = { valueBytes, keys: [] };
-  const { keys } = made;
-  while (keys.length < count) keys.push(keyOf(keys.length, valueBytes));
+export function keysOf({ keys: count, valueBytes }: Load): readonly string[] {
+  if (cache.valueBytes !== valueBytes) cache = { valueBytes, keys: [] };
+  const { keys } = cache;
+  const prefix = valueBytes.toString(36).padStart(3, '0');
+  while (keys.length < count) keys.push(`${prefix}-${String(keys.length).padStart(10, '0')}`);
   return keys;
-}
-
-export function valueOf(valueBytes: number): string {
-  return 'v'.repeat(valueBytes);
-}
-
-/** Of values above a kilobyte: loading them must take seconds, and they lie in memory three times. */
-const preloadedBytesMax = 16 * 2 ** 20;
-
-/** So many keys as asked for, fewer of large values. */
-export function keyCountFor({
-  keys,
-  valueBytes,
-}: {
-  readonly keys: number;
-  readonly valueBytes: number;
-}): number {
-  return valueBytes <= 1_000 ? keys : Math.max(1, Math.min(keys, Math.floor(preloadedBytesMax / valueBytes)));
 }

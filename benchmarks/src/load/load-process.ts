@@ -1,51 +1,25 @@
+/** The worker process that holds the clients of one system, and loads it. */
+import { serveParent } from '../harness/worker-process.js';
 import { openConnection } from '../peers/open.js';
-import type { Connection } from '../peers/system.js';
-import { Profiler } from '../profile/profiler.js';
-import { runLoad } from './driver.js';
-import type { Load, LoadFigures } from './load.js';
-import { preload } from './preload.js';
-import type { Answer, Ask, LoaderOptions, Question } from './loader.js';
+import type { Connection, SystemName } from '../peers/system.js';
+import { preload, runLoad } from './driver.js';
+import type { Load } from './load.js';
 
-/** The process that loads one system, and does nothing else: its processor time is that of the system's client. */
-const options = JSON.parse(process.argv[2]!) as LoaderOptions;
+interface Request {
+  readonly system: SystemName;
+  readonly endpoints: readonly string[];
+  readonly load: Load;
+}
+
 const connections: Connection[] = [];
-const profiler = new Profiler();
+const functions = {
+  preload: async (request: Request) => preload(request.load, (await connectionsFor(request))[0]!),
+  measure: async (request: Request) => runLoad(request.load, await connectionsFor(request)),
+};
+export type LoadFunctions = typeof functions;
+serveParent(functions);
 
-async function connectionsFor(count: number): Promise<Connection[]> {
-  while (connections.length < count)
-    connections.push(await openConnection(options.system, options.endpoints));
-  return connections.slice(0, count);
+async function connectionsFor({ system, endpoints, load }: Request): Promise<Connection[]> {
+  while (connections.length < load.clients) connections.push(await openConnection(system, endpoints));
+  return connections.slice(0, load.clients);
 }
-
-async function measure(load: Load): Promise<LoadFigures> {
-  const used = await connectionsFor(load.clients);
-  const operations = used.map((connection) => connection.use(load));
-  return runLoad({ load, operations, serverPids: options.serverPids });
-}
-
-async function answer(ask: Ask): Promise<unknown> {
-  switch (ask.kind) {
-    case 'measure':
-      return measure(ask.load);
-    case 'preload': {
-      const [connection] = await connectionsFor(1);
-      return preload(connection!.use({ level: 'quorum', previous: false }), ask.options);
-    }
-    case 'start-profile':
-      return profiler.start();
-    case 'stop-profile':
-      return profiler.stop(ask.path);
-    case 'close':
-      await Promise.all(connections.splice(0).map((connection) => connection.close()));
-      return undefined;
-  }
-}
-
-process.on('message', ({ id, ask }: Question) => {
-  const reply = (message: Answer): void => void process.send?.(message);
-  answer(ask).then(
-    (value) => reply({ id, value }),
-    (error: unknown) => reply({ id, error: error instanceof Error ? error.message : String(error) }),
-  );
-});
-process.on('disconnect', () => process.exit(0));

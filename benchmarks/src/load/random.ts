@@ -1,4 +1,4 @@
-/** Numbers in [0, 1), the same for the same seed (mulberry32), so that all systems are asked for the same keys. */
+/** Draws numbers in [0, 1) with mulberry32. The same seed gives the same numbers, so all systems are asked for the same keys. */
 export function createUniform(seed: number): () => number {
   let state = seed >>> 0;
   return () => {

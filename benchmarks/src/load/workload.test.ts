@@ -1,55 +1,37 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { type WorkloadName, workloadNames } from './load.js';
-import { createWorkload, type WorkloadOptions } from './workload.js';
+import { defaultLoad, type Load } from './load.js';
+import { createWorkload } from './workload.js';
 
-const options: WorkloadOptions = { workload: 'mixed', keyOrder: 'uniform', keys: 50, seed: 1, inFlight: 8 };
-
-function draw(changed: Partial<WorkloadOptions>, count = 5_000): { kind: string; key: number }[] {
-  const workload = createWorkload({ ...options, ...changed });
-  return Array.from({ length: count }, () => ({ kind: workload.draw(), key: workload.keyIndex }));
+function draw(changed: Partial<Load>): { isGet: boolean; key: number }[] {
+  const { nextIsGet, nextKeyIndex } = createWorkload({
+    ...defaultLoad,
+    workload: 'mixed',
+    keys: 50,
+    ...changed,
+  });
+  return Array.from({ length: 5_000 }, () => ({ isGet: nextIsGet(), key: nextKeyIndex() }));
 }
 
 describe('createWorkload', () => {
-  it('draws the same with the same seed', () => {
-    expect(draw({ seed: 3 })).toEqual(draw({ seed: 3 }));
-    expect(draw({ seed: 3 })).not.toEqual(draw({ seed: 4 }));
+  it('draws the same operations for every system', () => {
+    expect(draw({})).toEqual(draw({}));
   });
 
-  const getShares: Readonly<Record<WorkloadName, number>> = {
-    put: 0,
-    get: 1,
-    mixed: 0.8,
-    'read-heavy': 0.95,
-    'write-heavy': 0.05,
-    'ycsb-a': 0.5,
-    'ycsb-b': 0.95,
-    'ycsb-c': 1,
-    'ycsb-d': 0.95,
-    'ycsb-f': 0.5,
-  };
-  it.each(workloadNames)('%s has its share of gets', (workload) => {
+  it.each([
+    ['put', 0],
+    ['get', 1],
+    ['mixed', 0.8],
+    ['read-heavy', 0.95],
+    ['write-heavy', 0.05],
+  ] as const)('gives the workload %s a share of %d gets', (workload, share) => {
     const drawn = draw({ workload });
-    const gets = drawn.filter(({ kind }) => kind === 'get').length / drawn.length;
-    expect(Math.abs(gets - getShares[workload])).toBeLessThan(0.03);
+    expect(Math.abs(drawn.filter(({ isGet }) => isGet).length / drawn.length - share)).toBeLessThan(0.03);
   });
 
-  it('writes what its name says beside the gets', () => {
-    const kindsOf = (workload: WorkloadName) => new Set(draw({ workload }).map(({ kind }) => kind));
-    expect(kindsOf('ycsb-a')).toEqual(new Set(['get', 'put']));
-    expect(kindsOf('ycsb-d')).toEqual(new Set(['get', 'insert']));
-    expect(kindsOf('ycsb-f')).toEqual(new Set(['get', 'read-modify-write']));
-  });
-
-  it.each(['uniform', 'zipf', 'sequential'] as const)('covers all keys and no others: %s', (keyOrder) => {
+  it.each(['uniform', 'zipf'] as const)('covers all keys and no others: %s', (keyOrder) => {
     const keys = draw({ keyOrder }).map(({ key }) => key);
     expect([...new Set(keys)].sort((a, b) => a - b)).toEqual(Array.from({ length: 50 }, (_, index) => index));
-  });
-
-  it('goes through the keys in order', () => {
-    expect(draw({ workload: 'put', keyOrder: 'sequential', keys: 3 }, 4).map(({ key }) => key)).toEqual([
-      0, 1, 2, 0,
-    ]);
   });
 
   it('has few hot keys with zipf, none with uniform', () => {
@@ -60,17 +42,5 @@ describe('createWorkload', () => {
     };
     expect(hottest('zipf')).toBeGreaterThan(300);
     expect(hottest('uniform')).toBeLessThan(50);
-  });
-
-  it('inserts new keys one after the other, and reads none of those that may still be under way', () => {
-    const seen = draw({ workload: 'ycsb-d', keyOrder: 'latest' });
-    const inserted = seen.filter(({ kind }) => kind === 'insert').map(({ key }) => key);
-    expect(inserted).toEqual(inserted.map((_, index) => options.keys + index));
-    let next = options.keys;
-    for (const { kind, key } of seen) {
-      if (kind === 'insert') next++;
-      else expect(key).toBeLessThan(Math.max(options.keys, next - options.inFlight + 1));
-      expect(key).toBeGreaterThanOrEqual(0);
-    }
   });
 });

@@ -1,9 +1,9 @@
-/** The skew that YCSB uses: with 10,000 ranks the first tenth of them gets about three quarters of the draws. */
+/** This is the skew of YCSB. With 10,000 ranks, the first tenth gets about three quarters of the draws. */
 const theta = 0.99;
 
 /**
- * Ranks from 0, where rank r is drawn in proportion to 1 / (r + 1)^theta, in constant time after O(count) once: the
- * inversion of Gray et al., "Quickly generating billion-record synthetic databases" (SIGMOD 1994), which YCSB uses too.
+ * Draws rank r, from 0, in proportion to 1 / (r + 1)^theta. A draw takes constant time. The method is that of Gray et al.,
+ * "Quickly generating billion-record synthetic databases" (SIGMOD 1994), which YCSB uses too.
  */
 export function createZipf(uniform: () => number, count: number): () => number {
   const zeta = zetaOf(count);

@@ -1,56 +1,59 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { measureSteps } from '../cluster/measure.js';
-import { say } from '../cluster/progress.js';
-import { describeMachine } from '../machine.js';
+import { print, progress } from '../harness/index.js';
+import { describeMachine } from '../harness/machine.js';
 import { versionOf } from '../peers/program.js';
-import { renderAcknowledgements } from '../report/acknowledges.js';
-import { contenders } from './contenders.js';
+import { contenders, peerPrograms } from './contenders.js';
+import { measureParts } from './measure.js';
 import { type OverviewOptions, overviewParts, parseOptions } from './options.js';
-import { type Overview, rowsOf } from './overview.js';
+import type { Overview } from './overview.js';
 import { checkPage, writePage, writePlot } from './page.js';
-import { planOf } from './plan.js';
 import { renderMachine, renderTables } from './tables.js';
 
-const preloadTimeoutMs = 120_000;
-
-/** Progress goes to standard error, so that standard output has only the tables. */
 export async function runOverview(argv: readonly string[]): Promise<void> {
   const options = parseOptions(argv);
   const { page, from } = options;
-  // A page that cannot be written is better found before the measurement than after it.
+  // Check the page first, so that a mistake in it does not waste the measurement.
   if (page !== undefined) await checkPage(page);
   const overview = from === undefined ? await measure(options) : await readResults(from);
-  process.stdout.write(render(overview));
+  print(renderMachine(overview));
+  for (const part of overviewParts) {
+    if (part in overview.parts) print(`\n## ${part}\n\n${renderTables(overview, part)}`);
+  }
   if (page === undefined) return;
   await writePage(page, overview);
-  say(`page: ${page}`);
+  progress(`page: ${page}`);
 }
 
 async function measure(options: OverviewOptions): Promise<Overview> {
-  const { report, runInMs } = options;
+  const { report } = options;
   const peers = installedPeers(options);
-  const present = contenders.filter(({ program }) => program === undefined || program in peers);
-  await mkdir(report, { recursive: true });
   const overview: Overview = {
-    ...{ date: new Date().toISOString().slice(0, 10), machine: describeMachine() },
-    ...{ peers, options, contenders: present },
-    ...(await measureSteps(planOf(options, present), { preloadTimeoutMs, runInMs })),
+    date: new Date().toISOString().slice(0, 10),
+    machine: describeMachine(),
+    peers,
+    contenders: contenders.filter(({ program }) => program === undefined || program in peers),
+    parts: {},
   };
-  await writeFile(join(report, 'results.json'), `${JSON.stringify(overview, null, 2)}\n`);
-  await writePlot(join(report, 'throughput.svg'), overview);
-  say(`results and plot: ${report}`);
+  await mkdir(report, { recursive: true });
+  for await (const [part, rows] of measureParts(overview.contenders, options)) {
+    overview.parts[part] = rows;
+    // Writing after each part keeps the finished parts of a run that is interrupted.
+    await writeFile(join(report, 'results.json'), `${JSON.stringify(overview, null, 2)}\n`);
+    await writePlot(join(report, 'throughput.svg'), overview);
+    progress(`results so far: ${report}`);
+  }
   return overview;
 }
 
-/** The version of each program. One that is missing is left out, unless the page is to be written. */
+/** Returns the version of each peer's program. A missing peer is left out, unless the page is to be written. */
 function installedPeers({ page }: OverviewOptions): Record<string, string> {
   const peers: Record<string, string> = {};
-  for (const program of new Set(contenders.flatMap((each) => each.program ?? []))) {
+  for (const program of peerPrograms) {
     const version = versionOf(program);
     if (version !== undefined) peers[program] = version;
-    else if (page === undefined) say(`${program} is not on the PATH, and is left out`);
+    else if (page === undefined) progress(`${program} is not on the PATH, and is left out`);
     else throw new Error(`the page compares with ${program}, which is not on the PATH`);
   }
   return peers;
@@ -58,16 +61,6 @@ function installedPeers({ page }: OverviewOptions): Record<string, string> {
 
 async function readResults(file: string): Promise<Overview> {
   const read = JSON.parse(await readFile(file, 'utf8')) as Partial<Overview> | null;
-  if (read?.contenders === undefined) throw new Error(`${file} is not the results.json of --overview`);
+  if (read?.parts === undefined) throw new Error(`${file} is not the results.json of --overview`);
   return read as Overview;
-}
-
-function render(overview: Overview): string {
-  const parts = overviewParts
-    .filter((part) => overview.options.only.includes(part))
-    .flatMap((part) => {
-      const rows = rowsOf(overview, part);
-      return [`## ${part}`, rows === undefined ? 'This part broke off.' : renderTables(overview, part, rows)];
-    });
-  return `${[renderMachine(overview), renderAcknowledgements(overview.results), ...parts].join('\n\n')}\n`;
 }

@@ -1,13 +1,15 @@
-import type { TargetOptions } from '../cluster/step.js';
+import type { TargetOptions } from '../load/target.js';
 
-/** A system at one setting: a column of the tables, and a line of the plot. */
+export const peerPrograms = ['redis-server', 'etcd'] as const;
+
+/** A contender is a system at one setting. It has a column in the tables, and a line in the plot. */
 export interface Contender extends Pick<TargetOptions, 'system' | 'durability'> {
   readonly name: string;
-  /** The program that must be installed for it. */
-  readonly program?: 'redis-server' | 'etcd';
+  /** The contender is left out unless this program is on the PATH. */
+  readonly program?: (typeof peerPrograms)[number];
 }
 
-/** Those that answer before a write is synced come first. */
+/** The contenders that answer before a write is synced come first. */
 export const contenders: readonly Contender[] = [
   { name: 'kv interval', system: 'kv', durability: 'interval' },
   { name: 'Redis everysec', system: 'ioredis', durability: 'interval', program: 'redis-server' },

@@ -2,11 +2,12 @@ import { join } from 'node:path';
 
 import { Command } from 'commander';
 
-import { listOf, wholeNumber, wholeNumbers } from '../arguments.js';
-import type { PartName } from '../cluster/part-names.js';
+import { listOf, wholeNumber, wholeNumbers } from '../harness/arguments.js';
+import { defaultLoad } from '../load/load.js';
+import { nodesRunInMs } from '../load/target.js';
 
-/** The parts of a cluster's benchmark that the overview measures beside the peers, in this order. */
-export const overviewParts = ['throughput', 'mixes', 'clients', 'values'] as const satisfies PartName[];
+/** Each part has a section in docs/BENCHMARKS.md. The parts are measured in this order. */
+export const overviewParts = ['throughput', 'mixes', 'clients', 'values'] as const;
 export type OverviewPart = (typeof overviewParts)[number];
 
 export interface OverviewOptions {
@@ -22,14 +23,20 @@ export interface OverviewOptions {
   readonly rounds: number;
   readonly durationMs: number;
   readonly warmUpMs: number;
-  /** The load that our nodes get before their first measurement. */
+  /** The nodes of this store get load for this long before their first measurement. */
   readonly runInMs: number;
 }
 
-/** On two cores V8 needs about 16 s of load to compile the code of three nodes. */
-const full = { rounds: 3, durationMs: 1_000, warmUpMs: 300, runInMs: 16_000 };
+const { keys, durationMs, warmUpMs } = defaultLoad;
+const full = { rounds: 3, durationMs, warmUpMs, runInMs: nodesRunInMs };
 const quick = { rounds: 1, durationMs: 300, warmUpMs: 100, runInMs: 1_000 };
 const projectPage = join(import.meta.dirname, '../../../docs/BENCHMARKS.md');
+
+const otherCommands = `
+Each of these flags chooses another command, which has its own --help:
+  --storage   the embedded store
+  --profile   CPU profiles of a cluster and its client
+  --all       every benchmark, also the scripts; --list names them`;
 
 interface Flags extends Partial<Omit<OverviewOptions, 'page'>> {
   readonly quick?: true;
@@ -43,7 +50,7 @@ export function parseOptions(argv: readonly string[]): OverviewOptions {
     from: undefined,
     report: '.data/bench/overview',
     inFlight: [1, 10, 64, 256, 1024],
-    keys: 10_000,
+    keys,
     ...(isQuick ? quick : full),
     ...flags,
     page: writePage === true ? projectPage : writePage,
@@ -53,13 +60,14 @@ export function parseOptions(argv: readonly string[]): OverviewOptions {
 function read(argv: readonly string[]): Flags {
   return new Command('bench --overview')
     .description('Measures the main figures of docs/BENCHMARKS.md: a cluster in turn with Redis and etcd.')
+    .addHelpText('after', otherCommands)
     .option('--write-page [file]', 'write the tables and the plot into the page (docs/BENCHMARKS.md)')
     .option('--only <parts>', `measure only some of ${overviewParts.join(',')}`, listOf(overviewParts))
     .option('--report <directory>', 'where results.json and the plot are kept (.data/bench/overview)')
     .option('--from <file>', 'measure nothing, and use the results.json of an earlier run')
     .option('--quick', 'one short round, which only shows that everything works')
     .option('--in-flight <n...>', 'operations in flight, in the part "throughput"', wholeNumbers)
-    .option('--keys <n>', 'number of keys (10000)', wholeNumber)
+    .option('--keys <n>', `number of keys (${keys})`, wholeNumber)
     .option('--rounds <n>', `measurements of each figure (${full.rounds})`, wholeNumber)
     .option('--duration-ms <n>', `time of one measurement (${full.durationMs})`, wholeNumber)
     .option('--warm-up-ms <n>', `load before each measurement (${full.warmUpMs})`, wholeNumber)

@@ -1,37 +1,27 @@
-import type { Report, Result } from '../cluster/result.js';
-import type { Load } from '../load/load.js';
-import { select } from '../report/select.js';
-import { median } from '../storage/ratio.js';
+import { median } from '../harness/index.js';
+import type { Machine } from '../harness/machine.js';
+import type { Load, LoadFigures } from '../load/load.js';
 import type { Contender } from './contenders.js';
-import type { OverviewOptions, OverviewPart } from './options.js';
-import { loadsOf } from './plan.js';
+import type { OverviewPart } from './options.js';
 
-/** Everything that a run found, as `results.json` keeps it. */
-export interface Overview extends Report {
+/** Everything that a run has measured. `results.json` holds this. */
+export interface Overview {
   /** The day of the run, such as 2030-01-31. */
   readonly date: string;
-  readonly options: OverviewOptions;
+  readonly machine: Machine;
+  /** The version line of each peer's program. */
+  readonly peers: Readonly<Record<string, string>>;
   readonly contenders: readonly Contender[];
+  /** A part is here only if it was measured completely. */
+  readonly parts: Partial<Record<OverviewPart, readonly Row[]>>;
 }
 
 export interface Row {
   readonly load: Load;
-  /** For each contender, the result of each round. */
-  readonly cells: readonly (readonly Result[])[];
+  /** The figures by contender, and then by round. */
+  readonly cells: readonly (readonly LoadFigures[])[];
 }
 
-/** Undefined unless every round of every load was measured. */
-export function rowsOf({ options, contenders, results }: Overview, part: OverviewPart): Row[] | undefined {
-  const rows = loadsOf(part, options).map((load) => {
-    const { workload, inFlight, keyOrder, valueBytes } = load;
-    const cells = contenders.map(({ system, durability }) =>
-      select(results, { part, system, durability, workload, inFlight, keyOrder, valueBytes }),
-    );
-    return { load, cells };
-  });
-  return rows.every(({ cells }) => cells.every(({ length }) => length >= options.rounds)) ? rows : undefined;
-}
-
-export function medianOf(rounds: readonly Result[], name: 'opsPerSecond' | 'p50Us' | 'p99Us'): number {
-  return median(rounds.map((result) => result[name]));
+export function medianOf(rounds: readonly LoadFigures[], name: keyof LoadFigures): number {
+  return median(rounds.map((figures) => figures[name]));
 }

@@ -4,12 +4,11 @@ import { join } from 'node:path';
 
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 
-import { resultOf } from '../report/results.fixture.js';
 import { contenders } from './contenders.js';
-import { parseOptions } from './options.js';
+import { overviewParts, type OverviewPart, parseOptions } from './options.js';
 import type { Overview } from './overview.js';
 import { checkPage, writePage } from './page.js';
-import { planOf } from './plan.js';
+import { loadsOf } from './plan.js';
 
 let folder: string;
 let page: string;
@@ -22,22 +21,21 @@ afterEach(() => rm(folder, { recursive: true }));
 
 /** The n-th contender does n times `rate` for each operation in flight in its median round. */
 function overviewOf(rate: number): Overview {
-  const options = parseOptions([]);
-  const results = planOf(options, contenders).flatMap(({ part, targets, loads }) =>
-    loads([]).flatMap((load) =>
-      targets.flatMap(({ system, durability }, index) =>
-        [1.5, 1, 0.9].map((factor, round) =>
-          resultOf({
-            ...{ ...load, part, system, durability, round: round + 1, p50Us: 412, p99Us: 12_345 },
-            opsPerSecond: factor * (index + 1) * rate * load.inFlight,
-          }),
-        ),
+  const rowsOf = (part: OverviewPart) =>
+    loadsOf(part, parseOptions([])).map((load) => ({
+      load,
+      cells: contenders.map((_, index) =>
+        [1.5, 1, 0.9].map((factor) => ({
+          opsPerSecond: factor * (index + 1) * rate * load.inFlight,
+          p50Us: 412,
+          p99Us: 12_345,
+        })),
       ),
-    ),
-  );
+    }));
+  const parts = Object.fromEntries(overviewParts.map((part) => [part, rowsOf(part)]));
   const machine = { cpu: 'Test', cores: 2, memoryBytes: 2 ** 30, platform: 'linux', node: 'v20' };
   const peers = { 'redis-server': 'Redis server v=7.0.15 sha=0', etcd: 'etcd Version: 3.4.23' };
-  return { date: '2030-01-31', machine, peers, options, contenders, results, failures: [] };
+  return { date: '2030-01-31', machine, peers, contenders, parts };
 }
 
 async function written(overview: Overview): Promise<string> {
@@ -65,20 +63,26 @@ describe('writing a run into docs/BENCHMARKS.md', () => {
   });
 
   it('replaces the figures of the run before, and leaves the rest of the page alone', async () => {
-    const handWritten = (text: string) => text.split(/<!-- overview:.*?<!-- \/overview -->/s);
+    const outsidePlaces = (text: string) => text.split(/<!-- overview:.*?<!-- \/overview -->/s);
     const before = await readFile(page, 'utf8');
     const first = await written(overviewOf(100));
     expect(await written(overviewOf(7))).not.toBe(first);
     expect(await written(overviewOf(100))).toBe(first);
-    expect(handWritten(await readFile(page, 'utf8'))).toEqual(handWritten(before));
+    expect(outsidePlaces(await readFile(page, 'utf8'))).toEqual(outsidePlaces(before));
   });
 
   it('keeps the figures of a part that broke off', async () => {
     await written(overviewOf(100));
     const next = overviewOf(10);
-    const text = await written({ ...next, results: next.results.slice(0, -1) });
+    delete next.parts.values;
+    const text = await written(next);
     expect(text).toContain('| write-heavy, hot keys | 2,560 |');
     expect(text).toContain('| put, 10 KB | 6,400 |');
+  });
+
+  it('refuses the results of a run that left a peer out', async () => {
+    const withoutEtcd = { ...overviewOf(100), peers: { 'redis-server': '7.0.15' } };
+    await expect(writePage(page, withoutEtcd)).rejects.toThrow('etcd, which this run left out');
   });
 
   it('refuses a page on which a place has lost its end', async () => {

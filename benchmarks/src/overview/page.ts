@@ -1,9 +1,10 @@
-/** The page has places between `<!-- overview:NAME -->` and `<!-- /overview -->`. Everything else on it is written by hand. */
+/** The page has places between `<!-- overview:NAME -->` and `<!-- /overview -->`. Only those are replaced. */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
+import { peerPrograms } from './contenders.js';
 import { overviewParts } from './options.js';
-import { type Overview, rowsOf } from './overview.js';
+import type { Overview } from './overview.js';
 import { drawPlot, plotTitle } from './plot.js';
 import { renderMachine, renderTables } from './tables.js';
 
@@ -18,12 +19,13 @@ export async function checkPage(page: string): Promise<void> {
 
 /** A part that was not measured completely keeps the figures that the page has. */
 export async function writePage(page: string, overview: Overview): Promise<void> {
+  const missing = peerPrograms.find((program) => !(program in overview.peers));
+  if (missing !== undefined) throw new Error(`the page compares with ${missing}, which this run left out`);
   let text = await readFile(page, 'utf8');
   for (const part of overviewParts) {
-    const rows = rowsOf(overview, part);
-    if (rows === undefined) continue;
+    if (!(part in overview.parts)) continue;
     const plot = part === 'throughput' ? `![${plotTitle}](${plotPath})\n\n` : '';
-    text = withPlaceFilled(text, part, plot + renderTables(overview, part, rows));
+    text = withPlaceFilled(text, part, plot + renderTables(overview, part));
     text = withPlaceFilled(text, 'machine', renderMachine(overview));
   }
   await writePlot(join(dirname(page), plotPath), overview);
@@ -31,7 +33,7 @@ export async function writePage(page: string, overview: Overview): Promise<void>
 }
 
 export async function writePlot(path: string, overview: Overview): Promise<void> {
-  const rows = rowsOf(overview, 'throughput');
+  const rows = overview.parts.throughput;
   if (rows === undefined) return;
   await mkdir(dirname(path), { recursive: true });
   await writeFile(path, drawPlot(rows, overview.contenders));

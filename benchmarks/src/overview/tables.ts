@@ -1,28 +1,24 @@
-import type { Result } from '../cluster/result.js';
-import type { Load } from '../load/load.js';
-import { alignedTable } from '../storage/markdown.js';
-import { median } from '../storage/ratio.js';
+import { alignedTable, median } from '../harness/index.js';
+import type { Load, LoadFigures } from '../load/load.js';
 import type { OverviewPart } from './options.js';
 import { medianOf, type Overview, type Row } from './overview.js';
 
-/** The table of rates, the table of latencies, and how far the rounds lay apart. */
-export function renderTables(
-  { contenders, options, date }: Overview,
-  part: OverviewPart,
-  rows: Row[],
-): string {
-  const table = (title: string, cellOf: (rounds: readonly Result[]) => string): string =>
+/** Renders the rates and the latencies of a measured part, and says how far its rounds lay apart. */
+export function renderTables({ contenders, parts, date }: Overview, part: OverviewPart): string {
+  const rows = parts[part]!;
+  const roundCount = rows[0]!.cells[0]!.length;
+  const table = (title: string, cellOf: (rounds: readonly LoadFigures[]) => string): string =>
     alignedTable(
       [title, ...contenders.map(({ name }) => name)],
       rows.map(({ load, cells }) => [nameOf(part, load), ...cells.map(cellOf)]),
     );
-  const rate = (rounds: readonly Result[]): string => rounded(medianOf(rounds, 'opsPerSecond'), 3);
-  const latency = (rounds: readonly Result[]): string =>
+  const rate = (rounds: readonly LoadFigures[]): string => rounded(medianOf(rounds, 'opsPerSecond'), 3);
+  const latency = (rounds: readonly LoadFigures[]): string =>
     (['p50Us', 'p99Us'] as const).map((name) => rounded(medianOf(rounds, name) / 1_000, 2)).join(' / ');
   return [
     table('operations a second', rate),
     table('latency, p50 / p99 in ms', latency),
-    `Measured on ${date}. ${options.rounds === 1 ? 'Each figure is of a single round.' : noiseOf(rows, options.rounds)}`,
+    `Measured on ${date}. ${roundCount === 1 ? 'Each figure is of a single round.' : noiseOf(rows, roundCount)}`,
   ].join('\n\n');
 }
 
@@ -38,7 +34,7 @@ export function renderMachine({ machine, peers }: Overview): string {
   );
 }
 
-function nameOf(part: OverviewPart, { workload, inFlight, keyOrder, valueBytes }: Load): string {
+export function nameOf(part: OverviewPart, { workload, inFlight, keyOrder, valueBytes }: Load): string {
   switch (part) {
     case 'throughput':
     case 'clients':

@@ -5,15 +5,15 @@ import protobuf from 'protobufjs';
 
 import type { OpenConnection } from './system.js';
 
-/** The fields that are used here, numbered as in etcd's rpc.proto and kv.proto. */
+/** These are the fields that the benchmarks use, numbered as in etcd's rpc.proto and kv.proto. */
 const { root } = protobuf.parse(
   `
   syntax = "proto3";
   message KeyValue { bytes key = 1; bytes value = 5; }
-  message RangeRequest { bytes key = 1; bool serializable = 7; }
+  message RangeRequest { bytes key = 1; }
   message RangeResponse { repeated KeyValue kvs = 2; }
-  message PutRequest { bytes key = 1; bytes value = 2; bool prev_kv = 4; }
-  message PutResponse { KeyValue prev_kv = 2; }
+  message PutRequest { bytes key = 1; bytes value = 2; }
+  message PutResponse {}
   message ResponseHeader { uint64 member_id = 2; int64 revision = 3; }
   message Compare { int32 target = 2; bytes key = 3; int64 mod_revision = 6; }
   message RequestOp { PutRequest request_put = 2; }
@@ -45,24 +45,15 @@ interface RangeResponse {
   readonly kvs: readonly { readonly value: Buffer }[];
 }
 
-/**
- * Plain calls of etcd's own service, on one connection to the leader: another member would only pass each write on to it.
- * Reads are linearizable (etcd's default) except at level `one`, which is answered from one member's memory.
- */
+/** Makes plain gRPC calls to the leader, because another member would only forward each write. Reads are linearizable, which is etcd's default. */
 export const openEtcd: OpenConnection = async (endpoints) => {
   const client = await connectToLeader(endpoints);
   return {
-    use({ level, previous }) {
-      const serializable = level === 'one';
-      return {
-        async get(key) {
-          const { kvs } = await call<RangeResponse>(client, range, { key: Buffer.from(key), serializable });
-          return kvs[0]?.value.toString();
-        },
-        put: (key, value) =>
-          call(client, put, { key: Buffer.from(key), value: Buffer.from(value), prev_kv: previous }),
-      };
+    async get(key) {
+      const { kvs } = await call<RangeResponse>(client, range, { key: Buffer.from(key) });
+      return kvs[0]?.value.toString();
     },
+    put: (key, value) => call(client, put, { key: Buffer.from(key), value: Buffer.from(value) }),
     close() {
       client.close();
       return Promise.resolve();
@@ -71,10 +62,7 @@ export const openEtcd: OpenConnection = async (endpoints) => {
 };
 
 export interface EtcdTransactions {
-  /**
-   * @param revision of the key's last change; default: the key is absent
-   * @returns the new revision
-   */
+  /** Expects the revision of the key's last change, or without one that the key is absent. Returns the new revision. */
   putIfUnchanged(key: string, value: string, revision?: number): Promise<number>;
   close(): void;
 }
@@ -84,10 +72,10 @@ interface TxnResponse {
   readonly succeeded: boolean;
 }
 
-/** Compare.target: the revision of the key's last change. */
+/** This value of `Compare.target` compares the revision of the key's last change. */
 const modRevisionTarget = 2;
 
-/** etcd's compare-and-set, on one connection to the leader. A refused condition is an error. */
+/** Runs etcd's compare-and-set on one connection to the leader. A refused condition is an error. */
 export async function openEtcdTransactions(endpoints: readonly string[]): Promise<EtcdTransactions> {
   const client = await connectToLeader(endpoints);
   return {
@@ -108,7 +96,7 @@ interface WatchResponse {
   readonly events: readonly { readonly kv: { readonly value: Buffer } }[];
 }
 
-/** Follows one key, on a connection of its own to the leader, which applies a put first. Resolves with what ends the watch. */
+/** Watches one key on a connection of its own to the leader, which applies a put first. Returns a function that ends the watch. */
 export async function watchEtcd(
   endpoints: readonly string[],
   key: string,

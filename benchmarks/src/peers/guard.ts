@@ -1,22 +1,22 @@
+/** Runs a program, and ends it when the parent process is gone. Redis and etcd would otherwise outlive a benchmark that was killed. */
 import { spawn } from 'node:child_process';
 
-/**
- * Runs a program that knows nothing of us, and ends it when our parent is gone, however that died: Redis and etcd would
- * otherwise go on by themselves. Standard output and error are those that this process was given.
- */
 const [program, ...words] = process.argv.slice(2);
 const killAfterMs = 5_000;
 
 const child = spawn(program!, words, { stdio: ['ignore', 'inherit', 'inherit'] });
-child.on('spawn', () => process.send?.({ pid: child.pid }));
 child.on('error', (error) => {
-  process.send?.({ error: error.message });
-  process.disconnect();
+  process.stderr.write(`${error.message}\n`);
+  process.exit(1);
 });
 child.on('exit', (code) => process.exit(code ?? 1));
-process.on('disconnect', () => {
+process.on('disconnect', stop);
+// The parent may have gone while this module was loading.
+if (!process.connected) stop();
+// Ctrl-C in a terminal reaches this process too, but it must stay until the program has ended.
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => undefined);
+
+function stop(): void {
   child.kill('SIGTERM');
   setTimeout(() => child.kill('SIGKILL'), killAfterMs).unref();
-});
-// A Ctrl-C in the terminal reaches this process too; it ends through its parent, which may have work to finish.
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => undefined);
+}

@@ -1,34 +1,18 @@
-import { isKvError, KvClient } from '@kv/client';
+import { KvClient } from '@kv/client';
 
 import type { OpenConnection } from './system.js';
 
-/** On a machine that is too slow for a load, that is to be measured, not to end it. */
+/** A machine that is too slow for a load should show long latencies, and not time-outs. */
 const timeoutMs = 30_000;
-const retryAfterMsDefault = 10;
-const refusals = new Set(['overloaded', 'timeout']);
+const read = { consistency: 'quorum' } as const;
+const write = { consistency: 'quorum', previous: false } as const;
 
 export const openKv: OpenConnection = async (endpoints) => {
-  const restful = new KvClient(endpoints, { timeoutMs });
-  await restful.ready();
-  let polling: KvClient | undefined;
+  const client = new KvClient(endpoints, { timeoutMs });
+  await client.ready();
   return {
-    use({ level, previous, busyPolls = false }) {
-      const client = busyPolls
-        ? (polling ??= new KvClient(endpoints, { timeoutMs, busyPollMs: 1 }))
-        : restful;
-      const read = { consistency: level };
-      const write = { consistency: level, previous };
-      return {
-        get: (key) => client.get(key, read),
-        put: (key, value) => client.put(key, value, write),
-        refusal: (error) =>
-          isKvError(error) && refusals.has(error.code)
-            ? { retryAfterMs: error.retryAfterMs ?? retryAfterMsDefault }
-            : undefined,
-      };
-    },
-    close: async () => {
-      await Promise.all([restful.close(), polling?.close()]);
-    },
+    get: (key) => client.get(key, read),
+    put: (key, value) => client.put(key, value, write),
+    close: () => client.close(),
   };
 };

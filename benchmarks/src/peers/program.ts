@@ -1,45 +1,51 @@
-import { fork, execFileSync } from 'node:child_process';
-import { closeSync, openSync, readFileSync } from 'node:fs';
+import { execFileSync, fork } from 'node:child_process';
 import { once } from 'node:events';
-import { fileURLToPath } from 'node:url';
+import { closeSync, openSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 
-/** A server that is no Node program of ours. */
-export interface Program {
-  readonly pid: number;
-  /** Throws with the end of its output if it has ended. */
-  requireRunning(): void;
-  /** SIGTERM, and SIGKILL if it takes too long, to this very process. */
-  stop(): Promise<void>;
+import { temporaryDirectory } from '../harness/index.js';
+
+export interface ProgramOptions {
+  readonly count: number;
+  /** Returns the command line of one process, which gets an empty directory of its own. */
+  readonly argumentsOf: (index: number, directory: string) => readonly string[];
+  /** A rejection counts as not ready. */
+  readonly isReady: () => Promise<boolean>;
 }
 
-const guard = fileURLToPath(new URL('./guard.js', import.meta.url));
-const shownCharacters = 500;
+const startTimeoutMs = 30_000;
+const pollMs = 50;
+const shownLogCharacters = 500;
 
+/** Starts the processes of a server such as Redis or etcd, and waits until they are ready. Returns a function that stops them. */
 export async function startProgram(
   program: string,
-  words: readonly string[],
-  logPath: string,
-): Promise<Program> {
-  const log = openSync(logPath, 'a');
-  const child = fork(guard, [program, ...words], { stdio: ['ignore', log, log, 'ipc'] });
-  closeSync(log);
-  const exit = once(child, 'exit');
-  const [started] = (await once(child, 'message')) as [{ readonly pid: number } | { readonly error: string }];
-  if ('error' in started) throw new Error(`${program} cannot be started: ${started.error}`);
-  return {
-    pid: started.pid,
-    requireRunning() {
-      if (child.exitCode === null && child.signalCode === null) return;
-      throw new Error(`${program} ended: ${readFileSync(logPath, 'utf8').trimEnd().slice(-shownCharacters)}`);
-    },
-    async stop() {
-      if (child.connected) child.disconnect();
-      await exit;
-    },
+  { count, argumentsOf, isReady }: ProgramOptions,
+): Promise<() => Promise<void>> {
+  const processes = Array.from({ length: count }, (_, index) => {
+    const directory = temporaryDirectory();
+    return startProcess(program, argumentsOf(index, directory), join(directory, 'output.log'));
+  });
+  const stop = async (): Promise<void> => {
+    await Promise.all(processes.map((each) => each.stop()));
   };
+  try {
+    const endMs = performance.now() + startTimeoutMs;
+    while (!(await isReady().catch(() => false))) {
+      for (const each of processes) each.throwIfEnded();
+      if (performance.now() > endMs)
+        throw new Error(`${program} is not ready after ${startTimeoutMs / 1_000} s`);
+      await sleep(pollMs);
+    }
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+  return stop;
 }
 
-/** Its first line of version, or undefined if there is no such program. */
+/** Returns the first line of `program --version`, or undefined if the program is not on the PATH. */
 export function versionOf(program: string): string | undefined {
   try {
     const output = execFileSync(program, ['--version'], {
@@ -52,20 +58,23 @@ export function versionOf(program: string): string | undefined {
   }
 }
 
-/** Asks again and again until it is so. */
-export async function waitUntil(
-  what: string,
-  isSo: () => Promise<boolean>,
-  programs: readonly Program[],
-): Promise<void> {
-  const endMs = performance.now() + startTimeoutMs;
-  for (;;) {
-    if (await isSo().catch(() => false)) return;
-    for (const program of programs) program.requireRunning();
-    if (performance.now() > endMs) throw new Error(`${what} took longer than ${startTimeoutMs / 1000} s`);
-    await new Promise((resolve) => setTimeout(resolve, pollMs));
-  }
+function startProcess(program: string, words: readonly string[], logPath: string) {
+  const log = openSync(logPath, 'a');
+  const guard = fork(new URL('guard.js', import.meta.url), [program, ...words], {
+    stdio: ['ignore', log, log, 'ipc'],
+  });
+  closeSync(log);
+  const exit = once(guard, 'exit');
+  return {
+    throwIfEnded(): void {
+      if (guard.exitCode === null && guard.signalCode === null) return;
+      throw new Error(
+        `${program} ended: ${readFileSync(logPath, 'utf8').trimEnd().slice(-shownLogCharacters)}`,
+      );
+    },
+    async stop(): Promise<void> {
+      if (guard.connected) guard.disconnect();
+      await exit;
+    },
+  };
 }
-
-const startTimeoutMs = 30_000;
-const pollMs = 50;

@@ -1,31 +1,23 @@
-import type { Level } from '../load/load.js';
+/** `kv` is this store. */
+export type SystemName = 'kv' | 'ioredis' | 'etcd';
 
-/** `kv` is ours. `grpc-stream` is no store: bare round trips on an open gRPC stream, which ours is compared with. */
-export const systemNames = ['kv', 'ioredis', 'node-redis', 'etcd', 'grpc-stream'] as const;
-export type SystemName = (typeof systemNames)[number];
+/** `always` syncs a write before it is acknowledged, and `interval` syncs it later. */
+export type Durability = 'always' | 'interval';
 
-/** How every operation of a measurement is to be done. */
-export interface Terms {
-  readonly level: Level;
-  /** Whether a write tells the value that it replaced. */
-  readonly previous: boolean;
-  /** Whether the client stays awake for answers, if it can. Default false. */
-  readonly busyPolls?: boolean;
-}
-
-/** One client of a system. All systems are loaded by the same driver through this. */
+/** One client of a system. The same driver loads every system through this interface. */
 export interface Connection {
-  use(terms: Terms): Operations;
-  close(): Promise<void>;
-}
-
-export interface Operations {
   /** Resolves with undefined or null if the key is absent. */
-  get(key: string): Promise<unknown>;
-  /** Resolves with anything but undefined and null. */
-  put(key: string, value: string): Promise<unknown>;
-  /** Of a failure: so long to wait before the next attempt if the system refused for being overloaded; else undefined. */
-  refusal?(error: unknown): { readonly retryAfterMs: number } | undefined;
+  readonly get: (key: string) => Promise<unknown>;
+  /** Resolves with anything but undefined and null. It does not ask for the value that it replaces. */
+  readonly put: (key: string, value: string) => Promise<unknown>;
+  readonly close: () => Promise<void>;
 }
 
 export type OpenConnection = (endpoints: readonly string[]) => Promise<Connection>;
+
+/** The server processes of one system, on loopback. */
+export interface Servers {
+  /** The `host:port` addresses for a client. */
+  readonly endpoints: readonly string[];
+  stop(): Promise<void>;
+}

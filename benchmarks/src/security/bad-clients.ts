@@ -1,4 +1,7 @@
-/** A process of `hostile.ts`: 5,000 idle connections, and each second 5 more that never read 4 MiB of answers and 20 with broken frames. */
+/**
+ * The child process of `hostile.ts`. It holds 5,000 idle connections to the benchmark's own node. Each second it also opens 5 that never
+ * read their 4 MiB of answers, and 20 that send broken frames.
+ */
 import { once } from 'node:events';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect } from 'node:http2';
 import { connect as connectSocket } from 'node:net';

@@ -1,15 +1,14 @@
-/** Gets and puts at the peak, on clusters that take turns. A second bare cluster shows how much of a ratio is noise. */
-import { usageOf } from '../load/process-usage.js';
-import { quantile, spread } from './figures.js';
+/** Compares the peak rates of clusters with and without each feature. A second plain cluster shows how much of a ratio is noise. */
+import { closedLoop, formatSpread, inTurns, median, ratios, usageOf } from '../harness/index.js';
 import type { Features, Trial } from './trial.js';
 
 const variants: readonly (readonly [string, Features])[] = [
-  ['bare', {}],
-  ['bare again', {}],
+  ['plain', {}],
+  ['a second plain cluster', {}],
   ['metrics and users', { metrics: true, users: true }],
   ['mutual TLS', { tls: true }],
 ];
-/** New processes for each, since two processes of the same code differ for as long as they live. */
+/** Each generation starts new processes, because two processes of the same code differ in speed for as long as they live. */
 const generations = 5;
 const warmUpRounds = 3;
 const rounds = 7;
@@ -18,53 +17,44 @@ const operations = 100_000;
 const value = 'v'.repeat(100);
 
 type Cluster = Awaited<ReturnType<Trial['cluster']>>;
-type Round = readonly Record<'rate' | 'cpuSeconds', number>[];
+type Figures = Record<'rate' | 'cpuSeconds', number>;
 
 export async function* measureCost(trial: Trial): AsyncGenerator<string> {
-  const all: (readonly Round[])[] = [];
+  const all: Figures[][][] = [];
   while (all.length < generations) all.push(await measureGeneration(trial));
-  yield `bare: ${spread(all.flat().map(([bare]) => bare!.rate / 1_000))} thousand operations a second`;
+  const plainRates = all.flatMap(([plain]) => plain!.map(({ rate }) => rate / 1_000));
+  yield `plain: ${formatSpread(plainRates)} thousand operations a second`;
   for (const [index, [name]] of [...variants.entries()].slice(1)) {
-    const ratio = (of: keyof Round[number]): string =>
-      spread(
-        all.map((generation) =>
-          quantile(
-            generation.map((round) => round[index]![of] / round[0]![of]),
-            0.5,
-          ),
-        ),
-      );
-    yield `${name} ÷ bare: rate ${ratio('rate')}, processor time of nodes and client ${ratio('cpuSeconds')}`;
+    const ratio = (figure: keyof Figures): string => {
+      const valuesOf = (turns: Figures[]): number[] => turns.map((turn) => turn[figure]);
+      return formatSpread(all.map((sides) => median(ratios(valuesOf(sides[index]!), valuesOf(sides[0]!)))));
+    };
+    yield `${name} ÷ plain: rate ${ratio('rate')}, CPU time of nodes and client ${ratio('cpuSeconds')}`;
   }
 }
 
-async function measureGeneration(trial: Trial): Promise<readonly Round[]> {
-  const clusters: Cluster[] = [];
-  for (const [, features] of variants) clusters.push(await trial.cluster(features));
-  const measured: Round[] = [];
-  while (measured.length < warmUpRounds + rounds) {
-    const round: Round[number][] = [];
-    for (const turn of variants.keys()) {
-      const index = (turn + measured.length) % variants.length;
-      round[index] = await measureTurn(clusters[index]!, variants[index]![1]);
-    }
-    measured.push(round);
+/** Returns the figures by variant, and then by round. */
+async function measureGeneration(trial: Trial): Promise<Figures[][]> {
+  const sides: (() => Promise<Figures>)[] = [];
+  for (const [, features] of variants) {
+    const cluster = await trial.cluster(features);
+    sides.push(() => measureTurn(cluster, features));
   }
+  const results = await inTurns(sides, warmUpRounds + rounds);
   await trial.stopClusters();
-  return measured.slice(warmUpRounds);
+  return results.map((turns) => turns.slice(warmUpRounds));
 }
 
-async function measureTurn({ client, pids, scrape }: Cluster, { metrics }: Features): Promise<Round[number]> {
-  const cpuSeconds = (): number => usageOf([process.pid, ...pids])!.cpuSeconds;
-  const [cpuBefore, beganMs] = [cpuSeconds(), performance.now()];
-  let left = operations;
-  const work = async (): Promise<void> => {
-    while (left > 0) {
-      left -= 1;
-      const key = `key:${left % 49_999}`;
-      await (left % 2 === 0 ? client.put(key, value) : client.get(key));
-    }
+async function measureTurn({ client, pids, scrape }: Cluster, { metrics }: Features): Promise<Figures> {
+  const cpuSeconds = (): number => usageOf([process.pid, ...pids]).cpuSeconds;
+  const [cpuBefore, startMs] = [cpuSeconds(), performance.now()];
+  const operation = (number: number): Promise<unknown> => {
+    const key = `key:${number % 49_999}`;
+    return number % 2 === 0 ? client.put(key, value) : client.get(key);
   };
-  await Promise.all([...Array.from({ length: inFlight }, work), metrics && scrape()]);
-  return { rate: (1_000 * operations) / (performance.now() - beganMs), cpuSeconds: cpuSeconds() - cpuBefore };
+  await Promise.all([
+    closedLoop(operation, inFlight, (started) => started < operations),
+    metrics && scrape(),
+  ]);
+  return { rate: (1_000 * operations) / (performance.now() - startMs), cpuSeconds: cpuSeconds() - cpuBefore };
 }

@@ -1,11 +1,11 @@
-/** The longest turn of the event loop during each scrape, of a node in this process. */
+/** Measures the longest turn of the event loop during each scrape. The node runs in this process. */
 import { connect } from 'node:net';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 
 import { KvClient } from '@kv/client';
 import { createNode, systemPorts } from '@kv/node';
 
-import { quantile, spread } from './figures.js';
+import { formatSpread, quantile } from '../harness/index.js';
 import type { Trial } from './trial.js';
 
 const ignore = (): void => undefined;
@@ -23,14 +23,14 @@ export async function* measureScrape({ usersFile, token }: Trial): AsyncGenerato
     const turns: number[] = [];
     while (turns.length <= 300) turns.push(await longestTurnMs(node.httpPort!, token));
     const [first = 0, ...later] = turns;
-    yield `longest turn of a scrape, ms: the first ${first.toFixed(2)}, then ${spread(later)}, p99 ${quantile(later, 0.99).toFixed(2)}`;
+    yield `longest turn of a scrape, ms: the first ${first.toFixed(2)}, then ${formatSpread(later)}, p99 ${quantile(later, 0.99).toFixed(2)}`;
   } finally {
     await client.close();
     await node.stop();
   }
 }
 
-/** By a bare socket, because the work of an HTTP client would be counted, too. */
+/** Scrapes through a bare socket, because the work of an HTTP client in this process would be counted too. */
 async function longestTurnMs(port: number, token: string): Promise<number> {
   await sleep(20);
   const socket = connect(port, '127.0.0.1').resume();
@@ -40,7 +40,7 @@ async function longestTurnMs(port: number, token: string): Promise<number> {
     const [beganMs, usage] = [performance.now(), process.cpuUsage()];
     await nextTurn();
     const { user, system } = process.cpuUsage(usage);
-    // The clock also counts other processes, and processor time other threads.
+    // Both are upper bounds: the clock also counts other processes, and CPU time also counts other threads.
     longestMs = Math.max(longestMs, Math.min(performance.now() - beganMs, (user + system) / 1_000));
   }
   if (socket.bytesRead < 10_000) throw new Error('the node answered with no metrics');

@@ -1,6 +1,4 @@
-/** Certificates, a user, and clusters that use them, all in a temporary directory. */
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+/** A trial has certificates, a user, and clusters that use them. */
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 
@@ -8,11 +6,13 @@ import { run, systemIo } from '@kv/cli';
 import { KvClient } from '@kv/client';
 import { createLocalNode, findFreePorts } from '@kv/local-cluster';
 
+import { temporaryDirectory } from '../harness/index.js';
+
 export type Trial = Awaited<ReturnType<typeof openTrial>>;
 export type Features = Partial<Record<'metrics' | 'users' | 'tls', true>>;
 
 export async function openTrial() {
-  const directory = await mkdtemp(join(tmpdir(), 'kv-security-'));
+  const directory = temporaryDirectory();
   const path = (name: string): string => join(directory, name);
   await kv('certs', 'create', directory);
   const rights = ['cart:', 'item:', 'key:'].flatMap((prefix) => ['--read', prefix, '--write', prefix]);
@@ -43,7 +43,7 @@ export async function openTrial() {
       const node = createLocalNode({
         id: `n${port}`,
         port,
-        dataDirectory: await mkdtemp(path('data-')),
+        dataDirectory: temporaryDirectory(),
         arguments: [...flags, own],
       });
       node.start();
@@ -72,13 +72,7 @@ export async function openTrial() {
   async function stopClusters(): Promise<void> {
     for (const end of ends.splice(0).reverse()) await end();
   }
-  return {
-    usersFile: path('users'),
-    token,
-    cluster,
-    stopClusters,
-    close: () => stopClusters().then(() => rm(directory, { recursive: true })),
-  };
+  return { usersFile: path('users'), token, cluster, stopClusters };
 }
 
 async function kv(...argv: string[]): Promise<string> {

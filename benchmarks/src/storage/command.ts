@@ -1,32 +1,80 @@
-import { writeFile } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
+import { totalmem } from 'node:os';
 
-import { describeMachine } from '../machine.js';
-import { measureStorage } from './measure.js';
-import { parseOptions } from './options.js';
-import { reportOf } from './report.js';
-import type { Measurement } from './task.js';
+import {
+  alignedTable,
+  formatSpread,
+  inTurns,
+  median,
+  print,
+  progress,
+  ratios,
+  temporaryDirectory,
+} from '../harness/index.js';
+import { describeMachine } from '../harness/machine.js';
+import { startWorker } from '../harness/worker-process.js';
+import { parseOptions, type StorageOptions } from './options.js';
+import { planOf, type Step } from './plan.js';
+import type { SystemName } from './systems/system.js';
+import type { Figures, Task } from './task.js';
+import type { StorageFunctions } from './worker.js';
 
-/** Progress goes to standard error, so that standard output is the report alone. */
-export async function runStorageBenchmark(argv: readonly string[]): Promise<void> {
+/** A Map of many keys needs a larger heap than V8 takes by default. */
+const heapMegabytes = Math.floor((0.7 * totalmem()) / 2 ** 20);
+
+export async function runStorage(argv: readonly string[]): Promise<void> {
   const options = parseOptions(argv);
-  const machine = describeMachine();
-  const measurements: Measurement[] = [];
-  for await (const measurement of measureStorage(options)) {
-    measurements.push(measurement);
-    process.stderr.write(`${progressOf(measurement)}\n`);
-  }
-  const { cpu, cores, node } = machine;
-  process.stdout.write(
-    `${cores} cores (${cpu}), Node ${node}${options.cpu ? '; rates are per second of processor time' : ''}\n\n${reportOf(measurements)}`,
-  );
-  if (options.json !== undefined) {
-    await writeFile(options.json, `${JSON.stringify({ machine, options, measurements }, null, 2)}\n`);
+  const { cores, cpu, node } = describeMachine();
+  print(`${cores} cores (${cpu}), Node ${node}, values of ${options.valueBytes} bytes`);
+  for (const step of planOf(options)) {
+    const systems = step.systems.filter((system) => options.systems.includes(system));
+    if (!options.only.includes(step.part) || systems.length === 0) continue;
+    const sides = systems.map((system) => () => measure(step, system, options));
+    const results = await inTurns(sides, Math.min(options.rounds, step.roundsMax));
+    print(`\n## ${step.title}\n\n${renderTable(systems, results)}`);
   }
 }
 
-function progressOf({ step, system, round, figures }: Measurement): string {
-  const shown = Object.entries(figures).map(
-    ([name, value]) => `${name} ${value.toLocaleString('en', { maximumFractionDigits: 2 })}`,
+/** Uses new processes and a new directory, so that no heap and no file of another measurement takes part. */
+async function measure(step: Step, system: SystemName, options: StorageOptions): Promise<Figures> {
+  progress(`${step.part}: ${system}`);
+  const { keys: keyCount, valueBytes, seconds, profile } = options;
+  const directory = temporaryDirectory();
+  const task: Task = {
+    system,
+    directory,
+    keyCount,
+    valueBytes,
+    seconds,
+    keys: 'bytes',
+    durability: 'os',
+    ...step.task,
+  };
+  const flags = [
+    ...['--expose-gc', `--max-old-space-size=${heapMegabytes}`],
+    ...(profile === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profile}`]),
+  ];
+  let figures: Figures = {};
+  for (const name of step.calls) {
+    const worker = startWorker<StorageFunctions>(new URL('worker.js', import.meta.url), flags);
+    figures = await worker.call(name, task).finally(() => worker.stop());
+  }
+  await rm(directory, { recursive: true });
+  return figures;
+}
+
+/** Each row has the median of each system, and then the first system divided by each of the others, round by round. */
+function renderTable(systems: readonly SystemName[], results: readonly (readonly Figures[])[]): string {
+  const rows = Object.keys(results[0]![0]!).map((name) => {
+    const columns = results.map((rounds) => rounds.map((figures) => figures[name] ?? NaN));
+    const cells = [
+      ...columns.map((values) => median(values).toFixed(2)),
+      ...columns.slice(1).map((values) => formatSpread(ratios(columns[0]!, values))),
+    ];
+    return [name, ...cells.map((cell) => (cell.startsWith('NaN') ? '–' : cell))];
+  });
+  return alignedTable(
+    ['', ...systems, ...systems.slice(1).map((other) => `${systems[0]!} ÷ ${other}`)],
+    rows,
   );
-  return `${step} ${round} ${system}: ${shown.join(', ')}`;
 }

@@ -1,11 +1,11 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 
-/** Two of its numbers are of nanoseconds: running, and ready to run while others had the processor. */
+/** The second number in this file is the time in nanoseconds for which the thread was ready to run, but had no core. */
 const file = '/proc/self/schedstat';
 
-/** Tells how long the main thread of this process has waited for a processor, where the system says so. */
+/** Reads how long the main thread of this process has waited for a core. */
 export interface CoreWait {
-  /** Since the thread began, in ms. */
+  /** Returns the milliseconds since the thread started. */
   read(): number;
   close(): void;
 }
@@ -15,7 +15,7 @@ export function openCoreWait(): CoreWait {
   try {
     descriptor = openSync(file, 'r');
   } catch {
-    // Not Linux, or without these statistics: waiting then counts as work.
+    // Where the system lacks these statistics, waiting counts as work.
     return { read: () => 0, close: () => undefined };
   }
   const text = Buffer.alloc(64);

@@ -15,7 +15,7 @@ describe('keys', () => {
 
 describe('what is drawn', () => {
   it('is the same with the same seed, and covers everything', () => {
-    const draw = (seed: number) => Array.from({ length: 2_000 }, createIndexes(seed, 50));
+    const draw = (seed: number) => Array.from({ length: 2_000 }, createIndexes(50, seed));
     expect(draw(1)).toEqual(draw(1));
     expect(draw(1)).not.toEqual(draw(2));
     expect(new Set(draw(1)).size).toBe(50);

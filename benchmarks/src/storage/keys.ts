@@ -2,20 +2,19 @@ import type { Key, KeyKind } from './systems/system.js';
 
 const prefix = 'key-';
 const digits = 10;
-const keyBytes = prefix.length + digits;
+export const keyBytes = prefix.length + digits;
 
-/** Keys `key-0000000042`, by number. */
+/** Turns numbers into keys such as `key-0000000042`. */
 export interface Keys {
-  /** The same array each time, with the keys of these numbers: byte keys are good until the next call. */
+  /** Byte keys are valid only until the next call, which reuses their memory. */
   group(numbers: Uint32Array): readonly Key[];
-  /** One: if of bytes, good for as many further calls as a group is large. */
+  /** A byte key is valid for as many further calls as a group has keys. */
   one(number: number): Key;
 }
 
 /**
- * Byte keys are written anew into the same memory for each group, as they would come in from a socket: a million Buffers
- * would burden the collector of garbage in every system alike. String keys are made beforehand, flat: an application that
- * has strings has them.
+ * Byte keys are written into the same memory for each group, as if they came from a socket. A million Buffers would burden the
+ * garbage collector of every system alike. String keys are made in advance, because an application that uses strings has them already.
  */
 export function createKeys(kind: KeyKind, { count, groupSize }: { count: number; groupSize: number }): Keys {
   return kind === 'bytes' ? createByteKeys(groupSize) : createStringKeys(count);
@@ -53,7 +52,7 @@ function writeDigits(into: Buffer, end: number, number: number): void {
 }
 
 function createStringKeys(count: number): Keys {
-  // Through bytes: what string functions give may be a rope, which the first use would have to flatten.
+  // The detour through a Buffer gives a flat string. A concatenation may be a rope, which its first use would have to flatten.
   const names = Array.from({ length: count }, (_, number) =>
     Buffer.from(nameOf(number), 'latin1').toString('latin1'),
   );

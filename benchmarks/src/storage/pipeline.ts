@@ -1,4 +1,4 @@
-/** Work that may be under way at a time: more is waited for, the oldest first. */
+/** Keeps a bounded amount of work in flight, and waits for the oldest first. */
 export interface Pipeline {
   /** Resolves once there is room for more. */
   add(work: Promise<unknown> | undefined): Promise<void> | undefined;
@@ -6,22 +6,22 @@ export interface Pipeline {
   drained(): Promise<void>;
 }
 
-/** Without one, a system that writes in the background would stand still while its caller prepares the next group. */
+/** Without a pipeline, a system that writes in the background would be idle while its caller prepares the next group. */
 export function createPipeline(depth: number): Pipeline {
-  const underWay: Promise<unknown>[] = [];
+  const inFlight: Promise<unknown>[] = [];
   const oldestDone = async (): Promise<void> => {
-    await underWay.shift();
+    await inFlight.shift();
   };
   return {
     add(work) {
       if (work === undefined) return undefined;
-      // Looked at here, so that one that fails while it waits in line does not end the process without a word.
+      // Work that fails before it is awaited would otherwise be an unhandled rejection.
       work.catch(() => undefined);
-      underWay.push(work);
-      return underWay.length >= depth ? oldestDone() : undefined;
+      inFlight.push(work);
+      return inFlight.length >= depth ? oldestDone() : undefined;
     },
     async drained() {
-      while (underWay.length > 0) await oldestDone();
+      while (inFlight.length > 0) await oldestDone();
     },
   };
 }

@@ -1,89 +1,95 @@
 import type { StorageOptions } from './options.js';
-import type { TimeKind } from './stopwatch.js';
-import type { SystemName } from './systems/system.js';
+import { type SystemName, systemNames } from './systems/system.js';
 import type { Task } from './task.js';
+import type { StorageFunctions } from './worker.js';
 
-/** In the order in which they are measured. */
-export const stepNames = [
+export const partNames = [
   'primitives',
   'strings',
-  'received',
   'writers',
-  'mixed',
-  'stress',
-  'long',
   'recovery',
   'slices',
   'amplification',
   'large',
 ] as const;
-export type StepName = (typeof stepNames)[number];
+export type PartName = (typeof partNames)[number];
 
-/** The same task for several systems in turn, so often. */
+/** One table of the report. Its systems run the same task in turn. */
 export interface Step {
-  readonly name: StepName;
-  /** Tells apart steps of one name. */
-  readonly label: string;
+  readonly part: PartName;
+  readonly title: string;
+  /** Each function runs in a new process, all in one directory. The last one returns the figures. */
+  readonly calls: readonly (keyof StorageFunctions)[];
   readonly systems: readonly SystemName[];
-  readonly rounds: number;
-  readonly task: Omit<Task, 'system' | 'directory'>;
+  /** A slow step has fewer rounds than the run. */
+  readonly roundsMax: number;
+  /** What differs from the run's settings. */
+  readonly task?: Partial<Task>;
 }
 
-export function planOf(options: StorageOptions): Step[] {
-  return stepNames
-    .filter((name) => options.only.includes(name))
-    .flatMap((name) => stepsOf(name, options))
-    .map((step) => ({ ...step, systems: step.systems.filter((system) => options.systems.includes(system)) }));
-}
-
-const all: readonly SystemName[] = ['kv', 'classic-level', 'lmdb', 'map'];
-const onDisk: readonly SystemName[] = ['kv', 'classic-level', 'lmdb'];
-
-function stepsOf(name: StepName, options: StorageOptions): Step[] {
-  const { keys: keyCount, valueBytes, seconds, seed, rounds, cpu } = options;
-  const time: TimeKind = cpu ? 'cpu' : 'wall';
-  const common = { keyCount, valueBytes, seconds, seed, time, keys: 'bytes', durability: 'os' } as const;
-  const step = (systems: readonly SystemName[], task: Step['task'], label = ''): Step => {
-    return { name, label, systems, rounds, task };
-  };
-  /** Longer ones are alternated less often. */
-  const fewer = Math.min(rounds, 3);
-  switch (name) {
-    case 'primitives':
-      return [step(all, { ...common, part: 'primitives' })];
-    case 'strings':
-      return [{ ...step(all, { ...common, part: 'primitives', keys: 'strings' }), rounds: fewer }];
-    case 'received':
-      return [{ ...step(['kv'], { ...common, part: 'received' }), rounds: fewer }];
-    case 'writers':
-      return [{ ...step(onDisk, { ...common, part: 'writers', durability: 'always' }), rounds: fewer }];
-    case 'mixed':
-      return [
-        { ...step(['kv', 'map'], { ...common, part: 'mixed', durability: 'interval' }), rounds: fewer },
-      ];
-    case 'stress':
-      return [{ ...step(['kv', 'map'], { ...common, part: 'stress' }), rounds: 1 }];
-    case 'long': {
-      const task = { ...common, part: 'long', durability: 'interval', seconds: options.longSeconds } as const;
-      return [{ ...step(['kv'], task), rounds: 1 }];
-    }
-    case 'recovery': {
-      const task = { ...common, part: 'recovery' } as const;
-      const large = { ...task, valueBytes: 10 * valueBytes };
-      return [
-        { ...step(['kv'], task, 'log'), rounds: fewer },
-        { ...step(['kv'], { ...task, snapshot: true }, 'snapshot'), rounds: fewer },
-        { ...step(['kv'], large, 'log of large values'), rounds: 1 },
-        { ...step(['kv'], { ...large, snapshot: true }, 'snapshot of large values'), rounds: 1 },
-      ];
-    }
-    case 'slices':
-      return [{ ...step(['kv'], { ...common, part: 'slices' }), rounds: fewer }];
-    case 'amplification':
-      return [{ ...step(onDisk, { ...common, part: 'amplification', seconds: 3 * seconds }), rounds: 1 }];
-    case 'large': {
-      const task = { ...common, part: 'primitives', keyCount: options.largeKeys } as const;
-      return [{ ...step(all, task), rounds: Math.min(rounds, 2) }];
-    }
-  }
+export function planOf({ keys, largeKeys, seconds }: StorageOptions): Step[] {
+  const rates = (count: number, kind: string): string =>
+    `Millions of operations a second, on ${count.toLocaleString('en')} keys as ${kind}`;
+  return [
+    {
+      part: 'primitives',
+      title: rates(keys, 'bytes'),
+      calls: ['primitives'],
+      systems: systemNames,
+      roundsMax: Infinity,
+    },
+    {
+      part: 'strings',
+      title: rates(keys, 'strings'),
+      calls: ['primitives'],
+      systems: ['kv', 'map'],
+      roundsMax: 3,
+      task: { keys: 'strings' },
+    },
+    {
+      part: 'writers',
+      title: 'Writers that each wait for an fsync',
+      calls: ['writers'],
+      systems: ['kv', 'classic-level', 'lmdb'],
+      roundsMax: 3,
+      task: { durability: 'always' },
+    },
+    {
+      part: 'recovery',
+      title: 'Opening a store from a log',
+      calls: ['fillLog', 'recovery'],
+      systems: ['kv'],
+      roundsMax: 3,
+    },
+    {
+      part: 'recovery',
+      title: 'Opening a store from a checkpoint',
+      calls: ['fillCheckpoint', 'recovery'],
+      systems: ['kv'],
+      roundsMax: 3,
+    },
+    {
+      part: 'slices',
+      title: "The longest turn of the event loop that the store's own work causes, in ms",
+      calls: ['slices'],
+      systems: ['kv'],
+      roundsMax: 3,
+    },
+    {
+      part: 'amplification',
+      title: 'Write amplification',
+      calls: ['amplification'],
+      systems: ['kv', 'classic-level'],
+      roundsMax: 1,
+      task: { seconds: 3 * seconds },
+    },
+    {
+      part: 'large',
+      title: rates(largeKeys, 'bytes'),
+      calls: ['primitives'],
+      systems: ['kv'],
+      roundsMax: 2,
+      task: { keyCount: largeKeys },
+    },
+  ];
 }

@@ -1,5 +1,5 @@
-/** Whole numbers from 0, uniformly, the same for the same seed (xorshift32): every system is asked for the same keys. */
-export function createIndexes(seed: number, below: number): () => number {
+/** Draws whole numbers below a bound uniformly, with xorshift32. The seed is fixed, so every system is asked for the same keys. */
+export function createIndexes(below: number, seed = 1): () => number {
   let state = (seed * 0x9e37_79b9) >>> 0 || 1;
   return () => {
     state ^= state << 13;
@@ -10,8 +10,8 @@ export function createIndexes(seed: number, below: number): () => number {
   };
 }
 
-/** Different values of one length, their bytes random: nothing to compress, nothing to share. */
+/** Creates values of random bytes, so that no system can compress or share them. */
 export function createValues(count: number, bytes: number): readonly Buffer[] {
-  const next = createIndexes(7, 256);
+  const next = createIndexes(256, 7);
   return Array.from({ length: count }, () => Buffer.from(Array.from({ length: bytes }, next)));
 }

@@ -1,14 +1,20 @@
-import { measurePart } from './parts/measure-part.js';
+/** The worker process of one measurement. */
+import { serveParent } from '../harness/worker-process.js';
+import { measureAmplification } from './parts/amplification.js';
+import { measurePrimitives } from './parts/primitives.js';
+import { fill, measureRecovery } from './parts/recovery.js';
+import { measureSlices } from './parts/slices.js';
+import { measureWriters } from './parts/writers.js';
 import type { Task } from './task.js';
 
-/** The process of one measurement: takes a task from its parent, answers with the figures, and ends, as it does without it. */
-process.once('disconnect', () => process.exit());
-process.once('message', (task: Task) => {
-  measurePart(task).then(
-    (figures) => process.send?.({ figures }, () => process.disconnect()),
-    (error: unknown) => {
-      process.stderr.write(`${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`);
-      process.exit(1);
-    },
-  );
-});
+const functions = {
+  primitives: measurePrimitives,
+  writers: measureWriters,
+  fillLog: (task: Task) => fill(task),
+  fillCheckpoint: (task: Task) => fill(task, { takesCheckpoint: true }),
+  recovery: measureRecovery,
+  slices: measureSlices,
+  amplification: measureAmplification,
+};
+export type StorageFunctions = typeof functions;
+serveParent(functions);

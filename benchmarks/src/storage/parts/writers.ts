@@ -1,32 +1,22 @@
+import { rateOf } from '../../harness/index.js';
 import { createKeys } from '../keys.js';
 import { createIndexes, createValues } from '../random.js';
-import { groupSize, writerCount } from '../settings.js';
-import { startStopwatch } from '../stopwatch.js';
+import { groupSize } from '../settings.js';
 import { openSystem } from '../systems/open-system.js';
 import type { Figures, Task } from '../task.js';
 
-/** Writers that each start their next write when their last one was acknowledged. */
+const writers = 256;
+const warmUpMs = 200;
+
+/** Each writer starts its next write when its last one was acknowledged. */
 export async function measureWriters(task: Task): Promise<Figures> {
-  const { keyCount: count, valueBytes, seed, seconds } = task;
-  const keys = createKeys(task.keys, { count, groupSize });
-  const values = createValues(groupSize, valueBytes);
-  const next = createIndexes(seed, count);
+  const keys = createKeys(task.keys, { count: task.keyCount, groupSize });
+  const values = createValues(groupSize, task.valueBytes);
+  const next = createIndexes(task.keyCount);
   const system = await openSystem(task.system, task);
-  const writeUntil = async (endMs: number): Promise<number> => {
-    let written = 0;
-    const writer = async (): Promise<void> => {
-      while (performance.now() < endMs) {
-        await system.put(keys.one(next()), values[next() % values.length]!);
-        written += 1;
-      }
-    };
-    await Promise.all(Array.from({ length: writerCount }, writer));
-    return written;
-  };
-  await writeUntil(performance.now() + 200);
-  const elapsed = startStopwatch(task.time);
-  const written = await writeUntil(performance.now() + seconds * 1000);
-  const writesPerSecond = written / elapsed();
+  const put = () => system.put(keys.one(next()), values[next() % values.length]!);
+  await rateOf(put, { inFlight: writers, forMs: warmUpMs });
+  const rate = await rateOf(put, { inFlight: writers, forMs: task.seconds * 1_000 });
   await system.close();
-  return { writesPerSecond };
+  return { [`thousands of writes a second, by ${writers} writers`]: rate / 1_000 };
 }

@@ -2,7 +2,7 @@ import { ClassicLevel } from 'classic-level';
 
 import type { Key, OpenOptions, System } from './system.js';
 
-/** LevelDB: batches for writing, `getMany` for reading, with views for keys and values as its fastest encodings. */
+/** Opens LevelDB. It writes batches, reads with `getMany`, and uses its fastest encodings. */
 export async function openClassicLevel({ directory, durability, keys }: OpenOptions): Promise<System> {
   const database = new ClassicLevel<Key, Buffer>(directory, {
     keyEncoding: keys === 'bytes' ? 'buffer' : 'utf8',
@@ -11,7 +11,6 @@ export async function openClassicLevel({ directory, durability, keys }: OpenOpti
   await database.open();
   const sync = durability === 'always';
   return {
-    name: 'classic-level',
     write(given, values) {
       return database.batch(
         given.map((key, index) => ({ type: 'put', key, value: values[index]! })),

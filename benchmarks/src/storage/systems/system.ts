@@ -1,49 +1,25 @@
-export type SystemName = 'kv' | 'classic-level' | 'lmdb' | 'map';
-export const systemNames: readonly SystemName[] = ['kv', 'classic-level', 'lmdb', 'map'];
-
-/** Of an acknowledged write. `always`: fsynced. `interval`: fsynced every 200 ms. `os`: handed to the operating system. */
-export type Durability = 'always' | 'interval' | 'os';
+export const systemNames = ['kv', 'classic-level', 'lmdb', 'map'] as const;
+export type SystemName = (typeof systemNames)[number];
 
 export type KeyKind = 'bytes' | 'strings';
 export type Key = Buffer | string;
 
 export interface OpenOptions {
   readonly directory: string;
-  readonly durability: Durability;
+  /** `always` syncs a write before it is acknowledged, and `os` only hands it to the operating system. */
+  readonly durability: 'always' | 'os';
   readonly keys: KeyKind;
 }
 
-/**
- * A store as its own documentation would have it used for speed: groups of writes and reads are handed over as it likes
- * them best. Values are bytes, and belong to the caller again once a call has returned and its promise, if any, resolved.
- */
+/** A store, used in the way that its own documentation recommends for speed. The caller may reuse keys and values once a call has ended. */
 export interface System {
-  readonly name: SystemName;
-  /** Resolves once all are as durable as the level says. */
+  /** Resolves once all writes are as durable as the store was asked to make them. */
   write(keys: readonly Key[], values: readonly Buffer[]): Promise<unknown> | undefined;
-  /** Reads every value; gives the sum of their first bytes, so that nothing can be left out. */
+  /** Returns the sum of the first bytes of the values, so that V8 cannot optimize a read away. */
   read(keys: readonly Key[]): Promise<number> | number;
-  /** The same by one call; only where `read` makes one for each key, and this is faster. */
+  /** Reads all keys in one call. A system has this method only if that is faster than its `read`. */
   readGroup?(keys: readonly Key[]): number;
-  /** The same with bytes of the caller's own; only where `read` gives out the system's. */
-  readCopies?(keys: readonly Key[]): number;
-  /** One write, acknowledged. */
   put(key: Key, value: Buffer): Promise<unknown>;
-  /** Present where single operations take effect at once. */
-  readonly single?: SingleOperations | undefined;
-  /** What it says of itself, where it does. */
-  accounted?(): Accounted;
+  checkpoint?(): Promise<void>;
   close(): Promise<void>;
-}
-
-export interface SingleOperations {
-  /** Returns what to wait for before the process may run on for long. */
-  put(key: Key, value: Buffer): Promise<unknown> | undefined;
-  get(key: Key): Buffer | Uint8Array | undefined;
-  delete(key: Key): Promise<unknown> | undefined;
-  snapshot(): Promise<void>;
-}
-
-export interface Accounted {
-  readonly memoryBytes: number;
 }
