@@ -1,7 +1,7 @@
 /** The share of gets in each workload. The other operations are puts. */
 export const getShares = { put: 0, get: 1, mixed: 0.8, 'read-heavy': 0.95, 'write-heavy': 0.05 } as const;
 
-/** What one measurement asks of a system. */
+/** A load describes the operations of one measurement. */
 export interface Load {
   readonly workload: keyof typeof getShares;
   readonly keyOrder: 'uniform' | 'zipf';

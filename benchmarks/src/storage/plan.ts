@@ -23,7 +23,7 @@ export interface Step {
   readonly systems: readonly SystemName[];
   /** A slow step has fewer rounds than the run. */
   readonly roundsMax: number;
-  /** What differs from the run's settings. */
+  /** These settings replace those of the run. */
   readonly task?: Partial<Task>;
 }
 

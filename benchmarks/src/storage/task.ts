@@ -1,6 +1,6 @@
 import type { OpenOptions, SystemName } from './systems/system.js';
 
-/** What one worker process measures. */
+/** A task holds the settings of one measurement, which has a worker process of its own. */
 export interface Task extends OpenOptions {
   readonly system: SystemName;
   readonly keyCount: number;
