@@ -507,9 +507,6 @@ importers:
       '@kv/client':
         specifier: workspace:*
         version: link:../packages/client
-      '@kv/hlc':
-        specifier: workspace:*
-        version: link:../packages/hlc
       '@kv/local-cluster':
         specifier: workspace:*
         version: link:../apps/local-cluster
@@ -519,9 +516,6 @@ importers:
       '@kv/proto':
         specifier: workspace:*
         version: link:../proto
-      '@kv/replication':
-        specifier: workspace:*
-        version: link:../packages/replication
       '@kv/ring':
         specifier: workspace:*
         version: link:../packages/ring
@@ -543,9 +537,6 @@ importers:
       protobufjs:
         specifier: 'catalog:'
         version: 7.6.6
-      redis:
-        specifier: 6.3.1
-        version: 6.3.1(@opentelemetry/api@1.10.0)
     devDependencies:
       '@jest/globals':
         specifier: 'catalog:'
