@@ -221,7 +221,11 @@ const shown = {
     ],
   ],
   'apps/redis': [
-    ['answerWithinMs', 'The time that a command has. Then it is answered with `TRYAGAIN` or `UNKNOWN`.'],
+    [
+      'answerWithinMs',
+      'The time that a command has. Then it is answered with `TRYAGAIN` or `UNKNOWN`. A command with more than `pipelinedKeysMax` keys has it anew whenever a key succeeds.',
+    ],
+    ['outageMs', 'When no node has answered for this long, `PING` fails.'],
     [
       'connectionsMaxDefault',
       'The connections of one gateway. Further clients get an error.',
@@ -232,6 +236,11 @@ const shown = {
       'commandBytesMax',
       'The size of one command, and of one transaction. A larger command closes the connection.',
     ],
+    [
+      'unauthenticatedBytesMax',
+      'The size of a command or a transaction before AUTH, on a cluster with users. A larger one closes the connection.',
+    ],
+    ['wordOverheadBytes', 'What each word counts beside its length, in a transaction and before AUTH.'],
     ['lineBytesMax', 'The size of an inline command.'],
     ['queuedCommandsMax', 'The commands of one transaction, and the keys that one connection watches.'],
     [
@@ -248,13 +257,15 @@ const shown = {
       'The commands and replies of all connections together. Beyond this the connections that hold most are closed.',
     ],
     ['tokensMax', 'The different tokens that connections use at one time.'],
+    ['loginsAtOnceMax', 'The new passwords that are checked at one time. Further ones wait.'],
     ['scriptBytesMax', 'The size of one Lua script.'],
     ['cachedScriptsMax', 'The scripts in the cache. The one used longest ago is forgotten.'],
     ['cachedScriptBytesMax', 'The size of all scripts in the cache.'],
     [
       'scriptsPerTurnMs',
-      'When scripts have run for this long without a pause, the next ones get `TRYAGAIN`.',
+      'When the gateway has compiled and run scripts or matched patterns for this long without a pause, the next ones wait or get `TRYAGAIN`.',
     ],
+    ['scriptRepliesPerTurnBytes', 'Likewise, the size of the replies of these scripts.'],
     ['cursorsMax', 'The unused SCAN cursors that a gateway remembers.'],
     ['scannedKeysMax', 'The keys that one SCAN returns, whatever its COUNT.'],
     ['patternBytesMax', 'The size of a MATCH pattern.'],

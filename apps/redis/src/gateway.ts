@@ -1,6 +1,7 @@
 import { Connection } from './connection/connection.js';
 import { listen, type Listener } from './connection/listener.js';
-import { answerWithinMs, heldBytesMax, lingerMs, sweepIntervalMs } from './limits.js';
+import { MemoryGuard } from './connection/memory-guard.js';
+import { answerWithinMs, lingerMs, sweepIntervalMs } from './limits.js';
 import { type GatewayOptions, resolveOptions } from './options.js';
 import type { GatewayPorts } from './ports.js';
 import { Cursors } from './session/cursors.js';
@@ -8,6 +9,7 @@ import { Scripts } from './session/scripts.js';
 import type { Shared } from './session/session.js';
 import { Stores } from './store/stores.js';
 import { systemPorts } from './system-ports.js';
+import { TurnBudget } from './turn-budget.js';
 
 export interface Gateway {
   readonly host: string;
@@ -29,11 +31,14 @@ export async function startGateway(
   const ports = { ...systemPorts(options.endpoints), ...given };
   const stores = new Stores({ tls: options.tls, token: options.token }, ports);
   const connections = new Set<Connection>();
+  const memory = new MemoryGuard(connections);
+  const budget = new TurnBudget(ports.clock);
   let connectionsEver = 0;
   const shared: Shared = {
     ports,
     stores,
-    scripts: new Scripts(ports.clock),
+    budget,
+    scripts: new Scripts(budget),
     cursors: new Cursors(ports.randomInteger),
     allowsNonAtomic: options.allowNonAtomic === true,
     startedAtMs: ports.clock.monotonicMs(),
@@ -41,7 +46,7 @@ export async function startGateway(
   };
   const listener: Listener = await listen(resolved, options.listenTls, (socket) => {
     connectionsEver += 1;
-    const connection = new Connection(socket, shared);
+    const connection = new Connection(socket, shared, memory);
     connections.add(connection);
     void connection.ended.then(() => connections.delete(connection));
   }).catch(async (error: unknown) => {
@@ -50,7 +55,7 @@ export async function startGateway(
   });
   const sweeper = setInterval(() => {
     stores.sweep(ports.clock.monotonicMs());
-    closeLargest(connections);
+    memory.check();
   }, sweepIntervalMs);
 
   return {
@@ -68,16 +73,4 @@ export async function startGateway(
       await stores.close();
     },
   };
-}
-
-/** Each connection keeps within its own limits, but thousands of them together could exhaust the memory. */
-function closeLargest(connections: ReadonlySet<Connection>): void {
-  let excess = -heldBytesMax;
-  for (const { heldBytes } of connections) excess += heldBytes;
-  if (excess <= 0) return;
-  for (const connection of [...connections].sort((a, b) => b.heldBytes - a.heldBytes)) {
-    excess -= connection.heldBytes;
-    connection.destroy();
-    if (excess <= 0) return;
-  }
 }

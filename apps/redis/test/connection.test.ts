@@ -1,17 +1,12 @@
 import { readFileSync } from 'node:fs';
+import { connect } from 'node:net';
 
 import { expect, test } from '@jest/globals';
 import { keyBytesMax, valueBytesMax } from '@kv/client';
 
-import {
-  commandBytesMax,
-  pipelinedKeysMax,
-  queuedCommandsMax,
-  scriptBytesMax,
-  wordsMax,
-} from '../src/limits.js';
+import { commandBytesMax, pipelinedKeysMax, scriptBytesMax, wordsMax } from '../src/limits.js';
 import { commandNames } from '../src/session/dispatch.js';
-import { encode } from './raw-client.js';
+import { encode, RawClient, type Word } from './raw-client.js';
 import { createStage, holdBack, until } from './stage.js';
 
 const stage = createStage();
@@ -114,7 +109,7 @@ test.each([
 });
 
 test.each([
-  [`*${wordsMax + 1}\r\n`, /16384 words/],
+  [`*${wordsMax + 1}\r\n`, /131072 words/],
   [`*1\r\n$${commandBytesMax + 1}\r\n`, /16777216 bytes/],
   ['*1\r\n:1\r\n', /expected '\$', got ':'/],
   ['*x\r\n', /invalid multibulk length/],
@@ -142,7 +137,6 @@ test('the largest key and value work, and larger ones get an error that leaves t
     ['SET', '', 1],
     ['SET', 'k', `${value}v`],
     ['EVAL', ' '.repeat(scriptBytesMax + 1), 0],
-    'SET k 1 EX 99999999999',
     ['GET', key],
   );
 
@@ -152,7 +146,6 @@ test('the largest key and value work, and larger ones get an error that leaves t
     matching(/1 to 1024 bytes/),
     matching(/1048576 bytes/),
     matching(/script may have/),
-    matching(/invalid expire time.*limit/),
   ]);
   expect(replies.at(-1) === `$${valueBytesMax} ${value}`).toBe(true);
 });
@@ -160,12 +153,9 @@ test('the largest key and value work, and larger ones get an error that leaves t
 test('a transaction that is too long is discarded', async () => {
   const client = await (await stage.scene()).connect();
 
-  const replies = await client.pipeline(
-    'MULTI',
-    ...Array<string>(queuedCommandsMax + 1).fill('INCR n'),
-    'EXEC',
-    'GET n',
-  );
+  const sets = Array<Word[]>(commandBytesMax / valueBytesMax).fill(['SET', 'n', Buffer.alloc(valueBytesMax)]);
+
+  const replies = await client.pipeline('MULTI', ...sets, 'EXEC', 'GET n');
 
   expect(replies.slice(-4)).toEqual([
     '+QUEUED',
@@ -206,6 +196,25 @@ test('connections above the limit are told so', async () => {
 
   expect(await (await scene.connect()).reply()).toBe('-ERR max number of clients reached');
   expect(await first.send('PING')).toBe('+PONG');
+});
+
+test('a client that goes on writing after a protocol error is cut off', async () => {
+  const { gateway } = await stage.scene();
+  const client = new RawClient(connect({ port: gateway.port, host: gateway.host, allowHalfOpen: true }));
+
+  client.socket.write('*x\r\n');
+  await until(() => !client.socket.write('SET k 1\r\n') || client.socket.destroyed);
+
+  expect([await client.reply(), await client.reply()]).toEqual([matching(/Protocol error/), 'closed']);
+});
+
+test('scripts draw other random numbers in each run, unless they set a seed', async () => {
+  const client = await (await stage.scene()).connect();
+  const draws = async (source: string) =>
+    new Set(await client.pipeline(...Array<Word[]>(5).fill(['EVAL', source, 0]))).size;
+
+  expect(await draws('return math.random(2e9)')).toBe(5);
+  expect(await draws('math.randomseed(7) return math.random(2e9)')).toBe(1);
 });
 
 test('QUIT, and a client that has closed its side, get all earlier replies', async () => {

@@ -1,16 +1,9 @@
 import { expect, test } from '@jest/globals';
-import { type ErrorCode, KvError, type Outcome } from '@kv/client';
 
-import { answerWithinMs, tokensMax } from '../src/limits.js';
-import { type Call, createStage, holdBack, type Scene } from './stage.js';
+import { answerWithinMs, checkIntervalMs, outageMs } from '../src/limits.js';
+import { codeOf, createStage, holdBack, refuse, refusing, until } from './stage.js';
 
 const stage = createStage();
-const codeOf = (reply: string): string => reply.split(' ')[0]!;
-
-function refuse(scene: Scene, isRefused: (call: Call) => boolean, code: ErrorCode, outcome?: Outcome): void {
-  scene.intercept = (call, proceed) =>
-    isRefused(call) ? Promise.reject(new KvError(code, 'the cause', { outcome })) : proceed();
-}
 
 test.each([
   ['unavailable', 'not-applied', '-TRYAGAIN the cause'],
@@ -102,44 +95,53 @@ test('an EXEC whose WATCH has failed writes nothing', async () => {
   expect(replies.map(codeOf)).toEqual(['-TRYAGAIN', '+OK', '+QUEUED', '*-1', '$-1']);
 });
 
-test('each connection has the rights of the token that it gave last, and a wrong one changes nothing', async () => {
-  const scene = await stage.scene({ token: 'own' });
-  refuse(scene, ({ token }) => token === 'wrong', 'unauthenticated');
-
-  const replies = await (
-    await scene.connect()
-  ).pipeline('GET a', 'AUTH ada', 'GET b', 'AUTH default wrong', 'GET c', 'HELLO 3 AUTH any grace', 'GET d');
-
-  expect(replies.map(codeOf)).toEqual(['$-1', '+OK', '$-1', '-WRONGPASS', '$-1', '%7', '_']);
-  const reads = scene.calls.filter(({ method }) => method === 'getEntry');
-  expect(reads.map(({ token }) => token)).toEqual(['own', 'ada', 'ada', 'grace']);
-});
-
-test('an unauthenticated client runs no script, not even one without keys', async () => {
+test('PING and INFO tell when no node answers, and when one does again', async () => {
   const scene = await stage.scene();
-  refuse(scene, ({ token }) => token === undefined, 'unauthenticated');
-  const script = ['EVAL', 'return 1', 0];
+  const client = await scene.connect();
+  const health = async () => [
+    codeOf(await client.send('PING')),
+    /kv_link_status:(\w+)/.exec(await client.send('INFO'))![1],
+  ];
+  expect(await health()).toEqual(['+PONG', 'up']);
 
-  const replies = await (await scene.connect()).pipeline(script, 'SCRIPT LOAD return', 'AUTH ada', script);
-
-  expect(replies.map(codeOf)).toEqual(['-NOAUTH', '-NOAUTH', '+OK', ':1']);
-});
-
-test('in an outage, a token that was accepted before still logs in', async () => {
-  const scene = await stage.scene();
-  await (await scene.connect()).send('AUTH', 'ada');
   refuse(scene, () => true, 'timeout');
+  scene.skippedMs += outageMs + 1;
+  await until(async () => (await client.send('PING')) !== '+PONG');
+  expect(await health()).toEqual(['-TRYAGAIN', 'down']);
 
-  expect((await (await scene.connect()).pipeline('AUTH grace', 'AUTH ada')).map(codeOf)).toEqual([
-    '-TRYAGAIN',
-    '+OK',
-  ]);
+  refuse(scene, () => false, 'timeout');
+  scene.skippedMs += checkIntervalMs;
+  await until(async () => (await client.send('PING')) === '+PONG');
+  expect(await health()).toEqual(['+PONG', 'up']);
 });
 
-test('tokens that nobody uses any more make room for new ones', async () => {
-  const scene = await stage.scene();
-  scene.intercept = () => Promise.resolve();
-  const logins = Array.from({ length: tokensMax + 5 }, (_, index) => `AUTH token${index}`);
+test('a gateway is healthy for a probe without a token while nodes refuse it, and not while they are gone', async () => {
+  const scene = await stage.scene(
+    {},
+    refusing(() => true, 'unauthenticated'),
+  );
+  const client = await scene.connect();
+  expect(await client.send('PING')).toBe('+PONG');
 
-  expect(new Set(await (await scene.connect()).pipeline(...logins))).toEqual(new Set(['+OK']));
+  refuse(scene, () => true, 'timeout');
+  scene.skippedMs += outageMs + 1;
+
+  expect(await client.send('PING')).toBe('-TRYAGAIN the gateway reaches no node: the cause');
+});
+
+test.each([
+  ['with its key', 1],
+  ['without a key', 0],
+])('a transaction whose script %s finds no time changes nothing', async (_, keys) => {
+  const scene = await stage.scene();
+  const client = await scene.connect();
+  const script = ['EVAL', 'return 1', keys, 'n'];
+  await client.send(...script);
+  // Each look at the clock takes 20 ms now, so the scripts need more than a turn.
+  let skippedMs = 0;
+  Object.defineProperty(scene, 'skippedMs', { get: () => (skippedMs += 20) });
+  await client.pipeline('MULTI', 'INCR n', ...Array<typeof script>(55).fill(script));
+
+  expect(codeOf(await client.send('EXEC'))).toBe('-TRYAGAIN');
+  expect(await stage.kv().get('n')).toBeUndefined();
 });

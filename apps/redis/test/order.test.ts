@@ -43,11 +43,12 @@ test.each([
     'in the same transaction',
     ['MULTI', 'GET lock', 'SET protected 1', 'DEL lock', 'SET protected 2', 'SET later 1', 'EXEC'],
   ],
+  ['that is a delete', ['MULTI', 'SET later 1', 'DEL protected', 'DEL lock', 'SET other 1', 'EXEC']],
   ['before the transaction', ['SET protected 1', 'MULTI', 'GET other', 'DEL lock', 'SET later 1', 'EXEC']],
 ])('an unlock in a transaction on several keys does not overtake a write %s', async (_, commands) => {
   const scene = await stage.scene({ allowNonAtomic: true });
   const [client, other] = await Promise.all([scene.connect(), scene.connect()]);
-  await client.send('SET', 'lock', 'mine');
+  await client.send('MSET', 'lock', 'mine', 'protected', 0);
   const write = holdBack(scene, ({ key }) => key === 'protected');
 
   const replies = client.pipeline(...commands, 'EXISTS lock');

@@ -1,4 +1,5 @@
 import { afterAll, afterEach, beforeAll, expect } from '@jest/globals';
+import { type ErrorCode, KvClient, KvError, type Outcome } from '@kv/client';
 import { testCluster, type TestCluster } from '@kv/simulator';
 
 import { type Gateway, type GatewayOptions, startGateway } from '../src/index.js';
@@ -17,6 +18,7 @@ export interface Call {
 
 export interface Scene {
   readonly gateway: Gateway;
+  /** The calls on keys. */
   readonly calls: Call[];
   intercept: Interceptor;
   /** Added to the gateway's monotonic clock. */
@@ -39,25 +41,32 @@ export function createStage() {
   });
   afterAll(() => cluster.stop());
 
-  async function scene(options: Partial<GatewayOptions> = {}): Promise<Scene> {
-    const connect = ({ token }: { token?: string | undefined }): Client =>
-      intercepted(
+  async function scene(
+    options: Partial<GatewayOptions> = {},
+    intercept: Interceptor = (_, proceed) => proceed(),
+  ): Promise<Scene> {
+    let firstCheck: Promise<unknown> | undefined;
+    const connect = ({ token }: { token?: string | undefined }): Client => {
+      // The test cluster has no users, so only a real client can tell what is no token.
+      void new KvClient('127.0.0.1:1', { token }).close();
+      return intercepted(
         cluster.client({ keyEncoding: 'binary', valueEncoding: 'binary' }),
         token,
         (call, proceed) => {
-          made.calls.push(call);
-          return made.intercept(call, proceed);
+          if (call.method !== 'ready') made.calls.push(call);
+          const result = made.intercept(call, proceed);
+          firstCheck ??= result.catch(() => undefined);
+          return result;
         },
       );
+    };
     // The clock stands still, so that no command is overdue on a slow machine.
     const clock = { nowMs: () => Date.now(), monotonicMs: () => made.skippedMs };
-    const made = { calls: [], skippedMs: 0, intercept: (_, proceed) => proceed() } as Omit<
-      Scene,
-      'gateway' | 'connect'
-    >;
+    const made = { calls: [], skippedMs: 0, intercept } as Omit<Scene, 'gateway' | 'connect'>;
     const ports = { connect, clock, report: (error: unknown) => defects.push(error) };
     const gateway = await startGateway({ endpoints: cluster.endpoints, port: 0, ...options }, ports);
     acts.push(() => gateway.stop());
+    await firstCheck;
     return Object.assign(made, {
       gateway,
       async connect() {
@@ -116,4 +125,21 @@ export function holdBack(scene: Scene, isHeld: (call: Call) => boolean) {
 
 export async function until(isTrue: () => unknown): Promise<void> {
   while (!(await isTrue())) await new Promise((resolve) => setTimeout(resolve, 5));
+}
+
+export function refusing(
+  isRefused: (call: Call) => boolean,
+  code: ErrorCode,
+  outcome?: Outcome,
+): Interceptor {
+  return (call, proceed) =>
+    isRefused(call) ? Promise.reject(new KvError(code, 'the cause', { outcome })) : proceed();
+}
+
+export function refuse(scene: Scene, ...how: Parameters<typeof refusing>): void {
+  scene.intercept = refusing(...how);
+}
+
+export function codeOf(reply: string): string {
+  return reply.split(' ')[0]!;
 }

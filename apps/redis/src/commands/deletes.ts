@@ -6,10 +6,10 @@ const counting: Step['apply'] = (entry) => ({ reply: Number(entry !== undefined)
 const getting: Step['apply'] = (entry) => ({ reply: entry?.value ?? null, entry: undefined });
 
 export function del(words: Words): Plan {
-  const steps = words.slice(1).map((key) => ({ key: keyOf(key), apply: counting, hint: hints.changes }));
+  const steps = words.slice(1).map((key) => ({ key: keyOf(key), apply: counting, hint: hints.deletes }));
   return { steps, combine: sum };
 }
 
 export function getdel(words: Words): Plan {
-  return planOf({ key: keyOf(words[1]), apply: getting, hint: hints.changes });
+  return planOf({ key: keyOf(words[1]), apply: getting, hint: hints.deletes });
 }

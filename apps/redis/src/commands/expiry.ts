@@ -28,11 +28,11 @@ export function expiryOf(
 ): Expiry {
   const { ms: unitMs, isRelative } = expiryUnits[unit];
   const exactMs = integerOf(word) * unitMs;
-  const invalid = `ERR invalid expire time in '${command}' command`;
-  if (!isInt64(exactMs) || (exactMs <= 0n && !mayBeNegative)) throw new CommandError(invalid);
-  if (exactMs > expiryMsMax) throw new CommandError(`${invalid}: the limit is ${expiryMsMax} ms`);
+  if (!isInt64(exactMs) || (exactMs <= 0n && !mayBeNegative))
+    throw new CommandError(`ERR invalid expire time in '${command}' command`);
   const ms = Number(exactMs);
-  return (nowMs) => (isRelative ? nowMs + ms : ms);
+  // Applications write "never" as a very late expiry.
+  return (nowMs) => Math.min(isRelative ? nowMs + ms : ms, nowMs + expiryMsMax);
 }
 
 /** A value whose time has passed leaves its key absent. */

@@ -14,7 +14,22 @@ export function joinPlans(plans: readonly Plan[]): Plan {
   if (steps.length > 0 && isOneKey(steps.map(({ key }) => key))) {
     return { steps: [joinSteps(steps)], combine: ([replies]) => combine(replies as readonly Reply[]) };
   }
-  return { steps, combine, positions: plans.flatMap((plan, position) => plan.steps.map(() => position)) };
+  return { steps, combine, positions: positionsOf(plans) };
+}
+
+/** An unlock stands near the end of its transaction, so the last commands always keep their order. */
+const orderedCommands = 16;
+
+/** Caches clear themselves by thousands of deletes in a row. These share one position, as the keys of one DEL do. */
+function positionsOf(plans: readonly Plan[]): number[] {
+  const isDelete = (plan: Plan | undefined): boolean => plan?.steps[0]?.hint === hints.deletes;
+  let position = 0;
+  return plans.flatMap((plan, index) => {
+    const joinsPrevious =
+      isDelete(plan) && isDelete(plans[index - 1]) && index < plans.length - orderedCommands;
+    if (!joinsPrevious) position += 1;
+    return plan.steps.map(() => position);
+  });
 }
 
 function joinSteps(steps: readonly Step[]): Step {

@@ -19,14 +19,14 @@ export interface Outcome {
 /** What a command does to one key. */
 export interface Step {
   readonly key: Buffer;
-  /** A pure function, which is called again if another client has changed the key meanwhile. */
+  /** A pure function, which is called again if another client has changed the key meanwhile. A script may throw a BusyError. */
   readonly apply: (entry: Entry | undefined, nowMs: number) => Outcome;
   readonly hint: Hint;
 }
 
 /** What is known of `apply` beforehand, and spares the store a read. */
 export type Hint =
-  | { readonly kind: 'reads' | 'changes' }
+  | { readonly kind: 'reads' | 'changes' | 'deletes' }
   /** It does not look at the entry. */
   | { readonly kind: 'overwrites' }
   /** It writes only if the key is absent. */
@@ -36,6 +36,7 @@ export type Hint =
 export const hints = {
   reads: { kind: 'reads' },
   changes: { kind: 'changes' },
+  deletes: { kind: 'deletes' },
   overwrites: { kind: 'overwrites' },
   creates: { kind: 'creates' },
 } as const;
@@ -45,7 +46,7 @@ export interface Plan {
   readonly steps: readonly Step[];
   /** The command's reply, from those of its steps. */
   readonly combine: (replies: readonly Reply[]) => Reply;
-  /** Of a transaction on several keys: for each step, the position of its command. */
+  /** Of a transaction on several keys: for each step, its place in the order. Steps with the same one run side by side. */
   readonly positions?: readonly number[];
 }
 

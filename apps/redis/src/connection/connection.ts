@@ -4,16 +4,17 @@ import { isKvError } from '@kv/client';
 
 import type { Words } from '../commands/arguments.js';
 import { answer } from '../commands/step.js';
-import { lingerMs, sliceMs, unreadBytesMax } from '../limits.js';
+import { checkTimeoutMs, sliceMs, unauthenticatedBytesMax, unreadBytesMax } from '../limits.js';
 import { CommandError, ProtocolError } from '../resp/errors.js';
 import { Parser } from '../resp/parser.js';
 import type { ErrorReply, Reply } from '../resp/reply.js';
-import { Writer } from '../resp/writer.js';
 import type { Action, Alone } from '../session/command.js';
 import { actionOf } from '../session/dispatch.js';
 import { Session, type Shared } from '../session/session.js';
 import { failureReply } from '../store/failures.js';
 import { isRequestLine, isTlsHandshake } from './foreign-protocols.js';
+import type { MemoryGuard } from './memory-guard.js';
+import { Output } from './output.js';
 import { Pipeline } from './pipeline.js';
 import { runPlan } from './run-plan.js';
 
@@ -25,7 +26,8 @@ export class Connection {
   readonly #shared: Shared;
   readonly #session: Session;
   readonly #pipeline: Pipeline;
-  readonly #writer = new Writer();
+  readonly #output: Output;
+  readonly #memory: MemoryGuard;
   /** Undefined: no further command begins. */
   #parser: Parser | undefined = new Parser();
   #onEnded!: () => void;
@@ -35,24 +37,36 @@ export class Connection {
   #opening: 'nothing' | 'inline' | 'over' = 'nothing';
   /** A command that runs alone: it waits for all before it, and all after it wait for it. */
   #alone: Alone | 'running' | undefined;
+  /** The memory of that command while it waits. */
+  #aloneBytes = 0;
   #isScheduled = false;
 
-  constructor(socket: Socket, shared: Shared) {
+  constructor(socket: Socket, shared: Shared, memory: MemoryGuard) {
     this.#socket = socket;
     this.#shared = shared;
-    this.#session = new Session(shared);
-    this.#pipeline = new Pipeline(shared.ports.clock, (reply) => this.#send(reply));
+    this.#memory = memory;
+    this.#session = new Session(shared, socket.remoteAddress ?? '');
+    this.#output = new Output(socket);
+    this.#pipeline = new Pipeline(shared.ports.clock, {
+      send: (reply) => this.#send(reply),
+      onGrowth: (bytes) => memory.noteGrowth(bytes),
+    });
     this.ended = new Promise((resolve) => (this.#onEnded = resolve));
     socket.on('data', (chunk: Buffer) => this.#receive(chunk));
     socket.on('end', () => this.#schedule());
     socket.on('drain', () => this.#readAgain());
     socket.on('error', () => socket.destroy());
-    socket.on('close', () => this.drain());
+    socket.on('close', () => this.destroy());
   }
 
   get heldBytes(): number {
-    const input = (this.#parser?.heldBytes ?? 0) + this.#session.transaction.heldBytes;
-    return input + this.#pipeline.heldBytes + this.#socket.writableLength;
+    const input = this.#socket.readableLength + (this.#parser?.heldBytes ?? 0) + this.#aloneBytes;
+    return input + this.#session.transaction.heldBytes + this.#pipeline.heldBytes + this.#output.heldBytes;
+  }
+
+  /** Also true without AUTH, if the cluster has no users or accepts the gateway's own credentials. */
+  get isAuthenticated(): boolean {
+    return this.#session.store.isAccepted;
   }
 
   /** Begins no further command, answers those that have begun, and closes. */
@@ -64,6 +78,7 @@ export class Connection {
 
   destroy(): void {
     this.#socket.destroy();
+    this.#pipeline.isAbandoned = true;
     this.drain();
   }
 
@@ -73,8 +88,10 @@ export class Connection {
       this.#opening = chunk[0] === 0x2a ? 'over' : 'inline';
     }
     this.#arrivedAtMs = this.#shared.ports.clock.monotonicMs();
+    const heldBytes = this.heldBytes;
     this.#parser?.push(chunk);
     this.#advance();
+    this.#memory.noteGrowth(Math.max(0, this.heldBytes - heldBytes));
   }
 
   /** The client has read its replies. The time that it took for that does not count against its next commands. */
@@ -84,7 +101,7 @@ export class Connection {
   }
 
   #send(reply: Reply): void {
-    this.#writer.write(reply, this.#session.protocol);
+    this.#output.write(reply, this.#session.protocol);
     this.#schedule();
   }
 
@@ -100,7 +117,7 @@ export class Connection {
 
   #advance(): void {
     const socket = this.#socket;
-    this.#flush();
+    this.#output.flush();
     const needsInput = this.#beginCommands();
     if (needsInput && socket.readableEnded) this.#parser = undefined;
     // What a closing client still sends is dropped: unread input would make the system discard its last replies.
@@ -109,26 +126,23 @@ export class Connection {
     if (this.#parser === undefined && this.#pipeline.isEmpty) this.#close();
   }
 
-  #flush(): void {
-    const chunks = this.#writer.take();
-    if (chunks.length === 0 || !this.#socket.writable) return;
-    this.#socket.cork();
-    for (const chunk of chunks) this.#socket.write(chunk);
-    this.#socket.uncork();
-  }
-
   /** @returns whether it stopped for lack of input */
   #beginCommands(): boolean {
     const { clock } = this.#shared.ports;
     const endMs = clock.monotonicMs() + sliceMs;
     while (this.#parser !== undefined && !this.#session.hasQuit) {
       if (typeof this.#alone === 'function' && this.#pipeline.isEmpty) void this.#runAlone(this.#alone);
-      if (this.#alone !== undefined || this.#pipeline.isFull) return false;
-      if (this.#socket.writableLength > unreadBytesMax) return false;
-      const words = this.#nextCommand(this.#parser);
-      if (words === undefined) return true;
-      // Only commands without keys, such as scripts, take their time here; the others are bounded by the pipeline.
-      if (this.#begin(words) === 'answered' && clock.monotonicMs() > endMs) {
+      if (this.#alone !== undefined || this.#isBackedUp) return false;
+      const parser = this.#parser;
+      const bytesMax = this.isAuthenticated
+        ? Infinity
+        : unauthenticatedBytesMax - this.#session.transaction.heldBytes;
+      const words = this.#nextCommand(parser, bytesMax);
+      if (words !== undefined) this.#begin(words, parser.commandBytes);
+      else if (this.#parser !== parser || parser.announcedBytes <= Math.max(0, bytesMax)) return true;
+      else if (this.#pipeline.isEmpty) void this.#admitOrClose();
+      else return false;
+      if (clock.monotonicMs() > endMs) {
         this.#schedule();
         return false;
       }
@@ -137,31 +151,57 @@ export class Connection {
     return false;
   }
 
-  #nextCommand(parser: Parser): Words | undefined {
+  get #isBackedUp(): boolean {
+    if (this.isAuthenticated) return this.#pipeline.isFull || this.#output.heldBytes > unreadBytesMax;
+    // Below its high-water mark, a socket would not tell when it has drained.
+    const bytesMax = this.#socket.writableHighWaterMark;
+    return this.#pipeline.heldBytes > bytesMax || this.#output.heldBytes > bytesMax;
+  }
+
+  #nextCommand(parser: Parser, bytesMax: number): Words | undefined {
     try {
-      const words = parser.next();
+      const words = parser.next(bytesMax);
       if (words === undefined || this.#opening === 'over') return words;
       this.#opening = 'over';
       if (!isRequestLine(words)) return words;
       this.destroy();
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
-      this.#pipeline.end(this.#pipeline.begin(this.#arrivedAtMs, 0, 0), { error: error.message });
-      this.drain();
+      this.#closeWith({ error: error.message });
     }
     return undefined;
   }
 
-  #begin(words: Words): 'answered' | 'pending' {
+  /** A command is too large for an unauthenticated client. The gateway may not know yet that the cluster accepts this one. */
+  async #admitOrClose(): Promise<void> {
+    this.#alone = 'running';
+    await this.#session.store.authenticate(checkTimeoutMs).catch((error: unknown) => {
+      const limit = `before AUTH, a command or a transaction may have ${unauthenticatedBytesMax} bytes`;
+      this.#closeWith({ error: `${this.#replyTo(error).error}; ${limit}` });
+    });
+    this.#alone = undefined;
+    this.#schedule();
+  }
+
+  #closeWith(reply: ErrorReply): void {
+    this.#pipeline.end(this.#pipeline.begin(this.#arrivedAtMs), reply);
+    this.drain();
+  }
+
+  #begin(words: Words, commandBytes: number): void {
+    const { transaction, store } = this.#session;
+    const queuedBytes = transaction.heldBytes;
     const action = this.#actionOf(words);
+    // EXEC takes over the memory of its transaction.
+    const bytes = commandBytes + Math.max(0, queuedBytes - transaction.heldBytes);
     if (typeof action === 'function') {
       this.#alone = action;
-      return 'pending';
+      this.#aloneBytes = bytes;
+      return;
     }
-    let bytes = 0;
-    for (const word of words) bytes += word.length;
-    runPlan(action, this.#pipeline.begin(this.#arrivedAtMs, action.steps.length, bytes), this.#session.store);
-    return action.steps.length > 0 ? 'pending' : 'answered';
+    const slot = this.#pipeline.begin(this.#arrivedAtMs);
+    this.#pipeline.hold(slot, bytes);
+    runPlan(action, slot, store);
   }
 
   #actionOf(words: Words): Action {
@@ -174,7 +214,9 @@ export class Connection {
 
   async #runAlone(action: Alone): Promise<void> {
     this.#alone = 'running';
-    const slot = this.#pipeline.begin(this.#arrivedAtMs, 0, 0);
+    const slot = this.#pipeline.begin(this.#arrivedAtMs);
+    this.#pipeline.hold(slot, this.#aloneBytes);
+    this.#aloneBytes = 0;
     const plan = await action(slot).catch((error: unknown) => answer(this.#replyTo(error)));
     this.#alone = undefined;
     this.#schedule();
@@ -189,13 +231,10 @@ export class Connection {
   }
 
   #close(): void {
-    const socket = this.#socket;
-    this.#flush();
-    if (socket.destroyed) {
+    this.#output.flush();
+    if (this.#socket.destroyed) {
       this.#session.close();
       this.#onEnded();
-    } else if (!socket.writableEnded) {
-      socket.end().setTimeout(lingerMs, () => socket.destroy());
-    }
+    } else this.#output.end();
   }
 }

@@ -15,8 +15,17 @@ export interface Listener {
   close(): void;
 }
 
-/** A client may close its side after its last command and still wait for the replies. Keep-alive finds those that have vanished. */
-const socketOptions = { allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: 60_000 };
+/**
+ * A client may close its side after its last command and still wait for the replies. Keep-alive finds those that have vanished. The
+ * high-water mark bounds what a paused socket still reads.
+ */
+const socketOptions = {
+  highWaterMark: 16 * 1024,
+  allowHalfOpen: true,
+  noDelay: true,
+  keepAlive: true,
+  keepAliveInitialDelay: 60_000,
+};
 
 const tlsFlags = { cert: '--listen-tls-cert', key: '--listen-tls-key', ca: '--listen-tls-ca' };
 

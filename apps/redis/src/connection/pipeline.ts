@@ -3,20 +3,28 @@ import type { Clock } from '../ports.js';
 import { isError, type Reply } from '../resp/reply.js';
 import type { Sleeper, Turn } from '../store/job.js';
 
+export interface PipelineOwner {
+  send(reply: Reply): void;
+  /** The pipeline holds so many bytes more. */
+  onGrowth(bytes: number): void;
+}
+
 /** The commands of a connection that have begun. They end in any order, and their replies leave in the order in which they came. */
 export class Pipeline {
   /** When a command was last carried out whose reply has left. A long pipeline is not overdue while it advances. */
   advancedAtMs = -Infinity;
   first: Slot | undefined;
+  /** The connection is gone. Its commands go on, but their replies are not kept. */
+  isAbandoned = false;
   #last: Slot | undefined;
   #keys = 0;
   #bytes = 0;
   readonly #clock: Clock;
-  readonly #send: (reply: Reply) => void;
+  readonly #owner: PipelineOwner;
 
-  constructor(clock: Clock, send: (reply: Reply) => void) {
+  constructor(clock: Clock, owner: PipelineOwner) {
     this.#clock = clock;
-    this.#send = send;
+    this.#owner = owner;
   }
 
   get isEmpty(): boolean {
@@ -32,20 +40,26 @@ export class Pipeline {
     return this.#bytes;
   }
 
-  begin(arrivedAtMs: number, keys: number, bytes: number): Slot {
-    const slot = new Slot(this, arrivedAtMs, Math.max(keys, 1), bytes);
-    this.#keys += slot.keys;
-    this.#bytes += bytes;
+  begin(arrivedAtMs: number): Slot {
+    const slot = new Slot(this, arrivedAtMs);
     if (this.#last === undefined) this.first = slot;
     else this.#last.next = slot;
     this.#last = slot;
     return slot;
   }
 
-  /** Counts a value that has come for a reply. */
-  hold(slot: Slot, bytes: number): void {
+  /** Counts memory and keys for a command until its reply leaves. */
+  hold(slot: Slot, bytes: number, keys = 0): void {
     slot.bytes += bytes;
     this.#bytes += bytes;
+    slot.keys += keys;
+    this.#keys += keys;
+    this.#owner.onGrowth(bytes);
+  }
+
+  /** Gives a command its full time again. */
+  renew(slot: Slot): void {
+    if (!this.isAbandoned) slot.timedFromMs = this.#clock.monotonicMs();
   }
 
   end(ended: Slot, reply: Reply): void {
@@ -60,7 +74,7 @@ export class Pipeline {
       this.#keys -= slot.keys;
       this.#bytes -= slot.bytes;
       this.advancedAtMs = Math.max(this.advancedAtMs, slot.succeededAtMs);
-      this.#send(slot.reply);
+      this.#owner.send(slot.reply);
     }
     this.first?.wake();
   }
@@ -70,13 +84,13 @@ export class Slot implements Turn {
   next: Slot | undefined = undefined;
   reply: Reply | undefined = undefined;
   succeededAtMs = -Infinity;
+  keys = 0;
+  bytes = 0;
   #sleepers: Set<Sleeper> | undefined;
 
   constructor(
     readonly pipeline: Pipeline,
-    readonly arrivedAtMs: number,
-    readonly keys: number,
-    public bytes: number,
+    public timedFromMs: number,
   ) {}
 
   get isFirst(): boolean {
@@ -84,7 +98,7 @@ export class Slot implements Turn {
   }
 
   get deadlineMs(): number {
-    return Math.max(this.arrivedAtMs, this.pipeline.advancedAtMs) + answerWithinMs;
+    return Math.max(this.timedFromMs, this.pipeline.advancedAtMs) + answerWithinMs;
   }
 
   wakeWhenFirst(sleeper: Sleeper): void {
@@ -92,6 +106,6 @@ export class Slot implements Turn {
   }
 
   wake(): void {
-    for (const sleeper of this.#sleepers ?? []) sleeper.start();
+    for (const sleeper of this.#sleepers ?? []) sleeper.wake();
   }
 }

@@ -9,7 +9,7 @@ export class TransactionOrder {
   #first = 0;
   readonly #sleepers = new Map<number, Set<Sleeper>>();
 
-  /** @param positions of each step's command, ascending */
+  /** @param positions of the steps, ascending */
   constructor(outer: Turn, positions: readonly number[]) {
     this.#outer = outer;
     this.#positions = positions;
@@ -36,7 +36,7 @@ export class TransactionOrder {
     const sleepers = this.#sleepers.get(position) ?? [];
     this.#sleepers.delete(position);
     for (const sleeper of sleepers) {
-      if (this.#outer.isFirst) sleeper.start();
+      if (this.#outer.isFirst) sleeper.wake();
       else this.#outer.wakeWhenFirst(sleeper);
     }
   }

@@ -59,11 +59,12 @@ export class Interpreter {
     return { error: `ERR Error compiling script (new function): ${oneLine(this.stack.text(-1))}` };
   }
 
-  run(script: Script, { keys, args, call }: ScriptRun): Reply {
+  run(script: Script, { keys, args, seed, call }: ScriptRun): Reply {
     const { stack } = this;
     const error = this.compile(script);
     if (error !== undefined) return error;
     this.call = call;
+    this.seedRandom(seed);
     this.setGlobal('KEYS', keys);
     this.setGlobal('ARGV', args);
     return stack.c.lua_pcall(stack.state, 0, 1, handlerIndex) === 0 ? popReply(stack) : this.failure(script);
@@ -87,6 +88,17 @@ export class Interpreter {
     if (c.lua_pcall(state, 5, 2, 0) !== 0) throw new Error(`Lua could not be set up: ${stack.text(-1)}`);
     c.lua_rawseti(state, registryIndex, formatKey);
     c.lua_gc(state, collectAllGarbage, 0);
+  }
+
+  private seedRandom(seed: number): void {
+    const { stack } = this;
+    stack.c.lua_pushvalue(stack.state, globalsIndex);
+    stack.pushField('math');
+    stack.pushField('randomseed');
+    stack.pushNumber(seed % 2 ** 31);
+    stack.c.lua_call(stack.state, 1, 0);
+    stack.pop();
+    stack.pop();
   }
 
   private setGlobal(name: string, strings: readonly Buffer[]): void {

@@ -329,7 +329,7 @@ const loader = new LuaLoader();
 test.each(answers)('answers as Redis does: %j', async (script, expected) => {
   const { reply, isAborted } = (await loader.get()).run(
     { sha: 'SHA', source: Buffer.from(script, 'latin1') },
-    { keys: [Buffer.from('key')], args: [Buffer.from('a\0\xff\r\n', 'latin1')], call },
+    { keys: [Buffer.from('key')], args: [Buffer.from('a\0\xff\r\n', 'latin1')], seed: 1, call },
   );
   expect({ reply: asRead(reply), isAborted }).toEqual({ reply: expected, isAborted: false });
 });

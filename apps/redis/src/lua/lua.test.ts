@@ -17,7 +17,7 @@ const script = (source: string): Script => ({ sha: 'SHA', source: Buffer.from(so
 function run(source: string, options: Partial<ScriptRun & typeof steps> = {}): ReturnType<typeof lua.run> {
   const { nowMs = 0, cpuMs = 0, ...rest } = options;
   Object.assign(steps, { nowMs, cpuMs });
-  return lua.run(script(source), { keys: [], args: [], call: () => 1, ...rest });
+  return lua.run(script(source), { keys: [], args: [], seed: 1, call: () => 1, ...rest });
 }
 
 const errorOf = (source: string): string => (run(source).reply as ErrorReply).error;
@@ -170,6 +170,7 @@ describe('the limits', () => {
     const result = (await new LuaLoader().get()).run(script('while true do end'), {
       keys: [],
       args: [],
+      seed: 1,
       call: () => 1,
     });
     expect(result).toEqual(aborted('it ran for more than 250 ms'));

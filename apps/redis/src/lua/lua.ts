@@ -13,6 +13,8 @@ export interface Script {
 export interface ScriptRun {
   readonly keys: readonly Buffer[];
   readonly args: readonly Buffer[];
+  /** A whole number that decides the sequence of `math.random`. */
+  readonly seed: number;
   /**
    * Runs one command for `redis.call` or `redis.pcall`, synchronously; `words[0]` is its name. An `ErrorReply` is raised by the first and
    * returned by the second. An exception ends the script and is thrown by `run`. It must not run another script.

@@ -38,9 +38,6 @@ local function withErrorText(isOk, ...)
 end
 function pcall(...) return withErrorText(rawPcall(...)) end
 
--- Without a seed, the first number of the C library is 0.
-math.randomseed(20130411)
-
 setmetatable(globals, {
   __index = function(_, name)
     error("Script attempted to access nonexistent global variable '" .. tostring(name) .. "'", 2)

@@ -13,6 +13,13 @@ export class CommandError extends Error {
   }
 }
 
+/** The gateway has no time for a command in this turn of the event loop. It ends a whole transaction, not one of its commands. */
+export class BusyError extends CommandError {
+  constructor() {
+    super('TRYAGAIN the command was not carried out, because scripts or patterns keep the gateway busy');
+  }
+}
+
 /** Bytes that are no command. Nobody can tell where the next command begins, so the connection ends. */
 export class ProtocolError extends Error {
   constructor(cause: string) {

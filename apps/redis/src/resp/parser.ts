@@ -1,4 +1,4 @@
-import { commandBytesMax, lineBytesMax, wordsMax } from '../limits.js';
+import { commandBytesMax, lineBytesMax, wordOverheadBytes, wordsMax } from '../limits.js';
 import { ProtocolError } from './errors.js';
 import { splitInline } from './inline.js';
 
@@ -15,24 +15,34 @@ const nothing = Buffer.alloc(0);
 
 /**
  * Cuts the bytes of a connection into commands: arrays of bulk strings, or inline commands. The work grows with the input alone, however that
- * is cut. The words are views of the input, which is never overwritten.
+ * is cut. The words are views of the input, which is never overwritten. So a word keeps its whole buffer in memory, and each buffer is
+ * counted for the first command that has a word in it.
  */
 export class Parser {
+  /** The memory that the command which `next` returned last keeps alive. */
+  commandBytes = 0;
+  /** The size that the unfinished command has announced so far, with the overhead of its words. */
+  announcedBytes = 0;
   /** The input lies from `#start` to `#end`; behind it may be room for more. */
   #buffer: Buffer = nothing;
   #start = 0;
   #end = 0;
   /** So many bytes from `#start` on hold no line break. */
   #searched = 0;
+  /** The memory of `#buffer`, until it is counted for a command. */
+  #uncountedBytes = 0;
 
   // Of the array that has begun.
   #words: Buffer[] = [];
   #wordsLeft = 0;
   #bytes = 0;
+  #memoryBytes = 0;
   #bulkLength: number | undefined;
 
   get heldBytes(): number {
-    return this.#buffer.length + this.#bytes;
+    // The first word of an unfinished command may lie in a buffer that was counted for an earlier command.
+    const firstBytes = this.#words[0]?.buffer.byteLength ?? 0;
+    return this.#buffer.length + Math.max(firstBytes, this.#memoryBytes);
   }
 
   push(chunk: Buffer): void {
@@ -42,7 +52,8 @@ export class Parser {
       return;
     }
     if (this.#end + chunk.length > this.#buffer.length) {
-      const grown = Buffer.allocUnsafe(2 * left + chunk.length);
+      const wantedBytes = Math.min(2 * left, (this.#bulkLength ?? Infinity) + 2);
+      const grown = Buffer.allocUnsafeSlow(Math.max(left, wantedBytes) + chunk.length);
       this.#buffer.copy(grown, 0, this.#start, this.#end);
       this.#use(grown, left);
     }
@@ -50,11 +61,11 @@ export class Parser {
   }
 
   /**
-   * The words of the next command, at least one; undefined if it has not arrived whole.
+   * The words of the next command, at least one; undefined if it has not arrived whole, or if its `announcedBytes` exceed `bytesMax`.
    *
    * @throws ProtocolError, after which the parser is of no use
    */
-  next(): Buffer[] | undefined {
+  next(bytesMax = Infinity): Buffer[] | undefined {
     while (this.#wordsLeft === 0) {
       if (this.#start === this.#end) {
         this.#use(nothing, 0);
@@ -63,14 +74,15 @@ export class Parser {
       if (this.#buffer[this.#start] === asterisk) {
         if (!this.#beginArray()) return undefined;
       } else {
-        const words = this.#inline();
+        const words = this.#inline(bytesMax);
         if (words?.length !== 0) return words;
       }
     }
-    while (this.#wordsLeft > 0) if (!this.#takeBulk()) return undefined;
+    while (this.#wordsLeft > 0) if (!this.#takeBulk(bytesMax)) return undefined;
     const words = this.#words;
     this.#words = [];
-    this.#bytes = 0;
+    this.commandBytes = this.#memoryBytes;
+    this.#bytes = this.#memoryBytes = this.announcedBytes = 0;
     return words;
   }
 
@@ -78,6 +90,7 @@ export class Parser {
     this.#buffer = buffer;
     this.#start = 0;
     this.#end = end;
+    this.#uncountedBytes = buffer === nothing ? 0 : buffer.buffer.byteLength;
   }
 
   #beginArray(): boolean {
@@ -86,12 +99,13 @@ export class Parser {
     if (count > wordsMax) throw new ProtocolError(`a command may have ${wordsMax} words, not ${count}`);
     // Redis passes over an empty or a null array.
     this.#wordsLeft = Math.max(count, 0);
+    this.announcedBytes = this.#wordsLeft * wordOverheadBytes;
     return true;
   }
 
-  #takeBulk(): boolean {
+  #takeBulk(bytesMax: number): boolean {
     this.#bulkLength ??= this.#bulkHeader();
-    if (this.#bulkLength === undefined) return false;
+    if (this.#bulkLength === undefined || this.announcedBytes > bytesMax) return false;
     const end = this.#start + this.#bulkLength;
     if (end + 2 > this.#end) return false;
     if (this.#buffer[end] !== cr || this.#buffer[end + 1] !== lf) {
@@ -99,6 +113,8 @@ export class Parser {
     }
     this.#words.push(this.#buffer.subarray(this.#start, end));
     this.#bytes += this.#bulkLength;
+    this.#memoryBytes += wordOverheadBytes + this.#uncountedBytes;
+    this.#uncountedBytes = 0;
     this.#wordsLeft -= 1;
     this.#bulkLength = undefined;
     this.#start = end + 2;
@@ -115,6 +131,7 @@ export class Parser {
     if (this.#bytes + length > commandBytesMax) {
       throw new ProtocolError(`a command may have ${commandBytesMax} bytes, and this one has more`);
     }
+    this.announcedBytes += length;
     return length;
   }
 
@@ -140,16 +157,19 @@ export class Parser {
   }
 
   /** No words: a blank line. */
-  #inline(): Buffer[] | undefined {
+  #inline(bytesMax: number): Buffer[] | undefined {
     const input = this.#buffer.subarray(this.#start, this.#end);
     const length = input.indexOf(lf, this.#searched);
     if ((length < 0 ? input.length : length) > lineBytesMax)
       throw new ProtocolError('too big inline request');
     this.#searched = length < 0 ? input.length : 0;
     if (length < 0) return undefined;
-    this.#start += length + 1;
     const words = splitInline(input.subarray(0, length));
-    if (words.length <= wordsMax) return words;
-    throw new ProtocolError(`a command may have ${wordsMax} words, not ${words.length}`);
+    this.announcedBytes = length + words.length * wordOverheadBytes;
+    if (this.announcedBytes > bytesMax) return undefined;
+    this.#start += length + 1;
+    this.commandBytes = this.announcedBytes;
+    this.announcedBytes = 0;
+    return words;
   }
 }

@@ -35,6 +35,17 @@ export function isError(reply: Reply): reply is ErrorReply {
   return typeof reply === 'object' && reply !== null && 'error' in reply;
 }
 
+/** About the bytes that a reply takes when it is written. */
+export function sizeOf(reply: Reply): number {
+  if (reply === null || typeof reply !== 'object') return lineBytes;
+  if (ArrayBuffer.isView(reply)) return lineBytes + reply.length;
+  if (isArray(reply)) return reply.reduce<number>((sum, each) => sum + sizeOf(each), lineBytes);
+  if ('map' in reply) return sizeOf(reply.map);
+  return lineBytes + ('status' in reply ? reply.status.length : isError(reply) ? reply.error.length : 0);
+}
+
+const lineBytes = 16;
+
 export function bulk(text: string): Buffer {
   return Buffer.from(text, 'latin1');
 }

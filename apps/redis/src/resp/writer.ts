@@ -9,10 +9,15 @@ const copiedBytesMax = 4 * 1024;
 /** Encodes replies, and collects them until they are sent together. */
 export class Writer {
   #chunks: Uint8Array[] = [];
+  #chunksBytes = 0;
   /** What lies between `#start` and `#end` has not been taken yet. */
   #buffer = Buffer.alloc(0);
   #start = 0;
   #end = 0;
+
+  get heldBytes(): number {
+    return this.#chunksBytes + this.#end - this.#start;
+  }
 
   write(reply: Reply, protocol: Protocol): void {
     if (reply === null) this.#line(protocol === 3 ? '_' : '$-1');
@@ -35,6 +40,7 @@ export class Writer {
     this.#cut();
     const chunks = this.#chunks;
     this.#chunks = [];
+    this.#chunksBytes = 0;
     return chunks;
   }
 
@@ -42,7 +48,8 @@ export class Writer {
     this.#line(`$${bytes.length}`);
     if (bytes.length > copiedBytesMax) {
       this.#cut();
-      this.#chunks.push(bytes);
+      // A view would keep its whole buffer in memory until the client reads.
+      this.#add(bytes.length < bytes.buffer.byteLength ? new Uint8Array(bytes) : bytes);
     } else {
       this.#reserve(bytes.length);
       this.#buffer.set(bytes, this.#end);
@@ -70,8 +77,13 @@ export class Writer {
   }
 
   #cut(): void {
-    if (this.#end > this.#start) this.#chunks.push(this.#buffer.subarray(this.#start, this.#end));
+    if (this.#end > this.#start) this.#add(this.#buffer.subarray(this.#start, this.#end));
     this.#start = this.#end;
+  }
+
+  #add(chunk: Uint8Array): void {
+    this.#chunks.push(chunk);
+    this.#chunksBytes += chunk.length;
   }
 }
 

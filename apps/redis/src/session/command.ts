@@ -15,6 +15,8 @@ interface Common {
   readonly usesKeys?: boolean;
   /** It is only for clients that the cluster accepts, and needs the interpreter to be loaded. */
   readonly usesLua?: boolean;
+  /** Its reply tells whether the gateway reaches a node. */
+  readonly tellsHealth?: boolean;
 }
 
 /** After MULTI a command is queued, or refused, or carried out at once because it steers the transaction. Each may throw a CommandError. */

@@ -1,5 +1,3 @@
-import { isKvError } from '@kv/client';
-
 import {
   keywordOf,
   notAnInteger,
@@ -15,7 +13,6 @@ import { CommandError, quoted } from '../resp/errors.js';
 import { bulk, ok, type Reply } from '../resp/reply.js';
 import type { Protocol } from '../resp/writer.js';
 import type { Turn } from '../store/job.js';
-import type { Lease } from '../store/stores.js';
 import { redisVersion } from '../version.js';
 import type { Alone } from './command.js';
 import type { Session } from './session.js';
@@ -23,6 +20,14 @@ import type { Session } from './session.js';
 export function ping(words: Words): Plan {
   if (words.length > 2) throw wrongArity('ping');
   return answer(words[1] ?? { status: 'PONG' });
+}
+
+/** Probes and load balancers ask by PING whether a server is healthy. */
+export function pingCluster(words: Words, { store: { outage } }: Session): Plan {
+  if (outage === undefined) return ping(words);
+  throw new CommandError(
+    `TRYAGAIN the gateway reaches no node: ${Buffer.from(outage.message).toString('latin1')}`,
+  );
 }
 
 export function echo(words: Words): Plan {
@@ -46,7 +51,7 @@ export function client(words: Words, session: Session): Plan {
   switch (keywordOf(words[1])) {
     case 'getname':
       checkArity('client|getname', 2, words);
-      return answer(session.name ?? null);
+      return answer(session.name === undefined ? null : bulk(session.name));
     case 'setname':
       checkArity('client|setname', 3, words);
       session.name = clientNameOf(words[2]!);
@@ -103,19 +108,17 @@ export function unknownSubcommand(words: Words): CommandError {
   );
 }
 
-async function logIn(password: Buffer, session: Session, turn: Turn): Promise<void> {
-  let lease: Lease | undefined;
+/** Passwords that are probably wrong wait in a lane of their own. A token is a name, a dot and 43 random characters. */
+async function logIn(word: Buffer, session: Session, turn: Turn): Promise<void> {
+  const password = word.toString('latin1');
+  const isDoubtful = session.hasGivenWrongPassword || word.at(-44) !== 0x2e;
   try {
-    lease = session.shared.stores.lease(password.toString('latin1'));
-    await lease.store.authenticate(session.timeoutMsOf(turn));
-    session.use(lease);
+    session.use(
+      await session.shared.stores.logIn(password, { lane: `${session.address} ${isDoubtful}`, turn }),
+    );
   } catch (error) {
-    lease?.release();
-    const isWrong =
-      isKvError(error) && error.code === (lease === undefined ? 'invalid-argument' : 'unauthenticated');
-    throw isWrong
-      ? new CommandError("WRONGPASS the password must be the token of one of the cluster's users")
-      : error;
+    session.hasGivenWrongPassword ||= error instanceof CommandError && error.message.startsWith('WRONGPASS ');
+    throw error;
   }
 }
 
@@ -127,12 +130,11 @@ function protocolOf(word: Buffer): Protocol {
 }
 
 /** An empty name removes the name. */
-function clientNameOf(word: Buffer): Buffer | undefined {
+function clientNameOf(word: Buffer): string | undefined {
   if (word.length > nameBytesMax)
     throw new CommandError(`ERR a client's name may have ${nameBytesMax} bytes`);
   if (word.some((byte) => byte < 0x21 || byte > 0x7e)) {
     throw new CommandError('ERR Client names cannot contain spaces, newlines or special characters.');
   }
-  // A copy, because the word is a view of all the input that came with it.
-  return word.length === 0 ? undefined : Buffer.from(word);
+  return word.length === 0 ? undefined : word.toString('latin1');
 }

@@ -4,7 +4,7 @@ import { answer } from '../commands/step.js';
 import { CommandError, quoted } from '../resp/errors.js';
 import type { Turn } from '../store/job.js';
 import type { Action, Command } from './command.js';
-import { auth, client, echo, hello, ping, quit, select } from './connection-commands.js';
+import { auth, client, echo, hello, pingCluster, quit, select } from './connection-commands.js';
 import { info } from './info.js';
 import { flushdb, msetIfAllowed } from './non-atomic.js';
 import { scan } from './scan.js';
@@ -34,9 +34,9 @@ const commands = new Map<string, Command>([
   ['auth', { arity: -2, afterMulti: 'refused', run: auth }],
   ['select', { arity: 2, afterMulti: 'refused', run: select }],
   ['quit', { arity: -1, afterMulti: 'at-once', run: quit }],
-  ['ping', { arity: -1, afterMulti: 'queued', run: ping }],
+  ['ping', { arity: -1, afterMulti: 'queued', tellsHealth: true, run: pingCluster }],
   ['echo', { arity: 2, afterMulti: 'queued', run: echo }],
-  ['info', { arity: -1, afterMulti: 'queued', run: info }],
+  ['info', { arity: -1, afterMulti: 'queued', tellsHealth: true, run: info }],
   ['client', { arity: -2, afterMulti: 'queued', run: client }],
 ]);
 
@@ -54,10 +54,11 @@ export function actionOf(words: Words, session: Session): Action {
     throw error;
   }
   const { store, shared } = session;
-  const isPrepared = command.usesLua !== true || (store.isAccepted && shared.scripts.isLoaded);
-  if (isPrepared) return runOrQueue(command, words, session);
+  const needsLua = command.usesLua === true && !(store.isAccepted && shared.scripts.isLoaded);
+  const needsCheck = command.tellsHealth === true && store.needsCheck;
+  if (!needsLua && !needsCheck) return runOrQueue(command, words, session);
   return async (turn) => {
-    await prepareForLua(session, turn);
+    await (needsLua ? prepareForLua(session, turn) : store.check());
     const action = runOrQueue(command, words, session);
     return typeof action === 'function' ? action(turn) : action;
   };
@@ -83,7 +84,7 @@ function commandOf(words: Words, session: Session): Command {
 
 function runOrQueue(command: Command, words: Words, session: Session): Action {
   if (command.afterMulti !== 'queued' || !session.transaction.isOpen) return command.run(words, session);
-  session.transaction.queue(words, () => command.run(words, session));
+  session.transaction.queue(words, (kept) => command.run(kept, session));
   return queued;
 }
 

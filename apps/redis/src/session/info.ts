@@ -5,7 +5,7 @@ import { redisVersion, version } from '../version.js';
 import type { Session } from './session.js';
 
 /** The fields that libraries read to decide whether a server is ready, and what it can do. */
-export function info(words: Words, { shared }: Session): Plan {
+export function info(words: Words, { shared, store }: Session): Plan {
   const { port, connections, connectionsEver } = shared.figures();
   const sections = {
     Server: {
@@ -21,7 +21,7 @@ export function info(words: Words, { shared }: Session): Plan {
     Persistence: { loading: 0 },
     Stats: { total_connections_received: connectionsEver },
     Replication: { role: 'master' },
-    Cluster: { cluster_enabled: 0 },
+    Cluster: { cluster_enabled: 0, kv_link_status: store.outage === undefined ? 'up' : 'down' },
   };
   const wanted = new Set(words.slice(1).map(keywordOf));
   const wantsAll = wanted.size === 0 || ['all', 'default', 'everything'].some((word) => wanted.has(word));

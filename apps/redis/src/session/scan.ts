@@ -45,7 +45,7 @@ async function search(
   bounds: CallerOptions,
   session: Session,
 ): Promise<Plan> {
-  const { cursors, ports } = session.shared;
+  const { budget, cursors, ports } = session.shared;
   const found: Uint8Array[] = [];
   let endMs: number | undefined;
   let gt = after;
@@ -53,6 +53,7 @@ async function search(
     let seen = 0;
     for await (const key of session.store.client.keys({ prefix: glob.prefix, gt, limit, ...bounds })) {
       endMs ??= ports.clock.monotonicMs() + searchMs;
+      budget.check();
       if (glob.matches(key)) found.push(key);
       if (found.length === count || ports.clock.monotonicMs() > endMs)
         return page(cursors.behind(key), found);

@@ -17,43 +17,53 @@ import { echo, ping, unknownSubcommand } from './connection-commands.js';
 import type { Scripts } from './scripts.js';
 import type { Session } from './session.js';
 
-export function evalScript(words: Words, { shared }: Session): Plan {
-  const call = callOf(words);
-  return scriptPlan(shared.scripts, shared.scripts.add(words[1]!), call);
+export function evalScript(words: Words, session: Session): Plan {
+  const call = callOf(words, session);
+  const scripts = scriptsOf(session);
+  return scriptPlan(scripts, scripts.add(words[1]!), call);
 }
 
-export function evalSha(words: Words, { shared }: Session): Plan {
-  const call = callOf(words);
-  const found = shared.scripts.find(words[1]!);
+export function evalSha(words: Words, session: Session): Plan {
+  const call = callOf(words, session);
+  const scripts = scriptsOf(session);
+  const found = scripts.find(words[1]!);
   if (found === undefined) throw new CommandError('NOSCRIPT No matching script. Please use EVAL.');
-  return scriptPlan(shared.scripts, found, call);
+  return scriptPlan(scripts, found, call);
 }
 
-export function script(words: Words, { shared }: Session): Plan {
+export function script(words: Words, session: Session): Plan {
+  const scripts = scriptsOf(session);
   switch (keywordOf(words[1])) {
     case 'load':
       checkArity('script|load', 3, words);
-      return answer(bulk(shared.scripts.add(words[2]!).sha));
+      return answer(bulk(scripts.add(words[2]!).sha));
     case 'exists':
       checkArity('script|exists', -3, words);
-      return answer(words.slice(2).map((sha) => Number(shared.scripts.find(sha) !== undefined)));
+      return answer(words.slice(2).map((sha) => Number(scripts.find(sha) !== undefined)));
     default:
       throw unknownSubcommand(words);
   }
 }
 
+/** The user may have been removed since the command was queued in a transaction. */
+function scriptsOf({ store, shared }: Session): Scripts {
+  if (store.isAccepted) return shared.scripts;
+  throw new CommandError('NOAUTH the cluster no longer accepts the credentials of this connection');
+}
+
 interface Call {
   readonly keys: Words;
   readonly args: Words;
+  readonly seed: number;
 }
 
-function callOf(words: Words): Call {
+function callOf(words: Words, { shared }: Session): Call {
   const count = integerOf(words[2]);
   if (count > words.length - 3)
     throw new CommandError("ERR Number of keys can't be greater than number of args");
   if (count < 0) throw new CommandError("ERR Number of keys can't be negative");
   const keys = words.slice(3, 3 + Number(count)).map(keyOf);
-  if (isOneKey(keys)) return { keys, args: words.slice(3 + keys.length) };
+  if (isOneKey(keys)) return { keys, args: words.slice(3 + keys.length), seed: shared.ports.randomInteger() };
   throw new CommandError(
     'CROSSSLOT this script has several keys, and only one key can be changed atomically',
   );
@@ -63,7 +73,8 @@ function scriptPlan(scripts: Scripts, script: Script, call: Call): Plan {
   const [key] = call.keys;
   const apply = (entry: Entry | undefined, nowMs: number): Outcome =>
     runScript(scripts, script, call, { entry, nowMs });
-  if (key === undefined) return { steps: [], combine: () => apply(undefined, 0).reply };
+  // A script without a key runs now, so that a transaction is refused for lack of time before it has written anything.
+  if (key === undefined) return answer(apply(undefined, 0).reply);
   return planOf({ key, hint: hints.changes, apply });
 }
 
@@ -82,7 +93,7 @@ const undeclaredKey: ErrorReply = {
 function runScript(
   scripts: Scripts,
   script: Script,
-  { keys, args }: Call,
+  { keys, args, seed }: Call,
   before: { entry: Entry | undefined; nowMs: number },
 ): Outcome {
   const state = { entry: before.entry, hasStrayed: false };
@@ -94,7 +105,7 @@ function runScript(
     state.entry = outcome.entry;
     return combine(outcome.reply);
   };
-  const { reply, isAborted } = scripts.run(script, { keys, args, call });
+  const { reply, isAborted } = scripts.run(script, { keys, args, seed, call });
   if (state.hasStrayed) return { reply: undeclaredKey, entry: before.entry };
   return { reply, entry: isAborted ? before.entry : state.entry };
 }

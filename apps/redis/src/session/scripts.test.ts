@@ -1,10 +1,12 @@
 import { expect, test } from '@jest/globals';
 
 import { cachedScriptsMax, scriptsPerTurnMs } from '../limits.js';
+import { BusyError } from '../resp/errors.js';
+import { TurnBudget } from '../turn-budget.js';
 import { Scripts } from './scripts.js';
 
 test('the cache forgets the script that was used longest ago', async () => {
-  const scripts = new Scripts({ nowMs: () => 0, monotonicMs: () => 0 });
+  const scripts = new Scripts(new TurnBudget({ nowMs: () => 0, monotonicMs: () => 0 }));
   await scripts.load();
   const add = (index: number): Buffer => Buffer.from(scripts.add(Buffer.from(`return ${index}`)).sha);
   const [used, unused] = [add(0), add(1)];
@@ -15,15 +17,28 @@ test('the cache forgets the script that was used longest ago', async () => {
   expect([used, unused].map((sha) => scripts.find(sha) !== undefined)).toEqual([true, false]);
 });
 
-test('slow scripts cannot hold the event loop for long by coming together', async () => {
+test('slow scripts cannot hold the event loop for long by coming together, nor by being compiled', async () => {
   let monotonicMs = 0;
-  const scripts = new Scripts({ nowMs: () => 0, monotonicMs: () => monotonicMs });
+  const scripts = new Scripts(new TurnBudget({ nowMs: () => 0, monotonicMs: () => monotonicMs }));
   await scripts.load();
   const slow = scripts.add(Buffer.from("return redis.call('ping')"));
   const run = () =>
-    scripts.run(slow, { keys: [], args: [], call: () => (monotonicMs += 0.6 * scriptsPerTurnMs) });
+    scripts.run(slow, { keys: [], args: [], seed: 1, call: () => (monotonicMs += 0.6 * scriptsPerTurnMs) });
 
-  expect([run(), run(), run()].map(({ isAborted }) => isAborted)).toEqual([false, false, true]);
+  // The time of compiling counts too.
+  monotonicMs += 0.6 * scriptsPerTurnMs;
+  run();
+  expect(run).toThrow(BusyError);
+  expect(() => scripts.add(Buffer.from('return 1'))).toThrow(BusyError);
   await new Promise(setImmediate);
   expect(run().isAborted).toBe(false);
+});
+
+test('scripts cannot fill the memory with their replies in one turn', async () => {
+  const scripts = new Scripts(new TurnBudget({ nowMs: () => 0, monotonicMs: () => 0 }));
+  await scripts.load();
+  const large = scripts.add(Buffer.from('return ARGV'));
+  const run = () => scripts.run(large, { keys: [], args: [Buffer.alloc(2 ** 20)], seed: 1, call: () => 1 });
+
+  expect(() => Array.from({ length: 100 }, run)).toThrow(BusyError);
 });

@@ -1,12 +1,11 @@
 import { createHash } from 'node:crypto';
 
-import { cachedScriptBytesMax, cachedScriptsMax, scriptBytesMax, scriptsPerTurnMs } from '../limits.js';
+import { cachedScriptBytesMax, cachedScriptsMax, scriptBytesMax } from '../limits.js';
 import { LruMap } from '../lru-map.js';
 import { type Lua, LuaLoader, type Script, type ScriptRun } from '../lua/lua.js';
-import type { Clock } from '../ports.js';
 import { CommandError } from '../resp/errors.js';
-
-const busy = { error: 'TRYAGAIN the script was not run, because other scripts keep the gateway busy' };
+import { sizeOf } from '../resp/reply.js';
+import type { TurnBudget } from '../turn-budget.js';
 
 /** The interpreter, and the scripts that clients have sent to this gateway. It must be loaded before any of them is added or run. */
 export class Scripts {
@@ -15,13 +14,11 @@ export class Scripts {
     entriesMax: cachedScriptsMax,
     bytesMax: cachedScriptBytesMax,
   });
-  readonly #clock: Clock;
+  readonly #budget: TurnBudget;
   #lua: Lua | undefined;
-  /** What scripts have taken of this turn of the event loop. */
-  #spentMs: number | undefined;
 
-  constructor(clock: Clock) {
-    this.#clock = clock;
+  constructor(budget: TurnBudget) {
+    this.#budget = budget;
   }
 
   get isLoaded(): boolean {
@@ -32,27 +29,27 @@ export class Scripts {
     this.#lua = await this.#loader.get();
   }
 
-  /** @throws CommandError if it is too long, or does not compile */
+  /** @throws CommandError if it is too long, or does not compile; BusyError */
   add(source: Buffer): Script {
     if (source.length > scriptBytesMax)
       throw new CommandError(`ERR a script may have ${scriptBytesMax} bytes`);
     const sha = createHash('sha1').update(source).digest('hex');
     const cached = this.#cache.get(sha);
     if (cached !== undefined) return cached;
-    const script = { sha, source: Buffer.from(source) };
+    this.#budget.check();
+    // The copy is not from the pool of small buffers, where it would keep its neighbours in memory.
+    const script = { sha, source: Buffer.alloc(source.length, source) };
     const refusal = this.#lua!.check(script);
     if (refusal !== undefined) throw new CommandError(refusal.error);
     this.#cache.set(sha, script, source.length);
     return script;
   }
 
+  /** @throws BusyError */
   run(script: Script, run: ScriptRun): ReturnType<Lua['run']> {
-    if (this.#spentMs === undefined) setImmediate(() => (this.#spentMs = undefined));
-    this.#spentMs ??= 0;
-    if (this.#spentMs > scriptsPerTurnMs) return { reply: busy, isAborted: true };
-    const beganMs = this.#clock.monotonicMs();
+    this.#budget.check();
     const result = this.#lua!.run(script, run);
-    this.#spentMs += this.#clock.monotonicMs() - beganMs;
+    this.#budget.countReply(sizeOf(result.reply));
     return result;
   }
 

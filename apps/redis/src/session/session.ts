@@ -3,6 +3,7 @@ import type { Protocol } from '../resp/writer.js';
 import { timeoutMsUntil, type Turn } from '../store/job.js';
 import type { Store } from '../store/store.js';
 import type { Lease, Stores } from '../store/stores.js';
+import type { TurnBudget } from '../turn-budget.js';
 import type { Cursors } from './cursors.js';
 import type { Scripts } from './scripts.js';
 import { Transaction } from './transaction.js';
@@ -11,6 +12,7 @@ import { Transaction } from './transaction.js';
 export interface Shared {
   readonly ports: GatewayPorts;
   readonly stores: Stores;
+  readonly budget: TurnBudget;
   readonly scripts: Scripts;
   readonly cursors: Cursors;
   readonly allowsNonAtomic: boolean;
@@ -28,13 +30,17 @@ export class Session {
   readonly id: number;
   readonly transaction = new Transaction();
   protocol: Protocol = 2;
-  name: Buffer | undefined;
+  name: string | undefined;
   /** A SELECT was refused. Some clients go on after that, and would mix their keys with those of database 0. */
   hasWrongDatabase = false;
+  hasGivenWrongPassword = false;
   hasQuit = false;
   #lease: Lease;
 
-  constructor(readonly shared: Shared) {
+  constructor(
+    readonly shared: Shared,
+    readonly address: string,
+  ) {
     this.id = shared.figures().connectionsEver;
     this.#lease = shared.stores.own;
   }

@@ -1,8 +1,9 @@
-import { compareVersions } from '@kv/client';
+import { compareVersions, type Version } from '@kv/client';
 
 import { keyOf, type Words } from '../commands/arguments.js';
 import { answer, type Entry, hints, isOneKey, type Plan } from '../commands/step.js';
 import { joinPlans } from '../commands/join-plans.js';
+import { pipelinedKeysMax } from '../limits.js';
 import { CommandError, replyTo } from '../resp/errors.js';
 import { nullArray, ok } from '../resp/reply.js';
 import type { Turn } from '../store/job.js';
@@ -28,9 +29,9 @@ export function watch(words: Words, session: Session): Alone {
   if (transaction.isOpen) throw new CommandError('ERR WATCH inside MULTI is not allowed');
   return async (turn) => {
     try {
-      const keys = words.slice(1).map((word) => Buffer.from(keyOf(word)));
-      const entries = await read(keys, session, turn);
-      keys.forEach((key, index) => transaction.watch({ key, version: entries[index]?.version }));
+      const keys = words.slice(1).map(keyOf);
+      const versions = await versionsOf(keys, session, turn);
+      keys.forEach((key, index) => transaction.watch({ key, version: versions[index] }));
       return answer(ok);
     } catch (error) {
       // A client that pipelines has sent its EXEC already, and counts on the watch.
@@ -57,18 +58,18 @@ export function exec(_: Words, session: Session): Action {
   if (plan.steps.length === 1 && isOneKey(keys)) return guarded(plan, watched[0]!);
   // With several keys a change between this look and the writes goes unnoticed.
   return async (turn) => {
-    const entries = await read(keys.slice(plan.steps.length), session, turn);
-    return watched.every((each, index) => isUnchanged(each, entries[index])) ? plan : answer(nullArray);
+    const versions = await versionsOf(keys.slice(plan.steps.length), session, turn);
+    return watched.every(({ version }, index) => isSame(version, versions[index])) ? plan : answer(nullArray);
   };
 }
 
-/** A command with wrong arguments gets its error, and the others run, as in Redis. One over several keys ends the whole transaction. */
+/** A command with wrong arguments gets its error, and the others run, as in Redis. One over several keys, or one to try again, ends the whole transaction. */
 function planOrError(command: () => Plan): Plan {
   try {
     return command();
   } catch (error) {
     const reply = replyTo(error);
-    if (reply.error.startsWith('CROSSSLOT ')) throw error;
+    if (/^(CROSSSLOT|TRYAGAIN) /.test(reply.error)) throw error;
     return answer(reply);
   }
 }
@@ -91,11 +92,26 @@ function guarded({ steps, combine }: Plan, watched: Watched): Plan {
 
 /** An entry without a version has just been written by another command of the same batch. */
 function isUnchanged({ version }: Watched, entry: Entry | undefined): boolean {
-  if (version === undefined || entry === undefined) return version === entry;
-  return entry.version !== undefined && compareVersions(version, entry.version) === 0;
+  return entry === undefined
+    ? version === undefined
+    : version !== undefined && isSame(version, entry.version);
 }
 
-function read(keys: readonly Buffer[], session: Session, turn: Turn): Promise<(Entry | undefined)[]> {
-  const options = { timeoutMs: session.timeoutMsOf(turn) };
-  return Promise.all(keys.map((key) => session.store.client.getEntry(key, options)));
+function isSame(one: Version | undefined, other: Version | undefined): boolean {
+  return one === undefined || other === undefined ? one === other : compareVersions(one, other) === 0;
+}
+
+/** Reads some keys at a time and keeps no value, because thousands of values might not fit into memory. */
+async function versionsOf(
+  keys: readonly Buffer[],
+  session: Session,
+  turn: Turn,
+): Promise<(Version | undefined)[]> {
+  const versions = [];
+  for (let at = 0; at < keys.length; at += pipelinedKeysMax) {
+    const options = { timeoutMs: session.timeoutMsOf(turn) };
+    const read = async (key: Buffer) => (await session.store.client.getEntry(key, options))?.version;
+    versions.push(...(await Promise.all(keys.slice(at, at + pipelinedKeysMax).map(read))));
+  }
+  return versions;
 }

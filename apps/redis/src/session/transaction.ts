@@ -2,8 +2,9 @@ import type { Version } from '@kv/client';
 
 import type { Words } from '../commands/arguments.js';
 import { nameOf, type Plan } from '../commands/step.js';
-import { commandBytesMax, queuedCommandsMax } from '../limits.js';
+import { commandBytesMax, queuedCommandsMax, wordOverheadBytes } from '../limits.js';
 import { CommandError } from '../resp/errors.js';
+import { bulk } from '../resp/reply.js';
 
 /** A key as WATCH has read it. Without a version it was absent. */
 export interface Watched {
@@ -21,13 +22,13 @@ export interface Queued {
   readonly hasLostWatch: boolean;
 }
 
-/** The objects of a word weigh more than a short word does. */
-const bytesPerWord = 128;
-
-/** What a connection has collected by WATCH and after MULTI. */
+/**
+ * What a connection has collected by WATCH and after MULTI. Words and keys are kept as latin1 strings, because a word is a view that would
+ * keep all the input in memory that came with it.
+ */
 export class Transaction {
   #commands: (() => Plan)[] | undefined;
-  #watched = new Map<string, Watched>();
+  #watched = new Map<string, Version | undefined>();
   #isSpoilt = false;
   #hasLostWatch = false;
   #bytes = 0;
@@ -45,16 +46,17 @@ export class Transaction {
   }
 
   /** @throws CommandError */
-  queue(words: Words, plan: () => Plan): void {
+  queue(words: Words, plan: (words: Words) => Plan): void {
     if (this.#isSpoilt) return;
-    const bytes = words.reduce((sum, word) => sum + word.length + bytesPerWord, this.#bytes);
+    const bytes = words.reduce((sum, word) => sum + word.length + wordOverheadBytes, this.#bytes);
     if (this.#commands!.length >= queuedCommandsMax || bytes > commandBytesMax) {
       this.spoil();
       throw new CommandError(
         `ERR a transaction may have ${queuedCommandsMax} commands and ${commandBytesMax} bytes`,
       );
     }
-    this.#commands!.push(plan);
+    const texts = words.map(nameOf);
+    this.#commands!.push(() => plan(texts.map(bulk)));
     this.#bytes = bytes;
   }
 
@@ -73,8 +75,8 @@ export class Transaction {
     if (this.#watched.has(name)) return;
     if (this.#watched.size >= queuedCommandsMax)
       throw new CommandError(`ERR ${queuedCommandsMax} keys are watched already`);
-    this.#watched.set(name, watched);
-    this.#bytes += 2 * (name.length + bytesPerWord);
+    this.#watched.set(name, watched.version);
+    this.#bytes += name.length + 2 * wordOverheadBytes;
   }
 
   loseWatch(): void {
@@ -85,7 +87,7 @@ export class Transaction {
   take(): Queued {
     const queued = {
       commands: this.#commands ?? [],
-      watched: [...this.#watched.values()],
+      watched: [...this.#watched].map(([name, version]) => ({ key: bulk(name), version })),
       isSpoilt: this.#isSpoilt,
       hasLostWatch: this.#hasLostWatch,
     };

@@ -41,7 +41,7 @@ export class Batch {
     // A SET whose expiry has passed is a delete.
     if (draft.entry === undefined) return this.#compareAndSet();
     await this.#client.put(this.#key, draft.entry.value, {
-      ttlMs: ttlMsOf(draft.entry, draft.nowMs),
+      expiresAtMs: draft.entry.expiresAtMs,
       consistency: 'linearizable',
       previous: false,
       timeoutMs: this.#timeoutMs(),
@@ -88,7 +88,7 @@ export class Batch {
     return this.#client.getEntry(this.#key, { timeoutMs: this.#timeoutMs() });
   }
 
-  #replace(stored: Entry | undefined, { entry, nowMs }: Draft): Promise<ConditionalResult<Uint8Array>> {
+  #replace(stored: Entry | undefined, { entry }: Draft): Promise<ConditionalResult<Uint8Array>> {
     const timeoutMs = this.#timeoutMs();
     const ifVersion = stored?.version;
     if (entry === undefined) {
@@ -102,11 +102,11 @@ export class Batch {
         timeoutMs,
       });
     }
-    const ttlMs = ttlMsOf(entry, nowMs);
+    const { expiresAtMs } = entry;
     const options =
       ifVersion === undefined
-        ? { ifAbsent: true, ttlMs, previous: false, timeoutMs }
-        : { ifVersion, ttlMs, previous: false, timeoutMs };
+        ? { ifAbsent: true, expiresAtMs, previous: false, timeoutMs }
+        : { ifVersion, expiresAtMs, previous: false, timeoutMs };
     return this.#client.put(this.#key, entry.value, options);
   }
 
@@ -130,9 +130,4 @@ function totalOf(jobs: readonly Job[]): bigint | undefined {
     total += step.hint.by;
   }
   return isInt64(total) ? total : undefined;
-}
-
-/** To the client, 0 means for ever. */
-function ttlMsOf({ expiresAtMs }: Entry, nowMs: number): number {
-  return expiresAtMs === undefined ? 0 : Math.max(1, expiresAtMs - nowMs);
 }

@@ -14,7 +14,7 @@ export interface Turn {
 }
 
 export interface Sleeper {
-  start(): void;
+  wake(): void;
 }
 
 /** A step that waits for its key. Exactly one of `succeed` and `fail` is called. */

@@ -8,6 +8,7 @@ import { isOverdue, type Job } from './job.js';
 export interface KeyQueuePorts extends Pick<GatewayPorts, 'clock' | 'report'> {
   readonly client: Client;
   readonly onEmpty: (name: string) => void;
+  readonly onFailure: (error: KvError) => void;
 }
 
 /**
@@ -35,6 +36,14 @@ export class KeyQueue {
   /** Runs what can run, and answers the jobs that have no time left for it. */
   start(): void {
     if (!this.#isRunning) void this.#run();
+  }
+
+  /** Starts later, since a job that ends wakes the next one, and a long chain of overdue jobs would overflow the stack. */
+  wake(): void {
+    queueMicrotask(() => {
+      // A queue that has become empty may have been replaced by another one for its key.
+      if (this.#waiting.length > 0) this.start();
+    });
   }
 
   failOverdue(monotonicMs: number): void {
@@ -93,6 +102,7 @@ export class KeyQueue {
   #fail(jobs: readonly Job[], cause: unknown): void {
     if (!isKvError(cause)) this.#ports.report(cause);
     const error = isKvError(cause) ? cause : defect;
+    this.#ports.onFailure(error);
     if (jobs.length > 1 && error.outcome !== 'unknown' && !isPassing(error)) {
       this.#aloneCount = jobs.length;
       this.#putBack(jobs);

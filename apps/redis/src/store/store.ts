@@ -1,7 +1,8 @@
-import { isKvError } from '@kv/client';
+import { isKvError, type KvError } from '@kv/client';
 
 import { nameOf } from '../commands/step.js';
-import type { Client, GatewayPorts } from '../ports.js';
+import { checkIntervalMs, checkTimeoutMs, outageMs } from '../limits.js';
+import type { Client, Clock, GatewayPorts } from '../ports.js';
 import { isPassing } from './failures.js';
 import type { Job } from './job.js';
 import { KeyQueue, type KeyQueuePorts } from './key-queue.js';
@@ -9,18 +10,44 @@ import { KeyQueue, type KeyQueuePorts } from './key-queue.js';
 /** The cluster as one user sees it. All connections with the same token share it. */
 export class Store {
   readonly client: Client;
+  readonly #clock: Clock;
   readonly #queues = new Map<string, KeyQueue>();
   readonly #queuePorts: KeyQueuePorts;
   #isAccepted = false;
+  /** Why the last check failed. */
+  #failure: KvError | undefined;
+  #checkedAtMs = -Infinity;
+  #answeredAtMs = -Infinity;
+  #check: Promise<void> | undefined;
 
   constructor(client: Client, { clock, report }: GatewayPorts) {
     this.client = client;
-    this.#queuePorts = { client, clock, report, onEmpty: (name) => this.#queues.delete(name) };
+    this.#clock = clock;
+    this.#queuePorts = {
+      client,
+      clock,
+      report,
+      onEmpty: (name) => this.#queues.delete(name),
+      onFailure: (error) => {
+        if (error.code === 'unauthenticated') this.#note(error);
+      },
+    };
   }
 
-  /** The cluster took its credentials when it was last asked. */
+  /** The cluster took its credentials when it last answered. */
   get isAccepted(): boolean {
     return this.#isAccepted;
+  }
+
+  /** Why no node answers; undefined while one does. A node that refuses the credentials has answered. */
+  get outage(): KvError | undefined {
+    if (this.#failure === undefined || this.#isRefused) return undefined;
+    return this.#clock.monotonicMs() - this.#answeredAtMs > outageMs ? this.#failure : undefined;
+  }
+
+  /** `outage` says nothing until `check` has been called. */
+  get needsCheck(): boolean {
+    return this.#checkedAtMs === -Infinity || (this.#isRefused && this.#isCheckDue);
   }
 
   /**
@@ -31,11 +58,19 @@ export class Store {
   async authenticate(timeoutMs: number): Promise<void> {
     try {
       await this.client.ready({ timeoutMs });
-      this.#isAccepted = true;
+      this.#note(undefined);
     } catch (error) {
-      this.#isAccepted &&= isKvError(error) && isPassing(error);
+      if (!isKvError(error)) throw error;
+      this.#note(error);
       if (!this.#isAccepted) throw error;
     }
+  }
+
+  /** Brings `isAccepted` and `outage` up to date. */
+  check(): Promise<void> {
+    return (this.#check ??= this.authenticate(checkTimeoutMs)
+      .catch(() => undefined)
+      .finally(() => (this.#check = undefined)));
   }
 
   submit(job: Job): void {
@@ -45,11 +80,28 @@ export class Store {
     queue.add(job);
   }
 
-  /** A queue notices by itself only between two batches. */
-  failOverdue(monotonicMs: number): void {
+  sweep(monotonicMs: number): void {
+    // Refused credentials are checked only on demand, since nodes count each refusal for their operators.
+    if (this.#isCheckDue && !this.#isRefused) void this.check();
+    // A queue notices overdue jobs by itself only between two batches.
     for (const queue of this.#queues.values()) {
       queue.failOverdue(monotonicMs);
       queue.start();
     }
+  }
+
+  get #isRefused(): boolean {
+    return this.#failure?.code === 'unauthenticated';
+  }
+
+  get #isCheckDue(): boolean {
+    return this.#clock.monotonicMs() - this.#checkedAtMs >= checkIntervalMs;
+  }
+
+  #note(failure: KvError | undefined): void {
+    this.#failure = failure;
+    this.#isAccepted = failure === undefined || (this.#isAccepted && isPassing(failure));
+    this.#checkedAtMs = this.#clock.monotonicMs();
+    if (failure === undefined || this.#isRefused) this.#answeredAtMs = this.#checkedAtMs;
   }
 }

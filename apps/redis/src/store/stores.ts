@@ -1,8 +1,10 @@
-import type { SecurityOptions } from '@kv/client';
+import { isKvError, type SecurityOptions } from '@kv/client';
 
 import { idleTokenMs, tokensMax } from '../limits.js';
 import type { GatewayPorts } from '../ports.js';
 import { CommandError } from '../resp/errors.js';
+import { timeoutMsUntil } from './job.js';
+import { type Login, LoginQueue } from './login-queue.js';
 import { Store } from './store.js';
 
 /** A connection's use of a store. */
@@ -17,10 +19,15 @@ interface Pooled {
   idleSinceMs: number;
 }
 
-/** The gateway's own store, and one for each token that connections have given in AUTH. */
+/** Undefined stands for no token at all. */
+type Token = string | undefined;
+
+/** The gateway's own store, and one for each token that the cluster has accepted in AUTH. A wrong password never takes a place here. */
 export class Stores {
   readonly own: Lease;
-  readonly #byToken = new Map<string, Pooled>();
+  readonly #byToken = new Map<Token, Pooled>();
+  readonly #firstLogins = new Map<Token, Promise<Lease>>();
+  readonly #logins: LoginQueue;
   readonly #security: SecurityOptions;
   readonly #ports: GatewayPorts;
 
@@ -28,29 +35,30 @@ export class Stores {
   constructor(security: SecurityOptions, ports: GatewayPorts) {
     this.#security = security;
     this.#ports = ports;
+    this.#logins = new LoginQueue(ports.clock);
     this.own = { store: new Store(ports.connect(security), ports), release: () => undefined };
+    void this.own.store.check();
   }
 
-  /** @throws CommandError; KvError `invalid-argument` for what cannot be a token */
-  lease(token: string): Lease {
-    const pooled = this.#byToken.get(token) ?? this.#open(token);
-    pooled.leases += 1;
-    return {
-      store: pooled.store,
-      release: () => {
-        pooled.leases -= 1;
-        pooled.idleSinceMs = this.#ports.clock.monotonicMs();
-        // Wrong passwords must not take the places of right ones.
-        if (pooled.leases === 0 && !pooled.store.isAccepted) this.#close(token, pooled);
-      },
-    };
+  /** @throws CommandError, KvError */
+  async logIn(password: string, login: Login): Promise<Lease> {
+    try {
+      return await this.#leaseChecked(password, login);
+    } catch (error) {
+      if (!(error instanceof UnusableToken)) throw isRefusal(error) ? wrongPassword() : error;
+      // A cluster without users takes every password, so there the connection needs no token.
+      return this.#leaseChecked(undefined, login).catch((cause: unknown) => {
+        throw isRefusal(cause) ? error : cause;
+      });
+    }
   }
 
   sweep(monotonicMs: number): void {
-    this.own.store.failOverdue(monotonicMs);
-    for (const [token, pooled] of this.#byToken) {
-      pooled.store.failOverdue(monotonicMs);
-      if (pooled.leases === 0 && monotonicMs - pooled.idleSinceMs > idleTokenMs) this.#close(token, pooled);
+    this.#logins.failOverdue(monotonicMs);
+    this.own.store.sweep(monotonicMs);
+    for (const [token, { store, leases, idleSinceMs }] of this.#byToken) {
+      if (leases === 0 && (!store.isAccepted || monotonicMs - idleSinceMs > idleTokenMs)) this.#close(token);
+      else store.sweep(monotonicMs);
     }
   }
 
@@ -58,21 +66,83 @@ export class Stores {
     await Promise.all([this.own, ...this.#byToken.values()].map(({ store }) => store.client.close()));
   }
 
-  #open(token: string): Pooled {
-    if (this.#byToken.size >= tokensMax) {
-      const idle = [...this.#byToken].find(([, { leases }]) => leases === 0);
-      if (idle === undefined)
-        throw new CommandError(`TRYAGAIN ${tokensMax} different tokens are in use already`);
-      this.#close(...idle);
+  async #leaseChecked(token: Token, login: Login): Promise<Lease> {
+    // An application opens many connections with one token at once. They share the client that the first one makes.
+    if (this.#firstLogins.has(token)) await this.#firstLogins.get(token)!.catch(() => undefined);
+    const pooled = this.#byToken.get(token);
+    if (pooled === undefined) {
+      const opened = this.#logins.run(login, () => this.#open(token, login));
+      this.#firstLogins.set(token, opened);
+      return opened.finally(() => this.#firstLogins.delete(token));
     }
-    const store = new Store(this.#ports.connect({ ...this.#security, token }), this.#ports);
-    const pooled = { store, leases: 0, idleSinceMs: 0 };
-    this.#byToken.set(token, pooled);
-    return pooled;
+    const lease = this.#lease(pooled);
+    await pooled.store.authenticate(this.#timeoutMsOf(login)).catch((error: unknown) => {
+      lease.release();
+      throw error;
+    });
+    return lease;
   }
 
-  #close(token: string, { store }: Pooled): void {
-    this.#byToken.delete(token);
-    void store.client.close();
+  async #open(token: Token, login: Login): Promise<Lease> {
+    const store = this.#storeOf(token);
+    try {
+      await store.authenticate(this.#timeoutMsOf(login));
+      if (!this.#byToken.has(token)) {
+        if (token !== undefined) this.#makeRoom();
+        this.#byToken.set(token, { store, leases: 0, idleSinceMs: 0 });
+      }
+      return this.#lease(this.#byToken.get(token)!);
+    } finally {
+      if (this.#byToken.get(token)?.store !== store) void store.client.close();
+    }
   }
+
+  #storeOf(token: Token): Store {
+    try {
+      return new Store(this.#ports.connect({ ...this.#security, token }), this.#ports);
+    } catch (error) {
+      throw isKvError(error) && error.code === 'invalid-argument'
+        ? new UnusableToken(wrongPassword().message)
+        : error;
+    }
+  }
+
+  #makeRoom(): void {
+    if (this.#byToken.size < tokensMax) return;
+    const idle = [...this.#byToken].find(([, { leases }]) => leases === 0);
+    if (idle === undefined)
+      throw new UnusableToken(`TRYAGAIN ${tokensMax} different tokens are in use already`);
+    this.#close(idle[0]);
+  }
+
+  #lease(pooled: Pooled): Lease {
+    pooled.leases += 1;
+    return {
+      store: pooled.store,
+      release: () => {
+        pooled.leases -= 1;
+        pooled.idleSinceMs = this.#ports.clock.monotonicMs();
+      },
+    };
+  }
+
+  #close(token: Token): void {
+    void this.#byToken.get(token)!.store.client.close();
+    this.#byToken.delete(token);
+  }
+
+  #timeoutMsOf({ turn }: Login): number {
+    return timeoutMsUntil(turn.deadlineMs, this.#ports.clock.monotonicMs());
+  }
+}
+
+/** A password that the gateway cannot pass on: it has not the form of a token, or there is no room for another client. */
+class UnusableToken extends CommandError {}
+
+function wrongPassword(): CommandError {
+  return new CommandError("WRONGPASS the password must be the token of one of the cluster's users");
+}
+
+function isRefusal(error: unknown): boolean {
+  return isKvError(error) && error.code === 'unauthenticated';
 }

@@ -1,0 +1,34 @@
+import { scriptRepliesPerTurnBytes, scriptsPerTurnMs } from './limits.js';
+import type { Clock } from './ports.js';
+import { BusyError } from './resp/errors.js';
+
+/**
+ * Keeps costly work, such as compiling and running scripts or matching patterns, from blocking the event loop. The time runs from the first
+ * such work in a turn of the loop, so everything that the gateway does after it counts too.
+ */
+export class TurnBudget {
+  readonly #clock: Clock;
+  #beganAtMs: number | undefined;
+  #replyBytes = 0;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Call it before each piece of costly work. @throws BusyError if this turn has no room for more */
+  check(): void {
+    const nowMs = this.#clock.monotonicMs();
+    if (this.#beganAtMs === undefined) {
+      this.#beganAtMs = nowMs;
+      this.#replyBytes = 0;
+      setImmediate(() => (this.#beganAtMs = undefined));
+    }
+    if (nowMs - this.#beganAtMs > scriptsPerTurnMs || this.#replyBytes > scriptRepliesPerTurnBytes)
+      throw new BusyError();
+  }
+
+  /** Counts the reply of a script. No connection accounts for its memory until the whole transaction is done. */
+  countReply(bytes: number): void {
+    this.#replyBytes += bytes;
+  }
+}

@@ -1,0 +1,30 @@
+import { expect, test } from '@jest/globals';
+
+import { expiryMsMax } from '../src/limits.js';
+import { createStage } from './stage.js';
+
+const stage = createStage();
+
+test('a date reaches the client as a date, which no wait can move', async () => {
+  const scene = await stage.scene();
+  const date = Date.now() + 600_000;
+
+  await (
+    await scene.connect()
+  ).pipeline(`SET a 1 PXAT ${date}`, `SET b 1 NX PXAT ${date}`, `PEXPIREAT b ${date + 1000}`);
+
+  const puts = scene.calls.filter(({ method }) => method === 'put');
+  expect(puts.map(({ options }) => options['expiresAtMs'])).toEqual([date, date, date + 1000]);
+});
+
+test.each([
+  ['SET k 1 EX 9999999999', expiryMsMax],
+  ['SET k 1 EXAT 253402300799', expiryMsMax],
+  [`PEXPIRE k ${Number.MAX_SAFE_INTEGER}`, expiryMsMax],
+  ['GETEX k PXAT 9223372036854775807', expiryMsMax],
+  [`PEXPIREAT k ${Date.now() + expiryMsMax - 1e9}`, expiryMsMax - 1e9],
+])('a very late expiry %# is taken, and cut to the limit', async (command, ttlMs) => {
+  const replies = await (await (await stage.scene()).connect()).pipeline('SET k 1', command, 'PTTL k');
+
+  expect(Number(replies[2]!.slice(1)) / ttlMs).toBeCloseTo(1, 6);
+});
