@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
 import type { Timestamp } from '@kv/hlc';
+import { backlogBytesMax } from '@kv/watch';
 
 import type { Watch, WatchEvent } from '../src/index.js';
 import { listingSilenceMsMax, markSilenceMsMax } from '../src/limits.js';
@@ -96,9 +97,12 @@ describe('a watch', () => {
     const call = await nextCall();
     await call.mark();
     await first;
+    await call.send({ a: [Buffer.alloc(backlogBytesMax), 1] });
+    // The backlog is full, so the node cannot send its marks.
     await pass(10 * markSilenceMsMax);
-    await call.send({ a: ['v', 1] });
-    expect((await watch.next()).value).toMatchObject({ type: 'put' });
+    const { take } = read(watch);
+    await pass(0);
+    expect(take()).toEqual(['put a']);
   });
 
   it('pauses longer after each call that fails soon, also if it was synced', async () => {
@@ -132,6 +136,62 @@ describe('a watch', () => {
       { type: 'put', key: 'bad', value: undefined, error: { code: 'invalid-argument' } },
       { type: 'put', key: 'good', value: 2 },
     ]);
+  });
+});
+
+describe('a slow reader', () => {
+  /** Its watch is synced, and it has taken the key `old`. */
+  async function busy() {
+    const stage = watchingClient();
+    const watch = stage.client.watch({ prefix: '' });
+    const first = Promise.all([watch.next(), watch.next()]);
+    const call = await stage.nextCall();
+    await call.send({ old: ['v', 1] }, { syncedAtMs: 1 });
+    await first;
+    const next = async () => (await stage.cluster.settle(watch.next())).value;
+    return { ...stage, watch, call, next };
+  }
+
+  it('gets the last state of each key and the last mark, and nothing of a key that came and went', async () => {
+    const { watch, call, pass } = await busy();
+    for (let state = 2; state <= 30; state += 1) {
+      await call.send({ a: [String(state), state], [`brief${state}`]: ['v', state], old: ['w', state] });
+      await call.send({}, { gone: [Buffer.from(`brief${state}`), Buffer.from('old')], syncedAtMs: state });
+    }
+    const { events } = read(watch);
+    await pass(0);
+    expect(events).toMatchObject([
+      { type: 'put', key: 'a', value: '30' },
+      { type: 'gone', key: 'old' },
+      { type: 'synced', atMs: 30 },
+    ]);
+  });
+
+  it('gets the state that a key has when its turn comes, and a mark although keys keep changing', async () => {
+    const { call, next } = await busy();
+    const told = [];
+    for (let state = 2; state <= 4; state += 1) {
+      await call.send({ a: [String(state), state], b: [String(state), state] }, { syncedAtMs: state });
+      told.push(await next());
+    }
+    expect(told).toMatchObject([{ key: 'a', value: '2' }, { key: 'b', value: '3' }, { atMs: 2 }]);
+  });
+
+  it('makes the client stop receiving when its backlog is full', async () => {
+    const { call, next } = await busy();
+    await call.send({ large: [Buffer.alloc(backlogBytesMax), 2] });
+    await call.send({ large: ['small', 3] });
+    expect(await next()).toMatchObject({ key: 'large', version: { timestamp: 2 } });
+    expect(await next()).toMatchObject({ key: 'large', value: 'small' });
+  });
+
+  it('hears of a gap at once, and the next listing brings what it had not taken', async () => {
+    const { watch, call, nextCall } = await busy();
+    await call.send({ a: ['v', 2] }, { gone: [Buffer.from('old')] });
+    await call.fail();
+    const { take } = read(watch);
+    await (await nextCall()).send({ a: ['v', 2] }, { syncedAtMs: 2 });
+    expect(take()).toEqual(['stale', 'put a', 'gone old', 'synced']);
   });
 });
 
@@ -304,17 +364,42 @@ describe('a mirror', () => {
     const { mirror, call, told } = await mirrored({ bytesMax: 1_400 });
     for (const timestamp of [2, 3, 4]) await call.send({ 'a/1': [`"${'x'.repeat(400)}"`, timestamp] });
     expect(mirror.isStale).toBe(false);
-    await call.send({ 'a/3': ['3', 5] });
+    await call.send({ 'a/3': ['3', 5] }, { syncedAtMs: 11 });
+    await call.mark(12);
     expect(() => mirror.get('a/1')).toThrow(/more than 1400 bytes: raise bytesMax/);
     expect([told.at(-1), call.signal.aborted]).toEqual(['stale true', true]);
   });
 
-  it('is refused if its first listing is too large', async () => {
+  it('that is full goes on when new keys arrive before the deletes that made room for them', async () => {
+    const { mirror, call } = await mirrored({ bytesMax: 800 });
+    for (const key of [3, 4, 5]) {
+      await call.send({ [`a/${key}`]: ['1', key] }, { syncedAtMs: 10 + key });
+      await call.send({}, { gone: [Buffer.from(`a/${key - 2}`)] });
+    }
+    expect([...mirror.keys()]).toEqual(['a/4', 'a/5']);
+  });
+
+  it('that is full catches up after gaps in which all its keys were replaced', async () => {
+    const { mirror, call, nextCall } = await mirrored({ bytesMax: 800 });
+    await call.fail();
+    const interrupted = await nextCall();
+    await interrupted.send({ 'a/3': ['3', 2], 'a/4': ['4', 2] });
+    await interrupted.fail();
+    await (await nextCall()).send({ 'a/5': ['5', 3], 'a/6': ['6', 3] }, { syncedAtMs: 20 });
+    expect([mirror.isStale, [...mirror.keys()]]).toEqual([false, ['a/5', 'a/6']]);
+  });
+
+  it.each([
+    [100, []],
+    [300, [1, 2]],
+  ])('is refused if its first listing is larger than %d bytes', async (bytesMax, marks) => {
     const { client, nextCall } = watchingClient();
-    const refusal = expect(client.mirror({ prefix: '', bytesMax: 100 })).rejects.toMatchObject({
+    const refusal = expect(client.mirror({ prefix: '', bytesMax })).rejects.toMatchObject({
       code: 'memory-full',
     });
-    await (await nextCall()).send({ a: ['v', 1] });
+    const call = await nextCall();
+    await call.send({ a: ['v', 1] });
+    for (const atMs of marks) await call.mark(atMs);
     await refusal;
   });
 

@@ -1,3 +1,4 @@
+export { Backlog } from './backlog.js';
 export type {
   GoneEvent,
   PutEvent,
@@ -8,6 +9,7 @@ export type {
   WatchEvent,
 } from './events.js';
 export { type KeyName, keyNamed, nameOf } from './key-name.js';
+export { backlogBytesMax } from './limits.js';
 export { type KeySelector, SelectorIndex, selectorName } from './selector-index.js';
 export { decodedEvent, type EventDecoders, type Watch, watchOf } from './watch.js';
 export {

@@ -19,7 +19,7 @@ export interface EventDecoders<K, V> {
  * @param open gives the events, some at a time. When its signal aborts it frees what it holds, even while nobody reads, and throws.
  */
 export function watchOf<K, V>(
-  open: (signal: AbortSignal) => AsyncIterable<readonly StoredEvent[]>,
+  open: (signal: AbortSignal) => AsyncIterable<Iterable<StoredEvent>>,
   decoders: EventDecoders<K, V>,
   signal: AbortSignal | undefined,
 ): Watch<K, V> {

@@ -38,6 +38,10 @@ export class WatchedCopy {
     for (const [key, version] of known) this.#remember(nameOf(key), version);
   }
 
+  has(name: KeyName): boolean {
+    return this.#known.has(name);
+  }
+
   /** The pages that follow name every key that has an entry, before their first mark. */
   beginListing(): void {
     this.#listing += 1;

@@ -52,14 +52,17 @@ export class EncodedWatches<K extends AnyEncoding, V extends AnyEncoding> {
       options,
       mirrorOptionNames,
     );
-    const watched = { selector: checkedSelector(options, this.#encoders), known: [] };
+    const selector = checkedSelector(options, this.#encoders);
+    checkedWhole(bytesMax, { name: 'bytesMax', min: 1, max: Number.MAX_SAFE_INTEGER });
+    // A listing is taken whole, or the keys of interrupted listings would pile up in the mirror.
+    const watched = { selector, known: [], listingBytesMax: bytesMax };
     const areKeysText = this.#areKeysText;
     // Text is filed under itself, so that a look-up encodes nothing.
     const nameOfStored = areKeysText ? (key: Uint8Array) => asBuffer(key).toString() : nameOf;
     return openMirror(
       (signal) => this.#watches.follow(watched, signal),
       {
-        bytesMax: checkedWhole(bytesMax, { name: 'bytesMax', min: 1, max: Number.MAX_SAFE_INTEGER }),
+        bytesMax,
         timeoutMs: checkedTimeoutMs(timeoutMs),
         signal: checkedSignal(options.signal),
         decoders: this.#decoders,

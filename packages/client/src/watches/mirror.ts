@@ -47,7 +47,7 @@ export interface CheckedMirror<Key, K, V> {
   readonly nameOfStored: (key: Uint8Array) => string;
 }
 
-type Follow = (signal: AbortSignal) => AsyncIterable<readonly StoredEvent[]>;
+type Follow = (signal: AbortSignal) => AsyncIterable<Iterable<StoredEvent>>;
 
 interface Held<K, V> extends ValueEntry<V> {
   readonly key: K;
@@ -95,6 +95,8 @@ class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
   readonly #end = new AbortController();
   #hasEnded = false;
   #bytes = 0;
+  /** The copy has been larger than `bytesMax` ever since the last mark. */
+  #wasTooLargeAtMark = false;
   #isStale = true;
   #syncedAtMs = 0;
 
@@ -197,6 +199,11 @@ class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
         const bytes = stored.key.length + stored.value.length + mirrorEntryOverheadBytes;
         this.#replace(name, { key, value, version, expiresAtMs, bytes });
       } else this.#replace(name, undefined);
+    } else if (stored.type === 'synced' && this.#bytes > this.#options.bytesMax) {
+      // A mark may follow a put that is newer than the mark, without the delete that made room for it. The next mark has both.
+      if (this.#wasTooLargeAtMark) throw this.#outgrown();
+      this.#wasTooLargeAtMark = true;
+      return;
     } else {
       const wasStale = this.#isStale;
       this.#isStale = stored.type === 'stale';
@@ -209,15 +216,16 @@ class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
   #replace(name: string, next: Held<K, V> | undefined): void {
     const { bytesMax } = this.#options;
     this.#bytes += (next?.bytes ?? 0) - (this.#held.get(name)?.bytes ?? 0);
-    if (this.#bytes > bytesMax) {
-      const advice = 'raise bytesMax, or mirror a longer prefix';
-      throw new KvError(
-        'memory-full',
-        `the mirrored keys and values take more than ${bytesMax} bytes: ${advice}`,
-      );
-    }
+    // Keys have no order, so a mirror that catches up may hold all new keys before it hears that the old ones are gone.
+    if (this.#bytes > 2 * bytesMax) throw this.#outgrown();
+    if (this.#bytes <= bytesMax) this.#wasTooLargeAtMark = false;
     if (next === undefined) this.#held.delete(name);
     else this.#held.set(name, next);
+  }
+
+  #outgrown(): KvError {
+    const problem = `the mirrored keys and values take more than ${this.#options.bytesMax} bytes`;
+    return new KvError('memory-full', `${problem}: raise bytesMax, or mirror a longer prefix`);
   }
 
   /** What a listener throws becomes an unhandled rejection, and disturbs neither the mirror nor other listeners. */

@@ -11,12 +11,15 @@ import type { SystemPorts } from '../ports.js';
 import type { Attempts } from '../retries/attempts.js';
 import { backoffMs } from '../retries/backoff.js';
 import { closedError, failedAt } from '../retries/failure.js';
+import { ReadAhead, type ReadAheadOptions } from './read-ahead.js';
 import { WatchCall } from './watch-call.js';
 
 export interface ResumingWatchesPorts extends SystemPorts {
   readonly attempts: Pick<Attempts, 'begin'>;
   readonly endpoints: Pick<EndpointPool, 'blame'>;
 }
+
+type Followed = Pick<CheckedWatch, 'selector' | 'known'> & Partial<Pick<ReadAheadOptions, 'listingBytesMax'>>;
 
 export class ResumingWatches {
   readonly #ports: ResumingWatchesPorts;
@@ -30,9 +33,9 @@ export class ResumingWatches {
 
   /** The events, some at a time. It throws the signal's reason, or a KvError that no further call would mend. */
   async *follow(
-    { selector, known }: Pick<CheckedWatch, 'selector' | 'known'>,
+    { selector, known, listingBytesMax = 0 }: Followed,
     signal: AbortSignal,
-  ): AsyncGenerator<readonly StoredEvent[], never> {
+  ): AsyncGenerator<Iterable<StoredEvent>, never> {
     if (this.#isClosed) throw closedError();
     signal.throwIfAborted();
     const end = new AbortController();
@@ -43,7 +46,8 @@ export class ResumingWatches {
     signal.addEventListener('abort', onAbort);
     this.#open.add(end);
     try {
-      return yield* new WatchLoop(requestOf(selector), end.signal, this.#ports).run(new WatchedCopy(known));
+      const loop = new WatchLoop(requestOf(selector), end.signal, this.#ports);
+      return yield* loop.run({ copy: new WatchedCopy(known), listingBytesMax });
     } finally {
       signal.removeEventListener('abort', onAbort);
       this.#open.delete(end);
@@ -75,9 +79,9 @@ class WatchLoop {
     signal.addEventListener('abort', () => this.#interrupt());
   }
 
-  async *run(copy: WatchedCopy): AsyncGenerator<readonly StoredEvent[], never> {
+  async *run(options: ReadAheadOptions): AsyncGenerator<Iterable<StoredEvent>, never> {
     for (;;) {
-      const error = yield* this.#call(copy);
+      const error = yield* this.#call(options);
       this.#signal.throwIfAborted();
       this.#refusals = this.#isRefusal(error.code) ? this.#refusals + 1 : 0;
       if (finalCodes.has(error.code) || this.#refusals === fewAttempts) throw error;
@@ -91,7 +95,7 @@ class WatchLoop {
   }
 
   /** @returns why it has ended */
-  async *#call(copy: WatchedCopy): AsyncGenerator<readonly StoredEvent[], KvError> {
+  async *#call(options: ReadAheadOptions): AsyncGenerator<Iterable<StoredEvent>, KvError> {
     let call: WatchCall;
     try {
       call = await this.#accepted();
@@ -100,20 +104,14 @@ class WatchLoop {
     }
     this.#wasAccepted = true;
     this.#refusals = 0;
-    copy.beginListing();
+    options.copy.beginListing();
+    const readAhead = new ReadAhead(call, options, this.#ports);
     try {
-      for (let marks = 0; ;) {
-        const page = await call.next();
-        if (page.syncedAtMs !== 0) {
-          marks += 1;
-          this.#isStale = false;
-          // Only a third mark shows a call that lasts. Calls that fail right after their listing must not list again at full speed.
-          if (marks === 3) this.#failures = 0;
-        }
-        const events = copy.eventsOf(page);
-        if (events.length > 0) yield events;
-      }
+      return yield* readAhead.events();
     } catch (error) {
+      if (readAhead.hasToldMark) this.#isStale = false;
+      // Only a third mark shows a call that lasts. Calls that fail right after their listing must not list again at full speed.
+      if (call.marksReceived >= 3) this.#failures = 0;
       if (!this.#signal.aborted) this.#ports.endpoints.blame(call.contact);
       return failedAt(call.contact, error);
     } finally {

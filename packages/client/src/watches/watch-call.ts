@@ -10,6 +10,7 @@ import type { TimePorts } from '../ports.js';
 /** One call of a watch at one node. It fails when the node says too little for too long (rule 44). */
 export class WatchCall {
   readonly contact: Contact;
+  marksReceived = 0;
   readonly #ports: TimePorts;
   readonly #end = new AbortController();
   readonly #answers: AsyncIterator<WatchResponse, unknown> | undefined;
@@ -22,6 +23,11 @@ export class WatchCall {
     this.contact = contact;
     this.#ports = ports;
     this.#answers = contact.connection.watch?.(request, { signal: this.#end.signal })[Symbol.asyncIterator]();
+  }
+
+  /** Aborts with the reason of `end`. */
+  get ended(): AbortSignal {
+    return this.#end.signal;
   }
 
   /** Resolves once the node has accepted the watch. */
@@ -40,12 +46,19 @@ export class WatchCall {
     const { clock, timers } = this.#ports;
     const beganAtMs = clock.monotonicMs();
     const leftMs = this.#waitedMs === undefined ? listingSilenceMsMax : markSilenceMsMax - this.#waitedMs;
-    const cancel = timers.after(Math.max(0, leftMs), () => {
-      this.end(new KvError('timeout', 'the node has stopped confirming that the watch is current'));
-    });
+    let isAnswered = false;
+    const giveUp = (): void => {
+      if (!isAnswered)
+        this.end(new KvError('timeout', 'the node has stopped confirming that the watch is current'));
+    };
+    // If this process was blocked, the answer may have arrived long ago, and is read in the next turn.
+    const cancel = timers.after(Math.max(0, leftMs), () => timers.nextTurn(giveUp));
     const { entries, gone, syncedAtMs } = await this.#answer().finally(cancel);
-    if (syncedAtMs !== 0) this.#waitedMs = 0;
-    else if (this.#waitedMs !== undefined) this.#waitedMs += clock.monotonicMs() - beganAtMs;
+    isAnswered = true;
+    if (syncedAtMs !== 0) {
+      this.marksReceived += 1;
+      this.#waitedMs = 0;
+    } else if (this.#waitedMs !== undefined) this.#waitedMs += clock.monotonicMs() - beganAtMs;
     return {
       entries: entries.map((entry) => ({ ...entry, version: versionOf(entry.version) })),
       gone,
