@@ -7,7 +7,7 @@ import { clientFailure } from './client-failure.js';
 import { Connection } from './connection.js';
 import { ReaderWindow } from './flow-control.js';
 import type { Network } from './network.js';
-import { type Method, watchPath } from './rpc.js';
+import type { Method } from './rpc.js';
 import { pathOf, serviceMethods } from './serve.js';
 import { sessionBatches, type Ways } from './session-batches.js';
 
@@ -94,7 +94,7 @@ function unaryCall({ connection, method, path, onRequest, onResponse }: Simulate
 function streamCall({ connection, method, path, onRequest }: SimulatedCall) {
   return async function* stream(request: unknown, options: CallOptions): AsyncGenerator<unknown, void> {
     onRequest?.(path, request);
-    const messages: unknown[] = [];
+    const messages: Uint8Array[] = [];
     let end: 'open' | 'ended' | KvError = 'open';
     let wake: () => void = () => undefined;
     const call = connection.call({
@@ -102,8 +102,7 @@ function streamCall({ connection, method, path, onRequest }: SimulatedCall) {
       request: method.requestType.encode(request).finish(),
       metadata: metadataOf(options),
       onReply: (response) => {
-        messages.push(method.responseType.decode(asBuffer(response)));
-        window?.holds(messages.length);
+        messages.push(response);
         wake();
       },
       onEnd: () => {
@@ -115,8 +114,7 @@ function streamCall({ connection, method, path, onRequest }: SimulatedCall) {
         wake();
       },
     });
-    // Only the readers of watches are slow here.
-    const window = path === watchPath ? new ReaderWindow((message) => call.tell(message)) : undefined;
+    const window = new ReaderWindow((message) => call.tell(message));
     const giveUp = (): void => {
       call.cancel();
       end = new KvError('timeout', 'the call was given up');
@@ -126,8 +124,11 @@ function streamCall({ connection, method, path, onRequest }: SimulatedCall) {
     else options.signal.addEventListener('abort', giveUp, { once: true });
     try {
       for (;;) {
-        while (messages.length > 0) yield messages.shift();
-        window?.holds(0);
+        while (messages.length > 0) {
+          const message = messages.shift()!;
+          window.read(message.length);
+          yield method.responseType.decode(asBuffer(message));
+        }
         const state = end as 'open' | 'ended' | KvError;
         if (state === 'ended') return;
         if (state !== 'open') throw state;

@@ -1,53 +1,57 @@
 /**
- * Flow control of a stream, so that a slow reader holds up its server as it does on a real wire. The reader says when it is behind, and
- * when it has caught up. It numbers these messages, because they may overtake each other: odd numbers close the window.
+ * The flow control of an HTTP/2 stream. The server sends until a window of bytes is unread, so a slow reader holds it up only after
+ * that. The reader reports the total that it has read, because its reports may overtake each other.
  */
 import { asBuffer } from './bytes.js';
 import type { IncomingCall } from './rpc.js';
 
-/** So many unread messages fill the window. Real ones hold more, and are filled by larger messages. */
-const unreadMax = 2;
+/** The client's `sessionWindowBytes`. */
+const windowBytes = 4 * 1024 * 1024;
 
 export class ReaderWindow {
   readonly #tell: (message: Uint8Array) => void;
-  #number = 0;
+  #readBytes = 0;
+  #toldBytes = 0;
 
   constructor(tell: (message: Uint8Array) => void) {
     this.#tell = tell;
   }
 
-  holds(unread: number): void {
-    if (closes(this.#number) ? unread > 0 : unread < unreadMax) return;
-    this.#number += 1;
-    const message = Buffer.alloc(4);
-    message.writeUInt32BE(this.#number);
+  /** Like nghttp2, it reports when half of the window has been read. */
+  read(bytes: number): void {
+    this.#readBytes += bytes;
+    if (this.#readBytes - this.#toldBytes < windowBytes / 2) return;
+    this.#toldBytes = this.#readBytes;
+    const message = Buffer.alloc(8);
+    message.writeDoubleBE(this.#readBytes);
     this.#tell(message);
   }
 }
 
 export class SenderWindow {
   readonly #signal: AbortSignal;
-  #number = 0;
+  #sentBytes = 0;
+  #readBytes = 0;
   #wake = (): void => undefined;
 
   constructor(call: IncomingCall) {
     this.#signal = call.signal;
     this.#signal.addEventListener('abort', () => this.#wake());
     call.onFurther((message) => {
-      this.#number = Math.max(this.#number, asBuffer(message).readUInt32BE());
+      this.#readBytes = Math.max(this.#readBytes, asBuffer(message).readDoubleBE());
       if (!this.isClosed) this.#wake();
     });
   }
 
   get isClosed(): boolean {
-    return closes(this.#number) && !this.#signal.aborted;
+    return this.#sentBytes - this.#readBytes >= windowBytes && !this.#signal.aborted;
+  }
+
+  sent(bytes: number): void {
+    this.#sentBytes += bytes;
   }
 
   opened(): Promise<void> {
     return new Promise((resolve) => (this.#wake = resolve));
   }
-}
-
-function closes(number: number): boolean {
-  return number % 2 === 1;
 }

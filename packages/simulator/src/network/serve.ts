@@ -96,7 +96,9 @@ async function answer(call: IncomingCall, { method, handler, onAnswered }: Servi
     }
     const window = new SenderWindow(call);
     for await (const message of result as AsyncIterable<unknown>) {
-      call.reply(method.responseType.encode(message).finish(), { isLast: false });
+      const response = method.responseType.encode(message).finish();
+      call.reply(response, { isLast: false });
+      window.sent(response.length);
       if (window.isClosed) await window.opened();
     }
     call.end();
