@@ -52,6 +52,13 @@ describe('BackgroundTurns', () => {
     expect(ran).toBe(1);
   });
 
+  it('cuts a rest short when a caller begins to wait, because its timer keeps no process alive', () => {
+    work(60_000);
+    turns.hurry();
+    turns.hurry();
+    expect([timers.runTurn(), ran, timers.pending]).toEqual([1, 1, 0]);
+  });
+
   it('hurries once somebody waits', () => {
     turns.hurry();
     work(60_000);

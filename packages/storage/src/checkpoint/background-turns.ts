@@ -12,6 +12,7 @@ export class BackgroundTurns implements Pick<Timers, 'nextTurn'> {
   #beganMs: number;
   #restMs = 0;
   #isHurried = false;
+  #cutRestShort: (() => void) | undefined;
 
   constructor({ clock, timers }: { readonly clock: Clock; readonly timers: Timers }) {
     this.#clock = clock;
@@ -19,14 +20,17 @@ export class BackgroundTurns implements Pick<Timers, 'nextTurn'> {
     this.#beganMs = clock.monotonicMs();
   }
 
-  /** Somebody waits for the end: no rests from now on. */
+  /** Ends the rests, because a caller waits for the work. The timer of a rest would not keep the process alive for that caller. */
   hurry(): void {
     this.#isHurried = true;
+    this.#cutRestShort?.();
+    this.#cutRestShort = undefined;
   }
 
   nextTurn(callback: () => void): void {
     this.#restMs += (this.#clock.monotonicMs() - this.#beganMs) * backgroundRestRatio;
     const begin = (): void => {
+      this.#cutRestShort = undefined;
       this.#beganMs = this.#clock.monotonicMs();
       callback();
     };
@@ -35,7 +39,11 @@ export class BackgroundTurns implements Pick<Timers, 'nextTurn'> {
       this.#timers.nextTurn(begin);
       return;
     }
-    this.#timers.after(Math.min(this.#restMs, backgroundRestMsMax), begin);
+    const cancel = this.#timers.after(Math.min(this.#restMs, backgroundRestMsMax), begin);
+    this.#cutRestShort = () => {
+      cancel();
+      this.#timers.nextTurn(begin);
+    };
     this.#restMs = 0;
   }
 }

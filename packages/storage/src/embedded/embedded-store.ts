@@ -101,7 +101,8 @@ export class EmbeddedStore<
         return { timestamp: this.#newest as Timestamp, node: 0 };
       },
     });
-    this.#updater = new Updater(this.#updates, this.#codecs, ports);
+    // A caller awaits the time-out of an update, so the process must live to see it.
+    this.#updater = new Updater(this.#updates, this.#codecs, { ...ports, timers: ports.keepAliveTimers });
     this.#watches = new EmbeddedWatches(engine, this.#codecs, ports);
     this.#ports = ports;
     this.#clock = ports.clock;

@@ -21,7 +21,7 @@ import { WatchFeed, type WatchFeedParts } from './watch-feed.js';
 export interface WatchPorts {
   readonly clock: Clock;
   readonly timers: Timers;
-  /** Unlike the store's other timers, these keep the process alive. One runs only while a reader waits for an event. */
+  /** Unlike the store's other timers, these keep the process alive. One runs only while a caller waits for it. */
   readonly keepAliveTimers: Timers;
 }
 

@@ -53,6 +53,11 @@ describe('a store in an application', () => {
     },
   );
 
+  it('stays alive until the time-out of an update whose function hangs, and no longer than other updates take', async () => {
+    const program = fileURLToPath(new URL('../../test/updating-store.mjs', import.meta.url));
+    expect((await run(process.execPath, [program], { timeout: 30_000 })).stdout).toBe('timeout');
+  }, 40_000);
+
   it('stays alive while it waits for a watch, but not for a forgotten one, nor after unref', async () => {
     const program = fileURLToPath(new URL('../../test/watching-store.mjs', import.meta.url));
     expect((await run(process.execPath, [program], { timeout: 30_000 })).stdout).toBe('waited');
