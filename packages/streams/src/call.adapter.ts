@@ -1,10 +1,12 @@
 /** A call with one request and any number of answers, which are read as they are asked for. */
 import type { ClientHttp2Session } from 'node:http2';
 
+import { KvError } from '@kv/errors';
 import { type CallFailure, kvErrorFromFailure } from '@kv/proto';
 
 import type { Connection } from './connection.adapter.js';
 import { MessageStream, type MessageStreamOptions } from './message-stream.adapter.js';
+import { countsResetsHeader } from './reset-budget.js';
 import { cancelledStatus } from './status.js';
 
 export interface CallOptions extends MessageStreamOptions {
@@ -23,7 +25,7 @@ export async function* call(
   const messages: Buffer[] = [];
   let end: CallFailure | undefined;
   let wake = (): void => undefined;
-  const headers = { ...options.headers, ...connection.headersFor(session) };
+  const headers = { ...options.headers, ...connection.headersFor(session), [countsResetsHeader]: '1' };
   const stream = new MessageStream(
     session,
     { ...options, headers },
@@ -58,6 +60,7 @@ export async function* call(
           stream.resume();
         });
       else if (end.status === 0) return;
+      else if (stream.wasRefused) throw new KvError('unavailable', end.details, { outcome: 'not-applied' });
       else throw kvErrorFromFailure(end);
     }
   } finally {

@@ -127,7 +127,12 @@ export class MessageStream {
     this.#stream.on('error', (error: Error) => {
       this.#cause = error; // `close` follows.
     });
-    this.#stream.on('end', () => this.close(this.#status ?? this.#withoutStatus()));
+    this.#stream.on('end', () => {
+      this.#end(this.#status ?? this.#withoutStatus());
+      // Peers count every reset against the connection, so one is sent only to take back what has not left.
+      if (this.unsentBytes === 0) this.#stream.end();
+      else this.#stream.close(constants.NGHTTP2_CANCEL);
+    });
     this.#stream.on('close', () => this.#end(this.#status ?? this.#withoutStatus()));
   }
 

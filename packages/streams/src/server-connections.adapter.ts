@@ -7,12 +7,14 @@ import {
   type ServerHttp2Stream,
 } from 'node:http2';
 import type { Server } from 'node:net';
+import { performance } from 'node:perf_hooks';
 
 import { type Accepted, Acceptor, type ServerTls } from './acceptor.adapter.js';
 import type { ConnectionTable, ConnectionTableLimits } from './connection-table.js';
 import { type ConnectionLimits, keepAlive } from './connection.adapter.js';
 import { FairTurns, type NextTurn } from './fair-turns.js';
 import type { Timers } from './ports.js';
+import { countsResetsHeader, ResetBudget } from './reset-budget.js';
 import { StreamedCall, type StreamedCallOptions, trailersOf } from './served-call.adapter.js';
 import type { CallHandler, ServedMethod } from './served-method.js';
 import { unimplementedStatus } from './status.js';
@@ -42,8 +44,7 @@ export class ServerConnections {
   readonly #http2: Http2Server;
   readonly #sessions = new Set<ServerHttp2Session>();
   readonly #calls = new Set<CallHandler>();
-  /** Of each connection, calls that were reset or may be. */
-  readonly #resets = new WeakMap<object, number>();
+  readonly #resetBudgets = new WeakMap<object, ResetBudget>();
   #isDraining = false;
 
   constructor(options: ServerOptions, { timers }: { readonly timers: Timers & NextTurn }) {
@@ -98,6 +99,7 @@ export class ServerConnections {
     session.once('remoteSettings', () => connection.entry.established());
     session.on('stream', (stream, headers) => this.#called(stream, headers, connection));
     this.#sessions.add(session);
+    this.#resetBudgets.set(session, new ResetBudget());
     session.once('close', () => this.#sessions.delete(session));
     const { limits } = this.#options;
     session.setLocalWindowSize(limits.windowBytes);
@@ -105,7 +107,7 @@ export class ServerConnections {
   }
 
   #called(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, connection: Accepted): void {
-    this.#countResets(stream);
+    this.#countResets(stream, headers);
     const path = headers[':path'] ?? '';
     const { methods, failureOf, limits } = this.#options;
     const method = methods.get(path);
@@ -128,20 +130,20 @@ export class ServerConnections {
     if (this.#isDraining) void handler.drain?.();
   }
 
-  /**
-   * nghttp2 takes a client that cancels a thousand calls for an attacker, and ends its connection under all its other calls. Before
-   * that this tells it to leave the connection: its calls there are answered, and new ones take another connection.
-   */
-  #countResets(stream: ServerHttp2Stream): void {
+  /** Before nghttp2 would end the connection, this tells the client to leave it. Its calls there are answered, and new ones take another. */
+  #countResets(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
     const { session } = stream;
-    if (session === undefined) return;
-    // Every call that is open may be cancelled, all of them in one packet.
-    const resets = (this.#resets.get(session) ?? 0) + 1;
-    this.#resets.set(session, resets);
-    if (resets === this.#options.limits.resetsMax) session.goaway(constants.NGHTTP2_NO_ERROR, lastOfAll);
+    const budget = session && this.#resetBudgets.get(session);
+    if (session === undefined || budget === undefined) return;
+    if (budget.callBegan(performance.now()) >= this.#options.limits.resetsMax) {
+      // nghttp2 stops counting after a GOAWAY.
+      this.#resetBudgets.delete(session);
+      session.goaway(constants.NGHTTP2_NO_ERROR, lastOfAll);
+    }
+    const countsItself = headers[countsResetsHeader] !== undefined;
     stream.once('close', () => {
-      if (stream.rstCode !== constants.NGHTTP2_NO_ERROR) return;
-      this.#resets.set(session, (this.#resets.get(session) ?? 1) - 1);
+      const mayBeReset = !countsItself || stream.rstCode !== constants.NGHTTP2_NO_ERROR;
+      budget.callEnded(performance.now(), { mayBeReset });
     });
   }
 }

@@ -1,5 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { constants, createServer as createHttp2Server } from 'node:http2';
+import type { AddressInfo } from 'node:net';
 
 import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
@@ -11,6 +13,7 @@ import {
   type OperationResult,
   PreviousState,
   PutResponse,
+  TouchRequest,
 } from '@kv/proto';
 import { createServer, type Server, ServerError, Status } from 'nice-grpc';
 
@@ -266,6 +269,29 @@ describe('the gRPC transport', () => {
     answer();
     expect((await done).get(0)!.get!.value.toString()).toBe('late');
   }, 60_000);
+
+  it('keeps its connection over many calls that are answered', async () => {
+    const { endpoint } = await serve({});
+    const connection = connect(endpoint);
+    let disconnects = 0;
+    connection.onDisconnect!(() => (disconnects += 1));
+    for (let round = 0; round < 7; round += 1)
+      await Promise.all(Array.from({ length: 100 }, () => connection.status({}, { signal: never() })));
+    expect(disconnects).toBe(0);
+  }, 60_000);
+
+  it('says that nothing was done where a call was refused before it began, as when it crosses a GOAWAY', async () => {
+    const server = createHttp2Server().on('stream', (stream) => {
+      stream.on('error', () => undefined).close(constants.NGHTTP2_REFUSED_STREAM);
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    cleanups.push(() => void server.close());
+    const connection = connect(`127.0.0.1:${(server.address() as AddressInfo).port}`);
+    await expect(connection.touch!(TouchRequest.create(), { signal: never() })).rejects.toMatchObject({
+      code: 'unavailable',
+      outcome: 'not-applied',
+    });
+  });
 
   it('tells the server when an operation is given up, and reports no result of it', async () => {
     let came = (): void => undefined;

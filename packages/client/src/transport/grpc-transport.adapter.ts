@@ -188,13 +188,16 @@ class GrpcConnection implements ClientConnection {
     request: Request,
     options: CallOptions,
   ): Promise<Response> {
+    let answer: Response | undefined;
     try {
-      for await (const response of this.#call(method, request, options)) return response;
+      // The call is read to its end. Leaving it sooner would reset its stream, and resets wear a connection out.
+      for await (const response of this.#call(method, request, options)) answer ??= response;
     } catch (error) {
       if (options.signal.aborted) this.#connection.probe();
-      throw error;
+      if (answer === undefined) throw error;
     }
-    throw new KvError('internal', 'the node answered nothing; is it a kv node?');
+    if (answer === undefined) throw new KvError('internal', 'the node answered nothing; is it a kv node?');
+    return answer;
   }
 
   async *#call<Request, Response>(
