@@ -1,13 +1,15 @@
 import { once } from 'node:events';
 import { connect as connectHttp2 } from 'node:http2';
 import { connect, type Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { afterEach, expect, it } from '@jest/globals';
-import { encodeFramed, SessionRequest, SessionResponse, StatusResponse } from '@kv/proto';
+import { encodeFramed, framed, SessionRequest, SessionResponse, StatusResponse } from '@kv/proto';
+import { createMemoryFileSystem } from '@kv/testing';
 
 import type { NodeOptions } from '../src/index.js';
 import { answerBytesMax, connectionBytesMax } from '../src/limits.js';
-import { as, rawClient, startSecuredNode } from './secured-node.js';
+import { as, type Headers, rawClient, startSecuredNode, writeUsers } from './secured-node.js';
 
 const ends: (() => unknown)[] = [];
 afterEach(async () => {
@@ -22,12 +24,15 @@ const closed = (socket: NodeJS.EventEmitter) =>
   new Promise((resolve) => socket.on('error', () => undefined).once('close', resolve));
 
 async function setUp(options: Partial<NodeOptions> = {}) {
-  const node = await startSecuredNode({ u: { admin: [''] } }, { requestTimeoutMs: 60_000, ...options });
+  const fileSystem = createMemoryFileSystem();
+  const users = { u: { admin: [''] }, removed: { read: [''] }, demoted: { read: [''] } };
+  const node = await startSecuredNode(users, { requestTimeoutMs: 60_000, ...options }, fileSystem);
   const client = rawClient(node);
   ends.push(() => node.stop({ drainMs: 0 }), client.close);
   return {
     node,
     client,
+    revoke: () => writeUsers(fileSystem, { u: users.u, demoted: {} }),
     putLarge: () =>
       node.coordinator.put({ key, value: Buffer.alloc(2 ** 20), consistency: 'one', wantPrevious: false }),
     isServed: async () =>
@@ -113,6 +118,41 @@ it.each([
   expect(await isServed()).toBe(true);
   expect(await metrics()).toContain('kv_connections_dropped_total{limit="memory"} 1\n');
 });
+
+it('ends the unread watches and scans, and the unfinished calls, of users who have lost their right', async () => {
+  const { node, revoke, metrics } = await setUp();
+  const connection = connectHttp2(`http://${node.address}`, { settings: { initialWindowSize: 0 } });
+  // Node 20 corrupts its heap if a connection is destroyed in the turn in which it reads trailers.
+  ends.push(() => sleep(1).then(() => connection.destroy()));
+  await once(connection, 'localSettings');
+  const open = async (method: string, user: string, request?: Buffer) => {
+    const headers = { ':method': 'POST', ':path': `/kv.v1.KV/${method}`, 'content-type': 'application/grpc' };
+    const stream = connection.request({ ...headers, ...as(user) });
+    if (request !== undefined) stream.end(framed(request));
+    await once(stream, 'response');
+    return {
+      stream,
+      status: once(stream, 'trailers').then(([trailers]) => (trailers as Headers)['grpc-status']),
+    };
+  };
+  const untilWatches = async (count: number): Promise<void> => {
+    while (!(await metrics()).includes(`kv_watches ${count}\n`)) await sleep(50);
+  };
+  const everything = Buffer.alloc(0);
+  await open('Watch', 'u', everything).then(({ status }) => void status.catch(() => undefined));
+  const calls = await Promise.all([
+    open('Watch', 'removed', everything),
+    open('Watch', 'demoted', everything),
+    open('Scan', 'removed', everything),
+    open('Get', 'removed'),
+  ]);
+  await untilWatches(3);
+  revoke();
+  await untilWatches(1);
+  connection.settings({ initialWindowSize: 65_535 });
+  for (const { stream } of calls) stream.resume();
+  expect(await Promise.all(calls.map(({ status }) => status))).toEqual(['16', '7', '16', '16']);
+}, 30_000);
 
 it('tells a client that its request for reflection is garbage, and goes on', async () => {
   const { client, isServed } = await setUp();

@@ -1,3 +1,5 @@
+import { setMaxListeners } from 'node:events';
+
 import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
 import { encodeRecord } from '@kv/storage';
@@ -267,6 +269,25 @@ describe('rule 45', () => {
     await expect(watches.watch([prefix('a')]).next()).rejects.toMatchObject({ code: 'overloaded' });
     await open[0]!.return(undefined as never);
     await expect(watches.watch([prefix('a')]).next()).resolves.toMatchObject({ done: false });
+  });
+
+  it('a user who takes every watch that it can leaves some for others, and gets its places back', async () => {
+    const { watches } = await createWatchingCluster();
+    const leave = new AbortController();
+    setMaxListeners(watchesMax, leave.signal);
+    const takeAll = async (user: string, signal?: AbortSignal): Promise<number> => {
+      const before = watches.size;
+      const open = async (): Promise<void> => {
+        for (;;) await watches.watch([prefix('a')], { user, signal }).next();
+      };
+      await expect(open()).rejects.toMatchObject({ code: 'overloaded' });
+      return watches.size - before;
+    };
+    expect([await takeAll('a', leave.signal), await takeAll('b'), await takeAll('c')]).toEqual([
+      7_168, 896, 112,
+    ]);
+    leave.abort();
+    expect(await takeAll('a')).toBe(6_286);
   });
 
   it('the last watch to leave takes every stream and timer with it', async () => {

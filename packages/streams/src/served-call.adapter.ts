@@ -126,7 +126,9 @@ export class StreamedCall implements ServedCall {
     // One who is gone reads no answer.
     if (this.#isOver && (error as { name?: unknown } | null)?.name === 'AbortError') return;
     const { failureOf, headers, connection } = this.#options;
-    this.#trailers = trailersOf(failureOf(error, headers[':path'] ?? ''));
+    const failure = failureOf(error, headers[':path'] ?? '');
+    // The first reason stands. Ending a call makes its handler fail, perhaps before the trailers have left.
+    if (!this.#isOver) this.#trailers = trailersOf(failure);
     this.end();
     if (hasCode(error, 'unauthenticated')) connection.entry.disproven();
   }

@@ -24,7 +24,7 @@ export class Gate {
   readonly #warn;
   readonly #clients = new WeakMap<RemoteEnd, ClientLoad>();
   readonly #timers: NodePorts['timers'];
-  /** For each open call of a user, what ends it if that user is gone. */
+  /** For each open call of a user, what ends it if that user is gone or has lost the right. */
   readonly #checks = new Set<() => void>();
   #cancelChecks: (() => void) | undefined;
 
@@ -35,7 +35,7 @@ export class Gate {
   }
 
   /**
-   * @param end is called once a second from the removal of the call's user until the call is over
+   * @param end is called once a second from the removal of the call's user, or of its last right for the action, until the call is over
    * @returns who calls, and what is to be called once when the call is over
    * @throws KvError `unauthenticated` or `permission-denied`
    */
@@ -55,14 +55,14 @@ export class Gate {
       throw error;
     }
     const later = isInTransition ? refusalOf(identify(proof, policy), action) : undefined;
-    if (later === undefined) return { principal, leave: this.#watch(principal, end) };
+    if (later === undefined) return { principal, leave: this.#watch(principal, action, end) };
     this.#warn({ ...facts, reason: later.message }, 'this call will be refused when the transition ends');
     this.unprovenCalls += 1;
     return { principal, leave: () => void (this.unprovenCalls -= 1) };
   }
 
-  /** An idle session asks for no right, and would keep its connection for ever. Returns what ends the watch. */
-  #watch(principal: Principal, end: ((error: KvError) => void) | undefined): () => void {
+  /** An idle session or an unread watch asks for no right, and would keep its place for ever. Returns what ends the checks. */
+  #watch(principal: Principal, action: Action, end: ((error: KvError) => void) | undefined): () => void {
     if (
       end === undefined ||
       this.#options.policy.users === undefined ||
@@ -71,8 +71,8 @@ export class Gate {
       return () => undefined;
     }
     const check = (): void => {
-      const who = principal.identity();
-      if (who.kind === 'stranger') end(new KvError('unauthenticated', who.reason));
+      const refusal = refusalOf(principal.identity(), action);
+      if (refusal !== undefined) end(new KvError(refusal.code, refusal.message));
     };
     this.#checks.add(check);
     this.#checkLater();

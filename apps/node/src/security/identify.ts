@@ -47,6 +47,11 @@ export function identifyInTransition(proof: Proof, policy: Policy): Identity {
   return bySecret(proof, policy) ?? trusted;
 }
 
+/** Undefined: the caller is none of the users of `--users`. */
+export function userNameOf(who: Identity): string | undefined {
+  return who.kind === 'user' && who !== anonymous ? who.name : undefined;
+}
+
 export function asksForProof({ needsCertificate, users, clusterSecrets }: Policy): boolean {
   return needsCertificate || users !== undefined || clusterSecrets !== undefined;
 }

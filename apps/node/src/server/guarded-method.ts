@@ -11,9 +11,12 @@ export interface NodeMethod extends Omit<ServedMethod, 'open'> {
 }
 
 export interface NodeCallHandler extends CallHandler {
-  /** Operations of a stream are in flight. Default false. */
+  /** Operations of a stream are in flight. By default a call is busy once its request is complete. */
   readonly isBusy?: boolean;
 }
+
+/** These calls change nothing, and last for as long as their caller does not read. So they can be ended at any time, and have to be. */
+const streamedReads: ReadonlySet<Action> = new Set(['watch', 'scan']);
 
 /** @param gate undefined: everybody may do everything */
 export function guarded(method: NodeMethod, action: Action, gate: Gate | undefined): ServedMethod {
@@ -26,11 +29,18 @@ export function guarded(method: NodeMethod, action: Action, gate: Gate | undefin
       clusterSecret: metadata.get(clusterSecretHeader),
     };
     // Only between operations: a client takes `unauthenticated` before the first answer as a promise that nothing was applied.
+    let hasBegun = false;
     const end = (error: unknown): void => {
-      if (handler.isBusy !== true) call.fail(error);
+      const isBusy = handler.isBusy ?? (hasBegun && !streamedReads.has(action));
+      if (!isBusy) call.fail(error);
     };
-    const { principal, leave } = gate.enter(proof, action, method.isStream === true ? end : undefined);
+    const { principal, leave } = gate.enter(proof, action, end);
     const handler = method.open(call, principal);
+    const onEnd = handler.onEnd.bind(handler);
+    handler.onEnd = () => {
+      hasBegun = true;
+      onEnd();
+    };
     const onClosed = handler.onClosed?.bind(handler);
     handler.onClosed = () => {
       leave();

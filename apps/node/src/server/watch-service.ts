@@ -5,6 +5,7 @@ import type { Coordinator, Watches } from '@kv/replication';
 import type { KeySelector } from '@kv/watch';
 
 import { forEncoding } from '../messages/wire-bytes.js';
+import { userNameOf } from '../security/identify.js';
 import { localPrincipal } from '../security/principal.js';
 import { watchReadable } from '../security/readable-keys.js';
 import type { KvService } from '../transport.js';
@@ -19,8 +20,9 @@ export function createWatchService({
 }): Pick<KvService, 'watch'> {
   return {
     watch: async function* (request, { principal = localPrincipal, signal }, scope) {
+      const user = userNameOf(principal.identity());
       const pages = watchReadable(principal, selectorOf(request, coordinator), (selectors) =>
-        watches.watch(selectors, { ...scope, signal, client: principal.client }),
+        watches.watch(selectors, { ...scope, signal, user, client: principal.client }),
       );
       for await (const { entries, gone, syncedAtMs } of pages)
         yield { entries: entries.map(fromEntry), gone: gone.map(forEncoding), syncedAtMs };

@@ -27,9 +27,18 @@ export interface WatchesPorts {
   readonly timers: TurnTimers;
 }
 
+export interface WatchOptions extends Pick<CallOptions, 'signal' | 'client'>, WatchScope {
+  /** The name of the user whose share the watch counts against. Undefined: callers cannot be told apart. */
+  readonly user?: string | undefined;
+}
+
+/** A user gets at most this share of the watches that all other users leave free. So a few users cannot take all of them either. */
+const userShareMax = 7 / 8;
+
 export class Watches {
   readonly #ports: WatchesPorts;
   readonly #watches = new Set<Watch>();
+  readonly #countsByUser = new Map<string, number>();
   readonly #sources = new Map<number, Source>();
   /** By the members of their sources. */
   readonly #groups = new Map<string, WatchGroup>();
@@ -51,9 +60,9 @@ export class Watches {
    */
   async *watch(
     selectors: readonly KeySelector[],
-    { signal, client, ...scope }: Pick<CallOptions, 'signal' | 'client'> & WatchScope = {},
+    { signal, client, user, ...scope }: WatchOptions = {},
   ): AsyncGenerator<WatchPage, never> {
-    const watch = this.#accept(selectors, scope);
+    const watch = this.#accept(selectors, scope, user);
     const leave = (): void => watch.end(new KvError('closed', 'the caller has ended the watch'));
     signal?.addEventListener('abort', leave);
     try {
@@ -81,15 +90,33 @@ export class Watches {
     for (const watch of this.#watches) watch.end(stopping());
   }
 
-  #accept(selectors: readonly KeySelector[], scope: WatchScope): Watch {
+  #accept(selectors: readonly KeySelector[], scope: WatchScope, user: string | undefined): Watch {
     const refusal = this.#isClosed ? stopping() : this.#ports.refusal();
     if (refusal !== undefined) throw refusal;
     if (this.#watches.size >= watchesMax)
       throw new KvError('overloaded', `this node serves ${watchesMax} watches already, which is its limit`);
     const watch = new Watch(selectors, (bytes) => this.#onNoted(bytes), scope);
+    if (user !== undefined) watch.defer(this.#countFor(user));
     this.#watches.add(watch);
     watch.defer(() => this.#watches.delete(watch));
     return watch;
+  }
+
+  /** @returns what gives the place back */
+  #countFor(user: string): () => void {
+    const counts = this.#countsByUser;
+    const own = counts.get(user) ?? 0;
+    if (own >= userShareMax * (watchesMax - this.#watches.size + own))
+      throw new KvError(
+        'overloaded',
+        `this user has ${own} watches at this node, and the rest is for others`,
+      );
+    counts.set(user, own + 1);
+    return () => {
+      const left = counts.get(user)! - 1;
+      if (left === 0) counts.delete(user);
+      else counts.set(user, left);
+    };
   }
 
   /** Resolves when each source has confirmed or ended. If those that confirmed are no quorum, the first read fails. */
