@@ -2,9 +2,9 @@ import { backgroundRestMsMax, backgroundRestRatio } from '../limits.js';
 import type { Clock, Timers } from '../ports.js';
 
 /**
- * Turns of the event loop for work beside the traffic: after each, everybody else has processor and disk for some times as
- * long as it took. What runs for the first time is not compiled yet, takes ten times as long, and is then compiled by other
- * threads: without rests that is a pause for all.
+ * Schedules background work. After each turn it rests several times as long as the turn took, leaving CPU and
+ * disk to the traffic. Code that runs for the first time takes ten times as long and is then compiled by
+ * other threads, which without rests would stall all requests.
  */
 export class BackgroundTurns implements Pick<Timers, 'nextTurn'> {
   readonly #clock: Clock;

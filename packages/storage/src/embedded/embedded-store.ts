@@ -48,17 +48,20 @@ import type { ResolvedStoreOptions } from './store-options.js';
 import { entryAt, valueBytesAt } from './stored-entry.js';
 import { Updater } from './updater.js';
 
-/** A mutation whose every part was checked; the key is kept in a list, at the same index. */
+/** A checked mutation. Its key is in a separate list, at the same index. */
 interface Mutation {
   readonly value: Uint8Array;
-  /** Unix milliseconds; 0 = never. */
+  /** The expiry in Unix milliseconds, or 0 for never. */
   readonly expiresAtMs: number;
   readonly flags: number;
 }
 
 type Conditional<ValueEncoding extends AnyEncoding> = Promise<ConditionalResult<DecodedBy<ValueEncoding>>>;
 
-/** The engine with encodings, a clock and one writer: versions only grow, in the order of the calls. */
+/**
+ * Adds encodings and a clock to the engine. It is the only writer, so versions grow in the
+ * order of the calls.
+ */
 export class EmbeddedStore<
   KeyEncoding extends AnyEncoding,
   ValueEncoding extends AnyEncoding,
@@ -72,7 +75,7 @@ export class EmbeddedStore<
   readonly #watches: EmbeddedWatches<KeyEncoding, ValueEncoding>;
   readonly #ports: { readonly clock: Clock; readonly timers: Timers };
   readonly #clock: Clock;
-  /** Undefined while it is in use. */
+  /** The reusable list, which is undefined while it is in use. */
   #keyList: KeyList | undefined = new KeyList();
   #newest: number;
   #stampsLeft = 0;
@@ -314,7 +317,7 @@ export class EmbeddedStore<
     return location === 0 ? undefined : this.#codecs.decodeValueAt(this.#memory, location);
   }
 
-  /** @returns the location of the record of the key that is loaded, 0 if there is none, or it has expired */
+  /** Returns the location of the loaded key's record, or 0 if there is none or it has expired. */
   #findLoaded(): number {
     const location = this.#engine.findLoaded();
     if (location === 0) return 0;
@@ -328,10 +331,10 @@ export class EmbeddedStore<
     for await (const key of this.#ranges.storedKeys(range)) {
       this.#memory.key.load(key);
       const location = this.#engine.findLoaded();
-      // What was written since the start was never meant.
+      // Keep what was written after the call began.
       if (location === 0 || this.#memory.viewAt(location).version.timestamp > newest) continue;
       this.#appendLoaded(nothing, 0, tombstoneFlag);
-      // Not waited for: the log takes what gathers meanwhile.
+      // Do not wait: the log writes whatever accumulates meanwhile.
       void this.#engine.written();
       cleared += 1;
     }
@@ -355,7 +358,7 @@ export class EmbeddedStore<
     this.#stamp(value, expiresAtMs, flags);
   }
 
-  /** As one batch. */
+  /** Appends the mutations as one atomic batch. */
   #appendAll(mutations: readonly Mutation[], keys: KeyList): void {
     const last = mutations.length - 1;
     for (let index = 0; index <= last; index += 1) {
@@ -368,13 +371,13 @@ export class EmbeddedStore<
     }
   }
 
-  /** Appends a record of the key that is loaded. */
+  /** Appends a record for the loaded key. */
   #stamp(value: Uint8Array, expiresAtMs: number, flags: number): void {
     this.#memory.putLoaded(value, this.#nextVersion(), expiresAtMs, flags);
     if (expiresAtMs !== 0) this.#engine.expiryNoted();
   }
 
-  /** @throws KvError if any of them may not be taken in */
+  /** @throws KvError if any of the mutations must be refused */
   #checkMutations(mutations: readonly Mutation[], keys: KeyList): void {
     let bytes = 0;
     for (let index = 0; index < mutations.length; index += 1) {
@@ -401,7 +404,7 @@ export class EmbeddedStore<
     if (!this.#engine.fits(bytes, bytes - replaced)) throw refusalOf('memory-full');
   }
 
-  /** Of the record of the key that is loaded. */
+  /** Returns the size of the loaded key's record, or 0 if it has none. */
   #presentBytes(): number {
     const present = this.#memory.findLoaded();
     return present === 0 ? 0 : this.#memory.lengthAt(present);
@@ -432,14 +435,14 @@ export class EmbeddedStore<
     keys.add(this.#memory.key);
   }
 
-  /** At most as many as are fetched ahead at a time. */
+  /** Prefetches the index entries and records of at most `fetchedAhead` keys. */
   #fetchAhead(keys: KeyList, start: number, end: number): void {
     const { ahead } = this.#memory;
     for (let index = start; index < end; index += 1) ahead.add(keys.hashOf(index));
     ahead.fetch();
   }
 
-  /** Encoding may call the application, and that the store: so each call has a list of its own. */
+  /** An encoding may call the application, which may call the store, so each call needs its own list. */
   #withKeyList(use: (keys: KeyList) => void): void {
     const keys = this.#keyList ?? new KeyList();
     this.#keyList = undefined;
@@ -451,7 +454,10 @@ export class EmbeddedStore<
     }
   }
 
-  /** Above every version before, also when the clock was set back. Only order matters here: the clock is read now and then. */
+  /**
+   * Returns a version above all earlier ones, even if the clock was set back. Only the order matters here, so
+   * the clock is read only now and then.
+   */
   #nextVersion(): number {
     if (this.#newest >= maxTimestamp) throw new KvError('internal', 'there is no later version left');
     this.#newest += 1;

@@ -30,7 +30,7 @@ export class EmbeddedWatches<KeyEncoding extends AnyEncoding, ValueEncoding exte
   readonly #parts: WatchFeedParts;
   readonly #feeds = new Set<WatchFeed>();
   #keepsAlive = true;
-  /** On the monotonic clock. */
+  /** The time is on the monotonic clock. */
   #nextSweepAtMs = -Infinity;
 
   constructor(
@@ -68,7 +68,7 @@ export class EmbeddedWatches<KeyEncoding extends AnyEncoding, ValueEncoding exte
 
   unref(): void {
     this.#keepsAlive = false;
-    // A reader that waits already has a timer of the other kind.
+    // A reader that is already waiting has a keep-alive timer, so wake it to replace that.
     for (const feed of this.#feeds) feed.wake();
   }
 
@@ -94,7 +94,8 @@ export class EmbeddedWatches<KeyEncoding extends AnyEncoding, ValueEncoding exte
         }
       } catch (error) {
         signal.throwIfAborted();
-        // A reader can catch up, and a disk can have room again. Nothing else passes while the store is open.
+        // A reader can catch up, and a disk can have room again. All other errors last as long
+        // as the store is open.
         if (!hasCode(error, 'overloaded') && !hasCode(error, 'disk-full')) throw error;
         pauseMs = hasCode(error, 'disk-full') ? watchMarkIntervalMs : 0;
         if (!isStale) yield [{ type: 'stale', error: toKvError(error) }];
@@ -103,7 +104,10 @@ export class EmbeddedWatches<KeyEncoding extends AnyEncoding, ValueEncoding exte
     }
   }
 
-  /** Only the sweep tells listeners of an expiry, and by itself it comes too seldom for a watch. All watches share one a second. */
+  /**
+   * Listeners learn of an expiry only from the sweep, which by itself runs too seldom for a watch. All
+   * watches share one sweep per second.
+   */
   #sweep(): void {
     const { engine, clock } = this.#parts;
     if (clock.monotonicMs() < this.#nextSweepAtMs) return;
