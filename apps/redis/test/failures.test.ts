@@ -115,6 +115,18 @@ test('PING and INFO tell when no node answers, and when one does again', async (
   expect(await health()).toEqual(['+PONG', 'up']);
 });
 
+test('a gateway is healthy as soon as a command succeeds, also before its next check', async () => {
+  const scene = await stage.scene(
+    {},
+    refusing(({ method }) => method === 'ready', 'timeout'),
+  );
+  const client = await scene.connect();
+
+  const replies = [await client.send('PING'), await client.send('GET', 'k'), await client.send('PING')];
+
+  expect(replies.map(codeOf)).toEqual(['-TRYAGAIN', '$-1', '+PONG']);
+});
+
 test('a gateway is healthy for a probe without a token while nodes refuse it, and not while they are gone', async () => {
   const scene = await stage.scene(
     {},

@@ -8,6 +8,7 @@ import { isOverdue, type Job } from './job.js';
 export interface KeyQueuePorts extends Pick<GatewayPorts, 'clock' | 'report'> {
   readonly client: Client;
   readonly onEmpty: (name: string) => void;
+  readonly onSuccess: () => void;
   readonly onFailure: (error: KvError) => void;
 }
 
@@ -62,6 +63,7 @@ export class KeyQueue {
         this.#fail(jobs, error);
         continue;
       }
+      if (answers.jobs.length > 0) this.#ports.onSuccess();
       if (answers.jobs.length < jobs.length) {
         const answered = new Set(answers.jobs);
         this.#putBack(jobs.filter((job) => !answered.has(job)));

@@ -28,6 +28,7 @@ export class Store {
       clock,
       report,
       onEmpty: (name) => this.#queues.delete(name),
+      onSuccess: () => (this.#answeredAtMs = clock.monotonicMs()),
       onFailure: (error) => {
         if (error.code === 'unauthenticated') this.#note(error);
       },
