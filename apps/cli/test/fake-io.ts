@@ -103,7 +103,7 @@ export class FakeStore {
     const failure = this.putFailures.get(key)?.shift();
     if (failure !== undefined) throw failure;
     const expiresAtMs =
-      options?.ttlMs === undefined || options.ttlMs === 0 ? undefined : this.nowMs + options.ttlMs;
+      options?.ttlMs === undefined || options.ttlMs === 0 ? options?.expiresAtMs : this.nowMs + options.ttlMs;
     const result = this.#write(key, { value, expiresAtMs });
     return options?.previous === false ? { ...result, previous: unknown } : result;
   }

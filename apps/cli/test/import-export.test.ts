@@ -165,7 +165,7 @@ describe('kv import', () => {
     expect(stderr).toContain('line 2: invalid: longer than');
   });
 
-  it('skips what has expired, and gives the rest the time that is left', async () => {
+  it('skips what has expired, and gives the rest their dates', async () => {
     const store = new FakeStore();
     const stdin = lines(
       { key: 'old', value: 'v', expiresAtMs: store.nowMs },
@@ -174,7 +174,7 @@ describe('kv import', () => {
     expect((await runCli(store, ['import'], { stdin })).stdout).toContain(
       'imported 1, failed 0, invalid 0, skipped 1',
     );
-    expect(store.puts.map(({ options }) => options?.ttlMs)).toEqual([700]);
+    expect(store.puts.map(({ options }) => options?.expiresAtMs)).toEqual([store.nowMs + 700]);
   });
 
   it('retries what may be retried', async () => {

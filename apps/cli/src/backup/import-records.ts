@@ -146,11 +146,10 @@ async function writeUnlessHeld(
     // An import needs only the right to write.
     if (!hasCode(error, 'permission-denied')) throw error;
   }
-  const ttlMs = expiresAtMs === undefined ? undefined : expiresAtMs - io.nowMs();
-  if (ttlMs !== undefined && ttlMs <= 0) return 'skipped';
+  if (expiresAtMs !== undefined && expiresAtMs <= io.nowMs()) return 'skipped';
   // The options are literals, because the client reads an object that was made by a spread far more slowly.
   if (value === undefined) await client.delete(key, { previous: false, timeoutMs });
-  else await client.put(key, value, { previous: false, timeoutMs, ttlMs });
+  else await client.put(key, value, { previous: false, timeoutMs, expiresAtMs });
   return 'imported';
 }
 
