@@ -74,7 +74,7 @@ const shown = {
     ],
     [
       'mirrorBytesMaxDefault',
-      'The keys and values that a mirror may hold. A mirror that grows beyond this ends with `memory-full`.',
+      'The keys and values that a mirror may hold. A mirror that stays beyond this ends with `memory-full`. While it catches up it may hold twice as much.',
       '`bytesMax` of `mirror`',
     ],
     [
@@ -182,10 +182,16 @@ const shown = {
     ],
     [
       'resetsPerConnectionMax',
-      'After this many calls that were cancelled, or still may be, a client is told to open a new connection. The HTTP/2 library would end the old one at 1,000.',
+      'After this many calls that were cancelled, or still may be, a client is told to open a new connection. The HTTP/2 library would end the old one at 1,000. Finished calls count too, except those of `@kv/client`, and 33 a second are forgiven.',
     ],
     ['drainMs', 'How long a stopping node lets requests in flight finish.'],
     ['stopMs', 'How long a stop may take in all. Then the process exits regardless.'],
+  ],
+  'packages/watch': [
+    [
+      'backlogBytesMax',
+      'The changes that a client keeps for the busy reader of one watch, with the last state of each key. Beyond this it stops receiving until the reader has taken some.',
+    ],
   ],
   'packages/replication': [
     ['pagesMax', 'The pages of scans and ranges that a node fetches at once. Further ones wait.'],
@@ -198,7 +204,10 @@ const shown = {
       'ballotLeaseMs',
       'How long the updates and strong reads of a key wait if a node dies in the midst of updating it.',
     ],
-    ['watchesMax', 'The watches that one node serves at a time. Further ones fail with `overloaded`.'],
+    [
+      'watchesMax',
+      'The watches that one node serves at a time. Further ones fail with `overloaded`. One user gets at most seven eighths of those that other users leave free.',
+    ],
     [
       'notedBytesMax',
       'The changed keys that one watch has yet to read. Beyond this it reports `stale`, and lists its keys again.',

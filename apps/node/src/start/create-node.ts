@@ -143,7 +143,7 @@ async function openParts(
   });
 
   // 7. Watches.
-  const watching = createWatches({ ...shared, peers, coordinator }, composition);
+  const watching = createWatches({ ...shared, peers, health, coordinator }, composition);
   return {
     ...stores,
     ...clocks,

@@ -7,7 +7,7 @@ import type { Clocks } from './create-clocks.js';
 import type { Stores } from './open-stores.js';
 import type { NodeParts } from './parts.js';
 
-type WatchSources = NodePorts & Stores & Clocks & Pick<NodeParts, 'peers' | 'coordinator'>;
+type WatchSources = NodePorts & Stores & Clocks & Pick<NodeParts, 'peers' | 'health' | 'coordinator'>;
 
 /** The watches that this node serves, and the notices that it gives to those of all nodes. */
 export function createWatches(
@@ -24,7 +24,7 @@ export function createWatches(
         : peers.askForNotices(member, request, timeoutMs),
     silentMembers: () => peers.silent(),
     epoch: () => views.epoch,
-    refusal: () => membership.updatesRefusal() ?? clockRefusal(parts),
+    refusal: () => membership.updatesRefusal() ?? clockRefusal(parts) ?? cutOffRefusal(parts),
   };
   const watches = new Watches(watchesPorts?.(ports) ?? ports);
   views.listen({ onView: () => watches.onView() });
@@ -33,6 +33,13 @@ export function createWatches(
     notifier.close();
   };
   return { notifier, watches, endWatches };
+}
+
+/** Otherwise the watch would wait for its sources in vain, before its client tried another node (rule 59). */
+function cutOffRefusal({ health }: WatchSources): KvError | undefined {
+  return health.sickness === 'cut-off'
+    ? new KvError('unavailable', 'this node is cut off from its peers')
+    : undefined;
 }
 
 /** A mark names a time, so it needs a clock that the peers have confirmed, as a timestamp does (rule 43). */
