@@ -1,9 +1,15 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+/** Writes what is derived in the manifests: what the root's package.json installs, and its version into those of all packages. */
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { root } from '../run/workspace.mjs';
+import { root, rootManifest, workspacePackages } from '../run/workspace.mjs';
 import { installedByRoot } from './root-manifest.mjs';
 
-const file = join(root, 'package.json');
-const manifest = { ...JSON.parse(readFileSync(file, 'utf8')), ...installedByRoot() };
-writeFileSync(file, `${JSON.stringify(manifest, null, 2)}\n`);
+for (const { folder, manifest } of workspacePackages())
+  if (manifest.version !== rootManifest.version)
+    write(folder, { ...manifest, version: rootManifest.version });
+write(root, { ...rootManifest, ...installedByRoot() });
+
+function write(folder, manifest) {
+  writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
+}
