@@ -47,7 +47,7 @@ const timestampRefusals: Record<TimestampRefusal, string> = {
   'disk-full': "this node's disk is full",
 };
 
-/** There was no first timestamp, so no record was handed to anybody. */
+/** The error of a write that got no first timestamp, so that nothing was sent. */
 export function untimedError(reason: TimestampRefusal, clock: { readyInMs(): number }): KvError {
   const why =
     reason === 'drift'
@@ -58,26 +58,26 @@ export function untimedError(reason: TimestampRefusal, clock: { readyInMs(): num
   return new KvError(codeOfRefusal(reason), `${why}; nothing was written`, facts);
 }
 
-/** The call ended before it was handed to anybody. */
+/** The error of a call that ended before anything was sent. */
 export function neverSentError(why: 'deadline' | 'client-gone', cause: unknown): KvError {
   const what = why === 'deadline' ? 'the deadline passed' : 'the caller gave up';
   const message = `${what} before anything was sent; nothing was written`;
   return new KvError('timeout', message, { outcome: 'not-applied', cause });
 }
 
-/** Whatever was thrown where a write is carried out, with the outcome that it has by then: a promise, or none. */
+/** Converts an exception during a write into a KvError with this outcome. `what` may reword its message. */
 export function thrownError(thrown: unknown, outcome: Outcome, what?: (message: string) => string): KvError {
   const { code, message, required, received, retryAfterMs, cause } = toKvError(thrown);
   const facts = { outcome, required, received, retryAfterMs, cause: cause ?? thrown };
   return new KvError(code, what?.(message) ?? message, facts);
 }
 
-/** The failure of a write of which an earlier try may have left a trace. */
+/** Gives a write's error the outcome `unknown`, because an earlier try may have been stored. */
 export function uncertainError(thrown: unknown): KvError {
   return thrownError(thrown, 'unknown', (message) => message.replace(fates['not-applied'], fates.unknown));
 }
 
-/** The failure of an update, with its own outcome in place of whatever the error said. That of a read has none. */
+/** Gives an update's error this outcome, in place of any that it had. The error of a read has no outcome. */
 export function updateError(thrown: unknown, { update }: UpdateRequest, outcome: Outcome): KvError {
   const { code, message, required, received, retryAfterMs, cause } = toKvError(thrown);
   const reason = message.replace(`; ${fates['not-applied']}`, '').replace(`; ${fates.unknown}`, '');

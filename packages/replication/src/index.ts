@@ -1,4 +1,4 @@
-// For whoever coordinates: the node's KV handlers.
+// The coordinator, for the node's handlers of client requests.
 export { createCoordinator, type CoordinatedView, type Coordinator } from './coordinator/coordinator.js';
 export type { Caller, RunningOperation } from './coordinator/caller.js';
 export type { Submissions } from './coordinator/submissions.js';
@@ -42,7 +42,7 @@ export type { WatchScope } from './watches/watch.js';
 export { Watches, type WatchesPorts } from './watches/watches.js';
 export { type ConsistencyLevel, quorumOf } from './quorum/consistency-level.js';
 
-// For whoever carries operations to replicas: the node's transport adapter and internal service.
+// The replicas and their messages, for the node's transport adapter and internal service.
 export {
   type DigestOperation,
   type KeyBounds,
@@ -92,7 +92,7 @@ export { replicaOfEpoch } from './replica/of-epoch.js';
 export type { LocalReplicaPorts, ReplicaObserver, Traffic } from './replica/local-ports.js';
 export { createTimestampIssuer } from './coordinator/writes/timestamp-issuer.js';
 
-// For a node that loses its data, and for copies that drift apart.
+// Admission, rebuilding, repair and purging, for a node that has lost data and for replicas that differ.
 export {
   type AdmissionCore,
   type AdmissionEffect,

@@ -1,211 +1,227 @@
 /** Every limit of this package, with its reason. */
 
-/** Bytes of a key: it is hashed, compared and logged with every operation. */
+/** The largest key. A key is hashed, compared and logged with every operation. */
 export const keyBytesMax = 1024;
 
-/** Bytes of a value: a value is copied whole, so a larger one would stall the event loop of every replica. */
+/** The largest value. A value is copied whole, so a larger one would stall the event loop of every replica. */
 export const valueBytesMax = 1024 * 1024;
 
-/** Milliseconds of a time to live: about 285 years. Keeps timestamp + ttl an exact integer. */
+/** The longest time to live, about 279 years. It keeps the sum of a time and a time to live an exact integer. */
 export const ttlMsMax = 2 ** 43;
 
 export const operationIdBytes = 16;
 
 /**
- * Rounds of one read. It begins again when a replica's clock has passed an expiry or a floor refused a write-back: both
- * happen once in a lifetime of a record, so more than this is a defect, and no reason to ask for ever.
+ * The most rounds of one read. A read begins again when a replica's clock has passed an expiry, or a floor has refused a write-back. Each
+ * happens once in the life of a record, so more rounds mean a defect, and the read fails.
  */
 export const readRoundsMax = 5;
 
-/** Records of one page of a scan, asked of one replica. */
+/** The most records that a scan asks of one replica for one page. */
 export const scanPageRecordsMax = 512;
 
-/** Bytes of one such page, unless a single record is larger. */
+/** The most bytes in a replica's page of a scan, unless a single record is larger. */
 export const scanPageBytesMax = 256 * 1024;
 
-/** Pages of scans and ranges that a node fetches at once, each of up to 1 MiB from each owner. Others wait for their turn. */
+/** The most pages of scans and ranges that a node fetches at once, each of up to 1 MiB from each owner. Others wait for their turn. */
 export const pagesMax = 32;
 
-/** The same for one connection: twice what one scan fetches ahead. */
+/** The most pages that a node fetches at once for one connection. It is twice what one scan fetches ahead. */
 export const clientPagesMax = 16;
 
-/** Records that all scans of a node hold before their readers ask for them; beyond it scans fetch one page at a time. */
+/** The most bytes that all scans of a node hold before their readers ask for them. Beyond it scans fetch one page at a time. */
 export const readAheadBytesMax = 64 * 1024 * 1024;
 
-/** Records of one page of a range of keys, asked of one replica: a millisecond of its work. */
+/** The most records that a range asks of one replica for one page. They take the replica about a millisecond. */
 export const rangePageRecordsMax = 2_048;
 
-/** As many at least, where fewer are wanted: some may be deleted. */
+/** A range asks for at least this many records, even if its limit is lower, because some may be deleted. */
 export const rangePageRecordsFirst = 16;
 
 /**
- * A clock's time is durable whenever it is this much ahead of what was durable, milliseconds: so late may a member be that was
- * stopped while its clock was put back. Members wait that long for their clocks in any case.
+ * A version's time is made durable when it is this far ahead of the durable ceiling. So a member whose clock was put back while it was stopped
+ * is behind by at most this much. Members wait that long for their clocks in any case.
  */
 export const rememberedEveryMs = 5_000;
 
 /**
- * Where a record was seen expired, that time and so much more is durable, milliseconds: records that expire one after the
- * other cost a few syncs a second, and a restart waits no longer for its clock.
+ * When a record is seen expired, the durable ceiling is raised this far beyond that time. Records that expire one after the other then cost only
+ * a few syncs a second, and a restart waits no longer for its clock.
  */
 export const expiryAheadMs = 250;
 
-/** Pages in key order that a scan reads and sorts by partition; what has more is read partition by partition. */
+/** The most pages that a scan reads in key order and then sorts by partition. A larger scan is read partition by partition. */
 export const sortedScanPagesMax = 16;
 
-/** Likewise their records: so many where all are wanted, … */
+/** The most records that a scan reads in key order and then sorts by partition. */
 export const sortedScanRecordsMax = 32_768;
 
-/** … and so many at least. */
+/** A scan with a small limit still reads up to this many records in key order, before it turns to the partitions. */
 export const sortedScanRecordsMin = 256;
 
-/** Partitions whose digests are asked for in one question: some 160 bytes each in the reply. */
+/** The most partitions in one request for digests. Each takes about 160 bytes in the reply. */
 export const digestsPerQuestionMax = 1_024;
 
-/** Partitions that anti-entropy compares in one question: about a millisecond's work for both sides. */
+/** Anti-entropy compares this many partitions in one request, which is about a millisecond of work for both sides. */
 export const partitionsComparedAtOnce = 128;
 
-/** Those that differed are looked at again in smaller groups, just before their exchange: another member may have mended them. */
+/**
+ * Partitions that differed are compared again in groups of this size just before their exchange, because another member may have repaired them.
+ */
 export const partitionsExchangedAtOnce = 16;
 
-/** Beside clients, work that is not urgent rests so many times as long as it worked, … */
+/** While clients use a replica, work that is not urgent rests this many times as long as it has worked. */
 export const yieldFactor = 4;
 
-/** … but keeps this rate: the time of a small piece is nearly all waiting. */
+/** Resting never slows that work below this rate, because the time of a small piece is nearly all waiting. */
 export const yieldBytesPerSecondMin = 512 * 1024;
 
-/** Of one rest: a change without progress is given up. */
+/** The longest rest of that work. It is short because a change of members that makes no progress is given up. */
 export const yieldMsMax = 100;
 
-/** Partitions being rebuilt at a time. */
+/** The most partitions that a member rebuilds at a time. */
 export const rebuildsMax = 256;
 
-/** Operations of one batch: as many as one message between nodes holds. */
+/** The most operations in one batch, which is as many as one message between nodes holds. */
 export const batchOperationsMax = 1_024;
 
-/** Bytes of their keys and values, unless a single one is larger: a message between nodes holds twice as many. */
+/** The most bytes of keys and values in one batch, unless a single operation is larger. A message between nodes holds twice as many. */
 export const batchBytesMax = 1024 * 1024;
 
-/** Another owner is asked first after it was given so many operations. One at a time finds it warm, and work spreads all the same. */
+/** After this many operations, another owner is asked first. Single operations then find their owner warm, and the work still spreads. */
 export const ownerTurnOperations = 128;
 
-/** Writes of no more than so many keys ask a quorum at first if nothing else is under way: messages cost more than they carry, … */
+/** A batch of at most this many writes asks only a quorum if nothing else is in flight, because further messages cost more than they carry. */
 export const fewOperations = 16;
 
-/** … and of no more bytes of keys and values. */
+/** A batch with more bytes of keys and values than this asks all owners, however few its writes are. */
 export const fewBytes = 32 * 1024;
 
-/** Owners that a quorum did not need are given its records so many milliseconds later, those of many writes at once. */
+/** Owners that a quorum did not need get the records after this delay, those of many writes in one message. */
 export const deferredSoonMs = 5;
 
 /**
- * The same for records of ONE, and for those that a client gave to a quorum by itself. A process that is woken takes more from those
- * for whom somebody waits than these copies, which no promise needs, are worth sooner. Reads by other nodes would look twice
- * meanwhile, but seldom are of such records.
+ * The delay for the remaining copies of writes at ONE, and of writes that a client sent to a quorum itself. No guarantee needs these copies, and
+ * waking a process for them sooner would slow the operations that clients wait for. A read through another node needs a second round meanwhile,
+ * but such reads are rare.
  */
 export const deferredLaterMs = 20;
 
 /**
- * Reads that are repeated at ALL to compare the owners whom they did not need. What a replica missed while it was away is repaired as
- * it is read, as long as few read; where many do this is about a hundredth of the work.
+ * The most reads a second that are repeated at ALL, to compare the owners that they did not need. Under light load this repairs a replica that
+ * was away as its keys are read. Under heavy load it is about a hundredth of the work.
  */
 export const comparisonsPerSecond = 100;
 
-/** So many milliseconds after the reads, many at once, … */
+/** Reads are repeated at ALL after this delay, many of them together. */
 export const comparisonDelayMs = 5;
 
-/** … and for so long: an owner that hangs is compared another time. */
+/** The timeout of a read that is repeated at ALL. An owner that hangs is compared another time. */
 export const comparisonTimeoutMs = 250;
 
-/** A record keeps its value for so long after it expired: clocks in order differ by less (rule 16). */
+/** A record keeps its value for this long after it has expired, because healthy clocks differ by less (rule 16). */
 export const expiredValuesKeptMs = 1_000;
 
-/** Between two looks for records that expired. */
+/** How often a member looks for expired records. */
 export const expiredValuesIntervalMs = 1_000;
 
-/** A floor that is younger by a member's own clock is not taken over: clocks in order differ by as much (rule 18). */
+/** A member adopts only a purge floor that is at least this old by its own clock, because healthy clocks may differ by as much (rule 18). */
 export const purgeFloorAgeMsMin = 500;
 
-/** How often a member looks whether a purge round is due. */
+/** How many times in each purge interval a member checks whether a round is due. */
 export const purgeLooksPerInterval = 4;
 
 /** A round looks at each record twice. With this rest between rounds, 40 s for a million, that takes about 2 % of a core. */
 export const purgeRestMsPerRecord = 0.04;
 
-/** Records of one comparison of two copies: a millisecond of work. A copy with more than twice as many there is read whole. */
+/**
+ * The most records in one comparison of two replicas, about a millisecond of work. If the other replica has more than twice as many in that
+ * range, it is read whole.
+ */
 export const comparedRecordsMax = 2_048;
 
-/** What a compared record counts for in the background's pace, though hardly anything is sent of it. */
+/** The pacer counts each compared record as this many bytes, although hardly anything of it is sent. */
 export const comparedBytesEach = 64;
 
-/** Records that share a sum in it. Sums and heads together are least where about a hundredth of the records differ. */
+/**
+ * The number of records that share one sum in a comparison. It minimizes the bytes of sums and heads when about a hundredth of the records
+ * differ.
+ */
 export const recordsPerLeaf = 3;
 
-/** Operations of one message whose answers may carry a record of 1 MiB: bounds the reply. */
+/** The most operations in one message whose answers may each carry a record of 1 MiB. It bounds the size of the reply. */
 export const recordsReturnedMax = 64;
 
-/** By so much the time of a read may be behind its coordinator's wall clock: half of the drift bound. */
+/** The time of a read may be this far behind its coordinator's wall clock. It is half of the drift bound. */
 export const staleTimeMsMax = 250;
 
 /**
- * After a promise an owner refuses the ballots of other members for so long, unless its record arrives. It covers a slow sync; and
- * for so long a key waits after its coordinator died in the midst of a ballot.
+ * After a promise, an owner refuses the ballots of other members for this long, unless the record arrives. The lease covers a slow sync. It is
+ * also how long a key is blocked when its coordinator dies during a ballot.
  */
 export const ballotLeaseMs = 500;
 
-/** Of the random pause between two ballots of a batch, which begins at a millisecond and doubles. */
+/** The longest random pause between two ballots of a batch. The bound begins at a millisecond, and doubles with each failure. */
 export const ballotPauseMsMax = 64;
 
-/** A promise of this age tells a ticket that its key is being updated (rule 30). */
+/** A promise younger than this makes a ticket say that its key is being updated (rule 30). */
 export const recentPromiseMs = 1_000;
 
-/** On such a key a reserved version lies so far ahead of the clock. It covers a slow way to the client and back, well within the drift bound. */
+/**
+ * On a key that is being updated, a reserved version lies this far ahead of the clock. That covers a slow round trip to the client, and is well
+ * within the drift bound.
+ */
 export const ticketHeadStartMs = 100;
 
-/** It also leaves so many timestamps to the ballots that come before its write, in case they are ahead of the clock too. */
+/**
+ * A reserved version on a key that is being updated leaves this many timestamps to the ballots before its write, in case they are ahead of the
+ * clock too.
+ */
 export const ticketGapTimestamps = 512;
 
-/** A read waits so long for the queue of another owner, before it asks the next one. */
+/** A read waits this long for the queue of another owner before it asks the next one. */
 export const forwardedReadMs = 250;
 
-/** Keys with open promises that one page names; the page ends at the last of them. */
+/** The most keys with open promises that one page names. If there are more, the page ends at the last one named. */
 export const pagePromisesMax = 256;
 
-/** Watches that one node serves at a time. Each holds an HTTP/2 stream and gets a mark every second. A further one is refused at once. */
+/**
+ * The most watches that one node serves at a time. Each holds an HTTP/2 stream and gets a mark every second. A further one is refused at once.
+ */
 export const watchesMax = 8_192;
 
-/** Keys that have changed and that one watch has not read yet. Beyond it the call ends, and the client lists again. */
+/** The most bytes of changed keys that one watch has not read yet. Beyond it the call ends, and the client lists again. */
 export const notedBytesMax = 16 * 1024 * 1024;
 
-/** The same for all watches of a node together. Beyond it the call of the watch that is furthest behind ends. */
+/** The most bytes of changed keys that all watches of a node have not read yet. Beyond it the call of the watch that is furthest behind ends. */
 export const allNotedBytesMax = 256 * 1024 * 1024;
 
-/** Keys that have changed at an owner and that a watching node has not fetched yet. Beyond it the watches of that node list again. */
+/** The most bytes of changed keys that an owner keeps until a watching node fetches them. Beyond it the watches of that node list again. */
 export const unsentNoticeBytesMax = 16 * 1024 * 1024;
 
-/** A key counts for so many bytes more than it has in these sets. */
+/** The limits on changed keys count each key as this many bytes more than its length. */
 export const noticeOverheadBytes = 48;
 
 /** A node reads a key for its watches at most once in this time, so a key that changes faster skips states. */
 export const watchRestMs = 10;
 
-/** Between two marks of a watch. */
+/** The time between two marks of a watch. */
 export const markIntervalMs = 1_000;
 
 /** An owner that takes longer to answer a ping ends the calls of the watches that rely on it. */
 export const sourceSilenceMsMax = 2_000;
 
-/** A call waits so long at an owner for a notice. Pings find a broken stream sooner. */
+/** A call waits this long at an owner for a notice. Pings find a broken stream sooner. */
 export const noticesWaitMs = 10_000;
 
-/** An owner ends a stream of notices that has had no call for so long: five pings. */
+/** An owner ends a stream of notices that has had no call for this long, which is the time of five pings. */
 export const noticeStreamIdleMs = 5_000;
 
-/** Noted keys that a watch reads at once. It begins with few, since each may have a value of 1 MiB, … */
+/** A watch begins by reading this many noted keys at once. They are few, since each may have a value of 1 MiB. */
 export const watchReadsFirst = 16;
 
-/** … and doubles them up to this number while their results fit into a page. */
+/** A watch doubles the number of keys that it reads at once, up to this one, while their results fit into a page. */
 export const watchReadsMax = 512;
 
-/** A watch remembers what it has sent of so many keys, in order not to send it twice. */
+/** A watch remembers what it has sent for this many keys, so that it does not send the same twice. */
 export const watchResultsKeptMax = 256;

@@ -1,11 +1,14 @@
 import { KvError } from '@kv/errors';
 
 export interface CoordinatorOptions {
-  /** Version node of this process: member number and incarnation (rule 17). A function where a loss may raise it. */
+  /**
+   * The node number in this process's versions, made of member number and incarnation (rule 17). Pass a function if a
+   * loss of data may raise it.
+   */
   readonly node: number | (() => number);
-  /** N, as the cluster was created. */
+  /** The number of owners of each partition, called N in the protocol. */
   readonly replicationFactor: number;
-  /** A power of two, as the cluster was created. */
+  /** The number of partitions with which the cluster was created. It is a power of two. */
   readonly partitions: number;
   /** The longest that one call, or one page of a scan, may take, in milliseconds. Default 5,000. */
   readonly requestTimeoutMs?: number | undefined;
@@ -26,7 +29,8 @@ export type ReadyOptions = { readonly [Name in Exclude<keyof CoordinatorOptions,
 /** @throws KvError `invalid-argument` */
 export function readyOptions(options: CoordinatorOptions): ReadyOptions {
   const { node } = options;
-  // No getter for the node: it would make the object a dictionary to V8, and these are read for every operation.
+  // The node is not a getter. A getter would make V8 treat the object as a dictionary, and every operation reads these
+  // options.
   const ready: ReadyOptions = {
     node: typeof node === 'number' ? () => node : node,
     replicationFactor: options.replicationFactor,

@@ -1,30 +1,33 @@
-/** What a coordinator needs from its surroundings. Structural: fakes fit without knowing this package. */
+/** The ports that a coordinator needs. They are structural types, so fakes need not import this package. */
 
-/** Who owns what: in one view of the cluster. */
+/** Says which members own which partitions in one view of the cluster. */
 export interface Placement {
   /** This member's number. */
   readonly self: number;
-  /** Default 1. */
+  /** The epoch of the view. Default 1. */
   readonly epoch?: number;
-  /** Member numbers in order of preference. While they change: the old ones, then those who are added. */
+  /**
+   * Returns the owners' member numbers in order of preference. During a change, the old owners come first and then the
+   * added ones.
+   */
   owners(partition: number): readonly number[];
-  /** Undefined: its owners do not change. */
+  /** Returns the old and new owners of the partition, or undefined if its owners do not change. */
   joint?(partition: number): JointOwners | undefined;
 }
 
-/** Of a partition whose owners change (rule 19). */
+/** The old and new owners of a partition whose owners change (rule 19). */
 export interface JointOwners {
   readonly old: readonly number[];
   readonly next: readonly number[];
 }
 
 export interface Clock {
-  /** Never goes back. */
+  /** This time never goes back. */
   monotonicMs(): number;
 }
 
 export interface Timers {
-  /** Returns the cancellation. */
+  /** Returns a function that cancels the timer. */
   after(delayMs: number, callback: () => void): () => void;
 }
 
@@ -34,6 +37,6 @@ export interface TurnTimers extends Timers {
 }
 
 export interface Random {
-  /** 0 <= x < 1. */
+  /** Returns a number that is at least 0 and below 1. */
   float(): number;
 }

@@ -1,56 +1,56 @@
 /**
- * Whether this process's data directory is the newest that its member ever had, as decisions only (rules 14, 15).
+ * The pure core that decides whether this process's data directory is the newest that its member ever had (rules 14, 15).
  *
- * The promise: a member counts in quorums, and issues timestamps, only with a directory of which enough peers know durably, and
- * beside which none of enough peers remembers another.
+ * The promise: a member counts in quorums, and issues timestamps, only if enough peers remember its directory durably, and
+ * enough peers confirm that they remember no newer one.
  *
  * The simple version lets an empty directory count. It breaks when a disk is wiped: the member acknowledged writes with
- * it, comes back knowing nothing, and makes quorums with a member that missed them. Nobody can tell this from a first
- * start but the peers, so they remember of every member its incarnation, its directory and how long its log was.
+ * it, comes back knowing nothing, and makes quorums with a member that missed them. Only the peers can tell this from a first
+ * start, so they remember each member's incarnation, directory and log length.
  *
  * How many have to be asked? A directory counts once K peers remember it, and is believed once H confirmed peers said
  * that nothing contradicts it. Any H of the P = n - 1 peers must include one of any K: K + H > P. H = n/2 (rounded down)
  * makes a restart need no more peers than a quorum does anyway; so K = n - H.
  *
- * A peer that is new itself has forgotten what it never knew, so it is no witness: only those whose own directory was
- * confirmed count towards H. At the first start of a cluster nobody was; then all P must have answered, in whatever
- * state (as in rule 14). It is no matter of taste: if two of three new members could begin without the third, then so
- * could a wiped member and a new one beside a third that holds acknowledged data and is away for a moment.
+ * A peer that is new itself remembers nothing, so it is no witness: only peers whose own directory was confirmed count towards
+ * H. At the first start of a cluster no peer is confirmed, so all P must answer, in whatever state (as in rule 14). If two of
+ * three new members could begin without the third, then so could a wiped member and a new one, while the third holds
+ * acknowledged data and is away for a moment.
  */
 import { nextIncarnation } from '@kv/storage';
 
 import type { DirectoryVerdict } from './directory.js';
 
 export interface AdmissionOptions {
-  /** The peers that vote in the view as it is now, and whether this member does. Together they are n (rule 37). */
+  /** Returns the peers that vote in the current view, and whether this member votes too. Together they are n (rule 37). */
   voters(): { readonly peers: readonly number[]; readonly hasSelf: boolean };
   readonly incarnation: number;
-  /** The incarnation with which this directory was admitted before; 0 = never. */
+  /** The incarnation with which this directory was last admitted, or 0 if it never was. */
   readonly admittedBefore: number;
 }
 
 export type AdmissionInput =
-  /** Also when the voters have changed. */
+  /** The core gets this input at the start, and again whenever the voters change. */
   | { readonly kind: 'start' }
   | {
       /** A peer judged the directory; if it accepted, it remembers it durably. */
       readonly kind: 'judged';
       readonly by: number;
-      /** The incarnation that it was shown. */
+      /** The incarnation that this member showed to the peer. */
       readonly shown: number;
       readonly verdict: DirectoryVerdict;
-      /** The incarnation that it remembered of this member. */
+      /** The incarnation of this member that the peer remembered. */
       readonly remembered: number;
-      /** Its own directory was admitted. */
+      /** Whether the peer's own directory is admitted. */
       readonly confirmed: boolean;
     }
-  /** A new incarnation is durable, all partitions marked. */
+  /** The new incarnation is durable, and all partitions are marked suspect. */
   | { readonly kind: 'begun'; readonly incarnation: number };
 
 export type AdmissionEffect =
   /** Mark all partitions suspect and begin this incarnation, durably; answer `begun`. */
   | { readonly kind: 'begin-incarnation'; readonly incarnation: number }
-  /** Note it durably, then count. */
+  /** Record the admission durably. From then on the member counts in quorums. */
   | { readonly kind: 'admit'; readonly incarnation: number };
 
 export interface AdmissionCore {
@@ -61,14 +61,14 @@ export function createAdmissionCore(options: AdmissionOptions): AdmissionCore {
   return new Admission(options);
 }
 
-/** `beginning`: a loss was noticed, and the new incarnation is not durable yet. */
+/** In the phase `beginning` a loss was noticed, and the new incarnation is not durable yet. */
 type Phase = 'asking' | 'beginning' | 'admitted';
 
 const nothing: readonly AdmissionEffect[] = [];
 
 class Admission implements AdmissionCore {
   readonly #options: AdmissionOptions;
-  /** Peers that accepted this incarnation; whether they are confirmed themselves. */
+  /** Maps each peer that accepted this incarnation to whether it is confirmed itself. */
   readonly #accepted = new Map<number, boolean>();
   #phase: Phase = 'asking';
   #incarnation: number;
@@ -96,7 +96,8 @@ class Admission implements AdmissionCore {
     const { by, shown, verdict, remembered, confirmed } = input;
     if (this.#phase === 'beginning') return nothing;
     if (verdict === 'outdated') {
-      // About an incarnation that is no longer this one's, by a peer that knows this one: asked again, it will know better.
+      // The verdict is about an earlier incarnation, and the peer knows of none above the current one. It will judge that one
+      // when asked again.
       if (shown < this.#incarnation && remembered <= this.#incarnation) return nothing;
       this.#phase = 'beginning';
       const incarnation = nextIncarnation(Math.max(remembered, this.#incarnation));

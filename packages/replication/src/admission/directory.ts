@@ -1,29 +1,38 @@
 /** One data directory of a member, as it shows itself and as its peers remember it (rule 15). */
 export interface Directory {
   readonly member: number;
-  /** 1 for the first; the next odd one after each loss. Even: its peers purged without it (rule 35). */
+  /**
+   * The first incarnation is 1, and each loss takes the next odd number. An even number means that the peers purged without
+   * this member (rule 35).
+   */
   readonly incarnation: number;
-  /** Drawn at random when the directory was made; empty where only the incarnation is known. */
+  /** A random id, drawn when the directory was created. It is empty if only the incarnation is known. */
   readonly id: string;
-  /** Drawn at random whenever a process opens the directory; 0 where members of older versions tell of it. */
+  /** A random id, drawn whenever a process opens the directory. It is 0 in reports from members of older releases. */
   readonly openingId: number;
-  /** Of the newest durable batch in its log; never falls while a process has it open. */
+  /** The sequence number of the newest durable batch in the log. It never falls while a process has the directory open. */
   readonly logSequence: number;
-  /** How long the log was at other openings: what the process found, or the longest that is remembered. */
+  /**
+   * The length that the log had reached in other openings: what this process found at its start, or the longest that a peer
+   * remembers.
+   */
   readonly openedSequence: number;
 }
 
 /**
- * Whether a directory may be what its member goes on with. `outdated`: its peers remember a newer incarnation (somebody
- * put an old disk back), another directory (the disk was wiped), or a longer log than it was opened with (a copy was
+ * Whether a member may go on with its directory. The directory is `outdated` if the peers remember a newer incarnation (an
+ * old disk was put back), another directory (the disk was wiped), or a longer log than it was opened with (a copy was
  * restored).
  */
 export type DirectoryVerdict = 'accepted' | 'outdated';
 
 /**
- * The simple version compares how long the log is with how long it was. It takes a healthy member for an older copy when
- * its message is late, and the peer has heard of newer batches through somebody else. So only lengths that the log had at
- * other openings count, against the length that this opening began with: no delay changes either.
+ * Judges the directory that a member shows against what this peer remembers of it.
+ *
+ * The simple version compares the log's present length with the remembered one. It mistakes a healthy member for an older
+ * copy if the member's message is late, and the peer has heard of newer batches from a third member. So only the lengths
+ * from other openings count, and they are compared with the length at which this opening began. No delay changes either of
+ * the two.
  */
 export function judgeDirectory(shown: Directory, remembered: Directory | undefined): DirectoryVerdict {
   if (remembered === undefined || shown.incarnation > remembered.incarnation) return 'accepted';
@@ -31,12 +40,15 @@ export function judgeDirectory(shown: Directory, remembered: Directory | undefin
   if (remembered.id === '') return 'accepted';
   if (shown.id !== remembered.id) return 'outdated';
   if (shown.openedSequence < lengthAtOthers(remembered, shown.openingId)) return 'outdated';
-  // Without openings only the simple version is left. The member itself recognises its errors (`isMistaken`).
+  // Without opening ids only the simple comparison is possible. The member itself recognises a false verdict
+  // (`isMistaken`).
   const lacksOpening = shown.openingId === 0 || remembered.openingId === 0;
   return lacksOpening && shown.logSequence < remembered.logSequence ? 'outdated' : 'accepted';
 }
 
-/** What is known from two sources, in whatever order they came; `known` itself if the other adds nothing. */
+/**
+ * Merges two reports of a member's directory, in whatever order they came. Returns `known` itself if `told` adds nothing.
+ */
 export function newerDirectory(known: Directory, told: Directory): Directory {
   if (known.incarnation !== told.incarnation) return known.incarnation > told.incarnation ? known : told;
   if (known.id === '') return told;
@@ -47,20 +59,23 @@ export function newerDirectory(known: Directory, told: Directory): Directory {
   return openedSequence === longer.openedSequence ? longer : { ...longer, openedSequence };
 }
 
-/** The longest log that is known to be of another opening than this one. An opening without a name may be this very one. */
+/** Returns the longest log that is known to come from another opening. An opening with the id 0 may be this very one. */
 function lengthAtOthers(remembered: Directory, openingId: number): number {
   const isOther = openingId !== 0 && remembered.openingId !== 0 && openingId !== remembered.openingId;
   return isOther ? remembered.logSequence : remembered.openedSequence;
 }
 
-/** For what a member of an older version tells of others, or is told: a length without its opening misleads. */
+/**
+ * Removes the log's length from a report to or from a member of an older release, because a length without its opening id
+ * misleads.
+ */
 export function withoutLength(directory: Directory): Directory {
   return { ...directory, openingId: 0, logSequence: 0, openedSequence: 0 };
 }
 
 /**
- * Peers of older versions take late news of a healthy member for a loss. The member itself knows better: its log is as
- * long as what they remember.
+ * Returns whether a verdict of `outdated` is false. Peers of older releases mistake late news of a healthy member for a
+ * loss. The member can tell, because its log is at least as long as they remember.
  */
 export function isMistaken(remembered: Directory | undefined, own: Directory): boolean {
   if (remembered?.openingId !== 0 || remembered.id !== own.id) return false;

@@ -1,13 +1,16 @@
-/** Who waits for one operation: one of the two is called, once. */
+/** Receives the result of one operation. Exactly one of the two methods is called, once. */
 export interface Caller<Result> {
   resolve(result: Result): void;
-  /** With a KvError. */
+  /** The error is a KvError, or a TypeError for an argument of the wrong type. */
   reject(error: unknown): void;
 }
 
-/** An operation under way. */
+/** An operation in flight. */
 export interface RunningOperation {
-  /** Nobody waits any more: it ends, and a write gets no other timestamp (rule 4). No effect once it has ended. */
+  /**
+   * Ends the operation because its caller no longer waits. A write then gets no further timestamp (rule 4). Does
+   * nothing if the operation has ended.
+   */
   abandon(cause?: unknown): void;
 }
 

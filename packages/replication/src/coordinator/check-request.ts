@@ -17,16 +17,16 @@ import type { CheckedScan } from './scans/scan.js';
 import type { UpdateRequest } from './updates/update.js';
 import type { CheckedReservation } from './writes/reservation.js';
 
-/** A request, checked where it enters; nothing was handed to anybody when one of these throws. */
+/** A write that has passed its checks. If a check throws, nothing has been sent to any replica. */
 export interface CheckedWrite extends CheckedReservation {
-  /** Undefined = a tombstone. */
+  /** The value is undefined for a delete. */
   readonly value: Uint8Array | undefined;
   readonly consistency: ConsistencyLevel;
-  /** 0 = never expires. */
+  /** The time to live, or 0 if the value never expires. */
   readonly ttlMs: number;
   readonly wantPrevious: boolean;
   readonly operationId: Uint8Array | undefined;
-  /** Only at `linearizable`; undefined there = to be obtained. */
+  /** Only a write at `linearizable` brings a reserved version. If it brings none, the coordinator reserves one. */
   readonly reserved: Version | undefined;
 }
 
@@ -72,7 +72,7 @@ export function checkScan({
 /** @throws as `checkScan` */
 export function checkRange(request: RangeRequest): CheckedRange {
   const { from, before, reverse, limit, consistency, omitValues } = request;
-  // A bound may be what follows the longest key.
+  // A bound may be the successor of the longest key, which is one byte longer.
   checkKeyPart(from, 'from', keyBytesMax + 1);
   checkKeyPart(before, 'before', keyBytesMax + 1);
   return {
@@ -85,7 +85,7 @@ export function checkRange(request: RangeRequest): CheckedRange {
   };
 }
 
-/** @returns its operation id, if it has one. @throws as `checkPut` */
+/** Returns the operation id of the request, if it has one. @throws as `checkPut` */
 export function checkReplicaWrite(request: ReplicaWriteRequest): Uint8Array | undefined {
   const { key, value, ttlMs = 0, version, operationId } = request;
   checkKey(key, 'not-applied');
@@ -96,7 +96,7 @@ export function checkReplicaWrite(request: ReplicaWriteRequest): Uint8Array | un
   return checkedOperationId(operationId);
 }
 
-/** Of a delete: a put without a value. @throws as `checkPut` */
+/** Checks the fields that puts and deletes share. A delete passes no value. @throws as `checkPut` */
 export function checkWrite(request: DeleteRequest, value?: Uint8Array, ttlMs = 0): CheckedWrite {
   const { key, lowerBound, upperBound } = checkReservation(request);
   const { wantPrevious } = request;
@@ -151,7 +151,7 @@ function checkScanLevel(level: ConsistencyLevel): ConsistencyLevel {
   throw new KvError('unimplemented', 'a scan is no linearizable read: scan at quorum or all');
 }
 
-/** Of a scan: as long as a key may be, and may be empty. @throws KvError `invalid-argument` */
+/** Checks a prefix or a bound of a scan, which may be empty. @throws KvError `invalid-argument` */
 function checkKeyPart(part: Uint8Array, name: string, bytesMax = keyBytesMax): void {
   checkBytes(part, name);
   if (part.length > bytesMax) {
@@ -159,7 +159,7 @@ function checkKeyPart(part: Uint8Array, name: string, bytesMax = keyBytesMax): v
   }
 }
 
-/** Entries in all; 0 becomes Infinity. @throws KvError `invalid-argument` */
+/** Checks the limit on the number of entries, and turns 0 into Infinity. @throws KvError `invalid-argument` */
 function checkedLimit(limit: number): number {
   if (Number.isSafeInteger(limit) && limit >= 0) return limit === 0 ? Infinity : limit;
   throw new KvError('invalid-argument', `the limit must be a whole number from 0, it is ${limit}`);
@@ -182,7 +182,10 @@ function checkedTimestamp(bound: number | undefined, name: string): Timestamp | 
   throw refused(`the ${name} must be a timestamp, it is ${bound}`);
 }
 
-/** A reserved version needs no timestamp, so bounds of one beside it would be ignored: a mistake of the caller. */
+/**
+ * A write with a reserved version gets no new timestamp. Bounds would be ignored, so they are refused as a mistake of
+ * the caller.
+ */
 function checkedReserved(
   reserved: Version,
   { consistency, lowerBound, upperBound }: Pick<CheckedWrite, 'consistency' | 'lowerBound' | 'upperBound'>,
@@ -204,7 +207,7 @@ function checkVersion({ timestamp, node }: Version, name: string): void {
   if (!Number.isInteger(node) || node < 1 || node > nodeMax) throw refused(`the ${name}'s node is ${node}`);
 }
 
-/** 32 bits: member number and incarnation. */
+/** The node of a version has 32 bits, for the member's number and its incarnation. */
 const nodeMax = 0xffff_ffff;
 
 const noBytes = new Uint8Array(0);

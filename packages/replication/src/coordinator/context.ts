@@ -25,40 +25,43 @@ import type { TimestampIssuer, TimestampResult } from './writes/timestamp-issuer
 
 export interface CoordinatorPorts {
   readonly placement: Placement;
-  /** The way to a member; undefined = there is none now, which counts as unreachable, not sent. */
+  /** Returns the channel to a member. If there is none now, the request counts as unreachable and not sent. */
   readonly replica: (member: number) => ReplicaChannel | undefined;
   /**
-   * What the local replica holds at this moment, durable or not: replicas need not show a previous record that is the same. May
-   * throw, which is as good as nothing. Default: nobody knows, and each previous record is shown.
+   * Returns the record that the local replica holds now, durable or not. Replicas need not send a previous record that equals
+   * it. An exception counts as no record. Without this port, replicas send every previous record.
    */
   readonly peek?: ((key: Uint8Array) => RecordView | undefined) | undefined;
-  /** Of the newest purge round that this member entered. Default: there was none. */
+  /** Returns the floor of the newest purge round that this member entered. By default there was no round. */
   readonly purgeFloor?: (() => Timestamp) | undefined;
-  /** Why updates are not offered yet, if they are not (rule 33). Default: they never are. */
+  /**
+   * Returns the error that says why updates are not offered yet, or undefined if they are (rule 33). Without this port they are
+   * never offered.
+   */
   readonly updatesRefusal?: (() => KvError | undefined) | undefined;
-  /** Default: this member keeps the queues of all its updates itself. */
+  /** Without a forwarder, this member queues all its updates itself. */
   readonly forwarder?: Forwarder | undefined;
-  /** Without it every member counts as well. */
+  /** Without this port, every member counts as healthy. */
   readonly health?: Health | undefined;
-  /** For the pauses between ballots. Default: they are not random. */
+  /** Randomizes the pauses between ballots. Without this port they have their full length. */
   readonly random?: Random | undefined;
   readonly timestamps: TimestampIssuer;
   readonly hlc: HybridLogicalClock;
   readonly clock: Clock;
   readonly timers: Timers;
-  /** Default: the sound ones. */
+  /** The default is `soundDecisions`. */
   readonly decisions?: Decisions | undefined;
   readonly observer?: CoordinatorObserver | undefined;
 }
 
-/** What the epochs of a coordinator share. */
+/** The parts of a coordinator that outlast a change of epoch. */
 export interface Lasting {
   readonly counters: Counters;
   readonly pages: PageQueue;
-  /** Of all scans. */
+  /** The bytes that all scans together have read ahead. */
   readonly readAhead: { bytes: number };
   readonly updates: Updates;
-  /** In the newest view. */
+  /** Reads a key in the newest view. */
   readonly get: Promises['get'];
 }
 
@@ -68,19 +71,19 @@ export interface Context extends CoordinatorPorts, Lasting {
   readonly ownership: Ownership;
   readonly decisions: Decisions;
   readonly readRepair: ReadRepair;
-  /** After them an owner that has not answered is thought to hang. */
+  /** Marks the time after which an owner that has not answered is presumed to hang. */
   readonly softTimeouts: SoftTimeouts;
-  /** After them others are asked instead of it. */
+  /** Marks the time after which a batch asks the remaining owners too. */
   readonly hedges: SoftTimeouts;
   readonly ownerOrder: OwnerOrder;
   readonly deferred: {
-    /** For records that reads by other nodes would miss. */
+    /** Sends the records that reads through other nodes would otherwise miss. */
     readonly soon: DeferredReplication;
-    /** For those that they seldom look for. */
+    /** Sends the records that such reads seldom look for. */
     readonly later: DeferredReplication;
   };
   readonly records: RecordArena;
-  /** Operations of batches whose callers wait. */
+  /** Counts the operations that batches in flight still have to decide. */
   readonly waiting: { operations: number };
 }
 
@@ -92,7 +95,10 @@ export function ownersOf({ placement }: Context, partition: number) {
   return { owners: placement.owners(partition), joint: placement.joint?.(partition) };
 }
 
-/** What the local replica holds, if that is known. One that throws here refuses the operation, too. */
+/**
+ * Returns the local replica's record of the key, if it is known. An error can be ignored here, because that replica will refuse
+ * the operation too.
+ */
 export function ownCopy({ peek }: Context, key: Uint8Array): RecordView | undefined {
   try {
     return peek?.(key);
@@ -101,7 +107,7 @@ export function ownCopy({ peek }: Context, key: Uint8Array): RecordView | undefi
   }
 }
 
-/** Every member knows promises (rule 33). */
+/** Returns whether updates are offered, which they are once every member knows promises (rule 33). */
 export function offersUpdates({ updatesRefusal }: Context): boolean {
   return updatesRefusal !== undefined && updatesRefusal() === undefined;
 }
@@ -110,18 +116,21 @@ export function requiredFor({ options }: Pick<Context, 'options'>, level: Consis
   return replicasRequired(level, options.replicationFactor);
 }
 
-/** Replicas that must hold a version before it is returned (rule 8): a majority, where more than one was asked for. */
+/**
+ * Returns how many replicas must hold a version before a read returns it (rule 8). That is a majority, unless the level asks
+ * for one replica.
+ */
 export function holdersFor({ options }: Pick<Context, 'options'>, required: number): number {
   return Math.min(required, quorumOf(options.replicationFactor));
 }
 
-/** What the client allows (rule 11). */
+/** The bounds that the client sets for a write's timestamp (rule 11). */
 export interface TimestampRange {
   readonly lowerBound: Timestamp | undefined;
   readonly upperBound: Timestamp | undefined;
 }
 
-/** Above the client's lower bound, and above what was met; never above its upper bound (rule 11). */
+/** Issues a timestamp above the client's lower bound and above `met`, but never above the client's upper bound (rule 11). */
 export function issueTimestamp(
   { timestamps, decisions }: Context,
   { lowerBound, upperBound }: TimestampRange,
@@ -132,31 +141,35 @@ export function issueTimestamp(
   return timestamps.issue({ above, notAfter: decisions.upperBound(upperBound) });
 }
 
-/** Rule 25: a version for a write whose client will name it. Undefined: none can be issued at once. */
+/** Reserves a version for a later write of a client (rule 25). Returns undefined if none can be issued without waiting. */
 export function reserveAhead(context: Context): Version | undefined {
   try {
     const issued = issueTimestamp(context, unbound, undefined);
     if (!('kind' in issued) || issued.kind === 'refused') return undefined;
     return context.decisions.versionReserved(versionOf(context, issued.timestamp));
   } catch {
-    return undefined; // Whoever asked for it can do without.
+    return undefined; // The client can do without a reserved version.
   }
 }
 
 const unbound: TimestampRange = { lowerBound: undefined, upperBound: undefined };
 
-/** Of the directory as it is now: a loss may have begun another incarnation while the timestamp was made (rule 17). */
+/**
+ * Takes the node number as it is now, because a loss may have begun a new incarnation while the timestamp was issued (rule 17).
+ */
 export function versionOf({ options }: Context, timestamp: Timestamp): Version {
   return { timestamp, node: options.node() };
 }
 
-/** What the caller waits for, within what this coordinator allows. */
+/** Returns the caller's timeout, limited to this coordinator's `requestTimeoutMs`. */
 export function boundedTimeoutMs({ options }: Pick<Context, 'options'>, { timeoutMs }: CallOptions): number {
   const { requestTimeoutMs } = options;
   return Math.max(0, Math.min(timeoutMs ?? requestTimeoutMs, requestTimeoutMs));
 }
 
-/** The time at which a read asks (rule 16). @throws KvError `clock-drift` if the clock is out of its range altogether */
+/**
+ * Returns the time that a read carries (rule 16). @throws KvError `clock-drift` if the clock is outside the range of timestamps
+ */
 export function readTime({ hlc }: Pick<Context, 'hlc'>): Timestamp {
   try {
     return hlc.current();
@@ -170,12 +183,15 @@ export function latestTime({ hlc }: Pick<Context, 'hlc'>): Timestamp {
   return orCeiling(hlc, () => hlc.current());
 }
 
-/** From which the caller makes its next upper bound (rule 11): no bound of another write may have moved it. */
+/**
+ * Returns the time from which a client makes its next upper bound (rule 11). It ignores merged times, so that no other write's
+ * bound can move it.
+ */
 export function serverTime({ hlc }: Pick<Context, 'hlc'>): Timestamp {
   return orCeiling(hlc, () => hlc.wallTime());
 }
 
-/** A clock out of its range altogether must not turn an answer into an exception. */
+/** A clock outside the range of timestamps must not turn an answer into an exception. */
 function orCeiling(hlc: HybridLogicalClock, read: () => Timestamp): Timestamp {
   try {
     return read();

@@ -32,11 +32,14 @@ import { DeferredReplication } from './writes/deferred-replication.js';
 import { RecordArena } from './writes/record-arena.js';
 
 /**
- * Any node coordinates any key, whether it holds it or not. Every failure is a `KvError`: that of a write carries
- * `outcome` (rule 12), that of a missed quorum `required` and `received`.
+ * Carries out operations on any key, whether or not this node owns it. Every failure is a `KvError`. That of a write has an `outcome`
+ * (rule 12), and that of a missed quorum has `required` and `received`.
  */
 export interface Coordinator extends Promises {
-  /** The same operations without a promise, and those of the local replica alone: for sessions, which have many under way. */
+  /**
+   * The same operations with callbacks instead of promises, and the operations on the local replica alone. Sessions use them, since they
+   * have many operations in flight.
+   */
   readonly submit: Submissions;
   /** The checks that operations begin with, for callers that narrow a request or answer it themselves. They throw as the operations do. */
   readonly check: {
@@ -45,29 +48,29 @@ export interface Coordinator extends Promises {
     readonly range: (request: RangeRequest) => void;
   };
   /**
-   * Every key present throughout, once, in order of partition, then key; no snapshot. `timeoutMs` bounds the whole scan,
-   * the coordinator's `requestTimeoutMs` each page. Fails at the first partition without a quorum, as `get` does. Not offered
-   * at `linearizable`: `unimplemented`.
+   * Yields every key that exists throughout the scan exactly once, ordered by partition and then by key. It is not a snapshot. `timeoutMs`
+   * limits the whole scan, and the coordinator's `requestTimeoutMs` limits each page. The scan fails like `get` at the first partition
+   * without a quorum, and with `unimplemented` at the level `linearizable`.
    */
   scan(request: ScanRequest, options?: CallOptions): AsyncGenerator<ScanPage, void, undefined>;
   /**
-   * The next entries of a range in the order of their keys, over all partitions; no snapshot, but every key that is present from
-   * the first answer to the last comes once. Fails as `scan`, wherever in the range the keys are.
+   * Returns the next entries of a range in key order, across all partitions. It is not a snapshot, but every key that exists from the
+   * first call to the last comes exactly once. It fails like `scan` if any partition has no quorum, wherever the keys of the range lie.
    */
   range(request: RangeRequest, options?: CallOptions): Promise<RangeResult>;
-  /** Sets a new expiry, and tells whether the key has a value. Rejects as `put`. */
+  /** Sets a new expiry, and returns whether the key exists. Rejects like `put`. */
   touch(request: TouchRequest, options?: CallOptions): Promise<boolean>;
-  /** The same, with what a client needs for the bounds of its next write. */
+  /** Works like `touch`, and also returns what a client needs for the bounds of its next write. */
   readonly touchEntry: Touch;
-  /** The members that hold a selected key, or may. */
+  /** Returns the members that may hold a key that the selector matches. */
   ownersOf(selector: KeySelector): readonly number[];
-  /** Its reads fail once the view has changed. */
+  /** Returns a reader that asks only these members. Its reads fail once the view has changed. */
   readerAmong(members: readonly number[], ports: ReaderPorts): Reader;
-  /** Goes on in another view. Operations that replicas refuse for their epoch begin again in it. */
+  /** Switches to a new view. Operations that replicas refuse because of their epoch begin again in it. */
   enter(view: CoordinatedView): void;
-  /** Running totals, as of now. */
+  /** Returns a copy of the current counters. */
   counters(): CoordinatorCounters;
-  /** Lets go of what outlasts operations: timers. Those still under way end by their deadlines. */
+  /** Cancels the coordinator's timers. Operations in flight end by their deadlines. */
   close(): void;
 }
 
@@ -119,7 +122,7 @@ export function createCoordinator(options: CoordinatorOptions, ports: Coordinato
   };
 }
 
-/** What an older epoch has under way ends by itself, within its timers of some milliseconds and its deadlines. */
+/** An older epoch needs no closing. Its work in flight ends by itself, through deadlines and timers of a few milliseconds. */
 function openEpoch(context: Context) {
   const comparisons = new Comparisons(context, (key, timeoutMs) => {
     const nobody = { resolve: () => undefined, reject: () => undefined };
@@ -153,7 +156,7 @@ function createContext(
   const { placement, replica, clock, timers } = ports;
   const ownerOrder = new OwnerOrder(options, ports.health?.avoided);
   const sending = { clock, options, ownerOrder, replica, timers };
-  // Field by field: a spread would give each epoch's context another hidden class, and V8 would compile every operation anew.
+  // The fields are written out. A spread would give each epoch's context another hidden class, and V8 would recompile every operation.
   return {
     placement,
     replica,

@@ -9,16 +9,22 @@ const zeros = {
   driftRefusals: 0,
   /** Reads that waited for a write-back (rule 8). */
   writeBacks: 0,
-  /** Read and scan rounds begun again because a clock had passed an expiry (rule 16), or a floor refused a write-back. */
+  /**
+   * Rounds of reads and scans that began again, as when a clock had passed an expiry (rule 16) or a purge floor refused a
+   * write-back.
+   */
   repeatedReads: 0,
-  /** Background repairs sent; acknowledged; failed; and not sent because too many bytes were in flight. */
+  /** Background repairs that were sent, acknowledged, failed, or dropped because too many bytes were in flight. */
   repairsSent: 0,
   repairsDone: 0,
   repairsFailed: 0,
   repairsDropped: 0,
   /** Reads repeated at ALL, to repair what differs. */
   comparisons: 0,
-  /** Records of equal version and different bytes (rule 17): two processes issued versions as one, or bytes rotted. Alarm! */
+  /**
+   * Records with the same version and different bytes (rule 17). Two processes shared a node number, or data is damaged. Any
+   * count is an alarm.
+   */
   versionClashes: 0,
   /** Ballots that were begun, each for a batch of updates of one key; and those of them that were not accepted (rule 26). */
   ballots: 0,
@@ -32,7 +38,7 @@ const zeros = {
   watchReads: 0,
 };
 
-/** While they are counted. */
+/** The counters as the coordinator updates them. */
 export type Counters = typeof zeros;
 
 /** Running totals since the coordinator was created, for metrics. */

@@ -6,7 +6,10 @@ import { type Context, partitionOfKey, requiredFor } from './context.js';
 
 /** What probes have shown of this member and its peers. The fields are read for every operation, so they must be cheap. */
 export interface Health {
-  /** `cut-off`: it reaches no quorum of any partition that it owns. `disk-hangs`: its disk does not answer, and those of its peers do. */
+  /**
+   * A member is `cut-off` if it reaches no quorum of any partition that it owns. It is `disk-hangs` if its disk does not answer while
+   * those of its peers do.
+   */
   readonly sickness: 'cut-off' | 'disk-hangs' | undefined;
   /** The peers that did not answer their last probe. */
   readonly silent: ReadonlySet<number>;

@@ -1,6 +1,6 @@
 /**
- * One owner's part of operations that clients send to two owners (protocol rules 24 and 25): a request to the local replica like any
- * other, whose answer goes to the client as it is.
+ * One owner's part of the operations that clients send to two owners (rules 24 and 25). Each is an ordinary request to the local
+ * replica, whose answer goes to the client unchanged.
  */
 import { KvError } from '@kv/errors';
 import { physicalMs } from '@kv/hlc';
@@ -37,7 +37,7 @@ import type {
 import type { Waiting } from './soft-timeouts.js';
 import { previousValue, recordOf } from './writes/write.js';
 
-/** Waits no longer than it takes to think that the local replica hangs: another owner's need not. */
+/** Fails at the soft timeout, when the local replica is presumed to hang. The client can then turn to another owner. */
 class LocalOperation<Result> implements RunningOperation, Waiting {
   readonly #outcomeOf: (answer: WriteAnswer) => Failure['outcome'];
   #caller: Caller<Result> | undefined;
@@ -126,7 +126,7 @@ export function readLocally(
   );
 }
 
-/** Stored as the version that the client brings. @throws KvError `invalid-argument`, `not-applied` */
+/** Stores the write with the version that the client brings. @throws KvError `invalid-argument`, `not-applied` */
 export function writeLocally(
   context: Context,
   request: ReplicaWriteRequest,
@@ -172,7 +172,7 @@ export function writeLocally(
   );
 }
 
-/** Rule 37: the client may go by an older view. @throws KvError `wrong-epoch` */
+/** The client may have an older view, in which two owners were a quorum (rule 37). @throws KvError `wrong-epoch` */
 function checkTwoAreQuorum(context: Context, key: Uint8Array, outcome?: 'not-applied'): void {
   const { placement, options } = context;
   if ((placement.epoch ?? 1) === 1) return;
@@ -181,7 +181,10 @@ function checkTwoAreQuorum(context: Context, key: Uint8Array, outcome?: 'not-app
   throw new KvError('wrong-epoch', 'two owners are no quorum of this key now', { outcome });
 }
 
-/** Rule 37: clients compare these lists, and so never pair owners of two epochs. */
+/**
+ * Reports the epoch as the incarnation of member 0. Clients compare these lists, so they never pair owners of different epochs (rule
+ * 37).
+ */
 function withEpoch(
   { placement: { epoch = 1 } }: Context,
   incarnations: readonly Incarnation[],
@@ -189,13 +192,13 @@ function withEpoch(
   return epoch === 1 ? incarnations : [...incarnations, { member: 0, incarnation: epoch }];
 }
 
-/** All other owners but the one to which the client gives it. */
+/** Returns the owners to which the client has not sent the write. */
 function othersOf(context: Context, { key, secondReplica }: ReplicaWriteRequest): readonly number[] {
   const owners = context.placement.owners(partitionOfKey(context, key));
   return owners.filter((member) => member !== context.placement.self && member !== secondReplica);
 }
 
-/** Rule 13, of this copy. What expired since the version was reserved is none, too. */
+/** Returns the previous value in this replica (rule 13). A value that has expired since the version was reserved counts as none. */
 function previousOf(
   { version, wantPrevious, operationId }: ReplicaWriteRequest,
   answer: WriteAnswer,

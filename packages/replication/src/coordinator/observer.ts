@@ -2,17 +2,20 @@ import type { Version } from '@kv/hlc';
 
 import type { KeyState, UpdateRequest } from './updates/update.js';
 
-/** For histories: what a coordinator did that no client sees. Called before any of it leaves the process. */
+/**
+ * Lets a test's history record what a coordinator does out of the clients' sight. It is called before the record leaves
+ * the process.
+ */
 export interface CoordinatorObserver {
   sending?(event: SendingEvent): void;
   trying?(event: TryingEvent): void;
 }
 
-/** A batch of updates is about to send a changed record. Only the last change is in it. */
+/** A batch of updates is about to send a changed record, which holds only the last of the changes. */
 export interface TryingEvent {
   readonly key: Uint8Array;
   readonly ballot: Version;
-  /** After its expiry was judged. */
+  /** The state that the updates ran on, after its expiry was judged. */
   readonly base: KeyState;
   readonly changes: readonly { readonly request: UpdateRequest; readonly after: KeyState }[];
 }
@@ -22,6 +25,6 @@ export interface SendingEvent {
   readonly key: Uint8Array;
   readonly operationId: Uint8Array | undefined;
   readonly version: Version;
-  /** 1, or 2 after a conflict; `reserved`: it brought the version. */
+  /** The round is 1, or 2 after a conflict. It is `reserved` if the write has a reserved version. */
   readonly round: number | 'reserved';
 }

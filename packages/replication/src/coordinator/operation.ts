@@ -8,23 +8,23 @@ import type { CallOptions } from './requests.js';
 import type { Waiting } from './soft-timeouts.js';
 
 /**
- * One operation from its request to its result: who waits for it, how long, and the core that decides where more has to be decided
- * than a batch can.
+ * One operation from its request to its result. It holds the caller, the deadline, and the core that takes over when a batch cannot
+ * decide.
  */
 export abstract class Operation<Input, Effect, Result> implements RunningOperation, Waiting {
   protected readonly context: Context;
-  /** What it went out with, as long as that decides; told when its caller waits no longer. */
+  /** The batch that the operation was sent in, until a core takes over. The batch is told when the caller stops waiting. */
   batch: { release(operation: unknown): void } | undefined = undefined;
   /** Why its caller gave up. */
   protected cause: unknown = undefined;
   readonly #timeoutMs: number;
-  /** By the monotonic clock; 0 = its time has not begun. */
+  /** The deadline on the monotonic clock, or 0 until the timeout has started. */
   #deadlineAtMs = 0;
-  /** Undefined = it was told. */
+  /** The caller is cleared once it has its result. */
   #caller: Caller<Result> | undefined;
   #core: Core<Input, Effect> | undefined = undefined;
   #cancelTimer: (() => void) | undefined = undefined;
-  /** What it was handed over to. */
+  /** The operation that took this one over. */
   #successor: RunningOperation | undefined = undefined;
 
   constructor(context: Context, options: CallOptions, caller: Caller<Result>) {
@@ -43,13 +43,13 @@ export abstract class Operation<Input, Effect, Result> implements RunningOperati
     return this.#core !== undefined;
   }
 
-  /** Its time begins, unless it has. */
+  /** Returns the deadline. The first call starts the timeout. */
   deadlineAtMs(nowMs: number): number {
     if (this.#deadlineAtMs === 0) this.#deadlineAtMs = nowMs + this.#timeoutMs;
     return this.#deadlineAtMs;
   }
 
-  /** Whole milliseconds, at least 1. */
+  /** Returns the time left in whole milliseconds, and at least 1. */
   protected timeLeftMs(): number {
     const nowMs = this.context.clock.monotonicMs();
     return Math.max(1, Math.ceil(this.deadlineAtMs(nowMs) - nowMs));
@@ -60,7 +60,7 @@ export abstract class Operation<Input, Effect, Result> implements RunningOperati
     return nowMs + this.#timeoutMs - this.deadlineAtMs(nowMs);
   }
 
-  /** The deadline has passed, whether or not its timer came: after a pause of the process it may come last. */
+  /** Returns whether the deadline has passed. After a pause of the process, the deadline's timer may fire later than other events. */
   protected isLate(): boolean {
     const nowMs = this.context.clock.monotonicMs();
     return nowMs > this.deadlineAtMs(nowMs);
@@ -74,7 +74,7 @@ export abstract class Operation<Input, Effect, Result> implements RunningOperati
     else this.#timeDeadline();
   }
 
-  /** Its batch has done what the core wants at the start. */
+  /** Hands the operation to a core. The batch has already sent the first round that the core will ask for. */
   protected runBy(core: Core<Input, Effect>, start: Input): void {
     this.#core = core;
     this.watchTime();
@@ -91,14 +91,14 @@ export abstract class Operation<Input, Effect, Result> implements RunningOperati
     }
   }
 
-  /** Another operation goes on with its caller and the time that is left: in the next epoch (rule 21), or in the queue of its key. */
+  /** Passes the caller and the remaining time to another operation, in the next epoch (rule 21) or in the key's queue. */
   protected handOver(begin: (options: CallOptions, caller: Caller<Result>) => RunningOperation): void {
     const options = { timeoutMs: this.timeLeftMs() };
     const caller = this.#take();
     if (caller !== undefined) this.#successor = begin(options, caller);
   }
 
-  /** Whatever went wrong must reach the caller, not the process. */
+  /** Converts an unexpected exception into an error for the caller, so that it does not end the process. */
   protected defect(error: unknown): unknown {
     return toKvError(error);
   }

@@ -7,16 +7,21 @@ import type { ConsistencyLevel } from '../quorum/consistency-level.js';
 
 /** What every coordinator call takes beside its request. */
 export interface CallOptions {
-  /** Aborted = the client is gone: the call ends, and the write gets no other timestamp (rule 4). Only where a promise is returned. */
+  /**
+   * Aborting ends the call, and a write then gets no further timestamp (rule 4). Only the methods that return a promise use the signal.
+   */
   readonly signal?: AbortSignal | undefined;
-  /** Answer within this many milliseconds; the coordinator's `requestTimeoutMs` bounds it. */
+  /** The time that the call may take. The coordinator's `requestTimeoutMs` limits it. */
   readonly timeoutMs?: number | undefined;
-  /** The same object for all calls of one client, whose scans and ranges share its turns. Default: each page is a client's only one. */
+  /**
+   * Pass the same object in all calls of one client, so that its scans and ranges share one place in the rotation. By default each page
+   * counts as a client of its own.
+   */
   readonly client?: object | undefined;
 }
 
 export interface GetRequest {
-  /** 1 byte to 1 KiB. */
+  /** A key has 1 byte to 1 KiB. */
   readonly key: Uint8Array;
   readonly consistency: ConsistencyLevel;
 }
@@ -24,31 +29,31 @@ export interface GetRequest {
 export type GetResult = { readonly serverTime: Timestamp } & (
   | {
       readonly found: true;
-      /** A view into storage: copy before keeping it. */
+      /** The value is a view of the store's memory. Copy it before you keep it. */
       readonly value: Uint8Array;
       readonly version: Version;
-      /** Unix milliseconds; 0 = never. */
+      /** The expiry in Unix milliseconds, or 0 if the value never expires. */
       readonly expiresAtMs: number;
     }
-  /** `version`: of the tombstone or expired record that hides the key; undefined where no replica asked knows it. */
+  /** `version` is that of the key's tombstone or expired record. It is undefined if no replica that was asked has one. */
   | {
       readonly found: false;
       readonly version: Version | undefined;
-      /** As in `ReservationResult`; only the query of a reservation tells it. */
+      /** Whether the key is being updated (rule 30). Only the query of a reservation sets it. */
       readonly isContended?: true | undefined;
     }
 );
 
 export interface ReplicaReadRequest {
-  /** 1 byte to 1 KiB, of a partition that this member owns. */
+  /** A key has 1 byte to 1 KiB. This member must own its partition. */
   readonly key: Uint8Array;
 }
 
-/** What one owner's copy shows, and what a reader has to know before it believes two of them. */
+/** One owner's record of a key, with the facts that a client needs to check that two owners agree. */
 export interface ReplicaReadResult {
-  /** Undefined: the copy has none of the key. A tombstone and an expired record are records. */
+  /** The record is undefined if the replica has none. Tombstones and expired records are returned like any other. */
   readonly record: RecordView | undefined;
-  /** Of the record: two with the same one are the same. */
+  /** Two records are the same if their identities are equal. */
   readonly identity: Uint8Array | undefined;
   readonly member: number;
   readonly incarnations: readonly Incarnation[];
@@ -56,44 +61,47 @@ export interface ReplicaReadResult {
 }
 
 export interface ReplicaWriteRequest {
-  /** 1 byte to 1 KiB, of a partition that this member owns. */
+  /** A key has 1 byte to 1 KiB. This member must own its partition. */
   readonly key: Uint8Array;
-  /** Up to 1 MiB. Undefined = a tombstone. */
+  /** A value has up to 1 MiB. It is undefined for a delete. */
   readonly value: Uint8Array | undefined;
-  /** From the version's time; default 0 = for ever. */
+  /** The time to live counts from the version's timestamp. With the default of 0 the value never expires. */
   readonly ttlMs?: number | undefined;
-  /** Reserved for this write, and for no other. */
+  /** A version that was reserved for this write, and for no other. */
   readonly version: Version;
   readonly wantPrevious: boolean;
-  /** As in `DeleteRequest`. */
+  /** The id has 16 bytes, and is the same in every attempt of one operation. */
   readonly operationId?: Uint8Array | undefined;
-  /** Give it to the key's other owners, a moment later, and reserve a version for another write. */
+  /** Asks this owner to pass the record to the remaining owners a moment later, and to reserve a version for another write. */
   readonly leads: boolean;
-  /** The owner that the client gives it to, beside this one; 0 = not known. */
+  /** The other owner to which the client sends the write, or 0 if that is not known. */
   readonly secondReplica: number;
 }
 
-/** What one owner did with a record, and what a writer has to know before it believes two of them. */
+/** What one owner did with a record, with the facts that a client needs to count two owners as a quorum. */
 export interface ReplicaWriteResult {
-  /** False: it met a newer version, or may have lost records of the key's partition. It may be stored nevertheless. */
+  /**
+   * Whether the answer counts as an acknowledgement. It does not if the owner has a newer version or promise, or may have lost records
+   * of the partition. The record may be stored all the same.
+   */
   readonly stored: boolean;
-  /** Of this copy (rule 13). */
+  /** The value that the write replaced in this replica (rule 13). */
   readonly previous: PreviousValue;
-  /** The stamp of the value, or of the tombstone or expired record in its place. Undefined: there was nothing, or it is unknown. */
+  /** The stamp of the replaced value, tombstone or expired record. It is undefined if there was none, or if it is unknown. */
   readonly previousVersion: Version | undefined;
   readonly member: number;
   readonly incarnations: readonly Incarnation[];
   readonly serverTime: Timestamp;
-  /** Undefined: none was wanted, or none could be issued at once. */
+  /** A version for the client's next write. It is undefined if none was asked for, or none could be issued without waiting. */
   readonly reserved: Version | undefined;
 }
 
 export interface ReservationRequest {
-  /** 1 byte to 1 KiB. */
+  /** A key has 1 byte to 1 KiB. */
   readonly key: Uint8Array;
-  /** The version is above this timestamp (rule 11); 0 or undefined = no bound. */
+  /** The version must be above this timestamp (rule 11). Leave it out or pass 0 for no bound. */
   readonly lowerBound?: number | undefined;
-  /** The version is not above this timestamp (rule 11); 0 or undefined = no bound. */
+  /** The version must not be above this timestamp (rule 11). Leave it out or pass 0 for no bound. */
   readonly upperBound?: number | undefined;
 }
 
@@ -101,30 +109,29 @@ export interface DeleteRequest extends ReservationRequest {
   readonly consistency: ConsistencyLevel;
   /** Ask for the value that this write replaces (rule 13). */
   readonly wantPrevious: boolean;
-  /** 16 bytes, the same for every attempt of one operation; undefined or empty = none. */
+  /** The id has 16 bytes, and is the same in every attempt of one operation. An empty id counts as none. */
   readonly operationId?: Uint8Array | undefined;
   /**
-   * At `linearizable`: store as this version, which `Coordinator.reserve` issued for this operation (rule 10). With the
-   * same fields it may be sent any number of times through any coordinator. Undefined there: it is obtained by this
-   * call, which must then not be repeated.
+   * The version that `Coordinator.reserve` issued for this write at `linearizable` (rule 10). With it, the same request may be sent any
+   * number of times through any coordinator. Without it, the call reserves a version itself, and must not be repeated.
    */
   readonly reserved?: Version | undefined;
 }
 
 export interface PutRequest extends DeleteRequest {
-  /** Up to 1 MiB. */
+  /** A value has up to 1 MiB. */
   readonly value: Uint8Array;
-  /** Milliseconds from the write's timestamp after which the value is gone; 0 or undefined = never. */
+  /** The value expires this many milliseconds after the write's timestamp. Leave it out or pass 0 for no expiry. */
   readonly ttlMs?: number | undefined;
 }
 
 export interface SetRequest extends Omit<PutRequest, 'value' | 'consistency' | 'reserved'> {
-  /** Undefined = a delete. */
+  /** The value is undefined for a delete. */
   readonly value: Uint8Array | undefined;
 }
 
 export interface ReservationResult {
-  /** For one operation: two that used it would be taken for one. */
+  /** Use the version for one write only. Two writes with the same version would be taken for one. */
   readonly version: Version;
   readonly serverTime: Timestamp;
   /** The key is being updated, so the version would probably expire: `set` does better (rule 30). */
@@ -138,8 +145,8 @@ export interface WriteResult {
 }
 
 /**
- * The value that a write replaced (rule 13). Information, not an exchange: two concurrent writes may report the same
- * value, or each other. `unknown`: the write met itself, so that what was there before it cannot be told.
+ * The value that a write replaced (rule 13). This is no atomic exchange: two concurrent writes may report the same value, or each
+ * other's. It is `unknown` if the write met its own record, which hides what was there before.
  */
 export type PreviousValue =
   | { readonly kind: 'not-asked' }
@@ -148,31 +155,31 @@ export type PreviousValue =
   | { readonly kind: 'value'; readonly value: Uint8Array };
 
 export interface TouchRequest extends ReservationRequest {
-  /** Milliseconds from now after which the value is gone; 0 = never. */
+  /** The value expires this many milliseconds from now, or never if this is 0. */
   readonly ttlMs: number;
-  /** Is told the size of the value before it is stored again, and may refuse that by throwing. */
+  /** Called with the size of the value before it is stored again. It may throw to refuse the touch. */
   readonly reserveBytes?: ((valueBytes: number) => void) | undefined;
 }
 
 export interface TouchResult {
   readonly found: boolean;
-  /** The new one. Undefined as long as updates are not offered. */
+  /** The entry's new version. It is undefined if the key does not exist, or if updates are not offered yet. */
   readonly version: Version | undefined;
   readonly serverTime: Timestamp;
 }
 
 export interface ScanRequest {
-  /** Only keys that begin with it; undefined or empty = all. */
+  /** Only keys with this prefix are listed. By default all keys are. */
   readonly prefix?: Uint8Array | undefined;
-  /** Continue behind this key; undefined or empty = from the start. */
+  /** The scan continues after this key. If it is empty or left out, the scan starts at the beginning. */
   readonly after?: Uint8Array | undefined;
-  /** Entries in all; 0 or undefined = no limit. */
+  /** The most entries that the whole scan returns. Leave it out or pass 0 for no limit. */
   readonly limit?: number | undefined;
   readonly consistency: ConsistencyLevel;
 }
 
 export interface RangeRequest extends KeyBounds {
-  /** Entries at most; 0 = as many as fit into one answer. */
+  /** The most entries to return. Pass 0 for as many as fit into one answer. */
   readonly limit: number;
   /** Values are not needed, and may be empty in the result. Default false. */
   readonly omitValues?: boolean | undefined;
@@ -181,7 +188,7 @@ export interface RangeRequest extends KeyBounds {
 
 export interface RangeResult {
   readonly entries: readonly ScanEntry[];
-  /** What is left of the range; undefined = nothing. */
+  /** The part of the range that remains to be read, or undefined at its end. */
   readonly rest: KeyBounds | undefined;
 }
 
@@ -189,12 +196,12 @@ export interface ScanEntry {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
   readonly version: Version;
-  /** Unix milliseconds; 0 = never. */
+  /** The expiry in Unix milliseconds, or 0 if the value never expires. */
   readonly expiresAtMs: number;
 }
 
 export interface ScanPage {
   readonly entries: readonly ScanEntry[];
-  /** Where a later scan continues. Undefined on the last page of a complete scan, and only there. */
+  /** The key after which a later scan continues. It is undefined only on the last page of a complete scan. */
   readonly next: Uint8Array | undefined;
 }

@@ -1,15 +1,15 @@
 import type { Clock, Timers } from '../ports.js';
 
-/** One that waits; it is told only if it still does. */
+/** Something that waits for answers. `onSoftTimeout` is called only if it is not over by then. */
 export interface Waiting {
   readonly isOver: boolean;
   onSoftTimeout(): void;
 }
 
 /**
- * Tells each operation that a fixed time has passed since it began. Nearly all end long before that, so a timer of its own
- * for each would cost more than the rest of its bookkeeping: they stand in the order in which they began, which is the
- * order in which they become due, and one timer serves them all.
+ * Tells each operation when a fixed time has passed since it began. Nearly all end long before that, so a timer for each
+ * would cost more than the rest of its bookkeeping. Operations become due in the order in which they began, so one queue
+ * and one timer serve them all.
  */
 export class SoftTimeouts {
   readonly #afterMs: number;
@@ -18,7 +18,6 @@ export class SoftTimeouts {
   #waiting: Waiting[] = [];
   #dueAtMs: number[] = [];
   #first = 0;
-  /** Undefined while no timer is set. */
   #cancelTimer: (() => void) | undefined;
   #isClosed = false;
 
@@ -35,7 +34,7 @@ export class SoftTimeouts {
     if (this.#cancelTimer === undefined) this.#timeFirst(nowMs);
   }
 
-  /** Nobody is told any more, and no timer is left behind. */
+  /** Cancels the timer. No operation is notified afterwards. */
   close(): void {
     this.#isClosed = true;
     this.#cancelTimer?.();
@@ -60,7 +59,9 @@ export class SoftTimeouts {
     if (this.#first < this.#waiting.length) this.#timeFirst(nowMs);
   }
 
-  /** Those that ended keep nothing in memory for longer than the ones before them last. */
+  /**
+   * Drops the ended operations from the front of the queue, so that each stays in memory only as long as those before it.
+   */
   #dropEnded(): void {
     while (this.#first < this.#waiting.length && this.#waiting[this.#first]!.isOver) this.#first += 1;
     if (this.#first === this.#waiting.length) {
@@ -76,5 +77,5 @@ export class SoftTimeouts {
   }
 }
 
-/** Below it, what has ended is not worth moving the others. */
+/** Compacting the queue does not pay for fewer ended operations than this. */
 const compactedAt = 1_024;

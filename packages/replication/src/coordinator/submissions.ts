@@ -36,35 +36,37 @@ import type { UpdateRequest, UpdateResult } from './updates/update.js';
 import { Reservation } from './writes/reservation.js';
 import { Write } from './writes/write.js';
 
-/** Begins an operation: the caller is told, perhaps before this returns, and may abandon what it no longer waits for. */
+/** Begins an operation. The caller may get its result before this returns, and may abandon the operation if it no longer waits. */
 export type Submit<Request, Result> = (
   request: Request,
   options: CallOptions,
   caller: Caller<Result>,
 ) => RunningOperation;
 
-/** Operations without a promise for each. What each does, and fails with, is said at `Coordinator`. */
+/** The operations with callbacks, which save a promise each. `Promises` describes what they do and how they fail. */
 export interface Submissions {
   readonly get: Submit<GetRequest, GetResult>;
   readonly put: Submit<PutRequest, WriteResult>;
   readonly delete: Submit<DeleteRequest, WriteResult>;
   readonly reserve: Submit<ReservationRequest, ReservationResult>;
   readonly update: Submit<UpdateRequest, UpdateResult>;
-  /** A put, or without a value a delete, as an update. It takes effect once or never, and must not be repeated (rule 30). */
+  /**
+   * Runs a put, or a delete if there is no value, as an update. It takes effect at most once, and must not be repeated (rule 30).
+   */
   readonly set: Submit<SetRequest, WriteResult>;
-  /** An update that another member has forwarded: it joins the queue here, whoever owns its key. */
+  /** Adds an update that another member has forwarded to this member's queue, whether or not it owns the key. */
   readonly forwarded: Submit<UpdateRequest, UpdateResult>;
-  /** What the local replica shows. Rejects as `get` at ONE would if there were no other owner. */
+  /** Reads the local replica alone. Rejects as `get` at ONE would if there were no other owner. */
   readonly replicaRead: Submit<ReplicaReadRequest, ReplicaReadResult>;
-  /** Stores it in the local replica. Rejects as `put` at ONE would if there were no other owner. */
+  /** Writes to the local replica alone. Rejects as `put` at ONE would if there were no other owner. */
   readonly replicaWrite: Submit<ReplicaWriteRequest, ReplicaWriteResult>;
-  /** A version for a later `replicaWrite`; undefined if none can be issued at once. */
+  /** Reserves a version for a later `replicaWrite`. Returns undefined if none can be issued without waiting. */
   reserveAhead(): Version | undefined;
-  /** From which clients make the bounds of their timestamps (rule 11). */
+  /** Returns the time from which clients make the bounds of their timestamps (rule 11). */
   serverTime(): Timestamp;
 }
 
-/** @param current of the newest view */
+/** @param current returns the batcher of the newest view */
 export function createSubmissions(current: () => Batcher): Submissions {
   const write = (checked: CheckedWrite, options: CallOptions, caller: Caller<WriteResult>) => {
     const batcher = current();
@@ -127,7 +129,7 @@ function offering(context: Context): Context {
   return context;
 }
 
-/** The same operations as promises. */
+/** The coordinator's operations as methods that return promises. */
 export interface Promises {
   /** Rejects with `unavailable`, `timeout`, `corrupt`, `clock-drift`, `wrong-epoch`, `invalid-argument`. */
   get(request: GetRequest, options?: CallOptions): Promise<GetResult>;
@@ -136,13 +138,13 @@ export interface Promises {
   /** Writes a tombstone, also for an absent key (rule 6). Rejects as `put`. */
   delete(request: DeleteRequest, options?: CallOptions): Promise<WriteResult>;
   /**
-   * A version for one write at `linearizable`, above all that a quorum knows of the key (rule 10). Writes nothing.
-   * Rejects as `get`, with outcome `not-applied`.
+   * Reserves a version for one write at `linearizable`, above all that a quorum knows of the key (rule 10). It writes nothing.
+   * Rejects as `get`, with the outcome `not-applied`.
    */
   reserve(request: ReservationRequest, options?: CallOptions): Promise<ReservationResult>;
   /**
-   * A conditional write, an increment or a touch, linearizable with the strong reads of its key (rules 26 to 31). Rejects as `put`,
-   * and with `unimplemented` while a member runs an older release. It may be repeated only after the outcome `not-applied`.
+   * Runs a conditional write, an increment or a touch, linearizable with the strong reads of its key (rules 26 to 31). Rejects as
+   * `put`, and with `unimplemented` while a member runs an older release. It may be repeated only after the outcome `not-applied`.
    */
   update(request: UpdateRequest, options?: CallOptions): Promise<UpdateResult>;
 }
@@ -161,7 +163,7 @@ export function promisesOf(submit: Submissions): Promises {
   };
 }
 
-/** What a check throws is told to the caller like any other failure. */
+/** Passes an exception from a check to the caller, like any other failure. */
 function checked<Request, Result>(begin: Submit<Request, Result>): Submit<Request, Result> {
   return (request, options, caller) => {
     try {

@@ -1,6 +1,6 @@
 /**
- * What a replica answered to a message of many operations. Nearly all answers of a message say the same, so they can be asked
- * for that without an object being made of each; those that say something else are read one at a time.
+ * A replica's answers to a message of many operations. Nearly all answers in a message are of the same kind, so they can be
+ * tested for it without allocating an object for each. Only the exceptions are read with `answerAt`.
  */
 import { type Timestamp, type Version, zeroTimestamp } from '@kv/hlc';
 import type { RecordView } from '@kv/storage';
@@ -19,37 +19,37 @@ import {
 } from './replies.js';
 
 export interface Answers<Answer> {
-  /** The message failed: each was answered `unreachable`. */
+  /** Whether the whole message failed, so that every answer is `unreachable`. */
   readonly isNone: boolean;
-  /** As each of the answers tells them (rule 15); none where the message failed. */
+  /** The incarnations that every answer names (rule 15). The list is empty if the message failed. */
   readonly incarnations: readonly Incarnation[];
   /** An operation that was not answered may have been carried out. */
   answerAt(index: number): Answer;
 }
 
 export interface WriteAnswers extends Answers<WriteAnswer> {
-  /** Whether the answer is `stored`, and tells of no previous record. */
+  /** Returns whether the answer is `stored`, without a previous record. */
   isStored(index: number): boolean;
   /**
-   * Whether the answer is `stored`, and the previous record that was wanted is the expected one, or none as expected: the
-   * answer itself does not show it then.
+   * Returns whether the answer is `stored`, and the write replaced what was expected, be that a record or none. The answer
+   * then leaves the previous record out.
    */
   isAsExpected(index: number): boolean;
 }
 
 export interface ReadAnswers extends Answers<ReadAnswer> {
-  /** The replica's time (rule 16); 0 where it showed nothing. */
+  /** The replica's time (rule 16), or 0 if it showed nothing. */
   readonly hlcTime: Timestamp;
   isAbsent(index: number): boolean;
-  /** The record that is shown, whole or by its head, if all of it is at hand. */
+  /** Returns the whole record if it is available. That of the local replica is, even if only its head was asked for. */
   recordAt(index: number): RecordView | undefined;
   /** Whether this very record is shown, whole or by its head. */
   shows(index: number, record: RecordView): boolean;
-  /** As the answer tells it. Default: none tells one. */
+  /** Returns the promise that the answer names. Without this method, no answer names one. */
   promiseAt?(index: number): Version | undefined;
 }
 
-/** Is told once what became of a message. Those to its operations begin at `first`. */
+/** Is called once with the answers to a message. The answers to the receiver's own operations begin at the index `first`. */
 export interface AnswersReceiver<Batch> {
   onAnswers(from: number, answers: Batch, first: number): void;
 }
@@ -87,7 +87,7 @@ export function readAnswersOf(replies: readonly (ReadAnswer | undefined)[]): Rea
   };
 }
 
-/** The whole message was answered so, or not at all. */
+/** Returns answers for a message that was refused as a whole, or not answered at all. */
 export function sameAnswer(answer: (Refusal & ReplyFacts) | Unreachable): WriteAnswers & ReadAnswers {
   return {
     isNone: answer.kind === 'unreachable',

@@ -7,11 +7,11 @@ import { notSent, perhapsSent, type Unreachable, type WriteReply } from './repli
 import type { VersionColumn } from './version-column.js';
 
 /**
- * The way from a coordinator to one owner, for operations by the hundred thousand a second: requests are handed over with
- * whoever is to be told, and cost no promise. Requests of several batches may travel in one message.
+ * The connection from a coordinator to one owner, for hundreds of thousands of operations a second. Each request comes
+ * with a receiver for its answers, and costs no promise. Requests of several batches may travel in one message.
  *
- * What it owes is what a `Replica` owes. In addition: each request is answered exactly once, whatever goes wrong, and
- * never before it returned.
+ * A channel gives the guarantees of a `Replica`. It also answers each request exactly once, whatever goes wrong, and
+ * never before the call has returned.
  */
 export interface ReplicaChannel extends Pick<Replica, 'scanPartition' | 'readRange' | 'digest' | 'compare'> {
   write(request: WriteRequest, receiver: AnswersReceiver<WriteAnswers>): void;
@@ -21,31 +21,34 @@ export interface ReplicaChannel extends Pick<Replica, 'scanPartition' | 'readRan
 }
 
 interface Bounds {
-  /** By the monotonic clock; work whose time is over is not started. */
+  /** The deadline on the monotonic clock. Work is not started after it. */
   readonly deadlineAtMs: number;
-  /** No other owner is asked for the same: it gains nothing by waiting for others, and no message has to go first. */
+  /**
+   * Whether no other owner gets the same request. It then gains nothing by waiting for others, and no message has to go
+   * first.
+   */
   readonly isAlone: boolean;
 }
 
 /** Records of one batch. */
 export interface WriteRequest extends Bounds {
-  /** Encoded, laid end to end. */
+  /** The encoded records, end to end. */
   readonly records: Uint8Array;
   readonly count: number;
   /** Report the records that these replaced, or the newer ones that they met. */
   readonly wantPrevious: boolean;
-  /** What each is expected to replace: previous records that are as expected are not shown. */
+  /** The stamp that each record is expected to replace. The replica leaves out the previous records that match. */
   readonly expected: VersionColumn | undefined;
 }
 
 /** Keys of one batch. */
 export interface ReadRequest extends Bounds {
   readonly keys: readonly Uint8Array[];
-  /** As in `ReadBatch`. */
+  /** The coordinator's time, which the replica merges into its own before it answers (rule 16). */
   readonly at: Timestamp;
-  /** False: what identifies the records is enough. */
+  /** If this is false, the heads of the records are enough. */
   readonly wantValues: boolean;
-  /** As in `ReadBatch`. */
+  /** One ballot for each key, which the replica is asked to promise first (rule 26). */
   readonly ballots?: readonly Version[] | undefined;
 }
 
@@ -55,7 +58,7 @@ export interface RepairRequest {
   readonly evidence: Evidence;
   /** Time left for it, in milliseconds. */
   readonly timeoutMs: number;
-  /** Nobody waits for it: what clients wait for goes first. */
+  /** Whether no client waits for the repair, so that other requests go first. */
   readonly isBackground: boolean;
 }
 
@@ -66,7 +69,7 @@ export function unreachableBy(error: unknown): Unreachable {
 /**
  * Asks a replica; whatever goes wrong is an answer too. Never rejects.
  *
- * @param ask undefined = there is no way to that replica now
+ * @param ask returns undefined if there is no channel to the replica now
  */
 export async function answerOf<Answer>(
   ask: () => Promise<Answer> | undefined,

@@ -3,7 +3,10 @@ import { readRecords, type RecordView } from '@kv/storage';
 
 import type { Incarnation, OpenPromises, ReplyFacts } from './replies.js';
 
-/** A page as it came. Mostly it is the same as another one, and nobody looks at its records one by one. */
+/**
+ * A page that keeps its records encoded until they are needed. Usually its bytes equal those of another owner's page,
+ * and it is never decoded.
+ */
 export class PageOfBytes implements ReplyFacts {
   readonly kind = 'page';
   readonly bytes: Uint8Array;
@@ -35,7 +38,7 @@ export class PageOfBytes implements ReplyFacts {
     this.incarnations = facts.incarnations;
   }
 
-  /** @throws KvError `corrupt` if they are not intact */
+  /** @throws KvError `corrupt` if the records are damaged */
   get records(): readonly RecordView[] {
     return (this.#records ??= readRecords(this.bytes));
   }

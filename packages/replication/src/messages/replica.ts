@@ -14,20 +14,23 @@ import type { VersionColumn } from './version-column.js';
  * What an implementation owes its caller:
  *
  * - A reply shows durable state only (rule 7).
- * - A promise settles by its deadline. A coordinator that is done holds no memory for a replica that hangs, so whatever is
- *   kept until then is the transport's, which bounds it.
+ * - A promise settles by its deadline. A coordinator that is done holds no memory for a replica that hangs. Only the transport does,
+ *   and it must bound that memory.
  * - A request that was answered is not delivered again: a copy of a refused write that arrives later and is stored
  *   would turn `not applied` into a lie (rule 12).
  */
 export interface Replica {
   /**
-   * New versions from their coordinator: drift is checked, the clock merged, both before anything is appended.
+   * Stores new versions from their coordinator. The replica checks their drift and merges their time before it appends anything.
    *
-   * Rejects, nothing having been applied, with KvError `corrupt` if a record is not intact,
-   * `sent: false` if nobody waits any more.
+   * Rejects with the KvError `corrupt` if a record is damaged, and with `sent: false` if the caller no longer waits. Nothing is
+   * applied in either case.
    */
   writeBatch(batch: WriteBatch): Promise<WriteAnswers>;
-  /** Versions that replicas have accepted already: write-backs and repairs. The clock is left alone. Else as `writeBatch`. */
+  /**
+   * Stores write-backs and repairs, whose versions some replica has already accepted. It works like `writeBatch`, but does not check
+   * their drift or merge their timestamps.
+   */
   repairBatch(batch: RepairBatch): Promise<WriteAnswers>;
   /** The newest durable record of each key, tombstones and expired ones included. */
   readBatch(batch: ReadBatch): Promise<ReadAnswers>;
@@ -35,22 +38,25 @@ export interface Replica {
   scanPartition(operation: ScanOperation): Promise<ScanReply>;
   /** One page of all partitions that the replica owns, ordered by key. */
   readRange(operation: RangeOperation): Promise<ScanReply>;
-  /** Of durable state (rule 7), to compare copies without reading them. Records that come in meanwhile may or may not be in it. */
+  /**
+   * Returns digests of the durable state (rule 7), to compare replicas without reading them. Records that arrive meanwhile may or
+   * may not be included.
+   */
   digest(operation: DigestOperation): Promise<DigestReply>;
   /** Narrows down where two copies differ. Only a hint: records are then read and repaired like any others. */
   compare(operation: CompareOperation): Promise<CompareReply>;
 }
 
 export interface WriteBatch extends Bounds {
-  /** Laid end to end. */
+  /** The encoded records, end to end. */
   readonly records: Uint8Array;
   readonly wantPrevious: Bits;
-  /** What each is expected to replace: if it is that, the previous record need not be shown. Undefined: nothing is. */
+  /** The stamp that each record is expected to replace. A previous record that matches need not be sent. */
   readonly expected?: VersionColumn | undefined;
 }
 
 export interface RepairBatch extends Bounds {
-  /** Laid end to end. */
+  /** The encoded records, end to end. */
   readonly records: Uint8Array;
   readonly evidence: Evidence;
   /** The sender's time, where that is another process (rule 16). */
@@ -59,16 +65,19 @@ export interface RepairBatch extends Bounds {
 
 export interface ReadBatch extends Bounds {
   readonly keys: readonly Uint8Array[];
-  /** Not set: the record's head is enough. */
+  /** For a key whose bit is not set, the record's head is enough. */
   readonly wantValue: Bits;
   /** The reading coordinator's time, which the replica merges into its own before it answers (rule 16). */
   readonly at: Timestamp;
-  /** One for each key, to be promised first (rule 26). An answer that tells this very ballot as the key's promise has granted it. */
+  /**
+   * One ballot for each key, to be promised first (rule 26). The replica has granted it if its answer names this very ballot as the
+   * key's promise.
+   */
   readonly ballots?: readonly Version[] | undefined;
 }
 
 interface Bounds {
-  /** Time left for the work, in milliseconds; 0 = no bound. Work whose time is over is not started. */
+  /** The milliseconds left for the work, or 0 for no limit. Work whose time is over is not started. */
   readonly deadlineMs: number;
   /** Aborted when nobody waits for the reply any more. Never aborted for a write that was handed over. */
   readonly signal?: AbortSignal | undefined;
@@ -76,38 +85,38 @@ interface Bounds {
 
 export interface ScanOperation extends Bounds {
   readonly partition: number;
-  /** Only keys that begin with it; empty = all. */
+  /** Only keys with this prefix are listed. An empty prefix matches all keys. */
   readonly prefix: Uint8Array;
-  /** Only keys behind this one; empty = from the start. */
+  /** The page begins after this key, or at the start if it is empty. */
   readonly after: Uint8Array;
-  /** Bounds of the page; at least one record is returned if there is one. */
+  /** `limit` and `bytesMax` bound the page, but it has at least one record if there is one. */
   readonly limit: number;
   readonly bytesMax: number;
-  /** As in `ReadBatch`. */
+  /** The coordinator's time, which the replica merges into its own before it answers (rule 16). */
   readonly at: Timestamp;
-  /** For merging into another copy, which asks every owner: one that is suspect answers too, and says so (rule 14). */
+  /** Set by a merge, which asks every owner. A suspect replica then answers too, and says that it is suspect (rule 14). */
   readonly rebuild?: boolean | undefined;
   /** The page holds the partition's promises in place of its records (rule 32). Default false. */
   readonly ofPromises?: boolean | undefined;
 }
 
 export interface RangeOperation extends Bounds, KeyBounds {
-  /** Bounds of the page; at least one record is returned if there is one. */
+  /** `limit` and `bytesMax` bound the page, but it has at least one record if there is one. */
   readonly limit: number;
   readonly bytesMax: number;
-  /** Refuse rather than put all keys in order first, unless they are. */
+  /** Makes the replica refuse if it would first have to sort all its keys. */
   readonly isFew: boolean;
   /** Records may be shown with empty values. A member of an older release shows them whole. Default false. */
   readonly omitValues?: boolean | undefined;
-  /** As in `ReadBatch`. */
+  /** The coordinator's time, which the replica merges into its own before it answers (rule 16). */
   readonly at: Timestamp;
 }
 
-/** A range of keys, gone through in one direction. */
+/** A range of keys, and the direction in which it is read. */
 export interface KeyBounds {
-  /** The first key that may be in it; empty = no bound. */
+  /** The inclusive lower bound. An empty key means no bound. */
   readonly from: Uint8Array;
-  /** Behind the last one; empty = no bound. */
+  /** The exclusive upper bound. An empty key means no bound. */
   readonly before: Uint8Array;
   readonly reverse: boolean;
 }
@@ -117,13 +126,13 @@ export interface DigestOperation extends Bounds {
 }
 
 export interface CompareOperation extends Bounds, HashRange {
-  /** Of the asking copy, one for each leaf (`leaves.ts`). */
+  /** The sums of the asking replica, one for each leaf (`leaves.ts`). */
   readonly sums: Uint32Array;
 }
 
 /**
- * No reply, so nothing is known of the request but whether it left: `sent: false` means that it was handed to no
- * transport and never will be, and is the only thing here that a write may call "not applied" (rule 12).
+ * The replica did not reply, so it is only known whether the request left. `sent: false` means that no transport got the request,
+ * and none ever will. Only then may a write be called not applied (rule 12).
  */
 export class ReplicaUnreachable extends Error {
   readonly code = 'unavailable';

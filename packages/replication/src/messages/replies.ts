@@ -1,4 +1,4 @@
-/** What replicas reply, and what that means to whoever asked. */
+/** The replies of replicas, and what they mean to the member that asked. */
 import type { ErrorCode } from '@kv/errors';
 import type { Timestamp, Version } from '@kv/hlc';
 import type { RecordHead, RecordView } from '@kv/storage';
@@ -7,11 +7,17 @@ import type { RecordHead, RecordView } from '@kv/storage';
 export interface ReplyFacts {
   /** The replica's clock when it replied, not below the `at` of the request (rule 16). */
   readonly hlcTime: Timestamp;
-  /** Of the newest purge round that the replica had durably entered before it looked (rule 9); 0 = none. */
+  /**
+   * The floor of the newest purge round that the replica had durably entered before it looked (rule 9), or 0 if there
+   * was none.
+   */
   readonly purgeFloor: Timestamp;
-  /** Of the cluster's view, durable at the replica before it replied (rule 21). */
+  /** The epoch of the view that was durable at the replica before it replied (rule 21). */
   readonly epoch: number;
-  /** As the replica knows them, its own included, of members that ever lost data; the others' are 1 (rule 15). */
+  /**
+   * The incarnations that the replica knows of members that ever lost data, itself included. That of any other member is
+   * 1 (rule 15).
+   */
   readonly incarnations: readonly Incarnation[];
 }
 
@@ -20,21 +26,26 @@ export interface Incarnation {
   readonly incarnation: number;
 }
 
-/** Refused before anything was appended, so the record is not there because of this request. */
+/** The replica refused before it appended anything, so this request has stored nothing there. */
 export interface Refusal {
   readonly kind: 'refused';
   readonly code: ErrorCode;
 }
 
 /**
- * - `stored`: durable, and nothing newer is here. `previous`: what it replaced, where that was wanted and there was any.
- * - `already`: this very version is here, durable.
- * - `newer`: a newer version is here, durable. `previous`: its record, where that was wanted.
- * - `promised`: taken in, but below the key's promise, which is `version`: it counts for nothing (rule 28).
- * - `below-floor`: not stored, and no acknowledgement: too old a write, or a repair on old evidence (rules 9, 18).
- * - `abstained`: taken in, by a replica that may have lost records: it counts for nothing (rule 14).
+ * A replica's reply to a write:
  *
- * An append whose durability failed is none of these: whether it is stored is not known, as if there had been no reply.
+ * - `stored`: The record is durable, and the replica has nothing newer. `previous` is the record that it replaced, if
+ *   that was wanted.
+ * - `already`: The replica already had this very version, durably.
+ * - `newer`: The replica has a newer version, durably. `previous` is that record, if it was wanted.
+ * - `promised`: The record was taken in, but lies below the key's promise, which is `version`. The reply does not count
+ *   (rule 28).
+ * - `below-floor`: The record was not stored. The write is too old, or the repair has old evidence (rules 9, 18).
+ * - `abstained`: The record was taken in, but the replica may have lost records. The reply does not count (rule 14).
+ *
+ * If an append could not be made durable, it is unknown whether the record is stored. That is reported like a missing
+ * reply.
  */
 export type WriteReply = ReplyFacts &
   (
@@ -47,11 +58,14 @@ export type WriteReply = ReplyFacts &
     | Refusal
   );
 
-/** `head`: in the place of `found`, where what identifies the record was enough. */
+/** A replica answers `head` in place of `found` if the value was not wanted. */
 export type ReadReply = ShownKey | (ReplyFacts & Refusal);
 
 export type ShownKey = ReplyFacts & {
-  /** Told if it is above the record, or recent, or if a ballot was sent (rules 26, 29 and 30). */
+  /**
+   * The key's promise. It is included if it is above the record or recent, or if a ballot was sent (rules 26, 29 and
+   * 30).
+   */
   readonly promise?: Version | undefined;
 } & (
     | { readonly kind: 'found'; readonly record: RecordView }
@@ -61,9 +75,9 @@ export type ShownKey = ReplyFacts & {
 
 /** The keys of a page, absent ones included, whose promise is above their record (rule 29). */
 export interface OpenPromises {
-  /** In the order of the page. */
+  /** The keys are in the order of the page. */
   readonly keys: readonly Uint8Array[];
-  /** There were too many: the page says nothing of promises behind the last one. */
+  /** Whether there were too many keys. The page then says nothing about promises after the last one listed. */
   readonly more: boolean;
 }
 
@@ -71,24 +85,26 @@ export type ScanReply = ReplyFacts &
   (
     | {
         readonly kind: 'page';
-        /** In the order of the request, at most one a key. */
+        /** The records are in the order that the request asked for, with at most one for each key. */
         readonly records: readonly RecordView[];
-        /** The same laid end to end, where that is how they came. */
+        /** The same records encoded end to end, if they arrived in that form. */
         readonly bytes?: Uint8Array | undefined;
-        /** More records follow behind the last one; never true of an empty page. */
+        /** Whether more records follow the last one. It is never true of an empty page. */
         readonly more: boolean;
-        /** Of a range: partitions of which the replica may have lost records. */
+        /** In a page of a range, these are the partitions of which the replica may have lost records. */
         readonly suspects?: readonly number[] | undefined;
-        /** The replica may have lost records of this partition; told only where `rebuild` was asked. */
+        /**
+         * Whether the replica may have lost records of this partition. Only a request with `rebuild` gets such a page.
+         */
         readonly suspect?: boolean | undefined;
-        /** Of one partition: how far it is purged there. */
+        /** In a page of one partition, this is the floor below which the replica has purged it. */
         readonly purgedBelow?: Timestamp | undefined;
         readonly openPromises?: OpenPromises | undefined;
       }
     | Refusal
   );
 
-/** Of one partition; two words for each bucket, as `StorageEngine.digest` gives them. */
+/** The digest of one partition. It has two words for each bucket, as `StorageEngine.digest` returns them. */
 export type PartitionDigest =
   | {
       readonly kind: 'digest';
@@ -96,7 +112,7 @@ export type PartitionDigest =
       /** The replica may have lost records of the partition (rule 14). */
       readonly suspect: boolean;
       readonly purgedBelow: Timestamp;
-      /** They are no part of the words. Default false. */
+      /** Whether the partition has promises, which `words` does not cover. Default false. */
       readonly hasPromises?: boolean | undefined;
     }
   | Refusal;
@@ -137,7 +153,7 @@ export function heldBy(answer: ReadAnswer | undefined): RecordHead | undefined {
   return answer?.kind === 'head' ? answer.head : undefined;
 }
 
-/** The replica has said what it holds of the key, perhaps nothing. */
+/** Returns whether the replica has said what it holds of the key, which may be nothing. */
 export function isShown(answer: ReadAnswer | WriteAnswer | undefined): answer is ShownKey {
   return answer?.kind === 'found' || answer?.kind === 'head' || answer?.kind === 'absent';
 }
@@ -146,12 +162,12 @@ export function promiseOf(answer: ReadAnswer | undefined): Version | undefined {
   return isShown(answer) ? answer.promise : undefined;
 }
 
-/** This very version is durable there, and nothing newer is. */
+/** Returns whether this very version is durable at the replica, and nothing newer is there. */
 export function isClean(answer: WriteAnswer): boolean {
   return answer.kind === 'stored' || answer.kind === 'already';
 }
 
-/** This version or a newer one is durable there, and the replica said which. */
+/** Returns whether this version or a newer one is durable at the replica, and the answer says which. */
 export function tellsVersion(answer: WriteAnswer): boolean {
   return isClean(answer) || answer.kind === 'newer';
 }
@@ -162,12 +178,18 @@ export function refusesReserved(answer: WriteAnswer): boolean {
   return answer.kind === 'below-floor' || answer.kind === 'promised';
 }
 
-/** Refused before appending, or never handed to a transport. `newer` is no such refusal (rule 12). */
+/**
+ * Returns whether the replica refused before appending, or the request was never sent. `newer` is no such refusal (rule
+ * 12).
+ */
 export function heldNothing(answer: WriteAnswer): boolean {
   return answer.kind === 'refused' || (answer.kind === 'unreachable' && !answer.sent);
 }
 
-/** What a request of an epoch that is over meets: a refusal, or a member that is gone. */
+/**
+ * Returns whether the answer may mean that the request's epoch is over: it is `wrong-epoch`, or the member is
+ * unreachable.
+ */
 export function isOfEndedEpoch(answer: ReadAnswer | WriteAnswer): boolean {
   return answer.kind === 'unreachable' || (answer.kind === 'refused' && answer.code === 'wrong-epoch');
 }

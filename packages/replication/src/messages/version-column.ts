@@ -1,6 +1,9 @@
 import type { Version } from '@kv/hlc';
 
-/** Versions end to end: timestamp (8 bytes, little-endian), node (4 bytes). All zero: there is none. */
+/**
+ * Versions laid end to end, each with a timestamp (8 bytes, little-endian) and a node (4 bytes). All zeros stand for no
+ * version.
+ */
 export type VersionColumn = Uint8Array;
 
 export const versionBytes = 12;

@@ -3,7 +3,7 @@ import type { Clock } from '../ports.js';
 /** A member that purging waits for, or goes on without. */
 export interface PurgeBlocker {
   readonly member: number;
-  /** `no-report`: it answers, but is being rebuilt, has a full disk or a wrong clock. */
+  /** `no-report` means that the member answers, but is being rebuilt, or has a full disk or a wrong clock. */
   readonly reason: 'away' | 'left-out' | 'older-release' | 'no-report';
   readonly durationMs: number;
 }
@@ -13,13 +13,16 @@ export interface AttendancePorts {
   readonly membership: { isLeftOut(member: number): boolean; knowsRules(member: number): boolean };
 }
 
-/** Which peers take part in purging, and since when the others do not. All times are of the monotonic clock. */
+/** Tracks which peers take part in purging, and since when the others do not. All times are on the monotonic clock. */
 export class Attendance {
   readonly #awayAfterMs: number;
   readonly #ports: AttendancePorts;
   readonly #startedAtMs: number;
   readonly #peers: readonly number[];
-  /** Of those that have not answered since the start, or since a probe failed. Members that share no data are probed seldom. */
+  /**
+   * Holds the peers that have not answered since the start, or since a probe failed. Mere lack of news says nothing, because
+   * members that share no data are seldom probed.
+   */
   readonly #silentSinceMs: Map<number, number>;
   readonly #withoutReportSinceMs = new Map<number, number>();
 

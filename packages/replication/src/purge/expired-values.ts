@@ -4,7 +4,7 @@ import type { StorageEngine } from '@kv/storage';
 import { expiredValuesIntervalMs, expiredValuesKeptMs } from '../limits.js';
 import type { Timers } from '../ports.js';
 
-/** Drops the values of records that expired (rule 16): what is left of them identifies them, and takes little. */
+/** Drops the values of expired records (rule 16). The small remainder still identifies the record. */
 export interface ExpiredValues {
   start(): void;
   stop(): void;
@@ -13,10 +13,12 @@ export interface ExpiredValues {
 export interface ExpiredValuesPorts {
   readonly engine: Pick<StorageEngine, 'nextExpiryMs' | 'dropExpired' | 'persistCeiling'>;
   readonly hlc: HybridLogicalClock;
-  /** Judges this member's clock: one that is fast would drop values that live. */
+  /** Judges this member's clock, because a fast clock would drop values that are still alive. */
   readonly fence: { verdict(): 'ok' | 'jumped' | 'disagrees' };
   readonly timers: Timers;
-  /** Whether peers compared their clocks with this one's, and every member knows what is left (rule 36). */
+  /**
+   * Returns whether peers have compared their clocks with this member's, and every member knows remainders (rule 36).
+   */
   mayDrop(): boolean;
   readonly logger: { warn(fields: object, message: string): void };
 }
@@ -26,7 +28,9 @@ export function createExpiredValues(ports: ExpiredValuesPorts): ExpiredValues {
   let cancelTimer: () => void = () => undefined;
   let isStopped = false;
 
-  /** Only what no clock in order takes for alive, and what this member takes for expired after a crash, too. */
+  /**
+   * Drops only values that have expired by every healthy clock, and that stay expired for this member after a crash.
+   */
   async function drop(): Promise<void> {
     if (!ports.mayDrop() || fence.verdict() !== 'ok') return;
     const throughMs = physicalMs(hlc.wallTime()) - expiredValuesKeptMs;

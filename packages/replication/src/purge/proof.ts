@@ -1,4 +1,4 @@
-/** When a partition may be purged, as decisions only (rules 18, 35). */
+/** The pure functions that decide when a partition may be purged (rules 18, 35). */
 import type { Timestamp } from '@kv/hlc';
 import type { RoundDigests } from '@kv/storage';
 
@@ -11,13 +11,16 @@ import type { Knowledge } from '../quorum/evidence.js';
 export interface Report extends RoundDigests {
   readonly floor: Timestamp;
   readonly incarnations: readonly Incarnation[];
-  /** Partitions of which the digests prove nothing. */
+  /** The member's suspect partitions, whose digests prove nothing. */
   readonly suspects: ReadonlySet<number>;
-  /** Members that had not answered it for long. */
+  /** The members that had not answered the reporting member for a long time. */
   readonly absent: readonly number[];
 }
 
-/** Anything new since a report was taken ends its round: a rebuild may have copied what the proof would purge elsewhere. */
+/**
+ * A report is valid only while its floor and its incarnations are the current ones. Otherwise a rebuild may have copied records
+ * that the proof would purge elsewhere.
+ */
 export function isValid(report: Report, known: Knowledge): boolean {
   return (
     report.floor === known.purgeFloor &&
@@ -36,7 +39,7 @@ export function witnessesAmong(
   return owners.length === 3 && present.length === 2 ? present : owners;
 }
 
-/** @param reports of the witnesses; undefined: it gave no valid one */
+/** @param reports has one report for each witness, or undefined for a witness that gave no valid one */
 export function isProven(
   partition: number,
   reports: readonly (Report | undefined)[],
@@ -47,7 +50,7 @@ export function isProven(
   const isSame = ({ below, newerKeys }: Report): boolean =>
     below[2 * partition] === first.below[2 * partition] &&
     below[2 * partition + 1] === first.below[2 * partition + 1] &&
-    // A newer record on one of two may hide an acknowledged one that only the absent owner has besides.
+    // With only two reports, a newer record on one owner may hide an acknowledged one whose only other copy is on the absent owner.
     (reports.length === owners || newerKeys[partition] === first.newerKeys[partition]);
   return reports.every(
     (report) =>
@@ -56,10 +59,10 @@ export function isProven(
 }
 
 /**
- * Whom the others may purge without. All of them must miss the same member, and have lost nothing themselves: else two that are cut
- * off from each other would leave each other out, and no quorum would be left.
+ * Returns the member that the others may purge without. All of them must miss the same member, and have lost nothing themselves.
+ * Otherwise two members that are cut off from each other would leave each other out, and no quorum would remain.
  *
- * @param reports the valid ones
+ * @param reports only the valid reports
  */
 export function memberToLeaveOut(reports: readonly Report[], members: number): number | undefined {
   const member = reports[0]?.absent[0];

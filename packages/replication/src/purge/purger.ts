@@ -7,12 +7,13 @@
  * for longer. So a tombstone goes only on proof that nothing is left for it to hide:
  *
  * 1. begin: a member that has remainders names a floor, a time some seconds ago
- * 2. enter: whoever hears of it promises to refuse writes below it, and takes its digests at that same moment
- * 3. report: each asks the members that share data with it for theirs; the one that began asks all, so that all enter at once
+ * 2. enter: each member that hears of it promises to refuse writes below it, and takes its digests at that same moment
+ * 3. report: each member asks those that share data with it for their digests. The one that began asks all, so that all enter at
+ *    once
  * 4. purge: a partition whose owners all held the same below the floor drops what was dead by then (`proof.ts`)
  *
- * Old records that are still on their way are refused by their evidence (`evidence.ts`). A round that fails is not mended: the next
- * one is not far.
+ * Old records that are still on their way are refused by their evidence (`evidence.ts`). A round that fails is not retried, because
+ * the next one comes soon.
  */
 import { KvError } from '@kv/errors';
 import { physicalMs, type Timestamp, timestampOf } from '@kv/hlc';
@@ -26,13 +27,13 @@ import { isProven, isValid, memberToLeaveOut, type Report, witnessesAmong } from
 export interface PurgerOptions {
   /** The other members that own something. */
   readonly peers: readonly number[];
-  /** Between two rounds, at least. */
+  /** The least time between two rounds. */
   readonly intervalMs: number;
-  /** How old a floor is: no ordinary write is on its way for so long. */
+  /** How far in the past a new floor lies. No ordinary write is in flight for that long. */
   readonly delayMs: number;
   /** A member that has not answered for so long is away. */
   readonly awayAfterMs: number;
-  /** Above it the others purge without one that is away. */
+  /** Above this many bytes of remainders, the members purge without one that is away. */
   readonly remainderBytesMax: number;
 }
 
@@ -42,7 +43,7 @@ export interface PurgerPorts extends Background {
     knowsRules(member: number): boolean;
     /** Remembers at least this incarnation of another member, durably. */
     note(incarnation: Incarnation): Promise<void>;
-    /** Raises its incarnation, durably: it counts for nothing until it was rebuilt. */
+    /** Raises the member's incarnation durably, so that it counts in no quorum until it is rebuilt. */
     leaveOut(member: number): Promise<void>;
     isLeftOut(member: number): boolean;
   };
@@ -56,10 +57,10 @@ export class Purger {
   readonly #options: PurgerOptions;
   readonly #ports: PurgerPorts;
   readonly #attendance: Attendance;
-  /** But for those whose owners change: they wait for the final view. */
+  /** The partitions that this member owns, except those whose owners change. These wait for the final view. */
   readonly #owned: readonly number[];
   readonly #coOwners: ReadonlySet<number>;
-  /** The newest one that this process entered. Its report is undefined where this member did not count. */
+  /** The newest round that this process entered. Its report is undefined if this member was not admitted then. */
   #round: { readonly floor: Timestamp; readonly report: Promise<Report | undefined> } | undefined;
   #roundsRunning = 0;
   #cancelTimer: () => void = () => undefined;
@@ -80,7 +81,7 @@ export class Purger {
 
   start(): void {
     const { timers, random } = this.#ports;
-    // At random, so that members seldom begin at once.
+    // The delay is random, so that members seldom begin at the same moment.
     const delayMs = (this.#options.intervalMs / purgeLooksPerInterval) * (0.5 + random.float());
     this.#cancelTimer = timers.after(delayMs, () => {
       this.start();
@@ -93,7 +94,7 @@ export class Purger {
     this.#cancelTimer();
   }
 
-  /** Nobody holds anything up while there is nothing to purge. */
+  /** Returns the members that hold purging up. While there is nothing to purge, only those that were left out are listed. */
   blockers(): PurgeBlocker[] {
     const hasRemainders = this.#ports.engine.purging.remainderBytes > 0;
     return this.#attendance.blockers().filter(({ reason }) => hasRemainders || reason === 'left-out');
@@ -110,7 +111,7 @@ export class Purger {
     this.#attendance.missed(member);
   }
 
-  /** For a peer. @throws KvError `unavailable` if this member has none of that round */
+  /** Returns this member's report to a peer. @throws KvError `unavailable` if it has none for that round */
   async report({ floor, incarnations }: ReportRequest): Promise<Report> {
     const { membership, placement } = this.#ports;
     for (const told of incarnations) if (told.member !== placement.self) await membership.note(told);
@@ -134,7 +135,7 @@ export class Purger {
     if (this.#mayLeaveOut() || this.#canProveAny()) this.#enter(timestampOf(floorMs), { isOwn: true });
   }
 
-  /** From round to round. It grows with the store, as the work of a round does. */
+  /** Returns the time from one round to the next. It grows with the store, as the work of a round does. */
   #periodMs(): number {
     const { keys } = this.#ports.engine.stats();
     return Math.max(this.#options.intervalMs, keys * purgeRestMsPerRecord);
@@ -166,7 +167,7 @@ export class Purger {
       floor === this.#round?.floor
     )
       return;
-    // Else one fast clock would stop all writes.
+    // A floor must lie in the past by this member's own clock. Otherwise one fast clock would stop all writes.
     if (this.#nowMs() - physicalMs(floor) < purgeFloorAgeMsMin) return;
     hlc.receive(floor);
     const isRetry = floor === purging.floor;
@@ -177,14 +178,14 @@ export class Purger {
     // A retry asks nobody before it has stored the floor: members with full disks would make each other retry without end.
     (isRetry ? round.report.then(conclude) : conclude())
       .catch((error: unknown) => {
-        // A floor that did not reach the disk was told to nobody, and is entered anew.
+        // No member was told of a floor that did not reach the disk, so the round may be entered again.
         if (this.#round === round) this.#round = undefined;
         if (!this.#isStopped) logger.warn({ err: error }, 'a purge round failed');
       })
       .finally(() => (this.#roundsRunning -= 1));
   }
 
-  /** Everything in it is of the moment of the call. */
+  /** Everything in the report describes the moment of this call. */
   async #takeReport(floor: Timestamp): Promise<Report | undefined> {
     const { engine, membership, observer } = this.#ports;
     const counts = membership.isAdmitted();
@@ -214,7 +215,8 @@ export class Purger {
     const { membership, placement } = this.#ports;
     const request = { floor, incarnations: membership.incarnations() };
     const timeoutMs = this.#periodMs() + this.#ports.engine.stats().tombstones * purgeRestMsPerRecord;
-    // At once, not after the own report: a key that is written between two entries spoils the proof of its partition.
+    // The others are asked without waiting for this member's own report. A key that is written after one owner has entered the
+    // round, and before another has, spoils the proof of its partition.
     const reports = await Promise.all([
       ownReport,
       ...asked.map((member) => this.#ports.askForReport(member, request, timeoutMs).catch(() => undefined)),
@@ -271,7 +273,7 @@ export class Purger {
     );
   }
 
-  /** A clock that is out of its range altogether places nothing in the past. */
+  /** A clock outside the range of timestamps gives 0, so that no floor lies in its past. */
   #nowMs(): number {
     try {
       return physicalMs(this.#ports.hlc.wallTime());

@@ -1,12 +1,12 @@
 import type { JointOwners } from '../ports.js';
 
 /**
- * How many replicas an operation waits for (rule 23): one, a majority, all. `linearizable` is a majority too, and for a
- * write two rounds of it: query, then store as the version reserved (rule 10).
+ * How many replicas an operation waits for (rule 23): one, a majority or all. `linearizable` waits for a majority too, and a write does so twice:
+ * once to reserve a version, and once to store the record (rule 10).
  */
 export type ConsistencyLevel = 'one' | 'quorum' | 'all' | 'linearizable';
 
-/** Majority of N: any two of them share a replica. */
+/** Returns the size of a majority. Any two majorities share a replica. */
 export function quorumOf(replicationFactor: number): number {
   return (replicationFactor >>> 1) + 1;
 }
@@ -23,7 +23,10 @@ export function replicasRequired(level: ConsistencyLevel, replicationFactor: num
   }
 }
 
-/** What these owners count for against a level. While owners change the old ones count, once a majority of the new ones is there too (rule 19). */
+/**
+ * Returns how many of these members count towards a level. While owners change, only the old ones count, and only once a majority of the new ones
+ * is among the members too (rule 19).
+ */
 export function countOwners(members: readonly number[], joint: JointOwners | undefined): number {
   if (joint === undefined) return members.length;
   const among = (owners: readonly number[]): number =>

@@ -3,7 +3,7 @@ export interface Core<Input, Effect> {
   step(input: Input | OperationEvent): readonly Effect[];
 }
 
-/** What befalls every operation. */
+/** The events that any operation can get. */
 export type OperationEvent =
   /** Replicas that have not answered by now are thought to hang. */
   { readonly kind: 'soft-timeout' } | { readonly kind: 'deadline' } | { readonly kind: 'client-gone' };

@@ -1,30 +1,29 @@
 /**
- * What a coordinator decides, one small pure function for each protocol rule: the mechanics around them stay the same when
- * a decision is replaced. The simulator does so to plant bugs, and each of its checkers has to find some; nothing else
- * replaces any. All of them are called on hot paths: no state, and next to no allocation.
+ * The decisions of a coordinator, as one small pure function for each protocol rule. Only the simulator replaces them, to plant bugs
+ * that its checkers must find. They run on hot paths, so they keep no state and allocate next to nothing.
  */
 import type { Timestamp, Version } from '@kv/hlc';
 import { headOf, type RecordView } from '@kv/storage';
 
 import { heldNothing, isClean, type WriteAnswer } from '../messages/replies.js';
 
-/** One round of a write, counted. */
+/** The counts of the answers in one round of a write. */
 export interface WriteTally {
-  /** 1 for the first timestamp. */
+  /** The first round is 1. */
   readonly round: number;
-  /** W of the level. */
+  /** The number of acknowledgements that the level needs, called W in the protocol. */
   readonly required: number;
   /** Replicas that answered `stored` or `already` in this round. */
   readonly clean: number;
-  /** These, and those that answered `newer`. */
+  /** Replicas that answered `stored`, `already` or `newer` in this round. */
   readonly told: number;
   /** Owners that have not answered in this round. */
   readonly outstanding: number;
-  /** Those are thought to hang. */
+  /** Whether the outstanding owners are presumed to hang. */
   readonly isOverdue: boolean;
 }
 
-/** `next-round`: with a timestamp above the largest version reported. */
+/** `next-round` asks for another round, with a timestamp above the largest version reported. */
 export type WriteVerdict = 'acknowledged' | 'next-round' | 'no-quorum' | 'wait';
 
 export interface Decisions {
@@ -32,18 +31,21 @@ export interface Decisions {
   readonly writeVerdict: (tally: WriteTally) => WriteVerdict;
   /** Rule 3: for which round an answer to round `answered` counts. */
   readonly countedRound: (answered: number, current: number) => number;
-  /** Rule 4: a write is over then, and gets no other timestamp. */
+  /** Rule 4: whether this event ends a write, so that it gets no further timestamp. */
   readonly endsWrite: (end: 'deadline' | 'client-gone') => boolean;
-  /** Rules 5 and 17: whether a coordinator may use the timestamp that it made. `admitted`: the clock would accept it from a peer. */
+  /**
+   * Rules 5 and 17: whether a coordinator may use the timestamp that it made. `admitted` says that the clock would accept it from a
+   * peer.
+   */
   readonly usesOwnTimestamp: (facts: { readonly fenced: boolean; readonly admitted: boolean }) => boolean;
 
-  /** So many owners are heard before a read is answered: R of its level. */
+  /** Returns how many owners must reply before a read is answered, which is the R of its level. */
   readonly readReplies: (required: number) => number;
-  /** The same, for a page of a scan. */
+  /** Returns how many owners must reply for a page of a scan. */
   readonly pageReplies: (required: number) => number;
-  /** Rule 8: another owner shows what is about to be returned. */
+  /** Rule 8: whether another owner counts as showing the record that is about to be returned. */
   readonly isShownToo: (isSame: boolean) => boolean;
-  /** Rule 8: the newest version may be returned without being written back. */
+  /** Rule 8: whether the newest version may be returned without being written back. */
   readonly answersAtOnce: (facts: { readonly holders: number; readonly writeQuorum: number }) => boolean;
 
   /** Rule 10: a version is reserved above the largest timestamp that a quorum showed. */
@@ -54,7 +56,7 @@ export interface Decisions {
   readonly upperBound: (bound: Timestamp | undefined) => Timestamp | undefined;
   /** Rule 11: what the attempt's timestamp must be above. */
   readonly lowerBound: (bound: Timestamp | undefined) => Timestamp | undefined;
-  /** Rule 12: this answer promises that the replica does not hold the record. */
+  /** Rule 12: whether this answer guarantees that the replica does not hold the record. */
   readonly leftNoTrace: (answer: WriteAnswer) => boolean;
   /** Rule 13: a record of this very operation is no previous value. */
   readonly isOwnRecord: (isOwn: boolean) => boolean;
@@ -63,56 +65,55 @@ export interface Decisions {
   readonly isRebuilt: (merged: RebuildTally) => boolean;
   /** Rule 15: whether a reply of this incarnation counts beside the newest that is known of its member. */
   readonly countsIncarnation: (replied: number, newestKnown: number) => boolean;
-  /** Rule 16: a record that lives by the reader's time and not by a replica's is asked for again, at that time. */
+  /** Rule 16: whether a read is repeated at a replica's time if the record has expired by that time, but not by the reader's. */
   readonly asksExpiredAgain: () => boolean;
 
-  /** Rule 9: the floor that a write-back names: of the reply that showed the record, not the highest that was heard. */
+  /** Rule 9: a write-back names the floor of the reply that showed the record, not the highest floor of all replies. */
   readonly evidenceFloor: (floors: { readonly shown: Timestamp; readonly highest: Timestamp }) => Timestamp;
-  /** Rule 18: another owner reports the same digest. */
+  /** Rule 18: whether another owner counts as reporting the same digest. */
   readonly isReportedToo: (isSame: boolean) => boolean;
-  /** Rule 20: a new owner of a partition merges it. */
+  /** Rule 20: whether a new owner of a partition merges it. */
   readonly merges: (owner: { readonly isOld: boolean }) => boolean;
-  /** Rule 35: a proof does without this owner. */
+  /** Rule 35: whether a proof does without this owner. */
   readonly purgesWithout: (owner: { readonly isLeftOut: boolean; readonly isAway: boolean }) => boolean;
 
-  /** Rule 24: by what a client tells the records of two owners apart. */
+  /** Rule 24: the bytes by which a client compares the records of two owners. */
   readonly recordIdentity: (record: RecordView) => Uint8Array;
-  /** Rule 25: the version that is reserved for one write, of one that was issued for it. */
+  /** Rule 25: turns a version that was issued for one write into the reserved version that the client gets. */
   readonly versionReserved: (issued: Version) => Version;
-  /** Rule 25: this answer of one owner counts for a client that hears two. */
+  /** Rule 25: whether one owner's answer counts for a client that writes to two owners. */
   readonly countsForClient: (answer: WriteAnswer) => boolean;
 
   /** Rule 26: the version of the entry that an update makes. */
   readonly updateVersion: (stamps: { readonly version: Version; readonly ballot: Version }) => Version;
   /** Rule 27: the time by which the expiry of the base is judged. */
   readonly expiryTime: (times: { readonly ballot: Timestamp; readonly replied: Timestamp }) => Timestamp;
-  /** Rule 27: the last state of a ballot is written. */
+  /** Rule 27: whether the last state of a ballot is written. */
   readonly writesState: (facts: { readonly isChanged: boolean }) => boolean;
-  /** Rules 29 and 58: a read may answer a batch. */
+  /** Rules 29 and 58: whether a read may answer a batch. */
   readonly readsFirst: (facts: { readonly hasTried: boolean; readonly hasFence: boolean }) => boolean;
-  /** Rule 31: the functions run on a base that is none of the batch's tries. */
+  /** Rule 31: whether the functions run on a base that comes from none of the batch's tries. */
   readonly runsAgain: (facts: { readonly isInDoubt: boolean }) => boolean;
-  /** Rule 31: an update that failed at one owner may be forwarded to the next. */
+  /** Rule 31: whether an update that failed at one owner may be forwarded to the next. */
   readonly forwardsAgain: (facts: { readonly isTraceless: boolean }) => boolean;
 }
 
-/** Owners of one partition from which a suspect one has merged everything. */
+/** Counts the owners from which a suspect replica has merged a whole partition. */
 export interface RebuildTally {
-  /** N. */
   readonly replicationFactor: number;
-  /** W = a majority of N. */
+  /** A majority of the replication factor, called W in the protocol. */
   readonly writeQuorum: number;
-  /** Owners beside the suspect one. */
+  /** The number of owners besides the suspect one. */
   readonly others: number;
-  /** The suspect one has lost nothing, and only missed a transfer (rule 20). */
+  /** Whether the suspect replica has lost nothing, and only missed a transfer (rule 20). */
   readonly isIntact: boolean;
-  /** Merged from, in whatever state. */
+  /** The number of owners that it has merged from, suspect or not. */
   readonly merged: number;
-  /** Of these, those that were not suspect themselves. */
+  /** The number of owners that it has merged from and that were not suspect themselves. */
   readonly mergedUnsuspected: number;
 }
 
-/** The protocol's own. */
+/** The decisions that the protocol prescribes. */
 export const soundDecisions: Decisions = {
   writeVerdict({ round, required, clean, told, outstanding, isOverdue }) {
     if (round > 1) {

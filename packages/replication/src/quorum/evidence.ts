@@ -5,11 +5,11 @@ import type { Incarnation, ReplyFacts } from '../messages/replies.js';
 import { incarnationOf } from './incarnations.js';
 
 /**
- * Where records that are passed on were seen (rule 9). A record below a replica's floor may have been deleted and purged since: the
- * replica takes it only from a copy that had entered the same round, and that still counts.
+ * Says where records that are passed on were seen (rule 9). A record below a replica's floor may have been deleted and purged
+ * since. So the replica takes it only from a source that had entered the same round, and whose incarnation still counts.
  */
 export interface Evidence {
-  /** The lowest of the sources', before they looked. */
+  /** The lowest floor that a source had before it looked at the records. */
   readonly purgeFloor: Timestamp;
   readonly sources: readonly Incarnation[];
 }
@@ -21,7 +21,7 @@ export interface Repair {
   readonly to: readonly number[];
 }
 
-/** What a member knows of rounds and losses. */
+/** What a member knows of purge rounds and of losses of data. */
 export type Knowledge = Pick<ReplyFacts, 'purgeFloor' | 'incarnations'>;
 
 export function evidenceOf(member: number, reply: Knowledge): Evidence {
@@ -33,7 +33,7 @@ export function isCurrent({ purgeFloor, sources }: Evidence, known: Knowledge): 
   return sources.every(({ member, incarnation }) => incarnation >= incarnationOf(member, known));
 }
 
-/** Of records that travel together: current only where that of each is. */
+/** Combines the evidence of records that travel together. The result is current only if the evidence of each record is. */
 export function weakestEvidence(all: readonly Evidence[]): Evidence {
   const oldest = new Map<number, Incarnation>();
   for (const source of all.flatMap(({ sources }) => sources)) {

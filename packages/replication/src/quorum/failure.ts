@@ -3,13 +3,13 @@ import type { ErrorCode, Outcome } from '@kv/errors';
 /**
  * Why there is no timestamp:
  *
- * - `drift`: what it has to be above is further ahead of the wall clock than the drift bound (rule 5), or the wall clock was set
- *   back so far that peers would refuse the timestamp
+ * - `drift`: the version that it must exceed is further ahead of the wall clock than the drift bound (rule 5), or the wall clock was
+ *   set back so far that peers would refuse the timestamp
  * - `fenced`: the wall clock jumped, or disagrees with a majority of peers (rule 17)
  * - `upper-bound`: the next timestamp would be above the upper bound (rule 11)
  * - `not-ready`: after a restart the clock has not reached what may have been issued before it (rule 17)
  * - `unconfirmed`: the peers have not yet said that this data directory is the newest of its member (rule 15)
- * - `storage`: the durable ceiling could not be raised; `disk-full`: for want of room
+ * - `storage`: the durable ceiling could not be raised; with `disk-full` the cause was a full disk
  */
 export type TimestampRefusal =
   'drift' | 'fenced' | 'upper-bound' | 'not-ready' | 'unconfirmed' | 'storage' | 'disk-full';
@@ -17,18 +17,20 @@ export type TimestampRefusal =
 /** Why a quorum was given up. */
 export interface Failure {
   /**
-   * - `rounds`: a read began again too often (rules 8, 16)
-   * - `reservation-expired`: replicas refused the reserved version of a write for its age or its lead, and a new timestamp would make
-   *   two writes of one (rule 10)
-   * - a refusal: there was no timestamp for a write's second round
+   * The cause of the failure. Three kinds need explaining:
+   *
+   * - `rounds`: A read began again too often (rules 8, 16).
+   * - `reservation-expired`: Replicas refused a reserved version as too old or too far ahead. A new timestamp would turn one write
+   *   into two (rule 10).
+   * - A `TimestampRefusal`: A write got no timestamp for its second round.
    */
   readonly why:
     'no-quorum' | 'deadline' | 'client-gone' | 'rounds' | 'reservation-expired' | TimestampRefusal;
   readonly code: ErrorCode;
-  /** Replicas that must answer; or that must hold what is read, where only that is missing. */
+  /** The number of replicas that had to answer. If enough answered a read, it is the number that had to hold the record. */
   readonly required: number;
   readonly received: number;
-  /** Of a write (rule 12). `not-applied` is a promise: no replica holds, or will hold, any version of it. */
+  /** Only a write has an outcome (rule 12). `not-applied` guarantees that no replica holds, or will hold, any version of it. */
   readonly outcome?: Outcome | undefined;
 }
 
@@ -37,7 +39,7 @@ type Answer = { readonly kind: 'refused'; readonly code: ErrorCode } | { readonl
 
 interface Evidence extends Pick<Failure, 'why' | 'required' | 'received'> {
   readonly owners: number;
-  /** Of the current round, so far. */
+  /** The answers of the current round so far. */
   readonly answers: readonly Answer[];
 }
 
@@ -83,15 +85,15 @@ export function codeOfRefusal(reason: TimestampRefusal): ErrorCode {
 }
 
 /**
- * The code of the refusals, if they and not silence prevented the quorum: enough replicas were reached and none is still
- * awaited, or so many refused that the rest could not make it up.
+ * Returns the code of the refusals if they, and not silence, prevented the quorum. That is so if enough replicas were reached and
+ * none is still awaited, or if so many refused that the rest are no quorum.
  */
 function decisiveRefusal({ owners, required, answers }: Evidence): ErrorCode | undefined {
   const refusals = answers.flatMap((answer) => ('code' in answer ? answer.code : []));
   const heard = answers.filter((answer) => answer.kind !== 'unreachable').length;
   const settled = answers.length === owners && heard >= required;
   if (refusals[0] === undefined || !(settled || owners - refusals.length < required)) return undefined;
-  // A code that speaks of one replica's state would mislead about the store: too few replicas could serve, that is all.
+  // A code about one replica's state would mislead about the whole store, where it only means that too few replicas could serve.
   return ofOneReplica.has(refusals[0]) ? 'unavailable' : refusals[0];
 }
 

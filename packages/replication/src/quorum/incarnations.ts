@@ -11,10 +11,11 @@ export interface Telling {
  * What the replies of one operation told of the owners' incarnations (rule 15).
  *
  * A replica that acknowledges and then loses its disk is rebuilt by others. If the acknowledgement still counted, it
- * could complete a quorum whose record is on one replica only. The sources of the rebuild know of the loss before they
- * serve it, so that whoever counts a reply of theirs that the rebuild did not see learns it from that very reply.
+ * could complete a quorum whose record is on one replica only. The sources of the rebuild learn of the loss before they
+ * serve it. So any later reply of theirs tells the coordinator of the loss.
  *
- * Who is not named is of its first incarnation: lists are empty, and all of this free, until something was lost.
+ * A member that is not named is in its first incarnation. So the lists are empty, and all of this costs nothing, until
+ * data was lost.
  */
 export class Incarnations {
   readonly #counts: Decisions['countsIncarnation'];
@@ -24,7 +25,10 @@ export class Incarnations {
     this.#counts = countsIncarnation;
   }
 
-  /** @returns whether answers may be outdated: whether any member ever began another incarnation */
+  /**
+   * Notes the incarnations of an answer. Returns whether any answer so far has named one, since only then can answers
+   * be outdated.
+   */
   hear({ incarnations }: Telling): boolean {
     if (incarnations !== undefined && incarnations.length > 0) {
       this.#newest ??= new Map();
@@ -35,12 +39,12 @@ export class Incarnations {
     return this.#newest !== undefined;
   }
 
-  /** Whether what this incarnation of the member said counts for nothing any more. */
+  /** Returns whether the answers of this incarnation of the member no longer count. */
   isOutdated(member: number, incarnation: number): boolean {
     return !this.#counts(incarnation, this.#newest?.get(member) ?? 1);
   }
 
-  /** Replaces the answers that count for nothing. */
+  /** Replaces the answers of outdated incarnations with `outdated`. */
   sift<Answer extends Telling>(answers: Map<number, Answer>, outdated: Answer): void {
     for (const [member, answer] of answers) {
       if (answer.incarnations === undefined) continue;
@@ -49,7 +53,7 @@ export class Incarnations {
   }
 }
 
-/** Of which incarnation a reply is. */
+/** Returns the member's incarnation according to this reply. */
 export function incarnationOf(member: number, { incarnations }: Telling): number {
   if (incarnations !== undefined) {
     for (const entry of incarnations) if (entry.member === member) return entry.incarnation;

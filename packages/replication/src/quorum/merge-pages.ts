@@ -9,21 +9,21 @@ import type { Ownership } from './ownership.js';
 export type PageReply = ScanReply & { readonly kind: 'page' };
 
 export interface MergedPages {
-  /** The newest of each key, tombstones and expired ones included. */
+  /** The newest record of each key, including tombstones and expired records. */
   readonly records: readonly RecordView[];
-  /** Replicas that do not hold the newest. */
+  /** The repairs for the replicas that lack the newest record of a key. */
   readonly repairs: readonly Repair[];
   /**
-   * The horizon: the first of the last keys of pages that have more behind them. Up to it every replica asked has told what it
-   * holds; what comes behind it belongs to the next page. Undefined = to the end.
+   * The horizon, which is the earliest last key among the pages that have more to follow. Up to this key every replica has
+   * shown all that it holds, and later keys belong to the next page. It is undefined if no page has more.
    */
   readonly next: Uint8Array | undefined;
 }
 
 export interface MergeOptions {
-  /** Keys go down. */
+  /** Whether the keys are in descending order. */
   readonly isReverse: boolean;
-  /** Of pages that go over several partitions: whose word counts for which key. */
+  /** For pages that span several partitions, this says which member's page counts for which key. */
   readonly ownership: Ownership | undefined;
 }
 
@@ -35,7 +35,10 @@ export function mergePages(pages: ReadonlyMap<number, PageReply>, options: Merge
   return { records, repairs: [], next: same.more ? records.at(-1)?.key : undefined };
 }
 
-/** Copies are mostly equal, and looking whether their bytes are takes a hundredth of what merging them does. */
+/**
+ * Returns the page if all replicas sent the same bytes. They usually do, and comparing bytes takes a hundredth of the time of
+ * a merge.
+ */
 function samePage([first, ...others]: readonly PageReply[]) {
   if (first?.bytes === undefined || others.length === 0) return undefined;
   const { bytes, more } = first;
@@ -50,7 +53,7 @@ interface Cursor {
   readonly page: PageReply;
   readonly records: readonly RecordView[];
   index: number;
-  /** Of the next record; undefined = the page has no more. */
+  /** The key of the next record, or undefined at the end of the page. */
   key: Uint8Array | undefined;
 }
 
@@ -92,7 +95,7 @@ function mergeByKey(
   return { records: merged, repairs, next };
 }
 
-/** What the page shows of the key; its cursor goes behind it. */
+/** Returns the page's record of the key, if it has one, and moves the cursor past it. */
 function shownAt(cursor: Cursor, key: Uint8Array): RecordView | undefined {
   if (cursor.key === undefined || !isEqual(cursor.key, key)) return undefined;
   const record = cursor.records[cursor.index]!;
@@ -121,7 +124,7 @@ export function inOrder(
     .filter((key, index, sorted) => index === 0 || !isEqual(key, sorted[index - 1]!));
 }
 
-/** The one that comes first in the direction of the scan. */
+/** Returns the key that comes first in the direction of the scan. */
 function firstOf(keys: readonly (Uint8Array | undefined)[], sign: number): Uint8Array | undefined {
   let first: Uint8Array | undefined;
   for (const key of keys) {

@@ -1,7 +1,10 @@
 import { compareVersions, type Version } from '@kv/hlc';
 import { compareRecords, type RecordHead } from '@kv/storage';
 
-/** The newest among what replicas showed; tombstones and expired records take part like any other. Undefined = absent. */
+/**
+ * Returns the newest of the records that replicas showed, or undefined if they showed none. Tombstones and expired
+ * records count like any other.
+ */
 export function newestRecord<Record extends RecordHead>(
   shown: readonly (Record | undefined)[],
 ): Record | undefined {
@@ -13,9 +16,9 @@ export function newestRecord<Record extends RecordHead>(
 }
 
 /**
- * `compareRecords`, but without walking over equal values: replicas mostly agree, and a value may have a megabyte. The
- * first 32 bytes hold version, lengths and the checksum of all the rest, verified before: equal there is equal, and where
- * they differ they decide, so that a head is enough of a record.
+ * Works like `compareRecords`, but does not walk over equal values, because replicas mostly agree and a value may have a
+ * megabyte. The first 32 bytes hold the version, the lengths and the verified checksum of the rest. If they are equal, so
+ * are the records, and if they differ, they decide the order. So the head of a record is enough.
  */
 export function compareHeld(a: RecordHead, b: RecordHead): number {
   return a === b || sameHeader(a.bytes, b.bytes) ? 0 : compareRecords(a, b);
@@ -28,12 +31,15 @@ function sameHeader(a: Uint8Array, b: Uint8Array): boolean {
 
 const headerBytes = 32;
 
-/** Whether a ballot or promise is above a record; any is above none. */
+/** Returns whether a ballot or promise is above the record. Every ballot is above a missing record. */
 export function isAbove(ballot: Version, record: RecordHead | undefined): boolean {
   return record === undefined || compareVersions(ballot, record.stamp) > 0;
 }
 
-/** Rule 17: one version, two contents. Must never happen; the larger bytes win, and somebody should be told. */
+/**
+ * Returns whether two records have one version but different bytes (rule 17). That must never happen. The larger bytes
+ * win, and an alarm is raised.
+ */
 export function versionsClash(a: RecordHead, b: RecordHead): boolean {
   return compareHeld(a, b) !== 0 && compareVersions(a.stamp, b.stamp) === 0;
 }

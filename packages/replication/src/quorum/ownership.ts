@@ -3,16 +3,19 @@ import { partitionOfHash } from '@kv/storage';
 import type { Placement } from '../ports.js';
 import { countOwners } from './consistency-level.js';
 
-/** Partitions of a page of which its sender may have lost records: what it shows of them counts for nothing (rule 14). */
+/** The partitions of which a page's sender may have lost records. What the page shows of them does not count (rule 14). */
 export type Suspects = readonly number[];
 
-/** Who owns which partitions, for pages that go over all of them. */
+/** Says which members own which partitions, for pages that span all partitions. */
 export class Ownership {
-  /** This one first, since the local replica costs no network; then those behind it, so that each node asks others at first. */
+  /**
+   * All members that own a partition. This member comes first, since the local replica needs no network. The higher numbers
+   * follow, so that different nodes ask different members first.
+   */
   readonly members: readonly number[];
   readonly #placement: Placement;
   readonly #partitions: number;
-  /** Of sets of members that suspect nothing, whether they cover all partitions. */
+  /** Caches whether a set of members without suspect partitions covers all partitions. */
   readonly #covering = new Map<string, boolean>();
 
   constructor(placement: Placement, partitions: number) {
@@ -30,13 +33,13 @@ export class Ownership {
     ];
   }
 
-  /** Whether a page of this member tells what is known of the key. */
+  /** Returns whether this member's page counts for the key: the member owns its partition, and is not suspect in it. */
   tellsOf(member: number, keyHash: number, suspects: Suspects): boolean {
     const partition = partitionOfHash(keyHash, this.#partitions);
     return this.#placement.owners(partition).includes(member) && !suspects.includes(partition);
   }
 
-  /** Whether so many owners of every partition are among these members. */
+  /** Returns whether these members include `required` owners of every partition, not counting suspect ones. */
   isCoveredBy(members: ReadonlyMap<number, Suspects>, required: number): boolean {
     for (const suspects of members.values()) {
       if (suspects.length > 0) return this.#isCovered(members, required);

@@ -12,9 +12,9 @@ export type PreviousRecord =
   | { readonly kind: 'value'; readonly record: RecordView };
 
 export interface PreviousEvidence {
-  /** That was acknowledged. */
+  /** The version that was acknowledged. */
   readonly version: Version;
-  /** Of the round before it, if there were two. */
+  /** The version of the first round, if there were two rounds. */
   readonly firstVersion?: Version | undefined;
   readonly operationId: Uint8Array | undefined;
   /** The replicas that acknowledged: what each answered in the last round, and in the first if there were two. */
@@ -30,7 +30,7 @@ export interface PreviousEvidence {
  * when it stored ours, over both rounds; a tombstone or an expired record counts as none.
  *
  * A replica that met this operation itself (`already`, or a record of ours that it cannot look behind) is blind below
- * that version: what it replaced there was told to nobody, or in a reply that was lost. Unless another replica reports a
+ * that version: the record that it replaced was never reported, or the reply was lost. Unless another replica reports a
  * record above the blind spot, the answer is `unknown`, never a guess.
  */
 export function previousRecord(evidence: PreviousEvidence): PreviousRecord {
@@ -48,7 +48,7 @@ class Search {
     this.#evidence = evidence;
   }
 
-  /** `earlier`: what the same replica answered in the first round, when `answer` is of the second. */
+  /** `earlier` is the same replica's answer in the first round, if `answer` is from the second. */
   lookAt(answer: WriteAnswer | undefined, sent: Version, earlier?: WriteAnswer): void {
     if (answer?.kind !== 'stored' && answer?.kind !== 'newer') {
       this.#blind(sent);
@@ -58,10 +58,10 @@ class Search {
     const { firstVersion } = this.#evidence;
     const olderVersion = sent === this.#evidence.version ? firstVersion : undefined;
     if (record === undefined) {
-      // `stored` over nothing is an answer; `newer` without its record is none.
+      // `stored` without a record means that the key was absent. `newer` without a record says nothing.
       if (answer.kind === 'newer') this.#blind(sent);
     } else if (compareVersions(record.stamp, this.#evidence.version) >= 0) {
-      // It did not store this version; what it told of itself when it met the first one is all there is to learn.
+      // The replica did not store this version, so only its answer in the first round can tell what it held.
       if (olderVersion !== undefined && earlier !== undefined && tellsVersion(earlier)) {
         this.lookAt(earlier, olderVersion);
       } else {

@@ -1,5 +1,5 @@
 /**
- * A quorum read, as decisions only (rules 7-9, 16).
+ * The pure core of a quorum read (rules 7-9, 16).
  *
  * The promise: the answer is at least as new as every write that a quorum acknowledged, and every version that a quorum
  * read returned, before this read began.
@@ -9,9 +9,9 @@
  * returned only when a write quorum is known to hold it; else it is written back first, and the answer waits (rule 8).
  * What replicas show is durable (rule 7), or a crash would take back what was read.
  *
- * Replicas mostly agree, so at first one of them is asked for its record, the others only for what identifies theirs. The
- * answer is always a record that was shown whole, its checksum verified; if the newest is known by its head alone, all
- * are asked again, for records.
+ * Replicas mostly agree, so at first one of them is asked for its record, the others only for the heads of theirs. The answer is
+ * always a record that was shown whole, its checksum verified; if the newest is known by its head alone, all are asked again, for
+ * records.
  */
 import { compareVersions, physicalMs, type Timestamp, type Version, zeroTimestamp } from '@kv/hlc';
 import { isExpired, type RecordHead, type RecordView } from '@kv/storage';
@@ -28,31 +28,36 @@ import { compareHeld, isAbove, newestRecord, versionsClash } from './newest-reco
 import { type Failure, judgeFailure } from './failure.js';
 import { holds, isSilent, type ReadOwner, replied, silentOwner } from './read-owner.js';
 
-/** `version`: of the tombstone or expired record that hides the key; undefined where none of the replicas knows it. */
+/** With `not-found`, `version` is that of the key's tombstone or expired record. It is undefined if no replica has one. */
 export type ReadResult =
   | { readonly kind: 'found'; readonly record: RecordView }
   | { readonly kind: 'not-found'; readonly version: Version | undefined }
-  /** Where that was enough: not below any stamp or promise that the quorum knows, or has purged. Contended: a promise was told. */
+  /**
+   * The result of `wantsVersion`. The version is not below any stamp, promise or purge floor of the quorum. `isContended` says
+   * that a reply named a promise.
+   */
   | { readonly kind: 'version'; readonly version: Version | undefined; readonly isContended?: true };
 
 export interface ReadCoreOptions {
   /** Member numbers, in order of preference. */
   readonly owners: readonly number[];
-  /** While they change. */
+  /** The old and new owners, while the owners change. */
   readonly joint?: JointOwners | undefined;
-  /** R of this level, at least a majority. */
+  /** The number of replies that the level needs, called R in the protocol. */
   readonly required: number;
-  /** Replicas that must hold a version before it is returned: a majority. */
+  /** The number of replicas that must hold a version before it is returned. It is a majority, except at ONE. */
   readonly writeQuorum: number;
   /** The coordinator's time (rule 16). */
   readonly at: Timestamp;
-  /** The owner whose record is asked for at first, the others' heads being enough; undefined = all are. */
+  /**
+   * The owner that is asked for the whole record at first, while the others send its head. By default all send the whole record.
+   */
   readonly valueFrom?: number | undefined;
-  /** The newest version is enough (rule 10): it is neither shown whole nor written back. Default false. */
+  /** Asks only for the newest version (rule 10), without fetching the record or writing it back. Default false. */
   readonly wantsVersion?: boolean | undefined;
   /** A promise that is in the way ends the read with `promised` (rule 29). Default false. */
   readonly heedsPromises?: boolean | undefined;
-  /** Default: the sound ones. */
+  /** The default is `soundDecisions`. */
   readonly decisions?: Decisions | undefined;
 }
 
@@ -91,7 +96,7 @@ export type ReadEffect =
   | { readonly kind: 'answered'; readonly result: ReadResult }
   /** An update may still replace what was shown by something older. Only the queue of the key can answer. */
   | { readonly kind: 'promised' }
-  /** Repair these replicas when there is room; nobody waits. */
+  /** Repair these replicas in the background, if there is room. */
   | {
       readonly kind: 'repair';
       readonly record: RecordView;
@@ -116,7 +121,7 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
   #isOver = false;
   #round = 0;
   #at: Timestamp;
-  /** Of this round: the only owner that shows its record whole; undefined = all do. */
+  /** The only owner that sends its whole record in this round, or undefined if all do. */
   #valueFrom: number | undefined;
   #isOverdue = false;
   #clashed = false;
@@ -163,7 +168,7 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
     return [{ kind: 'query', round: this.#round, at: this.#at, to: owners }];
   }
 
-  /** What replicas hold differs, or the one that was to show its record does not: no more guessing. */
+  /** Asks all owners for whole records, because the one that was chosen has not shown the newest. */
   #askForValues(): readonly ReadEffect[] {
     this.#valueFrom = undefined;
     return this.#ask();
@@ -194,7 +199,7 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
         }
         return this.#judge();
       case 'below-floor':
-        // It may have been deleted and purged since it was shown (rule 9).
+        // The record may have been deleted and purged since it was shown (rule 9).
         return this.#ask();
       case 'promised':
         return this.#options.heedsPromises === true ? this.#yield() : this.#judge();
@@ -261,7 +266,7 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
     return this.#answer(this.#promises().length > 0 ? { ...result, isContended: true } : result);
   }
 
-  /** The record, if one of those who hold it showed it, or it was written back. */
+  /** Returns the whole record for this head, if an owner has sent it. */
   #shownWhole(held: RecordHead): RecordView | undefined {
     for (const { answer } of this.#owners) {
       if (answer?.kind === 'found' && compareHeld(answer.record, held) === 0) return answer.record;
@@ -290,7 +295,7 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
     return [{ kind, round: this.#round, record: newest, evidence, to }];
   }
 
-  /** Rule 9: of the owner that showed it in the newest purge round. */
+  /** Returns the evidence of the owner that showed the record in the newest purge round (rule 9). */
   #evidenceOf(record: RecordView): Evidence {
     let best: Evidence | undefined;
     let highest = zeroTimestamp;
@@ -309,7 +314,10 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
     return newestRecord(this.#owners.map(({ answer }) => heldBy(answer)));
   }
 
-  /** Of tombstones and expired records like any other, of promises (rule 30), and of what was purged (rule 18). */
+  /**
+   * Returns the largest of all stamps, promises (rule 30) and purge floors (rule 18). Tombstones and expired records count like
+   * any other.
+   */
   #largestVersion(): Version | undefined {
     let largest: Version = { timestamp: zeroTimestamp, node: 0 };
     for (const { answer } of this.#owners) {
@@ -323,8 +331,9 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
   }
 
   /**
-   * Rule 16: live by this read's time, expired by a replica's. An earlier read with a later clock may have called it
-   * expired, so ask again at that time: then it is expired for good, a quorum having merged the time.
+   * Returns whether the record is alive by this read's time, but expired by a replica's (rule 16). An earlier read with a later
+   * clock may have called it expired. So the read is repeated at that time, and once a quorum has merged the time, the record
+   * stays expired.
    */
   #expiredElsewhere(newest: RecordHead): boolean {
     if (newest.expiresAtMs === 0 || !this.#decisions.asksExpiredAgain()) return false;
@@ -388,7 +397,7 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
   }
 }
 
-/** Mostly there is only the one in the middle. */
+/** Concatenates the lists. It allocates nothing in the usual case, in which only `effects` has any. */
 function joined(
   before: readonly ReadEffect[],
   effects: readonly ReadEffect[],

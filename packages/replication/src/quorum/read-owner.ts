@@ -9,15 +9,15 @@ export interface ReadOwner {
   answer: ReadAnswer | undefined;
   /** The newest record sent there to repair it. */
   sent: RecordView | undefined;
-  /** The newest record that it acknowledged since, being that one or a newer. */
+  /** The newest written-back record for which the owner has confirmed that it holds it, or a newer one. */
   acknowledged: RecordView | undefined;
-  /** Its incarnation when it did. */
+  /** The owner's incarnation at that acknowledgement. */
   acknowledgedIn: number;
-  /** Its latest write-back has not been answered. */
+  /** Whether the latest write-back to the owner is still unanswered. */
   pending: boolean;
 }
 
-/** Spelt out: three of them are made for every read. */
+/** The fields are written out because this is a hot path: every round of a read makes one object for each owner. */
 export function silentOwner(member: number): ReadOwner {
   return {
     member,
@@ -37,7 +37,7 @@ export function replied({ answer }: ReadOwner): boolean {
   return isShown(answer);
 }
 
-/** Known to hold this version, or a newer one, durably. */
+/** Returns whether the owner is known to hold this version or a newer one durably. */
 export function holds({ answer, acknowledged }: ReadOwner, newest: RecordHead): boolean {
   if (acknowledged !== undefined && compareHeld(acknowledged, newest) >= 0) return true;
   const held = heldBy(answer);

@@ -1,13 +1,14 @@
 /**
- * One page of a partition, or of all of them in key order, merged from a read quorum of its owners (rules 9, 16), as decisions
- * only.
+ * The pure core that merges one page from a read quorum of owners (rules 9, 16). The page is of one partition, or of all in key
+ * order.
  *
  * Each owner shows its records in key order up to a last key. Up to the first of these last keys, the horizon, every
  * owner asked has told what it holds, so per key the newest version decides as in a read. Behind the horizon one owner is
  * silent: that is the next page, which begins behind the horizon, so a key present throughout comes once.
  *
  * A page waits for no write-back: each entry is as new as every write acknowledged before the page, but one on which the owners
- * differ, or that lies below a promise, may never take effect. These keys are told as doubtful, to be read one by one (rule 29).
+ * differ, or that lies below a promise, may never take effect. These keys are reported as doubtful, to be read one by one (rule
+ * 29).
  */
 import { physicalMs, type Timestamp } from '@kv/hlc';
 import { isExpired, type RecordView } from '@kv/storage';
@@ -27,19 +28,21 @@ import { type Failure, judgeFailure } from './failure.js';
 export type ScanAnswer = ScanReply | { readonly kind: 'unreachable' };
 
 export interface ScanCoreOptions {
-  /** Member numbers in the order in which they are asked; the first R, then one more for each that fails. */
+  /** The members in the order in which they are asked. The first R are asked at once, and one more for each that fails. */
   readonly owners: readonly number[];
-  /** While they change. */
+  /** The old and new owners, while the owners change. */
   readonly joint?: JointOwners | undefined;
-  /** R of this level. */
+  /** The number of replies that the level needs, called R in the protocol. */
   readonly required: number;
-  /** Of a page of all partitions: who owns what. Default: all of them own the only one. */
+  /**
+   * Says who owns what, for a page that spans all partitions. Without it the page is of one partition, which all `owners` own.
+   */
   readonly ownership?: Ownership | undefined;
-  /** From the last key to the first. Default false. */
+  /** Whether the keys are in descending order. Default false. */
   readonly isReverse?: boolean | undefined;
   /** The coordinator's time (rule 16). */
   readonly at: Timestamp;
-  /** Default: the sound ones. */
+  /** The default is `soundDecisions`. */
   readonly decisions?: Decisions | undefined;
 }
 
@@ -57,14 +60,14 @@ export type ScanEffect =
     }
   | {
       readonly kind: 'page';
-      /** In order; neither tombstones nor expired ones. May be empty though more follow. */
+      /** The live records in order, without tombstones and expired ones. The list may be empty although more pages follow. */
       readonly records: readonly RecordView[];
-      /** The next page begins behind this key; undefined = the partition is done. */
+      /** The next page begins after this key. It is undefined on the last page. */
       readonly next: Uint8Array | undefined;
-      /** Keys up to there, in order, that are not confirmed. They need not be among the records. */
+      /** The keys up to `next` that a strong read has to confirm, in order. They need not be among the records. */
       readonly doubtful: readonly Uint8Array[];
     }
-  /** Repair these replicas when there is room; nobody waits. */
+  /** Repair these replicas in the background, if there is room. */
   | ({ readonly kind: 'repair' } & Repair)
   | { readonly kind: 'failed'; readonly failure: Failure };
 
@@ -76,7 +79,7 @@ const nothing: readonly ScanEffect[] = [];
 
 const none: Suspects = [];
 
-/** In the place of a damaged page, or one of an older incarnation (rule 15). */
+/** Replaces a damaged page, or one from an outdated incarnation (rule 15). */
 const unusable: ScanAnswer = { kind: 'unreachable' };
 
 class PageScan implements Core<ScanInput, ScanEffect> {
@@ -108,7 +111,7 @@ class PageScan implements Core<ScanInput, ScanEffect> {
       case 'answer':
         return this.#onAnswer(input.from, input.round, input.answer);
       case 'soft-timeout':
-        return this.#ask(1); // Instead of whoever hangs.
+        return this.#ask(1); // One more owner is asked in place of the one that hangs.
       case 'deadline':
       case 'client-gone':
         return this.#fail(input.kind);
@@ -123,7 +126,7 @@ class PageScan implements Core<ScanInput, ScanEffect> {
     return this.#askQuorum();
   }
 
-  /** As many more as make a quorum with those that answered or still may. */
+  /** Asks just enough further owners to make a quorum with those that have answered or still may. */
   #askQuorum(): readonly ScanEffect[] {
     const { owners } = this.#options;
     const hopeful = new Map<number, Suspects>();
@@ -217,25 +220,28 @@ class PageScan implements Core<ScanInput, ScanEffect> {
     this.#concluded = true;
     const answers = [...this.#answers.values()];
     const owners = this.#options.owners.length;
-    // Of a range many members may have answered, and yet too few owners of some partition.
+    // For a range, many members may have answered, and yet too few owners of some partition.
     const received = Math.min(this.#pages().size, this.#required - 1);
     const failure = judgeFailure({ why, owners, required: this.#required, received, answers });
     return [{ kind: 'failed', failure }];
   }
 }
 
-/** Rule 9: those who lack the record entered a later round than who showed it, in which its tombstone may have gone. */
+/**
+ * Returns whether an owner that lacks the record has entered a later purge round than the one that showed it. The key's
+ * tombstone may have been purged in that round (rule 9).
+ */
 function mayBePurged({ record, evidence, to }: Repair, pages: ReadonlyMap<number, PageReply>): boolean {
   const seenAt = Math.max(evidence.purgeFloor, record.stamp.timestamp);
   return to.some((member) => pages.get(member)!.purgeFloor > seenAt);
 }
 
-/** An empty page with more behind it would make the scan ask for it for ever: no reply at all. */
+/** An empty page that claims to have more counts as no reply, because the scan would ask for it for ever. */
 function isPage(answer: ScanAnswer): answer is PageReply {
   return answer.kind === 'page' && !(answer.more && (answer.bytes ?? answer.records).length === 0);
 }
 
-/** What came in one piece is verified only where it is looked into. */
+/** A page that arrived as bytes is verified only when its records are decoded. */
 function isIntact(page: PageReply): boolean {
   try {
     return page.records.length >= 0;

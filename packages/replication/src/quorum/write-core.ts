@@ -1,5 +1,5 @@
 /**
- * A quorum write, as decisions only: inputs in, effects out, no promise, clock or I/O (rules 1-5, 12, 13).
+ * The pure core of a quorum write: inputs in, effects out, no promise, clock or I/O (rules 1-5, 12, 13).
  *
  * The promise: a write that is acknowledged supersedes every write of its key that was acknowledged before it began,
  * whatever the clocks; and a write that is not acknowledged is never called failed unless nothing of it exists.
@@ -14,9 +14,9 @@
  * A write with a reserved version (rule 10) has its query behind it, which has seen every earlier acknowledgement. So its only
  * round counts like a second one, and is never followed by another: one operation, one version, however often it is sent.
  *
- * What was tried and fails: a third round (livelock on a hot key, and no history that needs it); counting late clean
- * replies to the first timestamp after the second was issued (rule 3: two of them acknowledge a version that a write begun
- * after the acknowledgement may lose to).
+ * Two alternatives fail: a third round (livelock on a hot key, and no history that needs it); counting late clean replies to
+ * the first timestamp after the second was issued (rule 3: two of them acknowledge a version that a write begun after the
+ * acknowledgement may lose to).
  */
 import { compareVersions, type Timestamp, type Version } from '@kv/hlc';
 
@@ -29,23 +29,23 @@ import { Incarnations } from './incarnations.js';
 import { previousRecord, type PreviousRecord } from './previous-record.js';
 import { type Failure, judgeFailure, type TimestampRefusal } from './failure.js';
 
-/** The first timestamp or the second; a simulator's bug may go on counting. */
+/** The round is 1 or 2. Only a bug that the simulator plants counts higher. */
 export type WriteRound = number;
 
 export interface WriteCoreOptions {
   /** Member numbers, in order of preference. */
   readonly owners: readonly number[];
-  /** While they change. */
+  /** The old and new owners, while the owners change. */
   readonly joint?: JointOwners | undefined;
-  /** W of this level. */
+  /** The number of acknowledgements that the level needs, called W in the protocol. */
   readonly required: number;
-  /** Of the first round. */
+  /** The version of the first round. */
   readonly version: Version;
   readonly wantPrevious: boolean;
   readonly operationId?: Uint8Array | undefined;
   /** The version was reserved, and this operation keeps it (rule 10). Default false. */
   readonly isReserved?: boolean | undefined;
-  /** Default: the sound ones. */
+  /** The default is `soundDecisions`. */
   readonly decisions?: Decisions | undefined;
 }
 
@@ -79,12 +79,12 @@ export function createWriteCore(options: WriteCoreOptions): Core<WriteInput, Wri
   return new QuorumWrite(options);
 }
 
-/** `between`: the round is over, its late replies count for nothing, and the next one has no timestamp yet. */
+/** In the phase `between` a round is over, its late replies do not count, and the next round has no timestamp yet. */
 type Phase = 'new' | 'in-round' | 'between' | 'concluded';
 
 const nothing: readonly WriteEffect[] = [];
 
-/** In the place of a reply of an older incarnation: it may have stored the record, and that counts for nothing. */
+/** Replaces the reply of an outdated incarnation. That replica may have stored the record, but its reply does not count. */
 const outdated: WriteAnswer = { kind: 'unreachable', sent: true };
 
 class QuorumWrite implements Core<WriteInput, WriteEffect> {
@@ -94,10 +94,10 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
   #phase: Phase = 'new';
   #round: WriteRound = 1;
   #isOverdue = false;
-  /** Of the current round. */
+  /** The version of the current round. */
   #version: Version;
   #answers = new Map<number, WriteAnswer>();
-  /** Of the round before it: they tell previous values. */
+  /** The version and the answers of the round before, which are needed for the previous value. */
   #earlierVersion: Version | undefined;
   #earlier: Map<number, WriteAnswer> | undefined;
 
@@ -140,7 +140,8 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
     const isCurrent = this.#decisions.countedRound(answered, this.#round) === this.#round;
     const answers = isCurrent ? this.#answers : this.#earlier;
     if (answers === undefined) return nothing;
-    // One reply per replica and round, whatever is duplicated (rule 3); and a stranger's counts for nothing.
+    // Only one reply of each owner counts in a round, even if messages are duplicated (rule 3). Replies of other members are
+    // ignored.
     if (answers.has(from) || !this.#options.owners.includes(from)) return nothing;
     answers.set(from, answer);
     if (this.#incarnations.hear(answer)) {

@@ -2,13 +2,13 @@ import { type Background, isForeign } from '../repair/background.js';
 import type { Pacer } from '../repair/pacer.js';
 
 export interface DropperOptions {
-  /** After the disk refused a drop, in milliseconds. */
+  /** How long to wait after the disk has refused a drop. */
   readonly pauseMs: number;
   /** Dropping is never urgent, so it yields to clients. */
   readonly pacer: Pacer;
 }
 
-/** Empties the suspect partitions that this member does not own, and takes their marks away (rule 20). */
+/** Empties the suspect partitions that this member does not own, and then clears their suspect marks (rule 20). */
 export class Dropper {
   partitionsDropped = 0;
   readonly #options: DropperOptions;
@@ -22,7 +22,7 @@ export class Dropper {
     this.#background = background;
   }
 
-  /** Looks for such partitions now: at the start, and when some were marked. */
+  /** Looks for partitions to drop. It is called at the start, and whenever partitions were marked suspect. */
   wake(): void {
     if (this.#isRunning || this.#isStopped) return;
     const { engine, logger, timers } = this.#background;

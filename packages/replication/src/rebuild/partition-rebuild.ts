@@ -1,5 +1,5 @@
 /**
- * How a copy of a partition that may have lost records comes to count again (rules 14, 15).
+ * Rebuilds a copy of a partition that may have lost records, so that it counts again (rules 14, 15).
  *
  * The promise: once it is done, the copy holds every record that any quorum acknowledged, or a newer one of its key, as if it had
  * lost nothing.
@@ -10,7 +10,8 @@
  * left.
  *
  * Before a source shows anything it notes durably that this member began a new incarnation, and names it in every reply from then on:
- * so a write that a source takes in behind our back cannot be completed by an acknowledgement that this copy gave before its loss.
+ * so a write that a source stores after the merge has passed its key cannot be completed by an acknowledgement that this copy gave
+ * before its loss.
  *
  * An owner that only missed a transfer still holds everything that it acknowledged. It lacks what the old owners gave to the new ones,
  * and each owner that counts has all of that. So one such source is enough.
@@ -23,7 +24,7 @@ import { type Background, holdersOf, knowledgeOf, otherHolders } from '../repair
 import { type MergeOptions, type Source, SourceMerge } from './source-merge.js';
 
 export interface RebuildOptions extends MergeOptions {
-  /** This copy only missed a transfer. Default false. */
+  /** Returns whether this replica has lost nothing, and only missed a transfer. Default false. */
   readonly isIntact?: () => boolean;
 }
 
@@ -34,7 +35,7 @@ export class PartitionRebuild {
   /** Owners that gave all they hold, and whether they may have lost records themselves. */
   readonly #merged = new Map<number, { readonly isSuspect: boolean }>();
   #isWhole = false;
-  /** Sources are read one after the other: one may replace what the other gave, and the second has little left to give. */
+  /** Sources are merged one after the other, because one may replace what another gave, and the second has little left to give. */
   #merging: Promise<void> = Promise.resolve();
 
   constructor(partition: number, background: Background, options: RebuildOptions) {
@@ -50,7 +51,7 @@ export class PartitionRebuild {
    */
   run(): Promise<boolean> {
     const others = otherHolders(this.#background, this.#partition);
-    // One that was suspect may have been rebuilt meanwhile.
+    // An owner that was suspect is asked again, because it may have been rebuilt meanwhile.
     const asked = others.filter((member) => this.#merged.get(member)?.isSuspect !== false);
     for (const member of asked) this.#merged.delete(member);
     let awaited = asked.length;
@@ -106,7 +107,10 @@ export class PartitionRebuild {
     this.#merged.set(source.member, { isSuspect: source.digest.suspect });
   }
 
-  /** Else the next probe tells one of the two: a promise that was lost with the disk, or that it was left out (rule 35). */
+  /**
+   * A merge waits until both sides agree on the purge floor and on their incarnations. The next probe tells the one that is behind of
+   * a floor that it lost with its disk, or that it was left out (rule 35).
+   */
   #knowsAsMuchAs({ member, facts }: Source): boolean {
     const { engine, placement } = this.#background;
     return (

@@ -6,7 +6,7 @@ import { PartitionRebuild } from './partition-rebuild.js';
 /** Running totals since the start. */
 export interface RebuildCounters {
   partitionsRebuilt: number;
-  /** Records and bytes that other owners sent for it, news or not. */
+  /** The records and bytes that other owners sent for rebuilds, whether or not they were new here. */
   recordsMerged: number;
   bytesMerged: number;
   /** Partitions for which too few owners could be merged from, and which were tried again later. */
@@ -14,10 +14,13 @@ export interface RebuildCounters {
 }
 
 export interface RebuilderOptions {
-  /** After too few owners answered, in milliseconds. */
+  /** How long a partition waits for its next try after too few owners answered. */
   readonly pauseMs: number;
   readonly counters: RebuildCounters;
-  /** What it alone owned is gone: it serves nothing of that before an operator has said so (rule 39). */
+  /**
+   * Returns whether this member has lost its disk. It then serves no partition that it alone owned until an operator
+   * allows it (rule 39).
+   */
   hasLostDisk(): boolean;
   /** This member has lost no data: its partitions are only suspect because it missed their transfer (rule 20). */
   isIntact(): boolean;
@@ -28,11 +31,11 @@ export class Rebuilder {
   readonly #options: RebuilderOptions;
   readonly #background: Background;
   readonly #digestBatcher: DigestBatcher;
-  /** They know what they have, also while they pause. */
+  /** A rebuild is kept during a pause, so that it remembers which owners it has merged from. */
   readonly #rebuilds = new Map<number, PartitionRebuild>();
   readonly #running = new Set<number>();
   readonly #paused = new Set<number>();
-  /** Merged, while their marks are being taken away together. */
+  /** The partitions that are merged, and wait for their suspect marks to be cleared together. */
   #rebuilt: number[] = [];
   #clearing = false;
   #stopped = false;
@@ -48,7 +51,7 @@ export class Rebuilder {
     this.#digestBatcher = digestBatcher;
   }
 
-  /** Looks for suspect partitions now: at the start, and when some were marked. */
+  /** Looks for suspect partitions. It is called at the start, and whenever partitions were marked suspect. */
   wake(): void {
     if (this.#stopped) return;
     for (const partition of this.#background.engine.suspectPartitions) {
@@ -59,7 +62,9 @@ export class Rebuilder {
     }
   }
 
-  /** The marks are of another loss: what was merged for the one before is not enough. */
+  /**
+   * Begins all rebuilds again after a further loss, because what was merged after the earlier one is no longer enough.
+   */
   restart(): void {
     this.#life += 1;
     this.#rebuilds.clear();
@@ -114,11 +119,11 @@ export class Rebuilder {
     });
   }
 
-  /** One write of the marks for all that are done by now: each costs several syncs. */
+  /** Clears the marks of all finished partitions in one write, because each write costs several syncs. */
   async #clear(): Promise<void> {
     if (this.#clearing) return;
     this.#clearing = true;
-    // Those that finish in the same turn come along.
+    // Waiting here lets the partitions that finish in the same turn share the write.
     await Promise.resolve();
     const { engine, logger } = this.#background;
     const life = this.#life;

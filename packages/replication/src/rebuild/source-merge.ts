@@ -21,21 +21,21 @@ import { bytesOf, fetchPage, nextAfter, type Page, takeIn } from '../repair/page
 export interface Source {
   readonly partition: number;
   readonly member: number;
-  /** With which the merge begins. */
+  /** The source's digest at the beginning of the merge. */
   readonly digest: PartitionDigest & { readonly kind: 'digest' };
   readonly facts: ReplyFacts;
 }
 
 export interface MergeOptions {
   readonly digestBatcher: DigestBatcher;
-  /** False: it is given up. */
+  /** The merge is given up once this returns `false`. */
   readonly isWanted: () => boolean;
   readonly counters: { recordsMerged: number; bytesMerged: number };
 }
 
-/** Steps return false when not everything came. */
+/** Each step returns `false` if it could not merge everything. */
 export class SourceMerge {
-  /** The source has purged further. */
+  /** Whether the source has purged further, so that its records below its floor replace the local ones. */
   readonly replaces: boolean;
   readonly #source: Source;
   readonly #background: Background;
@@ -60,7 +60,7 @@ export class SourceMerge {
     const areDigestsEqual = sameWords(digest.words, engine.digest(partition));
     // Nobody counts on a standby's copy, and its transfer will merge again.
     const takesPromises = digest.hasPromises === true && !isStandby;
-    // A suspect answers no reads.
+    // A suspect source answers no reads of single keys, so it is read by pages.
     if (!areDigestsEqual && !(await (digest.suspect ? this.#byPages() : this.#byLeaves(replica))))
       return false;
     if (takesPromises && !(await this.#takePromises())) return false;
@@ -121,7 +121,10 @@ export class SourceMerge {
     return true;
   }
 
-  /** If it purged, or lost records, meanwhile, what it has shown says nothing of it any more. */
+  /**
+   * Returns whether the source has neither purged nor lost records during the merge. If it has, what it showed is no longer a complete
+   * copy.
+   */
   async #isAsItBegan(): Promise<boolean> {
     const { partition, member, digest: before } = this.#source;
     const answer = await this.#options.digestBatcher.digest(member, partition);
@@ -142,7 +145,9 @@ export class SourceMerge {
     return comparePages(page, { records: Array.from(own, ({ record }) => record), more: false }).send;
   }
 
-  /** Of the records that the source does not have, those below its floor, unless they were overwritten since. @returns their keys */
+  /**
+   * Discards the records that the source lacks and that lie below its floor, unless they were overwritten since. Returns their keys.
+   */
   #discard(missing: readonly RecordView[]): Uint8Array[] {
     if (!this.replaces) return [];
     const { engine } = this.#background;
@@ -165,8 +170,9 @@ export class SourceMerge {
   }
 
   /**
-   * Rule 16: what a reader called expired stays so, because a quorum merged its time. This copy may have lost that time with
-   * its records, and the sources know it. What the drift bound refuses no reader could have named either.
+   * Rule 16: a record that a reader called expired stays expired, because a quorum merged the reader's time. This replica may have
+   * lost that time with its records, but the sources know it. A time beyond the drift bound is ignored, since no reader could have
+   * used it either.
    */
   #adoptTime(time: Timestamp): void {
     const { hlc } = this.#background;

@@ -3,7 +3,7 @@ import { PartitionRebuild } from './partition-rebuild.js';
 import type { MergeOptions } from './source-merge.js';
 
 export interface TransferOptions extends Omit<MergeOptions, 'isWanted'> {
-  /** Between two passes, in milliseconds. */
+  /** The pause between two passes. */
   readonly pauseMs: number;
 }
 
@@ -17,7 +17,10 @@ export class Transfer {
   readonly #options: TransferOptions;
   readonly #background: Background;
   readonly #partitions: readonly number[];
-  /** Undefined while it does not run. Each start has a set of its own, by which its passes know that they are wanted. */
+  /**
+   * The partitions that remain, or undefined while the transfer is stopped. Each start makes a new set, by which a pass can tell
+   * that it is outdated.
+   */
   #left: Set<number> | undefined;
   #cancelTimer: () => void = () => undefined;
 
@@ -39,7 +42,10 @@ export class Transfer {
     return this.#left?.size ?? this.#partitions.length;
   }
 
-  /** From the beginning, once this member counts: after a loss nothing is left of what it merged. */
+  /**
+   * Starts from the beginning. It is called whenever this member is admitted, because after a loss nothing is left of what it had
+   * merged.
+   */
   start(): void {
     this.stop();
     this.#left = new Set(this.#partitions);
@@ -68,10 +74,10 @@ export class Transfer {
     );
   }
 
-  /** @returns those that are merged, durably */
+  /** Returns the partitions that are now merged and durable. */
   async #merge(partitions: readonly number[], isWanted: () => boolean): Promise<number[]> {
     const { engine, isStandby } = this.#background;
-    // Suspect ones are left to the rebuild first.
+    // Suspect partitions are left to the rebuild first.
     const sound = partitions.filter((partition) => !engine.suspectPartitions.has(partition));
     const options = { ...this.#options, isWanted };
     const areWhole = await Promise.all(

@@ -1,6 +1,6 @@
 /**
- * Makes copies alike that no read compares: on an interval every partition's digest is compared with those of its other
- * owners, and what differs twice is exchanged, both ways. Who hears that another copy was purged further purges as far.
+ * Repairs the differences that no read finds. At intervals each partition's digest is compared with those of its other owners,
+ * and what differs twice is exchanged both ways. A member that hears that another copy was purged further purges as far.
  *
  * A partition that is being written differs at almost any moment, because the record is on its way: so it has to differ
  * again a little later, in a bucket that differed before. Suspect copies are left to the rebuild.
@@ -28,9 +28,12 @@ export interface AntiEntropyCounters {
 }
 
 export interface AntiEntropyOptions {
-  /** From pass to pass: half of it rest, spread by a fifth to either side, half of it the pass. */
+  /**
+   * The time from one pass to the next. The pass takes half of it. The other half is a rest, which varies at random by up to a
+   * fifth.
+   */
   readonly intervalMs: number;
-  /** Before what differed is looked at again. */
+  /** The delay before partitions that differed are compared again. */
   readonly secondLookMs: number;
   readonly counters: AntiEntropyCounters;
 }
@@ -44,7 +47,7 @@ export class AntiEntropy {
   readonly #digestBatcher: DigestBatcher;
   /** Partitions shared with each other member. */
   readonly #shared: ReadonlyMap<number, readonly number[]>;
-  /** Between the questions of a pass. */
+  /** The pause between the requests of a pass. */
   readonly #pauseMs: number;
   readonly #counters: AntiEntropyCounters;
   #cancelTimer: () => void = () => undefined;
@@ -70,7 +73,9 @@ export class AntiEntropy {
     this.#cancelTimer = this.#background.timers.after(delayMs, () => void this.#pass());
   }
 
-  /** A member that was away has missed something: a pass begins now, unless one is under way, and makes no pauses. */
+  /**
+   * Hurries because a member that was away has missed writes. A pass begins now, unless one is running, and makes no pauses.
+   */
   wake(): void {
     this.#isHurried = true;
     if (this.#stopped || !this.#isResting) return;
@@ -83,7 +88,7 @@ export class AntiEntropy {
     this.#cancelTimer();
   }
 
-  /** Never rejects. One member after the other: the next often has nothing left to say. */
+  /** Compares with one member after the other, because little is usually left to exchange with the next. Never rejects. */
   async #pass(): Promise<void> {
     this.#isResting = false;
     for (const [member, partitions] of this.#shared) {
@@ -167,13 +172,13 @@ export class AntiEntropy {
     return differingBuckets(engine.digest(partition), words);
   }
 
-  /** Members that notice the same at the same time seldom meet, and so move it once. */
+  /** The order is random, so that members that notice the same difference at the same time seldom both move it. */
   #shuffled<Item>(items: readonly Item[]): Item[] {
     const drawn = items.map((item) => ({ item, rank: this.#background.random.float() }));
     return drawn.sort((a, b) => a.rank - b.rank).map(({ item }) => item);
   }
 
-  /** Suspect copies are left to the rebuild, and one that was not admitted may turn out to be one. */
+  /** Suspect partitions are left to the rebuild. A member that is not admitted yet may turn out to be suspect. */
   #isWanted(partition: number): boolean {
     const { engine, membership } = this.#background;
     return !this.#stopped && membership.isAdmitted() && !engine.suspectPartitions.has(partition);

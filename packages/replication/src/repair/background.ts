@@ -10,29 +10,32 @@ import type { Incarnation } from '../messages/replies.js';
 import type { Evidence, Knowledge } from '../quorum/evidence.js';
 import type { Pacer } from './pacer.js';
 
-/** What rebuilding and anti-entropy share in one view: this copy, the ways to the others, and a bound on what they take. */
+/**
+ * What rebuilding and anti-entropy share in one view: the local replica, the channels to the others, and a limit on their
+ * pace.
+ */
 export interface Background {
   readonly engine: StorageEngine;
   readonly hlc: HybridLogicalClock;
   readonly placement: Placement;
   readonly membership: {
-    /** Whether this member counts (rule 15). */
+    /** Returns whether this member counts in quorums (rule 15). */
     isAdmitted(): boolean;
-    /** Whether all members know what this release added (rule 36). */
+    /** Returns whether all members know the first level of added rules (rule 36). */
     areRulesShared(): boolean;
     incarnations(): readonly Incarnation[];
   };
-  /** It copies all partitions, and owns none. */
+  /** Whether this member is a standby, which copies all partitions and owns none. */
   readonly isStandby: boolean;
-  /** N; while it changes, the old one. */
+  /** While the replication factor changes, this is the old one. */
   readonly replicationFactor: number;
-  /** The way to another member; undefined = there is none now. */
+  /** Returns the channel to another member, or undefined if there is none now. */
   replica(member: number): ReplicaChannel | undefined;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
   readonly pacer: Pacer;
-  /** For each question to another member, in milliseconds. */
+  /** The timeout of each request to another member. */
   readonly timeoutMs: number;
   readonly decisions: Decisions;
   readonly observer?: ReplicaObserver | undefined;
@@ -43,9 +46,9 @@ export interface Background {
 }
 
 /**
- * The reader's time of whoever copies records: what has expired is copied like the rest, so there is none. With the member's
- * own, one whose clock was set wrong once, and whose time stays ahead for that long, would be refused by all others; it
- * could neither be rebuilt nor made equal to them.
+ * The read time of repairs and merges. They copy expired records like any other, so they need no time. If they sent the
+ * member's own, all others would refuse a member whose time is still ahead from a wrong clock, and it could be neither
+ * rebuilt nor repaired.
  */
 export const anyTime = zeroTimestamp;
 
@@ -53,13 +56,13 @@ export function knowledgeOf({ engine, membership }: Background): Knowledge {
   return { purgeFloor: engine.purging.floor, incarnations: membership.incarnations() };
 }
 
-/** Of records that are looked at in this turn. */
+/** Returns the evidence for local records that are read in this same turn. */
 export function ownEvidence({ engine, placement }: Background): Evidence {
   const sources = [{ member: placement.self, incarnation: engine.incarnation }];
   return { purgeFloor: engine.purging.durableFloor, sources };
 }
 
-/** Those who have the partition's records: while its owners change, the old ones. */
+/** Returns the members that hold the partition's records. While its owners change, these are the old ones. */
 export function holdersOf({ placement }: Background, partition: number): readonly number[] {
   return placement.joint?.(partition)?.old ?? placement.owners(partition);
 }
@@ -68,7 +71,7 @@ export function otherHolders(background: Background, partition: number): readonl
   return holdersOf(background, partition).filter((member) => member !== background.placement.self);
 }
 
-/** This member neither owns the partition nor copies it as a standby. */
+/** Returns whether this member neither owns the partition nor copies it as a standby. */
 export function isForeign({ placement, isStandby }: Background, partition: number): boolean {
   return !isStandby && !placement.owners(partition).includes(placement.self);
 }

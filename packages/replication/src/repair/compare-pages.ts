@@ -1,9 +1,9 @@
 /**
- * What two copies of a partition have to tell each other, page by page, as a pure function.
+ * Compares two replicas of a partition page by page, as a pure function.
  *
- * Both sides show their records in key order up to a last key. Up to the smaller of these two, the horizon, each has told
- * all it holds: per key the newer record goes to whoever lacks it. Behind the horizon one is silent: the next pages begin
- * there. Tombstones and expired records are records like any other (rule 16).
+ * Both sides show their records in key order up to a last key. The smaller of these two keys is the horizon, and up to it
+ * each side has shown all that it holds. For each key the newer record goes to the side that lacks it. The next pages
+ * begin after the horizon. Tombstones and expired records count like any other (rule 16).
  */
 import type { RecordView } from '@kv/storage';
 
@@ -11,19 +11,19 @@ import { compareHeld } from '../quorum/newest-record.js';
 
 const compareBytes = (a: Uint8Array, b: Uint8Array): number => Buffer.compare(a, b);
 
-/** In key order, one a key. */
+/** A page of records in key order, with one record for each key. */
 export interface CopyPage {
   readonly records: readonly RecordView[];
-  /** More follow behind the last one. */
+  /** Whether more records follow the last one. */
   readonly more: boolean;
 }
 
 export interface PageDifference {
-  /** Newer there than here, or absent here. */
+  /** The other replica's records that are newer than the local ones, or missing locally. */
   readonly keep: readonly RecordView[];
-  /** Newer here than there, or absent there. */
+  /** The local records that are newer than the other replica's, or missing there. */
   readonly send: readonly RecordView[];
-  /** The next pages begin behind this key; undefined = that was all. */
+  /** The next pages begin after this key. It is undefined after the last pages. */
   readonly next: Uint8Array | undefined;
 }
 
@@ -46,7 +46,7 @@ export function comparePages(theirs: CopyPage, ours: CopyPage): PageDifference {
   }
 }
 
-/** The last key that the page speaks for; undefined = it speaks for all behind it too. */
+/** Returns the last key that the page covers, or undefined if it covers all remaining keys. */
 function lastKey({ records, more }: CopyPage): Uint8Array | undefined {
   return more ? records.at(-1)?.key : undefined;
 }

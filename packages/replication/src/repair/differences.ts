@@ -10,16 +10,19 @@ import { leafSums, reconcile } from './leaves.js';
 import { bytesOf } from './pages.js';
 
 export interface Difference {
-  /** Keys that are newer there, or absent here. */
+  /** The keys whose record is newer on the other replica, or missing locally. */
   readonly fetch: readonly Uint8Array[];
-  /** Records that are newer here, or absent there, … */
+  /** The local records that are newer than the other replica's, or missing there. */
   readonly send: readonly RecordView[];
-  /** … and when they were looked at. */
+  /** The evidence for `send`, from the moment at which those records were read. */
   readonly evidence: Evidence;
   readonly reply: ReplyFacts;
 }
 
-/** Range by range. Ends with undefined where the other copy has to be read whole: it has far more, or may not know leaves (rule 36). */
+/**
+ * Yields the differences for one range of hashes after the other. It ends with undefined if the other replica has to be read whole,
+ * because it has far more records or may not know leaves (rule 36).
+ */
 export async function* differencesWith(
   background: Background,
   replica: ReplicaChannel,
@@ -50,7 +53,7 @@ export async function* differencesWith(
   }
 }
 
-/** Message by message. Undefined: one was not answered. */
+/** Yields the records of these keys, one message at a time. It yields undefined for a message that was not fully answered. */
 export async function* fetchRecords(
   background: Background,
   replica: ReplicaChannel,

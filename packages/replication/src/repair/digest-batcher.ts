@@ -2,10 +2,12 @@ import { digestsPerQuestionMax } from '../limits.js';
 import type { PartitionDigest, ReplyFacts } from '../messages/replies.js';
 import type { Background } from './background.js';
 
-/** One partition's digest at another member, with what the reply told beside it; undefined: no answer. */
+/**
+ * One partition's digest at another member, with the facts of the reply. It is undefined if the member did not answer.
+ */
 export type DigestAnswer = { readonly digest: PartitionDigest; readonly facts: ReplyFacts } | undefined;
 
-/** Questions for digests asked within one turn travel together: a node compares hundreds of partitions at a time. */
+/** Sends the requests for digests of one turn together, because a node compares hundreds of partitions at a time. */
 export interface DigestBatcher {
   /** Never rejects. */
   digest(member: number, partition: number): Promise<DigestAnswer>;

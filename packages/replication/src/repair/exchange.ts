@@ -12,7 +12,7 @@ export interface ExchangeOptions {
   readonly partition: number;
   readonly member: number;
   readonly replica: ReplicaChannel;
-  /** False: it is given up. */
+  /** The exchange is given up once this returns `false`. */
   isWanted(): boolean;
   /** Records taken from the other copy, and sent to it. */
   readonly counters: { kept: number; sent: number };
@@ -78,7 +78,7 @@ export class Exchange {
   async #send(records: readonly RecordView[], evidence: Evidence): Promise<boolean> {
     const { engine, pacer, timeoutMs } = this.#background;
     const { replica, counters } = this.#options;
-    // Rule 7: what is shown to another is durable here.
+    // Rule 7: a record must be durable here before another member sees it.
     if (records.length > 0) await engine.durable(engine.appended);
     for (let first = 0; first < records.length;) {
       const page = firstPage(records.slice(first)).records;

@@ -19,7 +19,7 @@ export function leafSums(records: readonly RecordView[], leaves: number): Uint32
   return sums;
 }
 
-/** The answer to another copy's sums. */
+/** Compares another replica's sums with these records, and returns the leaves that differ and what they hold. */
 export function differencesFrom(sums: Uint32Array, records: readonly RecordView[]): Differences {
   const own = leafSums(records, sums.length);
   const differs = (leaf: number): boolean => own[leaf] !== sums[leaf];
@@ -30,7 +30,7 @@ export function differencesFrom(sums: Uint32Array, records: readonly RecordView[
   };
 }
 
-/** Keys to fetch from the copy that answered so, and records to send to it. */
+/** Works out from the other replica's answer which keys to fetch from it, and which records to send to it. */
 export function reconcile(
   theirs: Differences,
   ours: readonly RecordView[],

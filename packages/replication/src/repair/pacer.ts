@@ -2,22 +2,19 @@ import { yieldBytesPerSecondMin, yieldFactor, yieldMsMax } from '../limits.js';
 import type { Clock, Timers } from '../ports.js';
 import type { Traffic } from '../replica/local-ports.js';
 
-/**
- * Lets background work through no faster than so many bytes a second, and so few pieces of it at a time, that clients
- * do not notice.
- */
+/** Limits the bytes a second and the concurrency of background work, so that clients do not notice it. */
 export interface Pacer {
-  /** Waits for its turn, works, and makes those behind it wait for as long as its bytes are worth. */
+  /** Runs the work when its turn comes. Later work is delayed by the time that these bytes take at the allowed rate. */
   run<Result>(work: () => Promise<{ readonly bytes: number; readonly result: Result }>): Promise<Result>;
 }
 
 export interface PacerOptions {
   readonly bytesPerSecondMax: number;
-  /** Pieces of work under way. */
+  /** The most pieces of work in flight. */
   readonly atOnceMax: number;
   /** Work that is not urgent rests after each piece while clients use this replica. */
   readonly yieldsTo?: Readonly<Traffic> | undefined;
-  /** Its work takes its turn there too, so that both together keep that pacer's rate. */
+  /** An outer pacer in which the work takes its turn too, so that both together keep the outer rate. */
   readonly within?: Pacer | undefined;
 }
 

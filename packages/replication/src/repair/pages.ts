@@ -11,15 +11,15 @@ export type Page = ScanReply & { readonly kind: 'page' };
 export interface PagePlace {
   readonly partition: number;
   readonly member: number;
-  /** The page begins behind this key; undefined = at the start. */
+  /** The page begins after this key, or at the start if it is undefined. */
   readonly after: Uint8Array | undefined;
-  /** Also from a copy that may have lost records. Default false. */
+  /** Makes the member answer even if it may have lost records. Default false. */
   readonly rebuild?: boolean;
-  /** As in `ScanOperation`. */
+  /** Asks for the partition's promises in place of its records (rule 32). */
   readonly ofPromises?: boolean;
 }
 
-/** At the background's pace. @returns undefined if the other member gave none, or it is wanted no longer */
+/** Fetches a page at the background's pace. Returns undefined if the other member gave none, or if the page is no longer wanted. */
 export async function fetchPage(
   background: Background,
   place: PagePlace,
@@ -45,12 +45,18 @@ async function askForPage(
   return reply?.kind === 'page' ? reply : undefined;
 }
 
-/** Where the next page begins. An empty page with more behind it would be asked for again and again. */
+/**
+ * Returns the key after which the next page begins. An empty page ends the partition even if it claims more, or it would be asked for
+ * again and again.
+ */
 export function nextAfter({ more, records }: Pick<Page, 'more' | 'records'>): Uint8Array | undefined {
   return more ? records.at(-1)?.key : undefined;
 }
 
-/** Keeps what is newer than here. @returns false if some record was refused for want of room, or all were for their evidence (rule 9) */
+/**
+ * Stores the records that are newer than the local ones. Returns `false` if one was refused for lack of room, or if the evidence is
+ * outdated (rule 9).
+ */
 export function takeIn(background: Background, records: readonly RecordView[], evidence: Evidence): boolean {
   const { engine, observer } = background;
   if (records.length === 0) return true;

@@ -6,14 +6,17 @@ type Surroundings = Pick<Context, 'counters' | 'options' | 'replica'>;
 /** Sends the records that reads found missing, and waits for nothing. */
 export class ReadRepair {
   readonly #context: Surroundings;
-  /** Bounded, so that dead replicas cannot fill the memory. */
+  /** These bytes are bounded, so that dead replicas cannot fill the memory. */
   #bytesInFlight = 0;
 
   constructor(context: Surroundings) {
     this.#context = context;
   }
 
-  /** Sends the record to these members if there is room, else forgets it: a later read finds the same disagreement. */
+  /**
+   * Sends the record to these members if there is room. Otherwise the repair is dropped, and a later read finds the
+   * same difference.
+   */
   repair({ record: { bytes }, evidence, to }: Repair): void {
     const { counters, options } = this.#context;
     for (const member of to) {
@@ -31,7 +34,7 @@ export class ReadRepair {
     }
   }
 
-  /** Never rejects: a repair that failed is one that a later read makes good. */
+  /** Never rejects, because a later read makes up for a repair that failed. */
   async #send(record: Uint8Array, evidence: Evidence, member: number): Promise<boolean> {
     try {
       const request = {

@@ -20,7 +20,7 @@ export class LeaseDrain {
   #leasedUntilMs = -Infinity;
   #isDraining = false;
 
-  /** @param self this member, whose own batches reach its copy to their end */
+  /** @param self this member's number. Its own ballots are never refused, because its batches can reach its replica until they end. */
   constructor(self: number, ports: LeaseDrainPorts) {
     this.#self = self;
     this.#ports = ports;

@@ -9,7 +9,9 @@ import type { LocalReplicaPorts } from './local-ports.js';
 
 const rememberedEvery = plusMs(zeroTimestamp, rememberedEveryMs);
 
-/** What a local copy asks itself before it takes something in or shows something, and what it says beside its answers. */
+/**
+ * The checks that the local replica makes before it stores or shows a record, and the facts that it adds to its answers.
+ */
 export class LocalGuard {
   readonly #ports: LocalReplicaPorts;
   /** The latest time that is durable, or about to be. */
@@ -33,7 +35,7 @@ export class LocalGuard {
     return this.#ports.view.owns(partition) ? undefined : 'wrong-epoch';
   }
 
-  /** Takes another process's time into the clock, or says why not (rules 1, 16). */
+  /** Merges another process's time into the clock (rules 1, 16). Returns `clock-drift` if that time is too far ahead. */
   merge(time: Timestamp): ErrorCode | undefined {
     try {
       this.#ports.hlc.receive(time);
@@ -47,8 +49,8 @@ export class LocalGuard {
   /**
    * Checks the time of a new version. A client may have chosen it, so it moves the clock by little at most (rule 17).
    *
-   * What the log holds must not lie far above the time that it names, or nobody can
-   * write above it after all clocks were put back (rule 38): so the time goes to the disk with the version.
+   * The versions in the log must not lie far above the durable ceiling, or no write could get above them after all clocks
+   * were put back (rule 38). So the time goes to the disk with the version.
    */
   acceptTime(time: Timestamp): ErrorCode | undefined {
     try {
@@ -65,7 +67,7 @@ export class LocalGuard {
     this.#remembered = this.#ports.hlc.ceiling();
     if (time - this.#remembered <= rememberedEvery) return;
     this.#remembered = time;
-    // Whoever waits for the version learns of a disk that fails.
+    // The error can be ignored here, because the write that waits for this version learns of a failing disk.
     this.persist(time).catch(() => undefined);
   }
 
@@ -75,18 +77,24 @@ export class LocalGuard {
     hlc.ceilingPersisted(time);
   }
 
-  /** Nothing is suspect, and this directory is the newest of its member: there is no partition to ask about. */
+  /** Whether this member is admitted and has no suspect partition, so that `abstains` need not be asked. */
   get isCertain(): boolean {
     return this.#ports.engine.suspectPartitions.size === 0 && this.#ports.view.isAdmitted?.() !== false;
   }
 
-  /** Rule 14: this copy may have lost records of the partition, or may be an old one altogether (rule 15). */
+  /**
+   * Returns whether this replica may have lost records of the partition (rule 14), or may be an outdated directory (rule
+   * 15).
+   */
   abstains(partition: number): boolean {
     const { engine, view } = this.#ports;
     return engine.suspectPartitions.has(partition) || view.isAdmitted?.() === false;
   }
 
-  /** Waits until what stands at this position may be told to others (rule 7). Undefined: it may already. */
+  /**
+   * Waits until the log is durable up to this position, so that its record may be shown (rule 7). Returns undefined if it
+   * already is.
+   */
   shown(position: LogPosition): Promise<void> | undefined {
     const { engine } = this.#ports;
     return engine.isDurable(position) ? undefined : engine.durable(position);
@@ -96,7 +104,7 @@ export class LocalGuard {
     return { kind: 'refused', code, ...this.facts() };
   }
 
-  /** To be asked before records are looked at: what is shown must not pass for evidence of a later round (rule 9). */
+  /** Read this before looking at records. Otherwise they could pass for evidence of a later purge round (rule 9). */
   get purgeFloor(): Timestamp {
     return this.#ports.engine.purging.durableFloor;
   }
@@ -111,7 +119,7 @@ export class LocalGuard {
     };
   }
 
-  /** A clock that is out of its range altogether must not turn a refusal, or a stored write, into an exception. */
+  /** A clock outside the range of timestamps must not turn a refusal, or a stored write, into an exception. */
   #time(): Timestamp {
     const { hlc } = this.#ports;
     try {
@@ -122,7 +130,7 @@ export class LocalGuard {
   }
 }
 
-/** Work that nobody waits for is not started; nothing was handed over then. */
+/** Throws with `sent: false` if the caller no longer waits, so that the work is not started. */
 export function startable({ signal }: { readonly signal?: AbortSignal | undefined }): void {
   if (signal?.aborted === true) {
     throw new ReplicaUnreachable('given up before it began', { sent: false, cause: signal.reason });

@@ -9,7 +9,7 @@ export interface LocalReplicaPorts {
   readonly engine: StorageEngine;
   readonly hlc: HybridLogicalClock;
   readonly view: LocalView;
-  /** Default: only this replica's own limits refuse puts. */
+  /** Without this port, only this replica's own limits refuse puts. */
   readonly headroom?: OwnersHeadroom | undefined;
   readonly leaseDrain?: LeaseDrain | undefined;
   readonly observer?: ReplicaObserver | undefined;
@@ -21,13 +21,13 @@ export interface Traffic {
   batches: number;
 }
 
-/** For histories: what a replica did that no client sees. */
+/** Lets a test's history record what a replica does out of the clients' sight. */
 export interface ReplicaObserver {
-  /** The record was taken in, be it durable or not. `repair`: by a write-back, a repair or a rebuild. */
+  /** Called when a record was stored, durably or not. `repair` is true for a write-back, a repair or a rebuild. */
   applied?(event: { readonly record: RecordView; readonly repair: boolean }): void;
-  /** It enters a purge round now. */
+  /** Called when the replica enters a purge round. */
   entering?(floor: Timestamp): void;
-  /** By the reports of these owners. */
+  /** Called when the reports of the `witnesses` have proved that a partition may be purged. */
   proved?(event: {
     readonly partition: number;
     readonly floor: Timestamp;
@@ -41,7 +41,10 @@ export interface LocalView {
   epoch(): number;
   /** Whether this member is an owner of the partition. */
   owns(partition: number): boolean;
-  /** Of members that ever lost data, this one included; the others' are 1 (rule 15). */
+  /**
+   * Returns the incarnations of the members that ever lost data, this one included. That of any other member is 1 (rule
+   * 15).
+   */
   incarnations(): readonly Incarnation[];
   /** Whether peers confirmed that no newer data directory of this member exists (rule 15). Default: they did. */
   isAdmitted?(): boolean;

@@ -25,7 +25,9 @@ export interface HeldKey {
 export class LocalPromises {
   readonly #ports: LocalReplicaPorts;
   readonly #guard: LocalGuard;
-  /** When each lease began, by the hash of its key. Two generations, so that old ones are dropped without being looked at. */
+  /**
+   * When each lease began, by the hash of its key. There are two generations, so that old leases are dropped without being visited.
+   */
   #leases = new Map<number, number>();
   #olderLeases = new Map<number, number>();
   #generationAtMs = 0;
@@ -35,7 +37,7 @@ export class LocalPromises {
     this.#guard = guard;
   }
 
-  /** Promises the ballot if there is one and it may, and adds the key's promise to the result at that index. */
+  /** Promises the ballot, if one was sent and can be granted. Then adds the key's promise to the result at this index. */
   look(
     held: HeldKey,
     ballot: Version | undefined,
@@ -55,7 +57,8 @@ export class LocalPromises {
       results.waitFor(engine.appended);
       results.seePromise(index, ballot);
     } else if (promise !== undefined) {
-      // A promise that is not durable yet only makes a reader more careful. A ballot that was sent twice would count it.
+      // A promise that is not durable yet only makes a reader more careful. But a ballot that was sent twice would count it, and so
+      // must wait.
       if (ballot !== undefined) results.waitFor(promise.position);
       else if (!this.#concernsReaders(promise.ballot, held.record)) return;
       results.seePromise(index, promise.ballot);

@@ -6,12 +6,12 @@ import type { ReadAnswers } from '../messages/answers.js';
 import { bitAt, type Bits } from '../messages/bits.js';
 import { type Incarnation, perhapsSent, type ReadAnswer, type ReplyFacts } from '../messages/replies.js';
 
-/** What a local copy found for the keys of a message, before any of it may be shown. */
+/** What the local replica found for the keys of a message, before it is known to be durable. */
 export class ReadResults {
   readonly keyHashes: Uint32Array;
-  /** Undefined: nothing is there, or nothing may be told. */
+  /** A record is undefined if the key is absent, or if its read was refused. */
   readonly records: (RecordView | undefined)[];
-  /** Where the newest of them stands in the log. */
+  /** The highest log position among the records and promises that were found. */
   last: LogPosition | undefined;
   #promises: (Version | undefined)[] | undefined;
   #refusals: (ErrorCode | undefined)[] | undefined;
@@ -31,7 +31,7 @@ export class ReadResults {
     this.#promises[index] = ballot;
   }
 
-  /** Nothing is shown before the log is durable up to there. */
+  /** Holds the answers back until the log is durable up to this position. */
   waitFor(position: LogPosition): void {
     if (this.last === undefined || position > this.last) this.last = position;
   }
@@ -58,7 +58,7 @@ export class ReadResults {
   }
 }
 
-/** The same, as answers. */
+/** Presents `ReadResults` as the answers to a message. */
 export class LocalReadAnswers implements ReadAnswers {
   readonly isNone = false;
   readonly #results: ReadResults;

@@ -21,8 +21,8 @@ import { LocalReadAnswers, ReadResults } from './local-read-answers.js';
 import { openPromisesOfPartition, openPromisesOfRange } from './open-promises.js';
 
 /**
- * What a local copy shows. Every reply waits for the durability of what it shows (rule 7), so that a crash takes back
- * nothing that was told.
+ * Serves reads from the local replica. Every reply waits until what it shows is durable (rule 7), so that a crash takes back
+ * nothing that was read.
  */
 export class LocalReads {
   readonly #ports: LocalReplicaPorts;
@@ -45,7 +45,7 @@ export class LocalReads {
     // Only what was read before the wait is shown: a record that came in since may not be durable itself.
     const failure = await this.#shown(at, results);
     if (failure !== undefined) results.hideRecords(failure);
-    // They may have become suspect while they waited.
+    // Partitions may have become suspect during the wait.
     if (!this.#guard.isCertain) this.#refuseSuspects(results);
     return new LocalReadAnswers(results, batch.wantValue, this.#guard.facts(purgeFloor));
   }
@@ -92,9 +92,10 @@ export class LocalReads {
       const openPromises = promisesOf(found);
       await guard.shown(position);
       await this.#keepMerged(at, () => viewRecords(bytes));
-      // A partition counts if it was certain all the time.
+      // A partition counts only if it was not suspect at any time during the read.
       for (const partition of engine.suspectPartitions) suspects.add(partition);
-      // The page took several turns: what it lacks may have been purged in a round that it does not name.
+      // The page took several turns. If the floor has moved, a missing record may have been purged in a round that the page
+      // does not name.
       if (view.isAdmitted?.() === false || guard.purgeFloor !== purgeFloor)
         return guard.refuse('unavailable');
       return new PageOfBytes(bytes, { more, suspects: [...suspects], openPromises }, guard.facts());
@@ -145,7 +146,7 @@ export class LocalReads {
   #look({ keys, ballots }: ReadBatch): ReadResults {
     const { engine } = this.#ports;
     const results = new ReadResults(hashesOf(keys));
-    // One key waits no longer for itself than for a hint.
+    // Prefetching does not pay for a single key, because it takes as long as the lookup itself.
     let fetched = keys.length === 1 ? 1 : 0;
     for (let index = 0; index < keys.length; index += 1) {
       if (index === fetched) fetched = engine.fetchAhead(results.keyHashes, index);
@@ -173,7 +174,7 @@ export class LocalReads {
     }
   }
 
-  /** In the same turn as the look at the records, so that no write comes in between. */
+  /** This must run in the same turn as the lookup of the records, so that no write comes in between. */
   #lookAtPromises({ keys, ballots }: Pick<ReadBatch, 'keys' | 'ballots'>, results: ReadResults): void {
     for (const [index, key] of keys.entries()) {
       if (results.refusalAt(index) !== undefined) continue;
@@ -182,7 +183,7 @@ export class LocalReads {
     }
   }
 
-  /** @returns why nothing may be shown, if so */
+  /** Waits until the results are durable. Returns an error code if they must not be shown. */
   async #shown(at: Timestamp, results: ReadResults): Promise<ErrorCode | undefined> {
     const { last } = results;
     if (last === undefined) return undefined;
@@ -220,7 +221,10 @@ export class LocalReads {
     if (isInGap) await this.#guard.persist(plusMs(at, expiryAheadMs));
   }
 
-  /** Where a value was dropped its time is over, though this clock is slow: whoever reads is told so (rule 16). */
+  /**
+   * A remainder has expired even if this clock is slow. So the clock is moved to its expiry, and the reply tells the reader
+   * that time (rule 16).
+   */
   #pass(shown: readonly (RecordView | undefined)[]): void {
     const { hlc } = this.#ports;
     for (const record of shown) {
@@ -252,7 +256,7 @@ function hashesOf(keys: readonly Uint8Array[]): Uint32Array {
   return hashes;
 }
 
-/** Empty = none. */
+/** An empty key means no bound. */
 function boundOf(key: Uint8Array): Uint8Array | undefined {
   return key.length === 0 ? undefined : key;
 }

@@ -6,9 +6,11 @@ import { LocalReads } from './local-reads.js';
 import { LocalWrites } from './local-writes.js';
 
 /**
- * The local replica: what this process's internal service answers with, and what its coordinator asks without a network.
+ * Creates the local replica. The node's internal service answers from it, and the coordinator calls it without a
+ * network.
  *
- * Every reply waits for the durability of what it shows (rule 7), so that a crash takes back nothing that was told.
+ * Every reply waits for what it shows to be durable (rule 7), so that a crash takes back nothing that was read or
+ * acknowledged.
  */
 export function createLocalReplica(ports: LocalReplicaPorts): Replica {
   const { traffic = { batches: 0 } } = ports;

@@ -11,15 +11,20 @@ import {
   type WriteReply,
 } from '../messages/replies.js';
 
-/** How the gate refuses a record below the purge floor. The engine itself never refuses so. */
+/**
+ * The code with which the gate refuses a record below the purge floor. The engine itself never refuses with this code.
+ */
 export const belowFloor: ErrorCode = 'timeout';
 
 export interface LocalWriteResults {
   readonly results: ApplyResults;
   readonly wantPrevious: Bits;
-  /** False: what was appended is not known to be durable. */
+  /** Whether the appended records are known to be durable. */
   readonly isDurable: boolean;
-  /** Of each, whether this copy may have lost records of its partition; undefined = of none. */
+  /**
+   * Says for each record whether this replica may have lost records of its partition. It is undefined if that is true
+   * of none.
+   */
   readonly abstentions: readonly boolean[] | undefined;
   readonly facts: ReplyFacts;
 }
@@ -64,7 +69,7 @@ export class LocalWriteAnswers implements WriteAnswers {
   }
 }
 
-/** Field by field: spreading facts into each reply would cost more than the rest of it. */
+/** The fields are written out, because spreading the facts into each reply would cost more than the rest of it. */
 function replyTo(result: ApplyResult, facts: ReplyFacts, wantPrevious: boolean): WriteReply {
   const { hlcTime, purgeFloor, epoch, incarnations } = facts;
   switch (result.kind) {

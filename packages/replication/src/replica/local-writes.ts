@@ -29,8 +29,8 @@ interface Arrival {
 }
 
 /**
- * How a local copy takes records in: one pass over them, and one wait for all. An acknowledgement waits for the durability of what
- * it tells (rules 1, 7).
+ * Stores records in the local replica, with one pass over them and one wait for all. An acknowledgement waits until what it
+ * reports is durable (rules 1, 7).
  */
 export class LocalWrites {
   readonly #ports: LocalReplicaPorts;
@@ -67,13 +67,13 @@ export class LocalWrites {
     const isDurable = await (isRepair
       ? this.#isRepairDurable(batch as RepairBatch, results)
       : this.#isDurable(results));
-    // Judged after the wait: what is said now is said as the incarnation that the facts name.
+    // The facts and abstentions are taken together after the wait, so that the answer belongs to the incarnation that it names.
     const facts = this.#guard.facts();
     const abstentions = this.#guard.isCertain ? undefined : this.#abstentions(records);
     return new LocalWriteAnswers({ results, wantPrevious, isDurable, abstentions, facts });
   }
 
-  /** Rule 48: within what the other owners can take. */
+  /** Applies the writes, but lets them add no more than the other owners have room for (rule 48). */
   #applyWrites(records: Uint8Array, options: ApplyOptions): ApplyResults {
     const { engine, headroom } = this.#ports;
     if (headroom === undefined) return engine.apply(records, options);
@@ -95,7 +95,7 @@ export class LocalWrites {
   readonly #acceptWrite = (facts: RecordFacts): ErrorCode | undefined =>
     this.#placeAboveFloor(facts) ?? this.#guard.acceptTime(facts.timestamp);
 
-  /** The promise of rule 18, whatever is here of the key. */
+  /** Refuses a record below the purge floor, whatever this replica holds of its key (rule 18). */
   readonly #placeAboveFloor = (facts: RecordFacts): ErrorCode | undefined =>
     this.#place(facts) ?? (facts.timestamp < this.#ports.engine.purging.floor ? belowFloor : undefined);
 
@@ -146,7 +146,7 @@ export class LocalWrites {
   }
 }
 
-/** Of the records that have expired by then; zero if none has. */
+/** Returns the latest expiry among the records that have expired by `time`, or zero if none has. */
 function latestExpiry(records: Uint8Array, time: Timestamp): Timestamp {
   let latestMs = 0;
   for (const record of viewRecords(records)) {
@@ -156,8 +156,8 @@ function latestExpiry(records: Uint8Array, time: Timestamp): Timestamp {
 }
 
 /**
- * A coordinator checks what it writes. One that does not must not plant a record that no client can name or delete, or
- * that exceeds what replies are sized for: repairs would then carry it to every owner.
+ * Coordinators check what they write, but a faulty one must not plant a record that no client can name or delete, or that is too
+ * large for replies. Repairs would carry such a record to every owner.
  */
 function outOfLimits({ keyBytes, valueBytes }: RecordFacts): ErrorCode | undefined {
   const isWithin = keyBytes > 0 && keyBytes <= keyBytesMax && valueBytes <= valueBytesMax;

@@ -3,8 +3,8 @@ import { KvError } from '@kv/errors';
 import type { Replica } from '../messages/replica.js';
 
 /**
- * A replica as requests of one epoch see it: once its member is in another, it refuses them (rule 21). Nothing lies between the check
- * and the look at the records, so whoever merges from it in the next epoch finds all that it took in this one.
+ * Wraps a replica for the requests of one epoch, and refuses them once its member is in another (rule 21). The check and the access
+ * to the records happen in one turn. So a merge in the next epoch finds everything that the replica stored in this one.
  */
 export function replicaOfEpoch(replica: Replica, isCurrent: () => boolean): Replica {
   const refused = (): Promise<never> =>
@@ -18,7 +18,7 @@ export function replicaOfEpoch(replica: Replica, isCurrent: () => boolean): Repl
     scanPartition: (operation) => (isCurrent() ? replica.scanPartition(operation) : refused()),
     digest: (operation) => (isCurrent() ? replica.digest(operation) : refused()),
     compare: (operation) => (isCurrent() ? replica.compare(operation) : refused()),
-    // Its look takes several turns.
+    // A range is read over several turns, so the epoch is checked again afterwards.
     readRange: async (operation) => {
       const page = await (isCurrent() ? replica.readRange(operation) : refused());
       return isCurrent() ? page : refused();

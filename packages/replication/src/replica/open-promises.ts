@@ -13,7 +13,7 @@ interface Page {
   readonly more: boolean;
 }
 
-/** To be called in the turn in which the page was read. Repairs and merges need none. */
+/** Call this in the turn in which the page was read. Pages for repairs and merges need no promises. */
 export function openPromisesOfPartition(
   { promises }: StorageEngine,
   { partition, prefix, after, at }: ScanOperation,
@@ -27,8 +27,8 @@ export function openPromisesOfPartition(
 }
 
 /**
- * The page of a range takes several turns. This is called before it is read, and what it returns afterwards: a promise may have been
- * made and fulfilled meanwhile, and be above the record in the page all the same.
+ * The page of a range is read over several turns. Call this before the read, and call the function that it returns afterwards. A
+ * promise may have been made and fulfilled meanwhile, and still be above the record in the page.
  */
 export function openPromisesOfRange(
   engine: StorageEngine,

@@ -4,12 +4,15 @@ import type { Placement } from '../ports.js';
 
 export interface OwnersHeadroomPorts {
   placement(): Placement;
-  /** What the member said last. Undefined: it does not answer, or is of an older release, and holds nobody back. */
+  /**
+   * Returns the headroom that the member last reported. It is undefined if the member does not answer or runs an older release,
+   * and then limits no put.
+   */
   headroomOf(member: number): Headroom | undefined;
 }
 
 /**
- * Keeps a replica that has room from running away from owners that have none (rule 48).
+ * Keeps a replica with room from storing more than its full co-owners can take (rule 48).
  *
  * Whatever one replica stores, the others must take later, into their reserves. So between two answers of another owner, puts
  * add no more here than that owner said it could take. Deletes count against puts, so the room that they free is there at once.
@@ -18,9 +21,9 @@ export class OwnersHeadroom {
   readonly #ports: OwnersHeadroomPorts;
   /** By how much clients' writes have changed the live records here. */
   #grownBytes = 0;
-  /** That figure at each member's last answer. */
+  /** The value of `#grownBytes` at each member's last answer. */
   readonly #grownAtAnswer = new Map<number, number>();
-  /** Below this figure no partition is held back. */
+  /** While `#grownBytes` is below this value, no put is refused. */
   #unlimitedBelow = Infinity;
 
   constructor(ports: OwnersHeadroomPorts) {
@@ -41,7 +44,7 @@ export class OwnersHeadroom {
     this.#grownBytes += bytes;
   }
 
-  /** So many more bytes fit everywhere: the usual case, told cheaply. */
+  /** Returns whether this many more bytes fit on every owner. It is a cheap test for the usual case. */
   isRoomyFor(bytes: number): boolean {
     return this.#grownBytes + bytes < this.#unlimitedBelow;
   }

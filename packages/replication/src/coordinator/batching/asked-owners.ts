@@ -9,14 +9,14 @@ export interface Asking {
   ask(member: number): void;
 }
 
-/** Whom a batch has asked, who has answered, and who is asked if that is not enough. */
+/** Tracks which owners a batch has asked and which have answered, and asks the remaining ones if that is not enough. */
 export class AskedOwners implements Waiting {
   readonly #context: Context;
   readonly #batch: Asking;
   #beganAtMs = 0;
-  /** Asked, and not heard. */
+  /** The owners that were asked and have not answered. */
   #silent: number[] = [];
-  /** Not asked. */
+  /** The owners that were not asked yet. */
   #rest: readonly number[] = noMembers;
 
   constructor(context: Context, batch: Asking) {
@@ -28,12 +28,14 @@ export class AskedOwners implements Waiting {
     return this.#batch.isOver || this.#rest.length === 0;
   }
 
-  /** Everybody who was asked has answered. */
+  /** Whether every owner that was asked has answered. */
   get isAnswered(): boolean {
     return this.#silent.length === 0;
   }
 
-  /** @param first owners that count for so many are asked at once; the others if one of these is late, or what they say is not enough */
+  /**
+   * Asks enough owners for `first` replies that count. The others are asked if one of these is late, or if their answers are not enough.
+   */
   ask(
     replicaSet: ReplicaSet,
     { first, operations }: { readonly first: number; readonly operations: number },
@@ -46,11 +48,12 @@ export class AskedOwners implements Waiting {
     if (joint === undefined) {
       if (count < order.length) hedges.watch(this, this.#beganAtMs);
     } else {
-      // No hedge: a new owner would lack the records, and their write-backs load a cluster that is slow already.
+      // A joint partition gets no hedged request. A new owner would lack the records, and the write-backs would load a cluster that is
+      // already slow.
       while (count < order.length && countOwners(order.slice(0, count), joint) < first) count += 1;
     }
     this.#rest = order.slice(count);
-    // The local replica last: the others have the longer way.
+    // The local replica is asked last, because the requests to the others have further to travel.
     for (let index = replicaSet.hasSelf ? 1 : 0; index < count; index += 1) this.#ask(order[index]!);
     if (replicaSet.hasSelf) this.#ask(placement.self);
   }
@@ -65,7 +68,7 @@ export class AskedOwners implements Waiting {
     for (const member of this.takeRest()) this.#ask(member);
   }
 
-  /** They will not be asked. */
+  /** Returns the owners that were not asked yet, and makes sure that they are not asked later. */
   takeRest(): readonly number[] {
     const rest = this.#rest;
     this.#rest = noMembers;

@@ -1,10 +1,10 @@
 /**
- * Nearly all operations meet nothing: their owners store the record, or show the same one. Those that were submitted within one
- * turn and have the same owners are one batch then, one message to each owner, which costs each of them little more than its place
- * in a list.
+ * The fast path of reads and writes. Nearly all operations meet no conflict: their owners store the record, or all show the same
+ * one. So the operations that were submitted in one turn and have the same owners form a batch, which sends one message to each
+ * owner. An operation then costs little more than its place in a list.
  *
- * A batch decides one thing only: that a quorum said the same of an operation. For whatever else is said, or not said, the operation
- * goes on by itself, through its core, with the answers that came so far.
+ * A batch decides only that a quorum gave the same answer to an operation. In every other case the operation leaves the batch, and
+ * its own core goes on from the answers that have come so far.
  */
 import { thrownError } from '../../errors.js';
 import type { Answers, AnswersReceiver } from '../../messages/answers.js';
@@ -16,11 +16,11 @@ import type { Waiting } from '../soft-timeouts.js';
 import { AskedOwners, type Asking } from './asked-owners.js';
 import type { ReplicaSet } from './batcher.js';
 
-/** What a batch asks of its operations. */
+/** What a batch needs from each of its operations. */
 export interface BatchedOperation<Answer> {
   batch: { release(operation: unknown): void } | undefined;
   readonly isOver: boolean;
-  /** It goes on by itself. */
+  /** Whether the operation has left its batch, and is decided by its own core. */
   readonly hasCore: boolean;
   deadlineAtMs(nowMs: number): number;
   onAnswer(from: number, round: number, answer: Answer): void;
@@ -28,15 +28,15 @@ export interface BatchedOperation<Answer> {
   reject(error: unknown): void;
 }
 
-/** What one owner said. */
+/** The answers of one owner. */
 export interface Heard<Batch> {
   readonly member: number;
   readonly answers: Batch;
-  /** Where those to this batch begin. */
+  /** The index in `answers` at which the answers to this batch begin. */
   readonly first: number;
 }
 
-/** `go-on`: no quorum will say the same. */
+/** `go-on` means that no quorum will give the same answer, so each operation goes on with its own core. */
 export type BatchVerdict = 'done' | 'wait' | 'go-on';
 
 export abstract class Batch<Operation extends BatchedOperation<Answer>, Answer, All extends Answers<Answer>>
@@ -44,17 +44,17 @@ export abstract class Batch<Operation extends BatchedOperation<Answer>, Answer, 
 {
   protected readonly context: Context;
   protected readonly replicaSet: ReplicaSet;
-  /** So many of them must say the same. */
+  /** The number of owners that must give the same answer. */
   readonly required: number;
   protected operations: Operation[] = [];
   protected readonly heard: Heard<All>[] = [];
-  /** Of keys and values. */
+  /** The total size of the keys and values. */
   bytes = 0;
   readonly #incarnations: Incarnations;
   readonly #owners: AskedOwners;
-  /** Operations that wait for what is heard here. */
+  /** The number of operations that this batch still has to decide. */
   #waiting = 0;
-  /** Owners that replied. */
+  /** The owners that replied. An unreachable owner is not among them. */
   readonly #repliers: number[] = [];
   #cancelTimer: (() => void) | undefined = undefined;
 
@@ -66,22 +66,25 @@ export abstract class Batch<Operation extends BatchedOperation<Answer>, Answer, 
     this.#owners = new AskedOwners(context, this);
   }
 
-  /** Makes the message. */
+  /** Builds the request that goes to the owners. */
   protected abstract prepare(deadlineAtMs: number): void;
   protected abstract send(channel: ReplicaChannel, member: number): void;
-  /** What so many replies amount to, if all of them say the same. */
+  /** Returns what this number of replies amounts to, provided that they all agree. */
   protected abstract verdict(replies: number, outstanding: number): BatchVerdict;
-  /** Whether the replies so far say the same of this operation, the last one included. */
+  /** Returns whether all replies so far, including the latest, agree about this operation. */
   protected abstract isAgreed(operation: Operation, index: number): boolean;
-  /** Tells its caller. False: something is in the way. */
+  /** Resolves the operation. Returns `false` if the batch cannot, so that the operation's core has to decide. */
   protected abstract finish(operation: Operation, index: number): boolean;
-  /** It goes on by itself; the answers to its first round follow. Without enough owners, `prepare` was not called before. */
+  /**
+   * Gives the operation its own core, which then gets the answers of the first round. If there are too few owners, `prepare` has not
+   * been called.
+   */
   protected abstract goOn(operation: Operation): void;
   protected abstract noAnswer(): All;
-  /** All were told without these owners. */
+  /** Called when all operations have ended without these owners having been asked. */
   protected onSpared?(members: readonly number[]): void;
 
-  /** So many owners are asked at first: what is enough costs the least. */
+  /** Returns how many owners are asked at first. Asking just enough of them is cheapest. */
   protected askedAtFirst(): number {
     return this.required;
   }
@@ -105,7 +108,7 @@ export abstract class Batch<Operation extends BatchedOperation<Answer>, Answer, 
 
   flush(): void {
     const { clock, options, softTimeouts, waiting } = this.context;
-    // Some may have been abandoned.
+    // Callers may have abandoned some operations since they were added.
     if (this.operations.some(isOver)) this.operations = this.operations.filter((each) => !isOver(each));
     const { length } = this.operations;
     if (length === 0) return;
@@ -167,7 +170,7 @@ export abstract class Batch<Operation extends BatchedOperation<Answer>, Answer, 
     this.#noteEnd();
   }
 
-  /** Its caller waits no longer: its core says what that means, knowing what was heard. */
+  /** Releases an operation whose caller no longer waits. Its core then works out the outcome from the answers so far. */
   release(operation: unknown): void {
     const index = this.operations.indexOf(operation as Operation);
     this.#release(this.operations[index]!, index);
@@ -176,7 +179,7 @@ export abstract class Batch<Operation extends BatchedOperation<Answer>, Answer, 
 
   onSoftTimeout(): void {
     this.#owners.askRest();
-    // Enough have answered, and it was not enough: somebody hangs whose answer is needed.
+    // Enough owners have replied, yet the batch is undecided. So an owner whose answer is needed hangs.
     if (this.#replies >= this.required) {
       this.#releaseAll();
       return;
@@ -193,7 +196,7 @@ export abstract class Batch<Operation extends BatchedOperation<Answer>, Answer, 
     this.#cancelTimer = this.context.timers.after(Math.max(0, inMs), () => this.#releaseAll());
   }
 
-  /** Each has its own deadline, and knows by then that somebody hangs. */
+  /** Releases all operations to their cores. Each keeps its own deadline, and is told that an owner hangs. */
   #releaseAll(): void {
     for (const [index, operation] of this.operations.entries()) {
       if (operation.isOver || operation.hasCore) continue;
@@ -208,7 +211,7 @@ export abstract class Batch<Operation extends BatchedOperation<Answer>, Answer, 
   }
 
   #verdict(last: All): BatchVerdict {
-    // Rule 15: what an incarnation said that is gone counts for nothing, and which answers remain only a core can tell.
+    // Rule 15: the answers of an outdated incarnation do not count, and only a core can work out which answers remain.
     if (this.#incarnations.hear(last)) {
       for (const { member, answers } of this.heard) {
         if (this.#incarnations.isOutdated(member, incarnationOf(member, answers))) return 'go-on';
@@ -235,14 +238,14 @@ export abstract class Batch<Operation extends BatchedOperation<Answer>, Answer, 
     if (this.#waiting > 0) return;
     this.#cancelTimer?.();
     if (!this.operations.every(isOver)) return;
-    // Whoever has not answered keeps nothing in memory here for longer than needed.
+    // Drop the operations, or an owner that has not answered would keep them in memory.
     this.operations = [];
     const spared = this.#owners.takeRest();
     if (spared.length > 0) this.onSpared?.(spared);
   }
 }
 
-/** Cores count rounds; a batch is the first one of all its operations. */
+/** Cores count their rounds, and a batch is round 1 of each of its operations. */
 const firstRound = 1;
 
 function isOver(operation: { readonly isOver: boolean }): boolean {

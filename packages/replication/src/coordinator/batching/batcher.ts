@@ -7,20 +7,20 @@ import type { Write } from '../writes/write.js';
 import { ReadBatch } from './read-batch.js';
 import { canExpect, WriteBatch } from './write-batch.js';
 
-/** The owners of a partition, whatever their order: operations on partitions with the same ones are sent together. */
+/** The owners of a partition, in no particular order. Operations on partitions with the same owners are sent together. */
 export interface ReplicaSet {
   readonly members: readonly number[];
-  /** The local replica has their records; as a new owner it may not. */
+  /** Whether the local replica holds the records. It is false for a member that is only a new owner. */
   readonly hasSelf: boolean;
   readonly joint: JointOwners | undefined;
-  /** Batches that take more operations. */
+  /** The batches that still take more writes. */
   readonly writes: Open<WriteBatch>;
-  /** Writes whose callers want to know what they replace. */
+  /** The open batches of writes whose callers want the previous value. */
   readonly replacements: Open<WriteBatch>;
   readonly reads: Open<ReadBatch>;
 }
 
-/** Index = replies that they require. */
+/** Open batches, indexed by the number of replies that they require. */
 type Open<Batch> = (Batch | undefined)[];
 
 interface Flushing {
@@ -30,17 +30,19 @@ interface Flushing {
   flush(): void;
 }
 
-/** Gathers what is submitted within one turn: a session hands over a whole message in one go. */
+/** Gathers the operations that are submitted in one turn into batches. A session submits all operations of a message in one turn. */
 export class Batcher {
   readonly context: Context;
-  /** Of the next view that this member adopted: it takes over what replicas refuse for its epoch. */
+  /**
+   * The batcher of the next view that this member adopted. It takes over the operations that replicas refuse because of their epoch.
+   */
   successor: Batcher | undefined = undefined;
   readonly #comparisons: Comparisons;
-  /** By their members. A cluster has few: one for three members, ten for five. */
+  /** The replica sets, keyed by their members. A cluster has few: one for three members, ten for five. */
   readonly #replicaSets = new Map<string, ReplicaSet>();
   /**
-   * By the list of owners, which partitions share: few are looked up for all operations, and stay in the processor's cache. Equal lists
-   * are one object only where the change of owners is equal too.
+   * The replica sets, keyed by the list of owners. Partitions share these lists, so all operations look up the same few, which stay in
+   * the CPU's cache. Two partitions share a list only if their change of owners is the same too.
    */
   readonly #byOwners = new WeakMap<readonly number[], ReplicaSet>();
   #due: { readonly batch: Flushing; readonly open: Open<Flushing> }[] = [];
@@ -75,7 +77,7 @@ export class Batcher {
     batch.add(read, key.length);
   }
 
-  /** It is flushed at the end of what runs now. */
+  /** Registers a new batch, which is flushed as soon as the code that runs now has finished. */
   #begun<Batch extends Flushing>(open: Open<Batch>, batch: Batch): Batch {
     open[batch.required] = batch;
     this.#due.push({ batch, open });
@@ -114,7 +116,7 @@ export class Batcher {
   }
 }
 
-/** @param takesMany false: records come over the network with the answers, and their number in a message is bounded */
+/** @param takesMany is false if the answers bring records over the network, because a message holds only a limited number of them */
 function hasRoom(batch: Flushing, bytes: number, takesMany: boolean): boolean {
   return (
     batch.length < (takesMany ? batchOperationsMax : recordsReturnedMax) &&

@@ -3,16 +3,16 @@ import type { JointOwners } from '../../ports.js';
 import type { ReplicaSet } from './batcher.js';
 
 /**
- * Whom a batch asks first, where a quorum is enough: the local replica, then the other owners in turn, so that they share the
- * work and each is compared now and then. Each has its turn for some operations: with few under way, a process that is asked
- * every other time is cold each time. One that was late is passed over until it answers in time again, and so is one that probes show to be sick.
+ * Chooses which owners a batch asks first when a quorum is enough. The local replica comes first. The other owners take turns, so that they share
+ * the work and each is compared now and then. A turn lasts for many operations, because under light load a process that is asked only every other
+ * time is always cold. An owner that was late is passed over until it answers in time again, and so is one that probes show to be sick.
  */
 export class OwnerOrder {
   readonly #hedgeAfterMs: number;
   readonly #avoided: ReadonlySet<number>;
   readonly #late = new Set<number>();
   #turn = 0;
-  /** In this turn. */
+  /** The number of operations in the current turn. */
   #given = 0;
 
   constructor({ hedgeAfterMs }: { readonly hedgeAfterMs: number }, avoided: ReadonlySet<number> = new Set()) {
@@ -20,7 +20,7 @@ export class OwnerOrder {
     this.#avoided = avoided;
   }
 
-  /** @param operations of the batch */
+  /** Returns the owners in the order in which a batch of `operations` operations asks them. */
   of(
     { members, hasSelf, joint }: Pick<ReplicaSet, 'members' | 'hasSelf' | 'joint'>,
     self: number,
@@ -39,7 +39,7 @@ export class OwnerOrder {
     return hasSelf ? [self, ...order] : order;
   }
 
-  /** While owners change, one that stays counts in both quorums (rule 19), and a new one may lack the record. */
+  /** A lower rank is asked sooner. While owners change, one that stays counts in both quorums (rule 19), and a new one may lack the record. */
   #rankOf(member: number, joint: JointOwners | undefined): number {
     const lateness = this.#avoided.has(member) ? 8 : this.#late.has(member) ? 2 : 0;
     if (joint === undefined) return lateness;

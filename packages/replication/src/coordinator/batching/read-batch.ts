@@ -12,16 +12,17 @@ import { Batch, type BatchVerdict, type Heard } from './batch.js';
 import type { ReplicaSet } from './batcher.js';
 
 /**
- * Reads that are over once enough owners show the same living record, one of them whole, or none. The others show heads. A record
- * that is dead, has expired by anybody's time, or lies below a promise, is left to a core.
+ * A batch of reads. A read is done once enough owners show the same live record, or all show none. One owner sends the whole
+ * record, and the others only its head. A record that is deleted, has expired by any clock, or lies below a promise is left to
+ * the read's core.
  */
 export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
   readonly #comparisons: Comparisons;
   #request: ReadRequest | undefined = undefined;
-  /** Who shows its records whole: the local replica, or whoever is asked first. */
+  /** The owner that sends whole records: the local replica, or else the first owner that is asked. */
   #valueFrom: number | undefined;
   #whole: Heard<ReadAnswers> | undefined = undefined;
-  /** Of the last that was heard. */
+  /** Caches the server time while the answers of one owner are processed. */
   #time: Timestamp | undefined = undefined;
 
   constructor(
@@ -82,7 +83,9 @@ export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
     return true;
   }
 
-  /** By the read's time, this member's wall clock and every reply's time (rules 16, 38). */
+  /**
+   * Returns whether the record is alive by the read's time, this member's wall clock and the time of every reply (rules 16, 38).
+   */
   #isAlive(record: RecordView): boolean {
     if (record.tombstone) return false;
     if (record.expiresAtMs === 0) return true;
@@ -95,7 +98,7 @@ export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
   protected finish(read: Read, index: number): boolean {
     this.#time ??= serverTime(this.context);
     const record = this.#whole!.answers.recordAt(this.#whole!.first + index);
-    // What was purged has a version too, which its core looks for.
+    // A purged record has a version too, and only the core looks for that.
     if (record === undefined && read.wantsVersion) return false;
     if (record === undefined) read.resolve({ serverTime: this.#time, found: false, version: undefined });
     else {
@@ -107,7 +110,7 @@ export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
   }
 
   protected override onSpared(): void {
-    // What new owners lack is the transfer's to bring, at its pace.
+    // New owners get their missing records from the transfer, at its own pace, so they are not compared.
     if (this.replicaSet.joint === undefined) this.#comparisons.add(this.#request!.keys);
   }
 }

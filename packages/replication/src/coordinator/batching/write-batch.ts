@@ -13,13 +13,13 @@ import { Batch, type BatchVerdict } from './batch.js';
 import type { ReplicaSet } from './batcher.js';
 
 /**
- * Writes that are over once enough owners have stored their records. Where the previous values are wanted, once enough owners
- * replaced what the local replica held as the batch was sent: then none of them needs to show it.
+ * A batch of writes. A write is done once enough owners have stored its record. If previous values are wanted, these owners must
+ * also have replaced the record that the local replica held when the batch was sent. None of them then has to send that record.
  */
 export class WriteBatch extends Batch<Write, WriteAnswer, WriteAnswers> {
   readonly #wantPrevious: boolean;
   #request: WriteRequest | undefined = undefined;
-  /** Of the last that was heard. */
+  /** Caches the server time while the answers of one owner are processed. */
   #time: WriteResult['serverTime'] | undefined = undefined;
 
   constructor(
@@ -63,8 +63,9 @@ export class WriteBatch extends Batch<Write, WriteAnswer, WriteAnswers> {
   }
 
   /**
-   * Where the local replica is enough its callers need not wait until others were asked. Nor, if they are few, until more than a
-   * quorum was: messages would cost more than what they carry. The others are given the records once these are acknowledged.
+   * If the local replica alone is enough, callers need not wait while the others are asked. A small batch on a quiet node asks
+   * only a quorum, because further messages would cost more than what they carry. The other owners get the records after the
+   * acknowledgement.
    */
   protected override askedAtFirst(): number {
     const { required } = this;
@@ -72,7 +73,10 @@ export class WriteBatch extends Batch<Write, WriteAnswer, WriteAnswers> {
     return hasSelf && joint === undefined && (required === 1 || this.#isQuiet()) ? required : members.length;
   }
 
-  /** Others under way may be about the same keys: owners that do not have a record yet cost reads a second look. */
+  /**
+   * A node is quiet only if no other batch is in flight. Such a batch may read the same keys, and an owner that lacks a record
+   * would cost it a second round.
+   */
   #isQuiet(): boolean {
     const { length } = this.operations;
     return length <= fewOperations && this.bytes <= fewBytes && length === this.context.waiting.operations;
@@ -81,7 +85,7 @@ export class WriteBatch extends Batch<Write, WriteAnswer, WriteAnswers> {
   protected override onSpared(members: readonly number[]): void {
     const { records, count } = this.#request!;
     const { soon, later } = this.context.deferred;
-    // One owner was enough at ONE, whose reads seldom look for what others have.
+    // At ONE the other owners can wait longer, because reads at that level seldom look at them.
     (this.required === 1 ? later : soon).add(records, count, members);
   }
 
@@ -98,7 +102,7 @@ export class WriteBatch extends Batch<Write, WriteAnswer, WriteAnswers> {
     const { member, answers, first } = this.heard.at(-1)!;
     if (!this.#wantPrevious) return answers.isStored(first + index);
     if (answers.isAsExpected(first + index)) return true;
-    // A new owner may lack the previous record. The old ones of the quorum tell it (rule 19).
+    // A new owner may lack the previous record. The old owners in the quorum report it (rule 19).
     const isNew = this.replicaSet.joint?.old.includes(member) === false;
     return isNew && answers.answerAt(first + index).kind === 'stored';
   }
@@ -110,7 +114,7 @@ export class WriteBatch extends Batch<Write, WriteAnswer, WriteAnswers> {
     return true;
   }
 
-  /** What all of the quorum replaced, so that it is enough to look at one of them. */
+  /** The whole quorum replaced the expected record, so one answer can stand for all. */
   #previousOf({ request, version, expected }: Write): PreviousValue {
     const last: WriteAnswer = { kind: 'stored', previous: expected, ...noFacts };
     const { operationId } = request;
@@ -137,11 +141,13 @@ export class WriteBatch extends Batch<Write, WriteAnswer, WriteAnswers> {
   }
 }
 
-/** Whether it is known what a write probably replaces. Else all previous records come over the network. */
+/**
+ * Returns whether the local replica can predict what a write replaces. If it cannot, all previous records come over the network.
+ */
 export function canExpect({ peek }: Context, { hasSelf }: { readonly hasSelf: boolean }): boolean {
   return hasSelf && peek !== undefined;
 }
 
-/** A previous record is told by no more than itself. */
+/** Placeholder facts for `previousRecord`, which looks only at the record of an answer. */
 const noFacts: ReplyFacts = { hlcTime: zeroTimestamp, purgeFloor: zeroTimestamp, epoch: 0, incarnations: [] };
 const notAsked = { kind: 'not-asked' } as const;

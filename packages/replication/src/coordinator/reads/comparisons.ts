@@ -3,8 +3,8 @@ import type { Context } from '../context.js';
 import { RateLimiter } from './rate-limiter.js';
 
 /**
- * Reads that needed some of their owners only are repeated at ALL a moment later, for nobody: what differs is repaired by that. So
- * what a replica missed while it was away is repaired as it is read, as long as few read; where many do this is little of the work.
+ * Repeats a sample of the reads that asked only some owners, a moment later and at ALL, which repairs what differs. Under light
+ * load a replica that was away is thus repaired as its keys are read. Under heavy load the sample is a small part of the work.
  */
 export class Comparisons {
   readonly #context: Context;

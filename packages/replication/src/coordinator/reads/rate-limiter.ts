@@ -1,9 +1,9 @@
 import type { Clock } from '../../ports.js';
 
-/** Not continuously: what is allowed together shares its messages. */
+/** The bucket is refilled in steps, so that work which is allowed at the same moment can share messages. */
 const refillMs = 200;
 
-/** So many a second, and what was not used in the second before; nothing to begin with. */
+/** A token bucket that starts empty, and holds at most one second's worth of tokens. */
 export class RateLimiter {
   readonly #perSecond: number;
   readonly #clock: Clock;
@@ -16,7 +16,7 @@ export class RateLimiter {
     this.#atMs = clock.monotonicMs();
   }
 
-  /** @returns how many of them are allowed */
+  /** Takes up to `count` tokens, and returns how many it got. */
   take(count: number): number {
     const nowMs = this.#clock.monotonicMs();
     if (nowMs - this.#atMs >= refillMs) {

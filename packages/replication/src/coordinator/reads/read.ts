@@ -1,11 +1,11 @@
 /**
  * A get, step by step:
  *
- * 1. validate: `check-request.ts`, before it comes here
- * 2. execute: its batch asks a quorum of the owners, one for its record, the others for what identifies theirs (`read-batch.ts`)
- * 3. wait: until they show the same. Whatever else they show is for its core to judge: the newest record is written back first, so
- *    that no later read finds an older one (rule 8). Below a promise only the queue of the key can answer (rule 29)
- * 4. finish: its caller is told. Owners that were not needed are compared later (`comparisons.ts`)
+ * 1. validate: `check-request.ts`, before the request arrives here
+ * 2. execute: the batch asks a quorum, one owner for the record and the others for its head (`read-batch.ts`)
+ * 3. wait: the read is done if the owners agree. Otherwise its core decides, and writes the newest record back first, so that no
+ *    later read finds an older one (rule 8). Below a promise only the queue of the key can answer (rule 29)
+ * 4. finish: the caller gets the result. Owners that were not needed are compared later (`comparisons.ts`)
  */
 import { KvError } from '@kv/errors';
 import type { Timestamp } from '@kv/hlc';
@@ -26,17 +26,17 @@ import { isOutlived, staleTimeError } from './stale-time.js';
 export interface CheckedRead {
   readonly key: Uint8Array;
   readonly level: ConsistencyLevel;
-  /** The newest version is enough: its value is not looked for, nor written back. Default false. */
+  /** Asks only for the newest version, without fetching the value or writing it back. Default false. */
   readonly wantsVersion?: boolean;
   /** What a strong read does if a promise is in its way (rule 29). Default: it joins the queue of its key. */
   readonly onPromise?: 'ignore' | 'fail';
-  /** Is told when it joins that queue. */
+  /** Called when the read joins the queue of its key. */
   readonly onQueued?: (key: Uint8Array) => void;
 }
 
 export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
   readonly key: Uint8Array;
-  /** So many owners have to answer. */
+  /** The number of owners that must answer. */
   readonly required: number;
   readonly wantsVersion: boolean;
   readonly #batcher: Batcher;
@@ -59,7 +59,7 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
 
   // Wait
 
-  /** @param valueFrom the only owner that showed more than a head */
+  /** Continues the read with its own core. `valueFrom` is the only owner that was asked for the whole record. */
   goOn(at: Timestamp, valueFrom: number | undefined): void {
     const { context, required } = this;
     const { owners, joint } = ownersOf(context, partitionOfKey(context, this.key));
@@ -91,7 +91,7 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
     const { counters, readRepair } = this.context;
     switch (effect.kind) {
       case 'query':
-        if (effect.round === 1) return; // Its batch did.
+        if (effect.round === 1) return; // The batch has sent the first round.
         counters.repeatedReads += 1;
         this.#query(effect);
         return;

@@ -7,20 +7,20 @@ import { entryOf } from '../scans/page.js';
 import { readRange } from '../scans/range.js';
 import { Read } from './read.js';
 
-/** Strong reads that hear only some of the members, in one view. Watches read through it (rule 42). */
+/** Makes strong reads that ask only some of the members, in one view. Watches read through it (rule 42). */
 export interface Reader {
   readonly get: (key: Uint8Array) => Promise<GetResult>;
-  /** As many of the next entries as fit into one page. */
+  /** Reads as many of the next entries as fit into one page. */
   readonly range: (bounds: KeyBounds, options: CallOptions) => Promise<RangeResult>;
   close(): void;
 }
 
 export interface ReaderPorts {
-  /** A read of this key has joined the key's queue (rule 29), which hears any owners. */
+  /** Called when a read has joined its key's queue (rule 29), which counts the replies of any owners. */
   readonly onQueued: (key: Uint8Array) => void;
 }
 
-/** @param open makes a batcher that reaches only those members, and confirms pages with this `get` */
+/** @param open makes a batcher that reaches only the reader's members, and confirms pages with the given `get` */
 export function createReader(
   open: (get: Lasting['get']) => { readonly batcher: Batcher; readonly close: () => void },
   { onQueued }: ReaderPorts,

@@ -1,4 +1,4 @@
-/** Rule 21 for pages: one that failed while the view changed is asked for again in the new one. */
+/** Applies rule 21 to pages: a page that failed while the view changed is requested again in the new view. */
 import type { Context } from '../context.js';
 import type { CallOptions, ScanPage } from '../requests.js';
 import { type CheckedRange, type RangeSlice, readRange } from './range.js';

@@ -1,4 +1,4 @@
-/** Replaces what a page shows of its doubtful keys by strong reads of them (rule 29). */
+/** Replaces the entries of a page's doubtful keys with the results of strong reads (rule 29). */
 import { encodeRecord, readRecord, type RecordView } from '@kv/storage';
 import { nameOf } from '@kv/watch';
 
@@ -8,7 +8,7 @@ import type { CallOptions } from '../requests.js';
 import type { MergedPage, PageRequest } from './page.js';
 
 export interface UnconfirmedPage extends MergedPage {
-  /** In the order of the page. They need not be among its records. */
+  /** The keys that need a strong read, in the order of the page. They need not be among its records. */
   readonly doubtful: readonly Uint8Array[];
 }
 

@@ -9,13 +9,13 @@ import type { Timers } from '../../ports.js';
 
 interface Client {
   pages: number;
-  /** What starts each page that waits, the oldest first. */
+  /** The callbacks that start this client's waiting pages, the oldest first. */
   readonly waiting: Set<() => void>;
 }
 
 export class PageQueue {
   readonly #timers: Timers;
-  /** Those with pages in flight or waiting, in the order of their turns. */
+  /** The clients that have pages in flight or waiting, in the order of their turns. */
   readonly #clients = new Map<object, Client>();
   #pages = 0;
 
@@ -58,7 +58,7 @@ export class PageQueue {
     return true;
   }
 
-  /** @returns whether a place was taken for it */
+  /** Resolves to whether the page got a place before the timeout or an abort. */
   #wait(client: Client, timeoutMs: number, signal: AbortSignal | undefined): Promise<boolean> {
     if (signal?.aborted === true) return Promise.resolve(false);
     return new Promise((resolve) => {

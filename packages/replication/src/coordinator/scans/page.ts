@@ -17,9 +17,9 @@ import { isOutlived, staleTimeError } from '../reads/stale-time.js';
 import type { CallOptions, ScanEntry } from '../requests.js';
 import { confirmPage, type UnconfirmedPage } from './confirm-page.js';
 
-/** One page of a scan, in the same words whether it is of a partition or of all. */
+/** Asks for one page, either of a single partition or of a range over all partitions. */
 export interface PageRequest {
-  /** For errors. */
+  /** Names the page in error messages. */
   readonly what: string;
   /** Member numbers in the order in which they are asked. */
   readonly owners: readonly number[];
@@ -51,7 +51,8 @@ export function fetchPage(context: Context, request: PageRequest, options: CallO
       (caller) => new PageScan(context, request, left(), caller).start(),
       signal,
     );
-    // Members of older releases show other pages of the same records, so these would all be read.
+    // Members of older releases show the same records differently, so every key would be doubtful and would be read
+    // again.
     const confirms = page.doubtful.length > 0 && request.level !== 'one' && offersUpdates(context);
     return confirms ? confirmPage(context, page, request, left) : page;
   });

@@ -6,24 +6,27 @@ import type { CallOptions } from '../requests.js';
 import { fetchPage, type MergedPage } from './page.js';
 
 export interface CheckedRange extends KeyBounds {
-  /** Infinity = as many as fit. */
+  /** The most records to return, or Infinity for as many as fit into a page. */
   readonly limit: number;
   readonly level: ConsistencyLevel;
-  /** Fail rather than wait until owners have put all keys in order. */
+  /** Makes the read fail if it would have to wait for the owners to sort all their keys. */
   readonly isFew?: boolean | undefined;
   readonly omitValues?: boolean | undefined;
 }
 
-/** The next records of a range that are alive, at least one if there is any, and the bounds of what follows them. */
+/**
+ * The next live records of a range, and the bounds of what follows them. There is at least one record, unless the range has
+ * none left.
+ */
 export interface RangeSlice {
   readonly records: MergedPage['records'];
-  /** Undefined = nothing follows. */
+  /** The rest is undefined at the end of the range. */
   readonly rest: KeyBounds | undefined;
 }
 
 /**
- * Keys of all partitions in their order: each owner merges its partitions, this merges the owners. Pages without a live record
- * are passed over, in larger and larger steps.
+ * Reads the next records of all partitions in key order. Each owner merges its partitions, and this function merges the
+ * owners' pages. Pages without a live record are skipped in growing steps.
  */
 export async function readRange(
   context: Context,
@@ -58,7 +61,7 @@ export async function readRange(
   }
 }
 
-/** The first that may follow. */
+/** Returns the smallest key that is greater than this one. */
 function keyBehind(key: Uint8Array): Uint8Array {
   const behind = new Uint8Array(key.length + 1);
   behind.set(key);

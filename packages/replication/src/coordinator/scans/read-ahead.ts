@@ -12,7 +12,7 @@ export class ReadAhead {
     this.#all = all;
   }
 
-  /** @returns false if there is no room; nothing was taken then */
+  /** Reserves room for these bytes. Returns `false`, and reserves nothing, if there is none. */
   take(bytes: number): boolean {
     if (this.#all.bytes + bytes > readAheadBytesMax) return false;
     this.#all.bytes += bytes;
@@ -20,7 +20,7 @@ export class ReadAhead {
     return true;
   }
 
-  /** Default: all that this scan holds. */
+  /** Gives room back, by default all that this scan holds. */
   give(bytes = this.#bytes): void {
     this.#all.bytes -= bytes;
     this.#bytes -= bytes;

@@ -18,16 +18,16 @@ import { ReadAhead } from './read-ahead.js';
 
 export interface CheckedScan {
   readonly prefix: Uint8Array;
-  /** Empty = from the start. */
+  /** The scan continues after this key, or starts at the beginning if it is empty. */
   readonly after: Uint8Array;
-  /** Infinity = no limit. */
+  /** The limit is Infinity if there is none. */
   readonly limit: number;
   readonly level: ConsistencyLevel;
 }
 
 /**
- * Entries in the order of partition, then key, in which places of earlier scans were saved. Few are read in key order and sorted;
- * for many each partition is asked by itself, which takes a round trip for each.
+ * Yields entries ordered by partition and then by key, which is the order that saved cursors rely on. A small result is read in
+ * key order and then sorted. A large one is read partition by partition, which takes a round trip for each.
  */
 export async function* runScan(
   context: Context,
@@ -60,7 +60,10 @@ async function* pagesOf(
   }
 }
 
-/** Undefined: they are many, or cannot be told so. */
+/**
+ * Reads all matching records in key order, and sorts them by partition. Returns undefined if they are too many, or if that read
+ * fails.
+ */
 async function readFew(
   context: Context,
   { prefix, after, limit, level }: CheckedScan,
@@ -69,20 +72,20 @@ async function readFew(
 ): Promise<readonly RecordView[] | undefined> {
   const found: RecordView[] = [];
   let rest: KeyBounds | undefined = boundsOfPrefix(prefix);
-  // Where few are wanted of many, the first partitions have them: looking for all would be most of the work.
+  // If the limit is small and many keys match, the first partitions have enough of them. Reading all would then be mostly wasted.
   let left = Math.min(sortedScanRecordsMax, Math.max(sortedScanRecordsMin, 4 * limit));
   for (let pages = 0; rest !== undefined; pages += 1) {
     if (left === 0 || pages === sortedScanPagesMax) return undefined;
     try {
       const slice = await readRange(context, { ...rest, limit: left, level, isFew: true }, options);
-      // The last page is free, as a scan without any room holds one, too.
+      // The last page needs no room, because even a scan without room may hold one page.
       const bytes = slice.records.reduce((sum, record) => sum + record.bytes.length, 0);
       if (slice.rest !== undefined && !held.take(bytes)) return undefined;
       found.push(...slice.records);
       left -= slice.records.length;
       rest = slice.rest;
     } catch {
-      // What is the matter shows when the partitions are asked.
+      // The scan falls back to asking each partition, which reports any lasting failure.
       return undefined;
     }
   }
@@ -98,7 +101,7 @@ async function readFew(
     .map(({ record }) => record);
 }
 
-/** Keys that begin so. */
+/** Returns the range of the keys that begin with this prefix. */
 export function boundsOfPrefix(prefix: Uint8Array): KeyBounds {
   const last = prefix.findLastIndex((byte) => byte !== 0xff);
   const before = Uint8Array.from(prefix.subarray(0, last + 1));
@@ -122,8 +125,8 @@ function* inPages(records: readonly RecordView[]): Generator<MergedPage, void> {
 }
 
 /**
- * All partitions in order, page by page. The first pages of the next few partitions are fetched ahead, because a store
- * has many partitions and each costs a round trip; the pages behind them only when they are asked for.
+ * Yields the pages of all partitions in order. The first pages of the next few partitions are fetched ahead, because a store has
+ * many partitions and each costs a round trip. Later pages are fetched only on demand.
  */
 async function* eachPartition(
   context: Context,
@@ -148,7 +151,7 @@ async function* eachPartition(
       },
       { ...options, timeoutMs: endsAtMs - context.clock.monotonicMs() },
     );
-    // A page that was fetched ahead may fail when the scan was left already: nobody is there to be told.
+    // A page that was fetched ahead may fail after the reader has left the scan. That must not be an unhandled rejection.
     page.catch(() => undefined);
     return page;
   };
@@ -156,7 +159,8 @@ async function* eachPartition(
   const ahead: Promise<MergedPage>[] = [];
   for (let partition = start; partition < partitions; partition += 1) {
     while (ahead.length < scanAheadPages && partition + ahead.length < partitions) {
-      // The size of a page is not known before it comes. The first is not ahead, and costs nothing.
+      // A page's size is unknown until it arrives, so room for the largest value is reserved. The first page is not ahead, and
+      // needs none.
       if (ahead.length > 0 && !held.take(valueBytesMax)) break;
       const next = partition + ahead.length;
       ahead.push(fetch(next, next === start ? scan.after : noBytes));

@@ -18,15 +18,15 @@ import type { KeyState } from './update.js';
 export interface Ballot {
   readonly key: Uint8Array;
   readonly stamp: Version;
-  /** By the monotonic clock. */
+  /** The deadline on the monotonic clock. */
   readonly deadlineAtMs: number;
 }
 
 type Asking = Pick<Question<unknown>, 'first'>;
 
 /**
- * This member and as few other owners as make a quorum: messages and syncs are most of what a ballot costs. All keys of a turn choose
- * the same ones. Undefined: all owners are asked.
+ * Returns this member and just enough other owners for a quorum, because messages and syncs are most of a ballot's cost. All keys of
+ * a turn choose the same owners. Returns undefined if all owners are to be asked.
  */
 export function leastOwners(context: Context, key: Uint8Array): readonly number[] | undefined {
   const { placement, ownerOrder } = context;
@@ -37,7 +37,7 @@ export function leastOwners(context: Context, key: Uint8Array): readonly number[
   return ownerOrder.of({ members, hasSelf: true, joint }, placement.self, 1).slice(0, required);
 }
 
-/** @param asking `wantValues` false: the heads of the owners' records are enough */
+/** Asks the owners to promise the ballot. Unless `wantValues` is set, they show only the heads of their records. */
 export function askForPromises(
   context: Context,
   ballot: Ballot,
@@ -53,7 +53,10 @@ export function askForPromises(
   });
 }
 
-/** Owners that the quorum did not need get the record a moment later, as they do that of a plain write. */
+/**
+ * Asks the owners to store the state under the ballot. Owners that the quorum did not need get the record a moment later, as with a
+ * plain write.
+ */
 export function askToAccept(
   context: Context,
   ballot: Ballot,
@@ -85,7 +88,7 @@ export function askToAccept(
   return round;
 }
 
-/** Ends the leases of a ballot that will not be accepted, by a ballot that nobody can promise. Nobody waits for the answers. */
+/** Ends the leases of a ballot that was given up, by sending a ballot too low for any owner to promise. The answers are ignored. */
 export function withdraw(context: Context, ballot: Ballot): void {
   const stamp = { timestamp: zeroTimestamp, node: ballot.stamp.node };
   const request = promiseRequest(context, { ...ballot, stamp }, false);
@@ -98,7 +101,7 @@ export function isPromised({ stamp }: Ballot, answer: ReadAnswer): boolean {
   return promise !== undefined && compareVersions(promise, stamp) === 0;
 }
 
-/** What the next ballot has to be above, by this answer. */
+/** Returns the highest timestamp in this answer, which the next ballot must exceed. */
 export function highestTold(answer: ReadAnswer | WriteAnswer): Timestamp {
   if (answer.kind === 'unreachable') return zeroTimestamp;
   const told = isShown(answer)

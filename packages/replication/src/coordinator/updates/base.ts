@@ -8,7 +8,7 @@ import { compareHeld, newestRecord } from '../../quorum/newest-record.js';
 import { type KeyState, stateOf, tombstoneOf } from './update.js';
 
 export interface BaseEvidence {
-  /** Of a quorum. */
+  /** The replies of the quorum that promised the ballot. */
   readonly promises: readonly ReadReply[];
   readonly ballot: Version;
   /** The lowest timestamp of the batch. */
@@ -17,7 +17,10 @@ export interface BaseEvidence {
   readonly own: () => RecordView | undefined;
 }
 
-/** `again`: this ballot must not be used. `unseen`: the newest record is known by its head alone. */
+/**
+ * Returns the state that the ballot builds on. It returns `again` if this ballot must not be used, and `unseen` if only
+ * the head of the newest record is known.
+ */
 export function chooseBase(evidence: BaseEvidence, decisions: Decisions): KeyState | 'again' | 'unseen' {
   const { promises, ballot, first, own } = evidence;
   const floor = highest(promises, ({ purgeFloor }) => purgeFloor);

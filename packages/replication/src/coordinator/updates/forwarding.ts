@@ -11,9 +11,9 @@ import type { CallOptions } from '../requests.js';
 import type { UpdateRequest, UpdateResult } from './update.js';
 import type { UpdateQueues } from './update-queues.js';
 
-/** The way to other members' queues. */
+/** Sends updates to the queues of other members. */
 export interface Forwarder {
-  /** As far as is known. */
+  /** Returns whether the member answers, as far as is known. */
   answers(member: number): boolean;
   /** Settles within about the time given, and sooner if the member turns out to be sick. Rejects with the member's KvError, or with `ReplicaUnreachable`. */
   forward(member: number, request: UpdateRequest, timeoutMs: number): Promise<UpdateResult>;
@@ -32,13 +32,13 @@ export function queueOwnersOf(context: Context, key: Uint8Array): readonly numbe
 export interface Route {
   readonly request: UpdateRequest;
   readonly owners: readonly number[];
-  /** This member's own. */
+  /** The queues of this member. */
   readonly queues: UpdateQueues;
 }
 
 export class ForwardedUpdate extends Operation<never, never, UpdateResult> {
   readonly #route: Route;
-  /** While it is in this member's own queue, which then tells its outcome. */
+  /** The update while it waits in this member's own queue, which then reports its outcome. */
   #queued: RunningOperation | undefined = undefined;
 
   constructor(context: Context, route: Route, options: CallOptions, caller: Caller<UpdateResult>) {
@@ -52,7 +52,7 @@ export class ForwardedUpdate extends Operation<never, never, UpdateResult> {
     this.#fail(new KvError('timeout', 'the caller gave up', { cause }), 'unknown');
   }
 
-  /** No core decides anything here. */
+  /** A forwarded update has no core, so there are no effects. */
   protected execute(): void {}
 
   #ask(place: number): void {
@@ -90,7 +90,10 @@ export class ForwardedUpdate extends Operation<never, never, UpdateResult> {
   }
 }
 
-/** Another owner may do better. One that is overloaded still runs the queue, and a second one would only compete with it. */
+/**
+ * Returns whether the error concerns only that member, so that another owner may do better. An overloaded owner still runs the queue, and a second queue
+ * would only compete with it.
+ */
 function isOfThatMember({ code, required }: KvError): boolean {
   if (code === 'disk-full') return required === undefined;
   return code === 'unavailable' || code === 'clock-drift' || code === 'wrong-epoch' || code === 'closed';

@@ -1,4 +1,4 @@
-/** Gets, puts and deletes as updates, for keys on which they meet promises (rules 29 and 30). */
+/** Runs gets, puts and deletes as updates when they meet a promise on their key (rules 29 and 30). */
 import { compareVersions, type Version } from '@kv/hlc';
 
 import { uncertainError } from '../../errors.js';
@@ -27,7 +27,9 @@ export function queueRead(
   });
 }
 
-/** @param sent the versions as which the write was sent before, rising. Any of them may have taken effect. */
+/**
+ * @param sent the versions with which the write was sent before, in rising order. Any of them may have taken effect.
+ */
 export function queueWrite(
   context: Context,
   { write, sent }: { readonly write: CheckedWrite; readonly sent: readonly Version[] },

@@ -7,12 +7,14 @@ import { Operation } from '../operation.js';
 import type { CallOptions } from '../requests.js';
 import type { UpdateRequest, UpdateResult } from './update.js';
 
-/** An update from the moment at which it joins the queue of its key: who waits for it, how long, and what its failure would mean. */
+/** An update that has joined the queue of its key. It holds the caller, the deadline, and the outcome that a failure would have. */
 export class QueuedUpdate extends Operation<never, never, UpdateResult> {
   readonly request: UpdateRequest;
-  /** The tries that hold a change of it. Without one its failure is a promise that nothing was applied (rule 31). */
+  /** The number of tries that include a change by this update. While it is 0, a failure is `not-applied` (rule 31). */
   tries = 0;
-  /** Why its function is not run again. It still gets its result if one of its tries turns out to have taken effect. */
+  /**
+   * The error that keeps the update from running again. It still gets its result if one of its tries turns out to have taken effect.
+   */
   obstacle: KvError | undefined = undefined;
   readonly #queue: Set<QueuedUpdate>;
 
@@ -29,13 +31,13 @@ export class QueuedUpdate extends Operation<never, never, UpdateResult> {
     this.watchTime();
   }
 
-  /** Past its deadline it is not applied any more, also where the timer is late (rule 4). */
+  /** Returns whether the caller still waits. An update is not applied after its deadline, even if the timer is late (rule 4). */
   isAwaited(): boolean {
     if (!this.isOver && this.isLate()) this.onDeadline();
     return !this.isOver;
   }
 
-  /** It leaves its batch. */
+  /** Takes the update out of later ballots. It fails at once, unless one of its tries may have taken effect. */
   leave(obstacle: KvError): void {
     if (this.tries === 0) this.fail(obstacle);
     else this.obstacle = obstacle;
@@ -54,6 +56,6 @@ export class QueuedUpdate extends Operation<never, never, UpdateResult> {
     this.fail(new KvError('timeout', 'the caller gave up', { cause }));
   }
 
-  /** Its batch decides; it has no core of its own. */
+  /** The batch decides for the update, so there is no core and there are no effects. */
   protected execute(): void {}
 }

@@ -1,4 +1,4 @@
-/** One question to the owners of a key: for their promises, or to accept a record. */
+/** One request to the owners of a key, either to promise a ballot or to accept a record. */
 import type { Answers, AnswersReceiver } from '../../messages/answers.js';
 import type { ReplicaChannel } from '../../messages/channel.js';
 import { notSent, perhapsSent, type Unreachable } from '../../messages/replies.js';
@@ -10,13 +10,16 @@ import type { Waiting } from '../soft-timeouts.js';
 
 export interface Question<Answer> {
   send(channel: ReplicaChannel, receiver: AnswersReceiver<Answers<Answer>>): void;
-  /** These are asked at once, and the others only if one of these is late or does not agree. Undefined: all at once. */
+  /**
+   * These owners are asked at once, and the others only if one of them is late or does not agree. If it is undefined,
+   * all are asked at once.
+   */
   readonly first: readonly number[] | undefined;
-  /** It counts towards the quorum. */
+  /** Returns whether the answer counts towards the quorum. */
   agrees(answer: Answer | Unreachable): boolean;
-  /** Something newer is in the way, so another ballot may do better. */
+  /** Returns whether the answer shows something newer in the way, so that another ballot may do better. */
   objects(answer: Answer | Unreachable): boolean;
-  /** After an objection, or once no quorum can agree, silent owners are awaited for so many milliseconds. */
+  /** How long the round waits for silent owners after an objection, or once no quorum can agree. */
   readonly patienceMs: number;
 }
 
@@ -31,7 +34,7 @@ export class Round<Answer extends Telling & { readonly kind: string }>
   readonly #question: Question<Answer>;
   readonly #placed: ReturnType<typeof ownersOf>;
   readonly #required: number;
-  /** In the order of the owners; undefined = silent. */
+  /** The answers in the order of the owners, with undefined for an owner that has not answered. */
   readonly #answers: (Answer | Unreachable | undefined)[];
   readonly #incarnations: Incarnations;
   #decide: ((isAgreed: boolean) => void) | undefined;
@@ -58,7 +61,7 @@ export class Round<Answer extends Telling & { readonly kind: string }>
     return this.#decide === undefined;
   }
 
-  /** So far. More may come until the round is complete. */
+  /** The answers so far. More may come until the round is complete. */
   get answers(): readonly (Answer | Unreachable)[] {
     return this.#answers.filter((answer) => answer !== undefined);
   }
@@ -76,7 +79,10 @@ export class Round<Answer extends Telling & { readonly kind: string }>
     return this.isComplete ? Promise.resolve() : new Promise((resolve) => (this.#onComplete = resolve));
   }
 
-  /** Undefined if so many owners gave an answer that counts. By default that is a quorum that agrees. */
+  /**
+   * Returns the failure, or undefined if `required` owners gave an answer that counts. By default that is a quorum that
+   * agrees.
+   */
   failure(
     required = this.#required,
     counts = (answer: Answer | Unreachable): boolean => this.#question.agrees(answer),

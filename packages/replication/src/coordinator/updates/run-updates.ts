@@ -6,12 +6,12 @@ import { applyUpdate, type KeyState, type UpdateRequest, type UpdateResult } fro
 
 export interface Step<Caller> {
   readonly caller: Caller;
-  /** Of the entry that its update makes, if it makes one. */
+  /** The version that the new entry gets, if the update makes one. */
   readonly version: Version;
 }
 
 export interface Run<Caller> {
-  /** The last state. */
+  /** The state after the last update. */
   readonly state: KeyState;
   /** An update that fails has changed nothing. */
   readonly results: ReadonlyMap<Caller, UpdateResult | KvError>;
@@ -41,8 +41,8 @@ export function runUpdates<Caller extends { readonly request: UpdateRequest }>(
 }
 
 /**
- * The same, with the ballot as the version of the last change. A record whose version is not its stamp is a renewal, and passes the
- * memory limit. Otherwise new data could pass it too, behind any update that changes nothing.
+ * Works like `runUpdates`, with the ballot as the version of the last change. A record whose version is not its stamp is a renewal,
+ * and passes the memory limit. Otherwise new data could pass it too, behind any update that changes nothing.
  */
 export function runUpdatesUpTo<Caller extends { readonly request: UpdateRequest }>(
   ballot: Version,

@@ -8,17 +8,18 @@ import type { QueuedUpdate } from './queued-update.js';
 import type { Step } from './run-updates.js';
 
 export interface Timestamps {
-  /** Their versions rise. */
+  /** The steps are in the order of their versions. */
   readonly steps: readonly Step<QueuedUpdate>[];
   readonly first: Timestamp;
   readonly ballot: Version;
 }
 
 /**
- * An update leaves the batch if its bounds allow it no timestamp, or do not allow the ballot, which may become its version.
+ * Gives each update a timestamp. An update leaves the batch if its bounds allow it no timestamp, or do not allow the
+ * ballot, which may become its version.
  *
  * @returns undefined if no update waits any more
- * @throws KvError if some wait for the fate of their tries, and there is no ballot to find that out
+ * @throws KvError if updates wait to learn what became of their tries, and no ballot can be issued to find out
  */
 export async function timestampUpdates(
   context: Context,

@@ -35,7 +35,7 @@ export function createTouch(context: Context, operations: Promises): Touch {
   };
 }
 
-/** What it returns tells whether the key has a value. */
+/** Makes the touch for clusters without updates. That function returns whether the key exists. */
 function createStoreAgain(context: Context, { get, put }: Pick<Promises, 'get' | 'put'>) {
   let touches = 0;
   return async ({ key, ttlMs, reserveBytes }: TouchRequest, options: CallOptions): Promise<boolean> => {
@@ -63,7 +63,7 @@ function createStoreAgain(context: Context, { get, put }: Pick<Promises, 'get' |
   };
 }
 
-/** Of one value by one node: each has a version of its own. */
+/** One node can touch the same value this many times at once, each time with a different version. */
 const touchesAtOnceMax = 64;
 
 function revisionOf(
@@ -73,7 +73,7 @@ function revisionOf(
   return { timestamp: (timestamp + 1 + number) as Timestamp, node: by - incarnationOf(by) + noIncarnation };
 }
 
-/** The last that there could be. */
+/** The highest possible incarnation, which no member reaches. */
 const noIncarnation = 0xffff;
 
 function lifetimeFrom({ timestamp }: Version, expiresAtMs: number): number {

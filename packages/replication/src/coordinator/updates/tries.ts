@@ -7,7 +7,7 @@ import type { Run } from './run-updates.js';
 export type Try = Run<QueuedUpdate>;
 
 export class Tries {
-  /** Their versions rise. */
+  /** The tries are in the order of their versions. */
   #tries: Try[] = [];
 
   get isEmpty(): boolean {
@@ -19,18 +19,21 @@ export class Tries {
     for (const { caller } of sent.changes) caller.tries += 1;
   }
 
-  /** Every owner has refused it, so it is as if it had never been sent. */
+  /** Forgets a try that every owner refused, as if it had never been sent. */
   remove(refused: Try): void {
     this.#tries = this.#tries.filter((each) => each !== refused);
     for (const { caller } of refused.changes) caller.tries -= 1;
   }
 
-  /** Nobody waits for their fate any more. */
+  /** Forgets all tries, once no update waits to learn what became of them. */
   clear(): void {
     this.#tries = [];
   }
 
-  /** The try that took effect; or that none did; or that somebody else has written since, perhaps on top of one. */
+  /**
+   * Returns the try that took effect, or `none`. It returns `in-doubt` if another write has come since, perhaps on top
+   * of a try.
+   */
   fateBy(base: Version): Try | 'none' | 'in-doubt' {
     const [first] = this.#tries;
     if (first === undefined || compareVersions(base, first.state.version) < 0) return 'none';

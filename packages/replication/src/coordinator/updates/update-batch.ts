@@ -40,13 +40,13 @@ import { Tries, type Try } from './tries.js';
 import { isFence, type KeyState, stateOf, tombstoneOf } from './update.js';
 
 export interface BatchPorts {
-  /** Of the newest view. */
+  /** Returns the context of the newest view. */
   newest(): Context;
   /** A strong read that fails where it would have to join the queue. */
   read(key: Uint8Array, timeoutMs: number): Promise<GetResult>;
-  /** Another owner of the key comes before this member, and answers. */
+  /** Returns whether an owner that answers comes before this member for the key's queue. */
   hasBetterOwner(key: Uint8Array): boolean;
-  /** 0 <= x < 1. */
+  /** Returns a number from 0 to 1. */
   random(): number;
 }
 
@@ -59,7 +59,7 @@ export class UpdateBatch {
   #updates: readonly QueuedUpdate[];
   /** The highest stamp, promise or floor that was met. */
   #above: Timestamp = zeroTimestamp;
-  /** The own copy has turned out not to be the newest. */
+  /** Set once the local record has turned out not to be the newest, so that the owners must send theirs whole. */
   #wantsValues = false;
 
   constructor(updates: readonly QueuedUpdate[], ports: BatchPorts) {
@@ -88,7 +88,10 @@ export class UpdateBatch {
 
   // Read
 
-  /** A read could miss a try of this batch, or the update that a fence is about, and either could take effect later. */
+  /**
+   * A batch with a try or a fence must not be answered by a read. The read could miss that try, or the update that the fence is about,
+   * and either could take effect later.
+   */
   #readsFirst(own: RecordView | undefined): boolean {
     const context = this.#ports.newest();
     const hasFence = this.#updates.some(({ request }) => isFence(request));
@@ -148,7 +151,10 @@ export class UpdateBatch {
     return typeof base === 'string' ? undefined : base;
   }
 
-  /** An update that is part of a try stays until its deadline: a later ballot may still tell what became of it. */
+  /**
+   * Fails the updates if another ballot would not help. One that is part of a try stays until its deadline, because a later ballot may
+   * still show what became of it.
+   */
   #giveUpIfInVain(round: Round<ReadAnswer>): void {
     const failure = round.failure();
     if (failure === undefined) return;
@@ -159,7 +165,10 @@ export class UpdateBatch {
     for (const update of this.#updates) if (update.tries === 0) update.fail(error);
   }
 
-  /** A better owner that runs one batch after the other leaves no gap for this one. The lease of one that died would be over by now. */
+  /**
+   * Returns whether a better owner keeps the key busy, with no gap between its batches. If that owner had died, its lease would be over
+   * by now.
+   */
   #isDisplaced(): boolean {
     const waitedMs = this.#ports.newest().clock.monotonicMs() - this.#beganAtMs;
     return waitedMs > ballotLeaseMs && this.#ports.hasBetterOwner(this.#key);
@@ -167,7 +176,7 @@ export class UpdateBatch {
 
   // Apply
 
-  /** @returns what is to be written, and the results that this would release; undefined if nothing is */
+  /** Returns the state to write and the results that writing it would release, or undefined if this ballot writes nothing. */
   #apply(base: KeyState, { steps, ballot }: Timestamps): Try | undefined {
     const { decisions, observer } = this.#ports.newest();
     const fate = this.#tries.fateBy(base.version);
@@ -228,7 +237,7 @@ export class UpdateBatch {
         this.#dropRefused(run, round);
         return false;
       }
-      // Rule 21: like any write it begins again in the newer view, with the same stamp.
+      // Rule 21: like any write, this one begins again in the newer view, with the same stamp.
       context = this.#ports.newest();
     }
   }
@@ -245,7 +254,8 @@ export class UpdateBatch {
     const forAll = this.#updates.filter(waitsForAll);
     for (const update of this.#updates) if (!waitsForAll(update)) this.#answer(update, run);
     if (forAll.length === 0) return;
-    // The next batch does not wait with them. An owner that has promised its ballot meanwhile holds the record all the same.
+    // The next batch does not wait for the remaining owners. An owner that has promised a later ballot meanwhile still holds the
+    // record.
     void round.complete().then(() => {
       const holds = (answer: WriteAnswer): boolean => tellsVersion(answer) || answer.kind === 'promised';
       const failure = round.failure(options.replicationFactor, holds);
@@ -273,7 +283,7 @@ export class UpdateBatch {
     if (timestamp > this.#above) this.#above = timestamp;
   }
 
-  /** Random, so that two coordinators do not spoil each other's ballots in step. */
+  /** The pause is random, so that two coordinators do not keep spoiling each other's ballots. */
   #pause(failures: number): Promise<void> {
     const pauseMs = this.#ports.random() * Math.min(2 ** (failures - 1), ballotPauseMsMax);
     return new Promise((resolve) => this.#ports.newest().timers.after(pauseMs, resolve));

@@ -10,7 +10,7 @@ import { type BatchPorts, UpdateBatch } from './update-batch.js';
 /** A queue for each key that has updates in flight. It runs one batch at a time; what comes meanwhile is the next batch (rule 26). */
 export class UpdateQueues {
   readonly #ports: BatchPorts;
-  /** By the bytes of the key. */
+  /** The queues, keyed by the key's bytes as a string. */
   readonly #queues = new Map<string, Set<QueuedUpdate>>();
 
   constructor(ports: BatchPorts) {
@@ -29,7 +29,7 @@ export class UpdateQueues {
   }
 
   async #serve(name: string, queue: Set<QueuedUpdate>): Promise<void> {
-    // A session hands over a whole message in one go, and all of it shall be in the first batch.
+    // A session submits all operations of a message in one turn. Waiting here puts them all into the first batch.
     await Promise.resolve();
     while (queue.size > 0) await new UpdateBatch(takeBatch(queue), this.#ports).run();
     this.#queues.delete(name);

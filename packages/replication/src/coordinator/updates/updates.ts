@@ -11,7 +11,7 @@ export class Updates {
   readonly #current: () => Batcher;
   readonly #queues: UpdateQueues;
 
-  /** @param current of the newest view */
+  /** @param current returns the batcher of the newest view */
   constructor(current: () => Batcher) {
     this.#current = current;
     this.#queues = new UpdateQueues({
@@ -30,7 +30,7 @@ export class Updates {
     });
   }
 
-  /** To the queue of its key, on whichever owner that is. */
+  /** Sends the update to the queue of its key, on whichever owner keeps that queue. */
   submit(request: UpdateRequest, options: CallOptions, caller: Caller<UpdateResult>): RunningOperation {
     const { context } = this.#current();
     const owners = queueOwnersOf(context, request.key);
@@ -39,7 +39,7 @@ export class Updates {
     return new ForwardedUpdate(context, { request, owners, queues: this.#queues }, options, caller);
   }
 
-  /** To this member's own queue: for an update that another member has forwarded. */
+  /** Adds an update that another member has forwarded to this member's own queue. */
   queue(request: UpdateRequest, options: CallOptions, caller: Caller<UpdateResult>): RunningOperation {
     return this.#queues.add(request, options, caller);
   }

@@ -10,14 +10,14 @@ interface Deferred {
 }
 
 /**
- * Gives records to owners that their acknowledgements did not need, those of some milliseconds in one message. A message costs its
- * receiver as much as a dozen operations, and takes the processor from those for whom somebody waits. What comes of it is
- * anti-entropy's to find out.
+ * Sends records to the owners that their acknowledgement did not need, and gathers those of a few milliseconds into one message. A
+ * message costs its receiver as much as a dozen operations, and takes CPU time from operations that clients wait for. If a message
+ * fails, anti-entropy repairs the difference.
  */
 export class DeferredReplication {
   readonly #delayMs: number;
   readonly #context: Surroundings;
-  /** By the owner. */
+  /** The records that wait to be sent, by owner. */
   #waiting = new Map<number, Deferred>();
   #count = 0;
   #bytes = 0;
@@ -29,7 +29,7 @@ export class DeferredReplication {
     this.#context = context;
   }
 
-  /** @param records so many, end to end */
+  /** @param records holds `count` encoded records, end to end */
   add(records: Uint8Array, count: number, members: readonly number[]): void {
     if (members.length === 0) return;
     if (this.#count + count > batchOperationsMax || this.#bytes + records.length > batchBytesMax)
@@ -48,7 +48,7 @@ export class DeferredReplication {
     else this.#cancelTimer ??= this.#context.timers.after(this.#delayMs, () => this.#flush());
   }
 
-  /** Sends all of them at once, and whatever comes: there is no later. */
+  /** Sends the waiting records now. Records that are added later are sent without delay. */
   close(): void {
     this.#isClosed = true;
     this.#flush();
@@ -64,7 +64,7 @@ export class DeferredReplication {
     this.#bytes = 0;
     const sentAtMs = clock.monotonicMs();
     const bounds = { deadlineAtMs: sentAtMs + options.requestTimeoutMs, isAlone: false };
-    // Nobody waits for the answers; they only tell who is late, and who no longer is.
+    // No caller waits for the answers. They only show which owners are late.
     const receiver: AnswersReceiver<WriteAnswers> = {
       onAnswers: (from, answers) => ownerOrder.answered(from, answers, clock.monotonicMs() - sentAtMs),
     };

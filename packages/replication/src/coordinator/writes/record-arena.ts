@@ -8,7 +8,7 @@ export class RecordArena {
   #slab = new Uint8Array(0);
   #used = 0;
 
-  /** The records end to end. @throws KvError `invalid-argument` if a field is outside of what the format can carry */
+  /** Encodes the records end to end. @throws KvError `invalid-argument` if a field does not fit the format */
   encodeAll(records: readonly RecordFields[]): Uint8Array {
     let length = 0;
     for (const fields of records) length += recordBytesOf(fields);
@@ -29,5 +29,5 @@ export class RecordArena {
   }
 }
 
-/** What the slowest replica keeps in memory of a slab's one last record. */
+/** A slab is small, because one record that a slow replica has not answered keeps its whole slab in memory. */
 const slabBytes = 64 * 1024;

@@ -15,17 +15,17 @@ export interface CheckedReservation extends TimestampRange {
 }
 
 /**
- * A version for one write (rule 10): a quorum is asked for the newest one that it knows of the key, then one above it is issued.
+ * Reserves a version for one write (rule 10). It asks a quorum for the newest version of the key, and issues one above it.
  *
- * A write that is stored as it, any number of times and through any coordinator, takes effect once or never, above every write that
- * was acknowledged before it began. Nothing is written here: whatever goes wrong has the outcome `not-applied`.
+ * A write with that version may be sent any number of times, through any coordinator. It takes effect at most once, above every write
+ * that was acknowledged before it began. The reservation itself writes nothing, so every failure has the outcome `not-applied`.
  *
  * It is the query phase of a multi-writer register: Lynch and Shvartsman, "Robust emulation of shared memory using dynamic
  * quorum-acknowledged broadcasts", 1997, after Attiya, Bar-Noy and Dolev, 1995.
  */
 export class Reservation extends Operation<never, never, ReservationResult> {
   readonly #request: CheckedReservation;
-  /** Undefined once it has answered. */
+  /** The query is cleared once it has answered. */
   #query: Read | undefined;
   #isContended: true | undefined = undefined;
 
@@ -61,7 +61,7 @@ export class Reservation extends Operation<never, never, ReservationResult> {
     else this.#query.abandon(cause);
   }
 
-  /** No core decides anything here. */
+  /** A reservation has no core, so there are no effects. */
   protected execute(): void {}
 
   #issue(seen: Timestamp | undefined): void {
@@ -79,8 +79,8 @@ export class Reservation extends Operation<never, never, ReservationResult> {
   }
 
   /**
-   * A released client writes as its ticket even on a key that is being updated. Without a head start the next ballot would nearly always
-   * overtake that write, which would then end `unknown` (rule 30).
+   * A client of an older release uses its ticket even on a key that is being updated. Without a head start the next ballot would nearly
+   * always overtake that write, which would then end `unknown` (rule 30).
    */
   #aheadOfBallots(seen: Timestamp): Timestamp {
     const wanted = Math.max(plusMs(serverTime(this.context), ticketHeadStartMs), seen + ticketGapTimestamps);

@@ -5,16 +5,23 @@ import { type Decisions, soundDecisions } from '../../quorum/decisions.js';
 import type { TimestampRefusal } from '../../quorum/failure.js';
 import type { Counters } from '../counters.js';
 
-/** Issues the timestamps of this process's writes. One that it returned is safe to leave the process. */
+/**
+ * Issues the timestamps of this process's writes. The durable ceiling covers each of them, so they may leave the process.
+ */
 export interface TimestampIssuer {
-  /** What prevents one is in the result. A promise only where the durable ceiling has to be raised first. */
+  /**
+   * Issues a timestamp, or says in the result why it cannot. It returns a promise only if the durable ceiling has to be
+   * raised first.
+   */
   issue(bounds?: TimestampBounds): TimestampResult | Promise<TimestampResult>;
 }
 
 export interface TimestampBounds {
-  /** The timestamp is above it: what the client asked for (rule 11), or the largest version met (rule 2). */
+  /**
+   * The timestamp must be above this one, which is the client's lower bound (rule 11) or the largest version met (rule 2).
+   */
   readonly above?: Timestamp | undefined;
-  /** The timestamp is not above it (rule 11). */
+  /** The timestamp must not be above this one (rule 11). */
   readonly notAfter?: Timestamp | undefined;
 }
 
@@ -26,15 +33,18 @@ export interface TimestampIssuerPorts {
   readonly hlc: HybridLogicalClock;
   /** Judges this process's own wall clock. */
   readonly fence: { verdict(): 'ok' | 'jumped' | 'disagrees' };
-  /** Keeps the ceiling: the storage engine. */
+  /** Makes the ceiling durable. In a node this is the storage engine. */
   readonly ceilings: { persistCeiling(ceiling: Timestamp): Promise<void> };
-  /** Whether peers know this directory's node number, so that no other can ever write under it. Default: they do. */
+  /**
+   * Returns whether the peers know this directory's node number, so that no other directory can ever write under it. By
+   * default they do.
+   */
   readonly isAdmitted?: (() => boolean) | undefined;
-  /** Default: the sound ones. */
+  /** The default is `soundDecisions`. */
   readonly decisions?: Decisions | undefined;
 }
 
-/** Rules 5, 17. */
+/** Counts a timestamp that the drift bound or the clock fence refused (rules 5, 17). */
 export function countRefusal(counters: Counters, result: TimestampResult): void {
   if (result.kind === 'refused' && (result.reason === 'drift' || result.reason === 'fenced')) {
     counters.driftRefusals += 1;
@@ -42,9 +52,9 @@ export function countRefusal(counters: Counters, result: TimestampResult): void 
 }
 
 /**
- * A ceiling ahead of the timestamps is kept durable (rule 17), so that almost every one is issued without waiting: the next
- * ceiling is written when they come within half a step of the last one. No timer: an idle process writes nothing, and
- * its first timestamp after a pause waits for one sync.
+ * Keeps a durable ceiling ahead of the timestamps (rule 17), so that almost all are issued without waiting. The next
+ * ceiling is written when they come within half a step of the last one. There is no timer, so an idle process writes
+ * nothing, and its first timestamp after a pause waits for one sync.
  */
 export function createTimestampIssuer(ports: TimestampIssuerPorts): TimestampIssuer {
   return new CeilingIssuer(ports);
@@ -53,7 +63,7 @@ export function createTimestampIssuer(ports: TimestampIssuerPorts): TimestampIss
 class CeilingIssuer implements TimestampIssuer {
   readonly #ports: TimestampIssuerPorts;
   readonly #decisions: Decisions;
-  /** The write of a ceiling that is under way: what prevented it, if anything did. Never rejects. */
+  /** The write of a ceiling that is in flight. It resolves to the reason if it fails, and never rejects. */
   #raising: Promise<TimestampRefusal | undefined> | undefined;
 
   constructor(ports: TimestampIssuerPorts) {
@@ -90,7 +100,8 @@ class CeilingIssuer implements TimestampIssuer {
       if (isAdmitted?.() === false) return 'unconfirmed';
       if (hlc.readyInMs() > 0) return 'not-ready';
       const timestamp = above === undefined ? hlc.now() : hlc.nowAbove(above);
-      // A coordinator checks its own timestamp like a stranger's (rule 17): every replica would refuse it.
+      // A coordinator checks its own timestamp like a peer's (rule 17), because every replica would refuse one that is too
+      // far ahead.
       return usesOwnTimestamp({ fenced, admitted: hlc.admits(timestamp) }) ? timestamp : 'drift';
     } catch (error) {
       if (hasCode(error, 'clock-drift')) return 'drift';
@@ -108,14 +119,14 @@ class CeilingIssuer implements TimestampIssuer {
   async #persist(): Promise<TimestampRefusal | undefined> {
     const { hlc, ceilings } = this.#ports;
     const ceiling = hlc.ceilingDue();
-    // Not due, and yet a timestamp waits: another write of the ceiling came between. It looks again.
+    // Another write has raised the ceiling meanwhile. The waiting timestamp checks it again.
     if (ceiling === undefined) return undefined;
     try {
       await ceilings.persistCeiling(ceiling);
       hlc.ceilingPersisted(ceiling);
       return undefined;
     } catch (error) {
-      // The engine reports its own failures; here it only means that no timestamp may leave.
+      // The engine reports its own failures. Here a failure only means that no timestamp may be issued.
       return hasCode(error, 'disk-full') ? 'disk-full' : 'storage';
     }
   }

@@ -1,12 +1,12 @@
 /**
  * A put or a delete, step by step:
  *
- * 1. validate: `check-request.ts`, before it comes here
- * 2. prepare: it gets a version, which may need a query of a quorum first (rule 10)
- * 3. execute: its batch gives it to the owners (`write-batch.ts`)
- * 4. wait: for a quorum that stored it. Whatever else owners say is for its core to judge, which may want a second round (rule 2),
- *    or send it to the queue of its key (rule 30)
- * 5. finish: its caller is told what became of it (rule 12)
+ * 1. validate: `check-request.ts`, before the request arrives here
+ * 2. prepare: the write gets a version, which may need a query of a quorum first (rule 10)
+ * 3. execute: the batch sends it to the owners (`write-batch.ts`)
+ * 4. wait: the write is done if a quorum has stored it. Otherwise its core decides, and may ask for a second round (rule 2) or
+ *    send it to the queue of its key (rule 30)
+ * 5. finish: the caller gets the result, or an error with the outcome (rule 12)
  */
 import { KvError } from '@kv/errors';
 import { physicalMs, type Timestamp, type Version } from '@kv/hlc';
@@ -28,9 +28,9 @@ import { countRefusal, type TimestampResult } from './timestamp-issuer.js';
 
 export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
   readonly request: CheckedWrite;
-  /** Of its latest round. */
+  /** The version of the latest round. */
   version: Version | undefined;
-  /** What it is expected to replace, if its caller wants to know. */
+  /** The record that the write is expected to replace, if its caller wants the previous value. */
   expected: RecordView | undefined = undefined;
   readonly #batcher: Batcher;
   #reservation: Reservation | undefined = undefined;
@@ -50,7 +50,7 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
     else this.#issue(undefined);
   }
 
-  /** Both rounds of a caller that brought no version, within the time of one call. */
+  /** Reserves a version for a caller that brought none, and then writes. Both rounds share the timeout of the call. */
   #reserve(): void {
     const call = { timeoutMs: this.timeLeftMs() };
     const caller: Caller<ReservationResult> = {
@@ -66,7 +66,7 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
     this.#reservation.start();
   }
 
-  /** A timestamp for the first round, or for the second one: above what was met. */
+  /** Issues the timestamp of the first round, or that of the second round, which lies above `met`. */
   #issue(met: Timestamp | undefined): void {
     if (met !== undefined && this.#isTooLate()) return;
     const issued = issueTimestamp(this.context, this.request, met);
@@ -83,7 +83,9 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
     );
   }
 
-  /** Past the deadline nothing is timestamped (rule 4), also where the timer is late. */
+  /**
+   * Ends the write if its deadline has passed, even if the timer is late. A write gets no timestamp after its deadline (rule 4).
+   */
   #isTooLate(): boolean {
     const isTooLate = this.isLate() && this.context.decisions.endsWrite('deadline');
     if (isTooLate) this.onDeadline();
@@ -145,7 +147,10 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
     );
   }
 
-  /** As the same version, so that it takes effect once. Owners of the old epoch may hold it, whatever the new ones say. */
+  /**
+   * Repeats the write in a new epoch with the same version, so that it takes effect once. A failure is `unknown`, because owners
+   * of the old epoch may hold the record.
+   */
   #again(batcher: Batcher, options: CallOptions, caller: Caller<WriteResult>): Write {
     const write = new Write(batcher, this.request, options, {
       resolve: (result) => caller.resolve(result),
@@ -163,7 +168,7 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
         this.#issue(effect.above);
         return;
       case 'send':
-        if (effect.round === 1) return; // Its batch did.
+        if (effect.round === 1) return; // The batch has sent the first round.
         counters.secondRounds += 1;
         this.version = effect.version;
         this.#sendAgain(effect);
@@ -215,13 +220,13 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
     else this.#reservation.abandon(cause);
   }
 
-  /** Once anything was sent, its fate is unknown. */
+  /** Once anything was sent, the outcome is unknown. */
   protected override defect(error: unknown): unknown {
     return thrownError(error, this.hasCore ? 'unknown' : 'not-applied');
   }
 }
 
-/** The record of a write, as this version of its key. */
+/** Returns the fields of the record that stores this write with this version. */
 export function recordOf(
   { key, value, ttlMs, operationId }: Pick<CheckedWrite, 'key' | 'value' | 'ttlMs' | 'operationId'>,
   version: Version,
