@@ -5,10 +5,13 @@ import { UsageError } from './errors.js';
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** It has no repeated group, because a long text would then overflow the stack of the regular expression. */
+/** The pattern has no repeated group, because a long text would then overflow the stack of the regular expression. */
 const base64Form = /^[A-Za-z0-9+/]*(={0,2})$/;
 
-/** Undefined if it is no base64: `Buffer.from` would skip what it does not know, and lose data. */
+/**
+ * Decodes base64, or returns undefined if the text is not valid. `Buffer.from` alone would skip unknown characters, and lose
+ * data.
+ */
 export function bytesOfBase64(text: string): Uint8Array | undefined {
   const padding = base64Form.exec(text)?.[1];
   if (padding === undefined) return undefined;
@@ -20,12 +23,12 @@ export function base64Of(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('base64');
 }
 
-/** The text, or undefined if the bytes are no valid UTF-8. */
+/** Decodes UTF-8, or returns undefined if the bytes are not valid. */
 export function textOf(bytes: Uint8Array): string | undefined {
   return isUtf8(bytes) ? decoder.decode(bytes) : undefined;
 }
 
-/** An argument of the command line. */
+/** Converts an argument of the command line to bytes, from UTF-8 or from base64. */
 export function bytesOfArgument(
   argument: string,
   { name, base64 }: { readonly name: string; readonly base64: boolean },
@@ -39,8 +42,8 @@ export function bytesOfArgument(
 const controls = /[\u0000-\u001f\u007f-\u009f\\]/g;
 
 /**
- * One line for a person's terminal: what stored bytes would do to it (colours, cursor, further lines) is written out. What is
- * no text comes as base64.
+ * Formats bytes as one line for a terminal. Control characters are escaped, so that stored data cannot set colours, move the
+ * cursor or add lines. Bytes that are not UTF-8 are shown as base64.
  */
 export function printable(bytes: Uint8Array): string {
   const text = textOf(bytes);

@@ -13,7 +13,7 @@ export interface GlobalOptions {
   readonly json: boolean;
 }
 
-/** What a command works with that asks no cluster. */
+/** The context of a command that needs no cluster. */
 export interface OfflineContext<Options = object> {
   readonly io: CliIo;
   /** The command line as it was given. */
@@ -26,17 +26,20 @@ export interface OfflineContext<Options = object> {
   readonly signal: AbortSignal;
 }
 
-/** What a command works with. */
+/** The context of a command that talks to a cluster. */
 export interface CommandContext<Options = object> extends OfflineContext<Options> {
   readonly client: CliClient;
 }
 
-/** Makes commander's action of a handler that gets the arguments in order; an optional one may be undefined. */
+/**
+ * Turns a handler into an action of commander. The handler gets the arguments in order, and an optional one may be
+ * undefined.
+ */
 export type Act = <Options>(
   handler: (context: CommandContext<Options>, ...given: string[]) => Promise<ExitCode>,
 ) => (this: Command, ...given: unknown[]) => Promise<void>;
 
-/** The same for a command that asks no cluster. */
+/** Turns the handler of a command that needs no cluster into an action of commander. */
 export type ActOffline = <Options>(
   handler: (context: OfflineContext<Options>, ...given: string[]) => Promise<ExitCode>,
 ) => (this: Command, ...given: unknown[]) => Promise<void>;
@@ -79,7 +82,7 @@ export function globalOptionsOf(command: Command, env: CliIo['env']): GlobalOpti
   return { endpoints: parseEndpoints(list), consistency, timeoutMs, json };
 }
 
-/** A parser for commander; its refusal names the option. */
+/** Makes a parser for commander, which adds the option's name to the error. */
 export function wholeNumber({ min, max = Number.MAX_SAFE_INTEGER }: { min: number; max?: number }) {
   return (text: string): number => {
     const number = /^\d+$/.test(text) ? Number(text) : NaN;

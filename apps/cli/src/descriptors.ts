@@ -12,7 +12,7 @@ export async function descriptorOf(path: string): Promise<number | undefined> {
   return next === undefined ? undefined : descriptorOf(isAbsolute(next) ? next : `${directory}/${next}`);
 }
 
-/** `CliIo.isSameFile` for this process. */
+/** Implements `CliIo.isSameFile` for this process. */
 export function isSameFile(target: string | Writable, stream: Writable): boolean {
   const identity = identityOf(stream);
   return identity !== undefined && identity === identityOf(target);

@@ -3,17 +3,17 @@ import { isNativeError } from 'node:util/types';
 
 import { type ExitCode, exitCodes } from './exit-code.js';
 
-/** The command line asks for something that cannot be. */
+/** The command line is invalid, or asks for something impossible. */
 export class UsageError extends Error {
   override readonly name = 'UsageError';
 }
 
-/** The input of an import is no list of records, is cut short, or is damaged. */
+/** The input of an import is not a list of records, is cut short, or is damaged. */
 export class UnreadableInputError extends Error {
   override readonly name = 'UnreadableInputError';
 }
 
-/** The reader of our output went away, as `head` does when it has seen enough. Not a failure. */
+/** The reader of the output went away, as `head` does when it has seen enough. This does not count as a failure. */
 export class BrokenPipeError extends Error {
   override readonly name = 'BrokenPipeError';
 }
@@ -21,7 +21,7 @@ export class BrokenPipeError extends Error {
 /** The command of `kv lock` could not be started. */
 export class CannotRunError extends Error {
   override readonly name = 'CannotRunError';
-  /** As shells give it. */
+  /** The code that a shell would give: 127 if the command does not exist, and 126 otherwise. */
   readonly exitCode: ExitCode;
 
   constructor(file: string, cause: unknown) {
@@ -39,14 +39,14 @@ export function exitCodeOf(error: unknown): ExitCode {
   return isKvError(error) && error.code === 'invalid-argument' ? exitCodes.usage : exitCodes.failed;
 }
 
-/** One line for a person. */
+/** Formats an error as one line for a person. */
 export function sentenceOf(error: unknown): string {
   if (!isKvError(error)) return messageOf(error);
   const facts = factsOf(error);
   return `${error.code}: ${error.message}${facts.length > 0 ? ` (${facts.join(', ')})` : ''}`;
 }
 
-/** The same for a program. */
+/** Formats an error as the object that `--json` prints. */
 export function errorObjectOf(error: unknown): object {
   if (!isKvError(error)) return { error: { message: messageOf(error) } };
   const { code, message, outcome, required, received, retryAfterMs } = error;
@@ -61,7 +61,7 @@ function factsOf({ outcome, required, received }: KvError): string[] {
   return facts;
 }
 
-/** What happened, without the code: for where it says no more. */
+/** Returns the error's message without its code, for places where the code would add nothing. */
 export function messageOf(error: unknown): string {
   // A line feed in the name of a file would begin a line that looks like another message.
   return escapeControls(isNativeError(error) ? error.message : String(error));

@@ -1,11 +1,11 @@
-/** What the process ends with. */
+/** The exit codes of the `kv` command. */
 export const exitCodes = {
   ok: 0,
-  /** `get` of an absent key. */
+  /** The key or the user does not exist. */
   notFound: 1,
   /** The command line was wrong; nothing was done. */
   usage: 2,
-  /** It did not succeed, or not completely. */
+  /** The command failed, or succeeded only in part. */
   failed: 3,
   /** A condition did not hold, or somebody else holds the lock; nothing was done. */
   refused: 4,

@@ -1,4 +1,7 @@
-/** Files that a command reads, changes and replaces: two such commands at once would each drop what the other wrote. */
+/**
+ * Locks the files that a command reads, changes and replaces. Otherwise two such commands at once would each drop what the other
+ * wrote.
+ */
 import { open, readlink, realpath, rm, stat } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -13,7 +16,7 @@ const lockHeldMsMax = 10_000;
  * Takes `FILE.lock` beside each file, where its symbolic links lead. A lock is never taken over: two commands that both found it
  * abandoned would both go on.
  *
- * @returns what releases the locks
+ * @returns a function that releases the locks
  * @throws UsageError for a file that cannot be replaced without a loss
  */
 export async function lockFiles(paths: readonly string[], signal: AbortSignal): Promise<() => Promise<void>> {
@@ -26,7 +29,7 @@ export async function lockFiles(paths: readonly string[], signal: AbortSignal): 
     for (const lock of held) await rm(lock, { force: true });
   };
   try {
-    // In one order, so that two commands never wait for each other.
+    // All commands lock in the same order, so that two of them never wait for each other.
     for (const target of targets.sort()) held.push(await takeLock(`${target}.lock`, signal));
   } catch (error) {
     await release();
@@ -35,7 +38,7 @@ export async function lockFiles(paths: readonly string[], signal: AbortSignal): 
   return release;
 }
 
-/** Where a symbolic link leads, also if nothing is there yet. */
+/** Returns the path that a symbolic link leads to, even if no file is there yet. */
 export async function linkedFrom(path: string): Promise<string> {
   // A `..` in a link counts from the directory in which the link really lies.
   const directory = await realpath(dirname(path));
@@ -44,7 +47,7 @@ export async function linkedFrom(path: string): Promise<string> {
   return next === undefined ? real : linkedFrom(isAbsolute(next) ? next : `${directory}/${next}`);
 }
 
-/** Undefined: there is no such file. */
+/** Works like `stat`, but resolves to undefined if the file does not exist. */
 export function statIfThere(path: string) {
   return stat(path).catch((error: unknown) => {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
@@ -52,7 +55,10 @@ export function statIfThere(path: string) {
   });
 }
 
-/** A file is replaced by a rename, so that a running node never reads half of it. */
+/**
+ * Returns the file to replace, and refuses one that a rename would harm. Files are replaced by a rename, so that a running node
+ * never reads half of one.
+ */
 async function replaceableTarget(path: string): Promise<string> {
   const known = await statIfThere(path);
   if (known?.isFile() === false) throw new UsageError(`${path} is not a regular file`);

@@ -4,11 +4,14 @@ import type { OfflineContext } from './command.js';
 
 export interface Input {
   readonly stream: Readable;
-  /** Its size, where that is known. */
+  /** The size of the input, if it is known. */
   readonly bytes?: number | undefined;
 }
 
-/** Reads a file, or standard input for `-` and for none. What is open is closed afterwards, also when the user interrupts. */
+/**
+ * Reads a file, or standard input if the path is `-` or missing. The stream is closed afterwards, even if the user
+ * interrupts.
+ */
 export async function withInput<T>(
   { io, signal }: Pick<OfflineContext, 'io' | 'signal'>,
   path: string | undefined,
@@ -17,7 +20,7 @@ export async function withInput<T>(
   const input: Input = path === undefined || path === '-' ? { stream: io.stdin() } : await io.openFile(path);
   // An interruption may come before anything reads the stream. Its reader still gets the error later.
   input.stream.on('error', () => undefined);
-  // Input may never come, as from a terminal.
+  // An interruption must end the stream, because input from a terminal may never come.
   const onAbort = (): void => void input.stream.destroy(signal.reason as Error);
   signal.addEventListener('abort', onAbort, { once: true });
   try {

@@ -6,7 +6,7 @@ const ignore = (): void => undefined;
 process.on('SIGUSR1', ignore).off('SIGUSR1', ignore);
 if (mayBeUnderNohup) process.on('SIGHUP', ignore);
 
-// Loading takes a while, and those two signals may come meanwhile.
+// The commands are imported only now, because loading takes a while and those two signals may come meanwhile.
 const { run, systemIo } = await import('./index.js');
 
 const interrupted = new AbortController();

@@ -3,18 +3,18 @@ import { KvError } from '@kv/errors';
 
 import { base64Of, bytesOfBase64, textOf } from './bytes.js';
 
-/** What a line of NDJSON says. */
+/** The record in one line of NDJSON. */
 export interface RecordLine {
   readonly key: Uint8Array;
-  /** Undefined: the key was deleted. */
+  /** The value is undefined if the key was deleted. */
   readonly value: Uint8Array | undefined;
-  /** Unix milliseconds; undefined = never. */
+  /** The expiry in Unix milliseconds, or undefined if the value never expires. */
   readonly expiresAtMs: number | undefined;
 }
 
 export type StoredRecord = RecordLine & { readonly value: Uint8Array };
 
-/** Fields of the line; bytes that are no UTF-8 go into `keyBase64` and `valueBase64`. */
+/** Returns the JSON fields of a record. Bytes that are not UTF-8 go into `keyBase64` and `valueBase64`. */
 export function recordFields({ key, value, expiresAtMs }: StoredRecord): Record<string, unknown> {
   return {
     ...bytesField('key', key),
@@ -28,14 +28,15 @@ export function bytesField(name: string, bytes: Uint8Array): Record<string, stri
   return text === undefined ? { [`${name}Base64`]: base64Of(bytes) } : { [name]: text };
 }
 
-/** Reads a line. Throws what says what is wrong with it; fields that are not ours are passed over. */
+/** Parses a line, and ignores unknown fields. For an invalid line it throws a KvError that names the problem. */
 export function parseRecordLine(line: Uint8Array, nowMs: number): RecordLine {
   const text = textOf(line);
   if (text === undefined) throw invalid('is not UTF-8');
   const fields = parseObject(text);
   const key = parseBytes('key', fields);
   const expiresAtMs = parseExpiry(fields, nowMs);
-  // In a history the value before it was stored by an earlier line.
+  // In the output of `dump --history`, an earlier line has stored the value before this one. So an expired record must
+  // delete the key.
   const hasReplaced = 'batch' in fields && expiresAtMs !== undefined && expiresAtMs <= nowMs;
   if (fields['tombstone'] === true || hasReplaced) return { key, value: undefined, expiresAtMs: undefined };
   return { key, value: parseBytes('value', fields), expiresAtMs };
@@ -68,7 +69,10 @@ function parseBytes(name: 'key' | 'value', fields: Record<string, unknown>): Uin
   return bytes;
 }
 
-/** How others call an expiry, in units that nobody can tell: passed over, the value would live for ever. */
+/**
+ * The names that other tools give to an expiry, in units that cannot be guessed. They are refused, because ignoring
+ * them would keep the value for ever.
+ */
 const foreignExpiry = /^(p?ttl|exp$|expir|max[-_]?age|lifetime)/i;
 
 function parseExpiry(fields: Record<string, unknown>, nowMs: number): number | undefined {

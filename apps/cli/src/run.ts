@@ -45,8 +45,11 @@ const commands = [
 ];
 
 /**
- * The `kv` command.
- * @param argv what follows the command's name
+ * Runs the `kv` command, and resolves to its exit code.
+ *
+ * @param argv the arguments after the command's name
+ * @example
+ * const exitCode = await run(['get', 'greeting'], systemIo(new AbortController().signal));
  */
 export async function run(argv: readonly string[], io: CliIo): Promise<ExitCode> {
   const out = createOutput(io.stdout);

@@ -24,7 +24,7 @@ export function systemIo(signal: AbortSignal): CliIo {
     inspect: (directory) =>
       inspectDirectory(directory, { fileSystem: nodeFileSystem(), timers: systemTimers() }),
     async openFile(path) {
-      // Opened here, so that a missing file is told before anything else happens.
+      // The file is opened here, so that a missing file is reported before anything else happens.
       const handle = await open(path);
       const stats = await handle.stat();
       return { stream: createReadStream(path, { fd: handle }), bytes: stats.isFile() ? stats.size : 0 };
@@ -41,17 +41,18 @@ async function createFile(path: string, { isSecret } = { isSecret: false }): Pro
   const known = await statIfThere(path);
   // The caller has opened this file, perhaps to append to it, and would not see one that replaced it. A socket cannot be opened again.
   const fd = known?.isFile() === true || known?.isSocket() === true ? await descriptorOf(path) : undefined;
-  // A pipe or a device takes bytes as they come.
+  // Pipes, devices and open descriptors are written directly, without a rename.
   if (fd !== undefined || known?.isFile() === false) {
     const stream = createWriteStream(path, { fd: fd ?? (await open(path, 'w')) });
     return { stream, commit: () => Promise.resolve(), discard: () => Promise.resolve() };
   }
   const target = await linkedFrom(path);
-  // A name of its own: with a shared one, a command could give the final name to what another has half written.
+  // The partial file has a random name. With a shared name, a command could commit what another has half written.
   const partial = `${target}.${randomBytes(4).toString('hex')}.partial`;
   const handle = await open(partial, 'wx', isSecret || known !== undefined ? 0o600 : 0o666);
   if (known !== undefined) {
-    // A node has to read its users after root has changed them, too. Where the owner must stay, `lockFiles` has checked that it can.
+    // The owner and mode are kept, because a node must still read its users after root has changed them. Where the owner must stay,
+    // `lockFiles` has checked that it can.
     await handle.chown(known.uid, known.gid).catch(() => undefined);
     await handle.chmod(known.mode);
   }

@@ -6,7 +6,7 @@ import { peek } from './peek.js';
 
 type Chunks = AsyncIterable<Uint8Array>;
 
-/** How each format begins, as a pattern over hexadecimal bytes. */
+/** The first bytes of each format, as a pattern over their hexadecimal digits. */
 const signatures = {
   // The first header has "ustar" at byte 257. The oldest form has only the file's octal mode at byte 100.
   'a tar archive': /^.{514}7573746172(00|202000)|^.{198}00(3[0-7]|20){7}00/,

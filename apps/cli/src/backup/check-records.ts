@@ -13,14 +13,14 @@ export interface CheckCounts {
   expired: number;
   /** Records that an import would skip, because they are locks. */
   locks: number;
-  /** Lines that are no record, or are outside the limits. */
+  /** Lines that are not a record, or whose key or value is outside the limits. */
   invalid: number;
 }
 
 /**
- * Reads the whole input, writes nothing, and reports each invalid line. The counts are true at any time.
+ * Reads the whole input, writes nothing, and reports each invalid line. It updates `counts` as it goes.
  *
- * @throws UnreadableInputError if the input is cut short, is damaged, or is no list of records
+ * @throws UnreadableInputError if the input is cut short, is damaged, or is not a list of records
  */
 export function checkRecords(
   source: Source,

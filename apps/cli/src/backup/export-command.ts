@@ -18,7 +18,10 @@ interface ExportOptions {
 
 type Context = CommandContext<ExportOptions>;
 
-/** Lines are written in chunks of about this many characters, because each write to a file or to gzip visits another thread. */
+/**
+ * Lines are written in chunks of about this many characters, because each write to a file or to gzip is handed to another
+ * thread.
+ */
 const chunkLength = 64 * 1024;
 
 export function addExportCommand(program: Command, act: Act): void {
@@ -69,7 +72,8 @@ async function exportToFile(path: string, context: Context): Promise<ExitCode> {
   const { io, options, global, out, err } = context;
   const file = await io.createFile(path);
   try {
-    // It waits until the file is synced and closed, so the name is never given to bytes that a crash could still take.
+    // The pipeline waits until the file is synced and closed, so the file gets its name only when a crash cannot lose its
+    // bytes.
     const exported = await exportRecords(context, (chunks) => pipeline(chunks, file.stream));
     await file.commit();
     await out.line(summaryOf(exported, context));

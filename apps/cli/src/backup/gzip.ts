@@ -12,7 +12,7 @@ type Chunks = AsyncIterable<Uint8Array>;
 
 const magic = Buffer.from([0x1f, 0x8b]);
 
-/** Compresses the chunks. If they fail, the output stops without a trailer. */
+/** Compresses the chunks. If reading them fails, the output stops without a trailer. */
 export async function* gzipped(chunks: Chunks): AsyncGenerator<Uint8Array, void, undefined> {
   const gzip = createGzip();
   // The header goes first. Otherwise an export that fails at once would leave nothing, which is a whole plain export of no records.
@@ -26,7 +26,7 @@ export async function* gzipped(chunks: Chunks): AsyncGenerator<Uint8Array, void,
   }
 }
 
-/** Reads the first bytes to tell gzip from text. `chunks` has the whole input, these bytes included. */
+/** Reads the first bytes to tell gzip from text. The returned `chunks` has the whole input, these bytes included. */
 export async function detectGzip(input: Chunks): Promise<{ isGzip: boolean; chunks: Chunks }> {
   const { head, chunks } = await peek(input, ({ length }) => length >= magic.length);
   // A backup may be cut after its first byte.
@@ -35,9 +35,9 @@ export async function detectGzip(input: Chunks): Promise<{ isGzip: boolean; chun
 }
 
 /**
- * The content of one gzip stream, or of several in a row. Damage may show only after its bytes have been given out.
+ * Unpacks one gzip stream, or several in a row. Damage may be noticed only after the damaged bytes have been yielded.
  *
- * @throws UnreadableInputError if the input is cut short, is damaged, or has other bytes behind its end
+ * @throws UnreadableInputError if the input is cut short, is damaged, or has other bytes after its end
  */
 export async function* gunzipped(chunks: Chunks): AsyncGenerator<Uint8Array, void, undefined> {
   const gunzip = createGunzip({ chunkSize: 64 * 1024 });

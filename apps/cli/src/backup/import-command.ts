@@ -97,12 +97,12 @@ function runImport(context: CommandContext<ImportOptions>, path?: string): Promi
   });
 }
 
-/** Throws if nothing may be written. */
+/** Checks the whole input before the first write, and throws if nothing may be written. */
 async function checkFirst(source: Source, counts: ImportCounts, context: OfflineContext): Promise<void> {
   const checked: CheckCounts = { valid: 0, expired: 0, locks: 0, invalid: 0 };
   try {
     await checkRecords(source, checked, context);
-    // Scripts rely on it that the valid lines of plain text are stored.
+    // Only gzip is refused for an invalid line, because scripts rely on the valid lines of plain text being stored.
     if (source.isGzip && checked.invalid > 0)
       throw new UnreadableInputError('the gzip data holds invalid lines');
   } catch (error) {

@@ -11,23 +11,23 @@ import { parseRecords } from './parse-records.js';
 
 export interface ImportCounts {
   imported: number;
-  /** The store did not take them until their deadline. */
+  /** Records that the cluster refused, or did not store before their deadline. */
   failed: number;
-  /** Not a record, or outside the limits. */
+  /** Lines that are not a record, or whose key or value is outside the limits. */
   invalid: number;
   /** Records that have expired, are locks, or would replace a lock. */
   skipped: number;
 }
 
 export interface ImportPorts {
-  /** It is closed when the signal aborts. */
+  /** The client is closed when the signal aborts. */
   readonly client: Pick<CliClient, 'getEntry' | 'put' | 'delete' | 'close'>;
   readonly io: Pick<CliIo, 'nowMs' | 'sleep'>;
   readonly signal: AbortSignal;
   readonly concurrency: number;
-  /** Of one record, its retries included. */
+  /** The time allowed for one record, retries included. */
   readonly deadlineMs: number;
-  /** Of one put. */
+  /** The timeout of one call to the cluster. */
   readonly timeoutMs: number;
   readonly consistency: ConsistencyLevel;
   readonly onHeld: (line: Pick<Line, 'number'>) => Promise<void>;
@@ -35,15 +35,15 @@ export interface ImportPorts {
   readonly onFailed: (error: unknown, line: Pick<Line, 'number'>) => Promise<void>;
 }
 
-/** `held`: the record was skipped, because its key is a lock that somebody holds. */
+/** `held` means that the record was skipped, because its key is a lock that somebody holds. */
 type Outcome = 'imported' | 'skipped' | 'held';
 
 const pauseMsFirst = 50;
 const pauseMsMax = 2_000;
 
 /**
- * Stores every record of the text, whatever happens to the others. Rejects if the text cannot be read, if the cluster is away, or with
- * the signal's reason. The counts are true at any time; `onInvalid` counts the lines that are no record.
+ * Stores every record of the text, even if others fail. Rejects if the text cannot be read, if the cluster is unreachable, or with the
+ * signal's reason. It updates `counts` as it goes, except for the invalid lines, which `onInvalid` counts.
  */
 export async function importRecords(
   text: AsyncIterable<Uint8Array>,
@@ -56,7 +56,7 @@ export async function importRecords(
   // Closing ends all writes at once. Giving each write the signal would be slow, because a signal searches its list of listeners.
   const endWrites = (): void => void client.close();
   signal.addEventListener('abort', endWrites);
-  // Every record that pauses before a retry listens too.
+  // Each record that pauses before a retry listens to the signal too, so the limit on listeners is lifted.
   setMaxListeners(0, signal);
   try {
     await parseRecords(text, {
@@ -78,13 +78,16 @@ export async function importRecords(
 
 /** What all records together have seen of the cluster. */
 interface Cluster {
-  /** Records that it stored, or refused for what they are. */
+  /** The number of records that were stored, skipped, or refused for good. */
   answers: number;
-  /** A record was retried until its deadline, and nothing was answered all that time. */
+  /** Whether a record was retried until its deadline while the cluster answered no other record either. */
   isAway: boolean;
 }
 
-/** Without it every further record would be retried until its own deadline: days, for a long import. */
+/**
+ * Stops the import if the cluster is unreachable. Otherwise every further record would be retried until its own deadline, which could
+ * take days.
+ */
 function refuseAbsence({ isAway }: Cluster, number: number, { deadlineMs }: ImportPorts): void {
   if (!isAway) return;
   throw new KvError('unavailable', `no record was taken for ${deadlineMs} ms: stopped before line ${number}`);
@@ -105,7 +108,7 @@ async function importRecord(
     cluster.isAway = false;
     if (outcome === 'held') await ports.onHeld({ number }).catch(() => undefined);
   } catch (error) {
-    if (ports.signal.aborted) return; // Told once, for all.
+    if (ports.signal.aborted) return; // The interruption is reported once, not for each record.
     if (!mayRetry(error)) cluster.answers += 1;
     cluster.isAway = cluster.answers === answersBefore;
     counts.failed += 1;
@@ -113,7 +116,10 @@ async function importRecord(
   }
 }
 
-/** Puts until it succeeds, cannot, or the deadline passes. Repeating is safe: the record is the same, and so is the key. */
+/**
+ * Retries the write until it succeeds, fails for good, or its deadline passes. Repeating it is safe, because key and value stay the
+ * same.
+ */
 async function stored(record: RecordLine, ports: ImportPorts): Promise<Outcome> {
   const { io, signal, deadlineMs, timeoutMs } = ports;
   if (isLockEntry(record)) return 'skipped';
@@ -143,7 +149,7 @@ async function writeUnlessHeld(
     // A dump has a delete for each released lock, and that lock may be taken again at any moment. A read of one replica may be stale.
     if (present === undefined && value === undefined && consistency !== 'one') return 'imported';
   } catch (error) {
-    // An import needs only the right to write.
+    // An import needs only the right to write, so it goes on without the check if it may not read.
     if (!hasCode(error, 'permission-denied')) throw error;
   }
   const ttlMs = expiresAtMs === undefined ? undefined : expiresAtMs - io.nowMs();
@@ -159,7 +165,7 @@ function mayRetry(error: unknown): boolean {
   switch (error.code) {
     case 'invalid-argument':
     case 'unimplemented':
-    case 'memory-full': // Nothing here makes room, and the other records would wait behind it.
+    case 'memory-full': // A retry would find no more room, and would hold up the other records.
     case 'closed':
     case 'unauthenticated':
     case 'permission-denied':

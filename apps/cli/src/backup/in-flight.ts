@@ -5,7 +5,7 @@
  * write. A fixed high limit would make records wait in a slow cluster's queues until their deadline.
  */
 export interface InFlight {
-  /** Resolves once the write has begun: wait for that before starting another. The write must not reject. */
+  /** Resolves once the write has begun. Wait for that before you start another. The write must not reject. */
   start(record: { readonly name: string; readonly bytes: number }, write: () => Promise<void>): Promise<void>;
   /** Resolves once all writes have ended. */
   drained(): Promise<void>;
@@ -17,7 +17,7 @@ const limitMin = 64;
 /** A write that takes longer than this, retries included, is slow. Nodes refuse a write that has waited for 400 ms, and it is sent again. */
 const slowMs = 300;
 
-/** Keys and values in flight. A node refuses more than 24 MiB from one connection as `overloaded`. */
+/** The most bytes of keys and values in flight. A node refuses more than 24 MiB from one connection as `overloaded`. */
 const bytesMax = 8 * 1024 * 1024;
 
 export function createInFlight({

@@ -4,12 +4,12 @@ import type { Line } from './lines.js';
 const [quote, backslash, lineFeed] = [0x22, 0x5c, 0x0a];
 export const [open, close] = [0x7b, 0x7d];
 const [openArray, closeArray] = [0x5b, 0x5d];
-/** Between objects: white space, commas, the brackets of an array, a byte order mark. */
+/** The bytes that may stand between objects: white space, commas, the brackets of an array, and a byte order mark. */
 const between = new Set([0x20, 0x09, 0x0d, lineFeed, 0x2c, openArray, closeArray, 0xef, 0xbb, 0xbf]);
 
 /**
- * The JSON objects of a text, one after the other or in an array, on as many lines as they like. Each has the number of the line
- * on which it begins. Holds no more than one.
+ * Splits a text into its JSON objects, which may follow each other or stand in an array, and may span any number of lines. Each
+ * gets the number of the line on which it begins. Only one object is kept in memory at a time.
  */
 export class JsonObjects {
   readonly #bytesMax: number;
@@ -27,12 +27,12 @@ export class JsonObjects {
     this.#line = line;
   }
 
-  /** An object has begun, and its end is missing. */
+  /** Whether an object has begun and not ended yet. */
   get isWithin(): boolean {
     return this.#depth > 0;
   }
 
-  /** @throws UnreadableInputError if something else than an object is there */
+  /** @throws UnreadableInputError if the text has anything but objects at its top level */
   *push(chunk: Uint8Array): Generator<Line, void, undefined> {
     let from = 0;
     for (let at = 0; at < chunk.length; at += 1) {

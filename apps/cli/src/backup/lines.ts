@@ -1,10 +1,10 @@
-/** One line of input, without its end. */
+/** One line of input, without its line ending. */
 export interface Line {
-  /** From 1. */
+  /** Lines are numbered from 1. */
   readonly number: number;
-  /** Undefined if it was longer than allowed: its bytes were dropped as they came. */
+  /** The bytes are undefined if the line was too long, because they were dropped as they came. */
   readonly bytes: Uint8Array | undefined;
-  /** The input ends before this line does. */
+  /** Set if the input ends within this line. */
   readonly isCut?: true;
 }
 

@@ -15,16 +15,18 @@ export interface ParsePorts {
   readonly onInvalid: (error: unknown, line: Line) => Promise<void> | void;
 }
 
-/** A value of 1 MiB of control characters, each escaped with six characters, and its key. */
+/** This fits a value of 1 MiB whose every byte is escaped with six characters, and its key. */
 const lineBytesMax = 8 * 1024 * 1024;
 
-/** If so many lines have no record among them, it is another kind of file, and is not reported line by line. */
+/**
+ * If none of this many first lines is a record, the input is another kind of file, and is not reported line by line.
+ */
 const foreignLinesMax = 20;
 
 /**
  * Goes through the records of a text. The check and the import both use it, so they cannot judge a line differently.
  *
- * @throws UnreadableInputError if the text is no list of records
+ * @throws UnreadableInputError if the text is not a list of records
  */
 export async function parseRecords(
   text: AsyncIterable<Uint8Array>,
@@ -50,7 +52,7 @@ export async function parseRecords(
   }
 }
 
-/** It applies the client's limits too, because a check has no client. */
+/** Parses a line. It also applies the client's limits, because a dry run has no client. */
 function recordOf({ bytes }: Line, nowMs: number): RecordLine {
   if (bytes === undefined) throw new KvError('invalid-argument', `longer than ${lineBytesMax} bytes`);
   const record = parseRecordLine(bytes, nowMs);

@@ -5,7 +5,7 @@ import type { Source } from './source.js';
 
 /** One reading of an input, from its first byte to its last. */
 export interface Pass extends Pick<Source, 'isGzip' | 'bytes' | 'chunks'> {
-  /** The text beside the progress bar. */
+  /** Returns the text beside the progress bar. */
   readonly describe: () => string;
 }
 

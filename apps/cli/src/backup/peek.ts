@@ -1,6 +1,9 @@
 type Chunks = AsyncIterable<Uint8Array>;
 
-/** Reads the first bytes of an input, until they are enough or the input ends. `chunks` has the whole input, these bytes included. */
+/**
+ * Reads the first bytes of an input, until they are enough or the input ends. The returned `chunks` has the whole input, these bytes
+ * included.
+ */
 export async function peek(
   input: Chunks,
   isEnough: (head: Buffer) => boolean,

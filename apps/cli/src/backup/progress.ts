@@ -3,15 +3,15 @@ import { SingleBar } from 'cli-progress';
 import type { CliIo } from '../io.js';
 import type { Output } from '../terminal/output.js';
 
-/** How far an import or export is, on a terminal's standard error; nothing elsewhere. */
+/** Shows the progress of an import or export on standard error, if that is a terminal. */
 export interface Progress {
   update(progress: { readonly bytes?: number; readonly text: string }): void;
-  /** A line above the bar. */
+  /** Prints a line above the bar. */
   report(line: string): Promise<void>;
   stop(): void;
 }
 
-/** @param bytes what there is to do; undefined = not known, then only the text is shown */
+/** @param bytes the total to process. If it is unknown, only the text is shown, without a bar. */
 export function createProgress(
   { stderr }: CliIo,
   { err, bytes }: { readonly err: Output; readonly bytes?: number | undefined },
@@ -26,7 +26,7 @@ export function createProgress(
     hideCursor: true,
     fps: 5,
     etaBuffer: 1,
-    // Its own handler would end the process before the summary is told.
+    // The library's own signal handler would end the process before the summary is printed.
     gracefulExit: false,
   });
   bar.start(bytes ?? 1, 0, { text: '' });
@@ -34,9 +34,9 @@ export function createProgress(
     update({ bytes: done = 0, text }) {
       bar.update(Math.min(done, bytes ?? 1), { text });
     },
-    // The bar stands in the line: clear it, it draws itself again below.
+    // The bar occupies the current line, so that line is erased first. The bar then redraws itself below.
     report: async (line) => {
-      // Not one after the other: the bar could draw itself in between.
+      // Both writes begin in the same turn, or the bar could redraw itself between them.
       await Promise.all([err.erase('line'), err.line(line)]);
     },
     stop: () => bar.stop(),

@@ -3,13 +3,19 @@ import { type Line, readLines } from './lines.js';
 import { peek } from './peek.js';
 import { utf8Of } from './utf8.js';
 
-/** What a text begins with that is no line of NDJSON: an array, or an object on several lines. Otherwise a line begins. */
+/**
+ * Matches once enough of a text is there to tell its format. The group captures the start of an array, or of an object that
+ * spans several lines. Any other text is read line by line.
+ */
 const beginning = /^[\s\xef\xbb\xbf]*(?:(\[|\{[ \t\r]*\n)|\{[ \t\r]*\S|[^\s{[\xef\xbb\xbf])/;
 
 /** A text that begins with more white space than this is read as lines. Without a bound, blank input would fill the memory. */
 const headBytesMax = 64 * 1024;
 
-/** The records of an import as people have them: one a line, or in an array, also in UTF-16, and with byte order marks. */
+/**
+ * Yields the records of an import. They may stand one on each line or in an array, and the text may be UTF-16 or have byte
+ * order marks.
+ */
 export async function* readRecords(
   input: AsyncIterable<Uint8Array>,
   { bytesMax }: { readonly bytesMax: number },
@@ -31,12 +37,15 @@ export async function* readRecords(
   objects.end();
 }
 
-/** Says it quickly of most lines, without going through their bytes one by one. */
+/** A quick test that recognises most lines with a single object, without parsing them byte by byte. */
 function isOneObject({ bytes, isCut }: Line): boolean {
   return isCut !== true && bytes?.[0] === open && bytes.at(-1) === close && !bytes.includes(open, 1);
 }
 
-/** Mostly one. Files that were joined have two on a line if the first ended without a line feed. */
+/**
+ * Yields the objects of a line, which is usually one. Files that were joined have two on a line if the first ended without a
+ * line feed.
+ */
 function* objectsOf(line: Line, bytesMax: number): Generator<Line, void, undefined> {
   const { number, bytes } = line;
   if (bytes === undefined) return yield { number, bytes };
@@ -50,7 +59,7 @@ function* objectsOf(line: Line, bytesMax: number): Generator<Line, void, undefin
       count += 1;
     }
   } catch {
-    return yield { number, bytes }; // Its parser says what is wrong with it.
+    return yield { number, bytes }; // The parser of records will say what is wrong with the line.
   }
   // A last line without a line feed stays marked as cut only if its object is open.
   if (objects.isWithin) yield line;

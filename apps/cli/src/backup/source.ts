@@ -8,13 +8,13 @@ import { spool } from './spool.js';
 
 type Chunks = AsyncIterable<Uint8Array>;
 
-/** The input of an import, as it is stored: gzip is still compressed. */
+/** The raw input of an import. If it is gzip, it is still compressed. */
 export interface Source {
   readonly isGzip: boolean;
-  /** Its size, if that is known. */
+  /** The size of the input, if it is known. */
   readonly bytes: number | undefined;
   readonly chunks: Chunks;
-  /** The same bytes once more, to be read after `chunks`. Undefined for standard input and pipes, unless they were spooled. */
+  /** The same bytes once more, to be read after `chunks`. Standard input and pipes have them only if they were spooled. */
   readonly again: Chunks | undefined;
 }
 
@@ -32,7 +32,7 @@ export function withSource<T>(
   return withInput(context, path, async ({ stream, bytes = 0 }) => {
     const { isGzip, chunks } = await detectGzip(stream);
     if (bytes > 0) {
-      // It is opened twice now, because the next export may replace the file of this name during the check.
+      // The file is opened a second time right away, because the next export may replace it during the check.
       return withInput(context, path, (second) =>
         read({ isGzip, bytes, chunks, again: unchanged(second.stream, bytes) }),
       );

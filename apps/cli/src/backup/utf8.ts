@@ -1,6 +1,6 @@
 import { TextDecoder } from 'node:util';
 
-/** What Windows and its PowerShell write: UTF-16 with a mark at the beginning, or known by the zero beside its first character. */
+/** Windows and PowerShell write UTF-16. It is recognised by its byte order mark, or by the zero byte in its first character. */
 const utf16Beginnings = [
   { label: 'utf-16le', bytes: [0xff, 0xfe] },
   { label: 'utf-16be', bytes: [0xfe, 0xff] },
@@ -8,7 +8,7 @@ const utf16Beginnings = [
   { label: 'utf-16be', bytes: [0, undefined] },
 ] as const;
 
-/** Text in UTF-16 as UTF-8; everything else as it is. */
+/** Converts UTF-16 text to UTF-8, and passes any other input on unchanged. */
 export async function* utf8Of(
   chunks: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array, void, undefined> {

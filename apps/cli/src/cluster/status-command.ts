@@ -12,10 +12,10 @@ import { type Answer, answerOf, ask, askMembers } from './statuses.js';
 
 type Context = CommandContext<{ readonly all?: boolean; readonly watch?: number }>;
 
-/** What one round of questions has found. */
+/** The result of asking each node for its status once. */
 interface Survey {
   readonly answers: readonly Answer[];
-  /** Undefined if it is not needed, or if no endpoint told it. */
+  /** The cluster is undefined if it is not needed, or if no endpoint described it. */
   readonly cluster?: ClusterDescription;
   /** Why `--all` shows only the endpoints. */
   readonly failure?: KvError;
@@ -44,7 +44,10 @@ export function addStatusCommand(program: Command, act: Act): void {
     );
 }
 
-/** A terminal shows the latest table; a pipe gets one after the other. */
+/**
+ * Repeats the status until the user interrupts. A terminal shows only the latest table, and a pipe gets one after the
+ * other.
+ */
 async function watch(intervalMs: number, context: Context): Promise<ExitCode> {
   const { io, out, global, signal } = context;
   for (;;) {
@@ -111,7 +114,7 @@ const header = [
 function rowOf(answer: Answer): (string | number)[] {
   if (!('status' in answer)) {
     const { endpoint, member } = answer;
-    // The fault is then on the way from here, and not in the member.
+    // If the member's peers reach it, the fault lies between this machine and the member.
     const state = member?.state === 'up' ? 'no answer, but up for its peers' : 'no answer';
     return [shown(endpoint), shown(member?.id ?? '-'), state];
   }

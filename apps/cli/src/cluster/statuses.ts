@@ -18,7 +18,10 @@ export async function ask(endpoint: string, { client, signal }: Ports): Promise<
   }
 }
 
-/** One answer for each member. The endpoints' answers come first, because a member's own address may not be reachable from here. */
+/**
+ * Returns one answer for each member. An endpoint's answer is preferred, because a member's own address may not be reachable from
+ * here.
+ */
 export function askMembers(
   cluster: ClusterDescription,
   ofEndpoints: readonly Answer[],
@@ -42,7 +45,7 @@ export function askMembers(
   );
 }
 
-/** The member's own answer under any address, or else the failure at its address. */
+/** Finds the member's own answer under any address, or else the failure at its address. */
 export function answerOf(
   member: ClusterMember,
   cluster: ClusterDescription,
@@ -54,12 +57,15 @@ export function answerOf(
   );
 }
 
-/** Calls carry the token, and a newcomer that no member reaches is only an address that somebody gave to `kv node add`. */
+/**
+ * A newcomer that no member reaches is not asked. It is only an address that was given to `kv node add`, and a call would send the
+ * token there.
+ */
 export function mayBeAsked({ role, state }: ClusterMember): boolean {
   return state !== 'down' || (role !== 'waiting' && role !== 'standby');
 }
 
-/** A node of an earlier release does not tell its cluster, and is taken to be of this one. */
+/** A node of an earlier release does not report its cluster, and is assumed to belong to this one. */
 export function isOfCluster(status: NodeStatus, { clusterId }: ClusterDescription): boolean {
   return (status.clusterId || clusterId) === clusterId;
 }

@@ -3,7 +3,7 @@ import type { ClusterDescription } from '@kv/client';
 import { formatBytes } from '../terminal/format.js';
 import { type Examined, type Finding, problem, type Remedy, warning } from './finding.js';
 
-/** What keeps the members from changing. Each node tells what it has seen, so the same obstacle is reported once. */
+/** Reports what keeps a change of members from ending. Several nodes may name the same obstacle, which is reported once. */
 export function* changeFindings(
   { members }: ClusterDescription,
   nodes: readonly Examined[],

@@ -1,10 +1,10 @@
 import { formatDuration } from '../terminal/format.js';
 import { type Examined, type Finding, problem, warning } from './finding.js';
 
-/** Half of what nodes tolerate. */
+/** This is half of the drift that nodes tolerate. */
 const clockSpreadMsMax = 250;
 
-/** What shows only when members are compared. */
+/** Reports the problems that show only when members are compared. */
 export function* clusterFindings(nodes: readonly Examined[]): Generator<Finding> {
   for (const { status, vitals } of nodes) {
     const cutOff = vitals?.membersDown.filter((id) => nodes.some((node) => node.status.id === id)) ?? [];
@@ -42,7 +42,7 @@ const purgingAdvice: Readonly<Record<string, string>> = {
   'no-report': 'Unless it is being rebuilt, check its disk and its clock.',
 };
 
-/** One for each member that holds it up, however many wait for that one. */
+/** Reports each member that holds purging up once, however many members wait for it. */
 function* purgingFindings(nodes: readonly Examined[]): Generator<Finding> {
   const blockers = nodes
     .flatMap(({ status }) => status.purging?.blockers ?? [])
@@ -56,14 +56,17 @@ function* purgingFindings(nodes: readonly Examined[]): Generator<Finding> {
   }
 }
 
-/** Each read its clock between question and answer, so a slow answer is not taken for a wrong clock. */
+/**
+ * Returns the least distance between the clocks that the answers prove. Each node read its clock between request and
+ * answer, so a slow answer is not taken for a wrong clock.
+ */
 function clockSpreadMs(nodes: readonly Examined[]): number {
   const aheadAtLeast = nodes.map(({ status, answeredAtMs }) => status.serverTimeMs - answeredAtMs);
   const aheadAtMost = nodes.map(({ status, askedAtMs }) => status.serverTimeMs - askedAtMs);
   return Math.max(...aheadAtLeast) - Math.min(...aheadAtMost);
 }
 
-/** Who has which value; undefined if all agree. */
+/** Lists which nodes have which value, or returns undefined if all agree. */
 function differences(nodes: readonly Examined[], valueOf: (node: Examined) => string): string | undefined {
   const values = [...new Set(nodes.map(valueOf))];
   const idsWith = (value: string) =>

@@ -1,4 +1,4 @@
-/** What `kv doctor` finds, without a terminal. The simulator's operator follows the same advice. */
+/** The diagnosis of `kv doctor`, without its output. The simulator's operator follows the same advice. */
 import type { ClusterDescription, KvClient } from '@kv/client';
 import { hasCode } from '@kv/errors';
 
@@ -15,13 +15,13 @@ export type { Finding, Remedy } from './finding.js';
 
 export interface DiagnosisPorts {
   readonly client: Pick<KvClient, 'describe' | 'status' | 'vitals'>;
-  /** Those that the client was given. */
+  /** The endpoints that the client was given. */
   readonly endpoints: readonly string[];
   readonly nowMs: () => number;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Asks every member and every endpoint. @returns problems before warnings */
+/** Asks every member and every endpoint, and returns the problems before the warnings. */
 export async function diagnose(ports: DiagnosisPorts): Promise<Finding[]> {
   const { client, endpoints, signal } = ports;
   let cluster: ClusterDescription;
@@ -34,7 +34,7 @@ export async function diagnose(ports: DiagnosisPorts): Promise<Finding[]> {
     return [problem(messageOf(error), advice)];
   }
   const known = cluster.members.filter(mayBeAsked);
-  // The endpoints too, since the members' own addresses may not be reachable from here.
+  // The endpoints are asked too, since the members' own addresses may not be reachable from here.
   const addresses = new Set([...endpoints, ...known.map(({ address }) => address)]);
   const answers = await Promise.all([...addresses].map((address) => examine(address, ports)));
   const examined = answers.filter((answer) => 'status' in answer);
@@ -68,7 +68,7 @@ async function examine(
 ): Promise<Examined | { address: string; reason: string }> {
   const options = signal && { signal };
   try {
-    // First, so that the time to connect does not blur the reading of the clock.
+    // The vitals are fetched first, so that the time to connect does not blur the reading of the clock.
     const vitals = await client.vitals(address, options).catch((error: unknown) => {
       if (hasCode(error, 'unimplemented')) return undefined;
       throw error;
@@ -86,7 +86,7 @@ async function examine(
   }
 }
 
-/** A node of an earlier release does not tell its cluster, and shows only by its id. */
+/** Reports a node that is no member. One of an earlier release does not name its cluster, and is recognised only by its id. */
 function strangerFinding({ clusterId, members }: ClusterDescription, { address, status }: Examined): Finding {
   const here = `cluster ${clusterId} (${members.map(({ id }) => id).join(', ')})`;
   return problem(

@@ -23,14 +23,14 @@ export type Remedy =
 export interface Examined {
   readonly address: string;
   readonly status: NodeStatus;
-  /** Undefined for a node of an earlier release. */
+  /** A node of an earlier release has no vitals. */
   readonly vitals: NodeVitals | undefined;
-  /** By this machine's clock. */
+  /** When the status was requested and when it arrived, by this machine's clock. */
   readonly askedAtMs: number;
   readonly answeredAtMs: number;
 }
 
-/** A member that did not. */
+/** A member that did not answer. */
 export interface Silent {
   readonly id: string;
   readonly reason: string;

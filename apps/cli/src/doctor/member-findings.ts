@@ -3,14 +3,14 @@ import { judgeQuorums, type Quorums, standingOf } from '@kv/membership';
 
 import { type Examined, type Finding, problem, type Remedy, type Silent } from './finding.js';
 
-/** Members that are missing, and what that means for quorums. */
+/** Reports the members that are missing, and what that means for quorums. */
 export function* memberFindings(
   cluster: ClusterDescription,
   nodes: readonly Examined[],
   silent: readonly Silent[],
 ): Generator<Finding> {
   const quorums = quorumsOf(cluster, nodes);
-  // Voters that heal do so within a probe.
+  // Voters that are healing are not reported, because they recover within one probe.
   if (quorums.voters === 'lost' || quorums.partitions.some((state) => state !== 'present'))
     yield quorumFinding(quorums, silent);
   for (const { id, reason } of silent) {
@@ -77,7 +77,7 @@ function quorumFinding({ partitions, overall }: Quorums, silent: readonly Silent
   );
 }
 
-/** A member can only be removed where enough others are left for all copies, and only replaced if it owns something. */
+/** A member can be removed only if enough others remain for all copies, and replaced only if it owns partitions. */
 function waysWithout(
   { members, replicationFactor }: ClusterDescription,
   id: string,

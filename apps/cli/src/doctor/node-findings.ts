@@ -8,7 +8,7 @@ const memoryShareFull = 0.99;
 const loopDelayMsHigh = 100;
 const certificateNoticeMs = 14 * 86_400_000;
 
-/** What one member shows by itself. */
+/** Reports the problems that show in one member's own status. */
 export function* nodeFindings({ status, vitals }: Examined): Generator<Finding> {
   const { id, serving, memoryBytes, memoryBytesMax, damagedPartitions, leadMs = 0 } = status;
   if (vitals !== undefined && vitals.clock !== 'ok') {

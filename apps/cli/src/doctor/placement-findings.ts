@@ -4,7 +4,7 @@ import { majorityOf, spreadAfterRebalance, spreadOf } from '@kv/membership';
 import { formatPercent } from '../members/format-spread.js';
 import { type Finding, warning } from './finding.js';
 
-/** Where the copies lie. A change under way is about to place them anew, so it is left to end first. */
+/** Reports copies that are badly placed. It reports nothing during a change, which is about to place them anew. */
 export function* placementFindings(cluster: ClusterDescription): Generator<Finding> {
   if (cluster.isChanging === true) return;
   const owners = cluster.members.filter(({ role }) => role === undefined);

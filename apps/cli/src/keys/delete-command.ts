@@ -54,7 +54,7 @@ async function deleteKey(context: CommandContext<DeleteOptions>, key: string): P
 async function deletePrefix(context: CommandContext<DeleteOptions>, argument: string): Promise<ExitCode> {
   const { client, options, out, global, signal } = context;
   const prefix = bytesOfArgument(argument, { name: '--prefix', base64: options.base64 === true });
-  // As a variable that was never set would give it.
+  // An empty prefix is refused, because it may come from a shell variable that was never set.
   if (prefix.length === 0) throw new UsageError('--prefix: it is empty, and every key begins so');
   const question = async (): Promise<string> => {
     let count = 0;

@@ -61,7 +61,7 @@ async function put(
   return reportWrite(result, context, { isConditional: ifAbsent || ifVersion !== undefined });
 }
 
-/** Bytes that are read are taken as they are, whatever `--base64` says of arguments. */
+/** Returns the value from the argument, a file or standard input. `--base64` applies only to the argument. */
 async function valueOf(
   value: string | undefined,
   context: CommandContext<PutCommandOptions>,

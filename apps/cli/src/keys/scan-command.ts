@@ -64,7 +64,10 @@ function keysOf(client: CliClient, { after, ...range }: Range): AsyncIterable<Ui
   });
 }
 
-/** Nodes of an earlier release know no order, and refuse at once. */
+/**
+ * Lists in key order, or falls back to `otherwise` for nodes of an earlier release, which refuse an ordered scan at
+ * once.
+ */
 async function* inOrderOr<Item>(
   inOrder: AsyncIterable<Item>,
   otherwise: () => AsyncIterable<Item>,

@@ -37,7 +37,7 @@ export function entryFields({ value, version, expiresAtMs }: ValueEntry<Uint8Arr
   return { ...bytesField('value', value), version, expiresAtMs };
 }
 
-/** The version, and where it was asked for what was there before. */
+/** Prints the version, and the previous value if that was asked for. */
 async function printWrite(
   { version, previous }: WriteResult<Uint8Array>,
   { out, options, global }: WriteContext,
@@ -54,7 +54,7 @@ async function printWrite(
   await out.line(previous === unknown ? 'previous unknown' : `previous ${describe(previous, options)}`);
 }
 
-/** Standard output gets no version, so that a script cannot take the one in the way for its own. */
+/** No version is printed as the result, so that a script cannot mistake the conflicting version for its own. */
 async function printRefusal(
   current: ValueEntry<Uint8Array> | undefined,
   { out, err, options, global }: WriteContext,

@@ -17,7 +17,7 @@ export class JobMark {
   readonly #id = `kv-lock-${randomBytes(8).toString('hex')}`;
   readonly #fd = process.platform === 'linux' ? openNameless(join(tmpdir(), this.#id)) : undefined;
 
-  /** The options of `spawn` for a process that has the mark and the standard streams of kv. */
+  /** Returns the options of `spawn` for a process that has the mark and the standard streams of kv. */
   spawnOptions(env: CliIo['env']): { env: CliIo['env']; stdio: StdioOptions } {
     // Under an outer `kv lock` the job keeps that mark too.
     const marks = [env['KV_LOCK_JOBS'] ?? [], this.#id].flat().join(',');
@@ -55,7 +55,7 @@ function openNameless(path: string): number | undefined {
     unlinkSync(path);
     return fd;
   } catch {
-    // On a read-only file system the environment has to do.
+    // On a read-only file system, the mark is only in the environment.
     return undefined;
   }
 }

@@ -98,7 +98,7 @@ async function runLocked(
   return exitCodes.refused;
 }
 
-/** Undefined if somebody else holds the lock for longer than the user wants to wait. */
+/** Returns the lock, or undefined if somebody else holds it for longer than the user wants to wait. */
 async function acquire(name: Uint8Array, context: LockContext): Promise<Lock | undefined> {
   const { client, io, err, global, options, signal } = context;
   const { ttlMs, minHoldMs, waitMs = options.wait ? undefined : 0 } = options;
@@ -122,7 +122,7 @@ async function runHolding(lock: Lock, words: readonly string[], context: LockCon
     lock.signal.throwIfAborted();
     return exitCode;
   } finally {
-    // The command's work is done, so a script must not take it for failed.
+    // A failed release is only a warning. The command's work is done, and a script must not take it for failed.
     await lock.release().catch(async (error: unknown) => {
       const warning = `the lock was not released, and will expire: ${sentenceOf(error)}`;
       await err.line(global.json ? JSON.stringify({ warning }) : `kv: ${warning}`);

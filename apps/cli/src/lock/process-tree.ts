@@ -18,20 +18,23 @@ export class Descendants {
     this.#mark = mark;
   }
 
-  /** Returns whether one still runs, after the command has ended. */
+  /** Returns whether a descendant still runs after the command has ended. */
   someLive(): boolean {
-    // One look misses a process that starts another and ends while /proc is being read.
+    // /proc is read twice, because one reading misses a process that starts another and ends meanwhile.
     return this.#living().length > 0 || this.#living().length > 0;
   }
 
-  /** Signals them and the command, if that still runs. Returns the pids that it found. */
+  /** Signals the descendants, and the command if it still runs. Returns the pids that it found. */
   signalAll(signal: NodeJS.Signals, commandPid: number | undefined): number[] {
     const living = this.#living(commandPid);
     for (const each of living) this.#signal(each, signal);
     return living.map(({ pid }) => pid);
   }
 
-  /** Sends SIGTERM to those that have had no signal. It spares the children of the others, which may be part of a clean-up. */
+  /**
+   * Sends SIGTERM to the descendants that have had no signal. It spares the children of signalled ones, which may be part of a
+   * clean-up.
+   */
   terminateRest(): void {
     const living = this.#living();
     const spared = withDescendants(living, ({ id }) => this.#signalled.has(id));
@@ -98,7 +101,7 @@ function processes(): ProcessStatus[] {
   }
 }
 
-/** Undefined if the process has ended. The fields are described in proc(5). */
+/** Returns the status of a process, or undefined if it has ended. The fields are described in proc(5). */
 function statusOf(pid: number): ProcessStatus | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');

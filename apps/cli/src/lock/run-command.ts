@@ -23,7 +23,7 @@ const terminalSignals: readonly NodeJS.Signals[] = ['SIGHUP', 'SIGINT', 'SIGQUIT
 const userSignals: readonly NodeJS.Signals[] = ['SIGUSR1', 'SIGUSR2'];
 const passedOn = [...terminalSignals, ...userSignals, 'SIGTERM'] as const;
 
-/** `CliIo.runCommand` for this process: the command gets its standard streams and its signals. */
+/** Implements `CliIo.runCommand`. The command gets the standard streams and the signals of this process. */
 export async function runCommand(words: readonly string[], { env, stop }: CommandOptions): Promise<number> {
   const job = new Job();
   const passOn = (signal: NodeJS.Signals): void => job.passOn(signal);
@@ -48,7 +48,10 @@ class Job {
   #runningCommand: ChildProcess | undefined;
   #killTimer: NodeJS.Timeout | undefined;
 
-  /** After a signal it returns only when no process is left. A command that ends by itself may leave a daemon behind. */
+  /**
+   * Runs the command. After a signal this returns only when no process is left, but a command that ends by itself may leave a daemon
+   * behind.
+   */
   async run(words: readonly string[], env: CommandOptions['env']): Promise<number> {
     try {
       const { code, signal } = await this.#runCommand(words, env);

@@ -6,7 +6,7 @@ import { shown } from '../terminal/format.js';
 
 const lookEveryMs = 250;
 
-/** Tells how a change goes on until it has ended. Interrupting this does not end the change. */
+/** Prints the progress of a change until it has ended. Interrupting this does not end the change. */
 export async function followChange(
   { client, io, err, signal }: CommandContext,
   plan: ChangePlan,
@@ -31,7 +31,7 @@ export async function followChange(
   }
 }
 
-/** Undefined: all members are ordinary ones, and nothing moves. */
+/** Describes the change in one line. Returns undefined if nothing moves and no member has a special role. */
 export function changeLineOf({ epoch, isChanging, members }: ClusterDescription): string | undefined {
   const facts = members.flatMap(({ id, role, state, partitionsLeft }) => {
     const words = [role, partitionsLeft && `${partitionsLeft} partitions to merge`].filter(Boolean);

@@ -1,6 +1,6 @@
 import type { ChangePlan } from '@kv/client';
 
-/** How a change alters the replica sets. Nodes of an earlier release do not say. */
+/** Describes how a change alters the replica sets. Nodes of an earlier release do not report that. */
 export function spreadLines({ spreadBefore: before, spreadAfter: after }: ChangePlan): string[] {
   if (before === undefined || after === undefined) return [];
   return [

@@ -85,7 +85,7 @@ async function save({ client, io, signal }: Context, record: RecordView): Promis
   return true;
 }
 
-/** It may lose data, so a script has to say yes, too. */
+/** Asks for confirmation. Without a terminal `--yes` is required, because a recovery may lose data. */
 async function isAgreed(context: Context, question: string): Promise<boolean> {
   if (context.options.yes === true) return true;
   if (!isInteractive(context.io))

@@ -1,5 +1,5 @@
 /** A certificate authority for trials. */
-import 'reflect-metadata'; // @peculiar/x509 needs it first.
+import 'reflect-metadata'; // @peculiar/x509 needs this to be loaded first.
 
 import { createPrivateKey, KeyObject, type webcrypto } from 'node:crypto';
 import { isIP } from 'node:net';
@@ -10,7 +10,7 @@ import * as x509 from '@peculiar/x509';
 import type { CliIo } from '../io.js';
 import { dayMs } from './renewal.js';
 
-/** In PEM form. */
+/** A certificate and its private key, both in PEM form. */
 export interface CertifiedKey {
   readonly cert: string;
   readonly key: string;
@@ -35,7 +35,10 @@ export async function createAuthority({ crypto, nowMs }: Ports): Promise<Certifi
   );
 }
 
-/** @param hosts of a member; without any it is a client's, which can pass neither for a member nor for a server */
+/**
+ * Issues a member's certificate for these hosts. Without hosts it issues a client's, which passes neither for a member
+ * nor for a server.
+ */
 export async function issue(
   authority: CertifiedKey,
   { hosts, days }: { readonly hosts: readonly string[]; readonly days: number },
@@ -75,7 +78,7 @@ function alternativeNameOf(host: string): x509.JsonGeneralName {
   return { type: 'ip', value: new URL(`http://[${host.replace(/%.*/, '')}]`).hostname.slice(1, -1) };
 }
 
-/** From yesterday on, for machines whose clocks are behind. */
+/** A certificate is valid from yesterday on, for machines whose clocks are behind. */
 function validity(nowMs: number, days: number) {
   return { notBefore: new Date(nowMs - dayMs), notAfter: new Date(nowMs + days * dayMs) };
 }

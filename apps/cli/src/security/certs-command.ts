@@ -53,7 +53,7 @@ async function create(context: OfflineContext<CreateOptions>, directory: string)
   const { io, options, global, out } = context;
   const names = options.renew === true ? renewed : (Object.keys(purposes) as FileName[]);
   const files = names.map((name) => ({ name, path: join(directory, name), purpose: purposes[name] }));
-  // A directory that is not there has nothing to lock.
+  // This comes first, because no lock can be taken in a directory that does not exist.
   if (options.renew === true) await oldText(io, directory, 'ca.crt');
   else await io.makeDirectory(directory);
   const paths = files.map(({ path }) => path);
@@ -81,7 +81,7 @@ async function newTexts(
     if ((await readText(io, join(directory, name))) === undefined) continue;
     throw new UsageError(`${directory} has a ${name} already; choose another directory, or add --renew`);
   }
-  // Only here: every other command would wait for the library to load.
+  // The module is imported only here, or every other command would wait for its library to load.
   const { createAuthority, issue } = await import('./certificates.js');
   const authority = renew
     ? checkedAuthority({ cert: await old('ca.crt'), key: await old('ca.key') }, io.nowMs())

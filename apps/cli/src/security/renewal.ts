@@ -7,7 +7,7 @@ import type { CertifiedKey } from './certificates.js';
 export const dayMs = 86_400_000;
 
 /**
- * The certificate in `ca.crt` that belongs to `ca.key`: while an authority is replaced, the file holds two.
+ * Returns the certificate in `ca.crt` that belongs to `ca.key`. While an authority is replaced, the file holds two.
  *
  * @throws UsageError if there is none, or if nobody would trust what it signs
  */

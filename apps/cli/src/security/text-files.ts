@@ -5,7 +5,7 @@ import { savedText } from '@kv/arguments';
 
 import type { CliIo, NewFile } from '../io.js';
 
-/** Undefined: there is no such file. @param name for messages */
+/** Reads a text file, or returns undefined if it does not exist. Error messages call the file `name`. */
 export async function readText(io: CliIo, path: string, name = path): Promise<string | undefined> {
   try {
     return savedText(await buffer((await io.openFile(path)).stream), name);
@@ -25,8 +25,8 @@ export interface TextFile {
 }
 
 /**
- * Each file changes at once, since a running node may read it at any moment. None changes before all are written, so a full disk does
- * not part a certificate from its key.
+ * Replaces each file atomically, since a running node may read it at any moment. No file changes before all are written, so a full
+ * disk cannot separate a certificate from its key.
  */
 export async function writeTexts(io: CliIo, texts: readonly TextFile[]): Promise<void> {
   const files: NewFile[] = [];

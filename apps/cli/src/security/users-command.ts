@@ -62,7 +62,7 @@ async function add(
 
 async function remove(context: OfflineContext, path: string, name: string): Promise<ExitCode> {
   const { io, err } = context;
-  // A directory that is not there has nothing to lock.
+  // This comes first, because no lock can be taken in a directory that does not exist.
   await existing(context, path);
   const isRemoved = await editing(io, [path], async () => {
     const { text, users } = await existing(context, path);

@@ -59,7 +59,7 @@ async function* recordsOf(
   nowMs: number,
 ): AsyncGenerator<{ readonly record: RecordView; readonly file?: string; readonly batch?: number }> {
   if (history === true) {
-    // Promises are printed apart, so that a history stays something that import takes.
+    // Promises are printed separately, so that `kv import` can still read a history.
     for await (const logged of found.records()) if (logged.record.isPromise === promises) yield logged;
     return;
   }

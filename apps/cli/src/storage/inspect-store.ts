@@ -4,7 +4,7 @@ import type { DirectoryInspection } from '@kv/storage';
 
 import type { CliIo } from '../io.js';
 
-/** A node keeps its records in a directory within the one that it is given; either may be named. */
+/** A node keeps its records in the subdirectory `store` of its data directory. The user may name either of the two. */
 export async function inspectStore(
   { inspect }: Pick<CliIo, 'inspect'>,
   directory: string,

@@ -66,6 +66,6 @@ function bytesOf(files: readonly FileInspection[], wanted: FileRole): number {
 }
 
 function rowOf([name, value]: [string, number | string]): string[] {
-  // As words: `keyBytesMax` is `key bytes max`.
+  // The name is split into words, so that `keyBytesMax` becomes `key bytes max`.
   return [name.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`), String(value)];
 }

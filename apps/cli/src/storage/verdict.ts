@@ -4,8 +4,11 @@ import type { DirectoryInspection, RecoveryForecast } from '@kv/storage';
 import type { Output } from '../terminal/output.js';
 
 /**
- * `intact`: it opens, and everything acknowledged is there. `damaged`: something that was not as written may have been
- * acknowledged. `refused`: it would not be opened.
+ * The state of a data directory:
+ *
+ * - `intact`: It opens, and has every acknowledged write.
+ * - `damaged`: Some data is not as it was written, and may have been acknowledged.
+ * - `refused`: A store would not open it.
  */
 export type Verdict = 'intact' | 'damaged' | 'refused';
 
@@ -20,7 +23,7 @@ export function forecastOf({ directory, refusal, recovery }: DirectoryInspection
   throw new KvError('corrupt', refusal ?? `${directory} would not be opened`);
 }
 
-/** The directory's lock names a process also when that one died without giving it back. */
+/** Warns if a process holds the directory's lock. The lock also names a process that died without releasing it. */
 export async function warnOfOwner({ lockedBy }: DirectoryInspection, err: Output): Promise<void> {
   if (lockedBy === undefined) return;
   await err.line(
@@ -28,7 +31,7 @@ export async function warnOfOwner({ lockedBy }: DirectoryInspection, err: Output
   );
 }
 
-/** `1 record`, `2 records` */
+/** Formats a count with its noun, as in `1 record` or `2 records`. */
 export function counted(count: number, thing: string): string {
   return `${count} ${thing}${count === 1 ? '' : 's'}`;
 }

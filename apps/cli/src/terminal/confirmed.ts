@@ -1,7 +1,9 @@
 import type { OfflineContext } from '../command.js';
 import { withInput } from '../input.js';
 
-/** Asks the person at a terminal; where there is none, whoever wrote the command has decided. */
+/**
+ * Asks for confirmation on a terminal. Without a terminal the answer is yes, because the script's author has decided.
+ */
 export async function confirmed(
   context: Pick<OfflineContext, 'io' | 'err' | 'signal'>,
   question: () => Promise<string>,

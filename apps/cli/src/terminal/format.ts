@@ -1,6 +1,6 @@
 import { printable } from '../bytes.js';
 
-/** What a node says of itself goes to a terminal. */
+/** Escapes text from a node, so that it is safe to print on a terminal. */
 export function shown(text: string): string {
   return printable(Buffer.from(text));
 }

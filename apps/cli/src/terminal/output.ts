@@ -16,9 +16,9 @@ export interface Output {
   line(text: string): Promise<void>;
   /** Erases the line of the cursor, or the screen. Does nothing unless the stream is a terminal. */
   erase(what: keyof typeof erasures): Promise<void>;
-  /** Resolves once everything written has left; rejects if it could not. */
+  /** Resolves once everything written has been handed to the system, and rejects if that failed. */
   flushed(): Promise<void>;
-  /** Rejects with the first error of the stream; never unhandled. */
+  /** Rejects with the first error of the stream. It never causes an unhandled rejection. */
   readonly broken: Promise<never>;
   readonly failure: Error | undefined;
 }
@@ -66,7 +66,7 @@ export function createOutput(stream: Writable & { readonly isTTY?: boolean }): O
   };
 }
 
-/** Escapes control characters, but for the line feeds and tabs that lay the output out. */
+/** Escapes control characters, except for the line feeds and tabs that lay the output out. */
 export function escapedLines(text: string): string {
   return text.replaceAll(/[^\n\t]+/g, escapeControls);
 }

@@ -1,4 +1,4 @@
-/** Columns as wide as their widest cell, numbers to the right. */
+/** Formats a table whose columns are as wide as their widest cell. Numbers are aligned to the right. */
 export function formatTable(
   header: readonly string[],
   rows: readonly (readonly (string | number)[])[],
