@@ -4,7 +4,7 @@ export type { Caller, RunningOperation } from './coordinator/caller.js';
 export type { Submissions } from './coordinator/submissions.js';
 export type { CoordinatorObserver, SendingEvent, TryingEvent } from './coordinator/observer.js';
 export type { CoordinatorOptions } from './options.js';
-export type { JointOwners, Placement } from './ports.js';
+export type { Forwarder, Health, JointOwners, Placement } from './ports.js';
 export type {
   CallOptions,
   DeleteRequest,
@@ -27,8 +27,6 @@ export type {
   TouchResult,
   WriteResult,
 } from './coordinator/requests.js';
-export type { Health } from './coordinator/health.js';
-export type { Forwarder } from './coordinator/updates/forwarding.js';
 export {
   isFence,
   type KeyState,

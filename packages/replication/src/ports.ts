@@ -1,5 +1,7 @@
 /** The ports that a coordinator needs. They are structural types, so fakes need not import this package. */
 
+import type { UpdateRequest, UpdateResult } from './coordinator/updates/update.js';
+
 /** Says which members own which partitions in one view of the cluster. */
 export interface Placement {
   /** This member's number. */
@@ -19,6 +21,29 @@ export interface Placement {
 export interface JointOwners {
   readonly old: readonly number[];
   readonly next: readonly number[];
+}
+
+/** What probes have shown of this member and its peers. The fields are read for every operation, so they must be cheap. */
+export interface Health {
+  /**
+   * A member is `cut-off` if it reaches no quorum of any partition that it owns. It is `disk-hangs` if its disk does not answer while
+   * those of its peers do.
+   */
+  readonly sickness: 'cut-off' | 'disk-hangs' | undefined;
+  /** The peers that did not answer their last probe. */
+  readonly silent: ReadonlySet<number>;
+  /** The members that are silent or sick. They are asked last, and keep no queue of updates. */
+  readonly avoided: ReadonlySet<number>;
+  /** Begins to probe again, since the verdict may be out of date. */
+  probeNow(): void;
+}
+
+/** Sends updates to the queues of other members. */
+export interface Forwarder {
+  /** Returns whether the member answers, as far as is known. */
+  answers(member: number): boolean;
+  /** Settles within about the time given, and sooner if the member turns out to be sick. Rejects with the member's KvError, or with `ReplicaUnreachable`. */
+  forward(member: number, request: UpdateRequest, timeoutMs: number): Promise<UpdateResult>;
 }
 
 export interface Clock {

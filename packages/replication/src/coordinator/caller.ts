@@ -1,3 +1,5 @@
+import type { CallOptions } from './requests.js';
+
 /** Receives the result of one operation. Exactly one of the two methods is called, once. */
 export interface Caller<Result> {
   resolve(result: Result): void;
@@ -13,6 +15,13 @@ export interface RunningOperation {
    */
   abandon(cause?: unknown): void;
 }
+
+/** Begins an operation. The caller may get its result before this returns, and may abandon the operation if it no longer waits. */
+export type Submit<Request, Result> = (
+  request: Request,
+  options: CallOptions,
+  caller: Caller<Result>,
+) => RunningOperation;
 
 /** An operation as a promise, which is abandoned once the signal says that its client is gone. */
 export function promised<Result>(

@@ -2,7 +2,9 @@ import { KvError } from '@kv/errors';
 import { isTimestamp, type Timestamp, type Version } from '@kv/hlc';
 
 import { keyBytesMax, operationIdBytes, ttlMsMax, valueBytesMax } from '../limits.js';
+import type { KeyBounds } from '../messages/replica.js';
 import type { ConsistencyLevel } from '../quorum/consistency-level.js';
+import type { TimestampRange } from './context.js';
 import type {
   DeleteRequest,
   PutRequest,
@@ -12,10 +14,7 @@ import type {
   ScanRequest,
   TouchRequest,
 } from './requests.js';
-import type { CheckedRange } from './scans/range.js';
-import type { CheckedScan } from './scans/scan.js';
 import type { UpdateRequest } from './updates/update.js';
-import type { CheckedReservation } from './writes/reservation.js';
 
 /** A write that has passed its checks. If a check throws, nothing has been sent to any replica. */
 export interface CheckedWrite extends CheckedReservation {
@@ -28,6 +27,28 @@ export interface CheckedWrite extends CheckedReservation {
   readonly operationId: Uint8Array | undefined;
   /** Only a write at `linearizable` brings a reserved version. If it brings none, the coordinator reserves one. */
   readonly reserved: Version | undefined;
+}
+
+export interface CheckedReservation extends TimestampRange {
+  readonly key: Uint8Array;
+}
+
+export interface CheckedScan {
+  readonly prefix: Uint8Array;
+  /** The scan continues after this key, or starts at the beginning if it is empty. */
+  readonly after: Uint8Array;
+  /** The limit is Infinity if there is none. */
+  readonly limit: number;
+  readonly level: ConsistencyLevel;
+}
+
+export interface CheckedRange extends KeyBounds {
+  /** The most records to return, or Infinity for as many as fit into a page. */
+  readonly limit: number;
+  readonly level: ConsistencyLevel;
+  /** Makes the read fail if it would have to wait for the owners to sort all their keys. */
+  readonly isFew?: boolean | undefined;
+  readonly omitValues?: boolean | undefined;
 }
 
 /** @throws KvError `invalid-argument`, outcome `not-applied` */

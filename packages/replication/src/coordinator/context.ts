@@ -4,21 +4,19 @@ import { hashKey, partitionOfHash, type RecordView } from '@kv/storage';
 
 import type { ReplicaChannel } from '../messages/channel.js';
 import type { ReadyOptions } from '../options.js';
-import type { Clock, Placement, Random, Timers } from '../ports.js';
+import type { Clock, Forwarder, Health, Placement, Random, Timers } from '../ports.js';
 import { type ConsistencyLevel, quorumOf, replicasRequired } from '../quorum/consistency-level.js';
 import type { Decisions } from '../quorum/decisions.js';
 import type { Ownership } from '../quorum/ownership.js';
 import type { ReadRepair } from '../repair/read-repair.js';
 import type { OwnerOrder } from './batching/owner-order.js';
+import type { Submit } from './caller.js';
 import type { Counters } from './counters.js';
-import type { Health } from './health.js';
 import type { CoordinatorObserver } from './observer.js';
-import type { CallOptions } from './requests.js';
+import type { CallOptions, GetRequest, GetResult } from './requests.js';
 import type { PageQueue } from './scans/page-queue.js';
 import type { SoftTimeouts } from './soft-timeouts.js';
-import type { Promises } from './submissions.js';
-import type { Forwarder } from './updates/forwarding.js';
-import type { Updates } from './updates/updates.js';
+import type { UpdateRequest, UpdateResult } from './updates/update.js';
 import type { DeferredReplication } from './writes/deferred-replication.js';
 import type { RecordArena } from './writes/record-arena.js';
 import type { TimestampIssuer, TimestampResult } from './writes/timestamp-issuer.js';
@@ -60,9 +58,9 @@ export interface Lasting {
   readonly pages: PageQueue;
   /** The bytes that all scans together have read ahead. */
   readonly readAhead: { bytes: number };
-  readonly updates: Updates;
+  readonly updates: Record<'submit' | 'queue', Submit<UpdateRequest, UpdateResult>>;
   /** Reads a key in the newest view. */
-  readonly get: Promises['get'];
+  readonly get: (request: GetRequest, options?: CallOptions) => Promise<GetResult>;
 }
 
 /** What all operations of one coordinator share. */

@@ -4,21 +4,6 @@ import { KvError } from '@kv/errors';
 import type { ConsistencyLevel } from '../quorum/consistency-level.js';
 import { type Context, partitionOfKey, requiredFor } from './context.js';
 
-/** What probes have shown of this member and its peers. The fields are read for every operation, so they must be cheap. */
-export interface Health {
-  /**
-   * A member is `cut-off` if it reaches no quorum of any partition that it owns. It is `disk-hangs` if its disk does not answer while
-   * those of its peers do.
-   */
-  readonly sickness: 'cut-off' | 'disk-hangs' | undefined;
-  /** The peers that did not answer their last probe. */
-  readonly silent: ReadonlySet<number>;
-  /** The members that are silent or sick. They are asked last, and keep no queue of updates. */
-  readonly avoided: ReadonlySet<number>;
-  /** Begins to probe again, since the verdict may be out of date. */
-  probeNow(): void;
-}
-
 /** @throws KvError `unavailable` if this node is cut off from the owners. @param key is left out for a read of all partitions */
 export function checkCanRead(context: Context, level: ConsistencyLevel, key?: Uint8Array): void {
   if (context.health?.sickness === 'cut-off') checkOwners(context, { level, key, isWrite: false });

@@ -2,7 +2,7 @@ import { KvError, toKvError } from '@kv/errors';
 import type { Timestamp, Version } from '@kv/hlc';
 
 import type { Batcher } from './batching/batcher.js';
-import { type Caller, promised, type RunningOperation, started } from './caller.js';
+import { type Caller, promised, type RunningOperation, started, type Submit } from './caller.js';
 import {
   type CheckedWrite,
   checkKey,
@@ -35,13 +35,6 @@ import { queueWrite } from './updates/plain-operations.js';
 import type { UpdateRequest, UpdateResult } from './updates/update.js';
 import { Reservation } from './writes/reservation.js';
 import { Write } from './writes/write.js';
-
-/** Begins an operation. The caller may get its result before this returns, and may abandon the operation if it no longer waits. */
-export type Submit<Request, Result> = (
-  request: Request,
-  options: CallOptions,
-  caller: Caller<Result>,
-) => RunningOperation;
 
 /** The operations with callbacks, which save a promise each. `Promises` describes what they do and how they fail. */
 export interface Submissions {

@@ -1,7 +1,13 @@
-import type { Context } from '../coordinator/context.js';
+import type { Counters } from '../coordinator/counters.js';
+import type { ReplicaChannel } from '../messages/channel.js';
+import type { ReadyOptions } from '../options.js';
 import type { Evidence, Repair } from '../quorum/evidence.js';
 
-type Surroundings = Pick<Context, 'counters' | 'options' | 'replica'>;
+interface Surroundings {
+  readonly counters: Counters;
+  readonly options: ReadyOptions;
+  readonly replica: (member: number) => ReplicaChannel | undefined;
+}
 
 /** Sends the records that reads found missing, and waits for nothing. */
 export class ReadRepair {

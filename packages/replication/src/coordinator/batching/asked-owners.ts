@@ -1,7 +1,7 @@
 import { countOwners } from '../../quorum/consistency-level.js';
 import type { Context } from '../context.js';
 import type { Waiting } from '../soft-timeouts.js';
-import type { ReplicaSet } from './batcher.js';
+import type { ReplicaSet } from './replica-set.js';
 
 export interface Asking {
   /** Nobody waits for an answer any more. */

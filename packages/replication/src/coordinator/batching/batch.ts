@@ -14,7 +14,7 @@ import { incarnationOf, Incarnations } from '../../quorum/incarnations.js';
 import type { Context } from '../context.js';
 import type { Waiting } from '../soft-timeouts.js';
 import { AskedOwners, type Asking } from './asked-owners.js';
-import type { ReplicaSet } from './batcher.js';
+import type { ReplicaSet } from './replica-set.js';
 
 /** What a batch needs from each of its operations. */
 export interface BatchedOperation<Answer> {

@@ -1,18 +1,13 @@
 import { batchBytesMax, batchOperationsMax, recordsReturnedMax } from '../../limits.js';
-import type { JointOwners } from '../../ports.js';
 import { type Context, partitionOfKey, requiredFor } from '../context.js';
 import type { Comparisons } from '../reads/comparisons.js';
 import type { Read } from '../reads/read.js';
 import type { Write } from '../writes/write.js';
 import { ReadBatch } from './read-batch.js';
+import type { ReplicaSet } from './replica-set.js';
 import { canExpect, WriteBatch } from './write-batch.js';
 
-/** The owners of a partition, in no particular order. Operations on partitions with the same owners are sent together. */
-export interface ReplicaSet {
-  readonly members: readonly number[];
-  /** Whether the local replica holds the records. It is false for a member that is only a new owner. */
-  readonly hasSelf: boolean;
-  readonly joint: JointOwners | undefined;
+interface ReplicaSetWithBatches extends ReplicaSet {
   /** The batches that still take more writes. */
   readonly writes: Open<WriteBatch>;
   /** The open batches of writes whose callers want the previous value. */
@@ -39,12 +34,12 @@ export class Batcher {
   successor: Batcher | undefined = undefined;
   readonly #comparisons: Comparisons;
   /** The replica sets, keyed by their members. A cluster has few: one for three members, ten for five. */
-  readonly #replicaSets = new Map<string, ReplicaSet>();
+  readonly #replicaSets = new Map<string, ReplicaSetWithBatches>();
   /**
    * The replica sets, keyed by the list of owners. Partitions share these lists, so all operations look up the same few, which stay in
    * the CPU's cache. Two partitions share a list only if their change of owners is the same too.
    */
-  readonly #byOwners = new WeakMap<readonly number[], ReplicaSet>();
+  readonly #byOwners = new WeakMap<readonly number[], ReplicaSetWithBatches>();
   #due: { readonly batch: Flushing; readonly open: Open<Flushing> }[] = [];
 
   constructor(context: Context, comparisons: Comparisons) {
@@ -92,7 +87,7 @@ export class Batcher {
     for (const { batch } of due) batch.flush();
   }
 
-  #replicaSetOf(key: Uint8Array): ReplicaSet {
+  #replicaSetOf(key: Uint8Array): ReplicaSetWithBatches {
     const partition = partitionOfKey(this.context, key);
     const owners = this.context.placement.owners(partition);
     let replicaSet = this.#byOwners.get(owners);

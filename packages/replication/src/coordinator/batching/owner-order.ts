@@ -1,6 +1,6 @@
 import { ownerTurnOperations } from '../../limits.js';
 import type { JointOwners } from '../../ports.js';
-import type { ReplicaSet } from './batcher.js';
+import type { ReplicaSet } from './replica-set.js';
 
 /**
  * Chooses which owners a batch asks first when a quorum is enough. The local replica comes first. The other owners take turns, so that they share
@@ -21,11 +21,7 @@ export class OwnerOrder {
   }
 
   /** Returns the owners in the order in which a batch of `operations` operations asks them. */
-  of(
-    { members, hasSelf, joint }: Pick<ReplicaSet, 'members' | 'hasSelf' | 'joint'>,
-    self: number,
-    operations: number,
-  ): readonly number[] {
+  of({ members, hasSelf, joint }: ReplicaSet, self: number, operations: number): readonly number[] {
     const others = hasSelf ? members.filter((member) => member !== self) : members;
     const first = this.#turn % others.length || 0;
     this.#given += operations;

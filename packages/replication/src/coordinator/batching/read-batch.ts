@@ -9,7 +9,7 @@ import { type Context, holdersFor, latestTime, readTime, serverTime } from '../c
 import type { Comparisons } from '../reads/comparisons.js';
 import type { Read } from '../reads/read.js';
 import { Batch, type BatchVerdict, type Heard } from './batch.js';
-import type { ReplicaSet } from './batcher.js';
+import type { ReplicaSet } from './replica-set.js';
 
 /**
  * A batch of reads. A read is done once enough owners show the same live record, or all show none. One owner sends the whole

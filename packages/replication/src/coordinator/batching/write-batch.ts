@@ -10,7 +10,7 @@ import { type Context, ownCopy, serverTime } from '../context.js';
 import type { PreviousValue, WriteResult } from '../requests.js';
 import { previousValue, recordOf, type Write } from '../writes/write.js';
 import { Batch, type BatchVerdict } from './batch.js';
-import type { ReplicaSet } from './batcher.js';
+import type { ReplicaSet } from './replica-set.js';
 
 /**
  * A batch of writes. A write is done once enough owners have stored its record. If previous values are wanted, these owners must

@@ -1,8 +1,9 @@
 /** Applies rule 21 to pages: a page that failed while the view changed is requested again in the new view. */
+import type { CheckedRange, CheckedScan } from '../check-request.js';
 import type { Context } from '../context.js';
 import type { CallOptions, ScanPage } from '../requests.js';
-import { type CheckedRange, type RangeSlice, readRange } from './range.js';
-import { type CheckedScan, runScan } from './scan.js';
+import { type RangeSlice, readRange } from './range.js';
+import { runScan } from './scan.js';
 
 export async function rangeAcrossEpochs(
   newest: () => Context,

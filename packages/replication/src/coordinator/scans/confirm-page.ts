@@ -5,7 +5,7 @@ import { nameOf } from '@kv/watch';
 import { recordsReturnedMax, scanPageBytesMax } from '../../limits.js';
 import type { Context } from '../context.js';
 import type { CallOptions } from '../requests.js';
-import type { MergedPage, PageRequest } from './page.js';
+import type { MergedPage, PageRequest } from './page-request.js';
 
 export interface UnconfirmedPage extends MergedPage {
   /** The keys that need a strong read, in the order of the page. They need not be among its records. */

@@ -1,13 +1,9 @@
 import { KvError } from '@kv/errors';
-import type { Timestamp } from '@kv/hlc';
 import type { RecordView } from '@kv/storage';
 
 import { quorumError } from '../../errors.js';
-import { answerOf, type ReplicaChannel } from '../../messages/channel.js';
+import { answerOf } from '../../messages/channel.js';
 import type { ScanReply } from '../../messages/replies.js';
-import type { JointOwners } from '../../ports.js';
-import type { ConsistencyLevel } from '../../quorum/consistency-level.js';
-import type { Ownership } from '../../quorum/ownership.js';
 import { createScanCore, type ScanAnswer, type ScanEffect, type ScanInput } from '../../quorum/scan-core.js';
 import { type Caller, promised } from '../caller.js';
 import { boundedTimeoutMs, type Context, offersUpdates, readTime, requiredFor } from '../context.js';
@@ -16,30 +12,7 @@ import { Operation } from '../operation.js';
 import { isOutlived, staleTimeError } from '../reads/stale-time.js';
 import type { CallOptions, ScanEntry } from '../requests.js';
 import { confirmPage, type UnconfirmedPage } from './confirm-page.js';
-
-/** Asks for one page, either of a single partition or of a range over all partitions. */
-export interface PageRequest {
-  /** Names the page in error messages. */
-  readonly what: string;
-  /** Member numbers in the order in which they are asked. */
-  readonly owners: readonly number[];
-  readonly joint?: JointOwners | undefined;
-  readonly ownership?: Ownership | undefined;
-  readonly isReverse?: boolean | undefined;
-  /** Owners may show records without their values. Such a record must never be stored, so nothing is repaired. */
-  readonly omitValues?: boolean | undefined;
-  readonly level: ConsistencyLevel;
-  readonly ask: (
-    replica: ReplicaChannel,
-    bounds: { readonly at: Timestamp; readonly deadlineMs: number },
-  ) => Promise<ScanReply>;
-}
-
-export interface MergedPage {
-  readonly records: readonly RecordView[];
-  /** The last key that was looked at, if more follow behind it. */
-  readonly next: Uint8Array | undefined;
-}
+import type { MergedPage, PageRequest } from './page-request.js';
 
 export function fetchPage(context: Context, request: PageRequest, options: CallOptions): Promise<MergedPage> {
   const { clock, pages } = context;

@@ -1,18 +1,10 @@
 import { rangePageRecordsFirst, rangePageRecordsMax, scanPageBytesMax } from '../../limits.js';
 import type { KeyBounds } from '../../messages/replica.js';
-import type { ConsistencyLevel } from '../../quorum/consistency-level.js';
+import type { CheckedRange } from '../check-request.js';
 import type { Context } from '../context.js';
 import type { CallOptions } from '../requests.js';
-import { fetchPage, type MergedPage } from './page.js';
-
-export interface CheckedRange extends KeyBounds {
-  /** The most records to return, or Infinity for as many as fit into a page. */
-  readonly limit: number;
-  readonly level: ConsistencyLevel;
-  /** Makes the read fail if it would have to wait for the owners to sort all their keys. */
-  readonly isFew?: boolean | undefined;
-  readonly omitValues?: boolean | undefined;
-}
+import type { MergedPage } from './page-request.js';
+import { fetchPage } from './page.js';
 
 /**
  * The next live records of a range, and the bounds of what follows them. There is at least one record, unless the range has

@@ -9,21 +9,13 @@ import {
   valueBytesMax,
 } from '../../limits.js';
 import type { KeyBounds } from '../../messages/replica.js';
-import type { ConsistencyLevel } from '../../quorum/consistency-level.js';
+import type { CheckedScan } from '../check-request.js';
 import { type Context, partitionOfKey } from '../context.js';
 import type { CallOptions, ScanPage } from '../requests.js';
-import { entryOf, fetchPage, type MergedPage } from './page.js';
+import type { MergedPage } from './page-request.js';
+import { entryOf, fetchPage } from './page.js';
 import { readRange } from './range.js';
 import { ReadAhead } from './read-ahead.js';
-
-export interface CheckedScan {
-  readonly prefix: Uint8Array;
-  /** The scan continues after this key, or starts at the beginning if it is empty. */
-  readonly after: Uint8Array;
-  /** The limit is Infinity if there is none. */
-  readonly limit: number;
-  readonly level: ConsistencyLevel;
-}
 
 /**
  * Yields entries ordered by partition and then by key, which is the order that saved cursors rely on. A small result is read in

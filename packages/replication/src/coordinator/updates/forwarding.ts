@@ -11,14 +11,6 @@ import type { CallOptions } from '../requests.js';
 import type { UpdateRequest, UpdateResult } from './update.js';
 import type { UpdateQueues } from './update-queues.js';
 
-/** Sends updates to the queues of other members. */
-export interface Forwarder {
-  /** Returns whether the member answers, as far as is known. */
-  answers(member: number): boolean;
-  /** Settles within about the time given, and sooner if the member turns out to be sick. Rejects with the member's KvError, or with `ReplicaUnreachable`. */
-  forward(member: number, request: UpdateRequest, timeoutMs: number): Promise<UpdateResult>;
-}
-
 /** The owners that may keep the key's queue, the best first. If none of them takes an update, this member runs it by itself. */
 export function queueOwnersOf(context: Context, key: Uint8Array): readonly number[] {
   const { placement, forwarder, health } = context;

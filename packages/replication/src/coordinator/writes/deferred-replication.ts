@@ -1,8 +1,17 @@
 import { batchBytesMax, batchOperationsMax } from '../../limits.js';
 import type { AnswersReceiver, WriteAnswers } from '../../messages/answers.js';
-import type { Context } from '../context.js';
+import type { ReplicaChannel } from '../../messages/channel.js';
+import type { ReadyOptions } from '../../options.js';
+import type { Clock, Timers } from '../../ports.js';
+import type { OwnerOrder } from '../batching/owner-order.js';
 
-type Surroundings = Pick<Context, 'clock' | 'options' | 'ownerOrder' | 'replica' | 'timers'>;
+interface Surroundings {
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly options: ReadyOptions;
+  readonly ownerOrder: OwnerOrder;
+  readonly replica: (member: number) => ReplicaChannel | undefined;
+}
 
 interface Deferred {
   readonly records: Uint8Array[];

@@ -4,15 +4,12 @@ import { thrownError, untimedError } from '../../errors.js';
 import { ticketGapTimestamps, ticketHeadStartMs } from '../../limits.js';
 import type { Batcher } from '../batching/batcher.js';
 import type { Caller } from '../caller.js';
-import { issueTimestamp, serverTime, type TimestampRange, versionOf } from '../context.js';
+import type { CheckedReservation } from '../check-request.js';
+import { issueTimestamp, serverTime, versionOf } from '../context.js';
 import { Operation } from '../operation.js';
 import { Read } from '../reads/read.js';
 import type { CallOptions, ReservationResult } from '../requests.js';
 import { countRefusal, type TimestampResult } from './timestamp-issuer.js';
-
-export interface CheckedReservation extends TimestampRange {
-  readonly key: Uint8Array;
-}
 
 /**
  * Reserves a version for one write (rule 10). It asks a quorum for the newest version of the key, and issues one above it.
