@@ -8,13 +8,7 @@ import { memberUnit } from '@kv/access';
 import * as x509 from '@peculiar/x509';
 
 import type { CliIo } from '../io.js';
-import { dayMs } from './renewal.js';
-
-/** A certificate and its private key, both in PEM form. */
-export interface CertifiedKey {
-  readonly cert: string;
-  readonly key: string;
-}
+import { type CertifiedKey, dayMs } from './renewal.js';
 
 type Ports = Pick<CliIo, 'crypto' | 'nowMs'>;
 

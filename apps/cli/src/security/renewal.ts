@@ -2,7 +2,12 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 
 import { UsageError } from '../errors.js';
-import type { CertifiedKey } from './certificates.js';
+
+/** A certificate and its private key, both in PEM form. */
+export interface CertifiedKey {
+  readonly cert: string;
+  readonly key: string;
+}
 
 export const dayMs = 86_400_000;
 
