@@ -29,21 +29,22 @@ function sentenceOf({ why, code, required, received, outcome }: Failure): string
     case 'client-gone':
       return `the caller gave up when ${tally}`;
     case 'rounds':
-      return 'the read had to begin again too often';
+      return 'the read had to be restarted too often; try again';
     case 'reservation-expired':
       return `the reserved version has expired: ${tally}, others refused it (${code})`;
     default:
-      return `a newer version was met and ${timestampRefusals[why]}`;
+      return `a replica has a newer version, and the write could not be repeated because ${timestampRefusals[why]}`;
   }
 }
 
 const timestampRefusals: Record<TimestampRefusal, string> = {
-  drift: 'the clocks are too far apart for a timestamp above it',
+  drift: "the nodes' clocks are too far apart",
   fenced: "this node's clock jumped, or disagrees with the other nodes' clocks",
-  'upper-bound': 'the time until which the caller allowed a timestamp is over',
-  'not-ready': "this node's clock has not yet passed what it issued before its restart",
+  'upper-bound': "the time that the client allowed for the write's timestamp has passed",
+  'not-ready':
+    'this node has restarted, and its clock has not yet passed the timestamps that it issued before',
   unconfirmed: "this node's peers have not yet confirmed that its data directory is the newest",
-  storage: "this node's disk did not take the clock's ceiling",
+  storage: "this node could not save its clock's time to its disk",
   'disk-full': "this node's disk is full",
 };
 
@@ -51,7 +52,7 @@ const timestampRefusals: Record<TimestampRefusal, string> = {
 export function untimedError(reason: TimestampRefusal, clock: { readyInMs(): number }): KvError {
   const why =
     reason === 'drift'
-      ? 'the clocks are too far apart for a timestamp of this write'
+      ? 'the clocks are too far apart to give this write a timestamp'
       : timestampRefusals[reason];
   const retryAfterMs = reason === 'not-ready' ? clock.readyInMs() : undefined;
   const facts = { outcome: 'not-applied', retryAfterMs } as const;

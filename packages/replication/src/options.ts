@@ -43,7 +43,7 @@ export function readyOptions(options: CoordinatorOptions): ReadyOptions {
   };
   for (const name of ['replicationFactor', 'partitions', 'scanAheadPages'] as const) {
     const isWhole = Number.isSafeInteger(ready[name]) && ready[name] >= 1;
-    mustBe(isWhole, `${name} must be a whole number from 1, it is ${ready[name]}`);
+    mustBe(isWhole, `${name} must be a whole number of at least 1, it is ${ready[name]}`);
   }
   for (const name of ['requestTimeoutMs', 'softTimeoutMs', 'hedgeAfterMs'] as const) {
     mustBe(ready[name] > 0, `${name} must be above 0, it is ${ready[name]}`);

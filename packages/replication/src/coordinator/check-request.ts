@@ -169,7 +169,7 @@ export function checkLevel(level: ConsistencyLevel, outcome?: 'not-applied'): Co
  */
 function checkScanLevel(level: ConsistencyLevel): ConsistencyLevel {
   if (level !== 'linearizable') return checkLevel(level);
-  throw new KvError('unimplemented', 'a scan is no linearizable read: scan at quorum or all');
+  throw new KvError('unimplemented', 'a scan cannot be linearizable: scan at quorum or all');
 }
 
 /** Checks a prefix or a bound of a scan, which may be empty. @throws KvError `invalid-argument` */
@@ -183,7 +183,7 @@ function checkKeyPart(part: Uint8Array, name: string, bytesMax = keyBytesMax): v
 /** Checks the limit on the number of entries, and turns 0 into Infinity. @throws KvError `invalid-argument` */
 function checkedLimit(limit: number): number {
   if (Number.isSafeInteger(limit) && limit >= 0) return limit === 0 ? Infinity : limit;
-  throw new KvError('invalid-argument', `the limit must be a whole number from 0, it is ${limit}`);
+  throw new KvError('invalid-argument', `the limit must be a whole number of at least 0, it is ${limit}`);
 }
 
 function checkTtl(ttlMs: number): void {
@@ -217,7 +217,7 @@ function checkedReserved(
   }
   if (lowerBound !== undefined || upperBound !== undefined) {
     throw refused(
-      'the bounds of a timestamp are for the request that reserves a version, not for the write that has it',
+      'a write with a reserved version takes no timestamp bounds: give them to the request that reserves it',
     );
   }
   return reserved;

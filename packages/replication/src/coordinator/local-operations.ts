@@ -178,7 +178,11 @@ function checkTwoAreQuorum(context: Context, key: Uint8Array, outcome?: 'not-app
   if ((placement.epoch ?? 1) === 1) return;
   const { owners, joint } = ownersOf(context, partitionOfKey(context, key));
   if (quorumOf(options.replicationFactor) === 2 && owners.length >= 2 && joint === undefined) return;
-  throw new KvError('wrong-epoch', 'two owners are no quorum of this key now', { outcome });
+  throw new KvError(
+    'wrong-epoch',
+    'two owners are not a quorum for this key now: send the request to a coordinator',
+    { outcome },
+  );
 }
 
 /**

@@ -230,7 +230,8 @@ export class LocalReads {
     for (const record of shown) {
       if (record?.isRemainder !== true || record.expiresAtMs <= physicalMs(hlc.current())) continue;
       const refusal = this.#guard.merge(timestampOf(record.expiresAtMs));
-      if (refusal !== undefined) throw new KvError(refusal, 'a record expired that lives by this clock');
+      if (refusal !== undefined)
+        throw new KvError(refusal, "a record has expired at a time far ahead of this node's clock");
     }
   }
 

@@ -49,7 +49,10 @@ export class QueuedUpdate extends Operation<never, never, UpdateResult> {
   }
 
   override onDeadline(): void {
-    this.fail(this.obstacle ?? new KvError('timeout', 'the deadline passed in the queue of the key'));
+    this.fail(
+      this.obstacle ??
+        new KvError('timeout', 'the deadline passed while the update waited in the queue of its key'),
+    );
   }
 
   override abandon(cause?: unknown): void {
