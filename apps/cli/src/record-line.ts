@@ -50,7 +50,7 @@ function parseObject(text: string): Record<string, unknown> {
     throw invalid('is not JSON');
   }
   if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed))
-    throw invalid('is no JSON object');
+    throw invalid('is not a JSON object');
   return parsed as Record<string, unknown>;
 }
 

@@ -122,7 +122,7 @@ function programOf(
       outputError: (text, write) => write(text.replace(/(unknown option '--[^=']*)=.*'(?=\n)/s, "$1'")),
     })
     .configureHelp({ showGlobalOptions: true })
-    .showHelpAfterError('(kv --help tells more)')
+    .showHelpAfterError('(run kv --help for usage)')
     .addHelpText(
       'after',
       '\nExit codes: 0 done, 1 not found, 2 wrong usage, 3 failed, 4 refused by a condition or a held lock.',

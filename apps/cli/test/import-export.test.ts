@@ -216,7 +216,9 @@ describe('kv import', () => {
     const [, failed] = /^imported 10, failed (\d+), invalid 0, skipped 0\n$/.exec(stdout) ?? [];
     expect(Number(failed)).toBeGreaterThan(0);
     expect(Number(failed)).toBeLessThanOrEqual(12);
-    expect(stderr).toMatch(/\nkv: unavailable: no record was taken for 5000 ms: stopped before line \d+\n$/);
+    expect(stderr).toMatch(
+      /\nkv: unavailable: the cluster stored no record for 5000 ms: stopped before line \d+\n$/,
+    );
   });
 
   it('does not retry what would fail again', async () => {

@@ -112,9 +112,9 @@ describe('kv storage verify', () => {
     await truncate(log, (await readFile(log)).indexOf('lived') + 2);
     const result = await storage('verify', directory);
     expect(result.code).toBe(0);
-    expect(result.stderr).toMatch(/has the directory, or had it when it died/);
+    expect(result.stderr).toMatch(/has locked the directory, or died without releasing it/);
     expect(result.stdout).toMatch(/^opening cuts \d+ bytes of a batch that was never acknowledged$/m);
-    expect(result.stdout).toMatch(/intact but for \d+ bytes of a batch begun/);
+    expect(result.stdout).toMatch(/intact but for \d+ bytes of an unfinished batch/);
   });
 
   it('finds a log that a copy cut short after the store was closed', async () => {

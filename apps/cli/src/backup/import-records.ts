@@ -90,7 +90,10 @@ interface Cluster {
  */
 function refuseAbsence({ isAway }: Cluster, number: number, { deadlineMs }: ImportPorts): void {
   if (!isAway) return;
-  throw new KvError('unavailable', `no record was taken for ${deadlineMs} ms: stopped before line ${number}`);
+  throw new KvError(
+    'unavailable',
+    `the cluster stored no record for ${deadlineMs} ms: stopped before line ${number}`,
+  );
 }
 
 async function importRecord(

@@ -33,7 +33,7 @@ async function* chunksOf(handle: FileHandle): AsyncGenerator<Uint8Array, void, u
 
 function explained(cause: NodeJS.ErrnoException): never {
   throw new Error(
-    `gzip from a pipe is checked in a temporary file, and ${tmpdir()} does not take it (${String(cause.code)}); set TMPDIR, or import from a file`,
+    `gzip from a pipe is checked in a temporary file, which cannot be written in ${tmpdir()} (${String(cause.code)}); set TMPDIR, or import from a file`,
     { cause },
   );
 }

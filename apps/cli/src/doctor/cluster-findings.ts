@@ -19,7 +19,7 @@ export function* clusterFindings(nodes: readonly Examined[]): Generator<Finding>
   if (spreadMs > clockSpreadMsMax) {
     yield warning(
       `clocks are at least ${spreadMs} ms apart`,
-      'Synchronise them, as by NTP: beyond 500 ms writes are refused.',
+      'Synchronise them, for example with NTP: beyond 500 ms writes are refused.',
     );
   }
   const versions = differences(nodes, ({ status }) => status.version);

@@ -18,7 +18,7 @@ export function* memberFindings(
     if (nodes.some(({ vitals }) => vitals?.membersDown.includes(id) === false)) {
       yield problem(
         what,
-        'Other members reached it a moment ago. Check the way from here to it, and the TLS options.',
+        'Other members reached it a moment ago. Check the network between this machine and that member, and the TLS options.',
       );
       continue;
     }

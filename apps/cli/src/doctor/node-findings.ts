@@ -15,7 +15,7 @@ export function* nodeFindings({ status, vitals }: Examined): Generator<Finding> 
     const how = vitals.clock === 'jumped' ? 'has jumped' : 'disagrees with the others';
     yield problem(
       `the clock of ${id} ${how}`,
-      'Put it right, as by NTP. Until then this node coordinates no writes.',
+      'Correct the clock, for example with NTP. Until then this node coordinates no writes.',
     );
   } else if (!serving) {
     yield problem(
@@ -60,7 +60,7 @@ export function* nodeFindings({ status, vitals }: Examined): Generator<Finding> 
   if (vitals.eventLoopDelayMs > loopDelayMsHigh) {
     yield warning(
       `${id} is ${Math.round(vitals.eventLoopDelayMs)} ms behind with its work`,
-      'Give it a processor of its own, or less load.',
+      'Give it a CPU core of its own, or less load.',
     );
   }
   yield* securityFindings(status, vitals);
@@ -95,7 +95,7 @@ function* securityFindings(
   if (staleFiles.length > 0) {
     yield problem(
       `${id} cannot use the changed files of ${staleFiles.join(', ')}`,
-      'The old ones still apply, and it would not start again. Its log tells what to mend.',
+      'The node still uses the old ones, but could not restart. Its log says what to fix.',
     );
   }
   if (transition) {

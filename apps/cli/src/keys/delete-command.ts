@@ -55,7 +55,8 @@ async function deletePrefix(context: CommandContext<DeleteOptions>, argument: st
   const { client, options, out, global, signal } = context;
   const prefix = bytesOfArgument(argument, { name: '--prefix', base64: options.base64 === true });
   // An empty prefix is refused, because it may come from a shell variable that was never set.
-  if (prefix.length === 0) throw new UsageError('--prefix: it is empty, and every key begins so');
+  if (prefix.length === 0)
+    throw new UsageError('--prefix must not be empty, because that would delete every key');
   const question = async (): Promise<string> => {
     let count = 0;
     for await (const key of client.keys({ prefix, signal })) count += key.length > 0 ? 1 : 0;

@@ -68,7 +68,9 @@ async function valueOf(
 ): Promise<Uint8Array> {
   const { file, base64 = false } = context.options;
   if ((value === undefined) === (file === undefined)) {
-    throw new UsageError('VALUE: it is needed as an argument, or - for standard input, or from --file');
+    throw new UsageError(
+      'VALUE: it is needed exactly once, as an argument, as - for standard input, or with --file',
+    );
   }
   if (value !== undefined && value !== '-') return bytesOfArgument(value, { name: 'VALUE', base64 });
   return withInput(context, file, async ({ stream }) => {

@@ -20,7 +20,7 @@ export async function followChange(
       await err.line(
         isDone
           ? 'done'
-          : 'the change was given up, since new owners did not answer or had no room; all is as before, and kv doctor tells more',
+          : 'the change was given up, because new owners did not answer or had no room; the members are as before; run kv doctor for details',
       );
       return isDone ? exitCodes.ok : exitCodes.failed;
     }

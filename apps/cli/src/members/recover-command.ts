@@ -89,6 +89,6 @@ async function save({ client, io, signal }: Context, record: RecordView): Promis
 async function isAgreed(context: Context, question: string): Promise<boolean> {
   if (context.options.yes === true) return true;
   if (!isInteractive(context.io))
-    throw new UsageError(`recover: ${question} Without a terminal, say so by --yes`);
+    throw new UsageError(`recover: ${question} Without a terminal, confirm with --yes`);
   return confirmed(context, () => Promise.resolve(question));
 }

@@ -46,7 +46,7 @@ export function addDumpCommand(storage: Command, act: ActOffline): void {
         await err.line(`dumped ${dumped}`);
         if (suspectPartitions.length === 0) return exitCodes.ok;
         await err.line(
-          `${counted(suspectPartitions.length, 'partition')} may have lost records; what is left of them is here`,
+          `${counted(suspectPartitions.length, 'partition')} may have lost records; the dump has the records that remain`,
         );
         return exitCodes.failed;
       }),

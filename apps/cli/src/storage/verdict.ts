@@ -27,7 +27,7 @@ export function forecastOf({ directory, refusal, recovery }: DirectoryInspection
 export async function warnOfOwner({ lockedBy }: DirectoryInspection, err: Output): Promise<void> {
   if (lockedBy === undefined) return;
   await err.line(
-    `process ${lockedBy} has the directory, or had it when it died: if it runs, what is shown is a mixture of before and after`,
+    `process ${lockedBy} has locked the directory, or died without releasing it: if it still runs, the output may mix older and newer data`,
   );
 }
 

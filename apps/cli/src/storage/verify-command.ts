@@ -38,7 +38,7 @@ function rowOf({ name, role, bytes, content }: FileInspection): (string | number
 
 function stateOf({ end, cutBytes, damage }: NonNullable<FileInspection['content']>): string {
   if (damage.length > 0) return `damaged: ${damage.join('; ')}`;
-  return end === 'short' ? `intact but for ${counted(cutBytes, 'byte')} of a batch begun` : 'intact';
+  return end === 'short' ? `intact but for ${counted(cutBytes, 'byte')} of an unfinished batch` : 'intact';
 }
 
 function linesOf({ refusal, recovery }: DirectoryInspection, verdict: Verdict): string[] {
