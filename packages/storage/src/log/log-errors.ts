@@ -19,13 +19,13 @@ export function closed(): KvError {
 }
 
 export function failed(what: string, cause: unknown): KvError {
-  return new KvError('internal', `${what}: nothing is acknowledged any more, start again`, {
+  return new KvError('internal', `${what}: no write is acknowledged until the store or node is restarted`, {
     outcome: 'unknown',
     cause,
   });
 }
 
-/** A rejection that may be left alone. */
+/** Returns a rejected promise that causes no unhandled rejection if the caller ignores it. */
 export function quietRejection(error: Error): Promise<never> {
   const rejected = Promise.reject(error);
   rejected.catch(() => undefined);

@@ -2,7 +2,8 @@ import type { Timestamp } from '@kv/hlc';
 
 import { purgeSliceRecords, purgeStepRecords } from '../limits.js';
 import { secondHashAt } from '../memory/digests.js';
-import { allHashes, locationsIn } from '../memory/hash-range.js';
+import { allHashes } from '../memory/hash-range.js';
+import { locationsIn } from '../memory/locations-in.js';
 import type { KeyObserver } from '../memory/key-observers.js';
 import { keyHashWord, timestampAt, wholeChecksumAt } from '../memory/record-words.js';
 import { wordOf } from '../memory/segment.js';
@@ -13,7 +14,7 @@ import type { RoundDigests } from './purging.js';
 
 interface Floors {
   readonly floor: Timestamp;
-  /** Index = partition. */
+  /** Holds the floor of each partition. */
   readonly purgedBelow: readonly Timestamp[];
 }
 
