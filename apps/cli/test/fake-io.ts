@@ -26,10 +26,10 @@ interface Stored {
   readonly expiresAtMs: number | undefined;
 }
 
-/** A store in a Map behind the client's face; keys in latin1. */
+/** A fake of the client that keeps its entries in a Map, with the keys as latin1 strings. */
 export class FakeStore {
   readonly entries = new Map<string, Stored>();
-  /** Errors of the next puts of a key, in turn. */
+  /** The errors with which the next puts of each key fail, in order. */
   readonly putFailures = new Map<string, KvError[]>();
   readonly puts: { readonly key: string; readonly options: PutOptions | undefined }[] = [];
   putsTogetherMax = 0;
@@ -39,7 +39,7 @@ export class FakeStore {
   statuses: Record<string, NodeStatus | KvError> = {};
   allVitals: Record<string, NodeVitals> = {};
   scanFailure: KvError | undefined;
-  /** As nodes of an earlier release. */
+  /** Makes the store refuse ordered scans, as nodes of an earlier release do. */
   knowsNoOrder = false;
   #putsTogether = 0;
   #stamp = 0;
@@ -95,7 +95,7 @@ export class FakeStore {
     this.puts.push({ key, options });
     this.#putsTogether += 1;
     this.putsTogetherMax = Math.max(this.putsTogetherMax, this.#putsTogether);
-    // Later puts take less time: whoever does not wait for an earlier one of its key overtakes it.
+    // Later puts take less time, so one that does not wait for an earlier put of its key overtakes it.
     for (let turns = 20 - (this.puts.length % 20); turns > 0; turns -= 1) {
       await new Promise((resolve) => setImmediate(resolve));
     }
@@ -181,7 +181,7 @@ export interface RunOptions {
   readonly io?: Partial<CliIo>;
 }
 
-/** Runs the command against the store, and gives what it wrote. */
+/** Runs the command against the store, and returns what it wrote. */
 export async function runCli(
   store: FakeStore,
   argv: readonly string[],
@@ -241,7 +241,7 @@ export function collector(): { stream: Writable; bytes: () => Buffer } {
   return { stream, bytes: () => Buffer.concat(chunks) };
 }
 
-/** A terminal, as far as a progress bar looks. */
+/** Fakes as much of a terminal as the progress bar uses. */
 export function terminal(): { stream: PassThrough & { isTTY: boolean }; text: () => string } {
   const stream = Object.assign(new PassThrough(), { isTTY: true, columns: 80 });
   const chunks: Buffer[] = [];

@@ -81,7 +81,7 @@ function printerForPeople({ out, err, options }: WatchContext): (event: ByteEven
   const show = options.base64 === true ? base64Of : printable;
   let state: 'synced' | 'stale' | undefined;
   return async (event) => {
-    // Bytes fit the encoding `binary`, so every put has a value.
+    // Any bytes are valid in the encoding `binary`, so every put has a value.
     if (event.type === 'put') return out.line(`put\t${show(event.key)}\t${show(event.value!)}`);
     if (event.type === 'gone') return out.line(`gone\t${show(event.key)}`);
     if (event.type === state) return;

@@ -36,7 +36,7 @@ export class Notifier {
 
   #open(): NoticeStream | undefined {
     if (this.#isClosed) return undefined;
-    // Random, so that a call for a stream of an earlier process finds none.
+    // The id is random, so that a call for a stream of an earlier process finds none.
     const id = 1 + Math.floor(this.#ports.random.float() * 2 ** 52);
     const stream = new NoticeStream(id, { ...this.#ports, onEnd: () => this.#streams.delete(id) });
     this.#streams.set(id, stream);
@@ -47,14 +47,14 @@ export class Notifier {
 class NoticeStream {
   readonly #id: number;
   readonly #ports: NotifierPorts & { readonly onEnd: () => void };
-  /** By the name of its selector, what ends each subscription. */
+  /** Maps the name of each selector to the function that ends its subscription. */
   readonly #subscriptions = new Map<string, () => void>();
   /** The number of each key's latest notice that was not received yet, in rising order. */
   readonly #unreceived = new Map<KeyName, number>();
   #bytes = 0;
   #through = 0;
   #sequence = 0;
-  /** Of the call that waits for a notice. */
+  /** Wakes the call that waits for a notice. */
   #wake: (() => void) | undefined;
   #wasCalled = true;
   #cancelTimer = (): void => undefined;
@@ -114,7 +114,7 @@ class NoticeStream {
     }
   }
 
-  /** One call waits at a time: an earlier one is answered. */
+  /** Only one call waits at a time, so an earlier one is answered now. */
   #wait(waitMs: number): Promise<void> {
     this.#wake?.();
     return new Promise((resolve) => {

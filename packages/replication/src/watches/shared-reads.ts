@@ -42,7 +42,7 @@ export class SharedReads {
     this.#held.clear();
   }
 
-  /** A strong read that begins after this call. */
+  /** Returns the result of a strong read that begins after this call. */
   read(key: KeyName): Promise<GetResult> {
     const shared = this.#waiting.get(key);
     if (shared !== undefined) return shared.result;
@@ -53,7 +53,7 @@ export class SharedReads {
     return result;
   }
 
-  /** In the next turn, when all watches that one notice has woken have asked. */
+  /** Begins the reads in the next turn, by when all watches that one notice has woken have asked. */
   #beginSoon(): void {
     if (this.#isDue) return;
     this.#isDue = true;

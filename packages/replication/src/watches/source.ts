@@ -7,7 +7,7 @@ import type { NoticesReply, NoticesRequest } from './notices.js';
 export interface SourcePorts {
   /** Rejects if the member does not answer in time. */
   readonly ask: (request: NoticesRequest, timeoutMs: number) => Promise<NoticesReply>;
-  /** Called once, when it has broken or nobody needs it any more. */
+  /** Called once, when the stream has broken or no watch needs it any more. */
   readonly onEnd: () => void;
 }
 
@@ -26,7 +26,7 @@ export class Source {
   readonly listeners = new Set<SourceListener>();
   readonly #epoch: number;
   readonly #ports: SourcePorts;
-  /** By the name of a selector, how many watches have subscribed to it. */
+  /** Counts the watches that have subscribed to each selector, by the selector's name. */
   readonly #subscribers = new Map<string, number>();
   /** The subscriptions that begin or end with the next ping. */
   readonly #changes = new Map<string, { readonly selector: KeySelector; readonly begins: boolean }>();
@@ -34,7 +34,7 @@ export class Source {
   #sequence = 0;
   #received = 0;
   #lastPing: Promise<unknown> = Promise.resolve();
-  /** One that has not left yet. */
+  /** The ping that has not been sent yet, which further callers share. */
   #nextPing: Promise<void> | undefined;
   #failure: KvError | undefined;
 
@@ -48,7 +48,7 @@ export class Source {
     return this.#failure !== undefined;
   }
 
-  /** The next ping confirms it. @returns what takes it back */
+  /** Adds a subscription, which the next ping confirms. Returns a function that removes it. */
   subscribe(selector: KeySelector): () => void {
     const name = selectorName(selector);
     const count = (by: number): number => {
@@ -84,7 +84,7 @@ export class Source {
       subscribe: changes.filter(({ begins }) => begins).map(({ selector }) => selector),
       unsubscribe: changes.filter(({ begins }) => !begins).map(({ selector }) => selector),
     });
-    if (isFirst) this.#keepWaiting().catch(() => undefined); // The listeners were told.
+    if (isFirst) this.#keepWaiting().catch(() => undefined); // The listeners have been told of the failure.
   }
 
   async #keepWaiting(): Promise<never> {
@@ -109,7 +109,7 @@ export class Source {
 
   #hear({ stream, keys, through, epoch }: NoticesReply): void {
     this.#stream = stream;
-    // Writes of a newer view may be acknowledged by owners that are no sources.
+    // Writes in a newer view may be acknowledged by owners that are not sources.
     if (epoch > this.#epoch) this.#end(viewChanged());
     if (through <= this.#received) return;
     this.#received = through;

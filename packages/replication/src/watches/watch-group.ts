@@ -12,14 +12,14 @@ import type { Watch } from './watch.js';
 
 export interface WatchGroupPorts {
   readonly coordinator: Pick<Coordinator, 'readerAmong' | 'submit'>;
-  /** Why this node cannot vouch for a time, if it cannot. */
+  /** Returns the error that says why this node cannot vouch for a time, or undefined if it can. */
   readonly refusal: () => KvError | undefined;
   readonly timers: TurnTimers;
-  /** Its last watch has left. */
+  /** Called when the last watch has left the group. */
   readonly onEnd: () => void;
 }
 
-/** The watches of a node that have the same sources. They share reads, which hear those sources alone, and marks (rules 42, 43, 45). */
+/** The watches of a node that have the same sources. They share reads, which ask only those sources, and marks (rules 42, 43, 45). */
 export class WatchGroup implements SourceListener {
   readonly range: Reader['range'];
   readonly reads: SharedReads;
@@ -33,7 +33,7 @@ export class WatchGroup implements SourceListener {
   constructor(sources: readonly Source[], ports: WatchGroupPorts) {
     this.#sources = sources;
     this.#ports = ports;
-    // The queue of a key hears any owners, so what it answers is read once more (rule 42).
+    // The queue of a key counts the replies of any owners, so a key that it has answered is read once more (rule 42).
     this.#reader = ports.coordinator.readerAmong(
       sources.map(({ member }) => member),
       { onQueued: (key) => this.onNotice(nameOf(key)) },
@@ -48,7 +48,7 @@ export class WatchGroup implements SourceListener {
     this.#markLater();
   }
 
-  /** @returns what takes it out again */
+  /** Adds a watch, and returns a function that removes it. */
   add(watch: Watch): () => void {
     this.#watches.add(watch);
     for (const selector of watch.selectors) this.#index.add(selector, watch);
@@ -72,7 +72,7 @@ export class WatchGroup implements SourceListener {
         this.reads.release();
         for (const watch of watches) watch.mark(atMs);
       },
-      () => undefined, // `onGap` was called.
+      () => undefined, // A failed ping has already called `onGap`.
     );
   }
 

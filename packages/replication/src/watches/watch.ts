@@ -42,12 +42,15 @@ export interface WatchScope {
 
 export class Watch {
   readonly selectors: readonly KeySelector[];
-  /** Of the noted keys. */
+  /** The total size of the noted keys. */
   notedBytes = 0;
   readonly #onNoted: (bytes: number) => void;
   readonly #onlyChangesOf: WatchScope['onlyChangesOf'];
   readonly #noted = new Set<KeyName>();
-  /** What was sent of a few keys since the last mark; undefined = gone. Every source sends a notice of a change, and one result is enough. */
+  /**
+   * The versions of some keys that were sent since the last mark, with undefined for a key that is gone. Every source sends a notice of each
+   * change, but the client needs the result only once.
+   */
   readonly #sent = new Map<KeyName, Version | undefined>();
   readonly #releases: (() => void)[] = [];
   /** The time of the latest mark, and whether it waits to be sent. */
@@ -56,14 +59,14 @@ export class Watch {
   #failure: KvError | undefined;
   #wake = (): void => undefined;
 
-  /** @param onNoted is told by how much the noted keys have grown or shrunk */
+  /** @param onNoted is called with the bytes by which the noted keys have grown or shrunk */
   constructor(selectors: readonly KeySelector[], onNoted: (bytes: number) => void, scope: WatchScope = {}) {
     this.selectors = selectors;
     this.#onNoted = onNoted;
     this.#onlyChangesOf = scope.onlyChangesOf;
   }
 
-  /** It is called when the watch ends. */
+  /** Registers a function that is called when the watch ends. */
   defer(release: () => void): void {
     this.#releases.push(release);
   }
@@ -76,14 +79,14 @@ export class Watch {
     if (this.notedBytes > notedBytesMax) this.end(fellBehind());
   }
 
-  /** Every write that was acknowledged before this time has been listed or noted, or will be listed. */
+  /** Schedules a mark. Every write that was acknowledged before this time has been listed or noted, or will be listed. */
   mark(atMs: number): void {
     this.#markMs = Math.max(this.#markMs, atMs);
     this.#isMarkDue = true;
     this.#wake();
   }
 
-  /** Frees everything at once, although its reader may learn of that much later. */
+  /** Ends the watch and frees its memory at once, although its reader may get the error much later. */
   end(failure: KvError): void {
     if (this.#failure !== undefined) return;
     this.#failure = failure;
@@ -121,7 +124,7 @@ export class Watch {
     }
   }
 
-  /** The keys that are noted now, and behind them the mark that is due now. */
+  /** Yields the keys that are noted now, and then the mark that is due now. */
   async *#follow(group: WatchGroup): AsyncGenerator<WatchPage, void> {
     const syncedAtMs = this.#isMarkDue ? this.#markMs : 0;
     this.#isMarkDue = false;
@@ -138,9 +141,9 @@ export class Watch {
     yield { entries: [], gone: [], syncedAtMs };
   }
 
-  /** The sizes of values are not known beforehand. Keys whose results do not fit into the page are noted again. */
+  /** Reads the keys into one page. The sizes of values are not known beforehand, so keys whose results do not fit are noted again. */
   async #read(group: WatchGroup, keys: readonly KeyName[]): Promise<{ page: WatchPage; keysRead: number }> {
-    // Before the reads, so that a notice which arrives meanwhile notes its key again.
+    // The keys leave the set before the reads, so that a notice which arrives meanwhile notes its key again.
     for (const key of keys) if (this.#noted.delete(key)) this.#account(-noticeBytes(key));
     const results = await Promise.all(keys.map((key) => group.reads.read(key)));
     this.throwIfEnded();

@@ -19,16 +19,19 @@ export interface WatchesPorts {
     request: NoticesRequest,
     timeoutMs: number,
   ) => Promise<NoticesReply>;
-  /** The members whose last probe failed. Every new watch would wait for them in vain. */
+  /** Returns the members whose last probe failed. They are skipped, or every new watch would wait for them in vain. */
   readonly silentMembers: () => readonly number[];
   readonly epoch: () => number;
-  /** Why this node serves no watches at the moment, if it does not (rules 33, 43). It is asked again before each mark. */
+  /**
+   * Returns the error that says why this node serves no watches now, or undefined if it does (rules 33, 43). It is called again before each
+   * mark.
+   */
   readonly refusal: () => KvError | undefined;
   readonly timers: TurnTimers;
 }
 
 export interface WatchOptions extends Pick<CallOptions, 'signal' | 'client'>, WatchScope {
-  /** The name of the user whose share the watch counts against. Undefined: callers cannot be told apart. */
+  /** The user whose share the watch counts against. It is undefined if callers cannot be told apart. */
   readonly user?: string | undefined;
 }
 
@@ -40,7 +43,7 @@ export class Watches {
   readonly #watches = new Set<Watch>();
   readonly #countsByUser = new Map<string, number>();
   readonly #sources = new Map<number, Source>();
-  /** By the members of their sources. */
+  /** The groups, keyed by the members that are their sources. */
   readonly #groups = new Map<string, WatchGroup>();
   #notedBytes = 0;
   #isClosed = false;
@@ -54,9 +57,9 @@ export class Watches {
   }
 
   /**
-   * An empty page as soon as the watch is accepted, then its entries, changes and marks. It never ends but by a KvError.
+   * Yields an empty page as soon as the watch is accepted, and then its entries, changes and marks. It ends only by throwing a KvError.
    *
-   * @param selectors no key is selected by two of them
+   * @param selectors must not overlap
    */
   async *watch(
     selectors: readonly KeySelector[],
@@ -80,7 +83,7 @@ export class Watches {
     }
   }
 
-  /** Another view was adopted, whose owners may be others (rule 44). */
+  /** Ends all watches, because a new view may have other owners (rule 44). */
   onView(): void {
     for (const watch of this.#watches) watch.end(viewChanged());
   }
@@ -102,7 +105,7 @@ export class Watches {
     return watch;
   }
 
-  /** @returns what gives the place back */
+  /** Takes a place in the user's share, and returns a function that gives it back. */
   #countFor(user: string): () => void {
     const counts = this.#countsByUser;
     const own = counts.get(user) ?? 0;

@@ -45,7 +45,7 @@ export function told<Result>(): Told<Result> {
   };
 }
 
-/** The coordinator's default: an owner is late then. */
+/** The coordinator's default time after which an owner is late. */
 export const hedgeAfterMs = 10;
 
 /** A coordinator, member 1 of three, whose replicas answer when the test says so. */
@@ -55,12 +55,11 @@ export function setUp(held?: ReadonlyMap<string, RecordView>, placement: Partial
   const hlc = createHybridLogicalClock({}, { clock });
   const writes: Sent<WriteRequest, WriteAnswers>[] = [];
   const reads: Sent<ReadRequest, ReadAnswers>[] = [];
-  /** Who was sent a repair. */
+  /** The members that were sent a repair. */
   const repairs: number[] = [];
   const channel = (to: number): ReplicaChannel => {
     const sent = <Batch>(receiver: AnswersReceiver<Batch>) => ({
       to,
-      // As behind others in the same message.
       answer: (answers: Batch) => receiver.onAnswers(to, answers, 0),
     });
     return {
@@ -109,7 +108,7 @@ export function lastTo<Message extends { readonly to: number }>(
   return messages.filter(({ to }) => to === owner).at(-1)!;
 }
 
-/** Whom the last batch of reads asked beside the local replica. */
+/** Returns the owners that the last batch of reads asked besides the local replica. */
 export const theOther = ({ reads }: World): number => reads.filter(({ to }) => to !== 1).at(-1)!.to;
 
 export const settle = () => new Promise((resolve) => setImmediate(resolve));

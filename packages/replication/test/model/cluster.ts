@@ -22,7 +22,10 @@ import {
 import { epochMs } from './core-harness.js';
 import { channelTo } from './direct-channel.js';
 
-/** `down`: cannot be reached. `hangs`: takes the request, never answers. `lost`: takes it, then the link breaks. */
+/**
+ * A member that is `down` cannot be reached. One that `hangs` takes the request and never answers. With `lost` it takes the
+ * request, and then the link breaks.
+ */
 export type LinkState = 'up' | 'down' | 'hangs' | 'lost';
 
 export interface Member {
@@ -30,11 +33,11 @@ export interface Member {
   readonly engine: StorageEngine;
   readonly hlc: HybridLogicalClock;
   readonly coordinator: Coordinator;
-  /** What it answers with, whatever the state of its link. */
+  /** The member's own replica, which works whatever the state of its link. */
   readonly replica: Replica;
   readonly leaseDrain: LeaseDrain;
   link: LinkState;
-  /** In place of `link`, for writes alone. */
+  /** Overrides `link` for writes. */
   writeLink?: LinkState | undefined;
   /** Operations that arrived, by kind. */
   readonly arrived: { write: number; repair: number; read: number; scanPartition: number; readRange: number };
@@ -50,13 +53,16 @@ export interface Cluster {
 
 export interface ClusterOptions extends Partial<CoordinatorOptions> {
   readonly members?: number;
-  /** Member numbers that own everything; default: the first three. */
+  /** The members that own all partitions. By default these are the first three. */
   readonly owners?: readonly number[];
   /** How far each member's clock is off. */
   readonly skewsMs?: readonly number[];
-  /** Instead of the engine, to keep the clocks' ceilings. */
+  /** Keeps the clocks' ceilings in place of the engine. */
   readonly ceilings?: Pick<StorageEngine, 'persistCeiling'>;
-  /** `forwarded`: to the first owner whose link is not down. `competing`: each member keeps its own queues. Default: none. */
+  /**
+   * With `forwarded`, updates go to the first owner whose link is not down. With `competing`, each member keeps its own
+   * queues. By default there are no updates.
+   */
   readonly updates?: 'forwarded' | 'competing';
   readonly memoryBytesMax?: number;
 }

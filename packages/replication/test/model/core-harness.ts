@@ -8,7 +8,7 @@ import type { ReplyFacts } from '../../src/index.js';
 /** Unix time of tick 0. */
 export const epochMs = 1_780_000_000_000;
 
-/** `tick` milliseconds after the epoch of the tests. */
+/** Returns the time `tick` milliseconds after the epoch of the tests. */
 export function at(tick: number): Timestamp {
   return timestampOf(epochMs + tick);
 }

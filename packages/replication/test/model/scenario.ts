@@ -171,7 +171,7 @@ function addressed(event: string): { from: number; round: number; rest: string }
   return { from: numberOf(parts[1]!), round: Number(parts[3] ?? 1), rest: parts[2]! };
 }
 
-/** `b2 c3` */
+/** Parses a list of incarnations such as `b2 c3`. */
 function incarnationsOf(text: string | undefined): readonly Incarnation[] {
   const names = text === undefined ? [] : text.split(' ');
   return names.map((name) => ({ member: numberOf(name), incarnation: Number(name.slice(1)) }));

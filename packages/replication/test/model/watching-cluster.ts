@@ -70,7 +70,7 @@ function follow(watches: Watches, selector: KeySelector) {
     pages: [] as WatchPage[],
     error: undefined as KvError | undefined,
     isPaused: false,
-    /** What was told since the last call, as `key=value`, `key gone` and `mark`. */
+    /** Returns the events since the last call, as `key=value`, `key gone` and `mark`. */
     take: () =>
       reader.pages
         .splice(0)
