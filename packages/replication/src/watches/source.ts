@@ -97,7 +97,7 @@ export class Source {
       this.#hear(await this.#ask(fields));
     } catch (cause) {
       const reason = (cause as Error).message;
-      this.#end(new KvError('unavailable', `the notices of an owner have ceased: ${reason}`, { cause }));
+      this.#end(new KvError('unavailable', `an owner has stopped reporting changes: ${reason}`, { cause }));
     }
     if (this.hasEnded) throw this.#failure!;
   }
