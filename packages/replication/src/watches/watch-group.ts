@@ -1,6 +1,6 @@
 import type { KvError } from '@kv/errors';
 import { physicalMs } from '@kv/hlc';
-import { type KeyName, keyNamed, nameOf, SelectorIndex } from '@kv/watch';
+import { type KeyName, keyNamed, type KeySelector, nameOf, SelectorIndex } from '@kv/watch';
 
 import type { Coordinator } from '../coordinator/coordinator.js';
 import type { Reader } from '../coordinator/reads/reader.js';
@@ -8,7 +8,14 @@ import { markIntervalMs } from '../limits.js';
 import type { TurnTimers } from '../ports.js';
 import { SharedReads } from './shared-reads.js';
 import type { Source, SourceListener } from './source.js';
-import type { Watch } from './watch.js';
+
+/** What a group needs from each of its watches. */
+export interface GroupedWatch {
+  readonly selectors: readonly KeySelector[];
+  note(key: KeyName): void;
+  mark(atMs: number): void;
+  end(failure: KvError): void;
+}
 
 export interface WatchGroupPorts {
   readonly coordinator: Pick<Coordinator, 'readerAmong' | 'submit'>;
@@ -26,8 +33,8 @@ export class WatchGroup implements SourceListener {
   readonly #sources: readonly Source[];
   readonly #ports: WatchGroupPorts;
   readonly #reader: Reader;
-  readonly #watches = new Set<Watch>();
-  readonly #index = new SelectorIndex<Watch>();
+  readonly #watches = new Set<GroupedWatch>();
+  readonly #index = new SelectorIndex<GroupedWatch>();
   #cancelTimer = (): void => undefined;
 
   constructor(sources: readonly Source[], ports: WatchGroupPorts) {
@@ -49,7 +56,7 @@ export class WatchGroup implements SourceListener {
   }
 
   /** Adds a watch, and returns a function that removes it. */
-  add(watch: Watch): () => void {
+  add(watch: GroupedWatch): () => void {
     this.#watches.add(watch);
     for (const selector of watch.selectors) this.#index.add(selector, watch);
     return () => {
@@ -60,7 +67,7 @@ export class WatchGroup implements SourceListener {
   }
 
   /** Pings all sources. When all have answered, every write that was acknowledged before now has been noted by these watches. */
-  mark(watches: Iterable<Watch>): void {
+  mark(watches: Iterable<GroupedWatch>): void {
     const refusal = this.#ports.refusal();
     if (refusal !== undefined) {
       this.onGap(refusal);
