@@ -154,7 +154,7 @@ describe('kv storage verify', () => {
     const store = await open(directory);
     await store.put('a', '1');
     const { stderr } = await storage('verify', directory);
-    expect(stderr).toContain(`process ${process.pid} has the directory`);
+    expect(stderr).toContain(`process ${process.pid} has locked the directory`);
     await store.close();
   });
 
