@@ -41,7 +41,7 @@ export function createInFlight({
 
   return {
     async start({ name, bytes }, write) {
-      // Of two lines with one key the later one has to win, so it waits for the earlier one.
+      // If two lines have the same key, the later one has to win, so it waits for the earlier one.
       while (names.size >= limit || bytesInFlight >= bytesMax || names.has(name)) await nextEnd();
       names.add(name);
       bytesInFlight += bytes;

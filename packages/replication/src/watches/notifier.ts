@@ -102,7 +102,8 @@ class NoticeStream {
     this.#through += 1;
     this.#unreceived.set(key, this.#through);
     // A writer never waits for a watch.
-    if (this.#bytes > unsentNoticeBytesMax) this.end('keys change faster than the watching node fetches their notices');
+    if (this.#bytes > unsentNoticeBytesMax)
+      this.end('keys change faster than the watching node fetches their notices');
     else this.#wake?.();
   };
 
