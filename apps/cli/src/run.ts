@@ -45,8 +45,11 @@ const commands = [
 ];
 
 /**
- * The `kv` command.
- * @param argv what follows the command's name
+ * Runs the `kv` command, and resolves to its exit code.
+ *
+ * @param argv the arguments after the command's name
+ * @example
+ * const exitCode = await run(['get', 'greeting'], systemIo(new AbortController().signal));
  */
 export async function run(argv: readonly string[], io: CliIo): Promise<ExitCode> {
   const out = createOutput(io.stdout);
@@ -119,7 +122,7 @@ function programOf(
       outputError: (text, write) => write(text.replace(/(unknown option '--[^=']*)=.*'(?=\n)/s, "$1'")),
     })
     .configureHelp({ showGlobalOptions: true })
-    .showHelpAfterError('(kv --help tells more)')
+    .showHelpAfterError('(run kv --help for usage)')
     .addHelpText(
       'after',
       '\nExit codes: 0 done, 1 not found, 2 wrong usage, 3 failed, 4 refused by a condition or a held lock.',

@@ -1,30 +1,58 @@
-/** What a coordinator needs from its surroundings. Structural: fakes fit without knowing this package. */
+/** The ports that a coordinator needs. They are structural types, so fakes need not import this package. */
 
-/** Who owns what: in one view of the cluster. */
+import type { UpdateRequest, UpdateResult } from './coordinator/updates/update.js';
+
+/** Says which members own which partitions in one view of the cluster. */
 export interface Placement {
   /** This member's number. */
   readonly self: number;
-  /** Default 1. */
+  /** The epoch of the view. Default 1. */
   readonly epoch?: number;
-  /** Member numbers in order of preference. While they change: the old ones, then those who are added. */
+  /**
+   * Returns the owners' member numbers in order of preference. During a change, the old owners come first and then the
+   * added ones.
+   */
   owners(partition: number): readonly number[];
-  /** Undefined: its owners do not change. */
+  /** Returns the old and new owners of the partition, or undefined if its owners do not change. */
   joint?(partition: number): JointOwners | undefined;
 }
 
-/** Of a partition whose owners change (rule 19). */
+/** The old and new owners of a partition whose owners change (rule 19). */
 export interface JointOwners {
   readonly old: readonly number[];
   readonly next: readonly number[];
 }
 
+/** What probes have shown of this member and its peers. The fields are read for every operation, so they must be cheap. */
+export interface Health {
+  /**
+   * A member is `cut-off` if it reaches no quorum of any partition that it owns. It is `disk-hangs` if its disk does not answer while
+   * those of its peers do.
+   */
+  readonly sickness: 'cut-off' | 'disk-hangs' | undefined;
+  /** The peers that did not answer their last probe. */
+  readonly silent: ReadonlySet<number>;
+  /** The members that are silent or sick. They are asked last, and keep no queue of updates. */
+  readonly avoided: ReadonlySet<number>;
+  /** Begins to probe again, since the verdict may be out of date. */
+  probeNow(): void;
+}
+
+/** Sends updates to the queues of other members. */
+export interface Forwarder {
+  /** Returns whether the member answers, as far as is known. */
+  answers(member: number): boolean;
+  /** Settles within about the time given, and sooner if the member turns out to be sick. Rejects with the member's KvError, or with `ReplicaUnreachable`. */
+  forward(member: number, request: UpdateRequest, timeoutMs: number): Promise<UpdateResult>;
+}
+
 export interface Clock {
-  /** Never goes back. */
+  /** This time never goes back. */
   monotonicMs(): number;
 }
 
 export interface Timers {
-  /** Returns the cancellation. */
+  /** Returns a function that cancels the timer. */
   after(delayMs: number, callback: () => void): () => void;
 }
 
@@ -34,6 +62,6 @@ export interface TurnTimers extends Timers {
 }
 
 export interface Random {
-  /** 0 <= x < 1. */
+  /** Returns a number that is at least 0 and below 1. */
   float(): number;
 }

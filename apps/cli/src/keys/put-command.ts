@@ -61,14 +61,16 @@ async function put(
   return reportWrite(result, context, { isConditional: ifAbsent || ifVersion !== undefined });
 }
 
-/** Bytes that are read are taken as they are, whatever `--base64` says of arguments. */
+/** Returns the value from the argument, a file or standard input. `--base64` applies only to the argument. */
 async function valueOf(
   value: string | undefined,
   context: CommandContext<PutCommandOptions>,
 ): Promise<Uint8Array> {
   const { file, base64 = false } = context.options;
   if ((value === undefined) === (file === undefined)) {
-    throw new UsageError('VALUE: it is needed as an argument, or - for standard input, or from --file');
+    throw new UsageError(
+      'VALUE: it is needed exactly once, as an argument, as - for standard input, or with --file',
+    );
   }
   if (value !== undefined && value !== '-') return bytesOfArgument(value, { name: 'VALUE', base64 });
   return withInput(context, file, async ({ stream }) => {

@@ -85,10 +85,10 @@ async function save({ client, io, signal }: Context, record: RecordView): Promis
   return true;
 }
 
-/** It may lose data, so a script has to say yes, too. */
+/** Asks for confirmation. Without a terminal `--yes` is required, because a recovery may lose data. */
 async function isAgreed(context: Context, question: string): Promise<boolean> {
   if (context.options.yes === true) return true;
   if (!isInteractive(context.io))
-    throw new UsageError(`recover: ${question} Without a terminal, say so by --yes`);
+    throw new UsageError(`recover: ${question} Without a terminal, confirm with --yes`);
   return confirmed(context, () => Promise.resolve(question));
 }

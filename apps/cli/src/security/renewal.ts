@@ -2,12 +2,17 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 
 import { UsageError } from '../errors.js';
-import type { CertifiedKey } from './certificates.js';
+
+/** A certificate and its private key, both in PEM form. */
+export interface CertifiedKey {
+  readonly cert: string;
+  readonly key: string;
+}
 
 export const dayMs = 86_400_000;
 
 /**
- * The certificate in `ca.crt` that belongs to `ca.key`: while an authority is replaced, the file holds two.
+ * Returns the certificate in `ca.crt` that belongs to `ca.key`. While an authority is replaced, the file holds two.
  *
  * @throws UsageError if there is none, or if nobody would trust what it signs
  */

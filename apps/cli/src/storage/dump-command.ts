@@ -46,7 +46,7 @@ export function addDumpCommand(storage: Command, act: ActOffline): void {
         await err.line(`dumped ${dumped}`);
         if (suspectPartitions.length === 0) return exitCodes.ok;
         await err.line(
-          `${counted(suspectPartitions.length, 'partition')} may have lost records; what is left of them is here`,
+          `${counted(suspectPartitions.length, 'partition')} may have lost records; the dump has the records that remain`,
         );
         return exitCodes.failed;
       }),
@@ -59,7 +59,7 @@ async function* recordsOf(
   nowMs: number,
 ): AsyncGenerator<{ readonly record: RecordView; readonly file?: string; readonly batch?: number }> {
   if (history === true) {
-    // Promises are printed apart, so that a history stays something that import takes.
+    // Promises are printed separately, so that `kv import` can still read a history.
     for await (const logged of found.records()) if (logged.record.isPromise === promises) yield logged;
     return;
   }

@@ -1,15 +1,27 @@
-/** Who waits for one operation: one of the two is called, once. */
+import type { CallOptions } from './requests.js';
+
+/** Receives the result of one operation. Exactly one of the two methods is called, once. */
 export interface Caller<Result> {
   resolve(result: Result): void;
-  /** With a KvError. */
+  /** The error is a KvError, or a TypeError for an argument of the wrong type. */
   reject(error: unknown): void;
 }
 
-/** An operation under way. */
+/** An operation in flight. */
 export interface RunningOperation {
-  /** Nobody waits any more: it ends, and a write gets no other timestamp (rule 4). No effect once it has ended. */
+  /**
+   * Ends the operation because its caller no longer waits. A write then gets no further timestamp (rule 4). Does
+   * nothing if the operation has ended.
+   */
   abandon(cause?: unknown): void;
 }
+
+/** Begins an operation. The caller may get its result before this returns, and may abandon the operation if it no longer waits. */
+export type Submit<Request, Result> = (
+  request: Request,
+  options: CallOptions,
+  caller: Caller<Result>,
+) => RunningOperation;
 
 /** An operation as a promise, which is abandoned once the signal says that its client is gone. */
 export function promised<Result>(

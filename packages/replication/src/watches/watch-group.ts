@@ -1,6 +1,6 @@
 import type { KvError } from '@kv/errors';
 import { physicalMs } from '@kv/hlc';
-import { type KeyName, keyNamed, nameOf, SelectorIndex } from '@kv/watch';
+import { type KeyName, keyNamed, type KeySelector, nameOf, SelectorIndex } from '@kv/watch';
 
 import type { Coordinator } from '../coordinator/coordinator.js';
 import type { Reader } from '../coordinator/reads/reader.js';
@@ -8,32 +8,39 @@ import { markIntervalMs } from '../limits.js';
 import type { TurnTimers } from '../ports.js';
 import { SharedReads } from './shared-reads.js';
 import type { Source, SourceListener } from './source.js';
-import type { Watch } from './watch.js';
+
+/** What a group needs from each of its watches. */
+export interface GroupedWatch {
+  readonly selectors: readonly KeySelector[];
+  note(key: KeyName): void;
+  mark(atMs: number): void;
+  end(failure: KvError): void;
+}
 
 export interface WatchGroupPorts {
   readonly coordinator: Pick<Coordinator, 'readerAmong' | 'submit'>;
-  /** Why this node cannot vouch for a time, if it cannot. */
+  /** Returns the error that says why this node cannot vouch for a time, or undefined if it can. */
   readonly refusal: () => KvError | undefined;
   readonly timers: TurnTimers;
-  /** Its last watch has left. */
+  /** Called when the last watch has left the group. */
   readonly onEnd: () => void;
 }
 
-/** The watches of a node that have the same sources. They share reads, which hear those sources alone, and marks (rules 42, 43, 45). */
+/** The watches of a node that have the same sources. They share reads, which ask only those sources, and marks (rules 42, 43, 45). */
 export class WatchGroup implements SourceListener {
   readonly range: Reader['range'];
   readonly reads: SharedReads;
   readonly #sources: readonly Source[];
   readonly #ports: WatchGroupPorts;
   readonly #reader: Reader;
-  readonly #watches = new Set<Watch>();
-  readonly #index = new SelectorIndex<Watch>();
+  readonly #watches = new Set<GroupedWatch>();
+  readonly #index = new SelectorIndex<GroupedWatch>();
   #cancelTimer = (): void => undefined;
 
   constructor(sources: readonly Source[], ports: WatchGroupPorts) {
     this.#sources = sources;
     this.#ports = ports;
-    // The queue of a key hears any owners, so what it answers is read once more (rule 42).
+    // The queue of a key counts the replies of any owners, so a key that it has answered is read once more (rule 42).
     this.#reader = ports.coordinator.readerAmong(
       sources.map(({ member }) => member),
       { onQueued: (key) => this.onNotice(nameOf(key)) },
@@ -48,8 +55,8 @@ export class WatchGroup implements SourceListener {
     this.#markLater();
   }
 
-  /** @returns what takes it out again */
-  add(watch: Watch): () => void {
+  /** Adds a watch, and returns a function that removes it. */
+  add(watch: GroupedWatch): () => void {
     this.#watches.add(watch);
     for (const selector of watch.selectors) this.#index.add(selector, watch);
     return () => {
@@ -60,7 +67,7 @@ export class WatchGroup implements SourceListener {
   }
 
   /** Pings all sources. When all have answered, every write that was acknowledged before now has been noted by these watches. */
-  mark(watches: Iterable<Watch>): void {
+  mark(watches: Iterable<GroupedWatch>): void {
     const refusal = this.#ports.refusal();
     if (refusal !== undefined) {
       this.onGap(refusal);
@@ -72,7 +79,7 @@ export class WatchGroup implements SourceListener {
         this.reads.release();
         for (const watch of watches) watch.mark(atMs);
       },
-      () => undefined, // `onGap` was called.
+      () => undefined, // A failed ping has already called `onGap`.
     );
   }
 

@@ -1,26 +1,21 @@
 import { batchBytesMax, batchOperationsMax, recordsReturnedMax } from '../../limits.js';
-import type { JointOwners } from '../../ports.js';
 import { type Context, partitionOfKey, requiredFor } from '../context.js';
 import type { Comparisons } from '../reads/comparisons.js';
 import type { Read } from '../reads/read.js';
 import type { Write } from '../writes/write.js';
 import { ReadBatch } from './read-batch.js';
+import type { ReplicaSet } from './replica-set.js';
 import { canExpect, WriteBatch } from './write-batch.js';
 
-/** The owners of a partition, whatever their order: operations on partitions with the same ones are sent together. */
-export interface ReplicaSet {
-  readonly members: readonly number[];
-  /** The local replica has their records; as a new owner it may not. */
-  readonly hasSelf: boolean;
-  readonly joint: JointOwners | undefined;
-  /** Batches that take more operations. */
+interface ReplicaSetWithBatches extends ReplicaSet {
+  /** The batches that still take more writes. */
   readonly writes: Open<WriteBatch>;
-  /** Writes whose callers want to know what they replace. */
+  /** The open batches of writes whose callers want the previous value. */
   readonly replacements: Open<WriteBatch>;
   readonly reads: Open<ReadBatch>;
 }
 
-/** Index = replies that they require. */
+/** Open batches, indexed by the number of replies that they require. */
 type Open<Batch> = (Batch | undefined)[];
 
 interface Flushing {
@@ -30,19 +25,21 @@ interface Flushing {
   flush(): void;
 }
 
-/** Gathers what is submitted within one turn: a session hands over a whole message in one go. */
+/** Gathers the operations that are submitted in one turn into batches. A session submits all operations of a message in one turn. */
 export class Batcher {
   readonly context: Context;
-  /** Of the next view that this member adopted: it takes over what replicas refuse for its epoch. */
+  /**
+   * The batcher of the next view that this member adopted. It takes over the operations that replicas refuse because of their epoch.
+   */
   successor: Batcher | undefined = undefined;
   readonly #comparisons: Comparisons;
-  /** By their members. A cluster has few: one for three members, ten for five. */
-  readonly #replicaSets = new Map<string, ReplicaSet>();
+  /** The replica sets, keyed by their members. A cluster has few: one for three members, ten for five. */
+  readonly #replicaSets = new Map<string, ReplicaSetWithBatches>();
   /**
-   * By the list of owners, which partitions share: few are looked up for all operations, and stay in the processor's cache. Equal lists
-   * are one object only where the change of owners is equal too.
+   * The replica sets, keyed by the list of owners. Partitions share these lists, so all operations look up the same few, which stay in
+   * the CPU's cache. Two partitions share a list only if their change of owners is the same too.
    */
-  readonly #byOwners = new WeakMap<readonly number[], ReplicaSet>();
+  readonly #byOwners = new WeakMap<readonly number[], ReplicaSetWithBatches>();
   #due: { readonly batch: Flushing; readonly open: Open<Flushing> }[] = [];
 
   constructor(context: Context, comparisons: Comparisons) {
@@ -75,7 +72,7 @@ export class Batcher {
     batch.add(read, key.length);
   }
 
-  /** It is flushed at the end of what runs now. */
+  /** Registers a new batch, which is flushed as soon as the code that runs now has finished. */
   #begun<Batch extends Flushing>(open: Open<Batch>, batch: Batch): Batch {
     open[batch.required] = batch;
     this.#due.push({ batch, open });
@@ -90,7 +87,7 @@ export class Batcher {
     for (const { batch } of due) batch.flush();
   }
 
-  #replicaSetOf(key: Uint8Array): ReplicaSet {
+  #replicaSetOf(key: Uint8Array): ReplicaSetWithBatches {
     const partition = partitionOfKey(this.context, key);
     const owners = this.context.placement.owners(partition);
     let replicaSet = this.#byOwners.get(owners);
@@ -114,7 +111,7 @@ export class Batcher {
   }
 }
 
-/** @param takesMany false: records come over the network with the answers, and their number in a message is bounded */
+/** @param takesMany is false if the answers bring records over the network, because a message holds only a limited number of them */
 function hasRoom(batch: Flushing, bytes: number, takesMany: boolean): boolean {
   return (
     batch.length < (takesMany ? batchOperationsMax : recordsReturnedMax) &&

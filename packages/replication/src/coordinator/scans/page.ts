@@ -1,13 +1,9 @@
 import { KvError } from '@kv/errors';
-import type { Timestamp } from '@kv/hlc';
 import type { RecordView } from '@kv/storage';
 
 import { quorumError } from '../../errors.js';
-import { answerOf, type ReplicaChannel } from '../../messages/channel.js';
+import { answerOf } from '../../messages/channel.js';
 import type { ScanReply } from '../../messages/replies.js';
-import type { JointOwners } from '../../ports.js';
-import type { ConsistencyLevel } from '../../quorum/consistency-level.js';
-import type { Ownership } from '../../quorum/ownership.js';
 import { createScanCore, type ScanAnswer, type ScanEffect, type ScanInput } from '../../quorum/scan-core.js';
 import { type Caller, promised } from '../caller.js';
 import { boundedTimeoutMs, type Context, offersUpdates, readTime, requiredFor } from '../context.js';
@@ -16,30 +12,7 @@ import { Operation } from '../operation.js';
 import { isOutlived, staleTimeError } from '../reads/stale-time.js';
 import type { CallOptions, ScanEntry } from '../requests.js';
 import { confirmPage, type UnconfirmedPage } from './confirm-page.js';
-
-/** One page of a scan, in the same words whether it is of a partition or of all. */
-export interface PageRequest {
-  /** For errors. */
-  readonly what: string;
-  /** Member numbers in the order in which they are asked. */
-  readonly owners: readonly number[];
-  readonly joint?: JointOwners | undefined;
-  readonly ownership?: Ownership | undefined;
-  readonly isReverse?: boolean | undefined;
-  /** Owners may show records without their values. Such a record must never be stored, so nothing is repaired. */
-  readonly omitValues?: boolean | undefined;
-  readonly level: ConsistencyLevel;
-  readonly ask: (
-    replica: ReplicaChannel,
-    bounds: { readonly at: Timestamp; readonly deadlineMs: number },
-  ) => Promise<ScanReply>;
-}
-
-export interface MergedPage {
-  readonly records: readonly RecordView[];
-  /** The last key that was looked at, if more follow behind it. */
-  readonly next: Uint8Array | undefined;
-}
+import type { MergedPage, PageRequest } from './page-request.js';
 
 export function fetchPage(context: Context, request: PageRequest, options: CallOptions): Promise<MergedPage> {
   const { clock, pages } = context;
@@ -51,7 +24,8 @@ export function fetchPage(context: Context, request: PageRequest, options: CallO
       (caller) => new PageScan(context, request, left(), caller).start(),
       signal,
     );
-    // Members of older releases show other pages of the same records, so these would all be read.
+    // Members of older releases show the same records differently, so every key would be doubtful and would be read
+    // again.
     const confirms = page.doubtful.length > 0 && request.level !== 'one' && offersUpdates(context);
     return confirms ? confirmPage(context, page, request, left) : page;
   });

@@ -1,29 +1,24 @@
 import { rangePageRecordsFirst, rangePageRecordsMax, scanPageBytesMax } from '../../limits.js';
 import type { KeyBounds } from '../../messages/replica.js';
-import type { ConsistencyLevel } from '../../quorum/consistency-level.js';
+import type { CheckedRange } from '../check-request.js';
 import type { Context } from '../context.js';
 import type { CallOptions } from '../requests.js';
-import { fetchPage, type MergedPage } from './page.js';
+import type { MergedPage } from './page-request.js';
+import { fetchPage } from './page.js';
 
-export interface CheckedRange extends KeyBounds {
-  /** Infinity = as many as fit. */
-  readonly limit: number;
-  readonly level: ConsistencyLevel;
-  /** Fail rather than wait until owners have put all keys in order. */
-  readonly isFew?: boolean | undefined;
-  readonly omitValues?: boolean | undefined;
-}
-
-/** The next records of a range that are alive, at least one if there is any, and the bounds of what follows them. */
+/**
+ * The next live records of a range, and the bounds of what follows them. There is at least one record, unless the range has
+ * none left.
+ */
 export interface RangeSlice {
   readonly records: MergedPage['records'];
-  /** Undefined = nothing follows. */
+  /** The rest is undefined at the end of the range. */
   readonly rest: KeyBounds | undefined;
 }
 
 /**
- * Keys of all partitions in their order: each owner merges its partitions, this merges the owners. Pages without a live record
- * are passed over, in larger and larger steps.
+ * Reads the next records of all partitions in key order. Each owner merges its partitions, and this function merges the
+ * owners' pages. Pages without a live record are skipped in growing steps.
  */
 export async function readRange(
   context: Context,
@@ -58,7 +53,7 @@ export async function readRange(
   }
 }
 
-/** The first that may follow. */
+/** Returns the smallest key that is greater than this one. */
 function keyBehind(key: Uint8Array): Uint8Array {
   const behind = new Uint8Array(key.length + 1);
   behind.set(key);
