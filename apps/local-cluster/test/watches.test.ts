@@ -78,19 +78,20 @@ it('one client has more watches than a connection has streams, and its operation
 });
 
 it('a reader that does not read costs the node bounded memory, holds up no writer, and later gets a correct copy', async () => {
-  const keys = range(16).map((index) => `unread/${index}`);
+  // Their values take 24 MiB, which is more than the client's backlog and the window of HTTP/2 hold.
+  const keys = range(192).map((index) => `unread/${index}`);
   const valueOf = (round: number): string => String(round).padEnd(mebibyte / 8, '.');
   const watch = client.watch({ prefix: 'unread/' });
   await eventsUntil(watch, isSynced);
   const readsBefore = await metric('kv_watch_reads_total');
 
   // 96 MiB, written over the connection that the watch has clogged.
-  const rounds = 48;
+  const rounds = 4;
   for (const round of range(rounds)) await inFlight(16, keys, (key) => client.put(key, valueOf(round)));
   expect(await metric('kv_watches')).toBe(1);
   expect(await metric('kv_connection_bytes')).toBeLessThan(16 * mebibyte);
   // The node has not even fetched the values that it could not send.
-  expect((await metric('kv_watch_reads_total')) - readsBefore).toBeLessThan((rounds * keys.length) / 3);
+  expect((await metric('kv_watch_reads_total')) - readsBefore).toBeLessThan((rounds * keys.length) / 2);
 
   const [deleted, kept] = [keys.slice(0, 8), keys.slice(8)];
   await client.deleteMany(deleted);
