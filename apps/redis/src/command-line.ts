@@ -18,10 +18,10 @@ type Flags = Partial<Record<Texts, string> & Record<'tls' | 'allowNonAtomic' | '
 };
 
 /**
- * The flags towards the cluster, and their variables, are those of `kv`. No flag takes the token itself, because every user of a machine
- * can list command lines.
+ * Parses the command line. The flags for the connection to the cluster, and their environment variables, are the same as in `kv`. No flag
+ * takes the token itself, because every user of a machine can list command lines.
  *
- * @throws CommanderError after printing help or a usage error; KvError `invalid-argument` for a file
+ * @throws CommanderError after printing help or a usage error; KvError `invalid-argument` for an unreadable file or incomplete TLS flags
  */
 export function optionsOf(words: readonly string[], env: NodeJS.ProcessEnv): GatewayOptions {
   const flags = programOf().parse(words, { from: 'user' }).opts<Flags>();
@@ -113,7 +113,10 @@ function listenTlsOf({ listenTlsCert, listenTlsKey, listenTlsCa }: Flags): Liste
   };
 }
 
-/** Takes UTF-8 and the UTF-16 of Windows. No message names the file, since somebody may have given the secret in its place. */
+/**
+ * Reads a file in UTF-8, or in UTF-16 as Windows writes it. Errors do not show the path, because somebody may have passed the secret itself
+ * by mistake.
+ */
 function readText(path: string, flag: string): string {
   try {
     const bytes = readFileSync(path);

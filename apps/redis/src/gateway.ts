@@ -14,14 +14,19 @@ import { TurnBudget } from './turn-budget.js';
 export interface Gateway {
   readonly host: string;
   readonly port: number;
-  /** Takes no further command, answers those that have begun, and closes everything. It can be repeated. */
+  /** Stops accepting commands, answers those in flight, and closes all connections. It is safe to call more than once. */
   stop(): Promise<void>;
 }
 
 /**
- * Resolves once the gateway listens. It does not wait for the cluster: until that answers, commands get `TRYAGAIN`.
+ * Starts a gateway, and resolves once it listens. It does not wait for the cluster: until the cluster answers, commands get `TRYAGAIN`.
  *
- * @throws KvError `invalid-argument`; `unavailable` if it cannot listen
+ * @example
+ * const gateway = await startGateway({ endpoints: '127.0.0.1:50051', port: 0 });
+ * console.log(`redis://${gateway.host}:${gateway.port}`);
+ * await gateway.stop();
+ *
+ * @throws KvError `invalid-argument` for a bad option; `unavailable` if it cannot listen on the address
  */
 export async function startGateway(
   options: GatewayOptions,

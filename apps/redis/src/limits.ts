@@ -1,100 +1,124 @@
 const kib = 1024;
 const mib = 1024 * kib;
 
-/** A command is answered within 3 s, because go-redis and redis-py send it again after 5 s. The rest is for the way back. */
+/** A command must be answered within 3 s, because go-redis and redis-py resend it after 5 s. The other 200 ms are for sending the reply. */
 export const answerWithinMs = 2_800;
 
 /** An operation that began with less time than this would often end with an unknown outcome, so its command is refused instead. */
 export const operationMsMin = 500;
 
-/** After so long, work on one key or one connection lets the others have their turn. */
+/** Work on one key or one connection yields to the others after this time. */
 export const sliceMs = 10;
 
-/** How often overdue commands and the gateway's memory are looked at. */
+/** The gateway checks for overdue commands and excess memory at this interval. */
 export const sweepIntervalMs = 100;
 
-/** The words of one command, with its name. Caches clear themselves by one DEL of all their keys. */
+/** The most words in one command, including its name. It is high because caches clear themselves with one DEL of all their keys. */
 export const wordsMax = 131_072;
 
-/** The memory that a word takes beside its bytes, and that a key takes while its operation is in flight. */
+/** The memory that is counted for each word, in addition to its bytes. */
 export const wordOverheadBytes = 128;
+
+/** The memory that is counted for each key while its operation is in flight. */
 export const keyOverheadBytes = kib;
 
-/** Of one command, and of all commands in a transaction. It lies above the largest value, so that a value too large gets an ordinary error. */
+/**
+ * The largest command, and the largest total of a transaction's commands. It exceeds the largest value, so that an oversized value gets an
+ * ordinary error instead of closing the connection.
+ */
 export const commandBytesMax = 16 * mib;
 
-/** Of an inline command, as in Redis. */
+/** The longest inline command, as in Redis. */
 export const lineBytesMax = 64 * kib;
 
-/** Of a transaction, and of the keys that one connection watches. */
+/** The most commands in a transaction, and the most keys that one connection may watch. */
 export const queuedCommandsMax = 65_536;
 
-/** While so many keys of a connection's commands are in flight, or so many bytes, the gateway reads no more from it. */
+/** The gateway stops reading from a connection while its commands in flight reach this many keys. */
 export const pipelinedKeysMax = 1_024;
+
+/** The gateway stops reading from a connection while its commands in flight hold this much memory. */
 export const pipelinedBytesMax = 16 * mib;
 
 /** A command with more than `pipelinedKeysMax` keys works on this many at a time, so that none of them waits long at a busy node. */
 export const largeCommandWindow = 256;
 
-/** The gateway also reads no more while it holds so many replies that the client has not read. It is large because some clients send a whole pipeline before they read. */
+/**
+ * The gateway stops reading from a connection whose unread replies exceed this size. It is large because some clients send a whole pipeline
+ * before they read.
+ */
 export const unreadBytesMax = 64 * mib;
 
-/** Of commands and replies in all connections together. Above it the connections that hold most are closed. */
+/** The most memory for commands and replies in all connections together. Above it, the connections that hold the most are closed. */
 export const heldBytesMax = 512 * mib;
 
 /** The memory is checked at once when connections have grown by this much, because a burst could exhaust it before the next sweep. */
 export const uncheckedBytesMax = 16 * mib;
 
 /**
- * The size of a command or a transaction while the cluster has not accepted the connection's credentials. With the buffers for its input
- * and its replies, such a connection holds less than 256 KiB.
+ * The largest command or transaction of an unauthenticated connection. Together with the buffers for its input and its replies, such a
+ * connection holds less than 256 KiB.
  */
 export const unauthenticatedBytesMax = 32 * kib;
 
-/** The replies that a socket is given at a time. A TLS socket copies all that it is given. */
+/** The most bytes of replies that are written to a socket at a time, because a TLS socket copies all that it is given. */
 export const socketBytesMax = 256 * kib;
 
 /** The default of `--max-connections`, as in Redis. */
 export const connectionsMaxDefault = 10_000;
 
-/** A client gets so long for its TLS handshake. */
+/** A client must finish its TLS handshake within this time. */
 export const handshakeMs = 10_000;
 
-/** A connection that is being closed is cut off when its client has read nothing for so long, whatever it still sends. */
+/** A closing connection is destroyed when its client has read nothing for this long, even if the client is still sending. */
 export const lingerMs = 2_000;
 
-/** Each token has a client of its own, with connections to the nodes. One that nobody uses is kept for so long. */
+/** The most tokens in use at once. Each token needs a client of its own, with connections to the nodes. */
 export const tokensMax = 256;
+
+/** The client of an unused token is kept for this long. */
 export const idleTokenMs = 60_000;
 
-/** The new passwords that are being checked at one time, each with connections of its own to the nodes. More at once would slow all of them down. */
+/**
+ * The most new passwords that are checked at once. Each check opens its own connections to the nodes, so more would slow all of them down.
+ */
 export const loginsAtOnceMax = 32;
 
-/** The gateway asks the cluster this often whether it answers, and whether it still accepts each token. It waits so long for the answer. */
+/** The gateway checks at this interval whether the cluster answers, and whether it still accepts each token. */
 export const checkIntervalMs = 1_000;
+
+/** The gateway waits this long for the cluster's answer to a check. */
 export const checkTimeoutMs = 2_000;
 
-/** PING fails when no node has answered for so long. One failed check is not enough, since a node may have died under it. */
+/** PING fails when no node has answered for this long. One failed check is not enough, since a single node may have died during it. */
 export const outageMs = 5_000;
 
-/** Of one script, and of the cache. The script used longest ago goes first; clients send it again after NOSCRIPT. */
+/** The largest source of one script. */
 export const scriptBytesMax = mib;
+
+/** The script cache evicts its least recently used scripts above this count. Clients resend a script after NOSCRIPT. */
 export const cachedScriptsMax = 4_096;
+
+/** The script cache evicts its least recently used scripts above this total size. */
 export const cachedScriptBytesMax = 32 * mib;
 
-/** Scripts and patterns block the event loop. When a turn of it has taken so long, or scripts have returned so much, further ones must wait. */
+/** Scripts and patterns block the event loop. Further ones must wait once they have kept a turn of the loop busy for this long. */
 export const scriptsPerTurnMs = 1_000;
+
+/** Further scripts and patterns must wait once scripts have returned this much in one turn of the event loop. */
 export const scriptRepliesPerTurnBytes = 64 * mib;
 
-/** SCAN cursors that have not been used yet. As many used ones are kept besides, for a client that repeats a call. */
+/** The most unused SCAN cursors that are kept. The same number of used ones is kept too, for clients that repeat a call. */
 export const cursorsMax = 16_384;
 
-/** The keys that one SCAN returns, whatever its COUNT. */
+/** The most keys that one SCAN returns, whatever its COUNT. */
 export const scannedKeysMax = 10_000;
 
-/** Of a MATCH pattern, and of a connection's name. */
+/** The longest MATCH pattern of a SCAN. */
 export const patternBytesMax = 4 * kib;
+
+/** The longest name that a client may give its connection. */
 export const nameBytesMax = kib;
 
-/** The store's bound on a time to live: 278 years. A later expiry is cut to it. */
+/** The longest time to live that the store accepts: 278 years. A later expiry is shortened to it. */
 export const expiryMsMax = 2 ** 43;

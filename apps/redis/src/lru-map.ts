@@ -1,4 +1,4 @@
-/** A map that forgets the entries used longest ago when it holds too many, or too many bytes. */
+/** A map that evicts its least recently used entries when it holds too many entries or bytes. */
 export class LruMap<K, V> {
   readonly #entries = new Map<K, { readonly value: V; readonly bytes: number }>();
   readonly #entriesMax: number;

@@ -7,7 +7,7 @@ import { startGateway } from './gateway.js';
 
 try {
   const gateway = await startGateway(optionsOf(process.argv.slice(2), process.env));
-  // Once, so that a second signal ends the process at once.
+  // Each handler runs only once, so that repeating the signal ends the process immediately.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => void gateway.stop());
   process.stdout.write(`kv-redis ready: port ${gateway.port} of ${gateway.host}\n`);
 } catch (error) {

@@ -4,25 +4,27 @@ import { KvError, type SecurityOptions, type ServerPems } from '@kv/client';
 
 import { connectionsMaxDefault } from './limits.js';
 
-/** `tls` and `token` are the gateway's own, towards the cluster. A connection that sends AUTH uses its password as the token instead. */
+/** `tls` and `token` apply to the gateway's connections to the cluster. A client that sends AUTH uses its password as the token instead. */
 export interface GatewayOptions extends SecurityOptions {
-  /** `host:port` of some nodes, as for a client. */
+  /** The `host:port` addresses of some of the cluster's nodes, in the form that `KvClient` takes. */
   readonly endpoints: string | readonly string[];
-  /** Default 127.0.0.1. */
+  /** The address to listen on. The default is 127.0.0.1. */
   readonly host?: string | undefined;
-  /** Default 6379; 0 = a free one. */
+  /** The port to listen on. The default is 6379, and 0 picks a free port. */
   readonly port?: number | undefined;
-  /** Redis clients must connect by TLS. */
+  /** Makes the gateway serve TLS with this certificate and key. Redis clients must then connect by TLS. */
   readonly listenTls?: ListenTls | undefined;
   /** Permits MSET and MULTI over several keys, and FLUSHDB. They are carried out key by key. */
   readonly allowNonAtomic?: boolean | undefined;
   /** Lets every client that reaches the port use the gateway's own token or certificate, also beyond loopback. */
   readonly shareCredentials?: boolean | undefined;
-  /** Default 10,000. */
+  /** The most Redis clients that may be connected at once. The default is 10,000. */
   readonly connectionsMax?: number | undefined;
 }
 
-/** With `ca`, Redis clients must show a certificate that one of these authorities has signed. */
+/**
+ * The gateway's certificate and key as PEM. With `ca`, Redis clients must present a certificate that one of those authorities has signed.
+ */
 export type ListenTls = ServerPems;
 
 export interface ResolvedOptions {

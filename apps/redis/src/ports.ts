@@ -7,17 +7,17 @@ export type Client = Pick<
 >;
 
 export interface Clock {
-  /** Unix milliseconds. */
+  /** Returns the wall-clock time in Unix milliseconds. */
   nowMs(): number;
   monotonicMs(): number;
 }
 
-/** What the gateway takes from outside; each has a real default. */
+/** The gateway's dependencies on the outside world, which a test can replace. Each defaults to the real implementation. */
 export interface GatewayPorts {
   readonly connect: (security: SecurityOptions) => Client;
   readonly clock: Clock;
-  /** A whole number from 1 to 2^53 − 1 that nobody can guess. */
+  /** Returns an unpredictable integer from 1 to 2^53 − 1. */
   readonly randomInteger: () => number;
-  /** Takes a defect of the gateway. The client that met it gets an error. */
+  /** Reports an unexpected error, which is a bug in the gateway. The client whose command caused it gets an error reply. */
   readonly report: (error: unknown) => void;
 }

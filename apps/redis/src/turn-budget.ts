@@ -15,7 +15,11 @@ export class TurnBudget {
     this.#clock = clock;
   }
 
-  /** Call it before each piece of costly work. @throws BusyError if this turn has no room for more */
+  /**
+   * Must be called before each piece of costly work.
+   *
+   * @throws BusyError if this turn of the event loop has used up its budget
+   */
   check(): void {
     const nowMs = this.#clock.monotonicMs();
     if (this.#beganAtMs === undefined) {

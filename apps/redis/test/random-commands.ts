@@ -25,7 +25,7 @@ export class RandomCommands {
     this.#random = random;
   }
 
-  /** One command, or a transaction on one key. */
+  /** Returns one command, or a transaction on one key. */
   next(): Word[][] {
     const key = this.#key();
     if (this.#random.below(8) > 0) return [this.#command(key, () => this.#key())];

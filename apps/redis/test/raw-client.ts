@@ -42,7 +42,7 @@ export class RawClient {
     });
   }
 
-  /** The next reply, or `closed`. */
+  /** Resolves with the next reply, or with `closed` if the connection has closed. */
   reply(): Promise<string> {
     const early = this.#replies.shift() ?? (this.#isClosed ? 'closed' : undefined);
     return early === undefined
@@ -55,7 +55,7 @@ export class RawClient {
     return this.reply();
   }
 
-  /** Sends all in one write. A command that is a string has its words between spaces. */
+  /** Sends all commands in one write. A command that is given as a string is split into words at spaces. */
   pipeline(...commands: (string | readonly Word[])[]): Promise<string[]> {
     this.socket.write(
       Buffer.concat(commands.map((each) => encode(typeof each === 'string' ? each.split(' ') : each))),

@@ -18,15 +18,15 @@ export interface Call {
 
 export interface Scene {
   readonly gateway: Gateway;
-  /** The calls on keys. */
+  /** Records the gateway's calls to the cluster, except for `ready`. */
   readonly calls: Call[];
   intercept: Interceptor;
-  /** Added to the gateway's monotonic clock. */
+  /** The time on the gateway's monotonic clock, which advances only when a test changes this field. */
   skippedMs: number;
   connect(): Promise<RawClient>;
 }
 
-/** A cluster in this process for the file, and gateways that are stopped after each test. */
+/** Starts an in-process cluster for the test file. The gateways that `scene` starts are stopped after each test. */
 export function createStage() {
   let cluster: TestCluster;
   const acts: (() => unknown)[] = [];
@@ -47,7 +47,7 @@ export function createStage() {
   ): Promise<Scene> {
     let firstCheck: Promise<unknown> | undefined;
     const connect = ({ token }: { token?: string | undefined }): Client => {
-      // The test cluster has no users, so only a real client can tell what is no token.
+      // The test cluster has no users, so a real client is constructed to reject malformed tokens.
       void new KvClient('127.0.0.1:1', { token }).close();
       return intercepted(
         cluster.client({ keyEncoding: 'binary', valueEncoding: 'binary' }),
@@ -80,7 +80,7 @@ export function createStage() {
   return { scene, kv: () => cluster.client(), atEnd: (act: () => unknown) => acts.push(act) };
 }
 
-/** No test is about how fast the machine is. */
+/** These options replace the gateway's timeouts, so that no test depends on the speed of the machine. */
 const patient = { timeoutMs: 60_000, signal: undefined };
 
 function intercepted(client: Client, token: string | undefined, intercept: Interceptor): Client {

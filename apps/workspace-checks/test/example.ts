@@ -1,11 +1,11 @@
-/** The code blocks of a README, made runnable as an ES module and as a CommonJS script. */
+/** Makes the code blocks of a README runnable, as an ES module and as a CommonJS script. */
 
-/** All ```js blocks of a Markdown text, in order. */
+/** Returns all JavaScript code blocks of a Markdown text, in order. */
 export function javascriptBlocks(markdown: string): string[] {
   return [...markdown.matchAll(/^```js\n(.*?)^```/gms)].map((match) => match[1] ?? '');
 }
 
-/** Turns `import { a as b } from 'x';` into `const { a: b } = require('x');`, and puts all into a function that may await. */
+/** Turns `import { a as b } from 'x';` into `const { a: b } = require('x');`, and wraps the code in an async function. */
 export function toCommonJs(source: string): string {
   const body = source
     .replaceAll(

@@ -14,13 +14,12 @@ import { projectFiles, workspace } from './project-files.js';
 const execute = promisify(execFile);
 
 export interface Installation {
-  /** The application's folder. */
   readonly folder: string;
   /** The paths of the `@kv` packages that a package manager has asked a registry for. */
   readonly askedOfRegistry: readonly string[];
-  /** Runs a command there; resolves with what it printed, rejects where it fails. */
+  /** Runs a command in the application's folder. Resolves with its standard output, and rejects if it fails. */
   run(command: string, words: readonly string[], environment?: Record<string, string>): Promise<string>;
-  /** Installs more packages with npm, from the registry or from wherever they are. */
+  /** Installs more packages with npm. Each may be given in any form that `npm install` takes. */
   add(packages: readonly string[]): Promise<void>;
   remove(): Promise<void>;
 }
@@ -28,7 +27,10 @@ export interface Installation {
 export const temporaryFolder = async (): Promise<string> =>
   realpath(await mkdtemp(join(tmpdir(), 'kv-installed-')));
 
-/** Its registry for `@kv` is a server on loopback that has no packages, so that no test can fetch a stranger's. */
+/**
+ * Creates an application without dependencies. Its registry for `@kv` is an empty server on loopback, so that no test can fetch somebody
+ * else's package of the same name.
+ */
 export async function emptyApplication(): Promise<Installation> {
   const folder = await temporaryFolder();
   const askedOfRegistry: string[] = [];
@@ -56,7 +58,7 @@ export async function emptyApplication(): Promise<Installation> {
   };
 }
 
-/** Resolves with what the command printed, and rejects where it fails. */
+/** Runs a command in a folder. Resolves with its standard output, and rejects if it fails. */
 export async function runIn(
   folder: string,
   command: string,
@@ -80,8 +82,8 @@ export async function runReadmeExample(
 }
 
 /**
- * The tarball of `npm pack`, without building again: npm has packed the same files to install them from the git URL.
- * The scripts are left out, because npm would run `prepare`.
+ * Makes the tarball of `npm pack` from an installed copy, without building again: npm has packed the same files to install them from the
+ * git URL. The scripts are left out, because npm would run `prepare`.
  */
 export async function repackInstalled({ folder }: Installation, destination: string): Promise<string> {
   const copy = join(destination, 'kv');
@@ -92,7 +94,7 @@ export async function repackInstalled({ folder }: Installation, destination: str
   return join(copy, (await runIn(copy, 'npm', ['pack', '--silent'])).trim());
 }
 
-/** The files as they are now, also those that are not committed yet. */
+/** Copies the project's current files, including uncommitted ones, into a new git repository. */
 export async function copyAsRepository(clone: string): Promise<void> {
   const git = async (...words: string[]): Promise<string> => (await execute('git', words)).stdout;
   for (const file of projectFiles()) await cp(join(workspace, file), join(clone, file));
@@ -105,9 +107,9 @@ export async function copyAsRepository(clone: string): Promise<void> {
 export interface RunningCluster {
   readonly endpoints: string;
   readonly consoleUrl: string;
-  /** What it says can be typed next. */
+  /** The commands that `kv-cluster` suggests after it has started. */
   readonly commands: readonly string[];
-  /** Ctrl-C; resolves with the exit code. */
+  /** Sends SIGINT, as Ctrl-C does, and resolves with the exit code. */
   stop(): Promise<number | null>;
 }
 
@@ -140,7 +142,7 @@ export async function startInstalledCluster(
   };
 }
 
-/** Without what a package manager adds for its own scripts. */
+/** Returns the environment without the variables that a package manager adds for its own scripts. */
 function environmentOfAUser(): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_|^NODE_/i.test(name)));
 }

@@ -1,5 +1,5 @@
 /**
- * The commands of docs/INSTALLING.md with every package manager, and with a registry. They take too long for `npm test`, and
+ * Tests the commands of docs/INSTALLING.md with every package manager, and with a registry. These tests take too long for `npm test`, and
  * are run by `npm run packages:test`.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -25,7 +25,7 @@ import { workspace } from './project-files.js';
 
 jest.setTimeout(1_200_000);
 
-/** Installed here and not with the workspace, where every install from the git URL would fetch them too. */
+/** These tools are not dependencies of the workspace, because every install from the git URL would then fetch them too. */
 const toolVersions = ['bun@1.5.0', 'verdaccio@6.8.0', 'yarn@1.22.22'];
 const managers = ['npm', 'pnpm', 'yarn', 'bun'] as const;
 type Manager = (typeof managers)[number];
@@ -186,7 +186,7 @@ describe('a registry of one’s own', () => {
     const address = `127.0.0.1:${await findFreePorts(1)}`;
     url = `http://${address}/`;
     registry = await startRegistry(address);
-    // npm wants a token, although this registry lets everyone publish. The scope's registry must lose against the argument.
+    // npm requires a token, although this registry lets everyone publish. The URL argument must override the registry of the scope.
     const other = (await tools.run('npm', ['config', 'get', '@kv:registry'])).trim();
     await appendFile(join(clone, '.npmrc'), `//${address}/:_authToken=none\n@kv:registry=${other}\n`);
     published = await publish();
@@ -237,7 +237,7 @@ describe('a registry of one’s own', () => {
   });
 });
 
-/** It has no uplink, so it asks no other registry for anything. */
+/** Starts a registry without an uplink, so that it never contacts another registry. */
 async function startRegistry(address: string): Promise<ChildProcess> {
   const folder = join(scratch, 'registry');
   await mkdir(folder);

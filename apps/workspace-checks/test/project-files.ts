@@ -6,8 +6,8 @@ import { join } from 'node:path';
 export const workspace = join(import.meta.dirname, '../../..');
 
 /**
- * Every file that `.gitignore` does not exclude, committed or not. An empty repository lists them, because a source archive has
- * no repository of its own and may lie inside another project's.
+ * Returns every file that `.gitignore` does not exclude, committed or not. It lists them with an empty temporary repository, because a
+ * source archive has no repository of its own and may lie inside another project's.
  */
 export function projectFiles(): string[] {
   const empty = mkdtempSync(join(tmpdir(), 'kv-files-'));

@@ -19,7 +19,7 @@ export function valueOf(word: Buffer | undefined): Buffer {
   throw new CommandError(`ERR a value may have ${valueBytesMax} bytes, and this one has ${length}`);
 }
 
-/** The name of a command or an option, in lower case. No known one is long. */
+/** Returns the name of a command or an option in lower case. It reads only 32 bytes, since no known name is longer. */
 export function keywordOf(word: Buffer | undefined): string {
   return word!.toString('latin1', 0, 32).toLowerCase();
 }
@@ -30,7 +30,7 @@ export function integerOf(word: Buffer | undefined): bigint {
   return integer;
 }
 
-/** A signed integer of 64 bits, in the only spelling that Redis takes. */
+/** Parses a signed 64-bit integer as strictly as Redis does: without a plus sign, leading zeros or spaces. */
 export function parseInteger(bytes: Uint8Array): bigint | undefined {
   if (bytes.length > 20) return undefined;
   const text = String.fromCharCode(...bytes);

@@ -3,7 +3,7 @@ import { keyOf, keywordOf, syntaxError, type Words } from './arguments.js';
 import { entryOf, expiryOf, type ExpiryUnit, isExpiryUnit, persisted } from './expiry.js';
 import { type Entry, hints, type Outcome, type Plan, planOf } from './step.js';
 
-/** Whether the expiry may be replaced. A key without one expires at infinity. */
+/** Returns whether the expiry may be replaced. For a key without an expiry, `currentMs` is `Infinity`. */
 type Condition = (currentMs: number, nextMs: number) => boolean;
 
 const conditions = new Map<string, Condition>([
@@ -13,7 +13,7 @@ const conditions = new Map<string, Condition>([
   ['lt', (currentMs, nextMs) => nextMs < currentMs],
 ]);
 
-/** EXPIRE, PEXPIRE, EXPIREAT and PEXPIREAT. */
+/** Implements EXPIRE, PEXPIRE, EXPIREAT or PEXPIREAT, depending on the unit. */
 export function expire(unit: ExpiryUnit): (words: Words) => Plan {
   return ([name, key, time, ...options]) => {
     const required = conditionsOf(options);
@@ -40,7 +40,7 @@ export function getex(words: Words): Plan {
     const { value } = entry;
     if (lifetime === undefined) return { reply: value, entry };
     if (lifetime === 'persist') return { reply: value, entry: persisted(entry) };
-    // Redis looks at the time only once it has found the key.
+    // Redis validates the time only after it has found the key.
     try {
       const expiry = expiryOf(time, lifetime, { command: 'getex' });
       return { reply: value, entry: entryOf(value, expiry(nowMs), nowMs) };

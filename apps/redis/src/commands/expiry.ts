@@ -13,14 +13,14 @@ export const expiryUnits = {
 
 export type ExpiryUnit = keyof typeof expiryUnits;
 
-/** Gives Unix milliseconds. */
+/** Returns the time at which the key expires, in Unix milliseconds. */
 export type Expiry = (nowMs: number) => number;
 
 export function isExpiryUnit(option: string): option is ExpiryUnit {
   return Object.hasOwn(expiryUnits, option);
 }
 
-/** EXPIRE and its siblings take a number below 1 as a time that has passed; the other commands refuse it. */
+/** Parses a command's expiry. EXPIRE and its variants treat a number below 1 as a time in the past; the other commands refuse it. */
 export function expiryOf(
   word: Buffer | undefined,
   unit: ExpiryUnit,
@@ -35,7 +35,7 @@ export function expiryOf(
   return (nowMs) => Math.min(isRelative ? nowMs + ms : ms, nowMs + expiryMsMax);
 }
 
-/** A value whose time has passed leaves its key absent. */
+/** Returns the entry to store, or `undefined` if its expiry has already passed. */
 export function entryOf(
   value: Uint8Array,
   expiresAtMs: number | undefined,
@@ -44,7 +44,7 @@ export function entryOf(
   return expiresAtMs !== undefined && expiresAtMs <= nowMs ? undefined : { value, expiresAtMs };
 }
 
-/** An entry without an expiry stays the same one, so that nothing is written. */
+/** Removes the expiry. An entry that has none is returned as the same object, so that nothing is written. */
 export function persisted(entry: Entry): Entry {
   return entry.expiresAtMs === undefined ? entry : { value: entry.value, expiresAtMs: undefined };
 }

@@ -2,8 +2,8 @@ import type { Reply } from '../resp/reply.js';
 import { applyAll, hints, isOneKey, type Plan, type Step } from './step.js';
 
 /**
- * One plan for the commands of a transaction, whose reply is the array of theirs. On one key they become one step, and so one conditional
- * write. On several keys they run like a pipeline.
+ * Joins the commands of a transaction into one plan, whose reply is the array of their replies. Commands on a single key become one step,
+ * and so one conditional write. Commands on several keys run like a pipeline.
  */
 export function joinPlans(plans: readonly Plan[]): Plan {
   const steps = plans.flatMap((plan) => plan.steps);
@@ -17,10 +17,13 @@ export function joinPlans(plans: readonly Plan[]): Plan {
   return { steps, combine, positions: positionsOf(plans) };
 }
 
-/** An unlock stands near the end of its transaction, so the last commands always keep their order. */
+/** This many commands at the end of a transaction always keep their order, because that is where an unlock would be. */
 const orderedCommands = 16;
 
-/** Caches clear themselves by thousands of deletes in a row. These share one position, as the keys of one DEL do. */
+/**
+ * Returns the position of each step. Consecutive deletes share one position, as the keys of one DEL do, because caches clear themselves
+ * with thousands of deletes in a row.
+ */
 function positionsOf(plans: readonly Plan[]): number[] {
   const isDelete = (plan: Plan | undefined): boolean => plan?.steps[0]?.hint === hints.deletes;
   let position = 0;

@@ -7,7 +7,7 @@ import { getset, mset, set, setex, setnx } from './set.js';
 import type { Plan } from './step.js';
 
 export interface KeyCommand {
-  /** The number of its words with its name, as Redis states it: negative means "at least". */
+  /** The number of words, including the command's name. As in Redis, -N means at least N. */
   readonly arity: number;
   /** @throws CommandError */
   readonly plan: (words: Words) => Plan;

@@ -23,7 +23,7 @@ export function sum(replies: readonly Reply[]): number {
   return replies.filter((reply) => reply === 1).length;
 }
 
-/** The cluster decides when a key is gone, so one that it still returns has at least no time left. */
+/** The cluster decides when a key has expired. If it returns a key that has expired by the gateway's clock, the time left is 0. */
 function timeLeft(unitMs: number): Look {
   return (entry, nowMs) => {
     if (entry === undefined) return -2;

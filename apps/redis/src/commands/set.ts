@@ -5,7 +5,7 @@ import { type Entry, type Hint, hints, type Plan, planOf, type Step } from './st
 
 interface SetOptions {
   readonly condition?: 'nx' | 'xx' | undefined;
-  /** The reply is the old value. */
+  /** Makes the command reply with the old value. */
   readonly gets?: boolean;
   readonly expiry?: Expiry | 'keep' | undefined;
 }
@@ -59,7 +59,7 @@ function hintOf({ condition, gets = false, expiry }: SetOptions): Hint {
   return condition === undefined && !gets && expiry !== 'keep' ? hints.overwrites : hints.changes;
 }
 
-/** As in Redis, an option may be repeated, but not be joined by one that contradicts it. */
+/** As in Redis, an option may be repeated, but not combined with one that contradicts it. */
 function setOptionsOf(words: Words): SetOptions {
   let condition: SetOptions['condition'];
   let gets = false;

@@ -4,32 +4,34 @@ import type { Reply } from '../resp/reply.js';
 
 export interface Entry {
   readonly value: Uint8Array;
-  /** Unix milliseconds; undefined = never. */
+  /** The expiry in Unix milliseconds, or `undefined` if the entry never expires. */
   readonly expiresAtMs: number | undefined;
-  /** Only an entry that is stored has one. */
+  /** Only an entry that was read from the cluster has a version. */
   readonly version?: Version;
 }
 
 export interface Outcome {
   readonly reply: Reply;
-  /** The very entry that was given: nothing changes. Undefined: the key is absent afterwards. */
+  /**
+   * The key's entry after the step, or `undefined` if the key is absent. A step that changes nothing returns the same object that it got.
+   */
   readonly entry: Entry | undefined;
 }
 
 /** What a command does to one key. */
 export interface Step {
   readonly key: Buffer;
-  /** A pure function, which is called again if another client has changed the key meanwhile. A script may throw a BusyError. */
+  /** Must be pure, because it is called again if another client has changed the key meanwhile. A script may throw a BusyError. */
   readonly apply: (entry: Entry | undefined, nowMs: number) => Outcome;
   readonly hint: Hint;
 }
 
-/** What is known of `apply` beforehand, and spares the store a read. */
+/** Says in advance what `apply` will do, which can save the store a read. */
 export type Hint =
   | { readonly kind: 'reads' | 'changes' | 'deletes' }
-  /** It does not look at the entry. */
+  /** The step does not depend on the current entry. */
   | { readonly kind: 'overwrites' }
-  /** It writes only if the key is absent. */
+  /** The step writes only if the key is absent. */
   | { readonly kind: 'creates' }
   | { readonly kind: 'adds'; readonly by: bigint };
 
@@ -41,12 +43,15 @@ export const hints = {
   creates: { kind: 'creates' },
 } as const;
 
-/** A command whose arguments are checked. A connection runs its steps side by side; on one key, a transaction or a script runs them in a row. */
+/**
+ * A command whose arguments have been validated. A connection runs its steps concurrently. A transaction or a script on one key runs them
+ * in sequence.
+ */
 export interface Plan {
   readonly steps: readonly Step[];
-  /** The command's reply, from those of its steps. */
+  /** Builds the command's reply from the replies of its steps. */
   readonly combine: (replies: readonly Reply[]) => Reply;
-  /** Of a transaction on several keys: for each step, its place in the order. Steps with the same one run side by side. */
+  /** Gives each step's place in the order, in a transaction on several keys. Steps with the same position run concurrently. */
   readonly positions?: readonly number[];
 }
 
@@ -63,7 +68,7 @@ function first(replies: readonly Reply[]): Reply {
   return replies[0] ?? null;
 }
 
-/** Applies steps of one key in a row. */
+/** Applies steps to one key in sequence. */
 export function applyAll(
   steps: readonly Step[],
   before: Entry | undefined,
@@ -82,7 +87,7 @@ export function isOneKey(keys: readonly Buffer[]): boolean {
   return keys.every((key) => key.equals(keys[0]!));
 }
 
-/** Tells keys apart in a Map. */
+/** Converts a key to a string, for use as the key of a Map. */
 export function nameOf(key: Buffer): string {
   return key.toString('latin1');
 }

@@ -18,7 +18,7 @@ import { Output } from './output.js';
 import { Pipeline } from './pipeline.js';
 import { runPlan } from './run-plan.js';
 
-/** One client: reads its commands as far as the limits allow, begins them in order, and sends their replies together. */
+/** Serves one client: reads its commands as far as the limits allow, starts them in order, and sends their replies in batches. */
 export class Connection {
   /** Resolves when the socket is closed and no command is in flight any more. */
   readonly ended: Promise<void>;
@@ -28,16 +28,16 @@ export class Connection {
   readonly #pipeline: Pipeline;
   readonly #output: Output;
   readonly #memory: MemoryGuard;
-  /** Undefined: no further command begins. */
+  /** The parser is dropped when the connection must start no more commands. */
   #parser: Parser | undefined = new Parser();
   #onEnded!: () => void;
-  /** When the input that the parser holds came. */
+  /** The monotonic time at which the parser's input arrived. */
   #arrivedAtMs = 0;
-  /** What the connection has begun with, until it is known not to be a browser's. */
+  /** Tracks the check that the client is not a browser. It is `over` once the start of the input has passed that check. */
   #opening: 'nothing' | 'inline' | 'over' = 'nothing';
   /** A command that runs alone: it waits for all before it, and all after it wait for it. */
   #alone: Alone | 'running' | undefined;
-  /** The memory of that command while it waits. */
+  /** The memory that the command in `#alone` holds while it waits. */
   #aloneBytes = 0;
   #isScheduled = false;
 
@@ -64,12 +64,15 @@ export class Connection {
     return input + this.#session.transaction.heldBytes + this.#pipeline.heldBytes + this.#output.heldBytes;
   }
 
-  /** Also true without AUTH, if the cluster has no users or accepts the gateway's own credentials. */
+  /**
+   * Returns whether the cluster accepts this connection. It needs no AUTH if the cluster has no users or accepts the gateway's own
+   * credentials.
+   */
   get isAuthenticated(): boolean {
     return this.#session.store.isAccepted;
   }
 
-  /** Begins no further command, answers those that have begun, and closes. */
+  /** Starts no more commands, answers those in flight, and then closes the connection. */
   drain(): void {
     this.#parser = undefined;
     if (this.#alone !== 'running') this.#alone = undefined;
@@ -94,7 +97,7 @@ export class Connection {
     this.#memory.noteGrowth(Math.max(0, this.heldBytes - heldBytes));
   }
 
-  /** The client has read its replies. The time that it took for that does not count against its next commands. */
+  /** Resumes after the client has read its replies. The time that the client took does not count against its next commands' deadlines. */
   #readAgain(): void {
     if (this.#socket.isPaused()) this.#arrivedAtMs = this.#shared.ports.clock.monotonicMs();
     this.#schedule();
@@ -105,7 +108,7 @@ export class Connection {
     this.#schedule();
   }
 
-  /** Replies of many commands come in one turn of the event loop, and leave in one write. */
+  /** Defers the work to the end of this turn of the event loop, so that all replies of the turn are sent in one write. */
   #schedule(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
@@ -120,13 +123,13 @@ export class Connection {
     this.#output.flush();
     const needsInput = this.#beginCommands();
     if (needsInput && socket.readableEnded) this.#parser = undefined;
-    // What a closing client still sends is dropped: unread input would make the system discard its last replies.
+    // A closing connection keeps reading and drops the input, because unread input would make the kernel discard the last replies.
     if (needsInput || this.#parser === undefined) socket.resume();
     else socket.pause();
     if (this.#parser === undefined && this.#pipeline.isEmpty) this.#close();
   }
 
-  /** @returns whether it stopped for lack of input */
+  /** Starts as many commands as the limits allow. Returns whether it stopped for lack of input. */
   #beginCommands(): boolean {
     const { clock } = this.#shared.ports;
     const endMs = clock.monotonicMs() + sliceMs;
@@ -153,7 +156,7 @@ export class Connection {
 
   get #isBackedUp(): boolean {
     if (this.isAuthenticated) return this.#pipeline.isFull || this.#output.heldBytes > unreadBytesMax;
-    // Below its high-water mark, a socket would not tell when it has drained.
+    // A socket emits `drain` only after it has reached its high-water mark, so the limit must not be lower.
     const bytesMax = this.#socket.writableHighWaterMark;
     return this.#pipeline.heldBytes > bytesMax || this.#output.heldBytes > bytesMax;
   }
@@ -172,7 +175,10 @@ export class Connection {
     return undefined;
   }
 
-  /** A command is too large for an unauthenticated client. The gateway may not know yet that the cluster accepts this one. */
+  /**
+   * Handles a command that is too large for an unauthenticated client. It asks the cluster before it closes the connection, because the
+   * gateway may not know yet that the cluster accepts this client.
+   */
   async #admitOrClose(): Promise<void> {
     this.#alone = 'running';
     await this.#session.store.authenticate(checkTimeoutMs).catch((error: unknown) => {

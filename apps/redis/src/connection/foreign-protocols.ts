@@ -7,7 +7,10 @@ export function isTlsHandshake(firstChunk: Buffer): boolean {
   return firstChunk[0] === 0x16;
 }
 
-/** Such as `POST /path HTTP/1.1`. The method may be any word, and a path with quotes may fall into any number of words. */
+/**
+ * Detects an HTTP request line, such as `POST /path HTTP/1.1`. It checks only the last word, because the method may be any word, and a path
+ * with quotes may be split into any number of words.
+ */
 export function isRequestLine(firstCommand: Words): boolean {
   return /^HTTP\/\d\.\d$/.test(firstCommand.at(-1)!.toString('latin1', 0, 9));
 }

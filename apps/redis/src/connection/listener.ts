@@ -9,15 +9,15 @@ import type { ListenTls, ResolvedOptions } from '../options.js';
 
 export interface Listener {
   readonly port: number;
-  /** Sockets that are open, with those in their TLS handshake. */
+  /** All open sockets, including those that are still in their TLS handshake. */
   readonly sockets: ReadonlySet<Socket>;
-  /** Takes no further connection. */
+  /** Stops accepting connections. */
   close(): void;
 }
 
 /**
- * A client may close its side after its last command and still wait for the replies. Keep-alive finds those that have vanished. The
- * high-water mark bounds what a paused socket still reads.
+ * Sockets may be half-open, because a client may close its side after its last command and still wait for the replies. Keep-alive detects
+ * clients that have vanished. The high-water mark limits how much a paused socket still reads.
  */
 const socketOptions = {
   highWaterMark: 16 * 1024,
@@ -29,10 +29,10 @@ const socketOptions = {
 
 const tlsFlags = { cert: '--listen-tls-cert', key: '--listen-tls-key', ca: '--listen-tls-ca' };
 
-/** Refused clients that are being told so. Further ones are cut off without a word. */
+/** This many clients above the connection limit get an error reply at a time. Further ones are disconnected without a reply. */
 const refusedMax = 64;
 
-/** @throws KvError `invalid-argument` for TLS material, `unavailable` for the address */
+/** @throws KvError `invalid-argument` for a bad certificate or key; `unavailable` if it cannot listen on the address */
 export async function listen(
   { host, port, connectionsMax }: ResolvedOptions,
   tls: ListenTls | undefined,
@@ -55,7 +55,7 @@ export async function listen(
     const why = code === 'EADDRINUSE' ? 'is in use by another process' : `cannot be listened on (${code})`;
     throw new KvError('unavailable', `port ${port} of ${host} ${why}`, { cause });
   }
-  // Such as too many open files. The connection that was not accepted is the client's to repeat.
+  // Accepting a connection can fail, for example with too many open files. The error is ignored, and the client has to connect again.
   server.on('error', () => undefined);
   return { port: (server.address() as AddressInfo).port, sockets, close: () => void server.close() };
 }

@@ -6,7 +6,7 @@ interface Holder {
   destroy(): void;
 }
 
-/** Each connection keeps within its own limits, but thousands of them together could exhaust the memory. */
+/** Limits the memory of all connections together. Each has limits of its own, but thousands of them could still exhaust the memory. */
 export class MemoryGuard {
   readonly #connections: ReadonlySet<Holder>;
   #uncheckedBytes = 0;
@@ -20,7 +20,10 @@ export class MemoryGuard {
     if (this.#uncheckedBytes > uncheckedBytesMax) this.check();
   }
 
-  /** Closes the connections that hold most. Unauthenticated ones that hold much go first, so that a crowd of them cannot push out a user. */
+  /**
+   * Closes the largest connections until the total is within the limit. Large unauthenticated ones go first, so that many of them together
+   * cannot displace an authenticated client.
+   */
   check(): void {
     this.#uncheckedBytes = 0;
     let excess = -heldBytesMax;

@@ -8,7 +8,7 @@ import { type Protocol, Writer } from '../resp/writer.js';
 export class Output {
   readonly #socket: Writable;
   readonly #writer = new Writer();
-  /** Taken from the writer, with the next one at the end. */
+  /** The chunks that were taken from the writer, in reverse order, so that `pop` returns the next one. */
   #chunks: Uint8Array[] = [];
   #chunksBytes = 0;
   #linger: NodeJS.Timeout | undefined;
@@ -27,7 +27,7 @@ export class Output {
     if (this.#socket.writable) this.#writer.write(reply, protocol);
   }
 
-  /** Call it again when the socket has drained. */
+  /** Writes replies until the socket's buffer is full. Call it again when the socket has drained. */
   flush(): void {
     const socket = this.#socket;
     if (!socket.writable) {

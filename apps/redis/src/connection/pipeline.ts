@@ -5,16 +5,19 @@ import type { Sleeper, Turn } from '../store/job.js';
 
 export interface PipelineOwner {
   send(reply: Reply): void;
-  /** The pipeline holds so many bytes more. */
+  /** Called when the pipeline's memory has grown by `bytes`. */
   onGrowth(bytes: number): void;
 }
 
-/** The commands of a connection that have begun. They end in any order, and their replies leave in the order in which they came. */
+/** The commands of a connection that are in flight. They finish in any order, but their replies are sent in the order of the commands. */
 export class Pipeline {
-  /** When a command was last carried out whose reply has left. A long pipeline is not overdue while it advances. */
+  /**
+   * The latest time at which a command succeeded whose reply has been sent. Deadlines count from it, so a long pipeline does not time out
+   * while it makes progress.
+   */
   advancedAtMs = -Infinity;
   first: Slot | undefined;
-  /** The connection is gone. Its commands go on, but their replies are not kept. */
+  /** Set when the connection has closed. Its commands continue, but their replies are not kept. */
   isAbandoned = false;
   #last: Slot | undefined;
   #keys = 0;
@@ -35,7 +38,7 @@ export class Pipeline {
     return this.#keys >= pipelinedKeysMax || this.#bytes >= pipelinedBytesMax;
   }
 
-  /** Of the commands, and of the replies that wait for earlier ones. */
+  /** The memory held by the commands, and by replies that wait for earlier replies. */
   get heldBytes(): number {
     return this.#bytes;
   }
@@ -48,7 +51,7 @@ export class Pipeline {
     return slot;
   }
 
-  /** Counts memory and keys for a command until its reply leaves. */
+  /** Counts memory and keys for a command until its reply is sent. */
   hold(slot: Slot, bytes: number, keys = 0): void {
     slot.bytes += bytes;
     this.#bytes += bytes;
@@ -57,7 +60,7 @@ export class Pipeline {
     this.#owner.onGrowth(bytes);
   }
 
-  /** Gives a command its full time again. */
+  /** Restarts a command's timeout, unless the connection has closed. */
   renew(slot: Slot): void {
     if (!this.isAbandoned) slot.timedFromMs = this.#clock.monotonicMs();
   }
@@ -69,7 +72,7 @@ export class Pipeline {
     for (let slot = this.first as Slot | undefined; slot?.reply !== undefined; slot = this.first) {
       this.first = slot.next;
       if (this.first === undefined) this.#last = undefined;
-      // An old slot that has outlived a collection would keep all later ones alive.
+      // Clear the link, or a slot in the garbage collector's old generation would keep all later slots alive.
       slot.next = undefined;
       this.#keys -= slot.keys;
       this.#bytes -= slot.bytes;

@@ -7,7 +7,7 @@ import type { Store } from '../store/store.js';
 import type { Slot } from './pipeline.js';
 import { TransactionOrder } from './transaction-order.js';
 
-/** Runs the steps of a command side by side, and ends its slot when all have ended. */
+/** Runs the steps of a command concurrently, and ends its slot when all of them have finished. */
 export function runPlan(plan: Plan, slot: Slot, store: Store): void {
   const { pipeline } = slot;
   if (plan.steps.length === 0) {
@@ -39,7 +39,10 @@ class Run {
     this.#order = plan.positions && new TransactionOrder(slot, plan.positions);
   }
 
-  /** Submits all steps, or fills the window of a large command. An overdue step ends while it is submitted, which must not lead to a recursion. */
+  /**
+   * Submits all steps, or fills the window of a large command. It guards against recursion, because an overdue step fails during its
+   * submission and so calls this method again.
+   */
   submit(): void {
     if (this.#isSubmitting) return;
     this.#isSubmitting = true;
@@ -64,7 +67,7 @@ class Run {
       this.#replies[index] = reply;
       slot.pipeline.hold(slot, sizeOf(reply));
     }
-    // A large command is not overdue while it advances, like a long pipeline.
+    // Like a long pipeline, a large command does not time out while it makes progress.
     if (this.#isLarge && this.#failure === undefined) slot.pipeline.renew(slot);
     this.#end(index);
   }

@@ -1,15 +1,18 @@
 import type { Sleeper, Turn } from '../store/job.js';
 
-/** The commands of a transaction on several keys share one turn. This orders them within it, so that a delete waits there too. */
+/**
+ * Orders the commands of a transaction on several keys, which all share one turn in the pipeline. This makes a delete wait for the earlier
+ * commands of its transaction too.
+ */
 export class TransactionOrder {
   readonly #outer: Turn;
   readonly #positions: readonly number[];
   readonly #hasEnded: boolean[];
-  /** The first step that has not ended. */
+  /** The index of the first step that has not finished. */
   #first = 0;
   readonly #sleepers = new Map<number, Set<Sleeper>>();
 
-  /** @param positions of the steps, ascending */
+  /** @param positions the position of each step, in ascending order */
   constructor(outer: Turn, positions: readonly number[]) {
     this.#outer = outer;
     this.#positions = positions;

@@ -9,7 +9,7 @@ export interface Binaries {
   readonly adapter: WasmModule;
 }
 
-/** The metered code calls this import for its next count. Only `os.clock`, which scripts do not have, would call it otherwise. */
+/** The metered code calls this import to refill its counter. Its only other caller is `os.clock`, which scripts do not have. */
 export const refillImport = '_emscripten_get_now_is_monotonic';
 
 /**

@@ -38,7 +38,7 @@ function folding(operate: (x: number, y: number) => number): HostFunction {
   };
 }
 
-/** A double of this size has no fraction, so adding it rounds to the nearest even integer, as the original library does. */
+/** A double of this size has no fraction, so adding it rounds to the nearest integer, with ties to even, as the original library does. */
 const rounder = 2 ** 52 + 2 ** 51;
 
 function argument(stack: Stack, index: number): number {

@@ -40,7 +40,7 @@ export const registryIndex = -10_000;
 export const globalsIndex = -10_002;
 export const collectAllGarbage = 2;
 
-/** In the order of the numbers that `lua_type` returns. Scripts meet only one light userdata, `cjson.null`. */
+/** The names are indexed by the numbers that `lua_type` returns. Scripts see only one light userdata, `cjson.null`. */
 export const typeNames = [
   'nil',
   'boolean',

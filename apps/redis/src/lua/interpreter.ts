@@ -14,7 +14,7 @@ import { Stack } from './stack.js';
 import type { TimeLimit } from './time-limit.js';
 import { wideFormat, wideToNumber } from './wide-integers.js';
 
-/** The handler of errors stays at the bottom of the stack. */
+/** The error handler stays at the bottom of the stack. */
 const handlerIndex = 1;
 
 /** Lua with the libraries of Redis. After `compile` or `run` it must be reset, and after an exception it must not be used again. */
@@ -122,7 +122,7 @@ function lineOf(bytes: Buffer): string {
   return oneLine(bytes.toString('latin1'));
 }
 
-/** `loadstring`, for source text only. */
+/** Implements `loadstring` for source text only, not for bytecode. */
 function loadText(stack: Stack): number {
   stack.c.luaL_checklstring(stack.state, 1, 0);
   if (stack.load(Buffer.from(stack.view(1)), stack.text(stack.type(2) === 'string' ? 2 : 1))) return 1;

@@ -2,8 +2,8 @@ import { scriptJsonDepthMax } from './limits.js';
 import type { Stack } from './stack.js';
 
 /**
- * `cjson.decode`. `JSON.parse` cannot serve: it would change bytes that are not UTF-8, and build its whole result outside the limits of
- * time and memory.
+ * Implements `cjson.decode`. It cannot use `JSON.parse`, which would change bytes that are not UTF-8, and would build its whole result
+ * outside the limits of time and memory.
  */
 export function decodeJson(stack: Stack): number {
   if (stack.top !== 1) stack.raiseBadArgument(1, 'expected 1 argument');
@@ -26,7 +26,7 @@ const punctuation: Readonly<Record<string, string>> = {
 const space = /[ \t\r\n]*/y;
 const literal = /true|false|null|[-+]?\d+(?:\.\d*)?(?:[eE][-+]?\d+)?/y;
 const plainBytes = /[^"\\]*/y;
-/** One character, a pair of surrogates, or a code that is no surrogate. */
+/** Matches one escape sequence: an escaped character, a surrogate pair, or a code unit that is not a surrogate. */
 const escape =
   /\\(?:["\\/bfnrt]|u[dD][89abAB][\da-fA-F]{2}\\u[dD][c-fC-F][\da-fA-F]{2}|u(?![dD][89a-fA-F])[\da-fA-F]{4})/y;
 

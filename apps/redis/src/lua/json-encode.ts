@@ -2,14 +2,14 @@ import { scriptJsonDepthMax } from './limits.js';
 import { OutputBudget } from './output-budget.js';
 import type { Stack } from './stack.js';
 
-/** `cjson.encode`, with the settings that Redis starts with. */
+/** Implements `cjson.encode` with the default settings of Redis. */
 export function encodeJson(stack: Stack): number {
   if (stack.top !== 1) stack.raiseBadArgument(1, 'expected 1 argument');
   stack.pushString(new Encoder(stack).pop(1));
   return 1;
 }
 
-/** Every byte but those that stand for themselves in a string. */
+/** Matches every byte that must be escaped in a JSON string. */
 const escaped = /[^ !#-.0-[\]-~\x80-\xff]/g;
 
 const escapes = Array.from({ length: 0x80 }, (_, code) =>

@@ -1,25 +1,36 @@
 const mebibyte = 1024 * 1024;
 
-/** A script blocks every connection of the gateway while it runs. Time in which the machine runs other processes does not count. */
+/** The longest that a script may run, since it blocks every connection of the gateway. Time spent on other processes does not count. */
 export const scriptMsMax = 250;
 
-/** All memory of the interpreter, with garbage that is not yet collected and 4 MiB of stack. It holds dozens of the largest values. */
+/** The most memory for the interpreter, including uncollected garbage and 4 MiB of stack. It has room for dozens of the largest values. */
 export const scriptMemoryBytesMax = 64 * mebibyte;
 
-/** A script's reply, and the arguments of one `redis.call`. A table can name one string many times, so the memory limit does not bound its copy. */
+/**
+ * The largest reply of a script, and the largest total of the arguments of one `redis.call`. The memory limit does not bound these copies,
+ * because a table can refer to one string many times.
+ */
 export const scriptOutputBytesMax = 16 * mebibyte;
 
-/** What each element of a reply or of a command counts beside its bytes, because a million empty elements take memory too. */
+/** Each element of a reply or a command counts this much in addition to its bytes, because a million empty elements take memory too. */
 export const scriptElementCostBytes = 64;
 
-/** A status, an error or a `#!lua` line is cut here. Such a line is for people to read, and no limit could stop its cleaning midway. */
+/**
+ * A status, an error or a `#!lua` line is truncated to this size. Such a line is only for people to read, and the time limit could not
+ * interrupt the sanitising of a huge one.
+ */
 export const scriptLineBytesMax = 64 * 1024;
 
-/** Tables within tables in a reply. A table that holds itself ends here, long before the stack of the gateway or of a client does. */
+/**
+ * The deepest nesting of tables in a reply. It stops a table that contains itself long before the gateway's or a client's stack overflows.
+ */
 export const scriptReplyDepthMax = 100;
 
-/** Tables within tables for `cjson`, as in Redis. */
+/** The deepest nesting of tables that `cjson` accepts, as in Redis. */
 export const scriptJsonDepthMax = 1000;
 
-/** Loop rounds and calls inside the interpreter between two looks at the clock: well below a millisecond, and too rare to cost anything. */
+/**
+ * The interpreter checks the clock after this many loop iterations and calls. That takes well under a millisecond, and is rare enough to
+ * cost nothing.
+ */
 export const scriptClockIntervalSteps = 20_000;

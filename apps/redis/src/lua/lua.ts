@@ -16,13 +16,13 @@ export interface ScriptRun {
   /** A whole number that decides the sequence of `math.random`. */
   readonly seed: number;
   /**
-   * Runs one command for `redis.call` or `redis.pcall`, synchronously; `words[0]` is its name. An `ErrorReply` is raised by the first and
-   * returned by the second. An exception ends the script and is thrown by `run`. It must not run another script.
+   * Runs one command synchronously for `redis.call` or `redis.pcall`; `words[0]` is its name. `redis.call` raises an `ErrorReply`, and
+   * `redis.pcall` returns it. An exception ends the script and is thrown by `run`. This function must not run another script.
    */
   readonly call: (words: readonly Buffer[]) => Reply;
 }
 
-/** Stays usable whatever a script does, and keeps nothing of a run. */
+/** A Lua sandbox. It stays usable whatever a script does, and keeps no state between runs. */
 export interface Lua {
   /** Returns the error that Redis gives for a script that does not compile. */
   check(script: Script): ErrorReply | undefined;
@@ -72,7 +72,7 @@ class Sandbox implements Lua {
     this.idle = undefined;
     try {
       const reply = work(interpreter);
-      // Only an interpreter that came to its end is put back.
+      // An interpreter is reused only if it finished without an exception and its memory has not grown.
       if (!interpreter.hasGrown) {
         interpreter.reset();
         this.idle = interpreter;

@@ -26,7 +26,9 @@ interface Runtime {
   free(pointer: number): void;
 }
 
-/** Lua raises errors by `longjmp`, which the compiled code expects as an exception. One object serves all, to spare the stack traces. */
+/**
+ * Lua raises errors by `longjmp`, which the compiled code expects as an exception. One object is reused, to save the cost of stack traces.
+ */
 const longjmp = new Error('longjmp');
 
 /** No function of the library has a frame this large, so a stretch of zeros of this length lies beyond the stack that was used. */
@@ -43,7 +45,7 @@ const unusedStack = Buffer.alloc(16 * 1024);
  */
 export class Machine {
   readonly c: CApi & Runtime;
-  /** Replaced when the memory grows, which any call into the library can cause. */
+  /** This view is replaced when the memory grows, which any call into the library can cause. */
   memory: Buffer;
   hasGrown = false;
   /** The address of a word for results that the C API returns through a pointer. */

@@ -46,7 +46,10 @@ const type = { i32: 0x7f, none: 0x40 };
 const mutable = 1;
 const counterGlobal = Uint8Array.of(type.i32, mutable, op.const, 0, op.end);
 
-/** `if (counter === 0) counter = refill(); counter -= 1`. In this order, a refill that throws leaves the counter at zero. */
+/**
+ * Returns the code for `if (counter === 0) counter = refill(); counter -= 1`. In this order, a refill that throws leaves the counter at
+ * zero.
+ */
 function countDown(indexes: { counterIndex: number; refillFunctionIndex: number }): Uint8Array {
   const get = [op.get, ...unsigned(indexes.counterIndex)];
   const set = [op.set, ...unsigned(indexes.counterIndex)];

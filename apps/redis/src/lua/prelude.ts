@@ -1,6 +1,6 @@
 /**
- * Runs once in each interpreter, before the snapshot. It gets the functions that are written in TypeScript, builds the globals that
- * scripts see, and returns the handler of a script's errors and `string.format`.
+ * This Lua code runs once in each interpreter, before the snapshot. It gets the functions that are written in TypeScript, builds the
+ * globals that scripts see, and returns the error handler for scripts and `string.format`.
  */
 export const prelude = `
 local redis, cjson, bit, loadText, null = ...

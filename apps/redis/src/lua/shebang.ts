@@ -1,7 +1,7 @@
 import type { ErrorReply } from '../resp/reply.js';
 import { oneLine } from './replies.js';
 
-/** These flags allow or forbid what does not exist here. `no-writes` is missing, because ignoring it would break its promise. */
+/** These flags control features that the gateway does not have. `no-writes` is not listed, because ignoring it would break its promise. */
 const ignoredFlags = new Set(['allow-oom', 'allow-stale', 'no-cluster', 'allow-cross-slot-keys']);
 
 /** Checks a first line such as `#!lua flags=allow-oom`. The line is `undefined` if it has no end. */

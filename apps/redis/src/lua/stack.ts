@@ -4,7 +4,7 @@ import { type Machine, outOfMemory } from './machine.js';
 /** A function of a library. It finds its arguments on the stack, pushes its results and returns their number. */
 export type HostFunction = (stack: Stack) => number;
 
-/** A string of JavaScript stands for bytes here, one for each character (latin1). */
+/** Binary data. In a string, each character stands for one byte (latin1). */
 export type Bytes = Uint8Array | string;
 
 /** The stack of one Lua thread, with the steps of the C API that pass through the memory. */
@@ -26,7 +26,7 @@ export class Stack {
     this.c.lua_settop(this.state, -2);
   }
 
-  /** For long work in JavaScript that does not call into Lua, where the time is checked anyway. */
+  /** Enforces the time limit during long work in JavaScript. Calls into Lua check the time by themselves. */
   checkTime(): void {
     this.machine.checkTime();
   }
@@ -48,7 +48,9 @@ export class Stack {
     return this.c.lua_toboolean(this.state, index) !== 0;
   }
 
-  /** The bytes of a string or a number, valid until the next call into Lua. A number on the stack turns into a string. */
+  /**
+   * Returns the bytes of a string or a number, valid until the next call into Lua. A number on the stack is converted to a string in place.
+   */
   view(index: number): Buffer {
     const { machine } = this;
     const start = this.c.lua_tolstring(this.state, index, machine.scratch);

@@ -2,9 +2,9 @@ import { Abort } from './abort.js';
 import { scriptMsMax } from './limits.js';
 
 export interface ProcessClock {
-  /** Monotonic. */
+  /** Returns the monotonic time. */
   nowMs(): number;
-  /** CPU time of the whole process. */
+  /** Returns the CPU time of the whole process. */
   cpuMs(): number;
 }
 
@@ -16,12 +16,12 @@ export const processClock: ProcessClock = {
   },
 };
 
-/** Reading the CPU time is a system call, which most scripts are too short to need. */
+/** CPU time is measured only after a script has run this long, because reading it is a system call and most scripts finish sooner. */
 const unmeasuredMs = 2;
 
 /**
- * The time of one run is over when both clocks say so. Elapsed time alone would abort a short script on a busy machine, and CPU time alone
- * would charge the script for other threads, such as the one that compiles WebAssembly.
+ * Aborts a run when both its elapsed time and its CPU time exceed the limit. Elapsed time alone would abort a short script on a busy
+ * machine, and CPU time alone would charge the script for other threads, such as the one that compiles WebAssembly.
  */
 export class TimeLimit {
   /** Until `start`, there is no limit. */

@@ -25,7 +25,7 @@ export interface WasmTable {
 
 export const pageBytes = 65_536;
 
-/** Node has no WebAssembly under `--jitless`, which must not matter before the first script. */
+/** Looks the API up lazily, because Node has no WebAssembly under `--jitless`, and the gateway must still work there without scripts. */
 export function webAssembly(): WebAssemblyApi {
   return (globalThis as unknown as { WebAssembly: WebAssemblyApi }).WebAssembly;
 }

@@ -41,7 +41,7 @@ const conversions = /%([-+ #0]{0,5})(\d{0,2})(?:\.(\d{0,2}))?(.)/gs;
 const radixes: Readonly<Record<string, number>> = { d: 10, i: 10, u: 10, o: 8, x: 16, X: 16 };
 const alternatePrefixes: Readonly<Record<string, string>> = { o: '0', x: '0x', X: '0x' };
 
-/** Returns `undefined` where the original is right. */
+/** Formats one integer conversion with 64 bits. Returns `undefined` if the original `string.format` gives the right result. */
 function wideText(
   [, flags = '', width, precision, letter = '']: RegExpExecArray,
   value: number,

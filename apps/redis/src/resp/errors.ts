@@ -1,6 +1,6 @@
 import type { ErrorReply } from './reply.js';
 
-/** A command that cannot be carried out. The connection goes on. */
+/** Thrown when a command cannot be carried out. The client gets an error reply, and the connection stays open. */
 export class CommandError extends Error {
   /** @param message begins with its code, such as `ERR` */
   constructor(message: string) {
@@ -13,14 +13,14 @@ export class CommandError extends Error {
   }
 }
 
-/** The gateway has no time for a command in this turn of the event loop. It ends a whole transaction, not one of its commands. */
+/** Thrown when this turn of the event loop has no time left for a command. It fails a whole transaction, not just one of its commands. */
 export class BusyError extends CommandError {
   constructor() {
     super('TRYAGAIN the command was not carried out, because scripts or patterns keep the gateway busy');
   }
 }
 
-/** Bytes that are no command. Nobody can tell where the next command begins, so the connection ends. */
+/** Thrown when the input is not a valid command. The start of the next command cannot be found then, so the connection is closed. */
 export class ProtocolError extends Error {
   constructor(cause: string) {
     super(`ERR Protocol error: ${cause}`);
@@ -28,13 +28,13 @@ export class ProtocolError extends Error {
   }
 }
 
-/** The reply to a CommandError. Anything else is a defect, and is thrown again. */
+/** Returns the reply for a CommandError. Any other error is a bug, and is rethrown. */
 export function replyTo(error: unknown): ErrorReply {
   if (error instanceof CommandError) return error.reply;
   throw error;
 }
 
-/** What a client sent, cut for an error message. */
+/** Returns the start of a client's word, for quoting in an error message. */
 export function quoted(word: Buffer): string {
   return word.toString('latin1', 0, 128);
 }

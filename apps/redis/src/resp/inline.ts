@@ -1,12 +1,12 @@
 import { ProtocolError } from './errors.js';
 
-/** Plain characters, then perhaps a quoted part, which must end the word. */
+/** Matches one word: unquoted characters, and then an optional quoted part, which must end the word. */
 const word = /([^ \t\r\n"']*)(?:"((?:\\.|[^"\\])*)"|'((?:\\'|\\(?!')|[^'\\])*)')?(?=[ \t\r\n]|$)/sy;
 const blanks = /[ \t\r\n]*/y;
 const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };
 
 /**
- * The words of a command as people type it: separated by blanks, with quotes and escapes as in redis-cli.
+ * Splits an inline command into words at whitespace, with quotes and escapes as in redis-cli.
  *
  * @throws ProtocolError
  */

@@ -9,30 +9,30 @@ const asterisk = 0x2a;
 const minus = 0x2d;
 const zero = 0x30;
 
-/** A count or a length, with its mark and its line break. */
+/** The longest header of an array or a bulk string, including its type marker and line break. */
 const headerBytesMax = 32;
 const nothing = Buffer.alloc(0);
 
 /**
- * Cuts the bytes of a connection into commands: arrays of bulk strings, or inline commands. The work grows with the input alone, however that
- * is cut. The words are views of the input, which is never overwritten. So a word keeps its whole buffer in memory, and each buffer is
- * counted for the first command that has a word in it.
+ * Splits a connection's input into commands: arrays of bulk strings, or inline commands. The work is linear in the input, however it is
+ * divided into chunks. The words are views of the input, which is never overwritten. So a word keeps its whole buffer in memory, and each
+ * buffer is counted for the first command that has a word in it.
  */
 export class Parser {
-  /** The memory that the command which `next` returned last keeps alive. */
+  /** The memory that is kept alive by the command that `next` returned last. */
   commandBytes = 0;
   /** The size that the unfinished command has announced so far, with the overhead of its words. */
   announcedBytes = 0;
-  /** The input lies from `#start` to `#end`; behind it may be room for more. */
+  /** The unparsed input lies between `#start` and `#end`. The buffer may have free space after it. */
   #buffer: Buffer = nothing;
   #start = 0;
   #end = 0;
-  /** So many bytes from `#start` on hold no line break. */
+  /** The number of bytes after `#start` that have already been searched for a line break. */
   #searched = 0;
-  /** The memory of `#buffer`, until it is counted for a command. */
+  /** The size of the memory behind `#buffer`, or 0 once it has been counted for a command. */
   #uncountedBytes = 0;
 
-  // Of the array that has begun.
+  // These fields describe the array that is being parsed.
   #words: Buffer[] = [];
   #wordsLeft = 0;
   #bytes = 0;
@@ -61,9 +61,10 @@ export class Parser {
   }
 
   /**
-   * The words of the next command, at least one; undefined if it has not arrived whole, or if its `announcedBytes` exceed `bytesMax`.
+   * Returns the words of the next command, which has at least one. Returns `undefined` if the command is incomplete, or if its
+   * `announcedBytes` exceed `bytesMax`.
    *
-   * @throws ProtocolError, after which the parser is of no use
+   * @throws ProtocolError, after which the parser must not be used again
    */
   next(bytesMax = Infinity): Buffer[] | undefined {
     while (this.#wordsLeft === 0) {
@@ -97,7 +98,7 @@ export class Parser {
     const count = this.#header('invalid multibulk length');
     if (count === undefined) return false;
     if (count > wordsMax) throw new ProtocolError(`a command may have ${wordsMax} words, not ${count}`);
-    // Redis passes over an empty or a null array.
+    // Redis ignores an empty or a null array.
     this.#wordsLeft = Math.max(count, 0);
     this.announcedBytes = this.#wordsLeft * wordOverheadBytes;
     return true;
@@ -135,7 +136,7 @@ export class Parser {
     return length;
   }
 
-  /** The number behind the mark at `#start`. */
+  /** Consumes the header at `#start` and returns its number, or returns `undefined` if the header is incomplete. */
   #header(problem: string): number | undefined {
     const buffer = this.#buffer;
     const isNegative = this.#start + 1 < this.#end && buffer[this.#start + 1] === minus;
@@ -156,7 +157,7 @@ export class Parser {
     return undefined;
   }
 
-  /** No words: a blank line. */
+  /** Parses an inline command. Returns an empty array for a blank line. */
   #inline(bytesMax: number): Buffer[] | undefined {
     const input = this.#buffer.subarray(this.#start, this.#end);
     const length = input.indexOf(lf, this.#searched);

@@ -10,11 +10,11 @@ export interface StatusReply {
 }
 
 export interface ErrorReply {
-  /** Begins with its code in capitals, such as `ERR`. */
+  /** The message begins with an error code in capitals, such as `ERR`. */
   readonly error: string;
 }
 
-/** RESP2 has no maps, and gets names and values in turn. */
+/** RESP2 has no maps, so it gets a flat array of alternating names and values. */
 export interface MapReply {
   readonly map: readonly (readonly [name: Reply, value: Reply])[];
 }
@@ -35,7 +35,7 @@ export function isError(reply: Reply): reply is ErrorReply {
   return typeof reply === 'object' && reply !== null && 'error' in reply;
 }
 
-/** About the bytes that a reply takes when it is written. */
+/** Estimates the size of the encoded reply in bytes. */
 export function sizeOf(reply: Reply): number {
   if (reply === null || typeof reply !== 'object') return lineBytes;
   if (ArrayBuffer.isView(reply)) return lineBytes + reply.length;

@@ -3,14 +3,14 @@ import { isArray, type Reply } from './reply.js';
 export type Protocol = 2 | 3;
 
 const chunkBytes = 16 * 1024;
-/** A longer value is passed on as it is: a reply may hold the same one thousands of times. */
+/** A longer value is not copied into the shared buffer, because one reply may contain the same value thousands of times. */
 const copiedBytesMax = 4 * 1024;
 
 /** Encodes replies, and collects them until they are sent together. */
 export class Writer {
   #chunks: Uint8Array[] = [];
   #chunksBytes = 0;
-  /** What lies between `#start` and `#end` has not been taken yet. */
+  /** The bytes between `#start` and `#end` have been written, but not yet moved to `#chunks`. */
   #buffer = Buffer.alloc(0);
   #start = 0;
   #end = 0;
@@ -35,7 +35,7 @@ export class Writer {
     }
   }
 
-  /** The bytes of all replies since the last call. */
+  /** Removes and returns the bytes of all replies that were written since the last call. */
   take(): readonly Uint8Array[] {
     this.#cut();
     const chunks = this.#chunks;

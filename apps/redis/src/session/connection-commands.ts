@@ -22,7 +22,7 @@ export function ping(words: Words): Plan {
   return answer(words[1] ?? { status: 'PONG' });
 }
 
-/** Probes and load balancers ask by PING whether a server is healthy. */
+/** Implements a PING that fails during an outage, because probes and load balancers use PING as a health check. */
 export function pingCluster(words: Words, { store: { outage } }: Session): Plan {
   if (outage === undefined) return ping(words);
   throw new CommandError(
@@ -65,7 +65,7 @@ export function client(words: Words, session: Session): Plan {
   }
 }
 
-/** The password is a user's token, which names its user, so a user name before it is passed over. */
+/** The password is a token, which already identifies its user, so the optional user name is ignored. */
 export function auth(words: Words, session: Session): Alone {
   if (words.length > 3) throw syntaxError();
   return async (turn) => {

@@ -3,12 +3,12 @@ import { cursorsMax } from '../limits.js';
 import { LruMap } from '../lru-map.js';
 
 /**
- * A SCAN goes on behind a key, but clients keep its cursor in a number. The numbers are random, so that a cursor of another gateway, or
- * from before a restart, is an error and not a wrong place.
+ * Maps SCAN cursors to keys: a scan resumes after a key, but clients store the cursor as a number. The numbers are random, so that a cursor
+ * from another gateway, or from before a restart, gives an error instead of a wrong position.
  */
 export class Cursors {
   readonly #fresh = new LruMap<number, string>({ entriesMax: cursorsMax });
-  /** Kept apart, so that one long scan does not push out the cursors of slower ones. */
+  /** Used cursors are kept separately, so that one long scan does not evict the cursors of slower scans. */
   readonly #used = new LruMap<number, string>({ entriesMax: cursorsMax });
   readonly #randomInteger: () => number;
 

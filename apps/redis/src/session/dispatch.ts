@@ -44,7 +44,11 @@ export const commandNames: readonly string[] = [...commands.keys()];
 
 const queued = answer({ status: 'QUEUED' });
 
-/** What is to be done for a command. @throws CommandError */
+/**
+ * Looks up and validates a command, and returns the action that carries it out.
+ *
+ * @throws CommandError
+ */
 export function actionOf(words: Words, session: Session): Action {
   let command: Command;
   try {
@@ -88,7 +92,10 @@ function runOrQueue(command: Command, words: Words, session: Session): Action {
   return queued;
 }
 
-/** A script without keys never reaches the cluster, so the gateway asks beforehand whether its client is let in. */
+/**
+ * Authenticates the client and loads the interpreter. A script without keys never reaches the cluster, so nothing else would check its
+ * client.
+ */
 async function prepareForLua(session: Session, turn: Turn): Promise<void> {
   try {
     if (!session.store.isAccepted) await session.store.authenticate(session.timeoutMsOf(turn));

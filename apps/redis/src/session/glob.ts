@@ -1,6 +1,6 @@
 /** A pattern of MATCH: `*`, `?`, classes such as `[a-z]` and `[^x]`, and `\` before a character that stands for itself. */
 export class Glob {
-  /** Every key that matches begins with it. */
+  /** The literal start of the pattern, with which every matching key begins. */
   readonly prefix: Buffer;
   readonly #tokens: Token[] = [];
 
@@ -16,7 +16,7 @@ export class Glob {
     this.prefix = Buffer.from(this.#tokens.slice(0, literals < 0 ? undefined : literals) as number[]);
   }
 
-  /** After a mismatch only the latest `*` takes more, so no pattern costs more than its length times the key's. */
+  /** Backtracks only to the latest `*`, so the cost is at most the length of the pattern times the length of the key. */
   matches(key: Uint8Array): boolean {
     const tokens = this.#tokens;
     let token = 0;
@@ -37,7 +37,7 @@ export class Glob {
     return token === tokens.length;
   }
 
-  /** @returns where the class ends; one that is not closed ends with the pattern, as in Redis */
+  /** Adds a character class, and returns the index of its end. As in Redis, an unclosed class ends with the pattern. */
   #addClass(pattern: Buffer, start: number): number {
     const isNegated = pattern[start] === caret;
     const bytes = new Uint8Array(256).fill(Number(isNegated));
@@ -54,7 +54,7 @@ export class Glob {
   }
 }
 
-/** One byte, any of a set of bytes, or any number of any. */
+/** A token matches one literal byte, one byte from a set, or (`many`) any run of bytes. */
 type Token = number | Uint8Array | 'many';
 
 const anyByte = new Uint8Array(256).fill(1);

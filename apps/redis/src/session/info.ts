@@ -4,7 +4,7 @@ import { bulk } from '../resp/reply.js';
 import { redisVersion, version } from '../version.js';
 import type { Session } from './session.js';
 
-/** The fields that libraries read to decide whether a server is ready, and what it can do. */
+/** Implements INFO with the fields that libraries read to decide whether a server is ready, and what it can do. */
 export function info(words: Words, { shared, store }: Session): Plan {
   const { port, connections, connectionsEver } = shared.figures();
   const sections = {

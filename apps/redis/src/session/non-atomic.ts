@@ -9,7 +9,7 @@ import { failureReply, partlyApplied } from '../store/failures.js';
 import type { Alone } from './command.js';
 import type { Session } from './session.js';
 
-// Redis does these atomically, and the store cannot. So they need the operator's consent.
+// Redis runs the commands in this file atomically, which the store cannot do. So the operator must permit them with --allow-non-atomic.
 
 export function refuseSeveralKeys(what: string, keys: readonly Buffer[], { shared }: Session): void {
   if (shared.allowsNonAtomic || isOneKey(keys)) return;

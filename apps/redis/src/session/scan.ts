@@ -12,21 +12,21 @@ import type { Session } from './session.js';
 interface ScanOptions {
   readonly glob: Glob;
   readonly count: number;
-  /** Every key is a string. */
+  /** False if TYPE names a type other than `string`. No key matches then, because the store has only strings. */
   readonly wantsStrings: boolean;
 }
 
-/** A call looks for keys that match only so long, since it holds up its connection, and a pattern can be costly. */
+/** One SCAN searches for matching keys for at most this long, because it blocks its connection and a pattern can be costly. */
 const searchMs = 100;
 
-/** Lists keys in their order, so each key that is there throughout comes exactly once. */
+/** Lists keys in byte order, so a key that exists during the whole scan is returned exactly once. */
 export function scan(words: Words, session: Session): Action {
   const after = startOf(words[1]!, session);
   const options = optionsOf(words);
   if (!options.wantsStrings || options.glob.prefix.length > keyBytesMax) return page(0, []);
   return async (turn) => {
     const timeoutMs = session.timeoutMsOf(turn);
-    // The time-out is that of each answer, and names the cause. The signal bounds all answers together.
+    // The timeout applies to each request, and its error names the cause. The signal limits all requests together.
     const bounds = { timeoutMs, signal: AbortSignal.timeout(timeoutMs + searchMs) };
     try {
       return await search(after, options, bounds, session);
@@ -38,7 +38,7 @@ export function scan(words: Words, session: Session): Action {
   };
 }
 
-/** The first look asks for no more keys than are wanted, which suffices if the pattern is a prefix. Each later one asks for more. */
+/** The first request asks for only `count` keys, which is enough if the pattern is a prefix. Each later request asks for more. */
 async function search(
   after: Uint8Array | undefined,
   { glob, count }: ScanOptions,

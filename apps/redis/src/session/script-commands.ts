@@ -45,7 +45,7 @@ export function script(words: Words, session: Session): Plan {
   }
 }
 
-/** The user may have been removed since the command was queued in a transaction. */
+/** Checks the credentials again, because the user may have been removed since the command was queued in a transaction. */
 function scriptsOf({ store, shared }: Session): Scripts {
   if (store.isAccepted) return shared.scripts;
   throw new CommandError('NOAUTH the cluster no longer accepts the credentials of this connection');
@@ -73,7 +73,7 @@ function scriptPlan(scripts: Scripts, script: Script, call: Call): Plan {
   const [key] = call.keys;
   const apply = (entry: Entry | undefined, nowMs: number): Outcome =>
     runScript(scripts, script, call, { entry, nowMs });
-  // A script without a key runs now, so that a transaction is refused for lack of time before it has written anything.
+  // A script without a key runs now, so that a BusyError fails its transaction before anything has been written.
   if (key === undefined) return answer(apply(undefined, 0).reply);
   return planOf({ key, hint: hints.changes, apply });
 }
@@ -89,7 +89,7 @@ const undeclaredKey: ErrorReply = {
     'CROSSSLOT this script uses a key that is not in KEYS, and has written nothing: a script may use one key, which it declares',
 };
 
-/** As in Redis, what a script wrote before an error stays. One that used another key, or hit a limit, writes nothing. */
+/** As in Redis, a script's writes before an error are kept. A script that used an undeclared key, or hit a limit, writes nothing. */
 function runScript(
   scripts: Scripts,
   script: Script,

@@ -7,7 +7,7 @@ import { CommandError } from '../resp/errors.js';
 import { sizeOf } from '../resp/reply.js';
 import type { TurnBudget } from '../turn-budget.js';
 
-/** The interpreter, and the scripts that clients have sent to this gateway. It must be loaded before any of them is added or run. */
+/** Holds the interpreter, and the scripts that clients have sent to this gateway. `load` must finish before a script is added or run. */
 export class Scripts {
   readonly #loader = new LuaLoader();
   readonly #cache = new LruMap<string, Script>({
@@ -37,7 +37,7 @@ export class Scripts {
     const cached = this.#cache.get(sha);
     if (cached !== undefined) return cached;
     this.#budget.check();
-    // The copy is not from the pool of small buffers, where it would keep its neighbours in memory.
+    // `Buffer.alloc` avoids the pool of small buffers, where a cached script would keep the whole pool in memory.
     const script = { sha, source: Buffer.alloc(source.length, source) };
     const refusal = this.#lua!.check(script);
     if (refusal !== undefined) throw new CommandError(refusal.error);

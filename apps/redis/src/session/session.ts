@@ -16,7 +16,7 @@ export interface Shared {
   readonly scripts: Scripts;
   readonly cursors: Cursors;
   readonly allowsNonAtomic: boolean;
-  /** For INFO. */
+  /** The monotonic time at which the gateway started, for the uptime in INFO. */
   readonly startedAtMs: number;
   readonly figures: () => {
     readonly port: number;
@@ -25,13 +25,13 @@ export interface Shared {
   };
 }
 
-/** What commands have set for one connection. */
+/** The state that a client's commands have set on its connection. */
 export class Session {
   readonly id: number;
   readonly transaction = new Transaction();
   protocol: Protocol = 2;
   name: string | undefined;
-  /** A SELECT was refused. Some clients go on after that, and would mix their keys with those of database 0. */
+  /** True after a refused SELECT. Some clients ignore that error, and would mix their keys with those of database 0. */
   hasWrongDatabase = false;
   hasGivenWrongPassword = false;
   hasQuit = false;
@@ -53,7 +53,7 @@ export class Session {
     return timeoutMsUntil(turn.deadlineMs, this.shared.ports.clock.monotonicMs());
   }
 
-  /** No command may be in flight: the store of the old lease may close. */
+  /** Switches to another store. No command may be in flight, because the old store may close. */
   use(lease: Lease): void {
     this.#lease.release();
     this.#lease = lease;

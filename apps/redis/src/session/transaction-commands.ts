@@ -56,14 +56,14 @@ export function exec(_: Words, session: Session): Action {
   refuseSeveralKeys('this transaction', keys, session);
   if (watched.length === 0) return plan;
   if (plan.steps.length === 1 && isOneKey(keys)) return guarded(plan, watched[0]!);
-  // With several keys a change between this look and the writes goes unnoticed.
+  // With several keys, a change between this check and the writes goes unnoticed.
   return async (turn) => {
     const versions = await versionsOf(keys.slice(plan.steps.length), session, turn);
     return watched.every(({ version }, index) => isSame(version, versions[index])) ? plan : answer(nullArray);
   };
 }
 
-/** A command with wrong arguments gets its error, and the others run, as in Redis. One over several keys, or one to try again, ends the whole transaction. */
+/** As in Redis, a command with wrong arguments gets its error while the others run. CROSSSLOT and TRYAGAIN fail the whole transaction. */
 function planOrError(command: () => Plan): Plan {
   try {
     return command();
@@ -101,7 +101,7 @@ function isSame(one: Version | undefined, other: Version | undefined): boolean {
   return one === undefined || other === undefined ? one === other : compareVersions(one, other) === 0;
 }
 
-/** Reads some keys at a time and keeps no value, because thousands of values might not fit into memory. */
+/** Reads the versions in batches and drops the values, because thousands of values might not fit into memory. */
 async function versionsOf(
   keys: readonly Buffer[],
   session: Session,

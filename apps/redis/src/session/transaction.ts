@@ -6,7 +6,7 @@ import { commandBytesMax, queuedCommandsMax, wordOverheadBytes } from '../limits
 import { CommandError } from '../resp/errors.js';
 import { bulk } from '../resp/reply.js';
 
-/** A key as WATCH has read it. Without a version it was absent. */
+/** A watched key with the version that WATCH read. The version is `undefined` if the key was absent. */
 export interface Watched {
   readonly key: Buffer;
   readonly version: Version | undefined;
@@ -16,15 +16,15 @@ export interface Watched {
 export interface Queued {
   readonly commands: readonly (() => Plan)[];
   readonly watched: readonly Watched[];
-  /** A command was refused before it could be queued. */
+  /** True if a command was refused before it could be queued. */
   readonly isSpoilt: boolean;
-  /** A WATCH has failed, so nobody knows whether its keys have changed. */
+  /** True if a WATCH failed, so that it is unknown whether its keys have changed. */
   readonly hasLostWatch: boolean;
 }
 
 /**
- * What a connection has collected by WATCH and after MULTI. Words and keys are kept as latin1 strings, because a word is a view that would
- * keep all the input in memory that came with it.
+ * Holds a connection's watched keys, and the commands that it has queued after MULTI. Words and keys are copied to latin1 strings, because
+ * a word is a view that would keep its whole input buffer in memory.
  */
 export class Transaction {
   #commands: (() => Plan)[] | undefined;

@@ -8,8 +8,8 @@ import { type Answers, type Draft, draftOf } from './draft.js';
 import { isOverdue, type Job, timeoutMsUntil } from './job.js';
 
 /**
- * Jobs of one key that take effect at one instant. They are applied in a row to the entry that was read, and the result is stored if the
- * key still has that version. Plain SETs and increments need no read, and get an operation of their own kind.
+ * Jobs on one key that take effect atomically. They are applied in sequence to the entry that was read, and the result is stored if the key
+ * still has that version. Plain SETs and increments need no read, and become a single put or increment.
  */
 export class Batch {
   readonly #jobs: readonly Job[];
@@ -25,7 +25,7 @@ export class Batch {
   }
 
   /**
-   * Jobs without an answer have had no effect, and belong into a later batch.
+   * Runs the jobs. A job that is missing from the result has had no effect, and must go into a later batch.
    *
    * @throws KvError
    */
@@ -35,7 +35,7 @@ export class Batch {
     return by === undefined ? this.#compareAndSet() : this.#increment(by);
   }
 
-  /** At `linearizable`, because a quorum write could take effect twice beside a conditional one. */
+  /** Writes at `linearizable`, because a quorum write could take effect twice when it races with a conditional write. */
   async #overwrite(): Promise<Answers> {
     const draft = draftOf(this.#jobs, undefined, this.#clock);
     // A SET whose expiry has passed is a delete.
@@ -49,7 +49,7 @@ export class Batch {
     return draft;
   }
 
-  /** The nodes do the sum, so gateways that share a counter never have to try again. */
+  /** Lets the nodes compute the sum, so that gateways that share a counter never have to retry. */
   async #increment(by: bigint): Promise<Answers> {
     let sum: bigint;
     try {
@@ -57,7 +57,7 @@ export class Batch {
     } catch (error) {
       if (!isKvError(error) || error.code !== 'invalid-argument' || error.outcome !== 'not-applied')
         throw error;
-      // The value is no integer, or the total overflows it. The steps know what each of them answers then.
+      // The value is not an integer, or the total would overflow. Applying the steps one by one gives each the right reply.
       return this.#compareAndSet();
     }
     const before = { value: bulk(String(sum - by)), expiresAtMs: undefined };
@@ -65,7 +65,10 @@ export class Batch {
     return { jobs: this.#jobs, replies: applyAll(steps, before, this.#clock.nowMs()).reply };
   }
 
-  /** It may begin with a guess, which the condition of a write checks. Replies without a write need what the cluster has. */
+  /**
+   * Reads, applies the jobs and writes conditionally, and retries after a conflict. It may guess the entry instead of reading it, because
+   * the write's condition checks the guess. If nothing is written, the replies must come from a real read.
+   */
   async #compareAndSet(): Promise<Answers> {
     const { seen, step } = this.#jobs[0]!;
     let isGuess = seen !== undefined || step.hint.kind === 'creates';
@@ -122,7 +125,10 @@ export class Batch {
   }
 }
 
-/** What the jobs add together, if all of them add, and in one direction: then none overflows unless the total does. */
+/**
+ * Returns the total of the jobs if all are increments of the same sign and the total fits 64 bits. With one sign, no single increment
+ * overflows unless the total does.
+ */
 function totalOf(jobs: readonly Job[]): bigint | undefined {
   let total = 0n;
   for (const { step } of jobs) {

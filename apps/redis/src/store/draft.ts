@@ -10,15 +10,15 @@ export interface Answers {
   readonly replies: readonly Reply[];
 }
 
-/** What some jobs of one key would make of an entry. Nobody hears of it before the store has taken it. */
+/** The tentative result of applying some jobs to a key's entry. No client gets its reply before the cluster has accepted the result. */
 export interface Draft extends Answers {
   readonly entry: Entry | undefined;
 }
 
 /**
- * Applies jobs in a row. It leaves out a job that would delete the key before the earlier commands of its connection are answered, so that
- * an unlock cannot overtake the write which it protects, and with it the later jobs of that connection. It also ends after a slice of time,
- * since scripts can be slow. A job for whose scripts this turn of the event loop has no time is left out as a whole.
+ * Applies jobs in sequence. A job that would delete the key is left out until the earlier commands of its connection are answered, so that
+ * an unlock cannot overtake the write that it protects. A job is also left out if this turn of the event loop has no time for its scripts.
+ * In both cases the later jobs of that connection are left out too. The draft ends after one time slice, since scripts can be slow.
  */
 export function draftOf(candidates: readonly Job[], before: Entry | undefined, clock: Clock): Draft {
   const nowMs = clock.nowMs();

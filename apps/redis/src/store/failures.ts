@@ -23,7 +23,7 @@ export const overdue: ErrorReply = {
   error: 'TRYAGAIN the command was not carried out, because it has waited too long for others',
 };
 
-/** Every code but UNKNOWN promises that the command has changed nothing. */
+/** Converts a KvError to an error reply. Every code except UNKNOWN promises that the command has changed nothing. */
 export function failureReply(error: KvError, { mayWrite }: { readonly mayWrite: boolean }): ErrorReply {
   const message = Buffer.from(error.message).toString('latin1');
   if (mayWrite && error.outcome === 'unknown') {
@@ -32,7 +32,7 @@ export function failureReply(error: KvError, { mayWrite }: { readonly mayWrite: 
   return { error: `${codes[error.code]} ${message}` };
 }
 
-/** Of a command on several keys that has failed on one, and may have written another. */
+/** Returns the reply for a command on several keys that failed on one key and may have written another. */
 export function partlyApplied(failure: ErrorReply): ErrorReply {
   if (isUnknown(failure)) return failure;
   return { error: `UNKNOWN the command may have been carried out in part: ${failure.error}` };

@@ -4,11 +4,11 @@ import type { ErrorReply, Reply } from '../resp/reply.js';
 
 /** The place of a command among those of its connection. */
 export interface Turn {
-  /** The same object for all commands of a connection. */
+  /** Identifies the connection: all its commands have the same object here. */
   readonly pipeline: object;
-  /** Every command before it has been answered. */
+  /** True once every earlier command of the connection has been answered. */
   readonly isFirst: boolean;
-  /** When it must have been answered, by the monotonic clock. */
+  /** The monotonic time by which the command must be answered. */
   readonly deadlineMs: number;
   wakeWhenFirst(queue: Sleeper): void;
 }
@@ -21,9 +21,9 @@ export interface Sleeper {
 export interface Job {
   readonly step: Step;
   readonly turn: Turn;
-  /** It would delete its key, so it waits until its turn is the first. */
+  /** True if the job would delete its key, and therefore waits until `turn.isFirst`. */
   isHeld: boolean;
-  /** What was stored when it began to wait. That spares it a second read. */
+  /** The entry that was stored when the job was held back. Remembering it saves a second read. */
   seen: Entry | undefined;
   succeed(reply: Reply): void;
   fail(reply: ErrorReply): void;
@@ -33,7 +33,7 @@ export function isOverdue(turn: Turn, monotonicMs: number): boolean {
   return turn.deadlineMs - monotonicMs < operationMsMin;
 }
 
-/** The time-out of an operation for a command that is not overdue. */
+/** Returns the time left until the deadline, as a timeout of at least 1 ms for a call to the cluster. */
 export function timeoutMsUntil(deadlineMs: number, monotonicMs: number): number {
   return Math.max(1, Math.floor(deadlineMs - monotonicMs));
 }

@@ -13,15 +13,18 @@ export interface KeyQueuePorts extends Pick<GatewayPorts, 'clock' | 'report'> {
 }
 
 /**
- * The jobs of one key, from all connections of one user. One batch of them is in flight at a time, and those that have come meanwhile
- * form the next. So the commands of a connection take effect in order, and commands on a hot key do not compete.
+ * Queues the jobs on one key from all connections of one user. One batch is in flight at a time, and the jobs that arrive meanwhile form
+ * the next. So the commands of a connection take effect in order, and commands on a hot key do not compete.
  */
 export class KeyQueue {
   readonly #name: string;
   readonly #ports: KeyQueuePorts;
   #waiting: Job[] = [];
   #isRunning = false;
-  /** After a batch was refused for good, as when memory is full, so many jobs run alone. That finds those which the refusal concerns. */
+  /**
+   * The number of jobs that must still run one at a time. After a batch fails with a permanent error, such as full memory, its jobs are
+   * retried singly to find those that cause the error.
+   */
   #aloneCount = 0;
 
   constructor(name: string, ports: KeyQueuePorts) {
@@ -34,12 +37,12 @@ export class KeyQueue {
     this.start();
   }
 
-  /** Runs what can run, and answers the jobs that have no time left for it. */
+  /** Runs the jobs that are ready, and fails those that are overdue. */
   start(): void {
     if (!this.#isRunning) void this.#run();
   }
 
-  /** Starts later, since a job that ends wakes the next one, and a long chain of overdue jobs would overflow the stack. */
+  /** Starts the queue in a microtask. Each job that ends wakes the next, so direct calls could overflow the stack on many overdue jobs. */
   wake(): void {
     queueMicrotask(() => {
       // A queue that has become empty may have been replaced by another one for its key.
@@ -75,7 +78,7 @@ export class KeyQueue {
     for (const { isHeld, turn } of this.#waiting) if (isHeld) turn.wakeWhenFirst(this);
   }
 
-  /** All jobs but the held deletes, and those behind them on their connections. */
+  /** Takes the jobs for the next batch. Held deletes stay in the queue, and so do the later jobs of their connections. */
   #nextBatch(): readonly Job[] | undefined {
     if (this.#waiting.length === 0) return undefined;
     this.failOverdue(this.#ports.clock.monotonicMs());

@@ -4,7 +4,7 @@ import { CommandError } from '../resp/errors.js';
 import { isOverdue, type Turn } from './job.js';
 
 export interface Login {
-  /** Logins of one lane wait for each other. A lane that is flooded does not hold up the others. */
+  /** Logins in the same lane wait for each other. A flooded lane does not delay the other lanes. */
   readonly lane: string;
   readonly turn: Turn;
 }

@@ -35,24 +35,24 @@ export class Store {
     };
   }
 
-  /** The cluster took its credentials when it last answered. */
+  /** Returns whether the cluster accepted this store's credentials when it last answered. */
   get isAccepted(): boolean {
     return this.#isAccepted;
   }
 
-  /** Why no node answers; undefined while one does. A node that refuses the credentials has answered. */
+  /** Returns the last error if no node has answered for `outageMs`. A refusal of the credentials counts as an answer. */
   get outage(): KvError | undefined {
     if (this.#failure === undefined || this.#isRefused) return undefined;
     return this.#clock.monotonicMs() - this.#answeredAtMs > outageMs ? this.#failure : undefined;
   }
 
-  /** `outage` says nothing until `check` has been called. */
+  /** Returns whether `outage` is unknown or stale, so that `check` must be called before it is read. */
   get needsCheck(): boolean {
     return this.#checkedAtMs === -Infinity || (this.#isRefused && this.#isCheckDue);
   }
 
   /**
-   * Asks the cluster whether it takes the credentials. While it cannot be reached, its last answer stands.
+   * Asks the cluster whether it accepts the credentials. While the cluster is unreachable, its last answer still applies.
    *
    * @throws KvError
    */
@@ -82,7 +82,7 @@ export class Store {
   }
 
   sweep(monotonicMs: number): void {
-    // Refused credentials are checked only on demand, since nodes count each refusal for their operators.
+    // Refused credentials are checked only on demand, because every refusal shows in the nodes' metrics.
     if (this.#isCheckDue && !this.#isRefused) void this.check();
     // A queue notices overdue jobs by itself only between two batches.
     for (const queue of this.#queues.values()) {

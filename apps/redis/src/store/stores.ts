@@ -7,7 +7,7 @@ import { timeoutMsUntil } from './job.js';
 import { type Login, LoginQueue } from './login-queue.js';
 import { Store } from './store.js';
 
-/** A connection's use of a store. */
+/** Keeps a store open while a connection uses it. */
 export interface Lease {
   readonly store: Store;
   release(): void;
@@ -19,10 +19,10 @@ interface Pooled {
   idleSinceMs: number;
 }
 
-/** Undefined stands for no token at all. */
+/** A user's token, or `undefined` for a client without a token. */
 type Token = string | undefined;
 
-/** The gateway's own store, and one for each token that the cluster has accepted in AUTH. A wrong password never takes a place here. */
+/** Holds the gateway's own store, and one store for each token that the cluster has accepted in AUTH. Wrong passwords are never kept. */
 export class Stores {
   readonly own: Lease;
   readonly #byToken = new Map<Token, Pooled>();
@@ -46,7 +46,7 @@ export class Stores {
       return await this.#leaseChecked(password, login);
     } catch (error) {
       if (!(error instanceof UnusableToken)) throw isRefusal(error) ? wrongPassword() : error;
-      // A cluster without users takes every password, so there the connection needs no token.
+      // A cluster without users accepts every password, so try again without a token.
       return this.#leaseChecked(undefined, login).catch((cause: unknown) => {
         throw isRefusal(cause) ? error : cause;
       });
@@ -136,7 +136,7 @@ export class Stores {
   }
 }
 
-/** A password that the gateway cannot pass on: it has not the form of a token, or there is no room for another client. */
+/** Thrown when the gateway cannot pass a password on: it is not in the form of a token, or there is no room for another client. */
 class UnusableToken extends CommandError {}
 
 function wrongPassword(): CommandError {
