@@ -2,7 +2,8 @@ import { describe, expect, test } from '@jest/globals';
 
 import { type ErrorReply, nullArray, type Reply } from '../resp/reply.js';
 import { scriptLineBytesMax, scriptReplyDepthMax } from './limits.js';
-import { LuaLoader, type Script, type ScriptRun } from './lua.js';
+import { LuaLoader } from './lua.js';
+import type { Script, ScriptRun } from './script.js';
 
 /** The clocks advance by these steps at each reading, so that no test depends on the speed of the machine. */
 const steps = { nowMs: 0, cpuMs: 0 };

@@ -10,7 +10,7 @@ import {
   type Plan,
   planOf,
 } from '../commands/step.js';
-import type { Script } from '../lua/lua.js';
+import type { Script } from '../lua/script.js';
 import { CommandError, quoted, replyTo } from '../resp/errors.js';
 import { bulk, type ErrorReply, type Reply } from '../resp/reply.js';
 import { echo, ping, unknownSubcommand } from './connection-commands.js';

@@ -2,7 +2,8 @@ import { createHash } from 'node:crypto';
 
 import { cachedScriptBytesMax, cachedScriptsMax, scriptBytesMax } from '../limits.js';
 import { LruMap } from '../lru-map.js';
-import { type Lua, LuaLoader, type Script, type ScriptRun } from '../lua/lua.js';
+import { type Lua, LuaLoader } from '../lua/lua.js';
+import type { Script, ScriptRun } from '../lua/script.js';
 import { CommandError } from '../resp/errors.js';
 import { sizeOf } from '../resp/reply.js';
 import type { TurnBudget } from '../turn-budget.js';
