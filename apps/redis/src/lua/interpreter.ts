@@ -4,17 +4,17 @@ import { bitLibrary } from './bit-library.js';
 import { collectAllGarbage, globalsIndex, registryIndex } from './c-api.js';
 import { decodeJson } from './json-decode.js';
 import { encodeJson } from './json-encode.js';
-import type { Script, ScriptRun } from './lua.js';
 import { Machine } from './machine.js';
 import { prelude } from './prelude.js';
 import { type Call, redisLibrary } from './redis-library.js';
 import { formatKey, oneLine, popReply } from './replies.js';
+import type { Script, ScriptRun } from './script.js';
 import { shebangError } from './shebang.js';
 import { Stack } from './stack.js';
 import type { TimeLimit } from './time-limit.js';
 import { wideFormat, wideToNumber } from './wide-integers.js';
 
-/** The handler of errors stays at the bottom of the stack. */
+/** The error handler stays at the bottom of the stack. */
 const handlerIndex = 1;
 
 /** Lua with the libraries of Redis. After `compile` or `run` it must be reset, and after an exception it must not be used again. */
@@ -122,7 +122,7 @@ function lineOf(bytes: Buffer): string {
   return oneLine(bytes.toString('latin1'));
 }
 
-/** `loadstring`, for source text only. */
+/** Implements `loadstring` for source text only, not for bytecode. */
 function loadText(stack: Stack): number {
   stack.c.luaL_checklstring(stack.state, 1, 0);
   if (stack.load(Buffer.from(stack.view(1)), stack.text(stack.type(2) === 'string' ? 2 : 1))) return 1;
