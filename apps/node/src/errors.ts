@@ -2,9 +2,9 @@ import { type ErrorCode, KvError } from '@kv/errors';
 
 /**
  * Why a node could not start:
- * - `usage`: what it was told is wrong or contradicts itself
+ * - `usage`: its settings are wrong or contradict each other
  * - `address`: it cannot listen where it should: the port is taken, or the address is not one of this machine
- * - `data-directory`: it belongs to another node or cluster, is in use, damaged or not writable
+ * - `data-directory`: the directory belongs to another node or cluster, is in use, damaged or not writable
  * - `cluster`: no member of the cluster to join answered
  * - `system`: the system failed to read a file that a setting names, and a later start may succeed
  */
@@ -18,7 +18,7 @@ const codeOf: Readonly<Record<StartFailureReason, ErrorCode>> = {
   system: 'unavailable',
 };
 
-/** What `createNode` rejects with. The message is one sentence for a person. */
+/** The error with which `createNode` rejects. The message is one sentence for a person. */
 export class StartFailure extends KvError {
   readonly reason: StartFailureReason;
 
@@ -50,7 +50,7 @@ export function unreadableFileReason(code = ''): StartFailureReason {
   return transientCodes.includes(code) ? 'system' : 'usage';
 }
 
-/** Recognised by its field: `instanceof` fails between two installed copies. */
+/** Recognises the error by its `reason` field, because `instanceof` fails between two installed copies of this package. */
 export function isStartFailure(error: unknown): error is StartFailure {
   return error instanceof Error && typeof (error as { reason?: unknown }).reason === 'string';
 }

@@ -15,7 +15,7 @@ export { writeNodeFile } from './membership/identity/node-file.js';
 export type { NodeComposition, NodeObserver, NodeWatchesPorts, OpenedEvent } from './simulator-hooks.js';
 export type { FixedPlacement } from './membership/views/placement.js';
 
-// What it touches: the interfaces, for simulated ones, and the real ones.
+// The ports of a node: their interfaces, which simulators implement, and the real implementations.
 export type { Clock, Logger, LoopDelay, NodePorts, Random, Timers } from './ports.js';
 export type {
   CallContext,
@@ -31,5 +31,5 @@ export { systemPorts } from './system/system-ports.adapter.js';
 export { systemRandom } from './system/random.adapter.js';
 export { grpcTransport } from './system/grpc-transport.adapter.js';
 
-// How `kv-node` ends.
+// The exit codes of `kv-node`.
 export { type ExitCode, exitCodes } from './process/exit-codes.js';

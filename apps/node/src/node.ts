@@ -8,30 +8,30 @@ import type { Dismissal } from './membership/views/view-file.js';
 export interface Node {
   readonly id: string;
   readonly clusterId: string;
-  /** host:port under which others reach it. */
+  /** The host:port at which others reach this node. */
   readonly address: string;
-  /** On which it listens. */
+  /** The gRPC port on which this node listens. */
   readonly port: number;
-  /** Of metrics, health and the console, if there is one. */
+  /** The port for metrics, health checks and the console, or undefined if it is off. */
   readonly httpPort: number | undefined;
-  /** Requests from within the process, without a transport, and so with every right. */
+  /** Runs requests from within the process. They bypass the transport, and so have every right. */
   readonly coordinator: Coordinator;
-  /** As this node sees them now. */
+  /** Returns the members as this node sees them now. */
   members(): readonly Member[];
   isServing(): boolean;
-  /** Partitions of which records may have been lost here: they are being rebuilt from other members, and do not count. */
+  /** Returns the partitions that may have lost records here. They count in no quorum until they are rebuilt from other members. */
   suspectPartitions(): ReadonlySet<number>;
-  /** Running totals of what it does beside its clients' work. */
+  /** Returns the running totals of rebuilding and anti-entropy. */
   background(): { readonly rebuild: RebuildCounters; readonly antiEntropy: AntiEntropyCounters };
-  /** As `Change` of the Cluster service. */
+  /** Changes the members, like the call `Change` of the Cluster service. */
   change(request: ChangeRequest): Promise<ChangeResponse>;
-  /** Resolves if it has stopped by itself: above all when it was removed. */
+  /** Resolves if the node has stopped by itself, for example because it was removed from its cluster. */
   dismissed(): Promise<Dismissal>;
-  /** Resolves once it serves; rejects with KvError `closed` if it is stopped first. */
+  /** Resolves once the node serves. It rejects with KvError `closed` if the node is stopped first. */
   serving(): Promise<void>;
   /**
-   * Takes no more requests, lets running ones finish for at most so long (default 5,000 ms; 0 = not at all), makes
-   * everything durable and lets go of all it holds. A second call joins the first.
+   * Stops the node. It refuses new requests, and gives those in flight up to `drainMs` to finish (default 5,000; 0 ends them
+   * at once). Then it makes everything durable, and releases its files and ports. A second call waits for the first.
    */
   stop(options?: { readonly drainMs?: number }): Promise<void>;
 }

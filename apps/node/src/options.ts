@@ -11,96 +11,105 @@ import {
   idleTimeoutMsDefault,
 } from './limits.js';
 
-/** All of it is off by default. The files are read again when they change. */
+/** Security is off by default. The files are read again when they change. */
 export interface SecurityOptions {
-  /** PEM, with its chain; turns TLS on for clients, members and HTTP. */
+  /** A PEM file with the certificate and its chain. It turns TLS on for clients, members and HTTP. */
   readonly tlsCertFile?: string | undefined;
   readonly tlsKeyFile?: string | undefined;
-  /** Authorities that sign for members and clients. Default: those that Node trusts, for servers only. */
+  /** The authorities that sign for members and clients. By default those that Node trusts are used, and only for servers. */
   readonly tlsCaFile?: string | undefined;
-  /** Mutual TLS: clients need a certificate. */
+  /** Turns mutual TLS on, so that clients need a certificate. */
   readonly tlsClientAuth?: boolean | undefined;
-  /** Clients need the token of one of these users. */
+  /** A file of users and their rights. With it, clients need the token of one of these users. */
   readonly usersFile?: string | undefined;
-  /** One secret a line: the first is sent to other members, and all are accepted. */
+  /** A file with one secret on each line. The first is sent to other members, and all are accepted. */
   readonly clusterSecretFile?: string | undefined;
-  /** Also accepts plain text and callers without proof, and calls in plain text the members that speak no TLS. */
+  /** Also accepts plain text and unauthenticated callers, and calls members without TLS in plain text. */
   readonly transition?: boolean | undefined;
 }
 
 /**
- * What a node is told at its start. What is absent comes from the data directory, or else from the default: a member of
- * an existing cluster needs only its data directory.
+ * The settings of a node. An absent one comes from the data directory, or else has its default. So a member of an existing
+ * cluster needs only its data directory.
  */
 export interface NodeOptions extends SecurityOptions {
-  /** Default: the one in the data directory, else `node1`; a first start with `join` has no default. */
+  /** The node's name. It defaults to the one in the data directory, or else `node1`. A first start with `join` has no default. */
   readonly id?: string | undefined;
-  /** Where to listen; default 127.0.0.1. */
+  /** The address to listen on. The default is 127.0.0.1. */
   readonly host?: string | undefined;
   /**
-   * Where to listen; 0 = any free one. Default: the port of this node in the list of peers, else 50051. Another one than
-   * that in the list needs `advertise` too.
+   * The port to listen on, or 0 for any free one. It defaults to this node's port in the list of peers, or else 50051. A
+   * port that differs from the list needs `advertise` too.
    */
   readonly port?: number | undefined;
-  /** `host:port` under which others reach this node; default: its entry in the list of peers, else host and port. */
+  /** The `host:port` at which others reach this node. It defaults to its entry in the list of peers, or else `host` and `port`. */
   readonly advertise?: string | undefined;
   /** A directory, or `:memory:` for a node that forgets everything when it stops. */
   readonly dataDirectory: string;
-  /** Members whose cluster an empty directory joins. If they have none, a list that names this node too creates one. Default: a cluster of one. */
+  /**
+   * The members whose cluster a node with an empty directory joins. If they have no cluster and the list names this node
+   * too, the node creates one. The default is a cluster of one.
+   */
   readonly peers?: readonly Peer[] | undefined;
-  /** `host:port` of a member whose cluster this node joins; used only while the data directory is empty. */
+  /** The `host:port` of a member whose cluster this node joins. It is used only while the data directory is empty. */
   readonly join?: string | undefined;
-  /** Copies of each key, 1 to 9; default 3, or as many as there are peers if these are fewer. */
+  /** The number of copies of each key, from 1 to 9. The default is 3, or the number of peers if there are fewer. */
   readonly replicationFactor?: number | undefined;
-  /** A power of two, 1 to 65,536; fixed when the cluster is created; default 1,024. */
+  /** The number of partitions: a power of two from 1 to 65,536. It is fixed when the cluster is created. The default is 1,024. */
   readonly partitions?: number | undefined;
-  /** What fails together: the copies of a key are spread over zones. Default: as before, else a zone of its own. */
+  /**
+   * Names a group of nodes that fail together. Copies are spread over zones. By default the node keeps its zone, or is a
+   * zone of its own.
+   */
   readonly zone?: string | undefined;
-  /** Its share of the partitions beside the others', 0.001 to 1,000,000. Default: as before, else 1. */
+  /** The node's relative share of the partitions, from 0.001 to 1,000,000. By default the node keeps its weight, or has 1. */
   readonly weight?: number | undefined;
-  /** When a write counts as durable on this node; default `always`: after fsync. */
+  /** When a write counts as durable on this node. The default is `always`, which means after an fsync. */
   readonly durability?: Durability | undefined;
-  /** Durability `interval`: time between two fsyncs, 1 ms to a minute; default 100. */
+  /** The time between two fsyncs at durability `interval`, from 1 ms to a minute. The default is 100. */
   readonly durabilityIntervalMs?: number | undefined;
-  /** Time between two snapshots; 0 = off; default 300,000. */
+  /** The time between two snapshots, or 0 for none. The default is 300,000. */
   readonly snapshotIntervalMs?: number | undefined;
-  /** Above it puts are refused with `memory-full`; default: 60 % of the memory of the machine or container. */
+  /** Above this limit puts are refused with `memory-full`. The default is 60 % of the memory of the machine or container. */
   readonly memoryBytesMax?: number | undefined;
-  /** Longest that a request of a client may take; default 5,000. */
+  /** The longest time that a client's request may take. The default is 5,000. */
   readonly requestTimeoutMs?: number | undefined;
-  /** To the gRPC port; default 10,000. */
+  /** The most client connections to the gRPC port. The default is 10,000. */
   readonly connectionsMax?: number | undefined;
-  /** Under way on one connection; default 32,768. */
+  /** The most requests in flight on one connection. The default is 32,768. */
   readonly clientRequestsMax?: number | undefined;
-  /** For TLS and the first words of HTTP; default 10,000. */
+  /** The time that a connection has for its TLS and HTTP handshakes. The default is 10,000. */
   readonly handshakeTimeoutMs?: number | undefined;
-  /** A connection without calls is closed after it; default 300,000. */
+  /** A connection without calls is closed after this time. The default is 300,000. */
   readonly idleTimeoutMs?: number | undefined;
-  /** For metrics, health and the console; 0 = any free one. Default: none. */
+  /** The port for metrics, health checks and the console, or 0 for any free one. By default it is off. */
   readonly httpPort?: number | undefined;
-  /** Default 127.0.0.1, whatever `host` is. */
+  /** The address on which the HTTP port listens. The default is 127.0.0.1, whatever `host` is. */
   readonly httpHost?: string | undefined;
-  /** Operations that take longer are logged; 0 = none; default 1,000. */
+  /** Operations that take longer than this are logged, and 0 turns that off. The default is 1,000. */
   readonly slowOperationMs?: number | undefined;
-  /** Between two comparisons with the other copies, spread by a fifth; default 10,000. */
+  /** The time between two comparisons with the other copies, varied at random by a fifth. The default is 10,000. */
   readonly antiEntropyIntervalMs?: number | undefined;
-  /** Between two purge rounds, at least; default 10,000. */
+  /** The shortest time between two purge rounds. The default is 10,000. */
   readonly purgeIntervalMs?: number | undefined;
-  /** How long a delete or an expiry lies back before it is purged; older writes are refused. Above 1,000; default 10,000. */
+  /**
+   * How old a delete or an expiry must be before it is purged. Older writes are refused. It must exceed 1,000, and the
+   * default is 10,000.
+   */
   readonly purgeDelayMs?: number | undefined;
-  /** A change whose new owners have no quorum for so long is given up; default 5,000. */
+  /** A change of members is given up if its new owners have no quorum for this long. The default is 5,000. */
   readonly changeNoQuorumMs?: number | undefined;
-  /** A change does not wait for new owners that make no progress for so long; default 60,000. */
+  /** A change of members stops waiting for new owners that make no progress for this long. The default is 60,000. */
   readonly changeNoProgressMs?: number | undefined;
-  /** Before partitions are tried again of which too few owners could be merged from; default 1,000. */
+  /** The pause before a rebuild retries partitions for which too few owners answered. The default is 1,000. */
   readonly rebuildPauseMs?: number | undefined;
-  /** Between two questions to each peer whether it is there; default 1,000. */
+  /** The time between two probes of a peer. The default is 1,000. */
   readonly probeIntervalMs?: number | undefined;
-  /** The same until a quorum was seen; default 100. */
+  /** The time between two probes of a peer until the node serves, and while it leads a change of members. The default is 100. */
   readonly probeIntervalAtStartMs?: number | undefined;
-  /** For the answer to one; default 1,000. */
+  /** How long the node waits for the answer to a probe. The default is 1,000. */
   readonly probeTimeoutMs?: number | undefined;
-  /** Between two looks at the clocks: a jump of the wall clock goes unnoticed no longer; default 1,000. */
+  /** The time between two checks of the clocks, within which a jump of the wall clock is noticed. The default is 1,000. */
   readonly clockSampleIntervalMs?: number | undefined;
 }
 
@@ -146,10 +155,10 @@ const timings = [
   'clockSampleIntervalMs',
 ] as const;
 
-/** What goes by itself, in milliseconds. A simulation shortens it. */
+/** The intervals and time-outs of background work, in milliseconds. A simulation shortens them. */
 export type Timing = Readonly<Record<(typeof timings)[number], number>>;
 
-/** @throws StartFailure `usage` for what is no time */
+/** @throws StartFailure `usage` for a value that is below 1 or not finite */
 export function timingOf(options: NodeOptions): Timing {
   const timing = timings.map((name) => {
     const value = options[name] ?? defaults[name];

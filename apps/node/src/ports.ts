@@ -14,39 +14,39 @@ export interface NodePorts {
   readonly random: Random;
   readonly logger: Logger;
   readonly transport: NodeTransport;
-  /** Needed for `httpPort` only. */
+  /** This port is needed only with the option `httpPort`. */
   readonly http?: HttpPorts | undefined;
-  /** Default: requests are not refused for it. */
+  /** Without this port the node never refuses requests because its event loop is delayed. */
   readonly loopDelay?: LoopDelay | undefined;
-  /** As `EnginePorts.bootId` of @kv/storage. */
+  /** Identifies the machine's current boot. See `EnginePorts.bootId` of @kv/storage. */
   readonly bootId?: string | undefined;
   /** Called at most once, when the disk failed in a way after which nothing may be acknowledged any more. */
   readonly onFatal?: ((error: Error) => void) | undefined;
 }
 
 export interface Clock {
-  /** Unix milliseconds; may jump. */
+  /** Returns the Unix time in milliseconds, which may jump. */
   nowMs(): number;
-  /** Milliseconds from an arbitrary start; never goes back. */
+  /** Returns the milliseconds since an arbitrary start. This time never goes back. */
   monotonicMs(): number;
 }
 
 export interface Timers {
-  /** Calls back once, after the delay. Returns what cancels it. */
+  /** Calls back once, after the delay. It returns a function that cancels the timer. */
   after(delayMs: number, callback: () => void): () => void;
-  /** Calls back in a later turn of the event loop, after pending input and output had theirs. */
+  /** Calls back in a later turn of the event loop, after pending I/O has been handled. */
   nextTurn(callback: () => void): void;
 }
 
-/** How long turns of the event loop take of late, beyond what was to be expected. Asked for every request. */
+/** Measures the recent delay of the event loop. The load shedder may read it for every request. */
 export interface LoopDelay {
   currentMs(): number;
 }
 
 export interface Random {
-  /** 0 <= x < 2^32. */
+  /** Returns an integer with 0 <= x < 2^32. */
   uint32(): number;
-  /** 0 <= x < 1. */
+  /** Returns a number with 0 <= x < 1. */
   float(): number;
 }
 

@@ -15,33 +15,33 @@ import type { StorageEngine } from '@kv/storage';
 import type { FixedPlacement } from './membership/views/placement.js';
 
 /**
- * How a simulator puts a node together differently: to plant a bug, whose discovery proves a checker, and to record what
- * no client sees. In production there is none.
+ * Lets a simulator put a node together differently: to plant a bug that a checker must find, or to record what no client
+ * sees. Production uses none of it.
  */
 export interface NodeComposition {
-  /** Of coordinators, in the place of the sound ones. */
+  /** Replaces decisions of the coordinator. */
   readonly decisions?: Partial<Decisions> | undefined;
-  /** Of the clock, in the place of the sound ones. */
+  /** Replaces decisions about the clock's lead. */
   readonly leadDecisions?: Partial<LeadDecisions> | undefined;
-  /** Of views, in the place of the sound ones. */
+  /** Replaces decisions about views. */
   readonly viewDecisions?: Partial<ViewDecisions> | undefined;
-  /** What the coordinator is told of each view. */
+  /** Changes what the coordinator is told about each view. */
   readonly coordinated?: ((view: CoordinatedView) => CoordinatedView) | undefined;
-  /** In the place of `createLocalReplica`. */
+  /** Replaces `createLocalReplica`. */
   readonly localReplica?: ((ports: LocalReplicaPorts) => Replica) | undefined;
   /** Called once, with the engine that was opened; its result is used instead. */
   readonly engine?: ((engine: StorageEngine) => StorageEngine) | undefined;
   /** Called once, with what the node's watches rely on; its result is used instead. */
   readonly watchesPorts?: ((ports: NodeWatchesPorts) => NodeWatchesPorts) | undefined;
-  /** False: deletes and expired records are dropped without a proof. Default true. */
+  /** If false, deletes and expired records are dropped without a proof. The default is true. */
   readonly retainTombstones?: boolean | undefined;
-  /** How far ahead of its wall clock a node lets other times be. Default 500. */
+  /** How far ahead of its wall clock a node lets other times be. The default is 500. */
   readonly maxDriftMs?: number | undefined;
-  /** Above it purging goes on without an owner that is away. Default: a tenth of the memory limit. */
+  /** Above this size of remainders, purging goes on without an owner that is away. The default is a tenth of the memory limit. */
   readonly remainderBytesMax?: number | undefined;
-  /** By which repairs may exceed the memory limit. Default: a quarter of it, and at least 64 MiB. */
+  /** How far repairs may exceed the memory limit. The default is a quarter of the limit, and at least 64 MiB. */
   readonly memoryReserveBytes?: number | undefined;
-  /** Of the room that is kept for a full disk; 0 = none. Default 64 MiB. */
+  /** The most disk space that is kept back for a full disk, or 0 for none. The default is 64 MiB. */
   readonly diskReserveBytesMax?: number | undefined;
   readonly observer?: NodeObserver | undefined;
 }
@@ -50,16 +50,16 @@ export interface NodeWatchesPorts extends WatchesPorts {
   readonly coordinator: Coordinator;
 }
 
-/** Called before what it tells of leaves the process. Must not throw, and decides nothing. */
+/** Each method is called before the event becomes visible outside the process. An observer must not throw, and decides nothing. */
 export interface NodeObserver extends CoordinatorObserver, ReplicaObserver {
-  /** Once for each `createNode`, as soon as the data is there. */
+  /** Called once for each `createNode`, as soon as the data has been read. */
   opened?(event: OpenedEvent): void;
-  /** The view that it starts with, and each one after it. */
+  /** Called with the view that the node starts with, and with each later one. */
   adopted?(view: View): void;
 }
 
 export interface OpenedEvent {
-  /** To look into, for as long as the node runs. */
+  /** The observer may inspect the engine for as long as the node runs. */
   readonly engine: StorageEngine;
   readonly hlc: HybridLogicalClock;
   readonly placement: FixedPlacement;

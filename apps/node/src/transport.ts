@@ -1,6 +1,6 @@
 /**
- * The port between a node and the network: proto messages in, proto messages out, as bytes in a session. The gRPC adapter alone knows gRPC;
- * tests and the simulator bring transports of their own.
+ * The port between a node and the network. It carries proto messages, which a session takes as bytes. Only the gRPC adapter
+ * knows gRPC, and tests and the simulator bring their own transports.
  */
 import type {
   ChangeRequest,
@@ -32,19 +32,23 @@ import type { Security } from './security/security.js';
 export interface NodeTransport {
   /**
    * Starts to answer calls.
-   * @throws StartFailure `address` if nothing can listen there; one sentence that names host and port
+   *
+   * @throws StartFailure `address` if it cannot listen there, with a message that names the host and the port
    */
   listen(endpoint: { host: string; port: number }, services: NodeServices): Promise<Listener>;
-  /** No I/O yet: the connection is made when it is first used, and again whenever it was lost. */
+  /** Does no I/O yet. The connection is made when it is first used, and again whenever it was lost. */
   connect(address: string, options?: ConnectOptions): PeerConnection;
   /** @throws StartFailure `usage` if members that call this node at this address would refuse its certificate */
   checkCertificateNames?(address: string): void;
-  /** The same transport, which names the principal of every call. A transport without this carries only a node that asks for no proof. */
+  /** Returns a transport that checks every call and names its principal. A node with security options needs this method. */
   guarded?(guards: Guards): NodeTransport;
 }
 
 export interface ConnectOptions {
-  /** For an address that is not known to be a member's. A certificate is still shown, because nobody can reuse it. */
+  /**
+   * Withholds the cluster secret, for an address that may not be a member's. A certificate is still shown, because nobody
+   * can reuse it.
+   */
   readonly withoutSecret?: boolean;
 }
 
@@ -54,14 +58,14 @@ export interface Guards {
 }
 
 export interface Listener {
-  /** The real one where 0 was asked for. */
+  /** The actual port, also if 0 was asked for. */
   readonly port: number;
-  /** Where others reach it, if it listens everywhere. Default: the host that was asked for. */
+  /** The host at which others reach a listener on a wildcard address. It defaults to the host that was asked for. */
   readonly host?: string;
   readonly connections?: Pick<ConnectionTable, 'size' | 'heldBytes' | 'dropped'>;
-  /** What the health service answers. */
+  /** Sets what the health service answers. */
   setServing(serving: boolean): void;
-  /** Takes no new calls, lets running ones finish for at most so long, then ends them. */
+  /** Refuses new calls, gives those in flight up to `drainMs` to finish, and then ends them. */
   close(options: { drainMs: number }): Promise<void>;
 }
 
@@ -73,7 +77,7 @@ export interface NodeServices {
 }
 
 export interface CallContext {
-  /** Undefined within the process. */
+  /** The principal is undefined for a call from within the process. */
   readonly principal?: Principal | undefined;
   /** Aborted when the caller is gone. */
   readonly signal: AbortSignal;
@@ -92,29 +96,33 @@ export interface KvService {
     context: CallContext,
     scope?: WatchScope,
   ) => AsyncIterable<WatchResponse>;
-  /** Begins a session with one client: every read and write is an operation of one. What arrives is `receive`d, results are emitted. */
+  /** Begins a session with one client, which carries its reads and writes. Requests go to `receive`, and results to `emit`. */
   readonly session: (ports: SessionPorts) => Session;
 }
 
 export interface SessionPorts extends Pick<CallContext, 'principal'> {
-  /** Of what was emitted, and the client has not taken yet. Default: none. */
+  /** Returns the bytes that were emitted and that the client has not taken yet. The default is 0. */
   readonly unsentBytes?: () => number;
-  /** Takes a SessionResponse, below the limit: results of one turn of the event loop. Never called from within `receive`. */
+  /**
+   * Sends a `SessionResponse` within the size limit, with results of one turn of the event loop. It is never called from
+   * within `receive`.
+   */
   readonly emit: (message: Buffer) => void;
 }
 
 /** The node's side of one session. */
 export interface Session {
-  /** Operations that are not answered yet. */
+  /** The number of operations that are not answered yet. */
   readonly underWay: number;
   /**
-   * Takes a SessionRequest; what is under way keeps views of its bytes.
-   * @throws KvError `invalid-argument` for what makes it impossible to go on
+   * Takes an encoded `SessionRequest`. Operations in flight keep views of its bytes.
+   *
+   * @throws KvError `invalid-argument` if the message makes it impossible to go on
    */
   receive(message: Uint8Array): void;
-  /** Refuses what comes from now on; resolves once everything else is answered. */
+  /** Refuses new operations, and resolves once all earlier ones are answered. */
   drained(): Promise<void>;
-  /** The client is gone: gives up what is under way, and emits nothing any more. */
+  /** Gives up the operations in flight, and emits nothing more. Call it when the client is gone. */
   close(): void;
 }
 
@@ -126,7 +134,7 @@ export interface ClusterService {
   readonly explain: Unary<ExplainRequest, ExplainResponse>;
 }
 
-/** What members ask of each other, by the names that LinkRequest and LinkResponse have for it. */
+/** The calls between members, by the names of their fields in `LinkRequest` and `LinkResponse`. */
 export type ReplicaCall = keyof typeof replicaMethods;
 export type ReplicaRequest<Name extends ReplicaCall> = Exclude<LinkRequest[Name], undefined>;
 export type ReplicaResponse<Name extends ReplicaCall> = Exclude<LinkResponse[Name], undefined>;
@@ -147,14 +155,14 @@ export type PeerConnection = {
     ReplicaResponse<Name>
   >;
 } & {
-  /** Without it each node runs the ballots of its own clients' updates, which is slower on a contended key. */
+  /** Without this call each node runs the ballots of its own clients' updates, which is slower on a contended key. */
   readonly update?: Call<ReplicaRequest<'update'>, ReplicaResponse<'update'>>;
-  /** Without it the peer is no source of watches. */
+  /** Without this call the peer cannot be a source for watches. */
   readonly notices?: Call<ReplicaRequest<'notices'>, ReplicaResponse<'notices'>>;
   readonly describe: Call<DescribeRequest, DescribeResponse>;
-  /** This and `vitals`: only the HTTP port asks for them. */
+  /** The HTTP port uses `status` and `vitals`. A founder also uses `status`, to find a peer that serves another cluster. */
   readonly status?: Call<StatusRequest, StatusResponse>;
   readonly vitals?: Call<VitalsRequest, VitalsResponse>;
-  /** Running calls are rejected. */
+  /** Closes the connection, and rejects the calls in flight. */
   close(): void;
 };

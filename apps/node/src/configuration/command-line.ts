@@ -12,15 +12,15 @@ export interface NodeConfiguration {
 
 export type CommandLine =
   | { readonly kind: 'run'; readonly configuration: NodeConfiguration }
-  /** `--help`, `--version` or `--print-config`: print it, and be done. */
+  /** The caller prints the text and exits. This answers `--help`, `--version` and `--print-config`. */
   | { readonly kind: 'answer'; readonly text: string }
-  /** Print the sentence, and end with the exit code for wrong usage. */
+  /** The caller prints the problem, and exits with the code for wrong usage. */
   | { readonly kind: 'refused'; readonly problem: string }
-  /** The configuration file could not be read this time. Print the sentence, and end with the exit code for a failure. */
+  /** The configuration file could not be read this time. The caller prints the problem, and exits with the code for a failure. */
   | { readonly kind: 'failed'; readonly problem: string };
 
 export interface CommandLineInput extends Omit<Sources, 'flags'> {
-  /** Without the names of interpreter and script. */
+  /** The arguments, without the names of the interpreter and the script. */
   readonly argv: readonly string[];
   readonly version: string;
 }

@@ -16,8 +16,8 @@ const nullTag = {
 };
 
 /**
- * The texts in a configuration file, by flag. It is YAML or JSON, and every value is read as text, like that of a flag: the id `007`
- * stays `007`. Only `null` is no text: it means that the setting is absent.
+ * Reads a YAML or JSON configuration file, and returns its values by flag. Every value is read as text, like that of a flag,
+ * so the id `007` stays `007`. Only `null` is special: it means that the setting is absent.
  *
  * @throws StartFailure `usage` or `system`
  */
@@ -28,7 +28,7 @@ export function readConfigurationFile(
   const bytes = bytesOf(path, readFile);
   try {
     const text = savedText(bytes, 'its content');
-    // As a failed copy leaves it; the node would start without its TLS and users.
+    // A failed copy leaves an empty file, with which the node would start without its TLS and users.
     if (text.trim() === '') throw new Error('the file is empty');
     const document = parseYaml(text, { schema: 'failsafe', customTags: [nullTag], stringKeys: true });
     const content: unknown = document.toJS({ mapAsMap: true }) || new Map();
@@ -64,7 +64,7 @@ function textOf(name: string, value: unknown, directory: string): string | undef
     if (items.every((item) => typeof item === 'string')) return items.join(',');
     throw new Error(`${name}: expected a list of texts`);
   }
-  // Taken for absent, `users:` from a template that lacks a variable would leave the node open.
+  // A template that lacks a variable leaves `users:` empty. Treating that as absent would leave the node open.
   if (typeof value !== 'string' || value === '') throw new Error(`${name}: expected one value`);
   const isPath = (placeholder === 'FILE' || placeholder === 'DIR') && 'value' in setting.parse(value);
   return isPath ? resolve(directory, value) : value;

@@ -1,10 +1,10 @@
-/** From the text of a setting to its value, wherever the text came from. */
+/** Parsers that turn the text of a setting into its value, wherever the text came from. */
 import { type Endpoint, endpointForm, formatEndpoint, parseEndpoint, parseHost } from '@kv/streams';
 
 import { memoryDirectory } from '../options.js';
 import { idExpectation, isNodeId, type Peer, parsePeerList } from './peer-list.js';
 
-/** A value, or what would have been one ("expected ..., got ..."). */
+/** A parsed value, or a problem of the form "expected ..., got ...". */
 export type Parsed<T> = { readonly value: T } | { readonly problem: string };
 
 function expected<T>(value: T | undefined, expectation: string, text: string): Parsed<T> {

@@ -3,7 +3,7 @@ import { endpointForm, formatEndpoint, listItems, parseEndpoint } from '@kv/stre
 /** One member, as `--peers` names it. */
 export interface Peer {
   readonly id: string;
-  /** host:port, an IPv6 host in brackets. Empty for the only member of a cluster of one, which nobody has to reach. */
+  /** The address is host:port, with an IPv6 host in brackets. It is empty in a cluster of one, where no peer needs it. */
   readonly address: string;
 }
 
@@ -19,7 +19,8 @@ export function isNodeId(text: string): boolean {
 }
 
 /**
- * `id@host:port,id@host:port`, in any order: the result is sorted by id, in which order members are numbered.
+ * Parses `id@host:port,id@host:port`. The result is sorted by id, which is the order in which members are numbered.
+ *
  * @returns the peers, or a sentence that says what is wrong with the text
  */
 export function parsePeerList(text: string): readonly Peer[] | string {
@@ -37,7 +38,7 @@ export function parsePeerList(text: string): readonly Peer[] | string {
   return sortPeers(peers);
 }
 
-/** @returns the peers by id, or a sentence that names what two of them share */
+/** @returns the peers sorted by id, or a sentence that names the problem, such as a duplicate id or address */
 export function sortPeers(peers: readonly Peer[]): readonly Peer[] | string {
   if (peers.length > peersMax) return `expected at most ${peersMax} peers, got ${peers.length}`;
   const sorted = [...peers].sort((a, b) => (a.id < b.id ? -1 : a.id > b.id ? 1 : 0));

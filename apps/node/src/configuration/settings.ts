@@ -26,12 +26,15 @@ export type LogLevel = (typeof logLevels)[number];
 const durabilities = ['always', 'interval', 'os'] as const satisfies readonly Durability[];
 
 export interface Setting<T> {
-  /** Without its dashes; also its name in the configuration file. */
+  /** The flag without its dashes, which is also the setting's name in the configuration file. */
   readonly flag: string;
-  /** `BOOLEAN`: the flag alone says true. `FILE`, `DIR`: in a configuration file it is relative to that file. */
+  /**
+   * Names the value in `--help`. A `BOOLEAN` flag without a value means true. A `FILE` or `DIR` in a configuration file is
+   * relative to that file.
+   */
   readonly placeholder: string;
   readonly description: string;
-  /** For people. */
+  /** The default as `--help` and `--print-config` show it. It is never parsed. */
   readonly byDefault: string | undefined;
   parse(text: string): Parsed<T>;
 }
@@ -40,7 +43,7 @@ export function environmentName({ flag }: Pick<Setting<unknown>, 'flag'>): strin
   return `KV_${flag.toUpperCase().replaceAll('-', '_')}`;
 }
 
-/** In the order of `--help`. */
+/** All settings, in the order in which `--help` lists them. */
 export const settings = {
   id: setting('id ID', 'id of this node', expectId, 'node1; none with --join'),
   port: setting('port PORT', 'port to listen on, 0 = any', whole(0, portMax), 'as in --peers, else 50051'),
@@ -140,7 +143,7 @@ function setting<T>(
   return { flag, placeholder, description, parse, byDefault: byDefault?.toString() };
 }
 
-/** The default port would hide that this node listens on another one. */
+/** Requires a port, because the default port would hide that this node listens on another one. */
 function expectAddressWithPort(text: string): Parsed<string> {
   return expectAddress(text, 0);
 }

@@ -6,13 +6,13 @@ import { mayBeSecret } from './may-be-secret.js';
 import { environmentName, type Setting, settings } from './settings.js';
 
 export interface Sources {
-  /** By flag, without dashes. */
+  /** The values on the command line, by the flag's name without dashes. */
   readonly flags: Readonly<Record<string, string | undefined>>;
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly readFile: (path: string) => Uint8Array;
 }
 
-/** Undefined: nobody gave it. */
+/** Returns the text of a setting and where it came from, or undefined if no source has the setting. */
 export type LookUp = (
   setting: Setting<unknown>,
 ) => { readonly text: string; readonly source: string } | undefined;
@@ -33,7 +33,7 @@ export function openSources({ flags, environment, readFile }: Sources): LookUp {
   };
 }
 
-/** What `--print-config` shows; it is a configuration file itself. */
+/** Returns the output of `--print-config`, which is itself a valid configuration file. */
 export function formatSources(lookUp: LookUp, readFile: Sources['readFile']): string {
   const lines = Object.values(settings).map((setting) => {
     const given = lookUp(setting);

@@ -2,12 +2,12 @@ import { type Endpoint, parseEndpoint } from '@kv/streams';
 
 import { StartFailure } from '../errors.js';
 
-/** All addresses of a machine, for who listens: `0.0.0.0`, `::`, and whatever else is written for them. */
+/** Returns whether the host means all addresses of the machine: `0.0.0.0`, `::`, or another spelling of them. */
 export function isWildcard(host: string): boolean {
   return wildcards.has(canonical(host));
 }
 
-/** Only this machine reaches it. */
+/** Returns whether only this machine can reach the host. */
 export function isLoopback(host: string): boolean {
   return /^(localhost\.?|127(\.\d+){3}|\[::1\]|\[::ffff:7f[\da-f]{2}:[\da-f]+\])$/.test(canonical(host));
 }
@@ -19,7 +19,7 @@ function canonical(host: string): string {
 
 const wildcards = new Set(['0.0.0.0', '[::]', '[::ffff:0:0]']);
 
-/** @throws StartFailure `usage` for an address at which others would reach themselves */
+/** @throws StartFailure `usage` for a wildcard address, at which other machines would reach themselves */
 export function refuseWildcard(flag: string, address: string): void {
   const endpoint: Endpoint | undefined = parseEndpoint(address);
   if (endpoint === undefined || !isWildcard(endpoint.host)) return;

@@ -1,4 +1,4 @@
-/** What a node does by itself in one view, beside its clients' work: rebuilding, transfers, comparing its copies, purging. */
+/** The work that a node does in the background during one view: rebuilding, transfers, anti-entropy and purging. */
 import type { ClockFence } from '@kv/hlc';
 import {
   AntiEntropy,
@@ -47,7 +47,7 @@ const pace = { bytesPerSecondMax: backgroundBytesPerSecondMax, atOnceMax: backgr
 export function createBackgroundWork(timing: Timing, counters: BackgroundCounters, parts: BackgroundParts) {
   const { engine, membership, views, peers } = parts;
   const background = { ...parts, pacer: createPacer(pace, parts), timeoutMs: backgroundTimeoutMs };
-  // Repairs are urgent. A change is not: the old owners keep all copies meanwhile.
+  // Repairs are urgent. A change of members yields to clients, because the old owners keep all copies meanwhile.
   const yielding = { ...pace, yieldsTo: parts.traffic };
   const digestBatcher = createDigestBatcher(background);
   const merging = { pauseMs: timing.rebuildPauseMs, counters: counters.rebuild };
@@ -68,7 +68,7 @@ export function createBackgroundWork(timing: Timing, counters: BackgroundCounter
     background,
     digestBatcher,
   );
-  // Whoever was admitted has heard peers, and what time it is there.
+  // An admitted member has heard its peers, and so has compared its clock with theirs.
   const mayDrop = (): boolean => membership.isAdmitted() && membership.areRulesShared();
   const expiredValues = createExpiredValues({ ...parts, mayDrop });
   const purger = new Purger(

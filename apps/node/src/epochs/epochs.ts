@@ -15,7 +15,10 @@ import type { NodePorts } from '../ports.js';
 import type { NodeComposition } from '../simulator-hooks.js';
 import { type BackgroundCounters, type BackgroundParts, createBackgroundWork } from './background-work.js';
 
-/** The parts of a node that hold for one view. Each view has its own, so nothing that was counted or merged carries over (rules 20, 21). */
+/**
+ * The parts of a node that belong to one view. Each view gets new ones, so nothing that was counted or merged carries over
+ * (rules 20, 21).
+ */
 export interface Epoch {
   readonly placement: FixedPlacement;
   readonly coordinated: CoordinatedView;
@@ -41,7 +44,7 @@ export class Epochs {
   readonly #composition: NodeComposition;
   readonly #replica: Replica;
   readonly #traffic = { batches: 0 };
-  /** Nearly all requests are of the epoch of the one before. */
+  /** Caches the last result of `replicaOf`, because nearly every request has the same epoch as the one before. */
   #asked: { readonly epoch: number; readonly replica: Replica } | undefined;
 
   constructor(timing: Timing, ports: EpochsPorts, composition: NodeComposition) {
@@ -80,12 +83,12 @@ export class Epochs {
     });
   }
 
-  /** A removed member does nothing by itself. */
+  /** Starts the background work, unless this member has been removed. */
   start(): void {
     if (this.#ports.views.isMember) this.current.background.start();
   }
 
-  /** The local replica, for a request of this epoch. */
+  /** Returns the local replica for a request of the given epoch. */
   replicaOf(epoch: number): Replica {
     if (this.#asked?.epoch === epoch) return this.#asked.replica;
     const { views } = this.#ports;

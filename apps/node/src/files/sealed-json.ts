@@ -2,14 +2,14 @@ import { createHash } from 'node:crypto';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** JSON for people to read, with a digest that tells when it was edited or has rotted. */
+/** Encodes the fields as readable JSON, with a digest that reveals an edit or damage. */
 export function sealJson(fields: Fields, { indent = 2 } = {}): Uint8Array {
   return new TextEncoder().encode(
     `${JSON.stringify({ ...fields, digest: digestOf(fields) }, null, indent)}\n`,
   );
 }
 
-/** @returns undefined if these are not the fields that were sealed */
+/** @returns the fields, or undefined if the bytes are not JSON or do not match their digest */
 export function openSealedJson(bytes: Uint8Array): Fields | undefined {
   let content: unknown;
   try {

@@ -1,8 +1,8 @@
 import type { FileSystem } from '@kv/storage';
 
 /**
- * Replaces a small file as a whole: to a temporary name, synced, renamed, directory synced. After a crash it is the old
- * one or the new one.
+ * Replaces a small file atomically: it writes a temporary file, syncs it, renames it, and syncs the directory. After a crash
+ * the file has either its old or its new content.
  */
 export async function writeWholeFile(
   { directory, name }: { readonly directory: string; readonly name: string },
@@ -22,7 +22,7 @@ export async function writeWholeFile(
   await fileSystem.syncDirectory(directory);
 }
 
-/** @returns undefined if there is none */
+/** @returns undefined if the file does not exist */
 export async function readWholeFile(
   { directory, name }: { readonly directory: string; readonly name: string },
   fileSystem: FileSystem,
@@ -44,5 +44,5 @@ export async function readWholeFile(
   }
 }
 
-/** Far above what 65,535 members need; bounds what a foreign file can make the start read. */
+/** Bounds how much of a foreign file a start reads. It is far above what 65,535 members need. */
 const fileBytesMax = 16 * 1024 * 1024;

@@ -7,7 +7,7 @@ import { KvError } from '@kv/errors';
 
 import { consolePreviewBytesMax } from '../limits.js';
 
-/** Characters that show as nothing, look like a space, break the line or reorder the text around them; and a space at either end. */
+/** Matches characters that are invisible, look like a space, break the line or reorder the text, and a space at either end. */
 const unseen = /[\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}]|[^\P{Z} ]|^ | $/gu;
 
 export function keyText(key: Buffer): KeyText {
@@ -21,7 +21,12 @@ export function escaped(bytes: Buffer): string {
     : withBinaryEscaped(bytes);
 }
 
-/** @param name of the field, for the error @throws KvError `invalid-argument` */
+/**
+ * Turns the result of `escaped` back into bytes.
+ *
+ * @param name the name of the field, for the error message
+ * @throws KvError `invalid-argument`
+ */
 export function unescaped(text: string, name: string): Buffer {
   const replace = (_: string, escape: string | undefined): string => {
     if (escape === undefined)
@@ -32,7 +37,7 @@ export function unescaped(text: string, name: string): Buffer {
   return Buffer.from(bytes.replace(/\\(\\|x[\da-fA-F]{2})?/g, replace), 'latin1');
 }
 
-/** For the eye only: white space is folded, so it cannot be turned back into the value. */
+/** Returns the start of a value for display. White space is folded, so the text cannot be turned back into the value. */
 export function previewOf(value: Buffer): string {
   const head = value.subarray(0, consolePreviewBytesMax);
   // The decoder leaves out a character that the cut has split.

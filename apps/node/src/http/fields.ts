@@ -1,11 +1,11 @@
-/** The fields of the console's requests, as bytes. */
+/** Returns a field of a console request as bytes. */
 import { KvError } from '@kv/errors';
 
 import { unescaped } from './byte-text.js';
 
 export type Field = (name: 'key' | 'value' | 'prefix' | 'after') => Buffer;
 
-/** @throws KvError `invalid-argument`, and so does what it returns */
+/** @throws KvError `invalid-argument` for a body that is not JSON. The returned function throws it for a bad field. */
 export function fieldsOf(body: Buffer): Field {
   let fields: Record<string, unknown> | null;
   try {

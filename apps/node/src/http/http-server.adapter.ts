@@ -34,7 +34,7 @@ async function listen(endpoint: Endpoint, { tls, limits, answer }: HttpServerOpt
     if (connection.unanswered > httpPipelinedMax) request.socket.destroy();
     else void serve(request, response, { ...connection, answer, timers: ports.timers });
   });
-  http.keepAliveTimeout = 0; // The acceptor closes what is idle.
+  http.keepAliveTimeout = 0; // The acceptor closes idle connections.
   const onAccepted = (connection: Accepted): void => {
     connections.set(connection.socket, { ...connection, unanswered: 0 });
     http.emit('connection', connection.socket);
@@ -98,7 +98,7 @@ async function serve(
   response.end();
 }
 
-/** Resolves when the part has left, so that nothing piles up for a slow reader, or when the reader is gone. */
+/** Resolves when the part has been sent or the reader is gone, so that nothing piles up for a slow reader. */
 function write(response: ServerResponse, part: string, gone: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const done = (): void => {
@@ -139,7 +139,7 @@ const types: Readonly<Record<string, string>> = {
   '.svg': 'image/svg+xml',
 };
 
-/** Read once, so that no path of a request ever reaches the file system. */
+/** Reads the console's files once, so that the path of a request never reaches the file system. */
 async function consoleFiles(): Promise<ReadonlyMap<string, StaticFile>> {
   const files = new Map<string, StaticFile>();
   for (const name of await readdir(consoleDirectory)) {

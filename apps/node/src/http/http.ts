@@ -8,7 +8,7 @@ import type { CallContext } from '../transport.js';
 export interface HttpPorts {
   /** @throws StartFailure `address` */
   listen(endpoint: Endpoint, options: HttpServerOptions): Promise<{ readonly port: number; close(): void }>;
-  /** The console's, by path. */
+  /** Returns the console's static files by URL path. */
   files(): Promise<ReadonlyMap<string, StaticFile>>;
   watchProcess(): ProcessWatch;
 }
@@ -16,7 +16,7 @@ export interface HttpPorts {
 export interface HttpServerOptions {
   readonly tls: ServerTls | undefined;
   readonly limits: ConnectionTableLimits;
-  /** Never rejects. */
+  /** Answers one request, and never rejects. */
   readonly answer: (request: HttpRequest) => Promise<HttpResponse>;
 }
 
@@ -28,31 +28,35 @@ export interface StaticFile {
 
 export interface HttpRequest {
   readonly method: string;
-  /** Without the query. */
+  /** The path of the URL, without the query. */
   readonly path: string;
   readonly remote: RemoteEnd;
-  /** Aborted when the request is over: its answer has left, or its caller is gone. */
+  /** Aborts when the request is over: its response has been sent, or its caller is gone. */
   readonly signal: AbortSignal;
   readonly header: (name: string) => string | undefined;
-  /** Reads it only now. @throws KvError `invalid-argument` if it is too large */
+  /**
+   * Reads the body, which is left unread until this is called.
+   *
+   * @throws KvError `invalid-argument` if the body is too large
+   */
   body(): Promise<Buffer>;
 }
 
 export interface HttpResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
-  /** An iterable is streamed: each part is asked for when the one before has left. It never rejects. */
+  /** An iterable body is streamed: each part is requested once the previous one has been sent. The iterable must not reject. */
   readonly body: string | Uint8Array | AsyncIterable<string>;
 }
 
 export interface Route {
   readonly method: 'GET' | 'POST';
-  /** What the caller must be allowed to do. */
+  /** The action for which the caller needs the right. */
   readonly action: Action;
   readonly answer: (request: HttpRequest, context: CallContext) => HttpResponse | Promise<HttpResponse>;
 }
 
-/** By path. */
+/** The routes by URL path. */
 export type Routes = Readonly<Record<string, Route>>;
 
 export function json(body: object, status = 200): HttpResponse {

@@ -37,7 +37,7 @@ export function keyRoutes({ kv, cluster }: NodeServices): Routes {
   };
 }
 
-/** Also for reads: a key in a URL would reach histories and the logs of proxies. */
+/** Makes a POST route. Reads use it too, because a key in a URL would reach browser histories and the logs of proxies. */
 function post(action: Action, answer: (field: Field, context: CallContext) => Promise<object>): Route {
   return {
     method: 'POST',

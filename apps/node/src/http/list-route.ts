@@ -1,6 +1,6 @@
 /**
  * The console's list of keys: one page, streamed as lines of JSON and kept live by a watch. It calls `range` and `watch` as gRPC does,
- * so the same rights and limits apply. The page is read before the watch begins, so it shows even where no watch can be had.
+ * so the same rights and limits apply. The page is read before the watch begins, so it shows even where no watch is available.
  */
 import { startsWith } from '@kv/access';
 import type { KeyPage, ListLine } from '@kv/console';
@@ -66,7 +66,7 @@ export function listRoute(kv: Kv, logger: Logger): Route {
 
 /** Sends the page at the first change after a mark, and at the next mark: at most twice a second, however hot its keys are. */
 async function* follow(kv: Kv, listing: Listing, first: KeyPage): AsyncGenerator<ListLine> {
-  // A new page, which the first mark fills: keys may have changed before the watch began.
+  // The first mark fills a new page, because keys may have changed before the watch began.
   const page = pageOf(kv, listing);
   const request = WatchRequest.create({ prefix: listing.prefix });
   let sent = JSON.stringify(first);

@@ -9,7 +9,7 @@ import { escaped, keyText, previewOf } from './byte-text.js';
 /** Reads the first entries from this key on, up to the end of the prefix. */
 export type ReadRange = (request: Pick<RangeRequest, 'from' | 'limit'>) => Promise<RangeResponse>;
 
-/** One more than is shown, which tells that another page follows. */
+/** A page keeps one row more than it shows. That row tells that another page follows. */
 const rowsMax = consolePageKeysMax + 1;
 
 /**
@@ -20,7 +20,7 @@ export class ListedPage {
   readonly #from: KeyName;
   readonly #read: ReadRange;
   readonly #rows = new Map<KeyName, KeyRow>();
-  /** The first key of which nothing is known. Undefined: the rows reach the end of the prefix. */
+  /** The first key beyond the known rows. It is undefined if the rows reach the end of the prefix. */
   #horizon: KeyName | undefined;
   #isFilling = false;
 
@@ -30,7 +30,7 @@ export class ListedPage {
     this.#read = read;
   }
 
-  /** Whether a change of this key may concern the page. During `fill` nobody knows yet where the page will end. */
+  /** Returns whether a change of this key may affect the page. During `fill` the end of the page is not known yet. */
   readonly wants = (key: KeyName): boolean => key >= this.#from && (this.#isFilling || this.#isKnown(key));
 
   apply({ entries, gone }: Pick<WatchResponse, 'entries' | 'gone'>): void {
@@ -44,7 +44,7 @@ export class ListedPage {
     this.#horizon = surplus[0] ?? this.#horizon;
   }
 
-  /** Reads only the rows that are missing. */
+  /** Reads the rows that are missing, and returns the page. */
   async fill(): Promise<KeyPage> {
     this.#isFilling = true;
     while (this.#horizon !== undefined && this.#rows.size < rowsMax) {

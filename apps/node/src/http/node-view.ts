@@ -5,7 +5,7 @@ import type { StatusResponse } from '@kv/proto';
 import { activityOf } from '../monitoring/activity.js';
 import type { SurveyedMember } from '../monitoring/survey.js';
 
-/** A member as the console shows it. */
+/** Describes a member for the console. */
 export function nodeView(surveyed: SurveyedMember): NodeView {
   const { member, status, vitals } = surveyed;
   const { id, number, address, role, partitionsLeft } = member;
@@ -25,7 +25,7 @@ function statusView(
   { askedAtMs, answeredAtMs }: SurveyedMember,
 ): StatusView {
   const wallMs = physicalMs(serverTime as Timestamp) - status.leadMs;
-  // It read its clock between question and answer, so only what lies outside of that time is an offset.
+  // The member read its clock between our request and its reply, so only a time outside that interval is an offset.
   return {
     ...status,
     clockOffsetMs: Math.round(wallMs - Math.min(Math.max(wallMs, askedAtMs), answeredAtMs)),

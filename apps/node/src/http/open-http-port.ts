@@ -18,7 +18,10 @@ interface HttpSources extends ServiceSources, Served {
   readonly teardown: Teardown;
 }
 
-/** @returns the port @throws StartFailure */
+/**
+ * @returns the number of the port on which it listens
+ * @throws StartFailure
+ */
 export async function openHttpPort(
   options: NodeOptions,
   ports: NodePorts,

@@ -13,7 +13,7 @@ interface RouterOptions {
   readonly logger: Logger;
 }
 
-/** Answers each request by its route, once it is known not to be another page's and has passed the gate. */
+/** Answers each request by its route, after checking that it comes from no foreign web page and passes the gate. */
 export function createRouter(
   routes: Routes,
   { gate, ownNames, logger }: RouterOptions,
@@ -68,7 +68,7 @@ const statusOf: Partial<Record<ErrorCode, number>> = {
 
 function failed({ code, message, outcome }: KvError): HttpResponse {
   const response = json({ code, message, outcome } satisfies Failure, statusOf[code] ?? 503);
-  // The browser asks for the token, so not even the page has to be shown to strangers.
+  // The browser prompts for the token, so unauthenticated clients need not even see the page.
   const challenge = { 'www-authenticate': 'Basic realm="kv: the password is your token"' };
   return code === 'unauthenticated' ? withHeaders(response, challenge) : response;
 }

@@ -25,7 +25,7 @@ export interface RouteSources {
   readonly metrics: (context: CallContext) => Promise<string>;
 }
 
-/** Everything that the HTTP port answers. Strangers get the answers about health, so these say yes or no and nothing else. */
+/** Creates all routes of the HTTP port. The health checks need no token, so they say yes or no and nothing else. */
 export function createRoutes({
   parts,
   services,

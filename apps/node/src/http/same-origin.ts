@@ -5,9 +5,9 @@ import { isLoopback } from '../configuration/wildcard.js';
 import type { HttpRequest, Route } from './http.js';
 
 /**
- * Why the request may be another page's; undefined if it is not.
+ * Returns why the request may come from a foreign web page, or undefined if it does not.
  *
- * @param ownNames host names under which the node is known, in lower case
+ * @param ownNames the host names under which the node is known, in lower case
  */
 export function foreignness(
   { header, remote, path }: HttpRequest,
@@ -27,7 +27,7 @@ export function foreignness(
   // Other pages may link to the console.
   const isOwnSite = path === '/' || ['same-origin', 'none', undefined].includes(header('sec-fetch-site'));
   if (!isOwnOrigin || !isOwnSite) return 'other web pages may not use this port';
-  // No form can send this type, and no script of another origin without a permission that it never gets.
+  // A form cannot send this content type, and a script of another origin needs a CORS permission that it never gets.
   const isJson = /^application\/json\s*(;|$)/i.test(header('content-type') ?? '');
   return method === 'POST' && !isJson ? 'expected the content type application/json' : undefined;
 }

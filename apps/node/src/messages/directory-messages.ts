@@ -1,4 +1,4 @@
-/** Data directories as members show and remember them, between the domain's words and the wire's. */
+/** Converts the data directories that members show and remember to and from their wire messages. */
 import { type Directory as DirectoryMessage, DirectoryVerdict, type PingResponse } from '@kv/proto/internal';
 import type { Directory } from '@kv/replication';
 
@@ -11,7 +11,7 @@ export function fromDirectory(directory: Directory): DirectoryMessage {
 
 export function toDirectory(message: DirectoryMessage): Directory {
   const { id, openingId, logSequence } = message;
-  // Members of older versions tell of no openings: each message stands for one.
+  // Members of older releases send no openings, so each of their messages counts as one.
   const openedSequence = openingId === 0 ? logSequence : message.openedSequence;
   return { ...message, id: id.toString('hex'), openedSequence };
 }
@@ -21,7 +21,7 @@ const verdictOf = {
   outdated: DirectoryVerdict.OUTDATED,
 } as const;
 
-/** @param judgement undefined: nothing was shown, or it could not be remembered */
+/** @param judgement undefined if no directory was shown, or if it could not be remembered */
 export function fromJudgement(
   judgement: Judgement | undefined,
 ): Pick<PingResponse, 'verdict' | 'remembered' | 'confirmed' | 'rules'> {

@@ -1,4 +1,4 @@
-/** Keys end to end, each behind its length: two bytes, little-endian. */
+/** Concatenates the keys. Each is preceded by its length in two bytes, little-endian. */
 import { KvError } from '@kv/errors';
 
 export function fromKeys(keys: readonly Uint8Array[]): Buffer {
@@ -15,7 +15,11 @@ export function fromKeys(keys: readonly Uint8Array[]): Buffer {
   return bytes;
 }
 
-/** Views of the message. @throws KvError `invalid-argument`, not applied, if bytes are left over or lacking */
+/**
+ * Splits a column into its keys, which share the memory of the message.
+ *
+ * @throws KvError `invalid-argument`, not applied, if bytes are left over or missing
+ */
 export function toKeys(bytes: Uint8Array): Uint8Array[] {
   const keys: Uint8Array[] = [];
   for (let offset = 0; offset < bytes.length;) {

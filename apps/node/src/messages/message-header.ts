@@ -9,13 +9,13 @@ import type { Clock } from '../ports.js';
 export interface HeaderOptions {
   readonly clusterId: Buffer;
   epoch(): number;
-  /** Version node of this process: a loss raises it. */
+  /** Returns the node number in this process's versions. It grows when the member loses data. */
   readonly self: () => number;
-  /** Of members that ever lost data, as every reply names them. */
+  /** Returns the incarnations of the members that ever lost data. Every reply names them. */
   incarnations(): readonly Incarnation[];
-  /** Of the newest purge round that was durably entered. */
+  /** Returns the floor of the newest purge round that this member has entered durably. */
   purgeFloor(): Timestamp;
-  /** Is asked about a member that knows no updates. By default such members are accepted. */
+  /** Returns the error, if any, for a member whose release knows no updates. By default such members are accepted. */
   readonly olderMemberRefusal?: ((member: number) => KvError | undefined) | undefined;
 }
 
@@ -24,7 +24,10 @@ export interface HeaderPorts {
   readonly clock: Clock;
 }
 
-/** @param facts `deadlineMs`: 0 = no bound; `at`: the operations' time, which the peer merges (rule 16); else this clock's */
+/**
+ * @param facts `deadlineMs` is 0 for no deadline. `at` is the operations' time, which the peer merges (rule 16), and
+ *   defaults to the time of this node's clock.
+ */
 export function requestHeader(
   options: Pick<HeaderOptions, 'clusterId' | 'epoch' | 'self'>,
   { hlc, clock }: HeaderPorts,
@@ -47,7 +50,8 @@ export interface CheckedHeader extends Pick<RequestHeader, 'epoch' | 'from' | 'd
 }
 
 /**
- * Refuses a message of another cluster before anything is done with it: it would store keys where nobody looks.
+ * Refuses a message from another cluster before it is processed, because it would store keys where nobody looks for them.
+ *
  * @throws KvError `wrong-epoch`, or `unimplemented` for a member that is too old (rule 33); not applied
  */
 export function checkedHeader(
@@ -87,9 +91,10 @@ export function replyHeader(
 }
 
 /**
- * What a reply tells beside its answer.
- * @throws ReplicaUnreachable, sent, if somebody else than the member asked replied, or a member that is too old (rule 33): whatever
- * happened there counts for nothing, and is no refusal either
+ * Checks the header of a reply, and returns its facts.
+ *
+ * @throws ReplicaUnreachable with `sent` if the reply comes from another member than the one asked, or from one that is too
+ *   old (rule 33). Such a reply counts neither as an answer nor as a refusal.
  */
 export function openReplyHeader(
   header: ReplyHeader | undefined,
@@ -106,7 +111,7 @@ export function openReplyHeader(
   return { epoch, hlcTime, incarnations, purgeFloor: checkedTimestamp(header.purgeFloor) };
 }
 
-/** @throws ReplicaUnreachable, sent: a number that is no timestamp makes the reply unusable */
+/** @throws ReplicaUnreachable with `sent` if the number is no timestamp, which makes the reply unusable */
 export function checkedTimestamp(number: number): Timestamp {
   if (!isTimestamp(number))
     throw new ReplicaUnreachable('the reply holds no valid timestamp', { sent: true });

@@ -1,4 +1,4 @@
-/** What a message of reads found: replies of a replica inside, columns on the wire. */
+/** Converts the results of a batch of reads between a replica's replies and the columns on the wire. */
 import type { Version } from '@kv/hlc';
 import { type ReadResponse, ReadStatus, type ReplyHeader } from '@kv/proto/internal';
 import {
@@ -23,7 +23,7 @@ import { refusal } from './refusal.js';
 import { fromVersions, toVersions } from './version-column.js';
 import { noBytes } from './wire-bytes.js';
 
-/** An answer that is none has no status. */
+/** Encodes the answers as columns. A read without an answer keeps the status 0. */
 export function fromReadAnswers(
   answers: ReadAnswers,
   {
@@ -71,7 +71,11 @@ export function fromReadAnswers(
   };
 }
 
-/** Answers that cannot be read are none. @throws if their promises cannot be: without these they would mislead */
+/**
+ * Wraps a response. An answer that cannot be decoded counts as missing.
+ *
+ * @throws if the promises cannot be decoded, because the answers would mislead without them
+ */
 export function toReadAnswers(response: ReadResponse, facts: ReplyFacts): ReadAnswers {
   return new RemoteReadAnswers(response, facts);
 }
@@ -84,7 +88,7 @@ class RemoteReadAnswers implements ReadAnswers {
   /** Where the head of each operation begins, if it has one. */
   readonly #headAt: Int32Array;
   readonly #promises: readonly (Version | undefined)[] | undefined;
-  /** Made of the columns once somebody asks for more than heads. */
+  /** The replies are decoded only when a caller needs more than heads. */
   #replies: readonly (ReadReply | undefined)[] | undefined;
 
   constructor(response: ReadResponse, facts: ReplyFacts) {
@@ -139,13 +143,13 @@ function headOffsets(statuses: Uint8Array): Int32Array {
   return offsets;
 }
 
-/** One reply for each operation; undefined: none that is known here. Columns that do not fit each other tell nothing. */
+/** Decodes one reply for each operation, or undefined for an unknown status. Inconsistent columns give no replies at all. */
 function readReplies(
   { statuses, records, heads, refusals }: ReadResponse,
   facts: ReplyFacts,
   promises: readonly (Version | undefined)[] | undefined,
 ): readonly (ReadReply | undefined)[] {
-  // Field by field: a spread of the facts would cost more than the rest of a reply, and ballots look at each one.
+  // The facts are copied field by field. A spread would cost more than the rest of a reply, and ballots look at every reply.
   const { hlcTime, purgeFloor, epoch, incarnations } = facts;
   let recordsAt = 0;
   let headsAt = 0;

@@ -1,4 +1,4 @@
-/** Pages, digests and reports, between the domain's words and the wire's. The two directions stand beside each other. */
+/** Converts pages, digests and reports to and from their wire messages. The two directions stand beside each other. */
 import { KvError } from '@kv/errors';
 import { zeroTimestamp } from '@kv/hlc';
 import type {

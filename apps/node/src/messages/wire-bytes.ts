@@ -1,9 +1,9 @@
-/** The generated messages say Buffer where any bytes would do: a view of the same memory, nothing is copied. */
+/** Returns a Buffer over the same memory, without a copy. The generated messages demand Buffers where any bytes would do. */
 export function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
 
-/** The same without another view, for a message that is only ever encoded: encoders copy any bytes. */
+/** Casts bytes to a Buffer without making a view. Use it only for a message that is just encoded, since encoders accept any bytes. */
 export function forEncoding(bytes: Uint8Array): Buffer {
   return bytes as Buffer;
 }

@@ -1,4 +1,4 @@
-/** What became of the records of a message: replies of a replica inside, columns on the wire. */
+/** Converts the results of a batch of writes between a replica's replies and the columns on the wire. */
 import type { Version } from '@kv/hlc';
 import { type WriteResults, WriteStatus } from '@kv/proto/internal';
 import {
@@ -19,9 +19,9 @@ import { noBytes } from './wire-bytes.js';
 const hasRecord = 16;
 const asExpected = 32;
 
-/** An answer that is none: the write was begun, and whether it will be durable is not known. */
+/** Encodes the answers as columns. The status 0 means that the write was begun, and may or may not become durable. */
 export function fromWriteAnswers(answers: WriteAnswers, count: number): WriteResults {
-  // Of the pool, which `alloc` is not: memory of its own would cost more than all that is written to it.
+  // `allocUnsafe` takes its memory from the pool. `alloc` does not, and would cost more than filling the column.
   const statuses = Buffer.allocUnsafe(count).fill(0);
   const records: Uint8Array[] = [];
   const newer: Version[] = [];
@@ -59,7 +59,7 @@ export function fromWriteAnswers(answers: WriteAnswers, count: number): WriteRes
     if (reply.previous === undefined) continue;
     recordBytes += reply.previous.bytes.length;
     if (recordBytes > recordBytesReturnedMax) {
-      // True of what is stored as well, and tells nothing of what was there before.
+      // ALREADY is also true of a stored record, and claims nothing about the record that it replaced.
       if (reply.kind === 'stored') statuses[index] = WriteStatus.ALREADY;
       continue;
     }
@@ -75,7 +75,7 @@ export function fromWriteAnswers(answers: WriteAnswers, count: number): WriteRes
   };
 }
 
-/** Answers that cannot be read are none. */
+/** Wraps the results of a response. An answer that cannot be decoded counts as missing. */
 export function toWriteAnswers(results: WriteResults | undefined, facts: ReplyFacts): WriteAnswers {
   return results === undefined ? sameAnswer(perhapsSent) : new RemoteWriteAnswers(results, facts);
 }
@@ -85,7 +85,7 @@ class RemoteWriteAnswers implements WriteAnswers {
   readonly incarnations: ReplyFacts['incarnations'];
   readonly #results: WriteResults;
   readonly #facts: ReplyFacts;
-  /** Made of the columns once somebody asks for more than their statuses. */
+  /** The replies are decoded only when a caller needs more than their statuses. */
   #replies: readonly (WriteReply | undefined)[] | undefined;
 
   constructor(results: WriteResults, facts: ReplyFacts) {
@@ -108,7 +108,7 @@ class RemoteWriteAnswers implements WriteAnswers {
   }
 }
 
-/** One reply for each operation; undefined: none that is known here. Columns that do not fit each other tell nothing. */
+/** Decodes one reply for each operation, or undefined for an unknown status. Inconsistent columns give no replies at all. */
 function readReplies(
   { statuses, records, newerVersions, refusals }: WriteResults,
   facts: ReplyFacts,
@@ -157,6 +157,6 @@ const statusOf: Readonly<Record<WriteReply['kind'], WriteStatus>> = {
   abstained: WriteStatus.ABSTAINED,
 };
 
-/** By status. */
+/** The kind of reply for each status. */
 const kindOf: WriteReply['kind'][] = [];
 for (const [kind, status] of Object.entries(statusOf)) kindOf[status] = kind as WriteReply['kind'];

@@ -1,11 +1,11 @@
-/** From the calls that a node has counted to its share of the operations that clients have made. One operation may take several calls. */
+/** Estimates a node's share of the clients' operations from the calls that it has counted. One operation may take several calls. */
 import { actions } from '@kv/access';
 import type { Activity } from '@kv/console';
 import type { OperationTotals, VitalsResponse } from '@kv/proto';
 
 import { latencyBoundsMs } from './call-meter.js';
 
-/** For how many operations a call counts if it succeeds, and if it fails. */
+/** The number of operations that a call counts as if it succeeds, and if it fails. */
 type Share = Readonly<Record<'succeeded' | 'failed', number>>;
 
 const whole: Share = { succeeded: 1, failed: 1 };
@@ -15,7 +15,7 @@ const oneOfTwo: Share = { succeeded: 0.5, failed: 0 };
 const shares: Readonly<Record<string, Share>> = {
   replicaRead: oneOfTwo,
   replicaWrite: oneOfTwo,
-  // The write that follows a ticket counts. None follows a ticket that failed.
+  // The operation is counted with the write that follows the ticket. No write follows a ticket that failed.
   ticket: { succeeded: 0, failed: 1 },
 };
 
@@ -33,7 +33,7 @@ export function activityOf({ clock, operations, repairPasses, repairedRecords }:
     reads: needing('read'),
     writes: needing('write', 'read-write'),
     errors: total(({ errors }, { failed }) => errors * failed),
-    // Every call shows here: a slow ticket, or one slow owner of two, makes its operation slow.
+    // Every call counts here, because a slow ticket, or one slow owner of two, makes its operation slow.
     latencies: [...latencyBoundsMs, Infinity].map((_, bucket) =>
       total(({ latencies }) => latencies[bucket] ?? 0),
     ),

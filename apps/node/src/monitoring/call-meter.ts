@@ -14,11 +14,11 @@ export const latencyBoundsMs: readonly number[] = [
   0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000,
 ];
 
-/** Of one kind of call, since the start. */
+/** The totals of one kind of call since the node started. */
 export interface CallTotals {
   readonly service: 'kv' | 'cluster' | 'replica';
   readonly name: string;
-  /** One for each bound, and one for what took longer. */
+  /** The number of calls in each bucket of `latencyBoundsMs`. One more bucket counts the calls that took longer. */
   readonly latencies: Float64Array;
   sumMs: number;
   readonly errors: Map<ErrorCode, number>;
@@ -36,7 +36,7 @@ export class CallMeter {
   readonly #clock;
   readonly #warn;
 
-  /** @param options `slowMs` 0: nothing is logged */
+  /** @param options a `slowMs` of 0 turns the log of slow calls off */
   constructor({ slowMs }: { readonly slowMs: number }, ports: Pick<NodePorts, 'clock' | 'logger'>) {
     this.#slowMs = slowMs === 0 ? Infinity : slowMs;
     this.#clock = ports.clock;
@@ -64,7 +64,7 @@ export class CallMeter {
     return totals;
   }
 
-  /** The call has just ended, with this error or with none. */
+  /** Counts a call that has just ended. `code` is its error, if it failed. */
   record(totals: CallTotals, call: MeteredCall, code?: ErrorCode): void {
     const durationMs = this.nowMs() - call.beganAtMs;
     let bucket = 0;
@@ -75,7 +75,7 @@ export class CallMeter {
     if (durationMs >= this.#slowMs) this.#logSlow(totals, call, { durationMs: Math.round(durationMs), code });
   }
 
-  /** Returns the very promise of the work, so that its caller waits no longer for being measured. */
+  /** Measures the work, and returns the work's own promise, so that measuring does not delay the caller. */
   time<T>(totals: CallTotals, facts: Omit<MeteredCall, 'beganAtMs'>, work: () => Promise<T>): Promise<T> {
     const call = { beganAtMs: this.nowMs(), key: facts.key, principal: facts.principal };
     const result = work();
@@ -88,7 +88,7 @@ export class CallMeter {
 
   #logSlow({ service, name }: CallTotals, { key, principal }: MeteredCall, facts: object): void {
     const who = principal?.identity();
-    // Not the key itself, which may be a secret such as the id of a session.
+    // The log gets only a hash, because the key may be a secret such as the id of a session.
     const keyHash = key && hashKey(key).toString(16).padStart(8, '0');
     this.#warn(
       { service, call: name, ...facts, keyHash, user: who?.kind === 'user' ? who.name : undefined },

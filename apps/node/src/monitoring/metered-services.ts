@@ -3,7 +3,10 @@ import { toKvError } from '@kv/errors';
 import type { CallContext, KvService, NodeServices } from '../transport.js';
 import type { CallMeter, CallTotals } from './call-meter.js';
 
-/** The same services, with every call counted. A session counts its operations itself. The time of a watch, or of a wait for notices, says nothing. */
+/**
+ * Wraps the services so that every call is counted. A session counts its operations itself. Watches and waits for notices
+ * are left out, because their duration means nothing.
+ */
 export function meteredServices({ kv, cluster, replica }: NodeServices, meter: CallMeter): NodeServices {
   const { session, scan, watch, ...unary } = kv;
   const { notices, ...calls } = replica;
@@ -36,7 +39,7 @@ function metered<Service extends object>(
   return Object.fromEntries(entries) as Service;
 }
 
-/** Each page counts, without the time that its reader takes. */
+/** Counts each page as a call, without the time that its reader takes. */
 function meteredScan(scan: KvService['scan'], meter: CallMeter): KvService['scan'] {
   const totals = meter.totalsOf('kv', 'scan');
   return async function* (request, context) {

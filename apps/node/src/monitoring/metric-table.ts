@@ -1,4 +1,4 @@
-/** Every metric but those of calls. A name that ends in `_total` is a counter, every other one a gauge. */
+/** All metrics except those of calls. A name that ends in `_total` is a counter, and every other one is a gauge. */
 import { physicalMs, type Timestamp } from '@kv/hlc';
 import type { VitalsResponse, StatusResponse } from '@kv/proto';
 import type { AntiEntropyCounters, Coordinator, RebuildCounters } from '@kv/replication';
@@ -8,7 +8,7 @@ import type { Member } from '../membership/views/members.js';
 import type { Listener } from '../transport.js';
 import type { ProcessWatch } from './process-watch.adapter.js';
 
-/** Read once for each scrape. */
+/** The sources of the metrics, which are read once for each scrape. */
 export interface Figures {
   readonly status: StatusResponse;
   readonly vitals: VitalsResponse;
@@ -24,7 +24,7 @@ export interface Figures {
   readonly process: ReturnType<ProcessWatch['figures']>;
 }
 
-/** Undefined: there is no such figure now. */
+/** `read` returns undefined while the metric has no value. */
 type Plain = readonly [help: string, read: (figures: Figures) => number | boolean | undefined];
 type Labelled = readonly [
   help: string,

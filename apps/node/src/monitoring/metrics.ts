@@ -7,7 +7,7 @@ import { type Figures, metricTable } from './metric-table.js';
 
 export const metricsContentType = Registry.PROMETHEUS_CONTENT_TYPE;
 
-/** As prom-client's registry takes it from a collector. Its own Histogram can only observe one value at a time. */
+/** A metric in the form that prom-client's registry takes from a collector. Its own Histogram can only observe one value at a time. */
 interface Family {
   readonly name: string;
   readonly help: string;
@@ -19,7 +19,7 @@ interface Family {
   }[];
 }
 
-/** Each step has a turn of the event loop, so that requests wait for a part of a scrape at most. */
+/** Each step runs in its own turn of the event loop, so that requests never wait for a whole scrape. */
 export async function formatMetrics(
   readFigures: () => Promise<Figures>,
   calls: readonly CallTotals[],

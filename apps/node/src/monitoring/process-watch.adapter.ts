@@ -4,21 +4,21 @@ export interface ProcessWatch {
   figures(): {
     readonly cpuSeconds: number;
     readonly residentBytes: number;
-    /** Longest delay of the event loop in the last 30 to 60 seconds. */
+    /** The longest delay of the event loop in the last 30 to 60 seconds. */
     readonly loopDelayMsMax: number;
   };
   stop(): void;
 }
 
-/** A delay may be told too short by as much. Each sample wakes the process: every 10 ms that took a hundredth of a core. */
+/** A delay may be underreported by this much. Each sample wakes the process, and sampling every 10 ms took 1 % of a core. */
 const sampleMs = 100;
 const windowMs = 30_000;
 
-/** Not prom-client's default metrics: they list every open file and handle, which holds the event loop where there are thousands. */
+/** Replaces prom-client's default metrics. They list every open file and handle, which blocks the event loop if there are thousands. */
 export function watchProcess(): ProcessWatch {
   const histogram = monitorEventLoopDelay({ resolution: sampleMs });
   histogram.enable();
-  // By time and not by scrape, so that two scrapers do not hide a stall from each other.
+  // The histogram is reset by a timer and not by a scrape, so that two scrapers do not hide a stall from each other.
   let beforeNs = 0;
   const timer = setInterval(() => {
     beforeNs = histogram.max;

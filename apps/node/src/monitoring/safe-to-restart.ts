@@ -2,7 +2,10 @@ import { judgeQuorums, type ReplicaSets } from '@kv/membership';
 
 import { standingsIn, type SurveyedMember } from './survey.js';
 
-/** Whether each partition of this member keeps a quorum without it. An owner that does not serve yet may not be reached by the others. */
+/**
+ * Returns whether each partition of this member keeps a quorum without it. An owner that does not serve yet is not counted,
+ * because the others may not reach it.
+ */
 export function isSafeToRestart(
   { self, sets }: { readonly self: number; readonly sets: ReplicaSets },
   survey: readonly Pick<SurveyedMember, 'member' | 'status'>[],

@@ -1,4 +1,4 @@
-/** How all members are right now, asked when somebody wants to know. */
+/** Asks all members for their current state, on demand. */
 import { standingOf, type Standings } from '@kv/membership';
 import type { VitalsResponse, StatusResponse } from '@kv/proto';
 
@@ -9,11 +9,11 @@ import type { ClusterService, PeerConnection } from '../transport.js';
 
 export interface SurveyedMember {
   readonly member: Member;
-  /** Undefined: it does not answer. */
+  /** The status is undefined if the member does not answer. */
   readonly status?: StatusResponse | undefined;
-  /** Undefined also for a node of a release that has none. */
+  /** The vitals are undefined if the member does not answer, or if its release has none. */
   readonly vitals?: VitalsResponse | undefined;
-  /** By this node's wall clock. */
+  /** This time and `answeredAtMs` are read from this node's wall clock. */
   readonly askedAtMs: number;
   readonly answeredAtMs: number;
 }
@@ -39,7 +39,7 @@ export class Survey {
     this.#ports = ports;
   }
 
-  /** Those who ask meanwhile share one round. Nothing is kept longer: a restart must not be called safe on old news. */
+  /** Asks all members. Concurrent callers share one round, but nothing is cached: a restart must not be called safe on old news. */
   take(): Promise<readonly SurveyedMember[]> {
     this.#running ??= Promise.all(this.#ports.members().map((member) => this.#ask(member))).finally(() => {
       this.#running = undefined;

@@ -1,6 +1,6 @@
 import type { NodePorts } from '../ports.js';
 
-/** Warnings of which callers can cause any number. Beyond the limit they are counted, and the next line tells how many. */
+/** Limits the rate of warnings that callers can provoke. Warnings beyond the limit are counted, and the next line tells their number. */
 export function throttledWarnings(
   linesPerSecondMax: number,
   { clock, logger }: Pick<NodePorts, 'clock' | 'logger'>,

@@ -1,4 +1,4 @@
-/** Which copy of a key wins, by the rule that reads use, and why, in words. */
+/** Decides which copy of a key wins, by the rule that reads use, and explains why in words. */
 import { physicalMs } from '@kv/hlc';
 import { ExplainedReplica, type ExplainResponse } from '@kv/proto';
 import { isAbove, newestRecord, promiseOf, quorumOf, type ReadAnswer } from '@kv/replication';
@@ -66,7 +66,7 @@ function hasPromiseAbove(answer: ReadAnswer, winner: RecordHead | undefined): bo
   return promise !== undefined && isAbove(promise, winner);
 }
 
-/** Only heads are compared: a megabyte from each owner would tell no more. */
+/** Only heads are compared, because fetching up to a megabyte from each owner would tell no more. */
 function headIn(answer: ReadAnswer): RecordHead | undefined {
   if (answer.kind === 'found') return headOf(answer.record);
   return answer.kind === 'head' ? answer.head : undefined;

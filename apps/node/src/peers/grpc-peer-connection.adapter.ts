@@ -1,4 +1,4 @@
-/** Calls to one peer, over a stream for each class of work, so that none holds up another. */
+/** Makes the calls to one peer. Each class of work has its own stream, so that none holds up another. */
 import { ClusterDefinition, decodeDirectly, encodeFramed } from '@kv/proto';
 import { LinkRequest } from '@kv/proto/internal';
 import { ReplicaUnreachable } from '@kv/replication';
@@ -50,7 +50,7 @@ export function connectGrpc(
     name: Name,
   ): Call<ReplicaRequest<Name>, ReplicaResponse<Name>> {
     return async (request, options) => {
-      // Not `{ [name]: request }`: a computed name gives V8 a new hidden class each time, and whoever encodes it misses his cache.
+      // `{ [name]: request }` would give V8 a new hidden class each time, and the encoder would miss its inline caches.
       const message = LinkRequest.create();
       message[name] = request;
       const answer = await on.call(message, options);
@@ -86,7 +86,7 @@ interface PublicMethod<Request, Response> {
   readonly responseType: Parameters<typeof decodeDirectly<Response>>[0];
 }
 
-/** A call of the Cluster service, which members make as clients do. */
+/** Makes a call of the Cluster service, which members use just as clients do. */
 function publicCall<Request, Response>(
   method: PublicMethod<Request, Response>,
   { connection, address }: { readonly connection: Connection; readonly address: string },

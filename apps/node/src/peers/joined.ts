@@ -1,6 +1,6 @@
 /**
- * The records end to end. A coordinator lays those of one turn beside each other, so that mostly this is a view of them,
- * and the same bytes go to every replica.
+ * Concatenates the records. A coordinator lays the records of one turn side by side, so the result is usually a view without
+ * a copy, and the same bytes go to every replica.
  */
 export function joined(records: readonly Uint8Array[]): Buffer {
   const first = records[0];

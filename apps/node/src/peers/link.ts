@@ -31,12 +31,12 @@ const streamOptions = {
   pauses: { firstMs: reconnectMsFirst, lastMs: reconnectMsMax },
 };
 
-/** Calls of one class of work to one peer, on a stream of their own: flow control is per stream. */
+/** Carries the calls of one class of work to one peer. It has its own stream, because flow control works per stream. */
 export class Link {
   readonly #address: string;
   readonly #clock: CallStreamPorts['clock'];
   readonly #stream: CallStream<LinkCall>;
-  /** Of calls that are not over. */
+  /** The total size of the calls that wait or are in flight. */
   #bytes = 0;
 
   constructor(connection: Connection, { address }: { readonly address: string }, ports: CallStreamPorts) {
@@ -45,14 +45,14 @@ export class Link {
     this.#stream = new CallStream(connection, streamOptions, ports, (message) => this.#receive(message));
   }
 
-  /** Rejects as PeerConnection says. */
+  /** Sends a call, and rejects as described at `PeerConnection`. */
   call(request: LinkRequest, { timeoutMs }: { readonly timeoutMs: number }): Promise<LinkResponse> {
     return new Promise((resolve, reject) => {
       const deadlineAtMs = this.#clock.monotonicMs() + timeoutMs;
       const call = new LinkCall({ link: this, deadlineAtMs, resolve, reject });
       this.#stream.add(call);
       request.call = call.id;
-      request.deadlineMs = leftMsMax; // Until it leaves.
+      request.deadlineMs = leftMsMax; // `leave` replaces this placeholder with the time that is left.
       call.frame = encodeFramed(LinkRequest, request);
       const refusal = this.#refusal(call.frame.length);
       if (refusal !== undefined) {
@@ -76,7 +76,7 @@ export class Link {
   #receive(message: Buffer): void {
     const answer = LinkResponse.decode(message);
     const call = this.#stream.get(answer.call);
-    if (call === undefined) return; // It was given up.
+    if (call === undefined) return; // The call was given up.
     this.#stream.forget(call);
     this.#bytes -= call.bytes;
     if (answer.error === undefined) call.options.resolve(answer);
@@ -117,9 +117,9 @@ class LinkCall implements StreamCall {
   leave(nowMs: number): Buffer {
     const { frame } = this;
     this.frame = noBytes;
-    // 0 means no bound, so what has less than a millisecond left says 1.
+    // 0 means no deadline, so a call with less than a millisecond left sends 1.
     const leftMs = Math.max(1, Math.min(Math.floor(this.deadlineAtMs - nowMs), leftMsMax));
-    frame.writeUInt32LE(leftMs, frame.length - 4); // The message's last field.
+    frame.writeUInt32LE(leftMs, frame.length - 4); // The deadline is the message's last field.
     return frame;
   }
 

@@ -1,4 +1,4 @@
-/** The way from this node's coordinator to one member: queues in front of a replica that takes batches. */
+/** Connects this node's coordinator to one member, through queues that gather requests into batches for its replica. */
 import { type ErrorCode, isKvError } from '@kv/errors';
 import { type HybridLogicalClock, type Version, zeroTimestamp } from '@kv/hlc';
 import {
@@ -35,9 +35,9 @@ import {
 } from './request-queue.js';
 
 export interface ChannelOptions {
-  /** Number of the member that is asked. */
+  /** The number of the member that is asked. */
   readonly member: number;
-  /** It is this process. Default false. */
+  /** Whether the member is this process. The default is false. */
   readonly isLocal?: boolean | undefined;
 }
 
@@ -95,12 +95,12 @@ export function createMemberChannel(
         deadlineAtMs: clock.monotonicMs() + timeoutMs,
       }),
     scanPartition: async (operation) => {
-      // A scan that needs no other member would otherwise go through all partitions without a turn for anybody else.
+      // Otherwise a scan that needs no other member would block the event loop until it has read all partitions.
       if (isLocal) await new Promise<void>((resolve) => timers.nextTurn(resolve));
       return orRefusal(replica.scanPartition(operation), hlc);
     },
     readRange: async (operation) => {
-      // The others' requests leave first, so that all make their pages side by side.
+      // The requests to other members leave first, so that all members build their pages at the same time.
       if (isLocal) await new Promise<void>((resolve) => timers.nextTurn(resolve));
       return orRefusal(replica.readRange(operation), hlc);
     },
@@ -133,7 +133,7 @@ function sendReads(replica: Replica, batch: readonly ReadRequest[], deadlineMs: 
   });
 }
 
-/** Not `flatMap`, which took a twentieth of a node's time for small reads. */
+/** This avoids `flatMap`, which took 5 % of a node's time for small reads. */
 function keysOf(batch: readonly ReadRequest[]): ReadRequest['keys'] {
   if (batch.length === 1) return batch[0]!.keys;
   const keys: Uint8Array[] = [];
@@ -170,7 +170,7 @@ function repair(
 }
 
 function writeSize({ records, count, wantPrevious, expected }: WriteRequest) {
-  // What is as expected is not shown, which is nearly all.
+  // A replica does not return a previous record that is the expected one, and nearly all are.
   const returned = wantPrevious && expected === undefined ? count : 0;
   return { count, bytes: records.length + (expected?.length ?? 0), returned };
 }
@@ -182,7 +182,7 @@ function readSize({ keys, wantValues }: ReadRequest, isLocal: boolean) {
   return { count: keys.length, bytes, returned: wantValues && !isLocal ? keys.length : 0 };
 }
 
-/** A bit for each operation. */
+/** Returns a bit for each operation, which is set if its request has `isSet`. */
 function bitsOf(requests: readonly { readonly count: number; readonly isSet: boolean }[]): Bits {
   if (requests.every(({ isSet }) => !isSet)) return noBits;
   let count = 0;
@@ -199,7 +199,7 @@ function bitsOf(requests: readonly { readonly count: number; readonly isSet: boo
 
 const noBits: Bits = new Uint8Array(0);
 
-/** What each operation is expected to replace; undefined: nothing is expected of any. */
+/** Returns the version that each operation expects to replace, or undefined if none expects any. */
 function expectedOf(batch: readonly WriteRequest[]): VersionColumn | undefined {
   if (batch.length === 1) return batch[0]!.expected;
   if (batch.every(({ expected }) => expected === undefined)) return undefined;
@@ -214,7 +214,7 @@ function latest(batch: readonly ReadRequest[]): ReadRequest['at'] {
   return at;
 }
 
-/** A failure is a definite refusal only if the replica said so: an error from the midst of its work is not. */
+/** A failure is a definite refusal only if the replica says that nothing was applied. An error in the midst of its work is not. */
 function answerFor(error: unknown, hlc: HybridLogicalClock): (Refusal & ReplyFacts) | Unreachable {
   const code = error instanceof QueueFull ? 'overloaded' : refusalCode(error);
   if (code === undefined) return isKvError(error) ? perhapsSent : unreachableBy(error);

@@ -47,7 +47,7 @@ import { createRemoteReplica } from './remote-replica.js';
 import { RivalWatch } from './rival-watch.js';
 
 export interface PeersOptions extends HeaderOptions {
-  /** For probes and votes. */
+  /** The time-out of probes and votes. */
   readonly timeoutMs: number;
 }
 
@@ -57,15 +57,15 @@ export interface PeersPorts extends HeaderPorts {
   readonly logger: Logger;
   readonly engine: { readonly logSequence: number };
   readonly fence: ClockFence;
-  /** The one that the fence reads: by any other an answer may seem to come from its future. */
+  /** The clock that the fence reads. By any other clock an answer could seem to come from the fence's future. */
   readonly instantClock: Clock;
   readonly membership: MembershipStatus;
   readonly views: ViewKeeper;
   readonly health: Pick<HealthMonitor, 'answered' | 'missed' | 'suspect' | 'unlessSick'>;
-  /** A peer answered a probe, and what it knows of losses was taken over. */
+  /** Called when a peer has answered a probe, after what it knows of lost data has been merged. */
   onAnswer(member: number, purgeFloor: Timestamp): void;
   onSilence(member: number): void;
-  /** A peer reaches another process of this member at that address. */
+  /** Called when a peer reaches another process of this member at that address. */
   onRival(address: string): void;
 }
 
@@ -74,11 +74,11 @@ export interface VoteReply extends Vote {
 }
 
 /**
- * The other members of the view. Views spread by probes alone: whoever meets a newer epoch probes the member that has it. So a view
- * never arrives without what its teller remembers of directories, which new voters need as witnesses (rule 37).
+ * The other members of the view. Views spread only by probes: a member that meets a newer epoch probes the member that has
+ * it. So a view always arrives with the directories that its sender remembers, which new voters need as witnesses (rule 37).
  */
 export class Peers {
-  /** Of those that answer in this epoch, and have accepted this incarnation. */
+  /** The heartbeats of the peers that answer in this epoch, and have accepted this member's incarnation. */
   readonly heartbeats = new Map<number, Heartbeat>();
   readonly #options: PeersOptions;
   readonly #ports: PeersPorts;
@@ -89,14 +89,14 @@ export class Peers {
   >();
   readonly #rivals = new RivalWatch((member) => this.#openingOf(member));
   readonly #answering = new Set<number>();
-  /** Their last probe failed. */
+  /** The peers whose last probe failed. */
   readonly #silent = new Set<number>();
   /** Since their last probe these members were restarted, were missed by another member, or were forwarded an update. */
   readonly #inDoubt = new Set<number>();
-  /** By member: the length of this member's log that it has accepted last. */
+  /** For each peer, the length of this member's log that it accepted last. */
   readonly #accepted = new Map<number, number>();
   readonly #catchingUp = new Map<number, Promise<void>>();
-  /** A removed member tells it too. */
+  /** This member's own address. It is kept here because a removed member, which the view lacks, must still tell it. */
   #own = { address: '', moves: 0 };
 
   constructor(options: PeersOptions, ports: PeersPorts) {
@@ -114,7 +114,7 @@ export class Peers {
       .map(({ id, number }) => ({ id, number, ping: () => this.#probe(number) }));
   }
 
-  /** Whether it answered its last probe, in whatever epoch. */
+  /** Returns whether the member answered its last probe, in any epoch. */
   answers(member: number): boolean {
     return this.#answering.has(member);
   }
@@ -127,12 +127,12 @@ export class Peers {
     return this.#inDoubt.has(member);
   }
 
-  /** Whether that member knows how long this member's log is now. */
+  /** Returns whether that member knows the current length of this member's log. */
   hasShownLog(member: number): boolean {
     return this.#accepted.get(member) === this.#ports.engine.logSequence;
   }
 
-  /** Probes them now, by default all. */
+  /** Probes the chosen peers now, by default all of them. */
   async refresh(isChosen: (peer: ProbedPeer) => boolean = () => true): Promise<void> {
     await Promise.allSettled(
       this.probed()
@@ -141,7 +141,7 @@ export class Peers {
     );
   }
 
-  /** The ways to their replicas, for requests of this epoch. */
+  /** Returns a channel to the replica of each peer, for requests of this epoch. */
   channels(epoch: number): Map<number, ReplicaChannel> {
     const ports = this.#ports;
     const { hlc, clock } = ports;
@@ -158,10 +158,14 @@ export class Peers {
     return channels;
   }
 
-  /** Takes over the view of a member that has this epoch, if it can. Never rejects. @param address of one that is not known here */
+  /**
+   * Tries to fetch the view from a member that has this epoch. It never rejects.
+   *
+   * @param address where to reach the member if this node's view does not have it
+   */
   async catchUp(member: number, epoch: number, address = ''): Promise<void> {
     const isBehind = (): boolean => this.#ports.views.epoch < epoch;
-    // A probe under way may have been answered before that member had the epoch.
+    // A probe in flight may have been answered before that member had the epoch.
     if (isBehind()) await this.#catchingUp.get(member);
     if (!isBehind()) return;
     const running =
@@ -174,9 +178,10 @@ export class Peers {
   }
 
   /**
-   * A member calls, and tells where it is. It is looked for there from now on, unless it still answers where it was (rule 46).
+   * Notes the address that a calling member tells. It is used from now on, unless the member still answers at its old one
+   * (rule 46).
    *
-   * @returns the address of the other process, if the caller is a second one
+   * @returns the address of the first process, if the caller is a second process of that member
    */
   async calledBy(
     shown: Directory,
@@ -191,7 +196,7 @@ export class Peers {
     return undefined;
   }
 
-  /** Has a peer enter a purge round. */
+  /** Asks a peer to enter a purge round, and returns its report. */
   async askForReport(
     member: number,
     { floor, incarnations }: ReportRequest,
@@ -204,7 +209,7 @@ export class Peers {
     return toReport(response);
   }
 
-  /** Hands an update to the queue of a peer. Rejects as the calls of its connection do. */
+  /** Hands an update to the queue of a peer. It rejects as described at `PeerConnection`. */
   async forward(member: number, update: UpdateRequest, timeoutMs: number): Promise<UpdateResult> {
     const header = requestHeader(this.#options, this.#ports, { deadlineMs: answerWithinMs(timeoutMs) });
     const call = this.#connectionTo(member).update?.(fromUpdateRequest(update, header), { timeoutMs });
@@ -222,7 +227,7 @@ export class Peers {
     return toUpdateResult(response);
   }
 
-  /** A call of this node's stream of notices at a peer. Rejects as the calls of its connection do. */
+  /** Asks a peer for the next notices of this node's stream. It rejects as described at `PeerConnection`. */
   async askForNotices(member: number, request: NoticesRequest, timeoutMs: number): Promise<NoticesReply> {
     const header = requestHeader(this.#options, this.#ports, { deadlineMs: timeoutMs });
     const response = await this.#connectionTo(member).notices?.(fromNoticesRequest(request, header), {
@@ -289,7 +294,7 @@ export class Peers {
     }
   }
 
-  /** Asks whether it is there, compares the clocks, shows it this member's data directory, and takes over a newer view. */
+  /** Probes a member: compares the clocks, shows it this member's data directory, and adopts its view if that is newer. */
   async #ping(member: number, connection: PeerConnection): Promise<void> {
     const { timeoutMs } = this.#options;
     const { instantClock: clock, fence, membership, views, health } = this.#ports;
@@ -316,12 +321,12 @@ export class Peers {
     this.#rivals.probed(member, response.openingId);
     for (const missed of response.silent) this.#inDoubt.add(missed);
     await this.#learner.learnAddresses(response.addresses);
-    // The clock of one that owns nothing must not fence a single owner.
+    // A member that owns nothing must not be able to fence the clock of a sole owner.
     if (views.view.layout.members.includes(member)) {
       const peer = { member, peerWallMs: response.header?.wallTimeMs ?? 0, peerLeadMs: response.leadMs };
       fence.observePeer({ ...peer, sentAtMonotonicMs, receivedAtMonotonicMs: clock.monotonicMs() });
     }
-    // Before this member is admitted, so that it takes updates as soon as it serves.
+    // This comes before admission, so that this member takes updates as soon as it serves.
     const { rules, areUpdatesAllowed } = response;
     await membership.rules.hear(member, { epoch, rules, areUpdatesAllowed });
     const answer = toJudgedAnswer(response);
@@ -335,7 +340,7 @@ export class Peers {
     this.#ports.onAnswer(member, purgeFloor);
   }
 
-  /** Without a directory a probe changes nothing, and is answered at once. */
+  /** Asks for the id of the member's process. A probe without a directory changes nothing, and is answered at once. */
   async #openingOf(member: number): Promise<number> {
     const { timeoutMs } = this.#options;
     const header = requestHeader(this.#options, this.#ports, { deadlineMs: timeoutMs });

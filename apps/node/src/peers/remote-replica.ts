@@ -27,17 +27,20 @@ export interface RemoteReplicaOptions extends Pick<
   HeaderOptions,
   'clusterId' | 'epoch' | 'self' | 'olderMemberRefusal'
 > {
-  /** Number of the member that is asked. */
+  /** The number of the member that is asked. */
   readonly member: number;
 }
 
 export interface RemoteReplicaPorts extends HeaderPorts {
   readonly connection: PeerConnection;
-  /** The member refused an epoch. Its refusal is told once this has resolved: the operation can then go on in the newer view. */
+  /**
+   * Called when the member refuses the epoch. The refusal is passed on once this resolves, so the operation can go on in the
+   * newer view.
+   */
   readonly catchUp: () => Promise<void>;
 }
 
-/** A replica on another member. Calls reject as those of its connection do. */
+/** Creates a proxy for the replica on another member. Its calls reject as described at `PeerConnection`. */
 export function createRemoteReplica(options: RemoteReplicaOptions, ports: RemoteReplicaPorts): Replica {
   const { connection } = ports;
   const header = (operation: { readonly deadlineMs: number; readonly at?: number }) =>

@@ -1,7 +1,7 @@
 /**
- * Requests of one kind to one member, gathered into batches. An idle queue sends as soon as what runs now has ended; while batches are
- * under way, requests of one turn of the event loop share one, and while as many are as may be, later ones wait for the next. So
- * batches grow with the load, and an idle queue adds no delay.
+ * Gathers requests of one kind to one member into batches. An idle queue sends as soon as the running code has ended. While
+ * batches are in flight, the requests of one turn of the event loop share a batch. At the limit of batches in flight,
+ * requests wait for the next free one. So batches grow with the load, and an idle queue adds no delay.
  */
 import { type AnswersReceiver, recordsReturnedMax } from '@kv/replication';
 
@@ -13,36 +13,39 @@ import {
 } from '../limits.js';
 import type { Clock, Timers } from '../ports.js';
 
-/** What several coordinators' operations ask for together; it is never parted. */
+/** A request for several operations. It is never split over two batches. */
 export interface QueuedRequest {
-  /** By the monotonic clock; Infinity = no bound. */
+  /** The deadline by the monotonic clock, or Infinity for none. */
   readonly deadlineAtMs: number;
-  /** It does not wait for the turn to end, also where the replica is local. */
+  /** If true, an idle queue sends the request without waiting for the next turn, even to the local replica. */
   readonly isAlone: boolean;
 }
 
 export interface RequestSize {
-  /** Operations. */
+  /** The number of operations. */
   readonly count: number;
-  /** Of their records or keys. */
+  /** The size of the operations' records or keys. */
   readonly bytes: number;
-  /** Records that the answers may carry, which bounds how many operations fit one batch. */
+  /** The number of records that the answers may carry, which bounds how many operations fit into one batch. */
   readonly returned: number;
 }
 
 export interface RequestQueueOptions<Request, Answers> {
-  /** Number of the member that is asked. */
+  /** The number of the member that is asked. */
   readonly member: number;
   sizeOf(request: Request): RequestSize;
-  /** Sends one batch; gives the answers to all of its operations, in their order. `deadlineMs`: 0 = no bound. */
+  /** Sends one batch, and returns the answers to its operations in order. A `deadlineMs` of 0 means no deadline. */
   send(batch: readonly Request[], deadlineMs: number): Promise<Answers>;
-  /** The answers if the batch failed so. */
+  /** Returns the answers for a batch that failed with this error. */
   failed(error: unknown): Answers;
-  /** The answers to what was not sent, and never will be. */
+  /** The answers for a request that was not sent, and never will be. */
   readonly notSent: Answers;
-  /** In flight at a time. */
+  /** The most batches in flight at a time. */
   readonly batchesMax?: number | undefined;
-  /** Lets the messages to others go first, though it is idle: what it asks needs no network. Default false. */
+  /**
+   * Whether the replica is in this process. An idle queue then waits a turn, so that messages to peers leave first. The
+   * default is false.
+   */
   readonly isLocal?: boolean | undefined;
 }
 
@@ -52,7 +55,7 @@ export interface RequestQueuePorts {
   readonly timers: Timers;
 }
 
-/** Bytes of requests on their way to one member, over all its queues. */
+/** Counts the bytes of the requests that wait or are in flight to one member, over all its queues. */
 export class ByteBudget {
   readonly #bytesMax: number;
   #taken = 0;
@@ -61,7 +64,7 @@ export class ByteBudget {
     this.#bytesMax = bytesMax;
   }
 
-  /** False = that many more would be too many. One request always fits, however large: else it could never be sent. */
+  /** Reserves the bytes, or returns false if they do not fit. A single request always fits, or a large one could never be sent. */
   take(bytes: number): boolean {
     if (this.#taken > 0 && this.#taken + bytes > this.#bytesMax) return false;
     this.#taken += bytes;
@@ -80,7 +83,7 @@ interface Entry<Request, Answers> {
   readonly request: Request;
   readonly receiver: AnswersReceiver<Answers>;
   readonly size: RequestSize;
-  /** What it takes of the budget. */
+  /** The bytes that the request has reserved in the budget. */
   readonly bytes: number;
 }
 
@@ -98,7 +101,7 @@ export class RequestQueue<Request extends QueuedRequest, Answers> {
     this.#batchesMax = options.batchesMax ?? batchesInFlightMax;
   }
 
-  /** The receiver is told once, in a later turn or microtask. */
+  /** Queues a request. The receiver is called once, in a later turn or microtask. */
   add(request: Request, receiver: AnswersReceiver<Answers>): void {
     const size = this.#options.sizeOf(request);
     const bytes = size.bytes + size.count * operationOverheadBytes;
@@ -126,7 +129,7 @@ export class RequestQueue<Request extends QueuedRequest, Answers> {
     }
   };
 
-  /** Takes what fits into one message, and drops what nobody waits for any more: empty if that was all of it. */
+  /** Takes the requests that fit into one message, and drops those past their deadline. The batch is empty if all were dropped. */
   #nextBatch(): readonly Entry<Request, Answers>[] {
     const nowMs = this.#ports.clock.monotonicMs();
     const batch: Entry<Request, Answers>[] = [];
@@ -169,7 +172,7 @@ export class RequestQueue<Request extends QueuedRequest, Answers> {
     this.#inFlight += 1;
     let answers: Answers;
     try {
-      // Never 0 for one that is over.
+      // 0 means no deadline, so a batch that is past its deadline sends 1.
       const leftMs = Math.max(1, Math.ceil(deadlineAtMs - clock.monotonicMs()));
       answers = await this.#options.send(requests, leftMs === Infinity ? 0 : leftMs);
     } catch (error) {

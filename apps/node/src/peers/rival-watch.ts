@@ -6,26 +6,26 @@ import type { Directory } from '@kv/replication';
  * is the second one.
  */
 export class RivalWatch {
-  /** By member: the id of the process that answered the last probe. */
+  /** For each member, the id of the process that answered the last probe. */
   readonly #openings = new Map<number, number>();
   readonly #ask: (member: number) => Promise<number>;
 
-  /** @param ask for the id of the process at the member's address; 0 = it tells none */
+  /** @param ask fetches the id of the process at the member's address, or 0 if that process tells none */
   constructor(ask: (member: number) => Promise<number>) {
     this.#ask = ask;
   }
 
-  /** @param openingId 0 if no process answered, or one of an earlier release */
+  /** @param openingId 0 if no process answered, or if its release tells no id */
   probed(member: number, openingId: number): void {
     this.#openings.set(member, openingId);
   }
 
-  /** Whether this directory is shown by the process that answered its member's last probe. */
+  /** Returns whether this directory is shown by the process that answered its member's last probe. */
   isKnown({ member, openingId }: Directory): boolean {
     return this.#openings.get(member) === openingId;
   }
 
-  /** @param isElsewhere the caller names another address than the one that is known of its member */
+  /** @param isElsewhere whether the caller names another address than the one that is known for its member */
   async hasRival({ member, openingId }: Directory, isElsewhere: boolean): Promise<boolean> {
     const isOther = (answered = 0): boolean => answered !== 0 && answered !== openingId;
     if (!isElsewhere && !isOther(this.#openings.get(member))) return false;

@@ -1,8 +1,8 @@
-/** How `kv-node` ends; scripts and supervisors branch on these. */
+/** The exit codes of `kv-node`. Scripts and supervisors depend on them. */
 export const exitCodes = {
-  /** Stopped as asked: SIGTERM, SIGINT, or its parent ended. Also `--help` and `--version`. */
+  /** The node stopped as asked, by a signal or by the end of its parent. `--help` and `--version` also exit with this code. */
   stopped: 0,
-  /** Could not start for a reason that is none of those below, or not stop in time. */
+  /** The node could not stop in time, or could not start for a reason that has no code of its own. */
   failed: 1,
   /** A flag or an environment variable is wrong. */
   usage: 2,
@@ -10,7 +10,7 @@ export const exitCodes = {
   addressInUse: 3,
   /** The data directory belongs to another node or cluster, is in use, damaged or not writable. */
   dataDirectory: 4,
-  /** A defect: something was thrown that nobody caught. */
+  /** The node has a defect: an exception was not caught. */
   internal: 70,
   /** The disk failed: what was written can no longer be made durable. */
   diskFailed: 74,

@@ -2,12 +2,12 @@ import { fstatSync, write, writeSync } from 'node:fs';
 
 import { logCharactersWaitingMax } from '../limits.js';
 
-/** Hands text over, and says later how many of its bytes were taken. */
+/** Writes the bytes, and later tells `done` how many of them were taken. */
 export type LogSink = (bytes: Buffer, done: (bytesTaken: number) => void) => void;
 
 /**
- * Lines of the log on their way to standard output. Its reader may hang or be gone, and its disk may be full or stalled: the node
- * goes on, and what is not taken is lost and counted.
+ * Buffers the lines of the log for standard output. The reader may hang or be gone, and the disk may be full or stalled. The
+ * node goes on regardless, and lines that are not taken are dropped and counted.
  */
 export class LogOutput {
   readonly #sink: LogSink;
@@ -16,7 +16,7 @@ export class LogOutput {
   #isWriting = false;
   #linesLost = 0;
 
-  /** @param onLost called once lines are taken again */
+  /** @param onLost is called with the number of lost lines, once the sink takes lines again */
   constructor(sink: LogSink, onLost: (lines: number) => void) {
     this.#sink = sink;
     this.#onLost = onLost;
@@ -28,14 +28,14 @@ export class LogOutput {
     if (!this.#isWriting) this.#writeWaiting();
   }
 
-  /** What waits, as far as it is taken at once. The process is about to end. */
+  /** Writes as much of the waiting text as is taken at once. Call it when the process is about to exit. */
   flushSync(): void {
     const text = this.#waiting;
     this.#waiting = '';
     try {
       if (text !== '') writeSync(standardOutput, text);
     } catch {
-      // Nobody is left to be told.
+      // There is nowhere left to report the error.
     }
   }
 
@@ -67,15 +67,15 @@ export class LogOutput {
 const standardOutput = 1;
 const newline = 0x0a;
 
-/** Standard output, whatever it is, without ever waiting for it. */
+/** Returns a sink that writes to standard output without ever blocking, whether that is a file, a pipe or a terminal. */
 export function standardOutputSink({ stdout }: Pick<NodeJS.Process, 'stdout'>): LogSink {
   if (isFile()) {
-    // In the thread pool: a stalled disk holds up nothing else.
+    // The write runs in the thread pool, so a stalled disk holds up nothing else.
     return (bytes, done) => write(standardOutput, bytes, (error, taken) => done(error === null ? taken : 0));
   }
   // Node makes terminals block, and one that was stopped by Ctrl-S would stop the node.
   (stdout as { _handle?: { setBlocking?(isBlocking: boolean): void } })._handle?.setBlocking?.(false);
-  stdout.on('error', () => undefined); // Told to `done`, too.
+  stdout.on('error', () => undefined); // The callback of `write` gets the error too.
   return (bytes, done) =>
     void stdout.write(bytes, (error) => done(error === undefined || error === null ? bytes.length : 0));
 }

@@ -1,6 +1,6 @@
 import { fstatSync } from 'node:fs';
 
-/** Set by a parent whose children must not outlive it, however it ends. */
+/** A parent process sets this variable if its children must not outlive it, however it ends. */
 export const parentWatchVariable = 'KV_EXIT_WITH_PARENT';
 
 /**
@@ -23,6 +23,6 @@ function standardInputIsPipe(): boolean {
     const stat = fstatSync(0);
     return stat.isFIFO() || stat.isSocket();
   } catch {
-    return false; // Closed from the start.
+    return false; // Standard input was closed from the start.
   }
 }

@@ -37,7 +37,7 @@ export function runCommand(process: NodeJS.Process): void {
   });
   switch (line.kind) {
     case 'answer':
-      process.stdout.on('error', () => undefined); // Who reads it may be satisfied with the first line.
+      process.stdout.on('error', () => undefined); // The reader may close the pipe after the first line.
       process.stdout.write(line.text);
       return;
     case 'refused':
@@ -55,7 +55,7 @@ async function runNode(process: NodeJS.Process, { options, logLevel }: NodeConfi
   const life = watchLife(process, logger);
   try {
     const onFatal = (error: Error): void => {
-      // Whatever was not synced until now may be lost, and a later sync may claim otherwise: not one more reply.
+      // Unsynced writes may be lost, and a later sync may claim otherwise. So the node must not send one more reply.
       logger.fatal({ err: error }, 'the disk failed, stopping at once');
       process.exit(exitCodes.diskFailed);
     };
@@ -100,7 +100,7 @@ function watchLife(process: NodeJS.Process, logger: Logger): Life {
   let isStopping = false;
 
   function stop(reason: string): void {
-    // Before it has started there is nothing to drain, and its files survive any end. A second signal ends it at once.
+    // Before the node has started there is nothing to drain, and its files survive any exit. A second signal exits at once.
     if (node === undefined || isStopping) process.exit(exitCodes.stopped);
     isStopping = true;
     logger.info({ reason }, 'stopping');

@@ -9,14 +9,14 @@ import type { Timers } from '../ports.js';
  */
 export class AnswerBudget {
   readonly #timers: Timers;
-  /** Of all sessions in this turn of the event loop. Afterwards they are the unsent bytes of their streams. */
+  /** The bytes that all sessions have taken in this turn of the event loop. Afterwards they count as unsent bytes of their streams. */
   #bytes = 0;
 
   constructor({ timers }: { readonly timers: Timers }) {
     this.#timers = timers;
   }
 
-  /** @returns what the client is told in the place of the value, if there is no room */
+  /** @returns the error that the client gets instead of the value, or undefined if there is room */
   take({
     valueBytes,
     unsentBytes,
@@ -28,7 +28,7 @@ export class AnswerBudget {
   }
 }
 
-/** One for all: thousands are refused together, and a stack trace for each would hold up the other clients. */
+/** All refusals share one error. Thousands are refused together, and a stack trace for each would hold up the other clients. */
 const noRoom = new KvError('overloaded', 'too many bytes of answers wait to be read', {
   retryAfterMs: overloadedRetryMs,
 });

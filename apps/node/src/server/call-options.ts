@@ -5,16 +5,16 @@ import { isTimestamp, type Version } from '@kv/hlc';
 
 import type { CallContext } from '../transport.js';
 
-/** Milliseconds that the caller waits, as our client sends them with every call. */
+/** The header in which `@kv/client` tells, with every call, how many milliseconds the caller waits. */
 const timeoutMetadataKey = 'kv-timeout-ms';
 
 /**
- * How much sooner than its caller gives up a request is answered, so that the caller learns what became of it: how many
- * replicas acknowledged, and whether the write may have happened.
+ * A request is answered this long before its caller gives up. So the caller learns how many replicas acknowledged, and
+ * whether the write may have happened.
  */
 const answerEarlierMs = 50;
 
-/** Undefined: the caller did not say how long it waits. */
+/** Returns how long the caller waits, or undefined if it did not say. */
 export function callerTimeoutMs({ metadata }: Pick<CallContext, 'metadata'>): number | undefined {
   const text = metadata.get(timeoutMetadataKey);
   if (text === undefined) return standardTimeoutMs(metadata.get('grpc-timeout'));
@@ -27,19 +27,19 @@ export function callerTimeoutMs({ metadata }: Pick<CallContext, 'metadata'>): nu
   );
 }
 
-/** As every client of gRPC says it: a number of up to eight digits, and its unit. */
+/** Parses gRPC's standard header `grpc-timeout`, which has up to eight digits and a unit. */
 function standardTimeoutMs(text: string | Uint8Array | undefined): number | undefined {
   const [, number, unit] = /^(\d{1,8})([HMSmun])$/.exec(String(text)) ?? [];
   if (unit === undefined) return undefined;
   return Math.min(Math.max(1, Math.floor(Number(number) * unitMs[unit]!)), timeoutMsMax);
 }
 
-/** What `Operation.timeout_ms` can hold. */
+/** The largest value of `Operation.timeout_ms`. */
 const timeoutMsMax = 0xffff_ffff;
 
 const unitMs: Readonly<Record<string, number>> = { H: 3.6e6, M: 6e4, S: 1e3, m: 1, u: 1e-3, n: 1e-6 };
 
-/** For a caller that waits so long. */
+/** Returns the time within which to answer a caller that waits for `callerMs`. */
 export function answerWithinMs(callerMs: number): number {
   return Math.max(1, callerMs - Math.min(answerEarlierMs, callerMs / 10));
 }

@@ -25,7 +25,7 @@ import type { ClusterService } from '../transport.js';
 export interface ClusterServiceOptions {
   readonly identity: NodeIdentity;
   readonly durability: Durability;
-  /** Of the software. */
+  /** The version of the software. */
   readonly version: string;
 }
 
@@ -40,9 +40,12 @@ export interface ClusterServicePorts {
   readonly changer: ViewChanger;
   readonly heartbeat: () => Heartbeat;
   readonly health: Health;
-  /** As this node sees them now. */
+  /** Returns the members as this node sees them now. */
   readonly members: () => readonly Member[];
-  /** Takes reads and writes: not while its clock is wrong, since clients take their time from those who serve. */
+  /**
+   * Returns whether the node takes reads and writes. It is false while the clock is wrong, because clients take their time
+   * from serving nodes.
+   */
   readonly isServing: () => boolean;
   readonly vitals: () => VitalsResponse;
   readonly explain: (key: Uint8Array) => Promise<ExplainResponse>;
@@ -65,7 +68,7 @@ export function createClusterService(
       return explain(key);
     },
     change: async (request, { principal = localPrincipal }) => {
-      // It moves all keys, so it needs the right on the prefix of all.
+      // A change may move any key, so it needs the right on the empty prefix.
       authorize(principal.identity(), 'change', new Uint8Array(0));
       return changes.change(request);
     },
@@ -89,7 +92,7 @@ export function createClusterService(
       }),
     status: ({ probe }) => {
       if (probe === true) ports.health.probeNow();
-      // No clock, however broken, may make of the uptime a number that no reader decodes.
+      // Even with a broken clock, the uptime must be a number that readers can decode.
       const uptimeMs = Math.max(0, Math.floor(clock.monotonicMs() - startedMs));
       return Promise.resolve(statusOf(options, ports, uptimeMs));
     },

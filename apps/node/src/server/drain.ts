@@ -1,9 +1,9 @@
-/** One promise for all who wait until nothing is under way: the caller that has nothing more to say, and the node that stops. */
+/** Gives one promise to all who wait until nothing is in flight: a caller that has ended its stream, and a node that stops. */
 export class Drain {
   #drained: Promise<void> | undefined;
   #resolve = (): void => undefined;
 
-  /** From then on what is new is refused. */
+  /** Once the drain has begun, new requests are refused. */
   get hasBegun(): boolean {
     return this.#drained !== undefined;
   }
@@ -16,7 +16,7 @@ export class Drain {
     return this.#drained;
   }
 
-  /** Nothing is under way. */
+  /** Reports that nothing is in flight any more. */
   finish(): void {
     this.#resolve();
   }

@@ -1,4 +1,4 @@
-/** The public service: wire messages in, the coordinator's words inside, wire messages out. */
+/** Creates the public service, which translates between wire messages and calls of the coordinator. */
 import type { ScanEntry as ScanEntryMessage, ScanResponse } from '@kv/proto';
 import type { Coordinator, ScanEntry } from '@kv/replication';
 
@@ -42,7 +42,7 @@ export function createKvService(
     range: async ({ from, before, reverse, limit, omitValues, consistency }, context) => {
       const { principal = localPrincipal } = context;
       const request = { from, before, reverse, limit, omitValues, consistency: toConsistency(consistency) };
-      // Before it is narrowed to what the user may read, which could hide a wrong bound.
+      // The request is checked before it is narrowed to what the user may read, because narrowing could hide a wrong bound.
       coordinator.check.range(request);
       shedder.take(requestOverheadBytes, principal.client);
       try {
@@ -59,7 +59,7 @@ export function createKvService(
       const { principal = localPrincipal } = context;
       const request = { prefix, after, limit, consistency: toConsistency(consistency) };
       coordinator.check.scan(request);
-      // The coordinator bounds its pages; only what keeps the scan itself is counted.
+      // The coordinator bounds the memory of its pages, so only the overhead of the scan is counted here.
       shedder.take(requestOverheadBytes, principal.client);
       try {
         const pages = scanReadable(principal, request, (part) =>

@@ -25,7 +25,7 @@ export interface LinkSessionPorts extends SessionPorts {
   readonly logger: Logger;
 }
 
-/** Calls of another member, each answered under its number and in its own time. */
+/** Serves the calls of another member. Each is answered under its number as soon as it is done, in any order. */
 export class LinkSession implements Session {
   readonly #ports: LinkSessionPorts;
   readonly #gone = new AbortController();
@@ -35,7 +35,7 @@ export class LinkSession implements Session {
 
   constructor(ports: LinkSessionPorts) {
     this.#ports = ports;
-    // Every call under way may listen. They are bounded by `linkCallsMax`; the usual bound would print a warning.
+    // Every call in flight may add a listener. `linkCallsMax` bounds them, and the default limit would print a warning.
     setMaxListeners(0, this.#gone.signal);
     this.#context = { signal: this.#gone.signal, metadata: { get: () => undefined } };
   }
@@ -66,7 +66,7 @@ export class LinkSession implements Session {
   async #answer(request: LinkRequest): Promise<void> {
     const { replica, logger, emit } = this.#ports;
     this.#underWay += 1;
-    // With all its fields from the start: one hidden class, whatever is answered.
+    // The answer has all its fields from the start, so that all answers share one hidden class.
     const answer = LinkResponse.create({ call: request.call });
     try {
       if (this.#drain.hasBegun)
@@ -81,7 +81,7 @@ export class LinkSession implements Session {
   }
 }
 
-/** Hands a call to its handler, with no more time than its caller has left, and its answer to `answer`. */
+/** Passes a call to its handler, with no more time than its caller has left, and puts the result into `answer`. */
 async function dispatch(
   request: LinkRequest,
   answer: LinkResponse,
@@ -98,10 +98,10 @@ async function dispatch(
   });
 }
 
-/** The most frequent first. */
+/** The names of the calls, with the most frequent first. */
 const names = Object.keys(replicaMethods) as readonly ReplicaCall[];
 
-/** The header's bound counts from when the message was made, the frame's from when it left. */
+/** Applies the tighter deadline. The header's counts from when the message was made, and the frame's from when it was sent. */
 function within(deadlineMs: number, request: ReplicaRequest<ReplicaCall>): ReplicaRequest<ReplicaCall> {
   const header = 'header' in request ? request.header : undefined;
   if (header !== undefined && deadlineMs !== 0) {

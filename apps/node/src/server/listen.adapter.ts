@@ -10,8 +10,9 @@ import { StartFailure } from '../errors.js';
 import type { Logger } from '../ports.js';
 
 /**
- * A name may stand for several addresses, as localhost does for 127.0.0.1 and ::1: clients that use one on which this node does not
- * listen would meet whichever process has it. So one that is taken ends the start; one that this machine does not have is logged.
+ * Listens on every address of the host. A name may stand for several, as localhost does for 127.0.0.1 and ::1. Clients that
+ * use an address on which this node does not listen would reach whichever process does. So an address that is in use ends
+ * the start, while one that this machine does not have is only logged.
  *
  * @param create makes a server for each address
  * @throws StartFailure `address`
@@ -33,7 +34,7 @@ export async function listenOnEveryAddress<S extends Server>(
       const server = create();
       try {
         await once(server.listen({ host: address, port }), 'listening');
-        // As when the process has no file descriptor left for a connection: those that it has go on.
+        // This happens when the process has no file descriptor left for a connection. The open connections go on.
         server.on('error', (error) => logger.warn({ err: error }, 'a connection could not be accepted'));
         servers.push(server);
         port = (server.address() as AddressInfo).port;
@@ -71,7 +72,7 @@ async function lookupAll(host: string): Promise<readonly string[]> {
   return found.map(({ address }) => address);
 }
 
-/** What others may reach who listens on `host`: for one that listens everywhere, an address of this machine. */
+/** Returns the host at which others can reach a server that listens on `host`. For a wildcard it picks an address of this machine. */
 export function reachableHost(host: string, interfaces = networkInterfaces()): string {
   if (!isWildcard(host)) return host;
   const all = Object.values(interfaces).flatMap((addresses = []) => addresses);

@@ -7,27 +7,31 @@ import type { Principal } from '../security/principal.js';
 /**
  * Load shedding: decides whether this node takes on another request of a client. A request holds memory until it is answered, so
  * one that cannot be carried out in time is refused before any work is done: refusing costs a hundredth of the work, and the caller learns
- * when to come again. Messages between nodes are not asked for: a node that refused them would hold up the other nodes' clients.
+ * when to come again. Messages between nodes are exempt: a node that refused them would hold up the other nodes' clients.
  */
 export interface LoadShedder {
   /**
-   * Takes on a request of so many bytes; they are to be given back once it is answered.
+   * Admits a request of this size. The caller must `give` the bytes back once the request is answered.
+   *
    * @throws KvError `overloaded`, not applied, with `retryAfterMs`
    */
   take(bytes: number, client?: Principal['client']): void;
   give(bytes: number, client?: Principal['client']): void;
-  /** What is taken on now. */
+  /** Returns the number and the size of the requests in flight. */
   load(): { readonly requests: number; readonly bytes: number };
 }
 
 export interface LoadShedderOptions {
-  /** Of requests that are not answered yet. */
+  /** The limit on the total size of the requests in flight. */
   readonly bytesMax: number;
-  /** Of one client, so that it leaves room for others however many streams it opens. Default: no limit. */
+  /**
+   * The most requests in flight of one client, however many streams it opens. This leaves room for others. By default there
+   * is no limit.
+   */
   readonly clientRequestsMax?: number;
-  /** A turn of the event loop that takes longer than this makes the node refuse. */
+  /** The node refuses requests while its event loop is delayed by more than this. */
   readonly delayMsMax: number;
-  /** What those who are refused are told to wait. */
+  /** How long refused clients are told to wait. */
   readonly retryAfterMs: number;
 }
 
@@ -39,7 +43,7 @@ export function createLoadShedder(
   let requests = 0;
   let untilAsked = 0;
   let isBehind = false;
-  /** Asking costs more than all the rest: while all is well, only every so many requests do. */
+  /** Reading the delay costs more than all the rest. So while all is well, only one in `requestsPerLook` requests reads it. */
   const looksBehind = (delay: LoopDelay): boolean => {
     if (isBehind || untilAsked === 0) {
       isBehind = delay.currentMs() > delayMsMax;
@@ -53,7 +57,7 @@ export function createLoadShedder(
   };
   return {
     take: (bytes, client) => {
-      // An idle node takes anything: what waits elsewhere in the process is none of its clients' doing.
+      // An idle node takes any request, because its clients are not the cause of other work in the process.
       if (taken > 0) {
         if (taken + bytes > bytesMax) refuse('too many bytes of requests are under way on this node');
         if (loopDelay !== undefined && looksBehind(loopDelay)) refuse('this node is behind with its work');
@@ -85,5 +89,5 @@ export function createLoadShedder(
   };
 }
 
-/** Fewer than come in a turn of a node that has much to do. */
+/** This is fewer requests than a busy node gets in one turn of the event loop. */
 const requestsPerLook = 16;

@@ -1,4 +1,4 @@
-/** What members ask of each other about the cluster itself: probes, purge rounds, votes, and the way in. */
+/** The calls that members make to each other about the cluster itself: probes, purge rounds, votes and joins. */
 import { KvError } from '@kv/errors';
 import { memberOf } from '@kv/hlc';
 import { movedAddresses } from '@kv/membership';
@@ -52,7 +52,7 @@ export function createMemberService(
       if (dismissal !== undefined) await changer.dismiss(dismissal);
       const { epoch } = checkedHeader(request.header, options);
       const report = parts.health.report();
-      // That a disk takes nothing now is no reason to call this member dead: it only says nothing about the directory.
+      // A disk that takes no writes is no reason to call this member dead. The answer then just has no verdict on the directory.
       const { rivalAddress = '', judgement } = (await hear(request).catch(() => undefined)) ?? {};
       const newest = changer.unstoredView() ?? views.view;
       return {
@@ -98,13 +98,19 @@ function dismissalBy(parts: NodeParts, request: PingRequest): Dismissal | undefi
   return { reason: 'stray', message: strayMessage(request) };
 }
 
-/** Rule 22: it founded a grouped cluster that never served, and the caller belongs to the scattered one of the same list. */
+/**
+ * Returns whether this node founded a grouped cluster that never served, while the caller belongs to the scattered cluster
+ * of the same list (rule 22).
+ */
 function givesWay({ identity, membership }: NodeParts, { header }: PingRequest): boolean {
   if (identity.isGrouped !== true || membership.wasAdmitted() || header === undefined) return false;
   return Buffer.from(clusterIdOf(identity), 'hex').equals(header.clusterId);
 }
 
-/** Rule 22: it created a cluster, alone or never completed, while the one that it belongs to was out of reach. */
+/**
+ * Returns whether this node created a cluster while the one that it belongs to was out of reach (rule 22). The new cluster
+ * must have had only this member, or never have admitted it.
+ */
 function isStray(
   { identity, header: own, views, membership }: NodeParts,
   { header, calledId, wasAdmitted }: PingRequest,

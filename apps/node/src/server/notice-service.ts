@@ -1,4 +1,4 @@
-/** Notices for the watches that other members serve (rule 41). */
+/** Serves the notices for the watches that other members serve (rule 41). */
 import { checkedHeader, replyHeader } from '../messages/message-header.js';
 import { fromNotices } from '../messages/notice-messages.js';
 import type { Clock } from '../ports.js';

@@ -18,8 +18,8 @@ export const serviceNames: readonly string[] = [
 ];
 
 /**
- * The standard reflection service, by path: tools such as grpcurl learn the services from it. Most still ask for it by the name that it
- * had before it was final.
+ * Returns the methods of the standard reflection service by path. Tools such as grpcurl learn the services from it, and most
+ * still ask for it under its old name `v1alpha`.
  */
 export function reflectionMethods(): readonly (readonly [string, ServedMethod])[] {
   const packageFile = createRequire(import.meta.url).resolve('@kv/proto/package.json');

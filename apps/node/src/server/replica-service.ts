@@ -1,6 +1,6 @@
 /**
- * What a node does for the coordinators of other nodes: each message holds many operations, which its local replica
- * carries out side by side, so that one fsync serves them all.
+ * Serves the coordinators of other nodes. Each message holds many operations, which the local replica carries out together,
+ * so that one fsync serves them all.
  */
 import { KvError, toKvError } from '@kv/errors';
 import { incarnationOf, memberOf } from '@kv/hlc';
@@ -49,7 +49,7 @@ export function createReplicaService(
       const { replica, deadlineMs } = await open(header);
       const count = countRecords(records);
       const expected = column.length === 0 ? undefined : column;
-      // What is expected is not sent; of the rest so much as fits.
+      // With expected versions the count is not checked: expected records are not returned, and others only as far as they fit.
       checkCounts(count, expected === undefined ? wantPrevious : undefined);
       const work = replica.writeBatch({ records, wantPrevious, expected, deadlineMs });
       const answers = await ofOneIncarnation(orNotApplied(work));
@@ -70,7 +70,7 @@ export function createReplicaService(
       const keys = toKeys(column);
       const ballots = asked && toVersions(asked, keys.length);
       checkCounts(keys.length, wantValue);
-      // Rule 9: the floor from before the look.
+      // The reply must carry the purge floor from before the read (rule 9).
       const purgeFloor = options.purgeFloor();
       const answers = await ofOneIncarnation(
         replica.readBatch({ keys, wantValue, ballots, at, deadlineMs, signal }),
@@ -108,7 +108,7 @@ export function createReplicaService(
   };
 }
 
-/** What all calls do before and after their work. */
+/** Returns the steps that all calls take before and after their work. */
 function stepsOf(options: HeaderOptions, ports: ReplicaServicePorts) {
   const { epochs, peers, membership } = ports;
   const reply = (purgeFloor = options.purgeFloor()) => replyHeader(options, ports, purgeFloor);
@@ -121,19 +121,19 @@ function stepsOf(options: HeaderOptions, ports: ReplicaServicePorts) {
     throw new KvError('unavailable', 'meanwhile this member turned out to have lost data');
   }
 
-  /** Rule 21: a replica that is behind learns first. */
+  /** Checks the header. A replica whose view is behind fetches the newer one first (rule 21). */
   async function open(
     header: RequestHeader | undefined,
     { hasBallots } = { hasBallots: false },
   ): Promise<CheckedHeader & { readonly replica: Replica }> {
     const { epoch, from, at, deadlineMs } = checkedHeader(header, options);
     if (epoch > options.epoch()) await peers.catchUp(memberOf(from), epoch);
-    // Rule 33: only a member that knows that all are upgraded sends ballots.
+    // A member sends ballots only once it knows that all members are upgraded (rule 33).
     if (hasBallots && !membership.areUpdatesAllowed()) await membership.allowUpdates();
     return { epoch, from, at, deadlineMs, replica: epochs.replicaOf(epoch) };
   }
 
-  /** Rule 15: durably, and before anything is shown, so that every reply from then on names it. */
+  /** Remembers the caller's incarnation durably before it is shown any data, so that every later reply names it (rule 15). */
   function noteIncarnation({ from }: CheckedHeader): Promise<void> {
     return membership.note({ member: memberOf(from), incarnation: incarnationOf(from) });
   }
@@ -162,7 +162,10 @@ function checkCount(count: number, countMax: number): void {
   });
 }
 
-/** The checksum of every record is verified before the first is taken in: all or nothing of a damaged message. */
+/**
+ * Reports a failure as not applied. Every record's checksum is verified before the first is stored, so a damaged message
+ * changes nothing.
+ */
 async function orNotApplied(answers: Promise<WriteAnswers>): Promise<WriteAnswers> {
   try {
     return await answers;

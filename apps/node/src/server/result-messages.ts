@@ -2,12 +2,9 @@ import { MessageBuilder, OperationResult } from '@kv/proto';
 
 import { sessionBuildersIdleMax, sessionMessageBytesMax } from '../limits.js';
 
-/**
- * Results of one session on their way into messages. Each is encoded as it comes, so that nothing of it is kept until its
- * message leaves.
- */
+/** Packs the results of one session into messages. Each result is encoded at once, so it need not be kept until its message is sent. */
 export class ResultMessages {
-  /** Of the message that grows. */
+  /** Builds the message that is being filled. */
   #builder: MessageBuilder | undefined;
   #full: Buffer[] = [];
 
@@ -21,7 +18,7 @@ export class ResultMessages {
     if (this.#builder.byteLength >= sessionMessageBytesMax) this.#full.push(this.#builder.take());
   }
 
-  /** All that came since the last time, as bytes of SessionResponse. */
+  /** Returns all results that were added since the last call, as encoded `SessionResponse` messages. */
   take(): readonly Buffer[] {
     const messages = this.#full;
     this.#full = [];
@@ -33,8 +30,8 @@ export class ResultMessages {
   }
 }
 
-/** SessionResponse.results */
+/** The field number of `SessionResponse.results`. */
 const resultsField = 1;
 
-/** A session without results has none. */
+/** All sessions share these builders. A session holds one only while it has results to send. */
 const idleBuilders: MessageBuilder[] = [];

@@ -7,11 +7,11 @@ import type { NodeCallHandler, NodeMethod } from './guarded-method.js';
 
 export interface SessionOptions {
   readonly requestBytesMax: number;
-  /** Operations that are not answered; above it the node reads no further. */
+  /** At this number of unanswered operations the node stops reading the stream. */
   readonly underWayMax: number;
 }
 
-/** A stream that carries a session: of a client, or of another member. */
+/** Makes a streaming method that carries the session of a client, or of another member. */
 export function streamedSession(open: (ports: SessionPorts) => Session, options: SessionOptions): NodeMethod {
   const { requestBytesMax } = options;
   return {
@@ -69,7 +69,7 @@ class StreamedSession implements NodeCallHandler {
     this.#call.fail(new KvError('closed', 'the node is stopping', { outcome: 'not-applied' }));
   }
 
-  /** A caller that sends faster than it is served, or does not take its answers, waits with the rest. */
+  /** Pauses reading while the caller sends faster than it is served, or does not read its answers. */
   #adjust(): void {
     const isFull =
       this.#session.underWay >= this.#options.underWayMax || this.#call.unsentBytes >= sessionUnsentBytesMax;

@@ -6,10 +6,10 @@ import { pathOf } from '../messages/method-path.js';
 import type { Logger } from '../ports.js';
 
 /**
- * What a caller is told of a failure. A defect is logged here in full, and told as nothing but `internal`: its message
- * may hold paths, addresses or data.
+ * Returns the error that a caller gets for a failure. A defect is logged in full, but reported only as `internal`, because
+ * its message may hold paths, addresses or data.
  *
- * @param call `path`: of the method, as the log names it
+ * @param call `path` names the method in the log
  */
 export function toldError(
   error: unknown,
@@ -26,9 +26,9 @@ export function toldError(
   return withoutOutcome(told, path);
 }
 
-/** The same as a call tells it. */
+/** Converts a failure to the gRPC status and trailer with which its call ends. */
 export function failureOf(error: unknown, call: Parameters<typeof toldError>[1]): CallFailure {
-  // Of the standard services.
+  // The standard services for health and reflection throw these.
   if (error instanceof ServerError) return { status: error.code, details: error.details };
   const told = toldError(error, call);
   return { status: grpcStatusOf(told.code), details: told.message, trailer: kvErrorToTrailer(told) };
@@ -37,7 +37,7 @@ export function failureOf(error: unknown, call: Parameters<typeof toldError>[1])
 const { get, scan, range, watch } = KVDefinition.methods;
 const { describe, status, vitals, explain } = ClusterDefinition.methods;
 
-/** As if it were a call of its own, for the reads of a session. */
+/** The reads of a session report their errors under this path, as if each were a call of its own. */
 export const readPath = pathOf(KVDefinition, get);
 
 const readPaths: ReadonlySet<string> = new Set([

@@ -1,4 +1,4 @@
-/** Updates that other members have forwarded to this one, because it is the first owner of their key that answers (rule 26). */
+/** Serves the updates that other members forward to this one, because it is the first owner of their key that answers (rule 26). */
 import { memberOf } from '@kv/hlc';
 import type { UpdateResult } from '@kv/replication';
 
@@ -17,7 +17,7 @@ export function createUpdateService(
       const { epoch, from, deadlineMs } = checkedHeader(message.header, options);
       const request = toUpdateRequest(message);
       if (epoch > options.epoch()) await peers.catchUp(memberOf(from), epoch);
-      // A member forwards only what all members know. If the mark cannot be stored, the other owners make the quorum.
+      // A forwarded update proves that all members know updates. If that cannot be stored, the other owners form the quorum.
       if (!membership.areUpdatesAllowed()) await membership.allowUpdates().catch(() => undefined);
       const call = { timeoutMs: deadlineMs === 0 ? undefined : deadlineMs };
       const result = await new Promise<UpdateResult>((resolve, reject) => {

@@ -36,7 +36,11 @@ import { openStores, type Stores } from './open-stores.js';
 import type { NodeParts } from './parts.js';
 import { Teardown } from './teardown.js';
 
-/** @throws StartFailure, or what a part thinks of an option out of its range; nothing is left open or listening then */
+/**
+ * Starts a node, and resolves once it listens. After a failure nothing is left open or listening.
+ *
+ * @throws StartFailure, or the error of the part that finds an option out of its range
+ */
 export async function createNode(
   options: NodeOptions,
   ports: NodePorts,
@@ -195,14 +199,14 @@ async function bringOnline(
     { id: identity.id, address, port: listener.port, clusterId: identity.clusterId, member: views.self },
     'listening',
   );
-  // Loaded only if it is wanted: prom-client would delay the start of every node.
+  // The module is loaded only on demand, because prom-client would delay the start of every node.
   const http = options.httpPort === undefined ? undefined : await import('../http/open-http-port.js');
   const httpPort = await http?.openHttpPort(options, ports, { ...sources, ...served, listener, teardown });
 
   // 9. Background work and probes. The node serves once it is admitted and reaches its quorums.
   startWork(parts, readiness);
   readiness.start((isServing) => listener.setServing(isServing));
-  // Before the listener drains, because these calls would never end by themselves.
+  // Watches end before the listener drains, because their calls would never end by themselves.
   teardown.defer(parts.endWatches);
   teardown.defer(() => readiness.stop());
   teardown.defer(async () => {

@@ -1,4 +1,4 @@
-/** What a node answers, put together from its parts. */
+/** Puts a node's services together from its parts. */
 import { overloadedRetryMs, inFlightBytesMax, loopDelayMsMax } from '../limits.js';
 import { ChangeRequests } from '../membership/changes/change-requests.js';
 import type { Member } from '../membership/views/members.js';
@@ -25,19 +25,19 @@ export interface ServiceSources {
   readonly parts: NodeParts;
   readonly security: Security;
   readonly members: () => readonly Member[];
-  /** Under which others reach this node. */
+  /** Returns the address at which others reach this node. */
   readonly address: () => string;
-  /** Takes reads and writes. */
+  /** Returns whether the node takes reads and writes. */
   readonly isServing: () => boolean;
 }
 
 export interface Served {
   readonly services: NodeServices;
-  /** For the node's own questions, which are not counted as calls. */
+  /** The Cluster service without the meter, so that the node's own requests are not counted as calls. */
   readonly cluster: ClusterService;
   readonly shedder: LoadShedder;
   readonly changes: ChangeRequests;
-  /** Undefined: nobody would look at it. */
+  /** The meter is undefined if both the HTTP port and the log of slow operations are off. */
   readonly meter: CallMeter | undefined;
 }
 

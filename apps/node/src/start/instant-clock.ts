@@ -1,8 +1,9 @@
 import type { Clock } from '@kv/hlc';
 
 /**
- * Time stands still while one piece of code runs: it is read once, and again after that. A batch of a hundred writes reads it ten times
- * for each, which would all say the same. Not for those who measure their own slices.
+ * Returns a clock that reads the time once, and keeps it until the next microtask. A batch of a hundred writes asks for the
+ * time ten times for each write, and would get the same answer anyway. Code that measures its own running time must not use
+ * this clock.
  */
 export function createInstantClock(clock: Clock): Clock {
   let now: { readonly monotonicMs: number; readonly nowMs: number } | undefined;

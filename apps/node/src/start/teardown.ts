@@ -1,4 +1,4 @@
-/** What has to be given back, in the opposite order of taking it: after a stop, or after a start that failed halfway. */
+/** Releases resources in the reverse order of their acquisition, after a stop or after a start that failed halfway. */
 export class Teardown {
   readonly #steps: (() => Promise<void> | void)[] = [];
   #running: Promise<void> | undefined;
@@ -7,7 +7,7 @@ export class Teardown {
     this.#steps.push(step);
   }
 
-  /** Runs every step, also behind one that fails; the first failure is thrown at the end. A second call joins the first. */
+  /** Runs every step, even after one has failed, and throws the first failure at the end. A second call waits for the first. */
   run(): Promise<void> {
     return (this.#running ??= this.#runAll());
   }

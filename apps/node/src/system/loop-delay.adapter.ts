@@ -6,7 +6,10 @@ const sampleMs = 10;
 const windowMs = 100;
 const idleMs = 2_000;
 
-/** The mean since it was asked before. Sampling ends some seconds after the last question, since each sample wakes the process. */
+/**
+ * Measures the mean delay of the event loop since the previous reading. Sampling stops some seconds after the last reading,
+ * because each sample wakes the process.
+ */
 export function systemLoopDelay(): LoopDelay {
   let histogram: IntervalHistogram | undefined;
   let windowEndsMs = -Infinity;
@@ -20,7 +23,7 @@ export function systemLoopDelay(): LoopDelay {
   };
   const stopIfCalm = (): void => {
     endWindow();
-    // Else a stall would be told to whoever asks next, hours later.
+    // Sampling goes on until the loop is calm. Otherwise the next reader, hours later, would be told of this stall.
     if (latestMs > sampleMs) idleTimer?.refresh();
     else {
       histogram?.disable();

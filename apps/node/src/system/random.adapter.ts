@@ -2,7 +2,7 @@ import { randomFillSync } from 'node:crypto';
 
 import type { Random } from '../ports.js';
 
-/** Numbers that nobody can guess, drawn from the system in bulk. */
+/** Returns cryptographically secure random numbers, which are drawn from the system in bulk. */
 export function systemRandom(): Random {
   const pool = new Uint32Array(256);
   let used = pool.length;

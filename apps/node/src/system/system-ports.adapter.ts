@@ -6,7 +6,7 @@ import { grpcTransport } from './grpc-transport.adapter.js';
 import { systemLoopDelay } from './loop-delay.adapter.js';
 import { systemRandom } from './random.adapter.js';
 
-/** The real surroundings: files, clocks, the network by gRPC. Who logs, and how, is the caller's matter. */
+/** Returns the real ports: files, clocks, and the network over gRPC. The caller provides the logger. */
 export function systemPorts({ logger }: { readonly logger: Logger }): NodePorts {
   const clock = systemClock();
   const timers = systemTimers();

@@ -1,10 +1,10 @@
 /**
- * What this member remembers of every member's data directory, durably: peers alone can notice that a disk was wiped or
- * an old copy of it restored (protocol rules 14, 15).
+ * What this member durably remembers of every member's data directory. Only peers can notice that a disk was wiped, or that
+ * an old copy of it was restored (protocol rules 14, 15).
  *
- * Incarnations and directories are on disk before anybody is told that they are remembered. How long a log was may lag:
- * it is written when something else is, or after a while. A file that is lost or damaged is an empty memory, and this
- * member then has to be admitted anew before it is a witness again.
+ * Incarnations and directories are on disk before anybody is told that they are remembered. The length of a log may lag: it
+ * is written with the next other change, or after a while. A lost or damaged file counts as an empty memory, and this member
+ * must then be admitted again before it can be a witness.
  */
 import { type Directory, type Incarnation, judgeDirectory, newerDirectory } from '@kv/replication';
 import type { FileSystem } from '@kv/storage';
@@ -44,7 +44,7 @@ export class MemberMemory {
   readonly #remembered: Map<number, Directory>;
   #admitted: number;
   #rules: number;
-  /** What the next write notes. */
+  /** The level that the next write stores. */
   #rulesWanted: number;
   #incarnations: readonly Incarnation[] = [];
   #changes = 0;
@@ -62,12 +62,12 @@ export class MemberMemory {
     this.#list();
   }
 
-  /** Incarnation with which this directory was admitted last; 0 = never. */
+  /** The incarnation with which this directory was last admitted, or 0 if it never was. */
   get admitted(): number {
     return this.#admitted;
   }
 
-  /** Resolves once it is durable. */
+  /** Records the admission, and resolves once it is durable. */
   async admit(incarnation: number): Promise<void> {
     if (this.#admitted === incarnation) return;
     const before = this.#admitted;
@@ -81,12 +81,12 @@ export class MemberMemory {
     }
   }
 
-  /** What all members said that they know beyond the first release (rule 36); 0 = nothing. */
+  /** The level of rules that all members have said they know (rule 36). It is 0 for the rules of the first release. */
   get rules(): number {
     return this.#rules;
   }
 
-  /** Resolves once it is durable, and counts from then on. */
+  /** Records the level of rules. It takes effect, and the promise resolves, once it is durable. */
   async agreeOn(rules: number): Promise<void> {
     this.#rulesWanted = rules;
     this.#changes += 1;
@@ -102,28 +102,28 @@ export class MemberMemory {
     return [...this.#remembered.values()];
   }
 
-  /** Members that ever lost data, as replies name them. */
+  /** Returns the incarnations of the members that ever lost data, in the form that replies carry. */
   incarnations(): readonly Incarnation[] {
     return this.#incarnations;
   }
 
-  /** Judges a directory that its member shows; `accepted` is remembered, durably. */
+  /** Judges the directory that a member shows. An accepted one is remembered durably. */
   async meet(shown: Directory): Promise<'accepted' | 'outdated'> {
     const verdict = judgeDirectory(shown, this.#remembered.get(shown.member));
     if (verdict === 'outdated') return verdict;
     this.#remember(shown);
-    // Asked again while the first answer is still being written: not remembered before that is done.
+    // The member may ask again while the first answer is still being written, and must wait for that write too.
     await this.#durable();
     return verdict;
   }
 
-  /** Takes in what others remember; durable when it resolves. */
+  /** Merges what other members remember, and resolves once that is durable. */
   async merge(remembered: readonly Directory[]): Promise<void> {
     for (const entry of remembered) this.#remember(entry);
     await this.#durable();
   }
 
-  /** Remembers at least this incarnation of a member; durable when it resolves. */
+  /** Remembers that a member has at least this incarnation, and resolves once that is durable. */
   async note({ member, incarnation }: Incarnation): Promise<void> {
     if ((this.#remembered.get(member)?.incarnation ?? 1) < incarnation) {
       this.#remember({ member, incarnation, id: '', openingId: 0, logSequence: 0, openedSequence: 0 });
@@ -131,7 +131,7 @@ export class MemberMemory {
     await this.#durable();
   }
 
-  /** Writes what lags. */
+  /** Writes the changes that are not on disk yet. */
   async close(): Promise<void> {
     this.#cancelTimer?.();
     this.#closed = true;
@@ -163,12 +163,12 @@ export class MemberMemory {
     this.#cancelTimer ??= this.#ports.timers.after(memberMemoryIntervalMs, () => {
       this.#cancelTimer = undefined;
       this.#changes += 1;
-      // A failure here loses a little of how long logs were, and the next write tries again.
+      // A failure loses only recent lengths of logs, and the next write tries again.
       this.#durable().catch(() => undefined);
     });
   }
 
-  /** Resolves once every change made before is on disk. One write at a time; those that wait share the next. */
+  /** Resolves once every earlier change is on disk. One write runs at a time, and waiting callers share the next one. */
   async #durable(): Promise<void> {
     const changes = this.#changes;
     while (this.#durableChanges < changes) {
@@ -195,7 +195,8 @@ function decode(bytes: Uint8Array): Content | undefined {
   const fields = openSealedJson(bytes);
   if (fields?.['format'] !== format) return undefined;
   const { admitted, rules = 0, remembered } = fields as unknown as Omit<Content, 'rules'> & Partial<Content>;
-  // Older versions remembered no openings. Their length may be of the process that runs now, so it says nothing of earlier ones.
+  // Older releases remembered no openings. The length that they stored may belong to the running process, so it says
+  // nothing about earlier ones.
   const complete = remembered.map((entry) => ({ ...{ openingId: 0, openedSequence: 0 }, ...entry }));
   return { admitted, rules, remembered: complete };
 }

@@ -17,11 +17,11 @@ import type { MemberMemory } from './member-memory.js';
 import { SharedRules } from './shared-rules.js';
 
 export interface MembershipEvents {
-  /** It counts from now on. */
+  /** Called when this member begins to count in quorums. */
   onAdmitted(): void;
-  /** All partitions were marked suspect. */
+  /** Called when this member has lost data, and the affected partitions are marked as suspect. */
   onLoss(): void;
-  /** A peer shows its directory: it reaches this member. */
+  /** Called when a peer shows its directory, which proves that the peer reaches this member. */
   onShown(member: number): void;
 }
 
@@ -32,7 +32,7 @@ export interface Judgement {
 }
 
 export interface JudgedAnswer extends Omit<Judgement, 'verdict'> {
-  /** Undefined: it could not tell. */
+  /** The verdict is undefined if the peer could not judge the directory. */
   readonly verdict: 'accepted' | 'outdated' | undefined;
 }
 
@@ -40,7 +40,7 @@ export interface MembershipOptions {
   readonly self: number;
   readonly view: () => View;
   readonly directoryId: string;
-  /** Drawn at random for this process. */
+  /** A random number that identifies this process. */
   readonly openingId: number;
 }
 
@@ -51,8 +51,8 @@ export interface MembershipPorts {
 }
 
 /**
- * Whether this node counts: it shows its data directory to its peers with every probe, and judges theirs (protocol rules 14, 15). The
- * decisions are those of the admission core.
+ * Tracks whether this node counts in quorums. The node shows its data directory to its peers with every probe, and judges
+ * theirs (protocol rules 14, 15). The admission core makes the decisions.
  */
 export class MembershipStatus {
   readonly rules: SharedRules;
@@ -61,12 +61,12 @@ export class MembershipStatus {
   readonly #core: AdmissionCore;
   readonly #openedSequence: number;
   #events: MembershipEvents | undefined;
-  /** The incarnation that the core goes by. */
+  /** The incarnation that the admission core knows. */
   #judged: number;
   #beginning = false;
   /** The newest incarnation that began with all partitions suspect. */
   #begun = 1;
-  /** Undefined = it does not count. */
+  /** The incarnation that was admitted. It is undefined while this member does not count. */
   #admitted: number | undefined;
   #known: {
     readonly of: readonly Incarnation[];
@@ -100,18 +100,18 @@ export class MembershipStatus {
     this.reconsider();
   }
 
-  /** The voters may be others. */
+  /** Decides admission and the shared rules again, because a new view may have other voters. */
   reconsider(): void {
     void this.#execute(this.#core.step({ kind: 'start' }));
     void this.agreeOnRules();
   }
 
-  /** Version node of this process. */
+  /** Returns the node number that this process puts into the versions that it issues. */
   node(): number {
     return versionNode({ member: this.#options.self, incarnation: this.#ports.engine.incarnation });
   }
 
-  /** What the next probe shows. */
+  /** Returns the description of the data directory that the next probe shows. */
   directory(): Directory {
     this.#lookAtStorage();
     const { incarnation, logSequence } = this.#ports.engine;
@@ -119,22 +119,22 @@ export class MembershipStatus {
     return { member, incarnation, id, logSequence, openingId, openedSequence: this.#openedSequence };
   }
 
-  /** Whether this member counts, and may issue versions. */
+  /** Returns whether this member counts in quorums, and may issue versions. */
   isAdmitted(): boolean {
     return this.#admitted === this.#ports.engine.incarnation;
   }
 
-  /** The first level of rule 36 is reached. */
+  /** Returns whether the first level of rule 36 is reached. */
   areRulesShared(): boolean {
     return this.rules.areViewsAllowed();
   }
 
-  /** The second level is reached: every member runs a release that knows updates, and no older one can return. */
+  /** Returns whether the second level of rule 36 is reached: every member knows updates, and no older release can return. */
   areUpdatesAllowed(): boolean {
     return this.#ports.engine.areUpdatesAllowed;
   }
 
-  /** Why updates are refused, if they are. */
+  /** Returns why updates are refused, or undefined if they are allowed. */
   updatesRefusal(): KvError | undefined {
     return this.rules.updatesRefusal();
   }
@@ -144,7 +144,7 @@ export class MembershipStatus {
     return this.#ports.engine.allowUpdates();
   }
 
-  /** Of members that ever lost data, this one included, newest known. */
+  /** Returns the newest known incarnations of the members that ever lost data, including this one. */
   incarnations(): readonly Incarnation[] {
     const of = this.#ports.memory.incarnations();
     const own = this.#ports.engine.incarnation;
@@ -157,12 +157,12 @@ export class MembershipStatus {
     return this.#known.list;
   }
 
-  /** A peer answered a probe that showed `shown`. */
+  /** Takes in a peer's answer to a probe that showed the directory `shown`. */
   async judged(by: number, shown: Directory, answer: JudgedAnswer): Promise<void> {
     const { self } = this.#options;
     const { verdict, confirmed } = answer;
     const own = answer.remembered.find(({ member }) => member === self);
-    // Before the answer counts: whoever is believed to know the members must know what its witnesses knew.
+    // This comes before the answer counts, because a member that vouches for others must know what its own witnesses knew.
     await this.#ports.memory.merge(
       answer.remembered
         .filter(({ member }) => member !== self)
@@ -185,17 +185,17 @@ export class MembershipStatus {
     await this.#execute(effects);
   }
 
-  /** A peer shows its own directory. */
+  /** Judges the directory that a peer shows. */
   async judge(shown: Directory): Promise<Judgement> {
     const { engine, memory } = this.#ports;
     this.#events?.onShown(shown.member);
     const verdict = await memory.meet(shown);
     const remembered = shown.openingId === 0 ? memory.all().map(withoutLength) : memory.all();
-    // Its memory is complete then, though its own peers may not have answered since it was started.
+    // A member that was admitted in this incarnation has a complete memory, even if no peer has answered since its start.
     return { verdict, remembered, confirmed: memory.admitted === engine.incarnation };
   }
 
-  /** Before this member serves another's rebuild: it will name this incarnation in every reply. */
+  /** Remembers a member's incarnation before this one serves its rebuild. Every later reply names that incarnation. */
   note(incarnation: Incarnation): Promise<void> {
     return this.#ports.memory.note(incarnation);
   }
@@ -204,7 +204,7 @@ export class MembershipStatus {
     return this.#ports.memory.admitted > 0;
   }
 
-  /** Whether a directory of that member was ever heard of. */
+  /** Returns whether this member has ever heard of a directory of that member. */
   remembers(member: number): boolean {
     return this.#ports.memory.get(member) !== undefined;
   }
@@ -213,13 +213,13 @@ export class MembershipStatus {
     return this.rules.knowsViews(member);
   }
 
-  /** Rule 35: gives a peer the next even incarnation. What it shows from now on is outdated, so it begins the odd one above. */
+  /** Gives a peer the next even incarnation (rule 35). Its directory is outdated from now on, so it begins the odd one above. */
   leaveOut(member: number): Promise<void> {
     const known = this.#ports.memory.get(member)?.incarnation ?? 1;
     return this.note({ member, incarnation: known + 2 - (known % 2) });
   }
 
-  /** The first release began even incarnations, too; but of those a directory is remembered. */
+  /** The first release began even incarnations too, but for those the id of a directory is remembered. */
   isLeftOut(member: number): boolean {
     const known = this.#ports.memory.get(member);
     return known?.id === '' && known.incarnation % 2 === 0;
@@ -277,7 +277,7 @@ export class MembershipStatus {
       incarnation !== this.#begun &&
       this.#options.view().nextNumber > 3
     ) {
-      // Damage to a few partitions began it, perhaps above the number by which peers left all of them out (rule 35).
+      // Damage to a few partitions began this incarnation. It may hide the one by which peers left all partitions out (rule 35).
       await engine.markSuspect(Array.from({ length: engine.partitions }, (_, partition) => partition));
     }
     // A node without peers must also take updates as soon as it serves.

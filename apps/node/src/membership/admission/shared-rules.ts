@@ -23,7 +23,7 @@ export const rulesKnown = updatesLevel;
 /** What a peer says of itself, in a probe or in the answer to one. */
 export interface RulesStatement {
   readonly epoch: number;
-  /** The level of its release. Releases without updates tell it only in answers. */
+  /** The level of the peer's release. Releases without updates tell it only in answers. */
   readonly rules?: number | undefined;
   readonly areUpdatesAllowed?: boolean | undefined;
 }
@@ -48,7 +48,7 @@ export class SharedRules {
   readonly #ports: SharedRulesPorts;
   /** Only the last statement of each peer counts, because a peer may have been rolled back. */
   readonly #statements = new Map<number, RulesStatement>();
-  /** Members whose refusal was logged. */
+  /** The members whose refusal has been logged. */
   readonly #refused = new Set<number>();
 
   constructor(options: SharedRulesOptions, ports: SharedRulesPorts) {
@@ -65,7 +65,7 @@ export class SharedRules {
     return this.areViewsAllowed() || (this.#statements.get(member)?.rules ?? 0) >= viewsLevel;
   }
 
-  /** Resolves once a level that the statement completes is durable. Never rejects. */
+  /** Records a peer's statement, and resolves once any level that it completes is durable. It never rejects. */
   hear(member: number, statement: RulesStatement): Promise<void> {
     const rules = statement.rules ?? Math.min(this.#statements.get(member)?.rules ?? 0, viewsLevel);
     this.#statements.set(member, { ...statement, rules });
@@ -105,7 +105,7 @@ export class SharedRules {
     );
   }
 
-  /** The members that ran a release without updates when they were last heard. */
+  /** Returns the members that ran a release without updates when they were last heard. */
   olderMembers(): ViewMember[] {
     return this.#peers().filter(({ number }) => {
       const statement = this.#statements.get(number);
@@ -113,7 +113,7 @@ export class SharedRules {
     });
   }
 
-  /** For a member that knows no updates. Undefined: it may still take part. */
+  /** Returns the error for a member whose release knows no updates, or undefined if that member may still take part. */
   olderMemberRefusal(member: number): KvError | undefined {
     if (!this.#ports.engine.areUpdatesAllowed) return undefined;
     const id = memberNumbered(this.#options.view(), member)?.id ?? `member ${member}`;
@@ -124,7 +124,7 @@ export class SharedRules {
     return refusal;
   }
 
-  /** For a node that knows no updates and asks to join. The code ends its start. */
+  /** Returns the error, if any, for a node that asks to join and whose release knows no updates. The error's code ends its start. */
   olderNodeRefusal(id: string): KvError | undefined {
     return this.#ports.engine.areUpdatesAllowed ? olderReleaseError('unimplemented', id) : undefined;
   }

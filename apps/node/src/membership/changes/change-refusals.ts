@@ -4,7 +4,7 @@ import { memberNumbered, type QuorumState, type Shortage, type View } from '@kv/
 
 const mebibyte = 1024 * 1024;
 
-/** For what may be possible later. */
+/** Returns the error for a change that may be possible later. */
 export function notNow(message: string): KvError {
   return new KvError('unavailable', message, { outcome: 'not-applied' });
 }
@@ -17,7 +17,7 @@ const withoutQuorum: Readonly<Record<QuorumState, string>> = {
   lost: 'some partitions have no quorum: bring back the members that are down, or run kv recover if they are gone for good',
 };
 
-/** @param state of the quorums as they are now */
+/** @param state the current state of the quorums */
 export function noQuorum(state: QuorumState): KvError {
   return notNow(withoutQuorum[state]);
 }

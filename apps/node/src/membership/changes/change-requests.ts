@@ -1,4 +1,4 @@
-/** What operators and newcomers ask of the view: checked, planned, and put to the vote. */
+/** Checks and plans the changes that operators and newcomers ask for, and puts them to the vote. */
 import { KvError } from '@kv/errors';
 import {
   canBegin,
@@ -51,7 +51,7 @@ export interface ChangePorts {
   readonly transport: NodeTransport;
   readonly timers: Timers;
   readonly decisions: ViewDecisions;
-  /** Under which others reach this node. */
+  /** Returns the address at which others reach this node. */
   address(): string;
 }
 
@@ -62,7 +62,7 @@ export class ChangeRequests {
     this.#ports = ports;
   }
 
-  /** @throws KvError `invalid-argument` for what cannot be, `unavailable` for what cannot be now */
+  /** @throws KvError `invalid-argument` if the request is impossible, `unavailable` if it may be possible later */
   async join(request: JoinRequest): Promise<{ readonly view: View; readonly hasLostDisk: boolean }> {
     const { views, membership, peers } = this.#ports;
     // The memory that a newcomer needs is judged by what the members hold now.
@@ -84,11 +84,11 @@ export class ChangeRequests {
     return { view: await this.#decide(view, successor), hasLostDisk: false };
   }
 
-  /** @throws as `join` */
+  /** @throws KvError `invalid-argument` if the request is impossible, `unavailable` if it may be possible later */
   async change(request: ChangeRequest): Promise<ChangeResponse> {
     const { changer, membership, transport } = this.#ports;
     await this.#hearMembers();
-    // Right after a first start that may not be durable yet.
+    // Right after a first start the agreement may not be durable yet.
     await membership.agreeOnRules();
     if (request.recover) return this.#recover(request);
     const view = this.#stableView();
@@ -113,7 +113,7 @@ export class ChangeRequests {
       request.add === undefined
         ? successor
         : withinRoom(withOwners(successor, entering(successor, isReady)), heartbeats);
-    // The joint view of a postponed change is the one after.
+    // A postponed change gets its joint view one epoch later.
     const epoch = first.planned === undefined ? first.epoch : first.epoch + 1;
     return ChangeResponse.create({ epoch, ...forecast(view, joint, heartbeats) });
   }
@@ -132,13 +132,13 @@ export class ChangeRequests {
     }
   }
 
-  /** A member that answers, but not in this view. */
+  /** Returns a member that answers probes, but has no heartbeat in this view. */
   #lagging(): ViewMember | undefined {
     const { views, peers } = this.#ports;
     return views.view.members.find(({ number }) => peers.answers(number) && !peers.heartbeats.has(number));
   }
 
-  /** The same view if there is nothing to change. */
+  /** Returns the view that the request asks for, or the same object if there is nothing to change. */
   #successor(view: View, request: ChangeRequest, heartbeats: Heartbeats): View {
     const { add, remove, replicationFactor, rebalance } = request;
     const namesOther = add !== undefined || remove.length > 0 || replicationFactor > 0;
@@ -158,7 +158,7 @@ export class ChangeRequests {
 
   #withNewcomer(view: View, told: NonNullable<ChangeRequest['add']>, replacedId?: string): View {
     const address = this.#ports.address();
-    // A first member has none until somebody has to reach it.
+    // The only member of a cluster has no address until another member has to reach it.
     const members = view.members.map((member) => (member.address === '' ? { ...member, address } : member));
     const replaces = replacedId === undefined ? 0 : knownMember(view, replacedId).number;
     if (replacedId !== undefined && !view.layout.members.includes(replaces))
@@ -198,7 +198,7 @@ export class ChangeRequests {
     });
   }
 
-  /** @param limits the memory limit of a newcomer, in the place of those that the members tell */
+  /** @param limits the memory limit of a newcomer, which is used instead of a limit from a heartbeat */
   #refuseShortage(joint: View, limits?: Parameters<typeof shortagesOf>[2]): void {
     if (joint.next === undefined) return;
     const { views, changer } = this.#ports;
@@ -235,7 +235,7 @@ export class ChangeRequests {
   }
 }
 
-/** @throws KvError `invalid-argument` if a member lacks the room for it */
+/** @throws KvError `invalid-argument` if a member lacks the room for the rebalance */
 function checkedRebalance(view: View, heartbeats: Heartbeats): View {
   const joint = rebalanced(view);
   const [shortage] = transitShortagesOf(joint, heartbeats).sort((a, b) => b.bytesNeeded - a.bytesNeeded);
@@ -248,7 +248,11 @@ function checkedRebalance(view: View, heartbeats: Heartbeats): View {
   return joint;
 }
 
-/** The successor as it can be decided now. @throws KvError `unavailable` if waiting would not help */
+/**
+ * Returns the view that can be decided now: the successor itself, or one that postpones it.
+ *
+ * @throws KvError `unavailable` if the change can neither begin nor be postponed
+ */
 function beginning(
   view: View,
   successor: View,

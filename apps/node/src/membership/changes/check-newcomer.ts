@@ -12,9 +12,9 @@ import {
 import { isLoopback, isWildcard } from '../../configuration/wildcard.js';
 
 /**
- * As the node's own flags would be checked.
+ * Checks a newcomer's settings in the way that its own flags would be checked.
  *
- * @param beside the address of a member
+ * @param beside the address of an existing member
  * @throws KvError `invalid-argument`
  */
 export function checkedNewcomer(told: NonNullable<ChangeRequest['add']>, beside: string): Newcomer {

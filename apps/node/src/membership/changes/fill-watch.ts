@@ -18,7 +18,7 @@ export class FillWatch {
   #refusedRepairs = 0;
   #filledUpAtMs = -Infinity;
 
-  /** @param rememberedMs for so long afterwards the change is not tried again */
+  /** @param rememberedMs how long the change is not tried again after this member has filled up */
   constructor(rememberedMs: number, ports: FillWatchPorts) {
     this.#rememberedMs = rememberedMs;
     this.#ports = ports;
@@ -30,7 +30,7 @@ export class FillWatch {
     return nowMs - this.#filledUpAtMs < this.#rememberedMs;
   }
 
-  /** In a cluster that is full anyway a member may reach its limit too. Otherwise no machine could replace one of the same size. */
+  /** In a cluster that is full anyway, reaching the limit does not count. Otherwise no machine could replace one of the same size. */
   #lacksRoom(): boolean {
     const { memoryUsedBytes, memoryBytesMax, refusedRepairs, diskFull } = this.#ports.engine.stats();
     const hasRefused = refusedRepairs > this.#refusedRepairs;

@@ -35,13 +35,13 @@ import { ObstacleWatch } from './change-obstacles.js';
 export interface ViewChangerPorts
   extends FounderParts, Pick<NodePorts, 'clock' | 'timers' | 'logger' | 'transport'> {
   readonly decisions: ViewDecisions;
-  /** This member's own. */
+  /** Returns this member's own heartbeat. */
   heartbeat(): Heartbeat;
 }
 
-/** Has successors of the view decided: those that operators ask for, and those that the planner finds due. */
+/** Proposes successors of the view: those that operators ask for, and those that the planner finds due. */
 export class ViewChanger {
-  /** Resolves if this member is to stop for good. */
+  /** Resolves when this member has to stop. */
   readonly dismissed: Promise<Dismissal>;
   readonly #timing: Timing;
   readonly #ports: ViewChangerPorts;
@@ -101,13 +101,13 @@ export class ViewChanger {
     return this.#obstacles.obstacles(this.heartbeats());
   }
 
-  /** This member proposes the next step of the change under way, so it has to hear of progress soon. */
+  /** Returns whether this member proposes the next step of a running change, and so has to hear of progress soon. */
   leadsChange(): boolean {
     const { view, self } = this.#ports.views;
     return isChanging(view) && proposerOf(view, this.heartbeats()) === self;
   }
 
-  /** Returns the view that this member has had decided, and could not store. No other member may know of it, so probes are told. */
+  /** Returns a view that this member got decided but could not store. No other member may know it, so answers to probes carry it. */
   unstoredView(): View | undefined {
     const view = this.#unstoredView;
     return view !== undefined && view.epoch > this.#ports.views.epoch ? view : undefined;
@@ -117,7 +117,7 @@ export class ViewChanger {
   async vote(epoch: number, ballot: Ballot): Promise<VoteReply> {
     const { views, membership } = this.#ports;
     if (!membership.isAdmitted()) throw new KvError('unavailable', 'this member does not count yet');
-    // Right after a first start it may not have looked yet whether its votes are whole.
+    // Right after a first start this member may not have checked yet whether its votes are complete.
     await this.#noteRebuilt();
     const vote = await views.vote(epoch, ballot);
     if (!views.areVotesWhole)
@@ -125,7 +125,11 @@ export class ViewChanger {
     return { ...vote, incarnations: membership.incarnations() };
   }
 
-  /** One attempt. @returns the successor of `view`, which may be somebody else's; undefined: too few voted for it */
+  /**
+   * Makes one attempt to have `value` decided as the successor of `view`.
+   *
+   * @returns the decided successor, which may be another member's proposal, or undefined if too few voters agreed
+   */
   async decide(view: View, value: View): Promise<View | undefined> {
     const { views, peers, decisions } = this.#ports;
     const { promised } = mergedVotes([...this.heartbeats().values()].map(({ votes }) => votes));
@@ -160,7 +164,10 @@ export class ViewChanger {
     }
   }
 
-  /** Another process answers as this member (rule 46). Nothing is stored: this directory may serve once that process has stopped. */
+  /**
+   * Stops this node, because another process answers as this member (rule 46). Nothing is stored, so this directory may
+   * serve once that process has stopped.
+   */
   giveWay(address: string): void {
     const { view, self } = this.#ports.views;
     this.#onDismissed({

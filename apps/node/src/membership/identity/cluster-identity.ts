@@ -4,18 +4,18 @@ import type { Peer } from '../../configuration/peer-list.js';
 
 /** What the founders of a cluster agree on (protocol rule 22). */
 export interface ClusterShape {
-  /** By id. */
+  /** The founders, sorted by id. */
   readonly peers: readonly Peer[];
   readonly replicationFactor: number;
   readonly partitions: number;
 }
 
-/** Length in bytes of a cluster id. */
 const clusterIdBytes = 16;
 
 /**
- * The id of a cluster that a list founded: a digest of what its members have to agree on. Members that were told different things
- * have different ids, and refuse each other's messages instead of disagreeing about who holds a key.
+ * Returns the id of a cluster that was founded from a list of peers. It is a digest of what the members must agree on.
+ * Members with different settings get different ids, and refuse each other's messages instead of disagreeing about who holds
+ * a key.
  *
  * @returns 32 hexadecimal digits
  */
@@ -28,7 +28,10 @@ export function clusterIdOf({ peers, replicationFactor, partitions }: ClusterSha
   ]);
 }
 
-/** The id of a cluster that a list founded with few replica sets. It covers the owners, so releases that compute others differ in it. */
+/**
+ * Returns the id of a cluster that was founded with few replica sets. The id covers the owners, so a release that computes
+ * other owners gets another id.
+ */
 export function groupedClusterIdOf(shape: ClusterShape, owners: readonly number[]): string {
   return idOf(['kv grouped cluster', clusterIdOf(shape), owners]);
 }

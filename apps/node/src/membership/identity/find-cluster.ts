@@ -1,4 +1,7 @@
-/** An empty directory looks for a cluster before it creates one (rule 22): it asks the listed members, or waits to be called. */
+/**
+ * A node with an empty directory looks for a cluster before it creates one (rule 22). It asks the listed members, or waits
+ * to be called.
+ */
 import { hasCode, isKvError } from '@kv/errors';
 import type { View } from '@kv/membership';
 import type { DescribeResponse } from '@kv/proto';
@@ -19,7 +22,7 @@ import { listenFor } from './lobby.js';
 import { checkOwnAddress } from './own-address.js';
 
 export type FoundCluster =
-  /** A list that names this node founded it, and its members have not changed. They may be of the first release. */
+  /** The cluster was founded from a list that names this node, and its members have not changed. They may run the first release. */
   | { readonly kind: 'founded'; readonly shape: ClusterShape; readonly founding: Founding }
   | {
       readonly kind: 'joined';
@@ -32,7 +35,7 @@ type Told = NodeOptions & { readonly id: string };
 type Ports = Pick<NodePorts, 'transport' | 'clock' | 'timers' | 'logger'>;
 
 /**
- * @returns undefined if there is none, and this node may create one
+ * @returns undefined if there is no cluster, and this node may create one
  * @throws StartFailure
  */
 export async function findCluster(told: Told, ports: Ports): Promise<FoundCluster | undefined> {
@@ -58,7 +61,7 @@ export async function findCluster(told: Told, ports: Ports): Promise<FoundCluste
     } catch (error) {
       if (error instanceof StartFailure) throw error;
       reason = `waiting to join: ${(error as Error).message}`;
-      // A cluster that answers gives it its turn in the end.
+      // A cluster that answers lets this node in sooner or later, so the time-out starts again.
       if (isKvError(error)) giveUpAtMs = clock.monotonicMs() + joinTimeoutMs;
     }
     if (clock.monotonicMs() >= giveUpAtMs) {
@@ -73,14 +76,17 @@ export async function findCluster(told: Told, ports: Ports): Promise<FoundCluste
   }
 }
 
-/** For the address of a member, since it sends the cluster secret. Undefined: no member of any cluster answers there. */
+/**
+ * Asks a member to describe its cluster, and returns undefined if none answers. The call sends the cluster secret, so the
+ * address must be a member's.
+ */
 export function describeAt(address: string, transport: NodeTransport): Promise<DescribeResponse | undefined> {
   return askAt(address, transport).catch(() => undefined);
 }
 
 /**
- * Who runs at an address that a caller named, in words that follow "the node there". The cluster secret is not sent, because anybody
- * may listen there.
+ * Describes the node at an address that a caller named, in words that complete "the node there". The cluster secret is not
+ * sent, because anybody may listen there.
  *
  * @returns undefined if no node answers
  */
@@ -111,9 +117,9 @@ async function whereToLook(told: Told, ports: Ports): Promise<readonly string[]>
   if (told.join !== undefined) return [told.join];
   if (told.peers !== undefined)
     return told.peers.filter(({ id }) => id !== told.id).map(({ address }) => address);
-  // Nobody can know a port that is yet to be chosen.
+  // No member can call a port that is yet to be chosen.
   if (told.port === 0) return [];
-  // Else a first server that lost its disk, started as always, would serve an empty store.
+  // Without this wait, a first node that lost its disk and is started as usual would serve an empty store.
   const { caller } = await listenFor(2 * timingOf(told).probeIntervalMs, told, ports);
   return caller === undefined ? [] : [caller];
 }
@@ -185,7 +191,7 @@ async function enter(told: Told, { address: asked, cluster }: Answer, ports: Por
 async function checkPlaceIsFree(told: Told, address: string, { transport }: Ports): Promise<void> {
   // The address may be one that a caller of `kv node add` named.
   if ((await occupantAt(address, transport)) === undefined) {
-    // With another --advertise it moves.
+    // With another --advertise the member moves, so its address may differ.
     if (told.advertise === undefined) checkOwnAddress(told, { id: told.id, address });
     return;
   }
@@ -207,7 +213,7 @@ async function ownAddress(told: Told, ports: Ports): Promise<string> {
   return listed ?? address;
 }
 
-/** Waiting does not mend a secret or a certificate. */
+/** Returns the failure for a wrong secret or certificate, which waiting does not mend. */
 function refusedBy(told: Told, address: string, refusal: string): StartFailure {
   return new StartFailure(
     'cluster',

@@ -11,7 +11,7 @@ export interface Founding {
   readonly isGrouped: true | undefined;
 }
 
-/** Of a new cluster. With at most one member more than copies groups gain nothing, and every release founds the same cluster. */
+/** Founds a new cluster. Groups gain nothing with at most one member more than copies, so there every release founds the same cluster. */
 export function newFounding(shape: ClusterShape): Founding {
   return shape.peers.length > shape.replicationFactor + 1 ? groupedFounding(shape) : scatteredFounding(shape);
 }

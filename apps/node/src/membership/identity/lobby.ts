@@ -8,9 +8,9 @@ import type { NodePorts } from '../../ports.js';
 import type { NodeServices } from '../../transport.js';
 
 export interface Heard {
-  /** Under which others reach this node. */
+  /** The address at which others reach this node. */
   readonly address: string;
-  /** Address of a member that called it by its id. */
+  /** The address of a member that called this node by its id. */
   readonly caller: string | undefined;
 }
 

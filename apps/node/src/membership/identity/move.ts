@@ -7,12 +7,12 @@ import { StartFailure } from '../../errors.js';
 import type { NodeOptions } from '../../options.js';
 
 export interface MovePorts {
-  /** Undefined: no member of any cluster answers there. */
+  /** Resolves to undefined if no member of any cluster answers at the address. */
   readonly describeAt: (address: string) => Promise<DescribeResponse | undefined>;
 }
 
 /**
- * @returns the view with the addresses that this node was told; the same object if it has not moved
+ * @returns the view with the addresses from this node's options, or the same object if the node has not moved
  * @throws StartFailure
  */
 export async function movedView(
@@ -56,7 +56,7 @@ function refuseSharedAddress({ members }: View): void {
   }
 }
 
-/** A member that waits for its turn may never have been started. */
+/** Refuses a move of the cluster that leaves a member out. A waiting member is exempt, because it may never have been started. */
 function refuseUnlisted(view: View, moved: View): void {
   const unlisted = view.members.filter(
     (member, index) => member === moved.members[index] && roleOf(view, member.number) !== 'waiting',
@@ -68,7 +68,7 @@ function refuseUnlisted(view: View, moved: View): void {
   );
 }
 
-/** Another member of the cluster may have moved to the old address, and then names it as its own. */
+/** Refuses the move if this member still runs at its old address. Another member that has moved there names the address as its own. */
 function refuseRunning(
   { id, clusterId, address }: { readonly id: string; readonly clusterId: string; readonly address: string },
   answer: DescribeResponse | undefined,

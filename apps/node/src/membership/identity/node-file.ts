@@ -1,9 +1,7 @@
 /**
- * `node.json`, the file by which a data directory remembers whose it is.
- *
- * It is written before the first use of the directory: to a temporary name, synced, renamed, directory synced. So
- * it is either absent or complete, and `digest` tells a file that was edited or has rotted: a node that came up under
- * another number would issue versions that are not its own (protocol rules 17, 22).
+ * `node.json` records which member owns a data directory. It is written atomically before the directory is first used, so it
+ * is either absent or complete. Its `digest` reveals an edit or damage, because a node that came up under another number
+ * would issue versions that are not its own (protocol rules 17, 22).
  */
 import { KvError } from '@kv/errors';
 import type { FileSystem } from '@kv/storage';
@@ -14,22 +12,22 @@ import { readWholeFile, writeWholeFile } from '../../files/whole-file.js';
 import { memberNumberOf } from '../views/members.js';
 import { clusterIdOf, type ClusterShape } from './cluster-identity.js';
 
-/** `peers` are the founders of the cluster; none for a member that came later, whose view is in `view.json` alone. */
+/** `peers` lists the founders of the cluster. It is empty for a member that joined later, whose view is only in `view.json`. */
 export interface NodeIdentity extends ClusterShape {
   readonly clusterId: string;
   readonly id: string;
-  /** 32 hexadecimal digits, drawn when the directory was made: tells a new one from one that was wiped (rule 15). */
+  /** 32 random hexadecimal digits, drawn when the directory was made. They reveal that a directory was wiped (rule 15). */
   readonly directoryId: string;
-  /** Absent where a list founded the cluster: number and cluster id follow from that. */
+  /** The member's number. It is absent if a list of peers founded the cluster, because number and cluster id follow from that list. */
   readonly number?: number | undefined;
   /** The list founded the cluster with few replica sets. */
   readonly isGrouped?: true | undefined;
 }
 
 const name = 'node.json';
-/** Without `number`, as the first release writes it, … */
+/** The format without `number`, as the first release writes it. */
 const listFormat = 2;
-/** … and with it. */
+/** The format with `number`. */
 const numberFormat = 3;
 
 /** @returns undefined for a directory that no node has used yet */
@@ -53,7 +51,7 @@ export async function writeNodeFile(
   fileSystem: FileSystem,
 ): Promise<void> {
   const { clusterId, id, directoryId, replicationFactor, partitions, peers, number, isGrouped } = identity;
-  // From `peers` an earlier release would compute scattered owners, if view.json were missing. Without them it refuses to start.
+  // If view.json were missing, an earlier release would compute scattered owners from `peers`. Without `peers` it refuses to start.
   const origin = isGrouped
     ? { peers: [], number: memberNumberOf(identity), groupedPeers: peers }
     : { peers, number };
@@ -72,7 +70,7 @@ function decode(bytes: Uint8Array): NodeIdentity | undefined {
       `${name} has format ${String(found)}, expected ${listFormat} or ${numberFormat}`,
     );
   }
-  // The digest says that these are the fields which were written; the checks below pair with it.
+  // The digest proves that these are the fields that were written. The checks below confirm that they fit each other.
   const grouped =
     groupedPeers === undefined ? {} : { peers: groupedPeers, number: undefined, isGrouped: true };
   const identity = { ...rest, ...grouped } as unknown as NodeIdentity;

@@ -15,11 +15,11 @@ import {
 } from './resolve-identity.js';
 
 const storeName = 'store';
-/** Of the storage engine: its first file, there before any record. */
+/** The storage engine's first file, which exists before any record does. */
 const storeManifestName = 'MANIFEST';
 const memberMemoryName = 'members.json';
 
-/** The data directory, locked for this process, and whose it is. */
+/** The data directory, locked for this process, with the identity of its member. */
 export interface DataDirectory extends Resolved {
   /** Where the storage engine keeps its files. */
   readonly engineDirectory: string;
@@ -27,10 +27,10 @@ export interface DataDirectory extends Resolved {
 }
 
 /**
- * Locks the directory, then reads whose it is, or writes that down before anything else is put there.
+ * Locks the directory and reads its identity. In a new directory it writes the identity before anything else.
  *
- * @throws StartFailure `data-directory` if it is in use, damaged or not writable, or belongs to another node or cluster
- * (both are shown); whatever `findCluster` throws
+ * @throws StartFailure `data-directory` if it is in use, damaged or not writable, or belongs to another node or cluster.
+ *   Errors of `findCluster` are passed on.
  */
 export async function openDataDirectory(
   options: NodeOptions,
@@ -69,7 +69,7 @@ async function identify(
         join === undefined
           ? refoundedIdentity(options, stored)
           : await joinAnew({ ...options, join }, stored, ports);
-      // view.json last: after a crash in between, its dismissal has this done again.
+      // view.json is written last. After a crash in between, the dismissal in the old one makes the next start repeat this.
       await writeNodeFile(directory, refounded.identity, fileSystem);
       await writeViewFile(directory, refounded.state, fileSystem);
       return identify(options, ports);
@@ -82,7 +82,7 @@ async function identify(
   }
   await refuseUsed(directory, fileSystem);
   const resolved = await createIdentity(options, ports);
-  // node.json last: it makes the directory a used one.
+  // node.json is written last, because it marks the directory as used.
   await writeViewFile(directory, resolved.state, fileSystem);
   await writeNodeFile(directory, resolved.identity, fileSystem);
   return resolved;
@@ -108,8 +108,8 @@ async function joinAnew(
 }
 
 /**
- * Records without a name to them: under a new identity this node would answer for what another acknowledged, and issue
- * versions as a member that it may not be.
+ * Refuses a directory that has records but no identity. Under a new identity this node would answer for writes that another
+ * member acknowledged, and might issue versions under the wrong number.
  */
 async function refuseUsed(directory: string, fileSystem: FileSystem): Promise<void> {
   const names = await fileSystem.list(`${directory}/${storeName}`).catch((error: unknown): string[] => {
@@ -123,7 +123,7 @@ async function refuseUsed(directory: string, fileSystem: FileSystem): Promise<vo
   );
 }
 
-/** One sentence that names the directory, whatever was wrong with it. */
+/** Turns any error into a StartFailure whose message names the directory. */
 export function dataDirectoryFailure(directory: string, error: unknown): StartFailure {
   if (isStartFailure(error)) return error;
   const { code, message } = error as { code?: unknown; message?: string };

@@ -6,8 +6,8 @@ import { StartFailure } from '../../errors.js';
 import type { NodeOptions } from '../../options.js';
 
 /**
- * The list says where others look for this node. Who is elsewhere is another one under the same id, or out of reach. The
- * host to listen on tells nothing of that: it may be a wildcard, or an address behind a translation.
+ * Checks that this node is where the list of peers says. A node elsewhere is either a second one with the same id, or out of
+ * reach. The host to listen on is not checked, because it may be a wildcard or an address behind NAT.
  */
 export function checkOwnAddress({ advertise, port }: NodeOptions, { id, address: listed }: Peer): void {
   if (listed === advertise) return;

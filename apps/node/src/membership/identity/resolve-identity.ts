@@ -1,8 +1,8 @@
 /**
- * Who this node is: from its data directory, or, at its first start, from what it was told.
+ * Finds out who this node is: from its data directory, or from its options at the first start.
  *
- * A directory that has been used decides (protocol rule 22). What was told as well must not contradict it: under another id the
- * versions in it would be somebody else's.
+ * A directory that has been used decides (protocol rule 22). The options must not contradict it, because under another id
+ * the versions in it would belong to another member.
  */
 import { KvError } from '@kv/errors';
 import { firstView, memberNamed, memberNumbered, partitionsOf } from '@kv/membership';
@@ -31,7 +31,7 @@ export interface Resolved {
   readonly state: ViewState;
 }
 
-/** For a directory that has been used. */
+/** Checks the options against the identity in a directory that has been used. */
 export async function confirmIdentity(
   told: NodeOptions,
   { identity, stored }: { readonly identity: NodeIdentity; readonly stored: ViewState | undefined },
@@ -50,7 +50,7 @@ export async function confirmIdentity(
   );
 }
 
-/** For an empty one. */
+/** Creates the identity for an empty directory, by joining a cluster or by founding one. */
 export async function createIdentity(told: NodeOptions, ports: IdentityPorts): Promise<Resolved> {
   const { findCluster, random } = ports;
   const id = told.id ?? idByDefault(told);
@@ -74,7 +74,7 @@ export async function createIdentity(told: NodeOptions, ports: IdentityPorts): P
   return checked(options, { identity, state: foundersState(options, identity) }, { reason: 'usage', what });
 }
 
-/** For a founder that gave way before it ever counted: it is a member of the scattered cluster of the same list from now on. */
+/** Returns the identity of a founder that gave way before it was ever admitted. It joins the scattered cluster of the same list. */
 export function refoundedIdentity(told: NodeOptions, stored: NodeIdentity): Resolved {
   const identity = { ...stored, ...scatteredFounding(stored) };
   return { identity, state: foundersState(told, identity) };
@@ -92,10 +92,10 @@ function foundersState(options: NodeOptions, identity: NodeIdentity): ViewState 
   return firstState(firstView(peers, { partitions, replicationFactor: wanted, isGrouped }));
 }
 
-/** Once the members have changed, list and factor on an old command line say nothing any more. */
+/** Refuses options that contradict the identity. Once the members have changed, `--peers` and `--replication-factor` are ignored. */
 function checked(options: NodeOptions, resolved: Resolved, source: KnownFrom): Resolved {
   const { identity, state } = resolved;
-  // A move changes no epoch. A directory that was filled after one has joined, and knows no list of founders.
+  // A move does not change the epoch. A node that joined after a move is in epoch 1, but knows no list of founders.
   const isFirstView = state.view.epoch === 1 && identity.peers.length > 0;
   const isListed = ({ id }: Peer): boolean => options.peers?.some((peer) => peer.id === id) === true;
   const others =
@@ -108,7 +108,7 @@ function checked(options: NodeOptions, resolved: Resolved, source: KnownFrom): R
     source,
   );
   const own = memberNumbered(state.view, memberNumberOf(identity));
-  // A port that was left to chance is the view's from the first change on.
+  // With `--port 0` the node keeps the port in the view, once the members have changed.
   const port = options.port === 0 && !isFirstView ? undefined : options.port;
   if (own !== undefined) checkOwnAddress({ ...options, port }, own);
   return resolved;
@@ -119,7 +119,7 @@ function drawId(random: Pick<Random, 'uint32'>): string {
   return words.map((word) => word.toString(16).padStart(8, '0')).join('');
 }
 
-/** Members are numbered in this order, so a list in another one is the same list. */
+/** Sorts the peers by id, which is how members are numbered, so the order of the list does not matter. */
 function sorted(peers: readonly Peer[] | undefined): readonly Peer[] | undefined {
   const list = peers === undefined ? undefined : sortPeers(peers);
   if (typeof list === 'string') throw new StartFailure('usage', `--peers: ${list}`);
@@ -146,8 +146,8 @@ function effectiveFactor(factor: number, peerCount: number): number {
 }
 
 /**
- * A cluster that is joined has members already, and may have one of the name that is the default: a second process under
- * its id would issue versions that are equal to its own.
+ * Returns the default id, unless the node joins a cluster. That cluster may have a member with the default id already, and
+ * two processes with one id would issue equal versions.
  */
 function idByDefault({ join }: NodeOptions): string {
   if (join === undefined) return defaults.id;

@@ -15,7 +15,7 @@ export interface HeartbeatSources {
   readonly fillWatch: FillWatch;
 }
 
-/** What this member says of itself now. */
+/** Returns this member's current heartbeat. */
 export function ownHeartbeat(
   { zone = '', weight = 0 }: NodeOptions,
   { engine, views, membership, epochs, fillWatch }: HeartbeatSources,
@@ -31,7 +31,7 @@ export function ownHeartbeat(
     isAdmitted: membership.isAdmitted(),
     suspects: engine.suspectPartitions,
     isIntact: views.isIntact,
-    // A directory that never counted holds nothing that was acknowledged.
+    // A directory that was never admitted holds nothing that was acknowledged.
     hasLostDisk: (views.state.hasLostDisk && isRebuilding) || !membership.wasAdmitted(),
     hasFilledUp: fillWatch.hasFilledUp(),
     headroom: engine.headroom(),

@@ -1,5 +1,5 @@
 /**
- * Asks every peer again and again whether it is there. The answers tell people who is up, the clock fence what time it
+ * Pings every peer at regular intervals. The answers tell people who is up, the clock fence what time it
  * is elsewhere, and the health service when a quorum was seen. `health-monitor.ts` judges from them who is sick.
  *
  * A peer that is not watched (`watch-list.ts`) rests after its answer: it is asked again when its turn comes, or when it is watched again.
@@ -14,7 +14,7 @@ import type { MemberLiveness } from '../views/members.js';
 export interface ProbedPeer {
   readonly id: string;
   readonly number: number;
-  /** Resolves once this very member of this cluster has answered. */
+  /** Resolves once the expected member of this cluster has answered. */
   ping(): Promise<void>;
 }
 
@@ -23,9 +23,9 @@ export interface ProbePorts {
   readonly logger: Logger;
   onAnswer(peer: ProbedPeer): void;
   onSilence(peer: ProbedPeer): void;
-  /** While false, peers are asked more often. */
+  /** While this returns false, peers are probed more often. */
   isSettled(): boolean;
-  /** Tells which peers have to be asked in every interval, as of now. */
+  /** Returns a test for the peers that currently have to be probed in every interval. */
   watchList(): (member: number) => boolean;
 }
 
@@ -43,7 +43,7 @@ export class Probe {
   readonly #timing: ProbeTiming;
   readonly #ports: ProbePorts;
   #probed = new Map<number, Probed>();
-  /** The one that has rested longest comes first. */
+  /** The peers that rest, beginning with the one that has rested longest. */
   readonly #resting = new Set<Probed>();
   #cancelRotation: (() => void) | undefined;
 
@@ -52,7 +52,7 @@ export class Probe {
     this.#ports = ports;
   }
 
-  /** From now on these, beginning at once. What is known of them stays. */
+  /** Replaces the peers to probe, and probes them at once. Known peers keep their state. */
   watch(peers: readonly ProbedPeer[]): void {
     this.stop();
     const before = this.#probed;
@@ -90,7 +90,7 @@ export class Probe {
     if (entry.isStopped) return;
     const delayMs = this.#ports.isSettled() ? probeIntervalMs : probeIntervalAtStartMs;
     entry.cancelTimer = this.#ports.timers.after(delayMs, () => this.#askOrRest(entry));
-    // The answer may have told of others.
+    // The answer may have put other members on the watch list.
     this.#wakeWatched();
   }
 

@@ -15,7 +15,7 @@ export interface ReadinessPorts extends WatchListPorts {
   readonly changer: WatchListPorts['changer'] & { leadsChange(): boolean };
   readonly hlc: HybridLogicalClock;
   readonly fence: ClockFence;
-  /** Whether this member counts at all. */
+  /** Tells whether this member counts in quorums. */
   readonly membership: { isAdmitted(): boolean };
   readonly timers: Timers;
   readonly logger: Logger;
@@ -26,12 +26,12 @@ export interface ReadinessOptions extends ProbeTiming {
 }
 
 /**
- * Whether this node should be sent requests: from the moment on at which it and a quorum of owners of every partition
- * reach each other, its peers know its data directory, and its clock may issue versions, until it stops. A quorum lost later does
- * not take it back, because the other nodes would be no better off; requests then fail by themselves, and say why.
+ * Decides whether this node should be sent requests. It serves once it and a quorum of every partition's owners reach each
+ * other, its peers know its data directory, and its clock may issue versions. It then serves until it stops. Losing a quorum
+ * later does not change that, because the other nodes would be no better off. Requests then fail by themselves, and say why.
  *
- * A rolling restart stops the next node as soon as this one serves. So it waits a moment for all peers that are there,
- * not only for a quorum: those that are left must reach it without the one that stops.
+ * A rolling restart stops the next node as soon as this one serves. So this node waits a moment for all running peers, not
+ * only for a quorum: the remaining ones must reach it without the one that stops.
  */
 export class Readiness {
   #state: 'starting' | 'serving' | 'stopped' = 'starting';
@@ -41,14 +41,14 @@ export class Readiness {
   #tell: (serving: boolean) => void = () => undefined;
   #cancelTimer: () => void = () => undefined;
   #cancelLook: () => void = () => undefined;
-  /** Peers that answered, and peers that asked. */
+  /** The peers that have answered this member's probes. `#asking` has those that have probed this member. */
   readonly #answering = new Set<number>();
   readonly #asking = new Set<number>();
-  /** Peers that may be there, and do not reach this member yet or are not reached. */
+  /** The peers that may be running, but are not yet connected with this member in both directions. */
   readonly #awaited: Set<number>;
   #cancelWait: (() => void) | undefined;
   #hasWaited = false;
-  /** The health service says SERVING. */
+  /** Whether the health service says SERVING. */
   #isAnnounced = false;
   #settle: { resolve(): void; reject(error: unknown): void } | undefined;
   readonly #reached: Promise<void>;
@@ -74,7 +74,7 @@ export class Readiness {
     this.#reached = new Promise((resolve, reject) => {
       this.#settle = { resolve, reject };
     });
-    this.#reached.catch(() => undefined); // Nobody has to wait for it.
+    this.#reached.catch(() => undefined); // A rejection that nobody awaits must not end the process.
   }
 
   stateOf(member: number): MemberLiveness {
@@ -85,12 +85,12 @@ export class Readiness {
     return this.#state === 'serving';
   }
 
-  /** Rejects with KvError `closed` if it is stopped first. */
+  /** Resolves once the node serves. It rejects with KvError `closed` if the node is stopped first. */
   reached(): Promise<void> {
     return this.#reached;
   }
 
-  /** Begins to ask peers. Tells what the health service should say, whenever that changes. */
+  /** Begins to probe peers, and calls `tell` whenever the answer of the health service should change. */
   start(tell: (serving: boolean) => void): void {
     this.#tell = tell;
     this.#sampleClock();
@@ -98,18 +98,18 @@ export class Readiness {
     this.#follow();
   }
 
-  /** This member counts from now on. */
+  /** Notes that this member now counts in quorums. */
   admitted(): void {
     this.#look();
   }
 
-  /** A peer has asked this member something. */
+  /** Notes that a peer has called this member. */
   reachedBy(member: number): void {
     this.#asking.add(member);
     this.#heard(member);
   }
 
-  /** Serves no more, and asks no more peers. */
+  /** Stops serving and probing. */
   stop(): void {
     if (this.#state === 'stopped') return;
     this.#state = 'stopped';
@@ -172,7 +172,7 @@ export class Readiness {
     this.#tell(true);
   }
 
-  /** One timer, however many answers come meanwhile; a wait of days is looked at in between. */
+  /** Keeps one timer, however many answers arrive meanwhile. A long wait is cut into steps, in case the clock is corrected. */
   #lookAgainIn(waitMs: number): void {
     this.#cancelLook();
     const delayMs = Math.min(waitMs, lookAgainMsMax);

@@ -41,7 +41,7 @@ export class WatchList {
     this.#ports = ports;
   }
 
-  /** @returns whether a member is watched at this moment */
+  /** @returns a function that tells whether a member is watched at this moment */
   now(): (member: number) => boolean {
     const { views, peers, changer } = this.#ports;
     const { layout } = views.view;
@@ -57,7 +57,7 @@ export class WatchList {
     };
   }
 
-  /** The members that share data with this one, and the first voters. */
+  /** Returns the members that share data with this one, and the first voters. */
   #neighboursIn(layout: Layout): ReadonlySet<number> {
     if (this.#neighbours?.of !== layout) {
       const shared = ownerLists(layout).filter((owners) => owners.includes(this.#ports.views.self));

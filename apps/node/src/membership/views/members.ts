@@ -7,14 +7,14 @@ export type MemberLiveness = 'up' | 'down';
 /** One member as this node sees it. */
 export interface Member {
   readonly id: string;
-  /** Given once: the upper 16 bits of the versions that it issues. */
+  /** The member's number, which is never reused. It forms the upper 16 bits of the node in the versions that the member issues. */
   readonly number: number;
   readonly address: string;
   readonly zone: string;
   readonly state: MemberLiveness;
-  /** Undefined for an ordinary member. */
+  /** The role is undefined for an ordinary member. */
   readonly role?: 'joining' | 'leaving' | 'waiting' | 'standby' | undefined;
-  /** That it has yet to merge in the change under way. */
+  /** The partitions that the member has yet to merge in the running change. */
   readonly partitionsLeft?: number | undefined;
 }
 
@@ -25,7 +25,7 @@ export function memberNumberOf({ peers, id, number }: NodeIdentity): number {
 
 interface Sight {
   readonly self: number;
-  /** This node's own. */
+  /** This node's own address. */
   readonly address: string;
   readonly heartbeats: Heartbeats;
   stateOf(member: number): MemberLiveness;

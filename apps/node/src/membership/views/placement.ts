@@ -1,9 +1,9 @@
 import { ownerLists, type View } from '@kv/membership';
 import type { JointOwners, Placement } from '@kv/replication';
 
-/** Who owns what in one view. */
+/** Tells which members own each partition in one view. */
 export interface FixedPlacement extends Placement {
-  /** Preference lists, during a change the old ones; index = partition. */
+  /** The preference list of each partition. During a change these are the old lists. */
   readonly lists: readonly (readonly number[])[];
   /** Whether this member is an owner of the partition, old or new. */
   owns(partition: number): boolean;
@@ -16,7 +16,7 @@ interface Row {
 
 export function placementOf({ epoch, layout, next = layout }: View, self: number): FixedPlacement {
   const [lists, nextLists] = [ownerLists(layout), ownerLists(next)];
-  // Few objects for all partitions: they are looked up for every operation, and stay in the processor's cache.
+  // Partitions with the same owners share one row. Every operation looks one up, and few rows stay in the CPU's cache.
   const shared = new Map<string, Row>();
   const rows = lists.map((old, partition) => {
     const name = `${old.join()}>${nextLists[partition]!.join()}`;

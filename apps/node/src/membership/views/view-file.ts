@@ -10,11 +10,11 @@ import { memoryDirectory } from '../../options.js';
 export interface ViewState {
   readonly view: View;
   readonly votes: Votes;
-  /** The incarnation of which `votes` are whole; any other has to merge those of the other voters first (rule 39). */
+  /** The incarnation in which `votes` are complete. Any other incarnation must first merge the other voters' votes (rule 39). */
   readonly votesOf: number;
   /** This directory took the place of a lost one, and is not rebuilt yet. */
   readonly hasLostDisk: boolean;
-  /** The newest incarnation that is known to lack nothing that it acknowledged. Default 1, which has never lost anything. */
+  /** The newest incarnation that is known to hold all that it acknowledged. The default is 1, which has never lost anything. */
   readonly intactIn?: number | undefined;
   readonly dismissal?: Dismissal | undefined;
 }
@@ -22,14 +22,17 @@ export interface ViewState {
 /** Why a node stops by itself. */
 export interface Dismissal {
   /**
-   * `stray`: it created a cluster of its own in the place of another's member. `duplicate`: another process runs as this member.
-   * `refounded`: it never counted, and its peers have another cluster, which it joins with its next start. Only after these last two
-   * may its directory serve again.
+   * - `removed`: the member was removed from its cluster.
+   * - `stray`: the node is a member of one cluster, but has created another.
+   * - `duplicate`: another process runs as this member.
+   * - `refounded`: the node was never admitted, and its peers have another cluster, which it joins with its next start.
+   *
+   * The directory may serve again only after `duplicate` and `refounded`.
    */
   readonly reason: 'removed' | 'stray' | 'duplicate' | 'refounded';
-  /** With `refounded`, the address of a member of that cluster. Undefined: it is the scattered cluster of this node's own list. */
+  /** For `refounded`, the address of a member of the cluster to join. Without it the node joins the scattered cluster of its own list. */
   readonly join?: string | undefined;
-  /** One sentence, and what to do. */
+  /** One sentence that says what happened and what to do. */
   readonly message: string;
 }
 
@@ -40,7 +43,7 @@ export function firstState(view: View, hasLostDisk = false): ViewState {
   return { view, votes: noVotes, votesOf: 0, hasLostDisk };
 }
 
-/** @returns undefined if there is none: a founder's first view follows from `node.json` */
+/** @returns undefined if the file does not exist. A founder's first view then follows from `node.json`. */
 export async function readViewFile(
   directory: string,
   fileSystem: FileSystem,
@@ -53,7 +56,7 @@ export async function readViewFile(
   throw new KvError('corrupt', `${directory}/${name} is damaged: start the node with an empty directory`);
 }
 
-/** An earlier release counted no moves. */
+/** Adds `moves` to the members, because an earlier release did not store it. */
 function completed(state: ViewState): ViewState {
   const counted = (view: View): View => ({
     ...view,

@@ -20,7 +20,7 @@ import { placementOf } from './placement.js';
 import type { ViewState } from './view-file.js';
 
 export interface ViewListener {
-  /** Another view, or the same with other addresses, is about to be adopted. `onView` follows, with the same one if the disk did not take it. */
+  /** Called before a new view, or new addresses, are adopted. `onView` always follows, with the old view if storing failed. */
   onLeaving?(): void;
   onView(view: View): void;
 }
@@ -55,7 +55,10 @@ export class ViewKeeper {
     return this.#state.view;
   }
 
-  /** Every request asks for it. Views differ in their hidden classes, so reading it there would cost compiled code with each. */
+  /**
+   * Every request reads the epoch. Views differ in their hidden classes, so reading it from the view would deoptimize code
+   * with each new one.
+   */
   get epoch(): number {
     return this.#epoch;
   }
@@ -68,7 +71,7 @@ export class ViewKeeper {
     return this.#state.votesOf === this.#ports.engine.incarnation;
   }
 
-  /** It has lost no data, or has been rebuilt since. Whatever is suspect here was marked by a change of members. */
+  /** Whether this member has lost no data, or has been rebuilt since. Any suspect partition was then marked by a change of members. */
   get isIntact(): boolean {
     const { hasLostDisk, intactIn = 1 } = this.#state;
     return !hasLostDisk && intactIn === this.#ports.engine.incarnation;
@@ -78,20 +81,23 @@ export class ViewKeeper {
     this.#listeners.push(listener);
   }
 
-  /** At the start: marks what was lost with the disk, and copies of other members' partitions, which the first release could leave. */
+  /**
+   * Marks partitions as suspect at the start: all after a lost disk, otherwise other members' partitions, which the first
+   * release could leave behind.
+   */
   async markDoubtful({ wasAdmitted }: { readonly wasAdmitted: boolean }): Promise<void> {
     const { view, hasLostDisk } = this.#state;
     const placement = placementOf(view, this.self);
     if (hasLostDisk && !wasAdmitted) await this.#mark(() => true);
     else if (this.isMember && !isStandby(view, this.self)) {
-      // They hold in memory, also where the disk is full.
+      // The marks hold in memory even if the disk is full.
       await this.#mark((partition) => !placement.owns(partition) && this.#holds(partition)).catch(
         () => undefined,
       );
     }
   }
 
-  /** A decided view is a fact, whoever tells it. Older ones are passed over. */
+  /** Adopts a newer view, and ignores any other. A decided view is a fact, so it does not matter which member tells it. */
   adopt(view: View): Promise<void> {
     return this.#inTurn(async () => {
       if (view.epoch <= this.epoch) return;
@@ -115,7 +121,7 @@ export class ViewKeeper {
     });
   }
 
-  /** @throws KvError `wrong-epoch`; `unavailable` while it abstains */
+  /** @throws KvError `wrong-epoch`, or `unavailable` while this member abstains */
   vote(epoch: number, ballot: Ballot): Promise<Vote> {
     return this.#inTurn(async () => {
       if (epoch !== this.epoch) throw new KvError('wrong-epoch', `this member is in epoch ${this.epoch}`);
@@ -126,7 +132,7 @@ export class ViewKeeper {
     });
   }
 
-  /** @param change asked when its turn has come; undefined = nothing */
+  /** @param change is called once earlier changes are done, and returns the fields to store, or undefined to store nothing */
   update(change: (state: ViewState) => Partial<Omit<ViewState, 'view'>> | undefined): Promise<void> {
     return this.#inTurn(async () => {
       const fields = change(this.#state);
@@ -158,8 +164,9 @@ export class ViewKeeper {
   }
 
   /**
-   * What it holds without owning it misses writes and purges from now on, and what it owns without having merged lacks records (rule
-   * 20). As suspect partitions they count for nothing until they were emptied or rebuilt. A removed member keeps its files as they are.
+   * Marks the partitions that the new view makes outdated (rule 20). A partition that this member holds without owning it
+   * misses writes and purges from now on. One that it owns without having merged it lacks records. Suspect partitions count
+   * for nothing until they are emptied or rebuilt. A removed member keeps its files as they are.
    */
   async #markOutdated(view: View): Promise<void> {
     const member = memberNumbered(view, this.self);

@@ -39,7 +39,7 @@ export class ViewLearner {
     return this.#learn({ isNews: () => views.lacksAddresses(told), store: () => views.learnAddresses(told) });
   }
 
-  /** One after the other, since all peers tell the same at about the same time. */
+  /** Stores news one at a time, because all peers tell the same news at about the same time. */
   async #learn({ isNews, store }: News): Promise<void> {
     if (!isNews()) return;
     const result = this.#learning.then(() => (isNews() ? this.#try(store) : undefined));
