@@ -1,4 +1,4 @@
-/** All metrics except those of calls. A name that ends in `_total` is a counter, and every other one is a gauge. */
+/** Describes every metric. `npm run gen` copies the names, types, labels and help texts into docs/MONITORING.md. */
 import { physicalMs, type Timestamp } from '@kv/hlc';
 import type { VitalsResponse, StatusResponse } from '@kv/proto';
 import type { AntiEntropyCounters, Coordinator, RebuildCounters } from '@kv/replication';
@@ -32,113 +32,214 @@ type Labelled = readonly [
   label: string,
 ];
 
+export const callDurations = {
+  name: 'kv_call_duration_seconds',
+  type: 'histogram',
+  labelNames: ['service', 'call'],
+  help: 'The duration of each call, each operation of a session, and each page of a scan.',
+} as const;
+
+export const callErrors = {
+  name: 'kv_call_errors_total',
+  type: 'counter',
+  labelNames: ['service', 'call', 'code'],
+  help: 'Counts the calls that failed.',
+} as const;
+
+/** All other metrics, by name. */
 export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
-  kv_build_info: ['Version of the software.', (f) => ({ [f.status.version]: 1 }), 'version'],
-  kv_serving: ['1 while the node takes reads and writes.', (f) => f.status.serving],
-  kv_uptime_seconds: ['Since the node began to listen.', (f) => f.status.uptimeMs / 1_000],
+  kv_build_info: [
+    'Always 1. The label tells the version of the software.',
+    (f) => ({ [f.status.version]: 1 }),
+    'version',
+  ],
+  kv_serving: ['1 while the node takes reads and writes, otherwise 0.', (f) => f.status.serving],
+  kv_sick: [
+    '1 while the node is cut off from its peers or its disk hangs, otherwise 0.',
+    (f) => f.status.sick,
+  ],
+  kv_uptime_seconds: ['The time since the node began to listen.', (f) => f.status.uptimeMs / 1_000],
   kv_member_up: [
-    '1 for each member that answers this one.',
+    '1 for each member that answers the probes of this node, otherwise 0.',
     (f) => Object.fromEntries(f.members.map(({ id, state }) => [id, Number(state === 'up')])),
     'member',
   ],
 
-  kv_queued_requests: ['Requests of clients that are not answered yet.', (f) => f.inFlight.requests],
-  kv_queued_request_bytes: ['What these requests count against the limit.', (f) => f.inFlight.bytes],
-  kv_queued_log_records: ['Records that are not durable yet.', (f) => f.engine.appended - f.engine.durable],
-  kv_connections: ['Open connections to the gRPC port.', (f) => f.connections?.size],
-  kv_connection_bytes: ['Streams, unfinished requests and unread answers.', (f) => f.connections?.heldBytes],
-  kv_connections_dropped_total: ['Connections that a limit closed.', (f) => f.connections?.dropped, 'limit'],
+  kv_queued_requests: ['The number of client requests in flight.', (f) => f.inFlight.requests],
+  kv_queued_request_bytes: [
+    'The size of the client requests in flight, as it counts against their limit.',
+    (f) => f.inFlight.bytes,
+  ],
+  kv_queued_log_records: [
+    'The number of records in the log that are not durable yet.',
+    (f) => f.engine.appended - f.engine.durable,
+  ],
+  kv_connections: ['The number of open connections to the gRPC port.', (f) => f.connections?.size],
+  kv_connection_bytes: [
+    'The memory that connections hold for streams, unfinished requests and unread replies.',
+    (f) => f.connections?.heldBytes,
+  ],
+  kv_connections_dropped_total: [
+    'Counts the connections that were closed because of a limit.',
+    (f) => f.connections?.dropped,
+    'limit',
+  ],
 
-  kv_keys: ['Keys held, without tombstones.', (f) => f.status.keys],
-  kv_tombstones: ['Deleted and expired records that wait to be purged.', (f) => f.status.tombstones],
-  kv_promises: ['Promises to updates that wait to be purged.', (f) => f.engine.promises],
-  kv_memory_bytes: ['Memory that counts against the limit.', (f) => f.engine.memoryUsedBytes],
-  kv_memory_limit_bytes: ['At this limit puts are refused.', (f) => f.engine.memoryBytesMax],
-  kv_memory_reserve_bytes: ['Repairs may exceed the limit by this.', (f) => f.engine.memoryReserveBytes],
-  kv_disk_full: ['1 while puts are refused because the disk is full.', (f) => Number(f.engine.diskFull)],
-  kv_repair_refused_records_total: ['Repairs that no reserve had room for.', (f) => f.engine.refusedRepairs],
-  kv_log_bytes: ['Log that no checkpoint covers.', (f) => f.engine.logBytes],
-  kv_log_records_total: ['Records appended to the log.', (f) => f.engine.appended],
-  kv_log_batches_total: ['Writes to the log.', (f) => f.engine.batches],
-  kv_log_syncs_total: ['Syncs of the log.', (f) => f.engine.syncs],
-  kv_checkpoint_bytes: ['Size of the latest checkpoint.', (f) => f.engine.snapshotBytes],
+  kv_keys: ['The number of keys on this node, without tombstones.', (f) => f.status.keys],
+  kv_tombstones: [
+    'The number of deleted and expired records that wait to be purged.',
+    (f) => f.status.tombstones,
+  ],
+  kv_promises: ['The number of promises to updates that wait to be purged.', (f) => f.engine.promises],
+  kv_memory_bytes: ['The memory that counts against the memory limit.', (f) => f.engine.memoryUsedBytes],
+  kv_memory_limit_bytes: [
+    'The memory limit, at which the node refuses puts.',
+    (f) => f.engine.memoryBytesMax,
+  ],
+  kv_memory_reserve_bytes: [
+    'Repairs may exceed the memory limit by this much.',
+    (f) => f.engine.memoryReserveBytes,
+  ],
+  kv_disk_full: [
+    '1 while the node refuses puts because its disk is full, otherwise 0.',
+    (f) => Number(f.engine.diskFull),
+  ],
+  kv_repair_refused_records_total: [
+    'Counts the repairs that were refused because the reserve of memory or disk was used up.',
+    (f) => f.engine.refusedRepairs,
+  ],
+  kv_log_bytes: ['The size of the log that no checkpoint covers yet.', (f) => f.engine.logBytes],
+  kv_log_records_total: ['Counts the records that were appended to the log.', (f) => f.engine.appended],
+  kv_log_batches_total: [
+    'Counts the writes to the log. Each holds a batch of records.',
+    (f) => f.engine.batches,
+  ],
+  kv_log_syncs_total: ['Counts the syncs of the log to disk.', (f) => f.engine.syncs],
+  kv_checkpoint_bytes: ['The size of the latest checkpoint.', (f) => f.engine.snapshotBytes],
 
-  kv_write_conflicts_total: ['Writes that needed a second timestamp.', (f) => f.coordinator.conflicts],
-  kv_version_clashes_total: ['Equal versions with different bytes.', (f) => f.coordinator.versionClashes],
-  kv_read_write_backs_total: ['Reads that repaired before they answered.', (f) => f.coordinator.writeBacks],
-  kv_ballots_total: ['Ballots begun, each for the waiting updates of one key.', (f) => f.coordinator.ballots],
-  kv_ballots_failed_total: ['Ballots that were not accepted.', (f) => f.coordinator.failedBallots],
+  kv_write_conflicts_total: [
+    'Counts the writes that needed a second timestamp.',
+    (f) => f.coordinator.conflicts,
+  ],
+  kv_version_clashes_total: [
+    'Counts how often copies had the same version but different bytes.',
+    (f) => f.coordinator.versionClashes,
+  ],
+  kv_read_write_backs_total: [
+    'Counts the reads that repaired a replica before they answered.',
+    (f) => f.coordinator.writeBacks,
+  ],
+  kv_ballots_total: [
+    'Counts the ballots that this node began. Each decides the waiting updates of one key.',
+    (f) => f.coordinator.ballots,
+  ],
+  kv_ballots_failed_total: ['Counts the ballots that were not accepted.', (f) => f.coordinator.failedBallots],
   kv_updates_forwarded_total: [
-    'Updates sent on to the first owner of their key.',
+    'Counts the updates that were forwarded to the first owner of their key.',
     (f) => f.coordinator.forwardedUpdates,
   ],
   kv_queued_behind_updates_total: [
-    'Plain operations that met an update and queued with it.',
+    'Counts the plain reads and writes that had to queue with the updates of their key.',
     ({ coordinator: c }) => ({ read: c.queuedReads, write: c.queuedWrites }),
     'kind',
   ],
-  kv_watches: ['Watches that this node serves.', (f) => f.watches],
+  kv_watches: ['The number of watches that this node serves.', (f) => f.watches],
   kv_watch_reads_total: [
-    'Reads of changed keys, each shared by all their watches.',
+    'Counts the reads of changed keys. All watches of a key share one read.',
     (f) => f.coordinator.watchReads,
   ],
   kv_read_repairs_total: [
-    'Repairs that reads left to the background.',
+    'Counts the repairs that reads left to the background.',
     ({ coordinator: c }) => ({ done: c.repairsDone, failed: c.repairsFailed, dropped: c.repairsDropped }),
     'result',
   ],
-  kv_repair_passes_total: ['Rounds of comparing copies.', (f) => f.antiEntropy.passes],
+  kv_repair_passes_total: [
+    'Counts the rounds of anti-entropy, in which the node compares its copies with others.',
+    (f) => f.antiEntropy.passes,
+  ],
   kv_repair_records_total: [
-    'Records that these rounds exchanged.',
+    'Counts the records that anti-entropy received and sent.',
     (f) => ({ received: f.antiEntropy.kept, sent: f.antiEntropy.sent }),
     'direction',
   ],
-  kv_rebuilding_partitions: ['Partitions that may have lost records.', (f) => f.engine.suspectPartitions],
-  kv_rebuild_bytes_total: ['Fetched from other owners to rebuild them.', (f) => f.rebuild.bytesMerged],
+  kv_rebuilding_partitions: [
+    'The number of partitions that may lack records, and count in no quorum.',
+    (f) => f.engine.suspectPartitions,
+  ],
+  kv_rebuild_bytes_total: [
+    'Counts the bytes that were fetched from other owners to rebuild or take over partitions.',
+    (f) => f.rebuild.bytesMerged,
+  ],
 
   kv_purge_remainder_bytes: [
-    'Memory of deleted and expired records, and of promises.',
+    'The memory that deleted and expired records and promises take until they are purged.',
     (f) => f.status.purging?.remainderBytes,
   ],
   kv_purged_records_total: [
-    'Deleted and expired records that were freed.',
+    'Counts the deleted and expired records that were purged.',
     (f) => f.status.purging?.purgedRecords,
   ],
   kv_purge_blocked_seconds: [
-    'For how long purging has waited for a member.',
+    'How long purging has waited for a member.',
     (f) => blockerSeconds(f, { isLeftOut: false }),
     'member',
   ],
   kv_purge_left_out_seconds: [
-    'For how long a member is away that purging goes on without.',
+    'How long a member has been away, if purging goes on without it.',
     (f) => blockerSeconds(f, { isLeftOut: true }),
     'member',
   ],
 
-  kv_clock_ok: ['1 while the clock may issue versions.', (f) => f.vitals.clock === 'ok'],
+  kv_clock_ok: ['1 while the clock may issue timestamps, otherwise 0.', (f) => f.vitals.clock === 'ok'],
   kv_clock_time_seconds: [
-    'Unix time of the node.',
+    'The Unix time by the clock of the node.',
     (f) => physicalMs(f.status.serverTime as Timestamp) / 1_000,
   ],
-  kv_clock_lead_seconds: ['How far that is ahead of its wall clock.', (f) => f.status.leadMs / 1_000],
-  kv_clock_refusals_total: ['Timestamps that were refused for drift.', (f) => f.coordinator.driftRefusals],
+  kv_clock_lead_seconds: [
+    'How far the clock of the node is ahead of the wall clock of its machine.',
+    (f) => f.status.leadMs / 1_000,
+  ],
+  kv_clock_refusals_total: [
+    'Counts the timestamps that were refused because clocks disagreed.',
+    (f) => f.coordinator.driftRefusals,
+  ],
 
-  kv_refused_calls_total: ['Calls that were not let in.', (f) => f.refusedCalls],
-  kv_unproven_calls: ['Open calls that only --transition lets in.', (f) => f.vitals.security?.unprovenCalls],
-  kv_stale_files: ['Changed files that cannot be used.', (f) => f.vitals.security?.staleFiles.length],
+  kv_refused_calls_total: [
+    'Counts the calls that were refused at their start, as unauthenticated or not permitted.',
+    (f) => f.refusedCalls,
+  ],
+  kv_unproven_calls: [
+    'The number of open calls that are allowed only because of --transition.',
+    (f) => f.vitals.security?.unprovenCalls,
+  ],
+  kv_stale_files: [
+    'The number of changed certificate, secret or users files that cannot be used.',
+    (f) => f.vitals.security?.staleFiles.length,
+  ],
   kv_certificate_expiry_time_seconds: [
-    'Unix time at which the certificate expires.',
+    'The Unix time at which the certificate of the node expires.',
     (f) => (f.vitals.security?.certificateExpiresAtMs ?? 0) / 1_000 || undefined,
   ],
 
-  kv_event_loop_delay_seconds: ['Mean delay of late.', (f) => f.vitals.eventLoopDelayMs / 1_000],
+  kv_event_loop_delay_seconds: [
+    'The recent mean delay of the event loop.',
+    (f) => f.vitals.eventLoopDelayMs / 1_000,
+  ],
   kv_event_loop_delay_max_seconds: [
-    'Longest delay of the last 30 to 60 s, sampled every 0.1 s.',
+    'The longest delay of the event loop in the last 30 to 60 s, sampled every 0.1 s.',
     (f) => f.process.loopDelayMsMax / 1_000,
   ],
-  process_cpu_seconds_total: ['Processor time, user and system.', (f) => f.process.cpuSeconds],
-  process_resident_memory_bytes: ['Resident memory.', (f) => f.process.residentBytes],
+  process_cpu_seconds_total: [
+    'The CPU time that the process has used, in user and system mode.',
+    (f) => f.process.cpuSeconds,
+  ],
+  process_resident_memory_bytes: ['The resident memory of the process.', (f) => f.process.residentBytes],
 };
+
+/** Returns the type of a metric in `metricTable`. */
+export function metricTypeOf(name: string): 'counter' | 'gauge' {
+  return name.endsWith('_total') ? 'counter' : 'gauge';
+}
 
 function blockerSeconds(
   { status }: Figures,

@@ -3,7 +3,7 @@ import { type Metric, Registry } from 'prom-client';
 
 import type { Timers } from '../ports.js';
 import { type CallTotals, latencyBoundsMs } from './call-meter.js';
-import { type Figures, metricTable } from './metric-table.js';
+import { callDurations, callErrors, type Figures, metricTable, metricTypeOf } from './metric-table.js';
 
 export const metricsContentType = Registry.PROMETHEUS_CONTENT_TYPE;
 
@@ -44,7 +44,7 @@ function textOf(families: readonly Family[]): Promise<string> {
 }
 
 function durationsOf(calls: readonly CallTotals[]): Family {
-  const name = 'kv_call_duration_seconds';
+  const { name } = callDurations;
   const values = calls.flatMap(({ service, name: call, latencies, sumMs }) => {
     let count = 0;
     const buckets = Array.from(latencies, (inBucket, index) => {
@@ -58,12 +58,7 @@ function durationsOf(calls: readonly CallTotals[]): Family {
       { metricName: `${name}_count`, labels, value: count },
     ];
   });
-  return {
-    name,
-    help: 'Of each call, operation of a session, and page of a scan.',
-    type: 'histogram',
-    values,
-  };
+  return { ...callDurations, values };
 }
 
 const bounds = [...latencyBoundsMs.map((boundMs) => boundMs / 1_000), '+Inf'];
@@ -72,7 +67,7 @@ function errorsOf(calls: readonly CallTotals[]): Family {
   const values = calls.flatMap(({ service, name: call, errors }) =>
     [...errors].map(([code, value]) => ({ labels: { service, call, code }, value })),
   );
-  return { name: 'kv_call_errors_total', help: 'Calls that failed.', type: 'counter', values };
+  return { ...callErrors, values };
 }
 
 function familiesOf(figures: Figures): readonly Family[] {
@@ -82,6 +77,6 @@ function familiesOf(figures: Figures): readonly Family[] {
       typeof figure === 'object'
         ? Object.entries(figure).map(([text, value]) => ({ labels: { [label]: text }, value }))
         : [{ labels: {}, value: Number(figure) }];
-    return { name, help, type: name.endsWith('_total') ? 'counter' : 'gauge', values };
+    return { name, help, type: metricTypeOf(name), values };
   });
 }
