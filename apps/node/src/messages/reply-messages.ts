@@ -107,7 +107,7 @@ function toOpenPromises({
 
 export function fromDigestReply(reply: DigestReply, header: ReplyHeader): DigestResponse {
   if (reply.kind === 'refused') {
-    throw new KvError(reply.code, 'no digests', { outcome: 'not-applied' });
+    throw new KvError(reply.code, 'this member refused to send its digests', { outcome: 'not-applied' });
   }
   const digests = reply.digests.map((digest) =>
     digest.kind === 'refused'
@@ -134,7 +134,8 @@ export function toDigestReply(response: DigestResponse, facts: ReplyFacts): Dige
 }
 
 export function fromCompareReply(reply: CompareReply, header: ReplyHeader): CompareResponse {
-  if (reply.kind === 'refused') throw new KvError(reply.code, 'no comparison', { outcome: 'not-applied' });
+  if (reply.kind === 'refused')
+    throw new KvError(reply.code, 'this member refused to compare its records', { outcome: 'not-applied' });
   const keys = fromKeys(reply.held.map(({ key }) => key));
   const heads = Buffer.concat(reply.held.map(({ head }) => head.bytes));
   return { header, leaves: [...reply.leaves], keys, heads };

@@ -12,7 +12,8 @@ export function fromView(view: View | undefined): wire.View | undefined {
 }
 
 export function toView(message: wire.View | undefined): View {
-  if (message?.layout === undefined) throw new KvError('invalid-argument', 'the message holds no whole view');
+  if (message?.layout === undefined)
+    throw new KvError('invalid-argument', 'the view in the message is missing or incomplete');
   return { ...message, layout: message.layout };
 }
 

@@ -87,7 +87,11 @@ export class Link {
     const fact = { outcome: 'not-applied' } as const;
     // The peer would end the whole stream.
     if (bytes > requestBytesMax) {
-      return new KvError('invalid-argument', `a message has ${bytes} bytes`, fact);
+      return new KvError(
+        'invalid-argument',
+        `a message has ${bytes} bytes, the limit is ${requestBytesMax}`,
+        fact,
+      );
     }
     if (this.#bytes === 0 || this.#bytes + bytes <= linkBytesMax) return undefined;
     return new KvError('overloaded', `too many bytes are on their way to ${this.#address}`, fact);

@@ -162,7 +162,7 @@ function repair(
         onAnswers: (_from, answers, first) => {
           const answer = answers.answerAt(first);
           if (answer.kind !== 'unreachable') resolve(answer);
-          else reject(new ReplicaUnreachable('the member did not tell what became of it', answer));
+          else reject(new ReplicaUnreachable('the member did not tell whether it stored the repair', answer));
         },
       },
     );

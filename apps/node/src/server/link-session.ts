@@ -93,7 +93,7 @@ async function dispatch(
     answer[name] = (await replica[name](within(request.deadlineMs, asked) as never, context)) as never;
     return;
   }
-  throw new KvError('unimplemented', 'the call asks for nothing that this node knows', {
+  throw new KvError('unimplemented', 'this node does not know the call, which may be of a newer release', {
     outcome: 'not-applied',
   });
 }

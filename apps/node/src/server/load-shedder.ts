@@ -59,18 +59,18 @@ export function createLoadShedder(
     take: (bytes, client) => {
       // An idle node takes any request, because its clients are not the cause of other work in the process.
       if (taken > 0) {
-        if (taken + bytes > bytesMax) refuse('too many bytes of requests are under way on this node');
+        if (taken + bytes > bytesMax) refuse('too many bytes of requests are in flight on this node');
         if (loopDelay !== undefined && looksBehind(loopDelay)) refuse('this node is behind with its work');
       }
       if (client !== undefined) {
         if (client.requestsUnderWay >= clientRequestsMax)
-          refuse('too many requests of this client are under way');
+          refuse('too many requests of this client are in flight');
         // The number of requests has its own limit, so their overhead is not counted twice.
         if (
           client.bytesUnderWay + bytes >
           clientBytesMax + (client.requestsUnderWay + 1) * requestOverheadBytes
         )
-          refuse('too many bytes of requests of this client are under way');
+          refuse('too many bytes of requests of this client are in flight');
         client.requestsUnderWay += 1;
         client.bytesUnderWay += bytes;
       }

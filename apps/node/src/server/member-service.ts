@@ -71,7 +71,10 @@ export function createMemberService(
     },
     round: async ({ header, floor, incarnations }) => {
       if (checkedHeader(header, options).epoch !== views.epoch)
-        throw new KvError('wrong-epoch', 'a purge round is of one view');
+        throw new KvError(
+          'wrong-epoch',
+          'the purge round belongs to another view than the one that this member has',
+        );
       const { purger } = epochs.current.background;
       return fromReport(await purger.report({ floor: checkedTimestamp(floor), incarnations }), reply());
     },

@@ -237,7 +237,10 @@ export class MembershipStatus {
         else await this.#admit(effect.incarnation);
       }
     } catch (error) {
-      logger.warn({ err: error }, 'what the peers said could not be made durable; they are asked again');
+      logger.warn(
+        { err: error },
+        'this node could not store the verdict on its data directory, and will ask its peers again',
+      );
       this.#judged = engine.incarnation;
       this.#core.step({ kind: 'begun', incarnation: engine.incarnation });
     }

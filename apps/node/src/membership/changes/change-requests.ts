@@ -173,13 +173,15 @@ export class ChangeRequests {
     const heartbeats = changer.heartbeats();
     const lagging = views.isMember ? this.#lagging()?.id : 'this node';
     if (lagging !== undefined)
-      throw notNow(`${lagging} is of an older release or view: upgrade it, give its disk room, or stop it`);
+      throw notNow(
+        `${lagging} runs an older release or has an older view: upgrade it, give its disk room, or stop it`,
+      );
     const { overall } = judgeQuorums(replicaSetsOf(view), heartbeats);
     if (overall !== 'lost' && !view.isRecovery) {
       const meanwhile =
         overall === 'healing' ? 'the members that answer restore every quorum by themselves. Then ' : '';
       throw refusal(
-        `no majority is lost: ${meanwhile}kv node remove, or kv node replace, does without a member that is gone`,
+        `no majority is lost: ${meanwhile}kv node remove, or kv node replace, takes out a member that is gone`,
       );
     }
     const lost = view.members.filter(({ number }) => !heartbeats.has(number)).map(({ id }) => id);

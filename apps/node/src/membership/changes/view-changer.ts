@@ -116,7 +116,8 @@ export class ViewChanger {
   /** @throws KvError `wrong-epoch`; `unavailable` while this member abstains */
   async vote(epoch: number, ballot: Ballot): Promise<VoteReply> {
     const { views, membership } = this.#ports;
-    if (!membership.isAdmitted()) throw new KvError('unavailable', 'this member does not count yet');
+    if (!membership.isAdmitted())
+      throw new KvError('unavailable', 'this member cannot vote until its peers have admitted it');
     // Right after a first start this member may not have checked yet whether its votes are complete.
     await this.#noteRebuilt();
     const vote = await views.vote(epoch, ballot);

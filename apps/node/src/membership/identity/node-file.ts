@@ -41,7 +41,7 @@ export async function readNodeFile(
   if (identity !== undefined) return identity;
   throw new KvError(
     'corrupt',
-    `${directory}/${name} is damaged: it does not say any more whose data this is`,
+    `${directory}/${name} is damaged: it no longer tells which node this data belongs to`,
   );
 }
 

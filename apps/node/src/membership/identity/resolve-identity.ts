@@ -70,7 +70,7 @@ export async function createIdentity(told: NodeOptions, ports: IdentityPorts): P
   const isAlone = found === undefined && options.peers === undefined;
   const origin = isAlone ? { clusterId: drawId(random), number: 1 } : (found?.founding ?? newFounding(shape));
   const identity = { ...shape, ...origin, id, directoryId };
-  const what = `the cluster of ${options.join ?? 'the other peers'} is another`;
+  const what = `the cluster of ${options.join ?? 'the other peers'} has other settings`;
   return checked(options, { identity, state: foundersState(options, identity) }, { reason: 'usage', what });
 }
 
