@@ -4,8 +4,17 @@ import tseslint from 'typescript-eslint';
 
 import { importDirection, portsOnly } from './scripts/lint/rules.mjs';
 
-const sources = ['packages/*/src/**/*.ts', 'proto/src/**/*.ts'];
-const edges = ['**/*.adapter.ts', '**/*.test.ts'];
+const nodeSources = 'apps/node/src/**/*.ts';
+const sources = ['packages/*/src/**/*.ts', 'proto/src/**/*.ts', nodeSources];
+/** Only adapters, tests and the process entry of `kv-node` may use real clocks, files and networks. */
+const edges = ['**/*.adapter.ts', '**/*.test.ts', 'apps/node/src/process/run-command.ts'];
+
+/** These functions of banned modules are deterministic, and do no I/O. */
+const pureImports = { 'node:crypto': ['createHash'], 'node:net': ['isIP'] };
+const bannedModules = portsOnly['no-restricted-imports'][1].patterns.map((pattern) => {
+  const pure = Object.entries(pureImports).find(([module]) => new RegExp(pattern.regex).test(module));
+  return pure === undefined ? pattern : { ...pattern, allowImportNames: pure[1] };
+});
 
 export default tseslint.config(
   {
@@ -56,6 +65,12 @@ export default tseslint.config(
   { files: ['**/*.test.ts', '**/test/**/*.ts'], rules: { 'max-lines-per-function': 'off' } },
   { files: sources, ignores: edges, rules: portsOnly },
   ...importDirection,
+  {
+    // In an app, `importDirection` replaces the ban on modules. The simulator runs this app, so a second rule restores the ban.
+    files: [nodeSources],
+    ignores: edges,
+    rules: { '@typescript-eslint/no-restricted-imports': ['error', { patterns: bannedModules }] },
+  },
   {
     files: ['packages/replication/src/quorum/*.ts'],
     ignores: edges,

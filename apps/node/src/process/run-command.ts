@@ -17,7 +17,7 @@ import { systemPorts } from '../system/system-ports.adapter.js';
 import { softwareVersion } from '../version.js';
 import { type ExitCode, exitCodes } from './exit-codes.js';
 import { LogOutput, standardOutputSink } from './log-output.adapter.js';
-import { watchParent } from './parent-watch.js';
+import { watchParent } from './parent-watch.adapter.js';
 
 const exitCodeOf: Readonly<Record<StartFailureReason, ExitCode>> = {
   usage: exitCodes.usage,

@@ -1,7 +1,3 @@
-import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { dirname, join } from 'node:path';
-
 import { ClusterDefinition, KVDefinition } from '@kv/proto';
 import { ReplicaDefinition } from '@kv/proto/internal';
 import { HealthDefinition } from 'nice-grpc-server-health';
@@ -10,6 +6,7 @@ import { ServerReflection, ServerReflectionService } from 'nice-grpc-server-refl
 import { publicRequestBytesMax } from '../limits.js';
 import type { ServedMethod } from '@kv/streams';
 import { decoded } from './single-call.js';
+import { readDescriptors } from './descriptors.adapter.js';
 
 export const serviceNames: readonly string[] = [
   KVDefinition.fullName,
@@ -22,10 +19,8 @@ export const serviceNames: readonly string[] = [
  * still ask for it under its old name `v1alpha`.
  */
 export function reflectionMethods(): readonly (readonly [string, ServedMethod])[] {
-  const packageFile = createRequire(import.meta.url).resolve('@kv/proto/package.json');
-  const descriptors = readFileSync(join(dirname(packageFile), 'descriptors.binpb'));
   const { path, requestDeserialize, responseSerialize } = ServerReflectionService.serverReflectionInfo;
-  const service = ServerReflection(descriptors, [...serviceNames, HealthDefinition.fullName]);
+  const service = ServerReflection(readDescriptors(), [...serviceNames, HealthDefinition.fullName]);
   const method: ServedMethod = {
     ...{ requestBytesMax: publicRequestBytesMax, isStream: true },
     open: (call) => {
