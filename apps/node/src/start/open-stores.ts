@@ -11,9 +11,8 @@ import {
 import { openMemberMemory } from '../membership/admission/member-memory.js';
 import { MembershipStatus } from '../membership/admission/membership-status.js';
 import { describeAt, findCluster } from '../membership/identity/find-cluster.js';
-import type { NodeIdentity } from '../membership/identity/node-file.js';
+import { memberNumberOf, type NodeIdentity } from '../membership/identity/node-file.js';
 import { dataDirectoryFailure, openDataDirectory } from '../membership/identity/open-data-directory.js';
-import { memberNumberOf } from '../membership/views/members.js';
 import { writeViewFile } from '../membership/views/view-file.js';
 import { ViewKeeper } from '../membership/views/view-keeper.js';
 import { defaults, memoryDirectory, type NodeOptions } from '../options.js';

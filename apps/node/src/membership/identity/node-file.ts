@@ -9,7 +9,6 @@ import type { FileSystem } from '@kv/storage';
 import { isNodeId } from '../../configuration/peer-list.js';
 import { openSealedJson, sealJson } from '../../files/sealed-json.js';
 import { readWholeFile, writeWholeFile } from '../../files/whole-file.js';
-import { memberNumberOf } from '../views/members.js';
 import { clusterIdOf, type ClusterShape } from './cluster-identity.js';
 
 /** `peers` lists the founders of the cluster. It is empty for a member that joined later, whose view is only in `view.json`. */
@@ -22,6 +21,11 @@ export interface NodeIdentity extends ClusterShape {
   readonly number?: number | undefined;
   /** The list founded the cluster with few replica sets. */
   readonly isGrouped?: true | undefined;
+}
+
+/** Founders are numbered in the order of their ids. */
+export function memberNumberOf({ peers, id, number }: NodeIdentity): number {
+  return number ?? peers.findIndex((peer) => peer.id === id) + 1;
 }
 
 const name = 'node.json';

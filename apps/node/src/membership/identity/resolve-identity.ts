@@ -12,13 +12,12 @@ import { refuseWildcard } from '../../configuration/wildcard.js';
 import { StartFailure, type StartFailureReason } from '../../errors.js';
 import { defaults, type NodeOptions } from '../../options.js';
 import type { Random } from '../../ports.js';
-import { memberNumberOf } from '../views/members.js';
 import { firstState, type ViewState } from '../views/view-file.js';
 import type { ClusterShape } from './cluster-identity.js';
 import type { FoundCluster } from './find-cluster.js';
 import { foundingOf, newFounding, scatteredFounding } from './founding.js';
 import { movedView, type MovePorts } from './move.js';
-import type { NodeIdentity } from './node-file.js';
+import { memberNumberOf, type NodeIdentity } from './node-file.js';
 import { checkOwnAddress } from './own-address.js';
 
 export interface IdentityPorts extends MovePorts {

@@ -1,7 +1,5 @@
 import { type Heartbeats, isStandby, roleOf, type View } from '@kv/membership';
 
-import type { NodeIdentity } from '../identity/node-file.js';
-
 export type MemberLiveness = 'up' | 'down';
 
 /** One member as this node sees it. */
@@ -16,11 +14,6 @@ export interface Member {
   readonly role?: 'joining' | 'leaving' | 'waiting' | 'standby' | undefined;
   /** The partitions that the member has yet to merge in the running change. */
   readonly partitionsLeft?: number | undefined;
-}
-
-/** Founders are numbered in the order of their ids. */
-export function memberNumberOf({ peers, id, number }: NodeIdentity): number {
-  return number ?? peers.findIndex((peer) => peer.id === id) + 1;
 }
 
 interface Sight {
