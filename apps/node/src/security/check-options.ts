@@ -3,7 +3,7 @@ import { StartFailure } from '../errors.js';
 import { defaults, type NodeOptions, type SecurityOptions } from '../options.js';
 import type { Logger } from '../ports.js';
 
-/** @throws StartFailure `usage` for half of a setting, with which a node would be less secure than it looks */
+/** @throws StartFailure `usage` for an incomplete setting, with which a node would be less secure than it looks */
 export function checkSecurityOptions(options: SecurityOptions): void {
   const { tlsCertFile, tlsKeyFile, tlsCaFile, tlsClientAuth } = options;
   const isTlsWanted = (tlsCertFile ?? tlsKeyFile ?? tlsCaFile) !== undefined;
@@ -15,7 +15,7 @@ export function checkSecurityOptions(options: SecurityOptions): void {
   }
 }
 
-/** One line at the start of a node that is open to others. */
+/** Logs a warning at the start if the node is open to others. */
 export function warnIfOpen(options: NodeOptions, logger: Logger): void {
   const { host = defaults.host, httpHost = defaults.httpHost, httpPort } = options;
   const exposed = (httpPort === undefined ? [host] : [host, httpHost]).find((each) => !isLoopback(each));

@@ -9,22 +9,22 @@ import { identify, identifyInTransition, type Policy, type Proof } from './ident
 import { authorize, type ClientLoad, type Principal } from './principal.js';
 
 export interface GateOptions {
-  /** Its users and secrets change when their files do. */
+  /** The policy's users and secrets change when their files do. */
   readonly policy: Policy;
   readonly isInTransition: boolean;
 }
 
 /** Every call passes here before anything of it is read, by gRPC or by HTTP. */
 export class Gate {
-  /** A running total. */
+  /** The number of calls that were refused since the start. */
   refusedCalls = 0;
-  /** Calls that are open, and that only the transition has let in. */
+  /** The number of open calls that were let in only because of `--transition`. */
   unprovenCalls = 0;
   readonly #options: GateOptions;
   readonly #warn;
   readonly #clients = new WeakMap<RemoteEnd, ClientLoad>();
   readonly #timers: NodePorts['timers'];
-  /** For each open call of a user, what ends it if that user is gone or has lost the right. */
+  /** For each open call of a user, a function that ends the call if that user is gone or has lost the right. */
   readonly #checks = new Set<() => void>();
   #cancelChecks: (() => void) | undefined;
 
@@ -35,8 +35,10 @@ export class Gate {
   }
 
   /**
+   * Authenticates and authorizes a call.
+   *
    * @param end is called once a second from the removal of the call's user, or of its last right for the action, until the call is over
-   * @returns who calls, and what is to be called once when the call is over
+   * @returns the caller's principal, and `leave`, which must be called once when the call is over
    * @throws KvError `unauthenticated` or `permission-denied`
    */
   enter(
@@ -61,7 +63,10 @@ export class Gate {
     return { principal, leave: () => void (this.unprovenCalls -= 1) };
   }
 
-  /** An idle session or an unread watch asks for no right, and would keep its place for ever. Returns what ends the checks. */
+  /**
+   * Ends the call when its user loses the right, and returns a function that stops checking. An idle session or an unread
+   * watch asks for no right, and would otherwise keep its place for ever.
+   */
   #watch(principal: Principal, action: Action, end: ((error: KvError) => void) | undefined): () => void {
     if (
       end === undefined ||

@@ -1,4 +1,4 @@
-/** Who calls, from what the call and its connection show. What they may do is decided by `refusalOf` of @kv/access. */
+/** Identifies the caller from what the call and its connection show. `refusalOf` of @kv/access decides what the caller may do. */
 import { Grants, type Identity, isSameSecret, memberUnit, userOfToken, type Users } from '@kv/access';
 import type { RemoteEnd } from '@kv/streams';
 
@@ -6,7 +6,7 @@ export const clusterSecretHeader = 'kv-cluster-secret';
 
 export interface Proof {
   readonly remote: RemoteEnd;
-  /** The header of that name. */
+  /** The value of the `authorization` header. */
   readonly authorization: string | undefined;
   readonly clusterSecret?: string | undefined;
 }
@@ -47,7 +47,7 @@ export function identifyInTransition(proof: Proof, policy: Policy): Identity {
   return bySecret(proof, policy) ?? trusted;
 }
 
-/** Undefined: the caller is none of the users of `--users`. */
+/** Returns the caller's name, or undefined if the caller is none of the users of `--users`. */
 export function userNameOf(who: Identity): string | undefined {
   return who.kind === 'user' && who !== anonymous ? who.name : undefined;
 }
@@ -56,7 +56,7 @@ export function asksForProof({ needsCertificate, users, clusterSecrets }: Policy
   return needsCertificate || users !== undefined || clusterSecrets !== undefined;
 }
 
-/** Undefined: the caller shows none that this node asks for. */
+/** Identifies the caller by a cluster secret or a token. It returns undefined if the caller shows none that this node asks for. */
 function bySecret(
   { authorization, clusterSecret }: Proof,
   { users, clusterSecrets }: Policy,

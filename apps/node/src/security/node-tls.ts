@@ -16,7 +16,7 @@ import {
 import type { SecurityOptions } from '../options.js';
 
 export interface NodeTls extends TlsMaterial {
-  /** Undefined without `--tls-ca`. */
+  /** The result of a trial handshake with this certificate. It is undefined without `--tls-ca`. */
   readonly distrust: Distrust | undefined;
 }
 
@@ -55,7 +55,7 @@ export function nameRefusal(tls: NodeTls | undefined, address: string): string |
 interface Replacement {
   readonly current: NodeTls;
   readonly next: NodeTls;
-  /** At which other members call this node. Undefined: it is alone. */
+  /** The address at which other members call this node, or undefined if it has no peers. */
   readonly address: string | undefined;
 }
 

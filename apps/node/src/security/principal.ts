@@ -3,11 +3,11 @@ import { KvError } from '@kv/errors';
 
 import { trusted } from './identify.js';
 
-/** On whose behalf a call runs. */
+/** The caller on whose behalf a call runs. */
 export interface Principal {
-  /** As of now: a user who is removed loses the sessions that are open, too. */
+  /** Returns the current identity, so that a user who is removed also loses the sessions that are open. */
   identity(): Identity;
-  /** Shared by all calls of one connection. Undefined: there is none. */
+  /** The load that all calls of one connection share. It is undefined for a call without a connection. */
   readonly client?: ClientLoad;
 }
 
@@ -17,7 +17,7 @@ export interface ClientLoad {
   bytesUnderWay: number;
 }
 
-/** Of a transport within the process. A node that is to be secured does not start on one. */
+/** The principal of a transport within the process. A node with security options does not start on such a transport. */
 export const localPrincipal: Principal = { identity: () => trusted };
 
 /** @throws KvError `unauthenticated` or `permission-denied`, not applied */

@@ -49,11 +49,11 @@ export async function rangeReadable(
   const { from, before, reverse } = request;
   const parts = readablePrefixes(who).flatMap((prefix) => partOf(request, prefix) ?? []);
   const [part, following] = reverse ? parts.reverse() : parts;
-  // Without a part the range is foreign, or it is empty.
+  // Without a readable part, the range is either forbidden or empty.
   if (part === undefined) authorize(who, 'range', from);
   const { entries, rest } = await range({ ...request, ...part });
   for (const { key } of entries) authorize(who, 'range', key);
-  // What is left of a part may be empty: a caller who went on with it could be refused.
+  // The rest of a part may be empty, and a caller who continued with it could be refused.
   const next = (rest && partOf(rest, noBytes)) ?? following;
   return {
     entries,
@@ -85,7 +85,11 @@ export async function* watchReadable(
   }
 }
 
-/** The parts of a prefix that may be read. @throws as `authorize` if there is none */
+/**
+ * Returns the parts of a prefix that the caller may read.
+ *
+ * @throws the error of `authorize` if there is none
+ */
 function narrowed(who: Identity, action: 'scan' | 'watch', wanted: Uint8Array): readonly Uint8Array[] {
   const within = readablePrefixes(who).filter((prefix) => startsWith(prefix, wanted));
   if (within.length > 0) return within;
@@ -98,10 +102,10 @@ function readablePrefixes(who: Identity): readonly Uint8Array[] {
   return who.kind === 'user' ? who.grants.prefixes('read') : [noBytes];
 }
 
-/** An empty bound is none. */
+/** An empty bound means that the range is open on that side. */
 type Bounds = Pick<RangeRequest, 'from' | 'before'>;
 
-/** The keys of the range that begin so; undefined if there can be none. */
+/** Returns the part of the range whose keys begin with the prefix, or undefined if that part is empty. */
 function partOf(range: Bounds, prefix: Uint8Array): Bounds | undefined {
   // A prefix is UTF-8, which has no byte 0xff, so its last byte can always grow.
   const behind = Uint8Array.from(prefix, (byte, index) => (index === prefix.length - 1 ? byte + 1 : byte));

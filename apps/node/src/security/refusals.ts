@@ -1,4 +1,4 @@
-/** Calls between members that fail for a secret or a certificate, which waiting does not mend. */
+/** Recognises calls between members that fail because of a secret or a certificate, which waiting does not mend. */
 import { isNativeError } from 'node:util/types';
 
 import { hasCode } from '@kv/errors';
@@ -7,7 +7,7 @@ import { isDistrusted } from '@kv/streams';
 import type { Logger } from '../ports.js';
 import type { Call } from '../transport.js';
 
-/** The cause in words. Undefined: the call failed for another reason. */
+/** Describes the refusal in words, or returns undefined if the call failed for another reason. */
 export function refusalIn(error: unknown): string | undefined {
   for (let each = error; isNativeError(each); each = each.cause) {
     if (hasCode(each, 'unauthenticated') || hasCode(each, 'permission-denied'))

@@ -28,13 +28,16 @@ export interface Security {
   readonly isOn: boolean;
   readonly gate: Gate;
   readonly tls: ServerTls | undefined;
-  /** For calls to other members. */
+  /** The credentials for calls to other members. */
   readonly credentials: Credentials;
   /** @throws StartFailure `usage` if members that are set up like this node would refuse it for ever */
   checkFitsCluster(): void;
-  /** @throws StartFailure `usage` if its certificate does not name the host of this address */
+  /** @throws StartFailure `usage` if this node's certificate does not name the host of the address */
   checkNames(address: string): void;
-  /** Checks both while `address` gives one, which means that other members call it there: now, and for each new certificate. */
+  /**
+   * Runs `checkFitsCluster` and `checkNames` now, and the same checks for each new certificate. `address` returns where
+   * other members call this node. While it returns undefined, the node has no peers to satisfy.
+   */
   keepFitting(address: () => string | undefined): void;
   vitals(): SecurityVitals;
 }
@@ -58,7 +61,7 @@ export async function openSecurity(
     clusterSecrets: secrets,
   };
   const gate = new Gate({ policy, isInTransition }, ports);
-  // Never against the public authorities: they sign for anybody.
+  // Client certificates are never checked against the public authorities, because those sign for anybody.
   const asksForCertificate = options.tlsCaFile !== undefined;
   const checkFitsCluster = (): void =>
     refuseStart(trustRefusal(tls?.current, options) ?? proofRefusal(tls?.current, options));

@@ -10,28 +10,28 @@ import { reloadIntervalMs, watchedFileBytesMax } from '../limits.js';
 import type { NodePorts } from '../ports.js';
 
 export interface TextFile {
-  /** Its flag and path, for messages. */
+  /** The file's flag and path, for messages. */
   readonly name: string;
   readonly text: string;
 }
 
 export interface Watched<T> {
-  /** The last that could be used. */
+  /** The value from the last files that could be used. */
   readonly current: T;
-  /** The flags, while their files cannot be used. */
+  /** The flags of the files while these cannot be used. Otherwise the list is empty. */
   readonly stale: readonly string[];
   stop(): void;
 }
 
-/** @param current undefined at the start */
+/** @param current the value in use, or undefined at the start */
 export type Parse<T> = (files: readonly TextFile[], current: T | undefined) => T | Promise<T>;
 
 type Ports = Pick<NodePorts, 'fileSystem' | 'timers' | 'logger'>;
 
 /**
- * @param paths by flag; they change together, as a certificate and its key do
- * @param parse gets those that have a path, in the same order
- * @throws StartFailure `usage` or `system` if they cannot be used at first
+ * @param paths the paths by flag. These files change together, as a certificate and its key do.
+ * @param parse gets the files that have a path, in the same order
+ * @throws StartFailure `usage` or `system` if the files cannot be used at the start
  */
 export async function watchFiles<T>(
   paths: Readonly<Record<string, string | undefined>>,

@@ -1,4 +1,4 @@
-/** `Watch` of the public service. */
+/** Serves the call `Watch` of the public service. */
 import { KvError } from '@kv/errors';
 import type { WatchRequest } from '@kv/proto';
 import type { Coordinator, Watches } from '@kv/replication';

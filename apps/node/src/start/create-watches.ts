@@ -9,7 +9,7 @@ import type { NodeParts } from './parts.js';
 
 type WatchSources = NodePorts & Stores & Clocks & Pick<NodeParts, 'peers' | 'health' | 'coordinator'>;
 
-/** The watches that this node serves, and the notices that it gives to those of all nodes. */
+/** Creates the watches that this node serves, and the notifier that reports its changes to the watches of all nodes. */
 export function createWatches(
   parts: WatchSources,
   { watchesPorts }: NodeComposition,
@@ -35,7 +35,7 @@ export function createWatches(
   return { notifier, watches, endWatches };
 }
 
-/** Otherwise the watch would wait for its sources in vain, before its client tried another node (rule 59). */
+/** A node that is cut off refuses watches. They would wait for their sources in vain, before the client tried another node (rule 59). */
 function cutOffRefusal({ health }: WatchSources): KvError | undefined {
   return health.sickness === 'cut-off'
     ? new KvError('unavailable', 'this node is cut off from its peers')
