@@ -1,9 +1,9 @@
-import type { NodePorts } from '../ports.js';
+import type { BasePorts } from '../base-ports.js';
 
 /** Limits the rate of warnings that callers can provoke. Warnings beyond the limit are counted, and the next line tells their number. */
 export function throttledWarnings(
   linesPerSecondMax: number,
-  { clock, logger }: Pick<NodePorts, 'clock' | 'logger'>,
+  { clock, logger }: Pick<BasePorts, 'clock' | 'logger'>,
 ): (fields: object, message: string) => void {
   let secondEndsMs = -Infinity;
   let lines = 0;

@@ -1,7 +1,7 @@
 import { isLoopback } from '../configuration/wildcard.js';
 import { StartFailure } from '../errors.js';
 import { defaults, type NodeOptions, type SecurityOptions } from '../options.js';
-import type { Logger } from '../ports.js';
+import type { Logger } from '../base-ports.js';
 
 /** @throws StartFailure `usage` for an incomplete setting, with which a node would be less secure than it looks */
 export function checkSecurityOptions(options: SecurityOptions): void {

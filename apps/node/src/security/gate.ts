@@ -4,7 +4,7 @@ import type { RemoteEnd } from '@kv/streams';
 
 import { refusalLinesPerSecondMax, reloadIntervalMs } from '../limits.js';
 import { throttledWarnings } from '../monitoring/throttled-log.js';
-import type { NodePorts } from '../ports.js';
+import type { BasePorts } from '../base-ports.js';
 import { identify, identifyInTransition, type Policy, type Proof } from './identify.js';
 import { authorize, type ClientLoad, type Principal } from './principal.js';
 
@@ -23,12 +23,12 @@ export class Gate {
   readonly #options: GateOptions;
   readonly #warn;
   readonly #clients = new WeakMap<RemoteEnd, ClientLoad>();
-  readonly #timers: NodePorts['timers'];
+  readonly #timers: BasePorts['timers'];
   /** For each open call of a user, a function that ends the call if that user is gone or has lost the right. */
   readonly #checks = new Set<() => void>();
   #cancelChecks: (() => void) | undefined;
 
-  constructor(options: GateOptions, ports: Pick<NodePorts, 'clock' | 'logger' | 'timers'>) {
+  constructor(options: GateOptions, ports: Pick<BasePorts, 'clock' | 'logger' | 'timers'>) {
     this.#timers = ports.timers;
     this.#options = options;
     this.#warn = throttledWarnings(refusalLinesPerSecondMax, ports);

@@ -9,7 +9,7 @@ import { StartFailure } from '../errors.js';
 import { clusterSecretLengthMin } from '../limits.js';
 import { pathOf } from '../messages/method-path.js';
 import { defaults, type NodeOptions } from '../options.js';
-import type { NodePorts } from '../ports.js';
+import type { BasePorts } from '../base-ports.js';
 import type { Teardown } from '../start/teardown.js';
 import { checkSecurityOptions } from './check-options.js';
 import { Gate } from './gate.js';
@@ -45,7 +45,7 @@ export interface Security {
 /** @throws StartFailure `usage` */
 export async function openSecurity(
   options: NodeOptions,
-  ports: NodePorts,
+  ports: BasePorts,
   teardown: Teardown,
 ): Promise<Security> {
   checkSecurityOptions(options);
@@ -102,7 +102,7 @@ function refuseStart(refusal: string | undefined): void {
 
 async function watchAll(
   options: NodeOptions,
-  { teardown, ...ports }: NodePorts & { readonly teardown: Teardown },
+  { teardown, ...ports }: BasePorts & { readonly teardown: Teardown },
   checkNewTls: (next: NodeTls, current: NodeTls) => void,
 ) {
   async function watch<T>(

@@ -7,7 +7,7 @@ import { savedText } from '@kv/arguments';
 import { mayBeSecret } from '../configuration/may-be-secret.js';
 import { StartFailure, unreadableFileReason } from '../errors.js';
 import { reloadIntervalMs, watchedFileBytesMax } from '../limits.js';
-import type { NodePorts } from '../ports.js';
+import type { BasePorts } from '../base-ports.js';
 
 export interface TextFile {
   /** The file's flag and path, for messages. */
@@ -26,7 +26,7 @@ export interface Watched<T> {
 /** @param current the value in use, or undefined at the start */
 export type Parse<T> = (files: readonly TextFile[], current: T | undefined) => T | Promise<T>;
 
-type Ports = Pick<NodePorts, 'fileSystem' | 'timers' | 'logger'>;
+type Ports = Pick<BasePorts, 'fileSystem' | 'timers' | 'logger'>;
 
 /**
  * @param paths the paths by flag. These files change together, as a certificate and its key do.
