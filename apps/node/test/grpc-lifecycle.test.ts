@@ -1,8 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import { createMemoryFileSystem, createRecordingLogger } from '@kv/testing';
+import { createFaultyFileSystem, createMemoryFileSystem, createRecordingLogger } from '@kv/testing';
+import { Status } from 'nice-grpc';
 
 import { createNode, systemPorts } from '../src/index.js';
-import { channelTo, clientsOf, startGrpcNode } from './grpc-node.js';
+import { channelTo, clientsOf, failureOf, startGrpcNode } from './grpc-node.js';
 
 describe('a node that listens', () => {
   it('refuses a port in use in one sentence that names it, and lets go of its data', async () => {
@@ -61,12 +62,36 @@ describe('a node that listens', () => {
   });
 
   it('ends running requests when it must stop at once', async () => {
-    const { node } = await startGrpcNode();
+    let hold: (resume: () => void) => void = () => undefined;
+    const held = new Promise<() => void>((resolve) => (hold = resolve));
+    const after = (_: number, resume: () => void) => {
+      hold(resume);
+      return () => undefined;
+    };
+    const fileSystem = createFaultyFileSystem(createMemoryFileSystem(), [], { timers: { after } });
+    const ports = { ...systemPorts({ logger: createRecordingLogger() }), fileSystem };
+    // The request time-out is longer than this test may take, so only the stop can end the put.
+    const node = await createNode(
+      { dataDirectory: 'data', partitions: 16, port: 0, requestTimeoutMs: 600_000 },
+      ports,
+    );
+    await node.serving();
     const channel = channelTo(node);
     const { kv } = clientsOf(channel);
-    await kv.get({ key: Buffer.from('k') });
-    await node.stop({ drainMs: 0 });
-    await expect(kv.get({ key: Buffer.from('k') })).rejects.toBeDefined();
+    const request = { key: Buffer.from('k'), value: Buffer.from('v') };
+    await kv.put(request);
+
+    fileSystem.inject({ on: 'write', path: /store/, effect: { delayMs: 1 } });
+    const running = failureOf((options) => kv.put(request, options));
+    const resumeDisk = await held;
+    const stopped = node.stop({ drainMs: 0 });
+    // The put fails while its write still hangs, and its caller is not told that nothing was applied.
+    const { status, error } = await running;
+    expect([Status.UNAVAILABLE, Status.CANCELLED]).toContain(status);
+    expect(error.outcome).not.toBe('not-applied');
+
+    resumeDisk();
+    await stopped;
     channel.close();
   });
 });
