@@ -25,6 +25,6 @@ export function refuseWildcard(flag: string, address: string): void {
   if (endpoint === undefined || !isWildcard(endpoint.host)) return;
   throw new StartFailure(
     'usage',
-    `${flag}: expected an address at which other machines reach this node, got ${address}, which is a wildcard address; only --host accepts one`,
+    `${flag}: expected an address at which other machines reach this node, got ${address}, which stands for all addresses of a machine; only --host accepts such a wildcard`,
   );
 }
