@@ -148,19 +148,8 @@ async function openParts(
 
   // 7. Watches.
   const watching = createWatches({ ...shared, peers, health, coordinator }, composition);
-  return {
-    ...stores,
-    ...clocks,
-    ...watching,
-    header,
-    peers,
-    health,
-    epochs,
-    coordinator,
-    changer,
-    heartbeat,
-    viewDecisions,
-  };
+  const parts = { header, peers, health, epochs, coordinator, changer, heartbeat, viewDecisions };
+  return { ...stores, ...clocks, ...watching, ...parts };
 }
 
 async function bringOnline(
