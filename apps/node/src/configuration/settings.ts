@@ -26,12 +26,15 @@ export type LogLevel = (typeof logLevels)[number];
 const durabilities = ['always', 'interval', 'os'] as const satisfies readonly Durability[];
 
 export interface Setting<T> {
-  /** Without its dashes; also its name in the configuration file. */
+  /** The flag without its dashes, which is also the setting's name in the configuration file. */
   readonly flag: string;
-  /** `BOOLEAN`: the flag alone says true. `FILE`, `DIR`: in a configuration file it is relative to that file. */
+  /**
+   * Names the value in `--help`. A `BOOLEAN` flag without a value means true. A `FILE` or `DIR` in a configuration file is
+   * relative to that file.
+   */
   readonly placeholder: string;
   readonly description: string;
-  /** For people. */
+  /** The default as `--help` and `--print-config` show it. It is never parsed. */
   readonly byDefault: string | undefined;
   parse(text: string): Parsed<T>;
 }
@@ -40,7 +43,7 @@ export function environmentName({ flag }: Pick<Setting<unknown>, 'flag'>): strin
   return `KV_${flag.toUpperCase().replaceAll('-', '_')}`;
 }
 
-/** In the order of `--help`. */
+/** All settings, in the order in which `--help` lists them. */
 export const settings = {
   id: setting('id ID', 'id of this node', expectId, 'node1; none with --join'),
   port: setting('port PORT', 'port to listen on, 0 = any', whole(0, portMax), 'as in --peers, else 50051'),
@@ -60,9 +63,14 @@ export const settings = {
     whole(1, replicationFactorMax),
     defaults.replicationFactor,
   ),
-  partitions: setting('partitions N', 'shares of the key space', expectPartitions, defaults.partitions),
-  zone: setting('zone ZONE', 'what fails together: copies are spread over zones', expectZone),
-  weight: setting('weight N', 'its share of the partitions beside the others', expectWeight, '1'),
+  partitions: setting(
+    'partitions N',
+    'number of partitions of a new cluster',
+    expectPartitions,
+    defaults.partitions,
+  ),
+  zone: setting('zone ZONE', 'failure zone; copies are spread over zones', expectZone),
+  weight: setting('weight N', 'relative share of the partitions', expectWeight, '1'),
   durability: setting('durability LEVEL', 'always, interval or os', oneOf(durabilities), defaults.durability),
   durabilityIntervalMs: setting(
     'durability-interval-ms MS',
@@ -78,23 +86,28 @@ export const settings = {
   ),
   memoryBytesMax: setting(
     'memory-limit BYTES',
-    'refuse puts above it',
+    'refuse puts above this memory use',
     whole(1_048_576, Number.MAX_SAFE_INTEGER),
     '60 % of the memory',
   ),
   requestTimeoutMs: setting(
     'request-timeout-ms MS',
-    'longest that a request may take',
+    'time-out of a request',
     whole(1, 600_000),
     defaults.requestTimeoutMs,
   ),
   tlsCertFile: setting('tls-cert FILE', 'certificate of this node; turns TLS on', expectFile),
-  tlsKeyFile: setting('tls-key FILE', 'its private key', expectFile),
+  tlsKeyFile: setting('tls-key FILE', 'private key of the certificate', expectFile),
   tlsCaFile: setting('tls-ca FILE', 'authorities that sign for members and clients', expectFile),
   tlsClientAuth: setting('tls-client-auth BOOLEAN', 'clients need a certificate', expectBoolean, false),
   usersFile: setting('users FILE', 'users and their rights; clients need a token', expectFile),
-  clusterSecretFile: setting('cluster-secret FILE', 'what members prove themselves by', expectFile),
-  transition: setting('transition BOOLEAN', 'also accept plain text and strangers', expectBoolean, false),
+  clusterSecretFile: setting('cluster-secret FILE', 'secret that authenticates members', expectFile),
+  transition: setting(
+    'transition BOOLEAN',
+    'also accept plain text and unauthenticated clients',
+    expectBoolean,
+    false,
+  ),
   connectionsMax: setting(
     'max-connections N',
     'connections of clients to the port',
@@ -103,7 +116,7 @@ export const settings = {
   ),
   clientRequestsMax: setting(
     'max-client-requests N',
-    'requests under way on one connection',
+    'requests in flight on one connection',
     whole(1, 1_000_000),
     defaults.clientRequestsMax,
   ),
@@ -115,7 +128,7 @@ export const settings = {
   ),
   idleTimeoutMs: setting(
     'idle-timeout-ms MS',
-    'close a connection without calls after it',
+    'close a connection that is idle for this long',
     whole(1, 86_400_000),
     defaults.idleTimeoutMs,
   ),
@@ -140,7 +153,7 @@ function setting<T>(
   return { flag, placeholder, description, parse, byDefault: byDefault?.toString() };
 }
 
-/** The default port would hide that this node listens on another one. */
+/** Requires a port, because the default port would hide that this node listens on another one. */
 function expectAddressWithPort(text: string): Parsed<string> {
   return expectAddress(text, 0);
 }

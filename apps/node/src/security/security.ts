@@ -9,7 +9,7 @@ import { StartFailure } from '../errors.js';
 import { clusterSecretLengthMin } from '../limits.js';
 import { pathOf } from '../messages/method-path.js';
 import { defaults, type NodeOptions } from '../options.js';
-import type { NodePorts } from '../ports.js';
+import type { BasePorts } from '../base-ports.js';
 import type { Teardown } from '../start/teardown.js';
 import { checkSecurityOptions } from './check-options.js';
 import { Gate } from './gate.js';
@@ -28,13 +28,16 @@ export interface Security {
   readonly isOn: boolean;
   readonly gate: Gate;
   readonly tls: ServerTls | undefined;
-  /** For calls to other members. */
+  /** The credentials for calls to other members. */
   readonly credentials: Credentials;
   /** @throws StartFailure `usage` if members that are set up like this node would refuse it for ever */
   checkFitsCluster(): void;
-  /** @throws StartFailure `usage` if its certificate does not name the host of this address */
+  /** @throws StartFailure `usage` if this node's certificate does not name the host of the address */
   checkNames(address: string): void;
-  /** Checks both while `address` gives one, which means that other members call it there: now, and for each new certificate. */
+  /**
+   * Runs `checkFitsCluster` and `checkNames` now, and the same checks for each new certificate. `address` returns where
+   * other members call this node. While it returns undefined, the node has no peers to satisfy.
+   */
   keepFitting(address: () => string | undefined): void;
   vitals(): SecurityVitals;
 }
@@ -42,7 +45,7 @@ export interface Security {
 /** @throws StartFailure `usage` */
 export async function openSecurity(
   options: NodeOptions,
-  ports: NodePorts,
+  ports: BasePorts,
   teardown: Teardown,
 ): Promise<Security> {
   checkSecurityOptions(options);
@@ -58,7 +61,7 @@ export async function openSecurity(
     clusterSecrets: secrets,
   };
   const gate = new Gate({ policy, isInTransition }, ports);
-  // Never against the public authorities: they sign for anybody.
+  // Client certificates are never checked against the public authorities, because those sign for anybody.
   const asksForCertificate = options.tlsCaFile !== undefined;
   const checkFitsCluster = (): void =>
     refuseStart(trustRefusal(tls?.current, options) ?? proofRefusal(tls?.current, options));
@@ -99,7 +102,7 @@ function refuseStart(refusal: string | undefined): void {
 
 async function watchAll(
   options: NodeOptions,
-  { teardown, ...ports }: NodePorts & { readonly teardown: Teardown },
+  { teardown, ...ports }: BasePorts & { readonly teardown: Teardown },
   checkNewTls: (next: NodeTls, current: NodeTls) => void,
 ) {
   async function watch<T>(
