@@ -4,6 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { NodeStatus } from '@kv/client';
 import { KvError } from '@kv/errors';
 
+import { softwareVersion } from '../src/version.js';
 import { FakeStore, runCli, terminal } from './fake-io.js';
 
 const serving: NodeStatus = {
@@ -318,7 +319,10 @@ describe('wrong usage', () => {
   });
 
   it('does not concern the version', async () => {
-    expect(await runCli(new FakeStore(), ['--version'])).toMatchObject({ code: 0, stdout: '0.1.0\n' });
+    expect(await runCli(new FakeStore(), ['--version'])).toMatchObject({
+      code: 0,
+      stdout: `${softwareVersion()}\n`,
+    });
   });
 
   it('does not concern help', async () => {

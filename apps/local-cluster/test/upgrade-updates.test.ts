@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { KvClient } from '@kv/client';
 
+import type { LocalNode } from '../src/index.js';
 import { countDuring, failuresOf } from './counting.js';
 import { range } from './in-flight.js';
 import { lockDuring } from './locking.js';
@@ -10,6 +11,7 @@ import { isInHistory, loadReleased, type Released, thirdRelease } from './releas
 import { expectEmbeddedStoreToOpen, expectNodeStoreToOpen } from './released-store.js';
 import {
   type ReleasedCluster,
+  untilServing,
   upgradeAndRollBack,
   upgradeUnderLoad,
   withClients,
@@ -32,6 +34,7 @@ const keptKeys = ['kept/counter', 'kept/conditional', 'kept/touched'];
     let cluster: ReleasedCluster;
     let directoryBefore: string;
     let backup: string;
+    let upgraded: LocalNode;
 
     beforeAll(async () => {
       released = await loadReleased(thirdRelease);
@@ -70,7 +73,7 @@ const keptKeys = ['kept/counter', 'kept/conditional', 'kept/touched'];
         expect(await runCommand(process.execPath, [released.cliMain, ...words])).toMatchObject({
           exitCode: 0,
         });
-        ({ directoryBefore } = await upgradeUnderLoad(stage, cluster, { grows: false }));
+        ({ directoryBefore, node: upgraded } = await upgradeUnderLoad(stage, cluster, { grows: false }));
       };
 
       const tallies = await countDuring(clients, counters, () => lockDuring(clients, upgrade));
@@ -101,6 +104,14 @@ const keptKeys = ['kept/counter', 'kept/conditional', 'kept/touched'];
         exitCode: 0,
       });
       expect(await entriesUnder(todaysClient, 'kept/')).toEqual(entries);
+    });
+
+    it('a node goes back to the release after the whole cluster was upgraded', async () => {
+      const before = cluster.nodes.at(-1)!;
+      await upgraded.stop();
+      before.start();
+      await untilServing(cluster.todaysClient, before);
+      await useUpdates(stage.client([before.address]), 'after the way back');
     });
 
     it('directories of its embedded store open whole', () => expectEmbeddedStoreToOpen(stage, released));
