@@ -14,7 +14,7 @@ export { allFaultKinds, type FaultKind } from './faults/fault-kinds.js';
 export { profileNames, type ProfileName } from './plan/profiles.js';
 export type { TraceLine } from './world/trace.js';
 
-// For those who hunt for faults of the store itself: what the command `sim` does.
+// For testing the store itself: the building blocks of the `sim` command.
 export { type DrawOptions, drawPlan } from './plan/draw-plan.js';
 export type { ClientPlan, ClusterPlan, Plan, PlannedFault, PlannedOperation } from './plan/plan.js';
 export { runPlan, type RunOptions, type RunResult } from './runner/run-plan.js';

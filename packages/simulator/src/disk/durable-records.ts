@@ -4,18 +4,18 @@ import type { MemoryFileSystem } from '@kv/testing';
 import { type FoundRecord, scanRecords } from './record-scan.js';
 
 /**
- * What is on stable storage of one disk, seen from above: the newest stamp of each key whose record lay in a file when
- * that was synced. It believes no engine, so it also judges one that acknowledges before the sync.
+ * Tracks what one disk holds durably: for each key, the newest stamp whose record was in a file when that
+ * file was synced. It does not trust the engine, so it also catches one that acknowledges before the sync.
  */
 export class DurableRecords {
   #newest = new Map<string, Version>();
-  /** What it held before it lost data. */
+  /** The newest stamps that the disk held before it lost data. */
   #lost = new Map<string, Version>();
-  /** By path: written, not yet synced. */
+  /** The records that are written but not yet synced, by path. */
   readonly #pending = new Map<string, FoundRecord[]>();
   readonly #onAppended: (record: FoundRecord) => void;
 
-  /** @param onAppended told of each record that is written, synced or not */
+  /** @param onAppended Is called for each record that is written, whether or not it is synced. */
   constructor(onAppended: (record: FoundRecord) => void) {
     this.#onAppended = onAppended;
   }
@@ -47,16 +47,16 @@ export class DurableRecords {
   }
 
   /**
-   * The disk is about to lose data. What it held counted when it was told, and counts on until the replica is rebuilt:
-   * until then the loss is one of those that the guarantees cover, and the replica takes part in nothing.
-   *
-   * @param again it was not rebuilt since the last time
+   * Call this just before the disk loses data. Its records were durable when they were acknowledged, and they
+   * keep counting until the replica is rebuilt. Until then the guarantees cover the loss, and the replica
+   * takes part in nothing.
+   * @param again Whether the replica has not been rebuilt since its previous loss.
    */
   losesData({ again }: { readonly again: boolean }): void {
     this.#lost = new Map([...(again ? this.#lost : []), ...this.#newest]);
   }
 
-  /** After something happened to the disk that no file operation did. */
+  /** Rescans all files. Call it when the disk has changed other than by a file operation. */
   readAgain(fileSystem: MemoryFileSystem): void {
     this.#newest.clear();
     this.#pending.clear();
@@ -65,7 +65,11 @@ export class DurableRecords {
     }
   }
 
-  /** This version of the key, or a newer one. @param isDoubtful it lost data, and nobody counts on it yet */
+  /**
+   * Returns whether the disk holds this version of the key, or a newer one.
+   * @param isDoubtful Whether the replica lost data and is not yet rebuilt. If so, the lost records count
+   * too.
+   */
   holds(key: string, version: Version, { isDoubtful }: { readonly isDoubtful: boolean }): boolean {
     return (
       isAtLeast(this.#newest.get(key), version) || (isDoubtful && isAtLeast(this.#lost.get(key), version))

@@ -15,15 +15,15 @@ const flagsOffset = 21;
 const keyLengthOffset = 22;
 const expiry = { flag: 2, bytes: 8 };
 const operationId = { flag: 4, bytes: 16 };
-/** What is left of a record that expired. */
+/** This field is present in the remainder that an expired record leaves. */
 const remainder = { flag: 16, bytes: 8 };
-/** Its version, where that is not its stamp. */
+/** This field holds the record's version, if that differs from its stamp. */
 const renewed = { flag: 32, bytes: 12 };
 
 /**
- * Finds the intact records, but no promises, in bytes of any file of the store, without knowing how its files are built: at every multiple
- * of 8 something either passes the checksum of a record or is none. So the evidence of what is on a disk does not depend
- * on the code whose work it judges.
+ * Finds the intact records, except promises, in the bytes of any file of the store. It does not know the file
+ * formats: it tests for a record's checksum at every multiple of 8. So the evidence of what is on a disk does
+ * not depend on the code that it judges.
  */
 export function scanRecords(bytes: Uint8Array, found: (record: FoundRecord) => void): void {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -49,7 +49,7 @@ function recordAt(buffer: Buffer, offset: number): RecordView | undefined {
   }
 }
 
-/** Reads the parts where they lie: views of them would be most of the buffers that a run makes. */
+/** Reads the fields in place, because views of them would be most of the buffers that a run allocates. */
 function describe({ stamp, version }: RecordView, buffer: Buffer, offset: number): FoundRecord {
   const flags = buffer[offset + flagsOffset]!;
   const fieldBytes = ({ flag, bytes }: { flag: number; bytes: number }) => ((flags & flag) === 0 ? 0 : bytes);

@@ -30,11 +30,13 @@ export interface SimulatedDiskPorts {
   readonly world: World;
   readonly random: SeededRandom;
   readonly onAppended: (record: FoundRecord) => void;
-  /** A deliberate bug: a sync does nothing, and says that it did. */
+  /** Turns on a deliberate bug: a sync does nothing, but reports success. */
   readonly disksLie: boolean;
 }
 
-/** Milliseconds that an operation takes on a disk in good health: at least, and at most in addition. */
+/**
+ * How long an operation takes on a healthy disk, in milliseconds: the minimum, and the most that is added.
+ */
 const durations: Readonly<Partial<Record<FileOperationKind, readonly [number, number]>>> = {
   write: [0.02, 0.08],
   sync: [0.1, 0.9],
@@ -48,8 +50,8 @@ interface PendingWrite {
 }
 
 /**
- * One machine's disk: @kv/testing's crash-modelling files, with time and trouble added. Outlives the processes that use
- * it; a crash replaces the files by what a crash leaves of them.
+ * One machine's disk. It adds latency and faults to the crash-modelling file system of @kv/testing. It
+ * outlives the processes that use it, and a crash replaces its files by those that would survive.
  */
 export class SimulatedDisk {
   readonly trouble: DiskTrouble = {
@@ -72,7 +74,7 @@ export class SimulatedDisk {
     return this.#files;
   }
 
-  /** Whoever holds it belongs to this process: its operations end with it. */
+  /** Returns the file system for one process. Its pending operations are dropped when that process ends. */
   fileSystemFor(process: SimulatedProcess): FileSystemShape {
     const files = this.#files;
     const operate = <Result>(kind: FileOperationKind, path: string, act: () => Promise<Result>) =>
@@ -144,7 +146,7 @@ export class SimulatedDisk {
     };
   }
 
-  /** The process was killed: what it had handed to the operating system stays, and a write under way may or may not. */
+  /** Applies a kill: completed writes survive, and each write in flight may or may not. */
   async afterKill(): Promise<void> {
     for (const { apply } of [...this.#pendingWrites]) {
       if (this.#ports.random.float() < 0.5) await apply().catch(() => undefined);
@@ -153,8 +155,8 @@ export class SimulatedDisk {
   }
 
   /**
-   * The machine lost power: of what was not synced each sector, and each name, is kept by chance. So is a file's new size:
-   * a log may end in zeros where its last sectors should be.
+   * Applies a power loss: each unsynced sector and each unsynced name survives by chance. So does a file's
+   * new size, so a log may end in zeros where its last sectors should be.
    */
   async afterPowerLoss({ keptShare }: { readonly keptShare: number }): Promise<void> {
     const { random } = this.#ports;
@@ -166,12 +168,12 @@ export class SimulatedDisk {
     this.#replace(this.#files.crash({ keep, keepName: keep, keepSize }));
   }
 
-  /** A new disk was put in. */
+  /** Replaces the disk by an empty one. */
   wipe(): void {
     this.#replace(emptyDisk());
   }
 
-  /** A copy to put back later, as from a backup or a virtual machine's snapshot. */
+  /** Returns a copy for `restore`, like a backup or a snapshot of a virtual machine. */
   copy(): MemoryFileSystem {
     return this.#files.kill();
   }
@@ -201,7 +203,7 @@ export class SimulatedDisk {
     this.trouble.stalledUntilMs = this.#ports.world.nowMs + forMs;
   }
 
-  /** Leaves room for so many bytes more; Infinity ends that. */
+  /** Limits the free space to this many bytes. `Infinity` removes the limit. */
   limit(roomBytes: number): void {
     let used = 0;
     for (const path of this.#files.paths()) used += this.#files.contents(path).length;
@@ -233,7 +235,10 @@ export class SimulatedDisk {
     });
   }
 
-  /** By chance, so that the log meets both ways; not in trouble, which takes time. */
+  /**
+   * Decides by chance whether a write completes synchronously, so that the log is tested both ways. A disk
+   * with a fault never does so, because faults take time.
+   */
   #takesAtOnce(): boolean {
     const { world, random } = this.#ports;
     const { slowFactor, failing } = this.trouble;
@@ -247,7 +252,7 @@ export class SimulatedDisk {
   }
 }
 
-/** Nobody reads the list of its operations, which would only grow. */
+/** Turns the list of operations off, because nothing reads it and it would only grow. */
 function emptyDisk(): MemoryFileSystem {
   return createMemoryFileSystem({ listOperations: false });
 }

@@ -23,7 +23,7 @@ import { labels, type World } from '../world/world.js';
 import { textOfAnswer } from './text-of-answer.js';
 import { createTraceLogger } from './trace-logger.js';
 
-/** A node listens on the first port. It moves to the second one, and back. */
+/** A node starts on the first port. Each change of its address switches between the two. */
 export const [firstPort, secondPort] = [1, 2];
 
 export type MachineFlags = NodeOptions & { readonly port: number; readonly memoryBytesMax: number };
@@ -31,7 +31,7 @@ export type MachineFlags = NodeOptions & { readonly port: number; readonly memor
 export interface MachineOptions {
   readonly id: string;
   readonly node: MachineFlags;
-  /** Where it looks for the cluster if it is no founder, or none any more. */
+  /** Returns the peers through which the machine joins when it does not start as a founder. */
   readonly others: () => NodeOptions['peers'];
   readonly clock: ClockSetting;
   /** Fills its disk before the first start. */
@@ -41,16 +41,16 @@ export interface MachineOptions {
 export interface MachinePorts {
   readonly world: World;
   readonly network: Network;
-  /** Of this machine alone: what it draws does not depend on the others. */
+  /** Each machine has its own generator, so that its draws do not depend on the other machines. */
   readonly random: SeededRandom;
   readonly onAppended: (record: FoundRecord) => void;
   readonly onAnswered: (answered: Answered) => void;
-  /** For each start anew. */
+  /** Is called again for every start of the node. */
   readonly composition: (machine: Machine) => NodeComposition;
   readonly disksLie: boolean;
 }
 
-/** A process that cannot start, or had to stop, is started again after this. */
+/** A process that fails to start, or has to stop, is restarted after this delay. */
 const restartMs = 500;
 
 export interface Backup {
@@ -63,18 +63,18 @@ export class Machine {
   readonly id: string;
   readonly clock: SimulatedClock;
   readonly disk: SimulatedDisk;
-  /** Why starts failed, for the reader of a trace. */
+  /** The errors of all failed starts. */
   readonly startFailures: unknown[] = [];
-  /** The others purged without it, at some time. */
+  /** Whether the other nodes have ever purged without this one. */
   wasLeftOut = false;
-  /** Its number, and the newest view that it adopted, once a node has told. */
+  /** The node's member number, which is 0 until the node has opened its data for the first time. */
   member = 0;
   view: View | undefined;
-  /** It is no member, and is not started before `join`. */
+  /** A spare machine is not a member, and is not started before `join`. */
   isSpare: boolean;
-  /** It never runs again, and nobody hears that it has stopped. */
+  /** A machine that is gone never runs again, and its peers get no connection reset. */
   isGone = false;
-  /** It is spare, and runs as a cluster of its own. Nothing observes that one. */
+  /** A stray machine is a spare that runs as a cluster of its own. No checker observes that cluster. */
   #isStray = false;
   #hasLostDisk = false;
   #nodeOptions: MachineFlags;
@@ -84,13 +84,13 @@ export class Machine {
   #node: Node | undefined;
   #engine: StorageEngine | undefined;
   #hlc: HybridLogicalClock | undefined;
-  /** Since its disk lost data: what was its incarnation until then. */
+  /** The incarnation that the node had when its disk lost data. It is cleared once the node has recovered. */
   #doubtfulSince: number | undefined;
   #everLostData = false;
-  /** The newest incarnation that was ever seen of it. */
+  /** The newest incarnation of the node that was ever seen. */
   #incarnation = 0;
   #backup: Backup | undefined;
-  /** Somebody keeps it from being started. */
+  /** Prevents automatic restarts. */
   #isHeldDown = false;
   #runs = 0;
   /** Counts starts of the machine, not of the process. */
@@ -106,7 +106,7 @@ export class Machine {
     this.disk = new SimulatedDisk(ports);
   }
 
-  /** `host:port` */
+  /** The node's address, as `host:port`. */
   get host(): string {
     return `${this.id}:${this.port}`;
   }
@@ -119,17 +119,17 @@ export class Machine {
     return this.#nodeOptions.memoryBytesMax;
   }
 
-  /** The node, once it is started and while it runs. */
+  /** The node, or undefined while it is starting or down. */
   get node(): Node | undefined {
     return this.#process?.isAlive === true ? this.#node : undefined;
   }
 
-  /** Its node's, once it is open and while it runs. */
+  /** The node's storage engine, or undefined while it is opening or the node is down. */
   get engine(): StorageEngine | undefined {
     return this.#process?.isAlive === true ? this.#engine : undefined;
   }
 
-  /** What its disk held when that was last copied. */
+  /** The latest copy of the disk that `backUp` made. */
   get backup(): Backup | undefined {
     return this.#backup;
   }
@@ -139,14 +139,15 @@ export class Machine {
   }
 
   /**
-   * Its peers have on disk how long its log was so long ago. A younger copy of its disk may not be told from the disk itself,
-   * and nothing is promised of it (docs/PROTOCOL.md, Admission).
+   * After this time, the peers have stored on disk how long this node's log was. A younger backup may be
+   * indistinguishable from the disk itself, so nothing is promised about restoring it (docs/PROTOCOL.md,
+   * Admission).
    */
   get rememberedAfterMs(): number {
     return (this.#options.node.probeIntervalMs ?? defaults.probeIntervalMs) + memberMemoryIntervalMs;
   }
 
-  /** Of any partition, as far as it knows. */
+  /** Whether the node owns any partition, according to its own view. */
   get isOwner(): boolean {
     return this.view?.layout.members.includes(this.member) === true;
   }
@@ -155,40 +156,41 @@ export class Machine {
     return this.view !== undefined && ownerLists(this.view.layout)[partition]!.includes(this.member);
   }
 
-  /** Whether what it told is on its disk: then a loss of power takes nothing back. */
+  /** Whether the node syncs before it acknowledges, so that a power loss takes no acknowledged write. */
   get syncsFirst(): boolean {
     return (this.#options.node.durability ?? 'always') === 'always';
   }
 
-  /** Its disk is about to lose data. */
+  /** Call this just before the disk loses data. */
   becomesDoubtful(): void {
     this.disk.durable.losesData({ again: this.isDoubtful });
     this.#doubtfulSince = this.#incarnation;
     this.#everLostData = true;
   }
 
-  /** Whether its disk, at any time, lost what it had told. */
+  /** Whether the disk has ever been marked as losing acknowledged data. */
   get everLostData(): boolean {
     return this.#everLostData;
   }
 
-  /** Since `loseDisk`, until it is rebuilt. */
+  /** Is true from `loseDisk` until the node is rebuilt. */
   get hasLostDisk(): boolean {
     return (this.#hasLostDisk &&= this.isDoubtful);
   }
 
-  /** Whether it may lack data that it acknowledged, as far as anybody knows. */
+  /** Whether the node may lack data that it acknowledged. */
   get isDoubtful(): boolean {
     const engine = this.engine;
     if (engine === undefined) return this.#doubtfulSince !== undefined;
     this.#incarnation = Math.max(this.#incarnation, engine.incarnation);
     if (engine.suspectPartitions.size > 0) return true;
-    // Rot may have hit nothing that matters: then no incarnation begins, and it serves as before.
+    // Bit rot may have hit nothing that matters. Then no new incarnation begins, and the node serves as
+    // before.
     if (this.isServing) this.#doubtfulSince = undefined;
     return this.#doubtfulSince !== undefined;
   }
 
-  /** Whether nobody may count on what it holds of this partition. */
+  /** Whether the node may lack data of this partition that it acknowledged. */
   isDoubtfulIn(partition: number): boolean {
     const { engine } = this;
     if (engine === undefined || !this.isServing) return this.isDoubtful;
@@ -203,12 +205,15 @@ export class Machine {
     return this.node?.isServing() === true;
   }
 
-  /** Until its clock has reached what it may have stamped in its life before, and it may serve; 0 = nothing to wait for. */
+  /**
+   * The time until the node's clock passes every stamp that it may have issued before its restart. The node
+   * cannot serve earlier. It is 0 if there is nothing to wait for.
+   */
   get readyInMs(): number {
     return this.process === undefined ? 0 : (this.#hlc?.readyInMs() ?? 0);
   }
 
-  /** Before the first start. */
+  /** Fills the disk. Call it before the first start. */
   async prepare(): Promise<void> {
     await this.#options.prepare?.(this.disk.files);
   }
@@ -225,7 +230,7 @@ export class Machine {
     this.#engine = undefined;
     this.#hlc = undefined;
     this.#note('starts');
-    // As event of the process, so that whatever it throws is found.
+    // The node starts in an event of its process, so that anything it throws is reported.
     world.after(0, { process, label: labels.world }, () => {
       createNode(this.#nodeOptions, this.#nodePorts(process), this.#composition(process)).then(
         (node) => {
@@ -244,16 +249,15 @@ export class Machine {
   join(flags: Partial<MachineFlags> = {}): void {
     this.#nodeOptions = { ...this.#nodeOptions, ...this.#joiningFlags(), ...flags };
     this.isSpare = false;
-    // It is of a member that was removed, and would rightly never serve again.
+    // Any backup belongs to a removed member, which would rightly never serve again.
     this.#backup = undefined;
     this.disk.wipe();
     this.start();
   }
 
   /**
-   * A spare machine is started with an empty disk, as the first server of a cluster is.
-   *
-   * @param isListed `--peers` names it alone; else there is no list
+   * Starts a spare machine with an empty disk, as if it were the first server of a new cluster.
+   * @param isListed If true, `--peers` names only this machine. If false, it gets no `--peers`.
    */
   startStray({ isListed }: { readonly isListed: boolean }): void {
     const peers = isListed ? [{ id: this.id, address: this.host }] : undefined;
@@ -287,16 +291,15 @@ export class Machine {
     await this.powerLoss({ keptShare: 0 });
   }
 
-  /** A new spare machine gets the name and the address of one that is gone, and no member any more. */
+  /** Replaces a machine that is gone and no longer a member by a spare with the same name and address. */
   renew(): void {
     this.isGone = false;
     this.#becomeSpare();
   }
 
   /**
-   * It gets an empty disk, and is down until `start`.
-   *
-   * @param hasSameFlags false: its list of peers is brought up to date
+   * Kills the node and gives it an empty disk. The machine stays down until `start`.
+   * @param hasSameFlags If false, its list of peers is brought up to date.
    */
   async loseDisk({ hasSameFlags }: { readonly hasSameFlags: boolean }): Promise<void> {
     this.becomesDoubtful();
@@ -313,7 +316,7 @@ export class Machine {
     await this.disk.afterKill();
   }
 
-  /** The machine loses power: unsynced data is lost, peers hear nothing. Off until `start`. */
+  /** Cuts the power until `start`. Unsynced data may be lost, and peers get no connection reset. */
   async powerLoss({ keptShare }: { readonly keptShare: number }): Promise<void> {
     this.#ports.network.setPower(this.host, false);
     this.#end('loses power');
@@ -321,7 +324,7 @@ export class Machine {
     await this.disk.afterPowerLoss({ keptShare });
   }
 
-  /** As an operator stops it; killed if that takes too long. */
+  /** Stops the node gracefully, and kills it if that fails or takes more than 10 seconds. */
   async stop(): Promise<void> {
     const node = this.node;
     if (node === undefined) return this.kill();
@@ -329,14 +332,14 @@ export class Machine {
     const process = this.#process;
     const isLate = this.#ports.world.sleep(10_000).then(() => 'late' as const);
     const how = await Promise.race([node.stop({ drainMs: 2_000 }).catch(() => 'failed' as const), isLate]);
-    // A paused process, or one killed meanwhile, never gets to its end.
+    // A process that is paused, or was killed meanwhile, never finishes its shutdown.
     if (this.#process !== process) return;
     if (how === undefined) this.#end('has stopped');
     else await this.kill();
     if (how === undefined) await this.disk.afterKill();
   }
 
-  /** Not started again by itself until `start` is called. */
+  /** Prevents automatic restarts until `start` is called. */
   holdDown(): void {
     this.#isHeldDown = true;
   }
@@ -382,7 +385,7 @@ export class Machine {
     }
     this.startFailures.push(error);
     this.#note(`cannot start: ${String(error)}`);
-    // A directory that does not even say what is in it cannot be repaired: an operator puts in a new disk.
+    // A directory that is too corrupt to open cannot be repaired, so an operator puts in a new disk.
     const isHopeless = hasCode(error, 'corrupt');
     this.#endAndRestart(process, () => {
       if (!isHopeless) return;
@@ -392,7 +395,7 @@ export class Machine {
     });
   }
 
-  /** What a supervisor does: the process ended by itself, and is started again. */
+  /** Ends a process that cannot continue and restarts it after a delay, as a supervisor does. */
   #endAndRestart(process: SimulatedProcess, meanwhile: () => void = () => undefined): void {
     if (this.#process !== process) return;
     void this.kill();

@@ -3,7 +3,10 @@ import type { MemoryFileSystem } from '@kv/testing';
 
 import type { MachineFlags } from './machine.js';
 
-/** A founder's directory as the first release leaves it: the owners are stored nowhere, and follow from the list as scattered ones. */
+/**
+ * Writes a founder's directory as release 0.1 leaves it. That release stores no owners: they follow from the
+ * list of peers, in the scattered layout.
+ */
 export async function writeReleasedDirectory(
   files: MemoryFileSystem,
   flags: MachineFlags,

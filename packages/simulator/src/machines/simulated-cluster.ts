@@ -13,13 +13,13 @@ import type { World } from '../world/world.js';
 import { firstPort, Machine, type MachineFlags, secondPort } from './machine.js';
 import { writeReleasedDirectory } from './released-directory.js';
 
-/** Of a node in a simulation; fills no disk, and is never reached by accident. */
+/** The default memory limit of a simulated node. It fills no disk, and no run reaches it by accident. */
 const memoryBytesMax = 64 * 1024 * 1024;
 
-/** Shorter than in production, so that a run of a minute sees many passes. */
+/** This is shorter than in production, so that a run of one minute sees many passes. */
 const antiEntropyIntervalMs = 1_500;
 
-/** Shorter than requests may take, so that these meet floors. */
+/** These are shorter than a request may take, so that late requests run into purge floors. */
 const quickPurging = { purgeIntervalMs: 800, purgeDelayMs: 1_100 };
 const noPurging = { purgeIntervalMs: 1e9 };
 
@@ -27,17 +27,19 @@ export interface SimulatedCluster {
   readonly network: Network;
   readonly machines: readonly Machine[];
   readonly clients: readonly SimulatedClient[];
-  /** One more, for a while: whoever asks for it closes it. With a single endpoint it asks no other node. */
+  /**
+   * Creates an extra client, which the caller must close. With a single endpoint, it contacts no other node.
+   */
   readonly createClient: (endpoints: readonly string[]) => SimulatedClient;
   readonly probes: Probes;
   readonly operator: Operator;
   readonly recorder: HistoryRecorder;
   readonly evidence: EvidenceCollector;
-  /** For faults. */
+  /** The generator that faults draw from. */
   readonly random: SeededRandom;
 }
 
-/** Machines, clients and the network between them, as a plan wants them. Nothing runs yet. */
+/** Creates the machines, clients and network that a plan describes. Nothing runs yet. */
 export function createSimulatedCluster(
   plan: Plan,
   { world, bug }: { readonly world: World; readonly bug: DeliberateBug | undefined },
@@ -78,7 +80,7 @@ export function createSimulatedCluster(
       },
     );
   };
-  // Where a member that has moved may be the only survivor, nobody is left to tell clients its address.
+  // A member that has moved may be the only survivor, and then no node can tell clients its new address.
   const ports = cluster.losesMajorities === true ? [firstPort, secondPort] : [firstPort];
   const hosts = ports.flatMap((port) => machines.map(({ id }) => `${id}:${port}`));
   const clients = plan.clients.map((client) => createClient(endpointsOf(client, hosts), client));

@@ -1,6 +1,6 @@
 import type { Answered } from '../network/serve.js';
 
-/** For people who read a trace: what a node answered, without its headers and without long bytes. */
+/** Formats a node's answer for the readable trace, without its headers and without long byte strings. */
 export function textOfAnswer({ method, response, error }: Answered): string {
   if (error !== undefined)
     return `${method} fails: ${error instanceof Error ? error.message : JSON.stringify(error)}`;
@@ -16,7 +16,7 @@ function shortened(name: string, value: unknown): unknown {
   return data.length > bytesMax ? `${data.length} bytes` : Buffer.from(data).toString('latin1');
 }
 
-/** What a Buffer becomes in JSON. */
+/** Recognises the form that a Buffer takes in JSON. */
 function isBytes(value: unknown): value is { readonly data: number[] } {
   return (value as { type?: unknown } | null)?.type === 'Buffer';
 }

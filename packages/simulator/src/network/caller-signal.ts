@@ -1,6 +1,6 @@
 /**
- * Whether the caller still waits, as a server sees it: as much of an AbortSignal as servers use. Every call has one, and a
- * real one costs more than all else that the simulated network does for a call.
+ * Tells a server whether the caller still waits. It implements only the part of AbortSignal that servers use.
+ * Every call has one, and a real AbortSignal would cost more than the rest of the simulated call.
  */
 export class CallerSignal {
   aborted = false;
@@ -25,7 +25,7 @@ export class CallerSignal {
     for (const listener of listeners ?? []) listener();
   }
 
-  /** As the ports of servers have it. */
+  /** Casts this to the type that the servers' ports expect. */
   asAbortSignal(): AbortSignal {
     return this as unknown as AbortSignal;
   }

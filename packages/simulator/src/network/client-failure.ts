@@ -2,7 +2,7 @@ import { KvError } from '@kv/errors';
 
 import { type CallFailure, kvErrorOf } from './rpc.js';
 
-/** As the client's real transport tells it. */
+/** Converts a failed call to the error that the client's real transport would report. */
 export function clientFailure(failure: CallFailure): KvError {
   switch (failure.kind) {
     case 'not-sent':

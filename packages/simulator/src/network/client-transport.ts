@@ -16,7 +16,7 @@ export interface ClientTransportPorts {
   readonly process: SimulatedProcess;
   /** Sees each request before it leaves. */
   readonly onRequest?: ((method: string, request: unknown) => void) | undefined;
-  /** Sees each response before the client does, and what it answers. */
+  /** Sees each response, together with its request, before the client does. */
   readonly onResponse?: ((method: string, response: unknown, request: unknown) => void) | undefined;
 }
 

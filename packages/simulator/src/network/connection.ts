@@ -1,10 +1,11 @@
 /**
- * A connection as gRPC's users know it: established on first use, again after it broke, and calls over it that are
- * answered, refused before they left, or lost.
+ * Models a gRPC connection. It is established on first use, and again after it breaks. A call over it is
+ * answered, refused before it is sent, or lost.
  *
- * What it promises its callers is what the real adapters promise, since the guarantees build on it: `not-sent` only for a
- * request that no server ever sees; and a request of a write that was answered is not delivered again. Below that, anything goes: a
- * request whose answer was lost may arrive once more, seconds later, when its caller has long given up.
+ * It makes the same promises as the real adapters, because the guarantees build on them. It reports
+ * `not-sent` only for a request that no server ever sees, and it never delivers a write again once that was
+ * answered. Anything else can happen: a request whose answer was lost may arrive again seconds later, when
+ * its caller has long given up.
  */
 import type { SimulatedProcess } from '../world/simulated-process.js';
 import { labels } from '../world/world.js';
@@ -16,7 +17,7 @@ import { type Answering, Delivery, type OutgoingCall, RunningCall } from './runn
 
 export type { OutgoingCall };
 
-/** Real ones are the adapters' `connectTimeoutMs`, reconnect back-off and keep-alive. */
+/** These stand for the real adapters' `connectTimeoutMs`, reconnect back-off and keep-alive. */
 const connectTimeoutMs = 1_000;
 const backoffMsFirst = 100;
 const backoffMsMax = 1_000;
@@ -24,12 +25,12 @@ const silenceMsMax = 8_000;
 /** A request whose answer was lost may arrive again within this time. */
 const lateCopyMs = 3_000;
 
-/** A call, for who made it. */
+/** The caller's handle on a call. */
 export interface OwnCall {
-  /** Gives it up: nothing is reported of it any more. */
+  /** Cancels the call. None of its callbacks runs afterwards. */
   cancel(): void;
   wasSent(): boolean;
-  /** A further message, if it is still under way. */
+  /** Sends a further message to the server, if the call is still in flight. */
   tell(message: Uint8Array): void;
 }
 
@@ -39,14 +40,14 @@ export class Connection {
   readonly from: string;
   readonly to: string;
   readonly owner: SimulatedProcess;
-  /** Told when an established connection is lost, whether or not a call is under way. */
+  /** Is called when an established connection is lost, whether or not a call is in flight. */
   onDisconnect: (() => void) | undefined;
   readonly #network: Network;
-  /** To the server, and from it. */
+  /** `#there` leads to the server, and `#back` leads from it. */
   readonly #there: Link;
   readonly #back: Link;
   #state: State = 'idle';
-  /** Tells the handshake, or the connection, of now from earlier ones. */
+  /** Distinguishes the current handshake or connection from earlier ones. */
   #era = 0;
   #retryAtMs = 0;
   #backoffMs = backoffMsFirst;
@@ -99,7 +100,7 @@ export class Connection {
     this.#failWaiting('closed');
   }
 
-  /** Everything under way is lost; the next call connects again. */
+  /** Breaks the connection. All calls in flight are lost, and the next call connects again. */
   break(reason: string): void {
     if (this.#state !== 'ready') return;
     this.#state = 'idle';
@@ -113,7 +114,7 @@ export class Connection {
     this.onDisconnect?.();
   }
 
-  /** The process that opened it is no more: the server hears of that. */
+  /** Handles the end of the process that opened the connection: the server sees its calls aborted. */
   ownerEnded(): void {
     for (const call of this.#running) this.#tellServer(call, 'the caller ended');
     this.#running.clear();
@@ -121,14 +122,17 @@ export class Connection {
     this.#state = 'closed';
   }
 
-  /** Its server's process ended, and the host says so. */
+  /** Handles the end of a server's process, which its host reports over the connection. */
   peerEnded(process: SimulatedProcess): void {
     if (this.#peer?.process !== process || this.#state !== 'ready') return;
     const peer = this.#peer;
     this.#fromPeer(() => (peer.state === 'drained' ? this.#leave(peer) : this.break('reset by peer')));
   }
 
-  /** Its server stops gracefully. The calls in flight still get their answers; the next call connects again. */
+  /**
+   * Leaves a server that stops gracefully. Calls in flight still get their answers, and the next call
+   * connects again.
+   */
   #leave(peer: Listening): void {
     if (this.#peer !== peer || this.#state !== 'ready') return;
     this.#state = 'idle';
@@ -146,7 +150,7 @@ export class Connection {
     });
     this.#network.send(this.#there, () => {
       if (!this.#network.isPowered(this.to)) return;
-      // A program that is paused is connected to all the same: its operating system does that.
+      // Connecting to a paused process succeeds, because its operating system does the handshake.
       const peer = this.#network.listeningOn(this.to);
       this.#network.send(this.#back, () =>
         this.#asOwner(() => {
@@ -201,7 +205,8 @@ export class Connection {
     if (comesOnce || !this.#network.isDuplicated(this.#there)) this.#deliver(call, 'returned');
     else if (isRepeatable(method)) this.#sendTwice(call, ['returned', 'returned']);
     else {
-      // Its answer never comes. A second answer to a write might refuse what the first copy did: "not applied" would lie.
+      // Neither copy is answered. The second might be refused although the first took effect, and then "not
+      // applied" would be a lie.
       this.#sendTwice(call, ['lost', 'lost']);
       this.#breakSoon();
     }
@@ -210,12 +215,12 @@ export class Connection {
   #sendTwice(call: RunningCall, [first, second]: readonly [Answering, Answering]): void {
     const { world, random } = this.#network;
     this.#deliver(call, first);
-    // Soon more often than late: bounds on stamps are a matter of some hundred milliseconds.
+    // Short delays are drawn more often, because the bounds on stamps are a few hundred milliseconds.
     const lateMs = random.float() * random.float() * lateCopyMs;
     world.after(lateMs, { label: labels.packet }, () => this.#deliver(call, second));
   }
 
-  /** Or the caller waits for its deadline. */
+  /** Resets the connection soon in half of the cases. In the others, the caller waits for its deadline. */
   #breakSoon(): void {
     const { world, random } = this.#network;
     if (random.float() < 0.5) return;
@@ -238,7 +243,7 @@ export class Connection {
         return;
       }
       if (peer === undefined || this.#network.listeningOn(this.to) !== peer) {
-        // A host that knows nothing of the connection says so.
+        // A host that does not know the connection resets it.
         this.#fromPeer(() => this.#peer === peer && this.break('reset by peer'));
         return;
       }
@@ -307,7 +312,7 @@ export class Connection {
     this.#in(this.owner, act);
   }
 
-  /** At once, or when the process may run again. */
+  /** Runs `act` in the process: at once, or when its pause ends, or never if it has ended. */
   #in(process: SimulatedProcess, act: () => void): void {
     const { world } = this.#network;
     if (!process.isAlive) return;
@@ -315,7 +320,7 @@ export class Connection {
     else world.after(0, { process, label: labels.packet }, act);
   }
 
-  /** As an event of its own. */
+  /** Runs `act` in a separate event of the process that owns the connection. */
   later(act: () => void): void {
     this.#network.world.after(0, { process: this.owner, label: labels.packet }, act);
   }

@@ -18,33 +18,57 @@ import { World } from '../world/world.js';
 import { createSimulatedNodes, type SimulatedNode } from './simulated-node.js';
 
 export interface SimulateOptions<Result> {
-  /** 3 to 9; default 3. */
+  /** The number of nodes, from 3 to 9. The default is 3. */
   readonly nodes?: number;
-  /** Everything random is drawn from it. The same seed and scenario give the same run. */
+  /** Every random choice is drawn from this seed. The same seed and scenario give the same run. */
   readonly seed: number;
-  /** Draws faults of all kinds from the seed while the scenario runs. Default false: only what the scenario does itself. */
+  /**
+   * Injects faults of all kinds, drawn from the seed, while the scenario runs. The default is `false`: the
+   * only faults are those that the scenario causes itself.
+   */
   readonly faults?: boolean;
-  /** Which kind of trouble the drawn faults lean to. Default: as the seed says. */
+  /** Selects the kinds of faults that are drawn most often. By default the seed selects the profile. */
   readonly profile?: ProfileName;
-  /** Keep the trace as text. Default false. */
+  /** Returns the trace as readable lines in `trace`. The default is `false`. */
   readonly readable?: boolean;
-  /** What the application does. It runs in virtual time: real timers, clocks and randomness throw. */
+  /** The application code to run. It runs in virtual time, where real timers, clocks and randomness throw. */
   readonly scenario: (surroundings: Surroundings) => Promise<Result>;
 }
 
 export interface Surroundings {
   readonly nodes: readonly SimulatedNode[];
-  /** A real client on a machine of its own. */
+  /**
+   * Creates a real `KvClient` on a simulated machine of its own. It is closed when the scenario ends.
+   *
+   * @example
+   * const kv = client({ valueEncoding: 'json' });
+   * await kv.put('user:1', { name: 'Ada' });
+   */
   readonly client: <K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'>(
     options?: KvClientOptions<K, V>,
   ) => KvClient<K, V>;
-  /** Virtual milliseconds pass. */
+  /**
+   * Resolves after this many milliseconds of virtual time. Use it instead of `setTimeout`.
+   *
+   * @example
+   * await kv.put('session', 'abc', { ttlMs: 5_000 });
+   * await sleep(10_000);
+   * await kv.get('session'); // undefined
+   */
   readonly sleep: (ms: number) => Promise<void>;
-  /** Virtual milliseconds since the beginning. */
+  /** Returns the virtual milliseconds since the simulation began. */
   readonly nowMs: () => number;
-  /** For the scenario's own choices. */
+  /** A generator that is derived from the seed. Use it instead of `Math.random`. */
   readonly random: SeededRandom;
-  /** Nobody of the first group reaches anybody of the second, by the ids of nodes. Returns what ends it. */
+  /**
+   * Cuts the network between two groups of node ids, in both directions. Clients still reach both groups.
+   * Returns a function that heals the partition.
+   *
+   * @example
+   * const heal = partition(['a'], ['b', 'c']);
+   * await sleep(5_000);
+   * heal();
+   */
   readonly partition: (first: readonly string[], second: readonly string[]) => () => void;
 }
 
@@ -58,10 +82,23 @@ export interface SimulationResult<Result> {
 }
 
 /**
- * Runs an application against a whole simulated cluster: the code of production on virtual time, everything random drawn
- * from one seed. One at a time in a process.
+ * Runs a scenario against a simulated cluster. The nodes run the production code on virtual time, and every
+ * random choice is drawn from one seed. Only one simulation can run in a process at a time.
  *
- * @throws what the scenario throws; Error if the cluster does not start, or code under test touched the real world
+ * @throws The scenario's own error, or an `Error` if the cluster does not start or the code under test uses
+ * real time, timers or randomness.
+ *
+ * @example
+ * const { result } = await simulate({
+ *   seed: 7,
+ *   scenario: async ({ client, nodes }) => {
+ *     const kv = client();
+ *     await kv.put('greeting', 'hello');
+ *     await nodes[1].powerLoss();
+ *     return kv.get('greeting');
+ *   },
+ * });
+ * // result is 'hello'
  */
 export async function simulate<Result>(options: SimulateOptions<Result>): Promise<SimulationResult<Result>> {
   const { nodes = 3, seed, faults = false, profile, readable = false, scenario } = options;
@@ -93,13 +130,13 @@ export async function simulate<Result>(options: SimulateOptions<Result>): Promis
   };
 }
 
-/** A scenario counts on its nodes: all of them are members, stay so, and have room. */
+/** Draws a plan that a scenario can rely on: all nodes are members, stay members, and have free memory. */
 function planOf(seed: number, options: DrawOptions): Plan {
   const drawn = drawPlan(seed, options);
   const faults = drawn.faults.filter(
     ({ kind }) => drawn.cluster.founders === undefined || !kind.startsWith('staged-'),
   );
-  // Some profiles do nothing but change the members.
+  // Some profiles only change the members, so none of their faults is left.
   if (faults.length === 0 && options.profile === undefined)
     return planOf(seed, { ...options, profile: 'mixed' });
   const cluster = {

@@ -1,21 +1,28 @@
 import type { Machine } from '../machines/machine.js';
 
-/** A machine of a simulation and the node on it, as a scenario may treat them. */
+/** Lets a scenario control one simulated machine and the node that runs on it. */
 export interface SimulatedNode {
   readonly id: string;
   readonly endpoint: string;
   readonly isServing: boolean;
   start(): void;
-  /** The process dies; files stay. */
+  /**
+   * Kills the process, as `kill -9` does. Its files survive, and the node stays down until `start`.
+   *
+   * @example
+   * await nodes[0].kill();
+   * await sleep(2_000);
+   * nodes[0].start();
+   */
   kill(): Promise<void>;
-  /** Unsynced data is lost as well, and peers hear nothing. */
+  /** Cuts the power until `start`. Unsynced data is lost, and peers get no connection reset. */
   powerLoss(): Promise<void>;
   stop(): Promise<void>;
-  /** It does nothing for so long, then goes on. */
+  /** Freezes the process for this many milliseconds, as SIGSTOP does. */
   pause(ms: number): void;
-  /** No operation of its disk ends for this long. The process goes on running. */
+  /** Stalls all new disk operations for this many milliseconds. The process keeps running. */
   hangDisk(ms: number): void;
-  /** Its wall clock is set forward (positive) or back. */
+  /** Sets the wall clock forward by this many milliseconds, or back if the number is negative. */
   jumpClock(ms: number): void;
 }
 

@@ -1,8 +1,10 @@
 import type { Timers } from '@kv/node';
 
 /**
- * The deadlines of a node's calls. The network tells a process that has ended nothing, so its calls would wait for their deadlines, and
- * keep a test run alive: a call that waits for notices has 12 seconds. So from `expire` on every deadline is due at once.
+ * Creates the timers for the deadlines of a node's calls. After `expire`, every deadline is due at once.
+ *
+ * The network delivers nothing to a process that has ended. Its calls would therefore wait for their
+ * deadlines and keep the test run alive: a call that waits for notices has 12 seconds.
  */
 export function callTimers(timers: Timers): Timers & { expire(): void } {
   const hurries = new Set<() => void>();

@@ -1,11 +1,12 @@
 import type { NetworkTime } from '../network/network-time.js';
 import { Trace } from '../world/trace.js';
 
-// Taken before any simulation sets its traps: a cluster that is being stopped may still have packets on their way.
+// These are saved before a simulation sets its traps, because a cluster that is stopping may still have
+// packets in flight.
 const { setTimeout, setImmediate, clearTimeout, clearImmediate, performance } = globalThis;
 const nowMs = performance.now.bind(performance);
 
-/** The network's time is everybody's: packets travel in the event loop. */
+/** Runs the simulated network on real time: the event loop delivers its packets. */
 export function realTime(): NetworkTime {
   const after: NetworkTime['after'] = (delayMs, { process }, callback) => {
     const act = (): void => {

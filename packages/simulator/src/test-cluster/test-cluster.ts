@@ -10,35 +10,62 @@ import { realTime } from './real-time.adapter.js';
 import { InProcessNode, type TestNode } from './test-node.js';
 
 export interface TestClusterOptions {
-  /** 1 to 9; default 3. */
+  /** The number of nodes, from 1 to 9. The default is 3. Their ids are `a`, `b`, `c` and so on. */
   readonly nodes?: number;
-  /** Copies of each key; default 3, or as many as there are nodes. */
+  /** The number of copies of each key. The default is 3, or the number of nodes if that is smaller. */
   readonly replicationFactor?: number;
-  /** A power of two; default 16: a small cluster starts faster with few. */
+  /** The number of partitions, a power of two. The default is 16, because few partitions start faster. */
   readonly partitions?: number;
-  /** Of each message between any two, milliseconds. Default 0: as fast as the event loop turns. */
+  /**
+   * The one-way delay of every message, in milliseconds. With the default of 0, a message arrives in the next
+   * turn of the event loop.
+   */
   readonly latencyMs?: number;
-  /** What the nodes say. Default: nothing is kept. */
+  /** Receives the logs of the nodes. By default they are discarded. */
   readonly logger?: Logger;
 }
 
-/** A real cluster in this process: the code of production, in memory, in real time. */
+/**
+ * A real cluster in this process. It runs the production code in real time, and keeps its files in memory.
+ */
 export interface TestCluster {
   readonly nodes: readonly TestNode[];
-  /** For `client`; no other client can reach them. */
+  /** The addresses of the nodes. Only clients that were created with `client()` can reach them. */
   readonly endpoints: readonly string[];
-  /** A real client of this cluster; closed with it. */
+  /**
+   * Creates a real `KvClient` for this cluster. Stopping the cluster closes it.
+   *
+   * @example
+   * const client = cluster.client({ valueEncoding: 'json' });
+   * await client.put('user:1', { name: 'Ada' });
+   */
   client<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'>(
     options?: KvClientOptions<K, V>,
   ): KvClient<K, V>;
-  /** Nobody reaches this node any more, nor does it reach anybody; clients included. */
+  /**
+   * Cuts a node off from all other nodes and all clients, in both directions, until `heal`.
+   *
+   * @example
+   * cluster.cutOff('a');
+   * await client.put('key', 'value'); // The other two nodes form a quorum.
+   * cluster.heal('a');
+   */
   cutOff(id: string): void;
-  /** Ends `cutOff`. */
+  /** Reconnects a node that `cutOff` isolated. */
   heal(id: string): void;
   stop(): Promise<void>;
 }
 
-/** Starts it, and resolves once every node serves: some milliseconds. */
+/**
+ * Starts a cluster in this process. Resolves once every node serves, which takes a few milliseconds.
+ *
+ * @example
+ * const cluster = await testCluster({ nodes: 3 });
+ * const client = cluster.client();
+ * await client.put('greeting', 'hello');
+ * await client.get('greeting'); // 'hello'
+ * await cluster.stop();
+ */
 export async function testCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
   const cluster = new InProcessCluster(options);
   await cluster.start();
@@ -151,7 +178,7 @@ class InProcessCluster implements TestCluster {
   }
 }
 
-/** A cut's number, one for each node: being cut off twice is healed once. */
+/** Gives each node one cut number, so that one `heal` undoes any number of `cutOff` calls. */
 function cutOf(endpoint: string): number {
   return endpoint.charCodeAt(0);
 }

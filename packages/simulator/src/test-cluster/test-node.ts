@@ -9,16 +9,24 @@ import { callTimers } from './call-timers.js';
 /** One member of a test cluster. Its files are in memory, and survive `stop` and `kill`. */
 export interface TestNode {
   readonly id: string;
-  /** `host:port`; means something within this cluster only. */
+  /** The node's `host:port`, which is valid only within this cluster. */
   readonly endpoint: string;
   readonly isRunning: boolean;
-  /** Resolves once it listens; it serves a moment later. */
+  /** Starts the node, and resolves once it listens. It serves a moment later: see `serving`. */
   start(): Promise<void>;
-  /** As an operator stops it. */
+  /** Stops the node gracefully. Requests in flight get up to one second to finish. */
   stop(): Promise<void>;
-  /** As if its process had died: nothing is said to anybody. */
+  /**
+   * Ends the node at once, without a graceful shutdown, as if its process had died.
+   *
+   * @example
+   * const [node] = cluster.nodes;
+   * node.kill();
+   * await node.start();
+   * await node.serving();
+   */
   kill(): void;
-  /** Resolves once it can serve requests. */
+  /** Resolves once the node can serve requests. Rejects if the node is not running. */
   serving(): Promise<void>;
 }
 
@@ -75,7 +83,8 @@ export class InProcessNode implements TestNode {
     if (process === undefined) return;
     this.#node = undefined;
     this.#end(process);
-    // Its timers are real ones, and have to be given back; nobody hears of it any more, nor do its files.
+    // The node must still be stopped, to release its real timers. It is detached from the network and from
+    // its files first, so the shutdown has no visible effect.
     this.#files = this.#files.kill();
     void node?.stop({ drainMs: 0 }).catch(() => undefined);
   }

@@ -3,17 +3,19 @@ import type { SimulatedProcess } from './simulated-process.js';
 /** Something that will happen at a moment of virtual time. */
 export interface ScheduledEvent {
   readonly atMs: number;
-  /** Among events of one moment the one scheduled first comes first. */
+  /** Breaks ties: among events at the same time, the one that was scheduled first runs first. */
   readonly order: number;
-  /** Whose it is: nothing happens in a process that ended, and later in one that is paused. */
+  /**
+   * The process that owns the event. The event is dropped if it has ended, and delayed while it is paused.
+   */
   readonly process: SimulatedProcess | undefined;
-  /** What kind of thing, for the trace's hash. */
+  /** The kind of event, which goes into the trace's hash. */
   readonly label: number;
-  /** Undefined once it was cancelled. */
+  /** The callback is cleared when the event is cancelled or has run. */
   callback: (() => void) | undefined;
 }
 
-/** A binary heap by time, then order. */
+/** A binary heap of events, sorted by `atMs` and then by `order`. */
 export class EventQueue {
   readonly #heap: ScheduledEvent[] = [];
 

@@ -1,7 +1,7 @@
 import type { World } from './world.js';
 
 export interface ClockSetting {
-  /** Wall clock against true time, milliseconds. */
+  /** How far the wall clock is ahead of true time. A negative value means that it is behind. */
   readonly skewMs: number;
   /** Local milliseconds that pass in one true millisecond: 1.0001 is 100 ppm fast. */
   readonly rate: number;
@@ -11,8 +11,8 @@ export interface ClockSetting {
 export const epochMs = 1_767_225_600_000;
 
 /**
- * The clocks of one machine: a monotonic one and a wall clock, wrong in the ways in which such clocks are wrong. Both
- * live on when a process on the machine restarts.
+ * The monotonic clock and the wall clock of one machine. They can drift, jump and stand still as real clocks
+ * do. Both keep running when a process on the machine restarts.
  */
 export class SimulatedClock {
   readonly #world: World;
@@ -21,7 +21,7 @@ export class SimulatedClock {
   /** The monotonic clock showed `#anchorLocalMs` at `#anchorTrueMs`. */
   #anchorTrueMs: number;
   #anchorLocalMs: number;
-  /** Wall minus monotonic. */
+  /** The wall clock's time minus the monotonic clock's time. */
   #offsetMs: number;
   /** What the wall clock shows while it stands still. */
   #frozenAtMs: number | undefined;
@@ -44,7 +44,7 @@ export class SimulatedClock {
     return this.#anchorLocalMs + (nowMs - this.#anchorTrueMs) * this.#rate;
   }
 
-  /** Unix milliseconds, whole ones, as `Date.now()` gives them. */
+  /** Returns the wall clock's time in whole Unix milliseconds, as `Date.now()` does. */
   nowMs(): number {
     const nowMs = Math.floor(this.#frozenAtMs ?? this.monotonicMs() + this.#offsetMs);
     const aheadMs = nowMs - (epochMs + this.#world.nowMs);
@@ -53,12 +53,12 @@ export class SimulatedClock {
     return nowMs;
   }
 
-  /** How far ahead of true time, and how far behind it, anybody ever saw the wall clock. */
+  /** The furthest that any reading of the wall clock was ahead of true time, and behind it. */
   get errorsMs(): { readonly aheadMs: number; readonly behindMs: number } {
     return { aheadMs: this.#aheadMsMax, behindMs: this.#behindMsMax };
   }
 
-  /** True milliseconds until the monotonic clock will have advanced by so much. */
+  /** Converts a duration on this machine's monotonic clock to true milliseconds. */
   trueDelayMs(localMs: number): number {
     return localMs / this.#rate;
   }
@@ -82,7 +82,10 @@ export class SimulatedClock {
     this.#frozenAtMs ??= this.monotonicMs() + this.#offsetMs;
   }
 
-  /** @param catchUp whether the wall clock then shows the time it would have shown, or goes on from where it stood */
+  /**
+   * @param catchUp If true, the wall clock skips the time that it missed. If false, it continues from where
+   * it stopped.
+   */
   thaw({ catchUp }: { readonly catchUp: boolean }): void {
     if (this.#frozenAtMs !== undefined && !catchUp) this.#offsetMs = this.#frozenAtMs - this.monotonicMs();
     this.#frozenAtMs = undefined;
@@ -95,7 +98,7 @@ export class SimulatedClock {
     this.#suspendedAtMs = this.#world.nowMs;
   }
 
-  /** @param wallKnows whether the wall clock then shows the time that passed meanwhile */
+  /** @param wallKnows If true, the wall clock skips forward by the time that the machine was suspended. */
   resume({ wallKnows }: { readonly wallKnows: boolean }): void {
     if (this.#suspendedAtMs === undefined) return;
     if (wallKnows) this.#offsetMs += (this.#world.nowMs - this.#suspendedAtMs) * this.#rate;
@@ -103,7 +106,7 @@ export class SimulatedClock {
     this.#suspendedAtMs = undefined;
   }
 
-  /** Somebody put the clocks right: as wrong as they were in the beginning, and no more. */
+  /** Undoes all clock faults. The clocks return to the skew and the rate that they started with. */
   synchronise(): void {
     this.#frozenAtMs = undefined;
     this.resume({ wallKnows: true });
@@ -111,7 +114,7 @@ export class SimulatedClock {
     this.#offsetMs = epochMs + this.#world.nowMs + this.#setting.skewMs - this.monotonicMs();
   }
 
-  /** Wall clock against true time now. */
+  /** Returns how far the wall clock is ahead of true time now. */
   skewMs(): number {
     return this.nowMs() - (epochMs + this.#world.nowMs);
   }

@@ -1,9 +1,9 @@
 /** One run of one program on one machine. A restart makes another one. */
 export interface SimulatedProcess {
   readonly name: string;
-  /** False once it ended: none of its timers, messages or file operations comes back to it. */
+  /** Turns false when the process ends. No timer, message or file operation calls back into it afterwards. */
   isAlive: boolean;
-  /** Virtual time until which the operating system lets it not run (SIGSTOP, a hypervisor, a long collection). */
+  /** The process does not run before this virtual time, as after SIGSTOP or in a VM or GC pause. */
   pausedUntilMs: number;
 }
 

@@ -8,7 +8,7 @@ export interface SimulatedTimers {
   nextTurn(callback: () => void): void;
 }
 
-/** Timers of one process, by the monotonic clock of its machine; gone when the process ends. */
+/** Creates the timers of one process. They follow its machine's monotonic clock, and end with the process. */
 export function createSimulatedTimers(
   world: World,
   { process, clock }: { readonly process: SimulatedProcess; readonly clock: SimulatedClock },
@@ -18,7 +18,7 @@ export function createSimulatedTimers(
   return {
     after(delayMs, callback) {
       if (!(delayMs >= 0)) throw new RangeError(`a timer needs a delay from 0, got ${delayMs}`);
-      // As Node does it: no timer is shorter than a millisecond.
+      // As in Node, no timer is shorter than a millisecond.
       const waitMs = Math.max(1, delayMs);
       const dueMs = clock.monotonicMs() + waitMs;
       let cancel: () => void;

@@ -1,10 +1,10 @@
-/** What happened, as a hash over everything and, if asked for, as lines to read. */
+/** Records everything that happens in a run as a hash and, on request, as readable lines. */
 export class Trace {
   #low = 0x811c9dc5;
   #high = 0x01000193;
   readonly #words = new Float64Array(1);
   readonly #halves = new Uint32Array(this.#words.buffer);
-  /** Undefined: nobody wants to read it, and lines are not even made. */
+  /** Stays undefined unless a readable trace was requested, so that no line is formatted in vain. */
   readonly #lines: TraceLine[] | undefined;
 
   constructor({ readable }: { readonly readable: boolean }) {
@@ -15,13 +15,13 @@ export class Trace {
     return this.#lines !== undefined;
   }
 
-  /** Mixes a 32-bit word. */
+  /** Mixes a 32-bit word into the hash. */
   word(word: number): void {
     this.#low = Math.imul(this.#low ^ word, 0x01000193);
     this.#high = Math.imul(this.#high ^ (word + (this.#low >>> 15)), 0x85ebca6b);
   }
 
-  /** Mixes any number exactly. */
+  /** Mixes all 64 bits of a number into the hash. */
   number(value: number): void {
     this.#words[0] = value;
     this.word(this.#halves[0]!);
@@ -33,7 +33,7 @@ export class Trace {
     this.word(text.length);
   }
 
-  /** @param line made only if somebody reads it */
+  /** Adds a readable line. The function `line` is called only if the trace is readable. */
   line(atMs: number, who: string, line: () => string): void {
     this.#lines?.push({ atMs, who, text: line() });
   }

@@ -26,7 +26,10 @@ const trapped: readonly Property[] = [
   ...['getRandomValues', 'randomUUID'].map((name): Property => [globalThis.crypto, name]),
 ];
 
-/** Sets all traps. The returned function takes them away. Traps are the process's: one simulation at a time. */
+/**
+ * Sets all traps, and returns a function that removes them. The traps are global, so only one simulation can
+ * run in a process at a time.
+ */
 export function setTraps(onUse: (what: string) => void): () => void {
   const restore = trapped.map(([object, name]) => replace(object, name, onUse));
   const RealDate = globalThis.Date;

@@ -1,8 +1,10 @@
 /**
- * Steps with all promise reactions of one run before the next begins. Node drains its microtasks between two immediates
- * of one turn, so a batch of immediates costs a fraction of a microsecond a step, where a turn each would cost several.
+ * Runs steps so that all promise reactions of one step finish before the next step begins. Node drains its
+ * microtasks between two immediates of one turn. A batch of immediates therefore costs a fraction of a
+ * microsecond per step, where one turn per step would cost several.
  *
- * Taken before the traps are set: code under test must not touch these, the simulation has to.
+ * The globals are saved before the traps are set: the simulation needs them, but code under test must not use
+ * them.
  */
 const { setImmediate: nextImmediate, process: ownProcess } = globalThis;
 
@@ -32,7 +34,7 @@ export function runSteps(step: () => boolean): Promise<void> {
   });
 }
 
-/** Tells of promises that were rejected with nobody listening, until the returned function is called. */
+/** Reports unhandled promise rejections to `tell`, until the returned function is called. */
 export function onUnhandledRejection(tell: (reason: unknown) => void): () => void {
   ownProcess.on('unhandledRejection', tell);
   return () => void ownProcess.off('unhandledRejection', tell);

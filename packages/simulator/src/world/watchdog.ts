@@ -1,13 +1,13 @@
-/** Beyond any of these a run is taken for one that never ends. */
+/** A run that exceeds any of these bounds is considered endless. */
 export interface RunBounds {
   readonly eventsMax: number;
-  /** Of virtual time. Members probe each other for ever, so a run that waits in vain never runs out of events. */
+  /** Limits virtual time. Members probe each other forever, so a stuck run never runs out of events. */
   readonly timeMsMax: number;
-  /** While virtual time stands still, as it does when work is put off to the next turn again and again. */
+  /** Limits the events at one instant. It catches work that is put off to the next turn again and again. */
   readonly eventsAtOnceMax: number;
 }
 
-/** What a run ends with when it exceeds its bounds. */
+/** The error that ends a run when it exceeds its bounds. */
 export class EndlessRun extends Error {
   override readonly name = 'EndlessRun';
 }
@@ -28,8 +28,9 @@ export class Watchdog {
   }
 
   /**
-   * @param who the process whose event comes next
-   * @throws EndlessRun
+   * Counts one event.
+   * @param who The name of the process whose event runs next.
+   * @throws EndlessRun if the run exceeds a bound.
    */
   count(nowMs: number, who = 'the simulation'): void {
     const { eventsMax, timeMsMax, eventsAtOnceMax } = this.#bounds;

@@ -17,7 +17,7 @@ import { EndlessRun, type RunBounds, Watchdog } from './watchdog.js';
 export const labels = { timer: 1, turn: 2, packet: 3, disk: 4, fault: 5, client: 6, world: 7 } as const;
 
 export interface WorldOptions extends Partial<RunBounds> {
-  /** Keep the trace as text too. */
+  /** Keeps the trace as readable lines, in addition to its hash. */
   readonly readable?: boolean | undefined;
 }
 
@@ -56,7 +56,7 @@ export class World {
     return this.#watchdog.events;
   }
 
-  /** Returns what cancels it. */
+  /** Schedules a callback, and returns a function that cancels it. */
   after(delayMs: number, of: EventOf, callback: () => void): () => void {
     const event = this.post(delayMs, of, callback);
     return () => {
@@ -64,7 +64,7 @@ export class World {
     };
   }
 
-  /** As `after`, of what nobody will call off. */
+  /** Schedules a callback that will never be cancelled. This saves the closure that `after` returns. */
   post(delayMs: number, { process, label }: EventOf, callback: () => void): ScheduledEvent {
     const event: ScheduledEvent = {
       atMs: this.#nowMs + Math.max(0, delayMs),
@@ -81,14 +81,14 @@ export class World {
     return this.after(atMs - this.#nowMs, of, callback);
   }
 
-  /** Resolves after so much virtual time; for what drives a simulation. */
+  /** Resolves after a delay in virtual time. It is meant for the code that drives a simulation. */
   sleep(delayMs: number): Promise<void> {
     return new Promise((resolve) => {
       this.after(delayMs, { label: labels.world }, resolve);
     });
   }
 
-  /** Lets time pass until `main` is done. Rejects with what it rejects with, or with `EndlessRun`. */
+  /** Runs events until `main` settles. Rejects with the error of `main`, or with `EndlessRun`. */
   async run<Result>(main: () => Promise<Result>): Promise<Result> {
     let state: { readonly result: Result } | { readonly error: unknown } | undefined;
     const removeTraps = setTraps((what) => this.#defect('trap', what));
@@ -132,7 +132,7 @@ export class World {
     }
   }
 
-  /** The next event that happens to somebody who can still take part in it. */
+  /** Returns the next event that can run. Drops those of ended processes, and defers those of paused ones. */
   #next(): ScheduledEvent | undefined {
     for (;;) {
       const event = this.#queue.pop();
@@ -140,7 +140,7 @@ export class World {
       const { process, callback } = event;
       if (callback === undefined || process?.isAlive === false) continue;
       if (process === undefined || process.pausedUntilMs <= event.atMs) return event;
-      // Keeps the order of everything that waits for the same process.
+      // Requeuing keeps the order of all events that wait for the same process.
       const later = {
         ...event,
         atMs: process.pausedUntilMs,
