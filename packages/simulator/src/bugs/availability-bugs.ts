@@ -3,10 +3,10 @@ import { createLocalReplica, type Decisions, soundDecisions } from '@kv/replicat
 import type { DeliberateBug } from './deliberate-bug.js';
 import { changingConnections } from './seams.js';
 
-/** Of a node, before the mistake shows. */
+/** A node makes this many correct verdicts before the bug shows. */
 const soundVerdicts = 200;
 
-/** Nothing is lost and nothing is wrong, but what should work does not. */
+/** Bugs that lose no data and give no wrong answer, but make operations fail that should succeed. */
 export const availabilityBugs: readonly DeliberateBug[] = [
   {
     name: 'one-owner-too-many',

@@ -13,7 +13,9 @@ import { watchBugs } from './watch-bugs.js';
 import { wayOutBugs } from './way-out-bugs.js';
 import { writeBugs } from './write-bugs.js';
 
-/** All of them, by name. Each one that a checker misses is a hole in that checker, or in what the plans draw. */
+/**
+ * All deliberate bugs. If a checker misses one, that shows a gap in the checker or in what the plans draw.
+ */
 export const deliberateBugs: readonly DeliberateBug[] = [
   ...writeBugs,
   ...readBugs,

@@ -10,7 +10,7 @@ import {
   type StorageEngine,
 } from '@kv/storage';
 
-/** The same mutation under another version or stamp, or with another time of expiry. */
+/** Returns a copy of a record with another version, stamp or expiry time. */
 export function rewritten(
   record: RecordView,
   change: Partial<Pick<RecordView, 'version' | 'stamp' | 'expiresAtMs'>>,
@@ -26,7 +26,7 @@ type Records = Parameters<StorageEngine['apply']>[0];
 const viewsOf = (records: Records): readonly RecordView[] =>
   records instanceof Uint8Array ? readRecords(records) : records;
 
-/** An engine that keeps something else of each record than what arrived. */
+/** Makes an engine store a changed copy of each record that arrives. */
 export function keepingInstead(change: (record: RecordView) => RecordView) {
   return (engine: StorageEngine): Pick<StorageEngine, 'apply'> => ({
     apply: (records: Records, options?: ApplyOptions) => {
@@ -37,7 +37,7 @@ export function keepingInstead(change: (record: RecordView) => RecordView) {
   });
 }
 
-/** An engine that says of some records that it holds them already, and takes only the others. */
+/** Makes an engine claim that it already holds some records, and store only the others. */
 export function skipping(isSkipped: (record: RecordView, held: RecordView | undefined) => boolean) {
   return (engine: StorageEngine): Pick<StorageEngine, 'apply'> => ({
     apply: (records: Records, options?: ApplyOptions) => {
@@ -46,7 +46,7 @@ export function skipping(isSkipped: (record: RecordView, held: RecordView | unde
         isSkipped(record, engine.get(record.key, record.keyHash)?.record),
       );
       if (!skipped.includes(true)) return engine.apply(records, options);
-      // Each by itself: the columns of what is expected fit all of them only.
+      // Apply the records one by one, without `expected`, whose columns fit only the whole batch.
       const results = views.map((record, index): ApplyResult => {
         if (skipped[index] === true) return { kind: 'already', position: nowhere };
         return engine.apply(record.bytes, { ...options, expected: undefined }).at(0)!;
@@ -69,5 +69,5 @@ function resultsOf(results: readonly ApplyResult[]): ApplyResults {
   };
 }
 
-/** Where nothing is waited for. */
+/** A log position that is always durable, so that nothing waits for it. */
 export const nowhere = 0 as LogPosition;

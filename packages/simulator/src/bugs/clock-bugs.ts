@@ -4,8 +4,8 @@ import type { NodeComposition } from '@kv/node';
 import type { DeliberateBug } from './deliberate-bug.js';
 
 /**
- * Each leaves out one clause of what lets a cluster go on when the clocks of most members are put right. The other clauses
- * need rarer histories: packages/hlc/src/lead.test.ts has them.
+ * Each of these bugs omits one clause of the rule that lets a cluster continue when most clocks are
+ * corrected. The other clauses need rarer histories, and are tested in packages/hlc/src/lead.test.ts.
  */
 export const clockBugs: readonly DeliberateBug[] = [
   {

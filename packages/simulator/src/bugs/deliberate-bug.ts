@@ -6,25 +6,27 @@ import type { Announcement } from '../history/loss-watch.js';
 import type { ProfileName } from '../plan/profiles.js';
 import type { RunCheckerName } from '../runner/run-violation.js';
 
-/** A mistake that somebody could make in this code, made on purpose: whoever checks must find it. */
+/** A plausible mistake that is planted on purpose, to prove that a checker finds it. */
 export interface DeliberateBug {
   readonly name: string;
-  /** What it breaks, as a sentence. */
+  /** A sentence that says what goes wrong. */
   readonly breaks: string;
-  /** Of docs/PROTOCOL.md. */
+  /** The rule of docs/PROTOCOL.md that the bug breaks. */
   readonly rule: string;
-  /** Which checker must object. Another one's objection, or a time-out, is not enough. */
+  /** The checker that must object. Another checker's objection, or a timeout, is not enough. */
   readonly checker: RunCheckerName;
-  /** Of which seeds a search tries first. Only a hint; any of 200 seeds will do. */
+  /**
+   * A search tries the seeds of this profile first. It is only a hint: any of the 200 seeds tried will do.
+   */
   readonly profile?: ProfileName;
-  /** Made anew for each node that starts, so that a bug may have a state. */
+  /** Is called for each start of a node, so that a bug can keep state. */
   readonly composition: () => NodeComposition;
-  /** Called for each client; its result is used instead. */
+  /** Wraps the transport of each client. */
   readonly clientTransport?: (transport: ClientTransport) => ClientTransport;
-  /** Every disk says that it synced, and did not. */
+  /** Makes every disk report syncs that it did not do. */
   readonly disksLie?: boolean;
-  /** What `kv doctor` says instead. */
+  /** Changes each finding of `kv doctor`. */
   readonly finding?: (finding: Finding) => Finding;
-  /** What `kv recover` says instead. */
+  /** Changes the losses that `kv recover` announces. */
   readonly announcement?: (announcement: Announcement) => Announcement;
 }

@@ -4,7 +4,7 @@ import { keepingInstead, nowhere, rewritten } from './changed-records.js';
 import type { DeliberateBug } from './deliberate-bug.js';
 import { changed, deciding, keeping } from './seams.js';
 
-/** Mistakes between memory and disk. */
+/** Bugs in how a replica stores records and makes them durable. */
 export const durabilityBugs: readonly DeliberateBug[] = [
   {
     name: 'ack-before-fsync',
@@ -32,7 +32,7 @@ export const durabilityBugs: readonly DeliberateBug[] = [
       keepingInstead((record) => {
         const held = engine.get(record.key, record.keyHash)?.record;
         const isLate = held !== undefined && compareVersions(held.stamp, record.stamp) > 0;
-        // The only way in which an engine that orders by version could be made to take it.
+        // An engine orders by version, so it accepts the late record only under a new one.
         if (!isLate) return record;
         const version = { timestamp: hlc.now(), node: record.stamp.node };
         return rewritten(record, { version, stamp: version });

@@ -9,7 +9,7 @@ function viewing(viewDecisions: Partial<ViewDecisions>): () => NodeComposition {
   return () => ({ viewDecisions });
 }
 
-/** Coordinators know one half of a joint view only. */
+/** Makes coordinators use only one half of a joint view. */
 function countingOnly(half: keyof JointOwners): () => NodeComposition {
   return () => ({
     coordinated: ({ placement, ...view }) => ({
@@ -23,7 +23,7 @@ function countingOnly(half: keyof JointOwners): () => NodeComposition {
   });
 }
 
-/** Mistakes in how members come and go. */
+/** Bugs in how members join and leave. */
 export const memberBugs: readonly DeliberateBug[] = [
   {
     name: 'old-owners-alone',

@@ -1,11 +1,15 @@
-/** Streams of notices that go wrong, for the bugs of `watch-bugs.ts`. Each takes the place of the sound `askForNotices` of one node. */
+/**
+ * Faulty streams of notices, for the bugs in `watch-bugs.ts`. Each replaces the `askForNotices` of one node.
+ */
 import type { NodeWatchesPorts } from '@kv/node';
 import type { NoticesReply, NoticesRequest } from '@kv/replication';
 
 type Ask = NodeWatchesPorts['askForNotices'];
 type Selectors = NoticesRequest['subscribe'];
 
-/** Subscriptions leave with the ping after the one that confirms them, which is the ping of the first mark. */
+/**
+ * Sends each subscription one ping late: with the ping of the first mark, not the one that should confirm it.
+ */
 export function subscribingLate({ askForNotices }: NodeWatchesPorts): Ask {
   const held = new Map<number, Selectors>();
   return (member, request, timeoutMs) => {
@@ -16,7 +20,7 @@ export function subscribingLate({ askForNotices }: NodeWatchesPorts): Ask {
   };
 }
 
-/** The answer to a ping brings no notices. These come with the call that waits for them, whenever that returns. */
+/** Strips the notices from the answers to pings. They arrive only with the call that waits for notices. */
 export function pingingPastNotices({ askForNotices }: NodeWatchesPorts): Ask {
   return async (member, request, timeoutMs) => {
     const reply = await askForNotices(member, request, timeoutMs);
@@ -30,7 +34,7 @@ export function pingingAQuorum({ askForNotices, epoch, timers }: NodeWatchesPort
   return (member, request, timeoutMs) => {
     const asked = askForNotices(member, request, timeoutMs);
     if (!isPing(request) || request.stream === 0 || request.subscribe.length > 0) return asked;
-    // The pings of one mark leave in one turn.
+    // The pings of one mark are all sent in one turn.
     if (round === undefined) timers.nextTurn(() => (round = undefined));
     const own = (round ??= { answers: 0, rest: [] });
     return new Promise((resolve, reject) => {
@@ -44,15 +48,15 @@ export function pingingAQuorum({ askForNotices, epoch, timers }: NodeWatchesPort
 }
 
 interface Reopened {
-  /** As the owner names it. */
+  /** The id that the owner gave the reopened stream. */
   readonly stream: number;
-  /** The numbers of its notices go on from here. */
+  /** The numbers of the reopened stream's notices continue from here. */
   readonly after: number;
 }
 
 /** A stream that fails is opened again with its subscriptions, and the watches are not told. */
 export function reconnectingQuietly({ askForNotices }: NodeWatchesPorts): Ask {
-  /** By the first name of each stream. */
+  /** The subscriptions of each stream, by its original id. */
   const subscribed = new Map<number, Selectors>();
   const reopened = new Map<number, Reopened>();
   const reopen = async (

@@ -5,7 +5,7 @@ import { keepingInstead, rewritten } from './changed-records.js';
 import type { DeliberateBug } from './deliberate-bug.js';
 import { answering, changed, deciding, keeping, replicaOver, storing } from './seams.js';
 
-/** An engine that takes some records below a promise, and does not say that they are. */
+/** Makes an engine hide that some of the records that it takes are below a promise. */
 function hidingPromise(
   isHidden: (met: { promise: Version; kind: ReturnType<ApplyResults['kindAt']> }) => boolean,
 ) {
@@ -22,7 +22,7 @@ function hidingPromise(
   });
 }
 
-/** An engine that tells nobody of the promises that it found at its start. */
+/** Makes an engine hide the promises that it found at its start. */
 function forgettingPromises(engine: StorageEngine): Partial<StorageEngine> {
   const { promises } = engine;
   const lost = Array.from(promises.open(), ({ ballot }) => ballot);
@@ -38,7 +38,7 @@ const withoutPromises = ({ promises }: StorageEngine): Partial<StorageEngine> =>
   promises: changed(promises, { size: 0, open: () => [] }),
 });
 
-/** Mistakes of owners with their promises. */
+/** Bugs in how owners keep their promises. */
 export const promiseBugs: readonly DeliberateBug[] = [
   {
     name: 'promise-lost-in-restart',

@@ -5,12 +5,12 @@ import type { Purging } from '@kv/storage';
 import type { DeliberateBug } from './deliberate-bug.js';
 import { answering, changed, deciding, replicaOver, storing } from './seams.js';
 
-/** The engine purges differently. */
+/** Overrides parts of the engine's purging. */
 function purgingSo(change: (sound: Purging) => Partial<Purging>): () => NodeComposition {
   return storing(({ purging }) => ({ purging: changed(purging, change(purging)) }));
 }
 
-/** Mistakes in how deleted and expired records are freed. */
+/** Bugs in how deleted and expired records are freed. */
 export const purgeBugs: readonly DeliberateBug[] = [
   {
     name: 'purged-without-proof',

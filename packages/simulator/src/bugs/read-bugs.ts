@@ -5,7 +5,7 @@ import { keepingInstead, nowhere, rewritten } from './changed-records.js';
 import type { DeliberateBug } from './deliberate-bug.js';
 import { answering, changed, deciding, keeping, storing } from './seams.js';
 
-/** Far more than clocks disagree. */
+/** This is far more than clocks differ. */
 const farMs = 3_000;
 
 const expiringLater = (byMs: number) =>
@@ -23,7 +23,7 @@ const takenAsWhole = ({ record, position }: StoredRecord): StoredRecord => ({
 const isLive = ({ expiresAtMs }: RecordView, nowMs: number): boolean =>
   expiresAtMs === 0 || expiresAtMs > nowMs;
 
-/** Mistakes of those who read, and of what expires. */
+/** Bugs in reads and in expiry. */
 export const readBugs: readonly DeliberateBug[] = [
   {
     name: 'scan-from-one-replica',

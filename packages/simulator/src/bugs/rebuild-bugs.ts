@@ -4,7 +4,7 @@ import type { RecordView, StorageEngine } from '@kv/storage';
 import type { DeliberateBug } from './deliberate-bug.js';
 import { answering, deciding, replicaOver, storing } from './seams.js';
 
-/** A replica that thinks nothing of what it lost. */
+/** Creates a replica that ignores that it lost data. */
 const unsuspecting = (ports: LocalReplicaPorts): Replica =>
   replicaOver({ ...ports, view: { ...ports.view, isAdmitted: () => true } }, () => ({
     suspectPartitions: new Set<number>(),
@@ -12,7 +12,9 @@ const unsuspecting = (ports: LocalReplicaPorts): Replica =>
 
 const buckets = 16;
 
-/** Of live records only, in the form of the sound one: two words for each bucket of hashes. */
+/**
+ * Computes a digest that ignores tombstones. Like the real one, it has two words for each bucket of hashes.
+ */
 function digestOf(records: Iterable<{ readonly record: RecordView }>): Uint32Array {
   const words = new Uint32Array(2 * buckets);
   for (const { record } of records) {
@@ -29,7 +31,7 @@ function withoutMarks(engine: StorageEngine): Partial<StorageEngine> {
   return {};
 }
 
-/** Mistakes of replicas that lost data, of those who count on them, and of what makes replicas equal. */
+/** Bugs in replicas that lost data, in the coordinators that count on them, and in anti-entropy. */
 export const rebuildBugs: readonly DeliberateBug[] = [
   {
     name: 'suspect-ack-counted',

@@ -2,10 +2,10 @@ import type { DeliberateBug } from './deliberate-bug.js';
 import { skipping } from './changed-records.js';
 import { deciding, keeping } from './seams.js';
 
-/** Seen by two checkers: the same write exists in several versions, and none of them knows what came before it. */
+/** Two checkers catch this bug: one write exists in several versions, and none knows what came before it. */
 const versionsAnew = deciding({ keepsReserved: () => false });
 
-/** Mistakes around attempts, reserved versions and their bounds. */
+/** Bugs in retries, reserved versions and their bounds. */
 export const retryBugs: readonly DeliberateBug[] = [
   {
     name: 'upper-bound-ignored',

@@ -1,20 +1,23 @@
-/** Where a bug is put into a node: in what its coordinator decides, or around its engine or local replica. All else is production's. */
+/**
+ * The places where a bug can be planted: a coordinator's decisions, a node's engine or local replica, and a
+ * client's connections. Everything else is production code.
+ */
 import type { ClientConnection, ClientTransport } from '@kv/client';
 import type { NodeComposition } from '@kv/node';
 import { createLocalReplica, type Decisions, type LocalReplicaPorts, type Replica } from '@kv/replication';
 import type { StorageEngine } from '@kv/storage';
 
-/** Decides some things differently. */
+/** Overrides some of the node's decisions. */
 export function deciding(decisions: Partial<Decisions>): () => NodeComposition {
   return () => ({ decisions });
 }
 
-/** The node's engine does some things differently. */
+/** Overrides some methods of the node's engine. */
 export function storing(change: (engine: StorageEngine) => Partial<StorageEngine>): () => NodeComposition {
   return () => ({ engine: (engine) => changed(engine, change(engine)) });
 }
 
-/** The local replica does some things differently, … */
+/** Overrides some methods of the node's local replica. */
 export function answering(
   change: (ports: LocalReplicaPorts, sound: Replica) => Partial<Replica>,
 ): () => NodeComposition {
@@ -26,7 +29,7 @@ export function answering(
   });
 }
 
-/** … or is the sound one over an engine that does. */
+/** Overrides some methods of the engine, but only as the local replica sees it. */
 export function keeping(
   change: (engine: StorageEngine, ports: LocalReplicaPorts) => Partial<StorageEngine>,
 ): () => NodeComposition {
@@ -40,7 +43,7 @@ export function replicaOver(
   return createLocalReplica({ ...ports, engine: changed(ports.engine, change(ports.engine)) });
 }
 
-/** The connections of clients do some things differently. */
+/** Overrides some methods of the clients' connections. */
 export function changingConnections(
   change: (sound: ClientConnection) => Partial<ClientConnection>,
 ): (transport: ClientTransport) => ClientTransport {
@@ -52,7 +55,7 @@ export function changingConnections(
   });
 }
 
-/** The same object, but for what is replaced; its methods go on working on what they belong to. */
+/** Returns a proxy of `target` with some members replaced. The other methods stay bound to `target`. */
 export function changed<Target extends object>(target: Target, change: Partial<Target>): Target {
   return new Proxy(target, {
     get: (_target, name) => {

@@ -1,7 +1,7 @@
 import type { DeliberateBug } from './deliberate-bug.js';
 import { changed, changingConnections, deciding } from './seams.js';
 
-/** Mistakes of those who coordinate updates. */
+/** Bugs in the coordination of updates. */
 export const updateBugs: readonly DeliberateBug[] = [
   {
     name: 'one-version-for-a-batch',

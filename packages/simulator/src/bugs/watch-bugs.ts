@@ -11,7 +11,7 @@ import { changed, storing } from './seams.js';
 
 const common = { checker: 'watch-marks', profile: 'watch-races' } as const;
 
-/** Mistakes of those who serve watches, give notices to them, or follow them. */
+/** Bugs in the nodes that serve watches, the owners that send notices, and the clients that follow them. */
 export const watchBugs: readonly DeliberateBug[] = [
   {
     ...common,
@@ -111,7 +111,10 @@ function withReaders({ coordinator }: NodeWatchesPorts, change: (reader: Reader)
   return changed(coordinator, { readerAmong: (...given) => change(coordinator.readerAmong(...given)) });
 }
 
-/** @param tells gets the options of the `apply` that changes the key; undefined if the engine changes it by itself */
+/**
+ * @param tells Decides whether to send a notice. It gets the options of the `apply` that changes the key, or
+ * undefined if the engine changes the key by itself.
+ */
 function noticing(tells: (applying: ApplyOptions | undefined) => boolean): () => NodeComposition {
   return storing((engine) => {
     let applying: ApplyOptions | undefined;
@@ -152,7 +155,7 @@ function deafWhileReading(ports: NodeWatchesPorts): Partial<NodeWatchesPorts> {
 type Watch = NonNullable<ClientConnection['watch']>;
 type Entries = Map<string, WatchResponse['entries'][number]>;
 
-/** The first mark of each call brings along the entries that earlier calls have named, and this one has not. */
+/** Adds to the first mark of each call the entries that earlier calls named, and this one did not. */
 function keepingUnnamedKeys(transport: ClientTransport): ClientTransport {
   const bySelector = new Map<string, Entries>();
   const keeping = (watch: Watch): Watch =>

@@ -12,7 +12,7 @@ function neverAdvising(...actions: readonly Remedy['action'][]): NonNullable<Del
   });
 }
 
-/** Mistakes that show only when memory is full or a majority is lost. */
+/** Bugs that show only when memory is full or a majority is lost. */
 export const wayOutBugs: readonly DeliberateBug[] = [
   {
     name: 'recover-never-advised',

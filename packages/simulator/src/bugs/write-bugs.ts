@@ -4,10 +4,10 @@ import type { DeliberateBug } from './deliberate-bug.js';
 import { skipping } from './changed-records.js';
 import { deciding, keeping } from './seams.js';
 
-/** As much as the clocks' options allow. */
+/** This is the most drift that the clocks' options allow. */
 const anHourMs = 3_600_000;
 
-/** Mistakes of those who coordinate writes. */
+/** Bugs in the coordination of writes. */
 export const writeBugs: readonly DeliberateBug[] = [
   {
     name: 'no-second-round',

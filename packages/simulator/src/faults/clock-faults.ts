@@ -5,12 +5,13 @@ type ClockFault = 'clock-jump-forward' | 'clock-jump-back' | 'clock-step' | 'clo
 export const clockFaults: Record<ClockFault, Inflict> = {
   'clock-jump-forward': (fault, surroundings) => jump(fault, surroundings, farMs(fault.amount)),
   'clock-jump-back': (fault, surroundings) => jump(fault, surroundings, -farMs(fault.amount)),
-  /** Small enough to go unnoticed: what clocks that are synchronised badly do. */
+  /** The step is small enough to go unnoticed, as on badly synchronised clocks. */
   'clock-step': (fault, surroundings) => jump(fault, surroundings, (fault.amount - 0.5) * 480),
   'clock-rate': (fault, surroundings) => {
     const { clock } = targetOf(fault, surroundings);
     const before = clock.rate;
-    // Up to 1 %: far worse than any crystal, as on a virtual machine that is starved.
+    // The rate is off by up to 1 %. That is far worse than any crystal, but happens on a starved virtual
+    // machine.
     clock.setRate(before * (1 + (fault.amount - 0.5) * 0.02));
     return () => clock.setRate(before);
   },
@@ -21,7 +22,7 @@ export const clockFaults: Record<ClockFault, Inflict> = {
   },
 };
 
-/** A few hundred milliseconds to an hour. */
+/** Maps a severity to a jump of 200 ms to one hour. */
 function farMs(amount: number): number {
   return 200 * 18_000 ** (amount * amount);
 }

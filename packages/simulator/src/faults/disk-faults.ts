@@ -33,14 +33,14 @@ export const diskFaults: Record<DiskFault, Inflict> = {
   },
   'disk-sync-error': (fault, surroundings) => fail(fault, surroundings, 'sync'),
   'disk-write-error': (fault, surroundings) => fail(fault, surroundings, 'write'),
-  /** Found when the file is read next: at the start that follows. */
+  /** The node finds the damage when it next reads the file, which is at the start that follows. */
   'disk-rot': (fault, surroundings) =>
     lose(fault, surroundings, (machine) => {
       const bits = 1 + Math.floor(fault.amount * 4);
       for (let count = 0; count < bits; count += 1) machine.disk.rot((path) => path.includes('/store/'));
     }),
   'disk-wiped': (fault, surroundings) => lose(fault, surroundings, (machine) => machine.disk.wipe()),
-  /** Of what the disk held a while ago; what it acknowledged since is gone. */
+  /** Restores an older backup of the disk. The writes that the node acknowledged since then are gone. */
   'disk-restored': (fault, surroundings) => {
     const machine = targetOf(fault, surroundings);
     const { backup, rememberedAfterMs } = machine;

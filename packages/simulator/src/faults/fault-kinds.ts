@@ -1,4 +1,4 @@
-/** What can go wrong, each with its share among the faults that a plan draws, and how long it lasts at most. */
+/** All kinds of faults, each with its weight when a plan draws faults, and its longest duration. */
 export const faultKinds = {
   // Network.
   'network-split': { weight: 6, durationMsMax: 6_000 },
@@ -37,7 +37,7 @@ export const faultKinds = {
   'disk-rot': { weight: 4, durationMsMax: 1_500 },
   'disk-wiped': { weight: 3, durationMsMax: 1_500 },
   'disk-restored': { weight: 2, durationMsMax: 1_500 },
-  // Several of these in a row, where a rule matters.
+  // Staged faults combine several of the above, in an order that tests one rule.
   'staged-full-majority': { weight: 1, durationMsMax: 800 },
   'staged-missed-writes': { weight: 1, durationMsMax: 500 },
   'staged-unsynced-reads': { weight: 1, durationMsMax: 0 },
@@ -45,11 +45,11 @@ export const faultKinds = {
   'staged-rebuild': { weight: 1, durationMsMax: 1_000 },
   'staged-late-answer': { weight: 1, durationMsMax: 500 },
   'staged-expiry': { weight: 1, durationMsMax: 0 },
-  // Longer than it takes to purge.
+  // These last longer than it takes to purge.
   'staged-long-absence': { weight: 0, durationMsMax: 0 },
   'staged-late-requests': { weight: 0, durationMsMax: 0 },
   'staged-late-write-back': { weight: 0, durationMsMax: 0 },
-  // Changes of the members, where there are spare machines.
+  // These change the members, and need spare machines.
   'staged-join': { weight: 0, durationMsMax: 0 },
   'staged-leave': { weight: 0, durationMsMax: 0 },
   'staged-replace': { weight: 0, durationMsMax: 0 },
@@ -57,30 +57,30 @@ export const faultKinds = {
   'staged-two-operators': { weight: 0, durationMsMax: 0 },
   'staged-lost-newcomers': { weight: 0, durationMsMax: 0 },
   'staged-rebalance': { weight: 0, durationMsMax: 0 },
-  // One node at a time, and only where nothing else goes wrong: no operation may fail then.
+  // These hit one node at a time, in runs without other faults. No operation may fail.
   'staged-rolling-restart': { weight: 0, durationMsMax: 0 },
   'staged-slow-link': { weight: 0, durationMsMax: 0 },
   'staged-stopped-process': { weight: 0, durationMsMax: 0 },
   'staged-given-up-writes': { weight: 0, durationMsMax: 0 },
   'staged-sick-node': { weight: 0, durationMsMax: 0 },
-  // The clocks of a majority, and only where nobody's disk loses anything.
+  // These hit the clocks of a majority, in runs where no disk loses data.
   'staged-clocks-together': { weight: 0, durationMsMax: 0 },
   'staged-clocks-in-turn': { weight: 0, durationMsMax: 0 },
   'staged-clocks-while-down': { weight: 0, durationMsMax: 0 },
   'staged-clock-at-start': { weight: 0, durationMsMax: 0 },
-  // Losses for good, after which the operator is called.
+  // These are permanent losses, after which the operator is called.
   'staged-machines-gone': { weight: 0, durationMsMax: 0 },
   'staged-disks-lost': { weight: 0, durationMsMax: 0 },
   'staged-gone-and-lost': { weight: 0, durationMsMax: 0 },
   'staged-missed-join': { weight: 0, durationMsMax: 0 },
-  // Where memory limits are low.
+  // These need low memory limits.
   'staged-full-memory': { weight: 0, durationMsMax: 0 },
   'staged-small-newcomer': { weight: 0, durationMsMax: 0 },
   // An operator's ordinary work.
   'staged-factor-down-and-up': { weight: 0, durationMsMax: 0 },
   'staged-move': { weight: 0, durationMsMax: 0 },
   'staged-removed-first': { weight: 0, durationMsMax: 0 },
-  // Where clients make updates.
+  // These need clients that make updates.
   'staged-rival-coordinators': { weight: 0, durationMsMax: 0 },
   'staged-lone-try': { weight: 0, durationMsMax: 0 },
   'staged-late-accept': { weight: 0, durationMsMax: 0 },
@@ -90,7 +90,7 @@ export const faultKinds = {
   'staged-lost-answer': { weight: 0, durationMsMax: 0 },
   'staged-restart-under-load': { weight: 0, durationMsMax: 0 },
   'staged-stop-amid-ballot': { weight: 0, durationMsMax: 0 },
-  // With a watch of its own.
+  // This starts its own watch.
   'staged-watch-race': { weight: 0, durationMsMax: 0 },
 } as const satisfies Record<string, { readonly weight: number; readonly durationMsMax: number }>;
 

@@ -4,25 +4,28 @@ import type { PlannedFault } from '../plan/plan.js';
 import type { BurstCall } from '../runner/bursts.js';
 import type { World } from '../world/world.js';
 
-/** What faults can reach. */
+/** The parts of a simulation that a fault can act on. */
 export interface FaultSurroundings extends SimulatedCluster {
   readonly world: World;
   /**
-   * Whether this machine's disk may lose data now. The guarantees cover the loss of N - W disks of a partition; as every
-   * partition may have its owners anywhere, one doubtful replica in the whole cluster is what is sure to be within them. A
-   * loss in a moment at which another one is not rebuilt yet is not inflicted.
+   * Returns whether this machine's disk may lose data now. The guarantees cover the loss of N - W disks of a
+   * partition. Any machine may own any partition, so only one doubtful replica in the whole cluster is sure
+   * to stay within them. No loss is inflicted while an earlier one is not yet rebuilt.
    */
   mayLoseData(machine: Machine): boolean;
-  /** The cluster may have fewer than three copies at times, and no disk loses anything but by a staged loss of a majority. */
+  /**
+   * Whether the cluster may have fewer than three copies at times. If so, disks lose data only in a staged
+   * loss of a majority.
+   */
   readonly hasSingleCopies: boolean;
-  /** Clients hurry for so long. */
+  /** Makes clients send their operations quickly for this long. */
   burst(forMs: number, call?: BurstCall): void;
 }
 
 /** Ends a fault. */
 export type Undo = () => void | Promise<void>;
 
-/** Begins a fault; undefined = it could not be inflicted now, and does not count. */
+/** Begins a fault. Returns undefined if the fault is not possible now, and then it is not counted. */
 export type Inflict = (
   fault: PlannedFault,
   surroundings: FaultSurroundings,
@@ -34,7 +37,7 @@ export function targetOf(fault: PlannedFault, { machines }: FaultSurroundings): 
   return machines[fault.target % machines.length]!;
 }
 
-/** Another machine than the target. */
+/** Returns a machine other than the fault's target. */
 export function otherOf(fault: PlannedFault, { machines }: FaultSurroundings): Machine {
   const target = fault.target % machines.length;
   return machines[(target + 1 + (fault.other % (machines.length - 1))) % machines.length]!;

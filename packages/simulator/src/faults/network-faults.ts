@@ -16,7 +16,7 @@ type NetworkFault =
   | 'network-client-cut-off';
 
 export const networkFaults: Record<NetworkFault, Inflict> = {
-  /** Two groups of nodes; each client stays with one of them, or reaches both. */
+  /** Splits the nodes into two groups. Each client reaches one of them, or both. */
   'network-split': (fault, surroundings) => {
     const { machines, clients } = surroundings;
     const side = (index: number): boolean => ((fault.other >>> index) & 1) === 1;
@@ -88,7 +88,7 @@ function pairOf(fault: PlannedFault, surroundings: FaultSurroundings): Iterable<
   );
 }
 
-/** Half of the time those to clients are spared: whoever asks this node goes on asking it. */
+/** Half of the faults spare the links to clients, so that clients keep using the affected node. */
 function sparesClients({ other }: PlannedFault): boolean {
   return (other & 1) === 1;
 }

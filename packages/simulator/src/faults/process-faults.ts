@@ -49,7 +49,9 @@ export const processFaults: Record<ProcessFault, Inflict> = {
     process.pausedUntilMs = Math.max(process.pausedUntilMs, world.nowMs + fault.durationMs);
     return nothingToUndo;
   },
-  /** A virtual machine is suspended: its monotonic clock stands still, its wall clock knows of it afterwards or not. */
+  /**
+   * Suspends a virtual machine. Its monotonic clock stands still, and its wall clock may or may not catch up.
+   */
   'machine-sleep': (fault, surroundings) => {
     const machine = targetOf(fault, surroundings);
     machine.pause(fault.durationMs);
@@ -67,7 +69,7 @@ export const processFaults: Record<ProcessFault, Inflict> = {
     return () => machine.start();
   },
   'power-loss-all': (fault, surroundings) => powerLossAll(fault, surroundings, keptShareOf(fault.amount)),
-  /** All disks of the site hang, and a moment later the power is gone: much was written and nothing of it synced. */
+  /** All disks hang, and a moment later the power fails. So much is written, and none of it is synced. */
   'power-failing': async (fault, surroundings) => {
     const { machines, world } = surroundings;
     if (!machines.every(({ syncsFirst }) => syncsFirst)) return undefined;
@@ -79,7 +81,7 @@ export const processFaults: Record<ProcessFault, Inflict> = {
   },
 };
 
-/** Where answers do not wait for the disk, this may lose what was acknowledged: the guarantees do not cover it. */
+/** This is skipped unless all nodes sync before they answer: the guarantees would not cover the loss. */
 async function powerLossAll(
   ...[, { machines }, keptShare]: [...Parameters<Inflict>, number]
 ): Promise<Undo | undefined> {
@@ -93,7 +95,9 @@ async function powerLossAll(
   };
 }
 
-/** Often nothing unsynced survives, sometimes all of it, else each sector by chance: a torn write. */
+/**
+ * Returns the share of unsynced sectors that survive: often none, sometimes all, and otherwise a torn write.
+ */
 function keptShareOf(amount: number): number {
   if (amount < 0.4) return 0;
   return amount > 0.9 ? 1 : amount;

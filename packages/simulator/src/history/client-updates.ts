@@ -1,4 +1,4 @@
-/** The updates and locks of a simulated client: what it asks for, and how that is written down. */
+/** Runs the updates and locks of a simulated client, and records them in the history. */
 import { isKvError, type KvClient, type PutIfOptions } from '@kv/client';
 import { hasCode } from '@kv/errors';
 import type { Version } from '@kv/hlc';
@@ -16,7 +16,7 @@ export interface ClientUpdatesPorts {
   readonly world: World;
   readonly recorder: HistoryRecorder;
   readonly evidence: EvidenceCollector;
-  /** By the client's own timers. */
+  /** Sleeps on the client's own timers. */
   sleep(delayMs: number): Promise<void>;
 }
 
@@ -25,25 +25,25 @@ export interface Limits {
   readonly signal: AbortSignal | undefined;
 }
 
-/** It has an id in the history at once, and rejects if it fails. */
+/** An update or lock in flight, with its id in the history. */
 export interface Begun {
   readonly id: number;
-  /** What came of it, for the trace. */
+  /** Resolves with the outcome as text for the trace, and rejects if the operation fails. */
   readonly ended: Promise<string>;
 }
 
-/** Longer than any run, for a touch that is not meant to expire. */
+/** This is longer than any run. A touch uses it if the key is not meant to expire. */
 const forEverMs = 10_000_000;
 
-/** The least that a client accepts. */
+/** The shortest time to live that the client accepts for a lock. */
 const lockTtlMs = 2_000;
 
 export class ClientUpdates {
   readonly #number: number;
   readonly #ports: ClientUpdatesPorts;
-  /** By key: the version that it saw last, on which its next condition builds. */
+  /** The last version that this client saw of each key. Its next condition expects that version. */
   readonly #seen = new Map<string, Version>();
-  /** By key and mark: the versions that the client does not hand on, as the responses told them. */
+  /** The versions in responses, by key and mark. `touch` and `increment` do not return them. */
   readonly #told = new Map<string, Version | undefined>();
 
   #fences = 0;
@@ -90,7 +90,7 @@ export class ClientUpdates {
     return { id: update.id, ended };
   }
 
-  /** Every other one waits for the lock. Most hold it briefly, and some for longer than one lease. */
+  /** Takes a lock. Half of the operations wait for it. Most hold it briefly, and some for a whole lease. */
   lock({ id, key, hold: planned }: PlannedOperation, limits: Limits): Begun {
     const { client, recorder, evidence } = this.#ports;
     const recorded = recorder.lock({ client: this.#number, key });

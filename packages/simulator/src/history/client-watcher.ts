@@ -1,4 +1,4 @@
-/** A watch of a simulated client: how its reader behaves, and how its events are written down. */
+/** Runs a watch of a simulated client with the planned habits of its reader, and records its events. */
 import type { WatchEvent } from '@kv/client';
 import type { Version } from '@kv/hlc';
 import type { RecordedWatch } from '@kv/testing/checkers';
@@ -12,7 +12,7 @@ export type Watching = Pick<PlannedWatcher, 'keys'> &
 type Options = Watching & { readonly client: number; readonly host: string };
 
 export class ClientWatcher {
-  /** The true time that its latest mark vouched for. */
+  /** The true time up to which the watch's marks vouch for its copy. */
   vouchedMs = -Infinity;
   readonly #options: Options;
   readonly #ports: ClientUpdatesPorts;
@@ -30,12 +30,12 @@ export class ClientWatcher {
     });
   }
 
-  /** From now on it reads at once, and does not leave again. */
+  /** Makes the watcher read without delay from now on, and never leave again. */
   hurry(): void {
     this.#isHurried = true;
   }
 
-  /** @param isAtEnd the run is over, and its copy has to equal the cluster */
+  /** @param isAtEnd Whether the run is over, so that the watcher's copy must equal the cluster. */
   close({ isAtEnd }: { readonly isAtEnd: boolean }): void {
     if (isAtEnd) this.#recorded.lastedToEnd();
     this.#end.abort();

@@ -22,9 +22,9 @@ import { ViewWatch } from './view-watch.js';
 export interface EvidenceOptions {
   readonly replicationFactor: number;
   readonly partitions: number;
-  /** False where an acknowledgement does not promise stable storage. */
+  /** Is false in runs where an acknowledgement does not promise stable storage. */
   readonly judgesDurability: boolean;
-  /** No clock jumps, so the holder of a lock can rely on its lease. Default false. */
+  /** Set this if no clock jumps, so that a lock's holder can rely on its lease. The default is false. */
   readonly judgesLeases?: boolean;
 }
 
@@ -32,11 +32,11 @@ export interface EvidenceOptions {
 interface TracedWrite {
   readonly write: RecordedWrite;
   readonly timestamps: Version[];
-  /** When its first request left. */
+  /** The time when the write's first request was sent. */
   readonly sentMs: number;
 }
 
-/** A timestamp of an attempt of which its caller was told that it was not applied. */
+/** The timestamp of an attempt that was answered with `not-applied`. */
 interface DeniedStamp {
   readonly write: RecordedWrite;
   readonly key: string;
@@ -50,7 +50,7 @@ interface Acknowledged extends Pick<PutRequest, 'key' | 'consistency'> {
   readonly version: Version;
 }
 
-/** The first timestamp, and one more. */
+/** A write may get its first timestamp, and one more after a conflict. */
 const roundsMax = 2;
 
 /**
@@ -59,15 +59,15 @@ const roundsMax = 2;
  */
 const aheadMsMax = 2_000;
 
-/** What replicas accept: how far ahead of a wall clock a timestamp may be, and with it the clocks that merged it. */
+/** Replicas accept a timestamp this far ahead of their wall clock. Clocks that merge it are as far ahead. */
 const stampAheadMsMax = 500;
 
-/** One is enough, and a run must not drown in them. */
+/** One problem fails a run, so further ones are capped to keep the report readable. */
 const problemsMax = 20;
 
 /**
- * What is known of a run from above. Operations are recognised by the id that travels with them, in requests and in
- * records; timestamps by the records that carry them.
+ * Collects what only a simulation can see of a run. It recognises operations by the id in their requests and
+ * records, and timestamps by the records that carry them.
  */
 export class EvidenceCollector {
   readonly #options: EvidenceOptions;
@@ -78,7 +78,7 @@ export class EvidenceCollector {
   readonly #appended = new Set<string>();
   readonly #denied: DeniedStamp[] = [];
   #aheadMsMax = aheadMsMax;
-  /** All of them. */
+  /** All machines, including the spares. */
   machines: readonly Machine[] = [];
   readonly losses: LossWatch;
   readonly purges: PurgeWatch;
@@ -101,7 +101,7 @@ export class EvidenceCollector {
     this.marks = new MarkTimes(world);
   }
 
-  /** What was seen that no history shows. */
+  /** The violations that were observed directly, and that no history shows. */
   get problems(): readonly RunViolation[] {
     return this.#problems;
   }
@@ -110,25 +110,27 @@ export class EvidenceCollector {
     return this.#options.judgesLeases === true;
   }
 
-  /** The clocks of a majority were: time has been so far ahead, and may never go back (rule 38). */
+  /**
+   * Call this when a majority's clocks were set ahead. Cluster time may then stay that far ahead (rule 38).
+   */
   clocksSetAhead(byMs: number): void {
     this.#aheadMsMax += byMs;
   }
 
-  /** By how much this time lay ahead of true time at that moment, if that is more than any clock may; otherwise undefined. */
+  /** Returns how far `unixMs` is ahead of true time at `trueMs`, or undefined if that is within the bound. */
   tooFarAheadMs(unixMs: number, trueMs: number): number | undefined {
     const aheadMs = unixMs - (epochMs + trueMs);
     return aheadMs > this.#aheadMsMax ? Math.round(aheadMs) : undefined;
   }
 
-  /** A client sent a request of this operation. */
+  /** Notes that a client sent a request for this write. */
   requested(operationId: Uint8Array, write: RecordedWrite): void {
     const known = this.#writes.get(hex(operationId));
     if (known === undefined)
       this.#writes.set(hex(operationId), { write, timestamps: [], sentMs: this.#world.nowMs });
   }
 
-  /** A coordinator made a timestamp for an operation. */
+  /** Notes that a coordinator made a timestamp for an operation. */
   sending({ key, operationId, version, round }: SendingEvent): void {
     const traced = operationId === undefined ? undefined : this.#writes.get(hex(operationId));
     traced?.write.stamped(version);
@@ -137,7 +139,7 @@ export class EvidenceCollector {
     this.object('rounds', latin1(key), `a write is stamped for round ${round}`);
   }
 
-  /** Some replica wrote a record to its disk. */
+  /** Notes that a replica wrote a record to its disk. */
   readonly appended = ({ key, stamp, version, operationId }: FoundRecord): void => {
     const name = nameOf(key, version);
     const aheadMs = this.tooFarAheadMs(physicalMs(stamp.timestamp), this.#world.nowMs);
@@ -150,7 +152,7 @@ export class EvidenceCollector {
     if (operationId !== undefined) this.#writes.get(operationId)?.write.stamped(version);
   };
 
-  /** A coordinator answered a request. */
+  /** Notes that a coordinator answered a request. */
   readonly answered = ({ method, request, response, error }: Answered): void => {
     if (method === 'kv.ReplicaWrite') this.#answeredByOne(request as ReplicaWriteRequest, error);
     if (response !== undefined) this.#updated({ method, request, response });
@@ -159,14 +161,14 @@ export class EvidenceCollector {
     else this.#acknowledged(request as PutRequest | DeleteRequest, response as PutResponse);
   };
 
-  /** A client was told by two owners that they stored the write as this version. */
+  /** Notes that two owners told a client that they stored its write as this version. */
   acknowledgedByTwo({ key, operationId, version }: ReplicaWriteRequest): void {
     this.#acknowledged({ key, operationId, consistency: ConsistencyLevel.QUORUM }, { version });
   }
 
   /**
-   * Of attempts that were answered `not-applied`, the timestamps that no replica ever wrote are nobody's. One that was written
-   * counts: a request whose answer was lost may come again, and be refused then.
+   * Disowns the timestamps of attempts that were answered `not-applied`, unless a replica wrote them. A
+   * written one still counts, because a request whose answer was lost may arrive again and be refused then.
    */
   settle(): void {
     for (const { write, key, version } of this.#denied) {
@@ -182,7 +184,7 @@ export class EvidenceCollector {
   }
 
   #failed(request: PutRequest | DeleteRequest | undefined, error: unknown): void {
-    // A ticket is the timestamp of other attempts, too.
+    // A ticket's timestamp is shared with other attempts, so it cannot be disowned.
     if (request === undefined || request.ticket !== undefined) return;
     if (!isKvError(error) || error.outcome !== 'not-applied') return;
     const { key, operationId, stampAbove, stampNotAfter } = request;
@@ -220,7 +222,7 @@ export class EvidenceCollector {
     if (!this.#options.judgesDurability || this.losses.covers(name, sentMs)) return;
     if (consistency !== ConsistencyLevel.ONE) this.views.acknowledged(name, version as StoredVersion);
     const partition = partitionOfHash(hashKey(key), this.#options.partitions);
-    // An answer may be later than the purge after which disks have forgotten it.
+    // An answer may arrive after a purge has already removed its write from the disks.
     if (this.purges.isGone(name, version as StoredVersion)) return;
     const holders = this.machines.filter((machine) => {
       const isDoubtful = machine.isDoubtfulIn(partition);
@@ -229,7 +231,9 @@ export class EvidenceCollector {
     this.#recorder.acknowledged({ operation: id, holders, required: this.#required(consistency) });
   }
 
-  /** How much too early or too late a record may expire, as wrong as clocks were: docs/GUARANTEES.md. */
+  /**
+   * How much too early or too late a record may expire, given this run's clock errors (docs/GUARANTEES.md).
+   */
   get expiryToleranceMs(): number {
     const errors = this.machines.map(({ clock }) => clock.errorsMs);
     const aheadMs = Math.max(...errors.map((error) => error.aheadMs));
@@ -250,7 +254,7 @@ export class EvidenceCollector {
   }
 }
 
-/** The history lacks the writes of locks, and the tombstones that stand for no record. */
+/** The history leaves out the writes of locks, and the tombstones that stand for no record. */
 export function isOfHistory({ key, version }: { readonly key: string; readonly version: Version }): boolean {
   return keyUseOf(key) !== 'lock' && !standsForNothing(version);
 }

@@ -5,17 +5,17 @@ import type { Machine } from '../machines/machine.js';
 import { partitionOf } from './partition-of.js';
 import type { WatchPorts } from './purge-watch.js';
 
-/** What `kv recover` says before it asks. */
+/** The losses that `kv recover` announces before it asks for confirmation. */
 export interface Announcement {
-  /** No copy is left. */
+  /** The partitions of which no copy is left. */
   readonly lostPartitions: readonly number[];
-  /** The latest writes may be missing. */
+  /** The partitions whose latest writes may be missing. */
   readonly doubtfulPartitions: readonly number[];
 }
 
 /** A loss that the guarantees allow. */
 export interface AllowedLoss extends Loss {
-  /** The owners that kept their copy of the key's partition. What they hold must not be lost. */
+  /** Returns the owners that kept their copy of the key's partition. What they hold must not be lost. */
   survivorsOf(key: string): readonly Machine[];
 }
 
@@ -34,15 +34,16 @@ export class LossWatch {
     this.#time = time;
   }
 
-  /** The operator agreed to this. It allows nothing before the recovery begins. */
+  /** Notes the losses that the operator agreed to. They are not allowed before the recovery begins. */
   announced(announcement: Announcement): void {
     this.#announcement = announcement;
   }
 
   /**
-   * A recovery must announce no more than it has to. Otherwise one that names every partition could lose anything.
-   *
-   * @param view the newest that a survivor knows. If that is joint, the lost members may have ended the change or rolled it back.
+   * Checks that a recovery announces no more than it must. Otherwise it could name every partition and lose
+   * anything.
+   * @param view The newest view that a survivor knows. If it is joint, the lost members may have ended the
+   * change or rolled it back.
    */
   judgeAnnouncement(view: View): void {
     const { lostPartitions, doubtfulPartitions } = this.#announcement;
@@ -60,7 +61,7 @@ export class LossWatch {
     }
   }
 
-  /** A recovery of this view begins. */
+  /** Notes that a recovery of this view begins, and allows the announced losses. */
   recovers(view: View): AllowedLoss {
     this.recoveries += 1;
     return this.#allow(view, this.#announcement);
@@ -105,7 +106,7 @@ export class LossWatch {
     return loss;
   }
 
-  /** Of the old owners and of the new ones: how many have a copy that counts, and how many there are. */
+  /** Returns `[owners with a sound copy, all owners]`, for the old layout and for the new one. */
   #soundOwners({ layout, next = layout }: View, partition: number): (readonly [number, number])[] {
     return [layout, next].map((each) => {
       const owners = ownerLists(each)[partition]!;

@@ -9,14 +9,16 @@ import { changed } from '../bugs/seams.js';
  */
 export class MarkTimes {
   readonly #time: { readonly nowMs: number };
-  /** By the time that a mark names. The earliest counts, since clocks stand still and go back. */
+  /**
+   * Maps the time that a mark names to true time. The earliest counts, since clocks stand still and go back.
+   */
   readonly #trueMs = new Map<number, number>();
 
   constructor(time: { readonly nowMs: number }) {
     this.#time = time;
   }
 
-  /** Undefined if no node has noted that time for a mark. */
+  /** Returns the true time of a mark, or undefined if no node has noted that time for one. */
   trueMsOf(atMs: number): number | undefined {
     return this.#trueMs.get(atMs);
   }

@@ -5,7 +5,10 @@ const numbersApart = 10_000_000;
 
 const numberBytesMax = 100;
 
-/** Unique, and as long as was asked for. Where updates are made, a short value is a number, which increments can add to. */
+/**
+ * Returns a unique value of the planned length. On keys with updates a short value is a number instead, so
+ * that increments can add to it.
+ */
 export function valueOf({ id, key, valueBytes }: PlannedOperation): string {
   const isNumber = keyUseOf(key) !== 'plain' && valueBytes <= numberBytesMax;
   return isNumber ? String(id * numbersApart) : `v${id}`.padEnd(valueBytes, '.');

@@ -5,7 +5,7 @@ import type { Failure, SimulatedClient } from './simulated-client.js';
 export type Probe = Pick<PlannedOperation, 'kind' | 'key'> &
   Partial<Pick<PlannedOperation, 'level' | 'valueBytes' | 'ttlMs' | 'timeoutMs' | 'abandonMs' | 'hold'>>;
 
-/** A value is unique by the id of its put, and no plan has so many operations. */
+/** A put's id makes its value unique, so probes start above the ids of any plan. */
 const firstId = 1_000_000;
 
 /** Operations that no plan has drawn: a staged fault or the operator needs them. They are part of the history like all others. */
@@ -17,7 +17,7 @@ export class Probes {
     this.#clients = clients;
   }
 
-  /** Runs them all at once, with default settings, each through the next client. Resolves with the failures. */
+  /** Runs the probes concurrently, spread over the clients, with default settings. Returns the failures. */
   async run(probes: readonly Probe[], clients = this.#clients): Promise<Failure[]> {
     const failures = await Promise.all(
       probes.map((probe, index) => {

@@ -12,7 +12,7 @@ interface Held {
   readonly partition: number;
   readonly key: string;
   readonly stamp: Version;
-  /** Deleted, or expired, before the floor. */
+  /** Whether the record was deleted, or had expired, before the floor. */
   readonly isDead: boolean;
 }
 
@@ -21,23 +21,26 @@ export interface WatchPorts {
   object(checker: EvidenceCheckerName, key: string | undefined, message: string): void;
 }
 
-/** By which a timestamp may be ahead of true time. */
+/** The most that a timestamp may be ahead of true time. */
 const skewMsMax = 500;
 
 /**
- * Judges purging from above, by the records themselves. Clients seldom read the one key at the one replica where a broken rule
- * shows, so this does not wait for them.
+ * Judges purging by the records themselves. It does not wait for clients, because they seldom read the one
+ * key at the one replica where a broken rule shows.
  */
 export class PurgeWatch {
-  /** Deletes and expired puts that were proved to be free to go. */
+  /** The number of deletes and expired puts that were proved safe to purge. */
   purged = 0;
   readonly #ports: WatchPorts;
   readonly #losses: LossWatch;
-  /** By `member@floor`: what it held below the floor when it entered, which it does again if it failed or lost its disk. */
+  /**
+   * The records that a member held below a floor when it entered that floor, by `member@floor`. A member
+   * enters again after a failure or a lost disk, so there can be several lists.
+   */
   readonly #entries = new Map<string, (readonly Held[])[]>();
-  /** By member: the highest floor at which a proof relied on it. */
+  /** The highest floor at which a proof relied on each member. */
   readonly #promised = new Map<number, Timestamp>();
-  /** By key: the newest stamp that was purged. */
+  /** The newest purged stamp of each key. */
   readonly #gone = new Map<string, Version>();
 
   constructor(ports: WatchPorts, losses: LossWatch) {
@@ -60,7 +63,8 @@ export class PurgeWatch {
       },
       applied: ({ record, repair }) => {
         if (!repair) this.#keepsPromise(machine, record.stamp.timestamp, 'stores a write');
-        // One that was left out takes anything until it hears of it, as does a standby, and is judged in the end.
+        // A node that was left out accepts anything until it learns that, as does a standby. `judgeEnd`
+        // checks them.
         if (!machine.wasLeftOut && machine.isOwner) this.#staysGone(machine, record);
       },
     };
@@ -72,7 +76,7 @@ export class PurgeWatch {
     return gone !== undefined && compareVersions(version, gone) <= 0;
   }
 
-  /** Once all is well again. */
+  /** Checks that no purged value has come back. Call it once the cluster has recovered. */
   judgeEnd(): void {
     for (const machine of this.#ports.machines) {
       const { engine } = machine;

@@ -9,14 +9,14 @@ import type { Level, ReadAnswer } from '@kv/testing/checkers';
 
 import { standsForNothing } from './update-watch.js';
 
-/** Of reads that a client may coordinate. */
+/** The levels at which a client may coordinate a read itself. */
 const coordinatedLevels = [ConsistencyLevel.QUORUM, ConsistencyLevel.LINEARIZABLE];
 
 /** A read that an application began. */
 export interface BegunRead {
-  /** The client told that there is nothing: why, as the response to it says. */
+  /** Call this if the client found no value. It returns the reason that the responses give. */
   notFound(): ReadAnswer;
-  /** However it ended. */
+  /** Call this when the read ends, whether or not it succeeded. */
   end(): void;
 }
 
@@ -28,9 +28,9 @@ const levels: Readonly<Record<Level, ConsistencyLevel>> = {
 };
 
 /**
- * What a client does not tell: which version hides a key that is not found. It stands in the response, and responses are
- * several at a time; so each belongs to a read by its key and level. Where reads of one key and level ran side by side and the
- * responses differ, nobody can say which one a read got: that is told as not known.
+ * Finds the version that hides a key which is not found. The client does not return it, but the response has
+ * it. Several reads can be in flight, so responses are matched to them by key and level. If concurrent reads
+ * of one key and level got different responses, the answer is recorded as `untold`.
  */
 export class ReadResponses {
   readonly #waiting = new Map<string, Set<Heard>>();
@@ -49,15 +49,16 @@ export class ReadResponses {
   arrived({ key, consistency }: GetRequest, response: GetResponse): void {
     const waiting = this.#waitingFor(key, consistency);
     for (const heard of waiting) {
-      // What single owners showed to the only read there is came to nothing, or a node would not have been asked.
+      // If this is the only read, the owners' direct answers were not used, or it would not have asked a
+      // node.
       if (waiting.size === 1) heard.shown = [];
       heard.responses.push(response);
     }
   }
 
-  /** By a single owner, to a read that the client coordinates. */
+  /** Notes a single owner's answer to a read that the client coordinates. */
   shown({ key, omitValue }: ReplicaReadRequest, { identity, tombstone, version }: ReplicaReadResponse): void {
-    // The other of the two tells the version.
+    // The other of the two owners reports the version.
     if (omitValue) return;
     const found = identity.length > 0 && !tombstone;
     for (const level of coordinatedLevels) {
@@ -74,7 +75,7 @@ type Response = Pick<GetResponse, 'found' | 'version'>;
 
 interface Heard {
   readonly responses: Response[];
-  /** By single owners. */
+  /** The direct answers of single owners. */
   shown: Response[];
 }
 

@@ -36,21 +36,21 @@ export interface SimulatedClientPorts {
   readonly random: SeededRandom;
   readonly recorder: HistoryRecorder;
   readonly evidence: EvidenceCollector;
-  /** Of a deliberate bug. */
+  /** Lets a deliberate bug wrap the client's transport. */
   readonly changeTransport?: ((transport: ClientTransport) => ClientTransport) | undefined;
 }
 
 /** Why an operation failed. */
 export interface Failure {
-  /** Of the error; undefined if the application gave the operation up. */
+  /** The error's code, or undefined if the application aborted the operation. */
   readonly code: string | undefined;
   readonly outcome?: string | undefined;
   readonly message: string;
-  /** As the history numbers them; none for a scan. */
+  /** The ids of the failed operations in the history. The list is empty for a scan. */
   readonly operations: readonly number[];
 }
 
-/** An application on a machine of its own: the real client, and everything that it does and hears written down. */
+/** An application on its own machine. It runs the real client, and records every operation and answer. */
 export class SimulatedClient {
   readonly host: string;
   readonly process: SimulatedProcess;
@@ -60,10 +60,10 @@ export class SimulatedClient {
   readonly #timers: SimulatedTimers;
   readonly #client: KvClient;
   readonly #updates: ClientUpdates;
-  /** The client numbers its writes; so does this, to know them again on the wire. */
+  /** Counts writes as the client does, to recognise them on the wire. */
   #writes = 0;
   readonly #bySequence = new Map<number, RecordedWrite>();
-  /** Of writes that it gave to two owners, what it gave them. */
+  /** The requests of the writes that the client sent directly to two owners, by sequence number. */
   readonly #replicaWrites = new Map<number, ReplicaWriteRequest>();
   readonly #reads = new ReadResponses();
 
@@ -86,9 +86,9 @@ export class SimulatedClient {
     });
     const transport = ports.changeTransport?.(sound) ?? sound;
     const clientPorts = { transport, clock: this.clock, timers: this.#timers, random: ports.random };
-    // One that asks one node only must not be led to others by what it learns of them.
+    // A client that is bound to one node must not route to the others that it learns of.
     const routes = plan.endpoint === undefined;
-    // Every other one leaves all reads and writes to nodes.
+    // Every second client leaves the coordination of all reads and writes to the nodes.
     const options = { routing: routes, hedging: routes, coordinating: number % 2 === 0 };
     this.#client = new KvClient(endpoints, options, clientPorts);
     const sleep = (delayMs: number): Promise<void> => this.sleep(delayMs);
@@ -99,7 +99,7 @@ export class SimulatedClient {
     return new Promise((resolve) => void this.#timers.after(delayMs, resolve));
   }
 
-  /** Runs one operation and records it. Returns why it failed; undefined = it succeeded. */
+  /** Runs one operation and records it. Returns why it failed, or undefined if it succeeded. */
   async run(operation: PlannedOperation): Promise<Failure | undefined> {
     const { abandonMs } = operation;
     const abandon = abandonMs > 0 ? new AbortController() : undefined;
@@ -246,7 +246,10 @@ export class SimulatedClient {
 
 const writes: ReadonlySet<string> = new Set(['kv.Put', 'kv.Delete', 'kv.Set', 'kv.ReplicaWrite']);
 
-/** Undefined: all keys, by partitions. Of the others half go down, and some begin within. */
+/**
+ * Returns a scan's range, or undefined for an unordered scan of all keys. Half of the ranges are reversed,
+ * and some begin after a key.
+ */
 function rangeOf({ id, key }: PlannedOperation): ScannedRange | undefined {
   if (id % 4 === 0) return undefined;
   const prefix = id % 4 === 1 ? '' : key.slice(0, 1 + (id % 2));

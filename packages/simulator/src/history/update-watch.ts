@@ -20,12 +20,12 @@ export interface TracedUpdate {
   readonly sentMs: number;
 }
 
-/** Tells each update of the history the tries that coordinators make of it. */
+/** Records, for each update in the history, the tries that coordinators make of it. */
 export class UpdateWatch {
   readonly #updates = new Map<string, TracedUpdate>();
   readonly #onSet: (operationId: string, version: Version) => void;
 
-  /** @param onSet told of each try of a plain write that has joined the queue of its key */
+  /** @param onSet Is called for each try of a plain write that has joined the queue of its key. */
   constructor(onSet: (operationId: string, version: Version) => void) {
     this.#onSet = onSet;
   }
@@ -76,7 +76,7 @@ function stateOf({ value, version: { timestamp, node }, expiresAtMs }: StoredSta
   return { value: value && latin1(value), version: { timestamp, node }, expiresAtMs };
 }
 
-/** Of an update as it travels from a client; undefined for other requests. */
+/** Returns the mark of a client's update request, or undefined for any other request. */
 export function markOnWire(method: string, request: unknown): Mark | undefined {
   const { value, ifVersion, by, ttlMs } = request as PutIfRequest & IncrementRequest;
   switch (method) {

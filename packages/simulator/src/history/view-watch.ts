@@ -6,22 +6,25 @@ import type { AllowedLoss, LossWatch } from './loss-watch.js';
 import { partitionOf } from './partition-of.js';
 import type { PurgeWatch, WatchPorts } from './purge-watch.js';
 
-/** Judges changes of members from above: the views that members adopt, and what the owners of the newest one have on their disks. */
+/**
+ * Judges changes of members by the views that members adopt, and by what the newest view's owners have on
+ * disk.
+ */
 export class ViewWatch {
-  /** Changes that moved partitions, and came to their end. */
+  /** The number of completed changes that moved partitions. */
   changes = 0;
-  /** That any member has adopted. */
+  /** The newest view that any member has adopted. */
   newest: View | undefined;
-  /** Of any view so far. */
+  /** The lowest replication factor of any view so far. */
   copiesLeast = Infinity;
   readonly #ports: WatchPorts;
   readonly #purges: PurgeWatch;
   readonly #losses: LossWatch;
   readonly #texts = new Map<number, string>();
-  /** By member number: the view that it adopted last. */
+  /** The view that each member adopted last, by member number. */
   readonly #views = new Map<number, View>();
   readonly #numbersGone = new Set<number>();
-  /** By key: the newest that a quorum acknowledged. */
+  /** The newest version of each key that a quorum acknowledged. */
   readonly #acknowledged = new Map<string, Version>();
 
   constructor(
@@ -50,7 +53,7 @@ export class ViewWatch {
     if (this.changes > 0) this.#judgeHolders(key, version, 'transfer');
   }
 
-  /** Machines were given empty disks. */
+  /** Notes that machines were given empty disks. */
   disksLost(): void {
     this.#forget(this.#losses.disksLost(this.newest!));
   }
@@ -80,7 +83,7 @@ export class ViewWatch {
       .sort((a, b) => b.epoch - a.epoch)[0];
   }
 
-  /** A write that may be lost is still demanded if a surviving owner holds it. */
+  /** Stops demanding the writes that a loss covers, except those that a surviving owner holds. */
   #forget(loss: AllowedLoss): void {
     for (const [key, version] of this.#acknowledged) {
       const holds = ({ disk }: Machine): boolean => disk.durable.holds(key, version, { isDoubtful: false });
@@ -88,7 +91,7 @@ export class ViewWatch {
     }
   }
 
-  /** Every read quorum of the owners meets one that holds it, or one that abstains. */
+  /** Checks that every read quorum includes an owner that holds the version, or one that abstains. */
   #judgeHolders(key: string, version: Version, checker: 'transfer' | 'way-out'): void {
     if (this.#purges.isGone(key, version)) return;
     const lists = ownerLists(this.newest!.layout);

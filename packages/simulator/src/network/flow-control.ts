@@ -5,7 +5,7 @@
 import { asBuffer } from './bytes.js';
 import type { IncomingCall } from './rpc.js';
 
-/** The client's `sessionWindowBytes`. */
+/** This equals the client's `sessionWindowBytes`. */
 const windowBytes = 4 * 1024 * 1024;
 
 export class ReaderWindow {

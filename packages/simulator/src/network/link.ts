@@ -1,18 +1,18 @@
-/** One direction between two hosts, with what is wrong with it at the moment. */
+/** One direction of the path between two hosts, with its current faults. */
 export interface Link {
   readonly from: string;
   readonly to: string;
-  /** Partitions that cut it: nothing passes while there is one. */
+  /** The ids of the network partitions that cut this link. Nothing passes while there is one. */
   readonly cuts: Set<number>;
-  /** Added to each delay, milliseconds. */
+  /** Extra latency for every packet. */
   slowMs: number;
-  /** Largest random delay added to single packets, which overtake each other then, milliseconds. */
+  /** The largest random delay that is added to a packet, so that packets overtake each other. */
   jitterMs: number;
-  /** Probability that a packet is lost: sent again by the transport, or gone with its call. */
+  /** The probability that a packet is lost. The transport may retransmit it; if not, its call is lost too. */
   loss: number;
   /** Probability that a request arrives twice. */
   duplicates: number;
-  /** What waits for the end of a partition. */
+  /** The packets that wait for a network partition to end. */
   held: (() => void)[];
 }
 

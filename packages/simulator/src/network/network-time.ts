@@ -1,7 +1,7 @@
 import type { SimulatedProcess } from '../world/simulated-process.js';
 import type { Trace } from '../world/trace.js';
 
-/** The time that a network lives in: a simulation's, or the real one. */
+/** The time source of a network: either a simulation's virtual time, or real time. */
 export interface NetworkTime {
   readonly nowMs: number;
   readonly trace: Trace;
@@ -10,7 +10,7 @@ export interface NetworkTime {
     of: { readonly process?: SimulatedProcess | undefined; readonly label: number },
     callback: () => void,
   ): () => void;
-  /** As `after`, of what nobody will call off. */
+  /** Schedules a callback that will never be cancelled. */
   post(
     delayMs: number,
     of: { readonly process?: SimulatedProcess | undefined; readonly label: number },

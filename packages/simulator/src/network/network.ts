@@ -8,7 +8,9 @@ import type { NetworkTime } from './network-time.js';
 import type { Handler } from './rpc.js';
 
 export interface NetworkOptions {
-  /** Of a packet on a healthy link: at least, and mean of what is added, milliseconds. */
+  /**
+   * A packet on a healthy link takes at least `delayMs`, plus a random delay with the mean `delayVariesMs`.
+   */
   readonly delayMs: number;
   readonly delayVariesMs: number;
 }
@@ -24,13 +26,13 @@ export interface Listening {
 
 const packet = { process: undefined, label: labels.packet };
 
-/** Until a lost packet is noticed and sent again. */
+/** The time until a lost packet is noticed and retransmitted. */
 const retransmitMs = 200;
-/** Share of lost packets that the transport sends again; the others are gone, and their calls with them. */
+/** The share of lost packets that the transport retransmits. The others are lost with their calls. */
 const resentShare = 0.6;
-/** Packets that a cut link keeps for the time after; a real one keeps what fits its buffers. */
+/** The most packets that a cut link holds until it is mended. A real link keeps what fits its buffers. */
 const heldMax = 200;
-/** After a partition the transport notices within this time. */
+/** The transport resumes within this time after a network partition ends. */
 const resumeMs = 1_500;
 
 /**
@@ -73,7 +75,7 @@ export class Network {
     this.#world.post(delayMs, packet, arrive);
   }
 
-  /** Takes a cut away. What it held comes in any order, or never. */
+  /** Removes a cut. The packets that the link held arrive in any order, or never. */
   mend(link: Link, cut: number): void {
     link.cuts.delete(cut);
     if (link.cuts.size > 0) return;
@@ -118,7 +120,7 @@ export class Network {
     this.#connections.delete(connection);
   }
 
-  /** The operating system of a host closes what a process that ended had open. Not so if the power went. */
+  /** Closes the connections of a process that ended, as its operating system does unless the power failed. */
   processEnded(process: SimulatedProcess): void {
     for (const connection of this.#connections) {
       if (connection.owner === process) {
@@ -128,7 +130,7 @@ export class Network {
     }
   }
 
-  /** Breaks the established connections between two hosts, as a middlebox does that lost its state. */
+  /** Breaks the established connections between two hosts, like a middlebox that has lost its state. */
   reset(a: string, b: string): void {
     for (const connection of this.#connections) {
       const { from, to } = connection;

@@ -19,7 +19,7 @@ export interface NodeTransportPorts {
   readonly onAnswered: (answered: Answered) => void;
 }
 
-/** Fits the node's transport port. `host` is where it lives: `host:port`. */
+/** Implements the node's transport port. `host` is the node's own address, as `host:port`. */
 export function createNodeTransport(host: string, ports: NodeTransportPorts): NodeTransport {
   const { network, process, timers, onAnswered } = ports;
   return {

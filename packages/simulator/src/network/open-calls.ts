@@ -3,13 +3,15 @@ import { KvError } from '@kv/errors';
 import type { SimulatedTimers } from '../world/simulated-timers.js';
 import { type FailureAnswer, failureAnswerOf, type IncomingCall } from './rpc.js';
 
-/** What a stream of a node that stops tells of the requests that the node has not read. */
+/** Returns the answer that a stopping node gives to the requests that it has not read. */
 export const unreadAnswer = (): FailureAnswer =>
   failureAnswerOf(new KvError('closed', 'the node is stopping', { outcome: 'not-applied' }));
 
 const lookEveryMs = 2;
 
-/** The calls that a node has begun and not answered, so that it can finish them before it stops, as its real server does. */
+/**
+ * Tracks the calls in flight at a node, so that it can finish them before it stops, as the real server does.
+ */
 export class OpenCalls {
   readonly #open = new Set<IncomingCall>();
 
@@ -18,7 +20,7 @@ export class OpenCalls {
     return new WatchedCall(call, this.#open);
   }
 
-  /** Resolves once all are answered or given up. What is still open after that time fails. */
+  /** Resolves once all calls are answered or cancelled. Calls that are still open after `withinMs` fail. */
   async drain(withinMs: number, timers: Pick<SimulatedTimers, 'after'>): Promise<void> {
     const isAwaited = ({ signal }: IncomingCall): boolean => !signal.aborted;
     for (let waitedMs = 0; waitedMs < withinMs && [...this.#open].some(isAwaited); waitedMs += lookEveryMs)

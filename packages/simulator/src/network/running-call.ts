@@ -5,14 +5,14 @@ export interface OutgoingCall {
   readonly method: string;
   readonly request: Uint8Array;
   readonly metadata: ReadonlyMap<string, string>;
-  /** Of a session: the batch has an update. */
+  /** Whether the call is a session batch that contains an update. */
   readonly hasUpdates?: boolean;
   onReply(response: Uint8Array): void;
   onEnd(): void;
   onFailure(failure: CallFailure): void;
 }
 
-/** Whether the answer finds its way back; a late copy's never does. */
+/** Whether the answer to a request reaches its caller. */
 export type Answering = 'returned' | 'lost';
 
 export class RunningCall {
@@ -20,9 +20,9 @@ export class RunningCall {
   wasSent = false;
   #isSettled = false;
   readonly serverSide = new ServerSide();
-  /** Of a stream: answers that overtook an earlier one. */
+  /** The number of the next answer to hand over. Answers that overtook it wait in `#early`. */
   #expected = 0;
-  /** The next of those that waited has its event. */
+  /** Whether an event is already scheduled for the next answer that waits. */
   #isHandingOver = false;
   readonly #early = new Map<number, () => void>();
 
@@ -41,8 +41,8 @@ export class RunningCall {
   }
 
   /**
-   * Answers of one call keep their order, and each has an event of its own, also those that waited for an earlier one: whoever
-   * watches answers finds what the application does with one before the next comes.
+   * Hands over the answers of one call in order, each in its own event, even if it waited for an earlier one.
+   * An observer therefore sees what the application does with one answer before the next arrives.
    */
   arrived(number: number, act: () => void, later: (act: () => void) => void): void {
     if (this.#isSettled || number < this.#expected) return;
@@ -72,7 +72,7 @@ export class ServerSide {
     this.#onFurther = listener;
   }
 
-  /** What overtook the call is lost. */
+  /** Delivers a further message of the caller. A message that overtook its call is dropped. */
   further(message: Uint8Array): void {
     this.#onFurther?.(message);
   }
@@ -84,7 +84,7 @@ interface Way {
   fail(answer: FailureAnswer): void;
 }
 
-/** A call as it arrives at a server: the first time, or once more. */
+/** One arrival of a call at a server. A duplicated call has two. */
 export class Delivery implements IncomingCall {
   readonly method: string;
   readonly request: Uint8Array;
@@ -97,7 +97,7 @@ export class Delivery implements IncomingCall {
     this.method = outgoing.method;
     this.request = outgoing.request;
     this.metadata = outgoing.metadata;
-    // A copy whose answer is lost knows of no caller who could give it up.
+    // A copy whose answer is lost has no caller that could cancel it.
     this.#serverSide = answering === 'returned' ? serverSide : new ServerSide();
     this.#way = way;
   }

@@ -12,10 +12,10 @@ export interface ServicePorts {
 }
 
 /**
- * Full service: no member is gone, all serve and have whole copies, all know each other's addresses, no change is under
- * way, and every owner of every partition takes a new key. This is seen from above, and believes no doctor.
- *
- * @returns what is lacking; undefined = nothing
+ * Checks for full service: no member is gone, all serve and have whole copies, all know each other's
+ * addresses, no change is under way, and every owner of every partition accepts a new key. It inspects the
+ * machines directly, and does not rely on `kv doctor`.
+ * @returns What is missing, or undefined if there is full service.
  */
 export async function lackOfService(
   ports: ServicePorts,

@@ -1,6 +1,6 @@
 /**
- * A person who knows nothing but `kv doctor`, and what became of the machines. The checker `way-out` demands that doing what
- * doctor advises, again and again, leads back to full service.
+ * Simulates a person who knows only `kv doctor` and what became of the machines. The checker `way-out`
+ * demands that following doctor's advice again and again leads back to full service.
  */
 import { diagnose, type Finding } from '@kv/cli/doctor';
 import { KvClient } from '@kv/client';
@@ -25,11 +25,11 @@ export interface OperatorPorts extends ServicePorts, Pick<Site, 'world'> {
 
 const roundEveryMs = 1_000;
 
-/** For a recovery, and for several replacements after it. */
+/** This allows for one recovery and several replacements after it. */
 const wayOutMsMax = 45_000;
 
 export class Operator {
-  /** From a call until full service is back. */
+  /** Is true from `call` until full service is back. */
   isAtWork = false;
   readonly #ports: OperatorPorts;
   /** What the latest round saw and did. */
@@ -40,14 +40,14 @@ export class Operator {
     this.#ports = ports;
   }
 
-  /** Something is wrong. The operator works beside everything else that happens. */
+  /** Alerts the operator, who then works concurrently with everything else. */
   call(means: Means = {}): void {
     if (this.isAtWork) return;
     this.isAtWork = true;
     void this.#work(means);
   }
 
-  /** No fault hinders the operator any more: full service has to come back in time. */
+  /** Call this once all faults have ended. It reports a violation unless full service returns in time. */
   async finish(): Promise<void> {
     const { world, evidence } = this.#ports;
     if (await waitUntil(() => !this.isAtWork || this.#hasGivenUp, { withinMs: wayOutMsMax, world })) return;
@@ -91,7 +91,7 @@ export class Operator {
       if (remedy === undefined || remedy.action === 'wait') continue;
       try {
         await deedFor(remedy, site)!();
-        // Whatever else doctor found may be out of date now.
+        // Doctor's other findings may be out of date now.
         return [...notes, `did ${JSON.stringify(remedy)}`];
       } catch (error) {
         notes.push(`${JSON.stringify(remedy)} failed: ${(error as Error).message}`);
@@ -107,7 +107,7 @@ export class Operator {
     return findings.map((finding) => bug?.finding?.(finding) ?? finding);
   }
 
-  /** Each command is a process of its own, and knows nothing of the one before. */
+  /** Gives each command a fresh client, because each real command is a separate process. */
   async #withClient<Result>(
     endpoints: readonly string[],
     command: (client: KvClient) => Promise<Result>,

@@ -8,13 +8,13 @@ import { largestLimitOf, type Machine } from '../machines/machine.js';
 import { waitUntil } from '../runner/start-and-stop.js';
 import type { World } from '../world/world.js';
 
-/** What differs from one call of the operator to the next. */
+/** The means that the operator has during one call. */
 export interface Means {
-  /** Default: always. False while too little is lost for that. */
+  /** Returns false while too little is lost for a recovery. By default a recovery is always allowed. */
   readonly mayRecover?: () => boolean;
-  /** Default true. False: machines get more memory only when there is no spare one left. */
+  /** If false, an owner gets more memory only when no spare machine is left. The default is true. */
   readonly hasMemory?: boolean;
-  /** Told just before a recovery begins. */
+  /** Is called just before a recovery begins. */
   readonly onRecover?: () => void;
 }
 
@@ -26,7 +26,7 @@ export interface Site extends Means {
   readonly bug: DeliberateBug | undefined;
 }
 
-/** May return a promise, which rejects if the cluster refuses. */
+/** Carries out a remedy. It may return a promise, which rejects if the cluster refuses. */
 export type Deed = () => unknown;
 
 /** How long the operator watches a node start, or a newcomer enter, before asking doctor again. */
@@ -34,7 +34,10 @@ const patienceMs = 5_000;
 
 const memoryGrowth = 1.5;
 
-/** How the operator carries a remedy out; undefined = that is not possible. Only machines that are gone are given up. */
+/**
+ * Returns the deed that carries out a remedy, or undefined if that is not possible. The operator gives up
+ * only machines that are gone.
+ */
 export function deedFor(remedy: Remedy, site: Site): Deed | undefined {
   const { client, machines, evidence, mayRecover = () => true, hasMemory = true } = site;
   const machine = machines.find(({ id, isSpare }) => 'id' in remedy && id === remedy.id && !isSpare);
@@ -82,7 +85,7 @@ async function enter(spare: Machine, { world, machines, evidence }: Site): Promi
   await waitUntil(hasEntered, { withinMs: patienceMs, world });
 }
 
-/** As `kv recover` does it: the plan of a dry run is what the operator reads and agrees to. */
+/** Recovers as `kv recover` does: the operator reads the plan of a dry run, and agrees to it. */
 async function recover({ client, machines, evidence, bug, onRecover }: Site): Promise<void> {
   const plan = await client.changeMembers({ recover: true, dryRun: true });
   const alive = machines.find(({ id, isGone, isSpare }) => plan.lost.includes(id) && !isGone && !isSpare);

@@ -9,7 +9,7 @@ export interface FaultsFacts {
   readonly profile: Profile;
 }
 
-/** Kinds that a plan favours, so that runs differ: trouble of one sort all the time finds what a mix hides. */
+/** Each plan favours this many kinds of faults, because repeating one kind finds bugs that a mix hides. */
 const favouredKinds = 5;
 
 export function drawFaults(random: SeededRandom, { safetyMs, profile }: FaultsFacts): PlannedFault[] {
@@ -29,9 +29,12 @@ function numbered(faults: readonly DrawnFault[]): PlannedFault[] {
   return faults.map((fault, id): PlannedFault => ({ id, ...fault })).sort((a, b) => a.atMs - b.atMs);
 }
 
-/** Between two that are staged: the cluster has to come to rest, or the second meets what the first left. */
+/**
+ * The range of time between two staged faults. The cluster must recover, or the second fault runs into the
+ * remains of the first.
+ */
 const stagedEveryMs = [3_500, 6_500] as const;
-/** The same where one takes longer. */
+/** The range of time between two staged faults in profiles with `stagesLong`. */
 const longStagedEveryMs = [12_000, 14_000] as const;
 
 function drawStaged(random: SeededRandom, { safetyMs, profile }: FaultsFacts): DrawnFault[] {

@@ -8,14 +8,14 @@ import type { Profile } from './profiles.js';
 export interface OperationsFacts {
   readonly clients: readonly ClientPlan[];
   readonly safetyMs: number;
-  /** About so many. */
+  /** The approximate number of operations. It is rounded up so that all sequences are equally long. */
   readonly count: number;
   readonly profile: Profile;
 }
 
 interface Mix {
   readonly keys: readonly string[];
-  /** Levels with their shares, for each key. */
+  /** The consistency levels for each key. A level that is listed twice is drawn twice as often. */
   readonly levels: ReadonlyMap<string, readonly Level[]>;
   readonly getShare: number;
   readonly deleteShare: number;
@@ -28,17 +28,19 @@ interface Mix {
   readonly timeoutsMs: readonly number[];
 }
 
-/** Many: each is written a few times only. */
+/** There are many cold keys, so that each is written only a few times. */
 const coldKeys = 100;
 
 const ttlMsLong = 4_000;
 
 const roundTripMs = 8;
 
-/** A client's own. */
+/** This equals the default timeout of `KvClient`. */
 export const timeoutMsDefault = 5_000;
 
-/** What the clients will do: few keys and bursts, so that operations meet; pauses, so that faults have their time. */
+/**
+ * Draws the clients' operations. Few keys and bursts make them overlap, and pauses give faults time to act.
+ */
 export function drawOperations(random: SeededRandom, facts: OperationsFacts): PlannedOperation[] {
   const { clients, safetyMs, count, profile } = facts;
   const sequences = clients.flatMap(({ sequences }, client) =>
@@ -85,7 +87,10 @@ function sharesOf({ getShare, deleteShare, ttlShare, abandonShare }: Profile): P
   return Object.fromEntries(given.filter(([, share]) => share !== undefined));
 }
 
-/** A key is used at one level mostly: what is promised of LINEARIZABLE holds for keys written at nothing else. */
+/**
+ * Most keys are used at one level, because LINEARIZABLE is promised only for keys that are written at no
+ * other.
+ */
 function drawLevels(random: SeededRandom, linearizableShare = 0.2): readonly Level[] {
   if (random.float() < linearizableShare) return ['linearizable'];
   const draw = random.float();
@@ -123,7 +128,7 @@ function drawHotOperation(
     level: random.pick(mix.levels.get(key)!),
     ttlMs: random.float() < mix.ttlShare ? drawTtlMs(random, mix) : 0,
     valueBytes: random.float() < 0.95 ? 8 + random.below(60) : random.below(4_000),
-    // Bursts with pauses between them; the mean is what the time allows.
+    // Operations come in bursts. The pauses between them spread the operations over the whole run.
     thinkMs: isBurst ? random.float() * 4 : random.float() * 2 * (mix.thinkMs / 0.15),
     timeoutMs: random.pick(mix.timeoutsMs),
     abandonMs: random.float() < mix.abandonShare ? 1 + random.below(200) : 0,

@@ -7,7 +7,7 @@ import type { ClientPlan, ClusterPlan, Plan } from './plan.js';
 import { type Profile, profileNames, type ProfileName, profiles } from './profiles.js';
 import { updateProfiles } from './update-profiles.js';
 
-/** Fixes what a seed decides otherwise. */
+/** Overrides choices that the seed would otherwise make. */
 export interface DrawOptions {
   readonly nodes?: number | undefined;
   readonly profile?: ProfileName | undefined;
@@ -16,12 +16,12 @@ export interface DrawOptions {
 const safetyMs = 64_000;
 const operationsPerRun = 1_300;
 
-/** What the run of a seed leans to. */
+/** Returns the profile that a seed selects. */
 export function profileOf(seed: number): ProfileName {
   return drawProfile(createSeededRandom(seed * 1_000), seed);
 }
 
-/** Some of so many seeds have a profile of their own, by what is left of them; the others lean to what they draw. */
+/** A seed's remainder modulo this number may select a fixed profile. The other seeds draw theirs. */
 const fixedEvery = 32;
 const fixedProfiles: Readonly<Partial<Record<number, ProfileName>>> = {
   0: 'majority-clocks',
@@ -54,7 +54,7 @@ const drawnProfiles = profileNames.filter(
     ![...Object.values(fixedProfiles), ...Object.values(largeProfiles), ...updateProfileNames].includes(name),
 );
 
-/** The first thing that is drawn. */
+/** This must be the first draw from `random`, so that `profileOf` and `drawPlan` agree. */
 function drawProfile(random: SeededRandom, seed: number): ProfileName {
   const drawn = random.pick(drawnProfiles);
   const large = largeProfiles[seed % largeEvery];
@@ -66,7 +66,7 @@ function drawProfile(random: SeededRandom, seed: number): ProfileName {
   return updateProfileNames[turn % updateProfileNames.length]!;
 }
 
-/** Everything that a seed stands for. */
+/** Draws the whole plan of a run from a seed: the cluster, clients, operations, watches and faults. */
 export function drawPlan(seed: number, options: DrawOptions = {}): Plan {
   const random = createSeededRandom(seed * 1_000);
   const drawn = drawProfile(random, seed);
@@ -86,7 +86,7 @@ function purgingOf(seed: number): ClusterPlan['purging'] {
   return (['with-all', 'without-absent', 'never'] as const)[seed % 3]!;
 }
 
-/** Three nodes most of the time: there every partition has the same owners, and most can go wrong. */
+/** Most runs have three nodes, where all partitions have the same owners and the most can go wrong. */
 function drawNodes(random: SeededRandom): number {
   const draw = random.float();
   if (draw < 0.65) return 3;
@@ -132,7 +132,8 @@ function drawClients(
 ): ClientPlan[] {
   const count = isBound === true ? Math.min(5, nodes) + random.below(3) : 2 + random.below(4);
   return Array.from({ length: count }, (_, index) => ({
-    // A client's wall clock may be hours off. The first one's is right, or none would send expiring puts to two owners.
+    // A client's wall clock may be an hour off. The first client's is right, or none would send expiring puts
+    // to two owners.
     skewMs: (random.float() - 0.5) * (index === 0 ? 10 : 7_200_000),
     rate: 1 + (random.float() - 0.5) * 0.002,
     sequences: sequencesLeast + random.below(3),

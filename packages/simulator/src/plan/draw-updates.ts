@@ -2,7 +2,7 @@ import type { SeededRandom } from '@kv/testing';
 
 import { keyUseOf, type PlannedOperation, type UpdateKind } from './plan.js';
 
-/** With their shares. What each name stands for is told by `keyUseOf`. */
+/** The keys that only updates change. A repeated key is drawn more often. `keyUseOf` explains the names. */
 const ownKeys = [
   'alone0',
   'alone0',
@@ -17,12 +17,12 @@ const ownKeys = [
 
 const ownKeysShare = 0.45;
 
-/** Of the writes to keys that updates share with plain writes. */
+/** The share of writes that become updates, on keys that get both updates and plain writes. */
 const updateShare = 0.55;
 
 const putsInstead: readonly UpdateKind[] = ['put-if-absent', 'put-if-version', 'increment', 'touch'];
 
-/** Turns an operation that was drawn as a plain one into one of a run with updates. */
+/** Adapts an operation that was drawn as a plain one to a run with updates. */
 export function withUpdates(random: SeededRandom, operation: PlannedOperation): PlannedOperation {
   if (!operation.key.startsWith('k')) return operation;
   if (random.float() >= ownKeysShare) {

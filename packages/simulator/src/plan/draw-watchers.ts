@@ -2,13 +2,13 @@ import type { SeededRandom } from '@kv/testing';
 
 import type { Plan, PlannedWatcher } from './plan.js';
 
-/** Watchers change the whole course of a run. The lower seeds have none, because most deliberate bugs rely on one of those. */
+/** Seeds below this have no watchers, which change the whole run: most deliberate bugs rely on a low seed. */
 const firstSeed = 111;
 
-/** It shares no factor with the numbers by which profiles and kinds of purging take turns, so all of them meet watchers. */
+/** This shares no factor with the periods of profiles and purging modes, so all of them get watchers. */
 const watchersEvery = 5;
 
-/** No seed with this remainder has another profile of its own. */
+/** Seeds with this remainder get the profile `watch-races`. None of them has another fixed profile. */
 const [racesEvery, racesRemainder] = [40, 26];
 
 export function hasWatchers(seed: number): boolean {
@@ -19,13 +19,16 @@ export function hasWatchRaces(seed: number): boolean {
   return hasWatchers(seed) && seed % racesEvery === racesRemainder;
 }
 
-/** One keeps up with all keys, one with a hot key, one reads slowly, and one is away for longer than it takes to purge a delete. */
+/**
+ * Draws four watchers. One follows all keys, one follows a hot key, one reads slowly, and one leaves for
+ * longer than it takes to purge a delete.
+ */
 export function drawWatchers(
   random: SeededRandom,
   { profile, clients, operations }: Pick<Plan, 'profile' | 'clients' | 'operations'>,
 ): PlannedWatcher[] {
   const drawKey = (): string => random.pick(operations).key;
-  // A node shares its subscriptions. One for all keys would bring the notices that a staged race is about.
+  // A node's watches share subscriptions. One for all keys would deliver the notices that a race withholds.
   const shortest = profile === 'watch-races' ? 1 : 0;
   const drawPrefix = (): string => drawKey().slice(0, shortest + random.below(3));
   const habits: (Partial<PlannedWatcher> & Pick<PlannedWatcher, 'keys'>)[] = [

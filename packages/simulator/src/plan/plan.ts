@@ -4,7 +4,7 @@ import type { Durability } from '@kv/storage';
 import type { FaultKind } from '../faults/fault-kinds.js';
 import type { ProfileName } from './profiles.js';
 
-/** Everything that a run is to do, as data: drawn from a seed, shown to people, and made smaller by the shrinker. */
+/** Describes a whole run as plain data. `drawPlan` draws it from a seed, and `shrinkRun` makes it smaller. */
 export interface Plan {
   readonly seed: number;
   readonly profile: ProfileName;
@@ -13,66 +13,65 @@ export interface Plan {
   readonly operations: readonly PlannedOperation[];
   readonly watchers: readonly PlannedWatcher[];
   readonly faults: readonly PlannedFault[];
-  /** Of the safety phase: what has not begun by then is left out, faults end. */
+  /** The length of the safety phase. At its end all faults stop, and the remaining operations are skipped. */
   readonly safetyMs: number;
 }
 
 export interface ClusterPlan {
   readonly nodes: number;
-  /** So many of them create the cluster, the others are spare. Default: all. */
+  /** The number of nodes that found the cluster. The others are spares. By default all are founders. */
   readonly founders?: number | undefined;
-  /** The founders' directories are as an earlier release left them, so the partitions are scattered. */
+  /** Whether the founders start from directories of release 0.1, whose partitions are scattered. */
   readonly isScattered?: boolean | undefined;
-  /** Of each node. Default: a limit that is never reached. */
+  /** The memory limit of each node. The default is never reached. */
   readonly memoryBytesMax?: number | undefined;
-  /** Staged faults lose more than the guarantees cover, so no other fault loses any data. */
+  /** Whether staged faults lose more data than the guarantees cover. If so, no other fault loses any. */
   readonly losesMajorities?: boolean | undefined;
-  /** A full disk then refuses repairs and deletes too. */
+  /** Turns the disk reserve off, so that a full disk refuses repairs and deletes too. */
   readonly lacksDiskReserve?: boolean | undefined;
   readonly replicationFactor: number;
   readonly partitions: number;
   readonly durability: Durability;
-  /** 0 = off. */
+  /** The time between snapshots. 0 turns them off. */
   readonly snapshotIntervalMs: number;
   readonly requestTimeoutMs: number;
-  /** `never`: checkers then know that a key without any record was never written. */
+  /** How tombstones are purged. With `never`, checkers know that a key without a record was never written. */
   readonly purging: 'never' | 'with-all' | 'without-absent';
-  /** Of one packet: at least, and mean of what is added. */
+  /** A packet takes at least `delayMs`, plus a random delay with the mean `delayVariesMs`. */
   readonly delayMs: number;
   readonly delayVariesMs: number;
-  /** Of each node's wall clock. */
+  /** How far each node's wall clock is ahead of true time. */
   readonly skewsMs: readonly number[];
-  /** Of each node's clocks. */
+  /** The speed of each node's clocks, where 1 is exact. */
   readonly rates: readonly number[];
 }
 
 export interface ClientPlan {
-  /** How its clocks differ from true ones. */
+  /** How far the client's wall clock is ahead of true time. */
   readonly skewMs: number;
   readonly rate: number;
-  /** Operations that it runs side by side. */
+  /** The number of operations that the client runs concurrently. */
   readonly sequences: number;
-  /** Index of the only node that it knows of; undefined = it knows them all. */
+  /** The index of the only node that the client knows, or undefined if it knows them all. */
   readonly endpoint: number | undefined;
 }
 
 export interface PlannedOperation {
   readonly id: number;
   readonly client: number;
-  /** Operations of one sequence follow each other. */
+  /** Operations with the same client and sequence run one after the other. */
   readonly sequence: number;
   readonly kind: 'put' | 'delete' | 'get' | 'scan' | UpdateKind | 'lock';
-  /** Of a scan: from which its range is made. */
+  /** A scan derives its range from this key. */
   readonly key: string;
   readonly level: Level;
-  /** If it is a put; 0 = it stays. */
+  /** The time to live of the written value. With 0 it never expires. */
   readonly ttlMs: number;
-  /** Bytes of the value. */
   readonly valueBytes: number;
-  /** Between the end of the one before and the beginning of this. */
+  /** The pause between the end of the previous operation and the start of this one. */
   readonly thinkMs: number;
   readonly timeoutMs: number;
-  /** After so long the application gives it up; 0 = it waits. */
+  /** The application aborts the operation after this time. With 0 it never does. */
   readonly abandonMs: number;
   readonly wantPrevious: boolean;
   /** How a lock is held. By default it has the shortest time to live, and is held briefly. */
@@ -83,23 +82,26 @@ export interface PlannedOperation {
 export interface PlannedWatcher {
   readonly client: number;
   readonly keys: WatchedKeys;
-  /** From the beginning of the safety phase. */
+  /** The start time, counted from the beginning of the safety phase. */
   readonly atMs: number;
-  /** How long its reader takes for each change; 0 = no time. */
+  /** The time that the reader spends on each change. */
   readonly readMs: number;
-  /** It leaves after so many marks, and resumes with its copy after `awayMs`; 0 = it stays. */
+  /** The watcher leaves after this many marks, and resumes with its copy after `awayMs`. With 0 it stays. */
   readonly marksPerVisit: number;
   readonly awayMs: number;
 }
 
-/** A condition names the version that its client saw last. */
+/** The kinds of updates. A conditional one expects the version that its client saw last. */
 export type UpdateKind = 'put-if-absent' | 'put-if-version' | 'delete-if-version' | 'increment' | 'touch';
 
 export function isUpdate(kind: PlannedOperation['kind']): boolean {
   return kind !== 'put' && kind !== 'delete' && kind !== 'get' && kind !== 'scan';
 }
 
-/** What changes a key: plain writes, these and updates, updates alone, increments alone, or locks. Its name tells. */
+/**
+ * Says what may change a key: plain writes (`plain`), plain writes and updates (`mixed`), only updates
+ * (`alone`), only increments (`counter`), or only locks (`lock`). The key's name gives its use.
+ */
 export type KeyUse = 'plain' | 'mixed' | 'alone' | 'counter' | 'lock';
 
 export function keyUseOf(key: string): KeyUse {
@@ -110,21 +112,23 @@ export function hasUpdatesAlone(key: string): boolean {
   return keyUseOf(key) !== 'plain' && keyUseOf(key) !== 'mixed';
 }
 
-/** Keys that are written only, and not touched by the liveness phase: nothing but anti-entropy makes their replicas equal. */
+/**
+ * A cold key is only written, and the liveness phase skips it. So only anti-entropy makes its replicas equal.
+ */
 export function isCold(key: string): boolean {
   return key.startsWith('cold');
 }
 
-/** What the numbers mean depends on the kind; each kind reduces them to what exists. */
+/** One fault of a plan. Each kind interprets the numbers in its own way, and maps them to what exists. */
 export interface PlannedFault {
   readonly id: number;
   readonly kind: FaultKind;
-  /** From the beginning of the safety phase. */
+  /** The start time, counted from the beginning of the safety phase. */
   readonly atMs: number;
   readonly durationMs: number;
-  /** Whom it hits, and in what company. */
+  /** `target` selects the machine or client that is hit, and `other` selects any others that are involved. */
   readonly target: number;
   readonly other: number;
-  /** 0 to 1: how badly. */
+  /** The severity, from 0 to 1. */
   readonly amount: number;
 }

@@ -6,56 +6,60 @@ import { updateProfiles } from './update-profiles.js';
 
 type StagedKind = Extract<FaultKind, `staged-${string}`>;
 
-/** What a run leans to. Trouble of one sort all the time finds what a mixture of all sorts hides. */
+/** Biases a run towards certain faults and operations. Repeating one kind finds bugs that a mix hides. */
 export interface Profile {
-  /** Weight of a kind of fault, times what the table of kinds says; 1 where nothing is said. By kind, or by its first word. */
+  /**
+   * Multiplies the weights in `faultKinds`. A key is a kind of fault, or its first word. The default is 1.
+   */
   readonly faults: Readonly<Record<string, number>>;
-  /** Of puts. */
+  /** The share of puts that have a time to live. */
   readonly ttlShare?: number;
   readonly deleteShare?: number;
   readonly getShare?: number;
   readonly abandonShare?: number;
   readonly keysMax?: number;
-  /** Probability that a key is used at this level alone. */
+  /** The probability that a key is used only at LINEARIZABLE. */
   readonly linearizableShare?: number;
-  /** Times the ordinary time between two operations. */
+  /** Multiplies the usual pause between two bursts of operations. */
   readonly thinkFactor?: number;
-  /** Clocks that differ by almost what is allowed. */
+  /** Makes clocks differ by almost as much as is allowed. */
   readonly hasWideSkews?: boolean;
-  /** What is staged every few seconds; fewer other faults are drawn then. */
+  /** One of these faults is staged every few seconds. Fewer other faults are drawn then. */
   readonly staged?: readonly StagedKind[];
-  /** What is staged takes longer than elsewhere. */
+  /** Leaves more time between staged faults, for those that take long. */
   readonly stagesLong?: boolean;
-  /** Only what is staged goes wrong, at one node at a time: every operation with default settings has to succeed. */
+  /** Only staged faults strike, at one node at a time. Every operation with default settings must succeed. */
   readonly isAvailable?: boolean;
-  /** The network is never a wide one, on which operations would miss their bounds without any fault. */
+  /** Rules out a wide-area network, on which operations would miss their time bounds without any fault. */
   readonly isLocal?: boolean;
-  /** Instead of three nodes most of the time. */
+  /** The cluster sizes to draw from. By default most runs have three nodes. */
   readonly nodes?: readonly number[];
-  /** Instead of 16. */
+  /** The default is 16 partitions. */
   readonly partitions?: number;
-  /** Instead of all of them. */
+  /** The number of nodes that found the cluster. By default all do. */
   readonly founders?: number;
-  /** Instead of `founders`: so many of the nodes are none. */
+  /** The number of nodes that are not founders. It takes precedence over `founders`. */
   readonly spares?: number;
   readonly isScattered?: ClusterPlan['isScattered'];
   readonly losesMajorities?: ClusterPlan['losesMajorities'];
-  /** Instead of one that is never reached. */
+  /** The memory limit of each node. The default is never reached. */
   readonly memoryBytesMax?: number;
-  /** Where staged faults fill a disk so that a replica misses writes: a reserve would let repairs through. */
+  /**
+   * Set this where staged faults fill a disk to make a replica miss writes: a reserve would admit repairs.
+   */
   readonly lacksDiskReserve?: boolean;
-  /** Each client asks one node only, and each node has its clients. */
+  /** Binds each client to one node, and spreads the clients over the nodes. */
   readonly isBound?: boolean;
-  /** Operations that a client runs side by side, at least. */
+  /** The least number of operations that a client runs concurrently. */
   readonly sequencesLeast?: number;
-  /** Of all operations: to keys that nobody reads. */
+  /** The share of all operations that go to cold keys, which no client gets. */
   readonly coldShare?: number;
-  /** Instead of `always`. */
+  /** The durability modes to draw from. The default is `always`. */
   readonly durabilities?: readonly Durability[];
-  /** Of most times to live; some are longer. */
+  /** The upper bound of most times to live. Some are longer. */
   readonly ttlMsMax?: number;
   readonly scanShare?: number;
-  /** Instead of each kind for a third of the seeds. */
+  /** By default, each purging mode gets a third of the seeds. */
   readonly purging?: ClusterPlan['purging'];
   /** No time-out is shorter than the default. */
   readonly waitsLong?: boolean;
@@ -78,7 +82,7 @@ export const profiles = {
   clocks: { faults: { clock: 6, machine: 4 }, hasWideSkews: true },
   disks: { faults: { disk: 3, 'disk-rot': 6, 'disk-wiped': 6, 'disk-restored': 6, power: 2 } },
   expiry: {
-    // Far jumps would leave nothing to say about when something expires.
+    // Large clock jumps would make it impossible to judge when a key should expire.
     faults: { clock: 0, 'clock-step': 6, 'machine-sleep': 0, network: 2 },
     ttlShare: 0.7,
     ttlMsMax: 250,
@@ -96,7 +100,7 @@ export const profiles = {
     scanShare: 0.02,
     staged: ['staged-missed-writes'],
   },
-  /** What was not synced is lost, and what was synced on too few replicas is read. */
+  /** Unsynced data is lost, and clients read data that too few replicas have synced. */
   durability: {
     lacksDiskReserve: true,
     faults: { power: 4, process: 2 },
@@ -132,7 +136,7 @@ export const profiles = {
     abandonShare: 0.05,
     hasWideSkews: true,
   },
-  /** Writes that reach some replicas only, and repairs that take their time. */
+  /** Writes reach only some replicas, and repairs are slow. */
   partial: {
     faults: {
       network: 2,
@@ -145,7 +149,9 @@ export const profiles = {
     keysMax: 3,
     thinkFactor: 0.5,
   },
-  /** Answers do not wait for the disk: a process that dies loses nothing, a machine that does is suspect. */
+  /**
+   * Answers do not wait for a sync. A killed process loses nothing, but a power loss makes a node suspect.
+   */
   relaxed: {
     lacksDiskReserve: true,
     faults: { process: 4, 'power-loss': 12, network: 2 },
@@ -213,9 +219,9 @@ export const profiles = {
     scanShare: 0.02,
     staged: changes,
   },
-  /** From one node on, and with fewer than three copies at times. */
+  /** The cluster grows from one node, and at times has fewer than three copies. */
   growth: { faults: {}, nodes: [4, 5], founders: 1, coldShare: 0.25, scanShare: 0.02, staged: changes },
-  /** Groups of owners, between which every change moves whole partitions, beside faults of all kinds. */
+  /** Owners form groups, and every change moves whole partitions between them. All kinds of faults strike. */
   large: {
     faults: {},
     nodes: [14],
@@ -226,7 +232,7 @@ export const profiles = {
     stagesLong: true,
     staged: changes,
   },
-  /** A cluster of an earlier release moves to groups, beside faults of all kinds. */
+  /** A cluster of release 0.1 rebalances into groups, while all kinds of faults strike. */
   rebalance: {
     faults: {},
     // With five copies, six founders have few replica sets from the start.
@@ -312,7 +318,7 @@ export const profiles = {
     staged: ['staged-factor-down-and-up', 'staged-move', 'staged-removed-first'],
   },
   ...updateProfiles,
-  /** Most other faults would spoil what is staged, so clients take the brunt of them. */
+  /** Most other faults would spoil the staged races, so they mostly hit clients. */
   'watch-races': {
     faults: { clock: 0, 'machine-sleep': 0, 'client-pause': 100, 'network-client-cut-off': 100 },
     nodes: [4],

@@ -11,10 +11,10 @@ const updating = {
   ttlMsMax: 300,
 } as const;
 
-/** Where no clock jumps, leases are judged too. */
+/** These weights turn clock faults off. Without clock faults, leases are judged too. */
 const soundClocks = { clock: 0, 'machine-sleep': 0 } as const;
 
-/** Runs whose clients mix updates with plain operations (rules 26 to 34). */
+/** The profiles whose clients mix updates with plain operations (rules 26 to 34). */
 export const updateProfiles = {
   /** Each node has its clients, and owners lose sight of each other: two coordinators compete. */
   'updates-rivals': {
@@ -24,7 +24,7 @@ export const updateProfiles = {
     hasWideSkews: true,
     staged: ['staged-rival-coordinators', 'staged-lone-try'],
   },
-  /** Most other faults would spoil what is staged, so clients take the brunt of them. */
+  /** Most other faults would spoil the staged races, so they mostly hit clients. */
   'updates-races': {
     ...updating,
     faults: { ...soundClocks, staged: 0, 'client-pause': 100, 'network-client-cut-off': 100 },
@@ -43,7 +43,7 @@ export const updateProfiles = {
       'staged-lost-answer',
     ],
   },
-  /** Clients route, and faults are of all kinds. */
+  /** Clients route their requests, and all kinds of faults strike. */
   'updates-crashes': { ...updating, faults: { process: 2, power: 3, disk: 2 }, hasWideSkews: true },
   'updates-purging': {
     ...updating,

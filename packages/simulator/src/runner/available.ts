@@ -6,10 +6,12 @@ import { type Profile, profiles } from '../plan/profiles.js';
 import type { RunViolation } from './run-violation.js';
 
 /**
- * While a majority of a key's owners is up, connected and on time, every operation with default settings succeeds. The
- * plans of some profiles see to the former at any time; of the others only the liveness phase asks for success. Where
- * memory runs out, puts may be refused for that reason, and nothing else may fail. So no update ends `unknown`, unless
- * it races a plain write.
+ * Judges whether an operation was allowed to fail. While a majority of a key's owners is up, connected and on
+ * time, every operation with default settings must succeed. Profiles with `isAvailable` keep such a majority
+ * at all times; in the others only the liveness phase demands success.
+ *
+ * Where memory runs out, puts may be refused for that reason, and nothing else may fail. So no update ends
+ * `unknown`, unless it races a plain write.
  */
 export function judgeFailure(
   plan: Plan,
@@ -23,14 +25,14 @@ export function judgeFailure(
   // A conditional delete is sent as a put where its client knows no version.
   if (hasLimit && (kind === 'put' || isUpdate(kind)) && code === 'memory-full') return [];
   if (isUpdate(kind) && kind !== 'touch' && outcome === 'unknown' && !hasUpdatesAlone(key)) return [];
-  // Another client may hold the lock for all that time.
+  // Another client may hold the lock until the timeout.
   if (kind === 'lock' && code === 'timeout' && message.includes('could not be acquired')) return [];
   const checker = hasLimit ? 'full' : 'available';
   const what = `${kind} failed while a majority of the owners was well: ${message}`;
   return [{ checker, message: what, key: kind === 'scan' ? undefined : key, operations }];
 }
 
-/** A node whose disk never lost anything and that begins another incarnation was taken for one that did. */
+/** Reports nodes that began a new incarnation although their disks never lost data. */
 export function judgeLosses(machines: readonly Machine[]): RunViolation[] {
   const marked = machines
     .filter(

@@ -1,20 +1,23 @@
 import { hasUpdatesAlone, isUpdate, keyUseOf, type PlannedOperation } from '../plan/plan.js';
 
-/** Whom a burst calls, and for what. */
+/** Selects the clients and operations of a burst. */
 export interface BurstCall {
-  /** Operations of this kind only. */
+  /** Turns the burst's operations into this kind, where their keys allow it. */
   readonly only?: 'get' | 'put' | 'delete' | undefined;
-  /** Applications give up every tenth operation while it is under way. */
+  /** Makes applications abort every tenth operation while it is in flight. */
   readonly givesUp?: boolean | undefined;
-  /** Only clients that ask this node, by index, and those that may ask any. */
+  /** Limits the burst to clients that are bound to the node with this index, or to no node. */
   readonly node?: number | undefined;
-  /** Between two operations of a sequence, at most; default 4 ms. Operations are as many as the plan has, so haste ends soon. */
+  /**
+   * The longest pause between two operations of a sequence. The default is 4 ms. The plan has a fixed number
+   * of operations, so a fast pace soon uses them up.
+   */
   readonly paceMs?: number | undefined;
 }
 
-/** A client's operations that follow each other. */
+/** A series of operations that one client runs one after the other. */
 export interface Sequence {
-  /** Index of the only node that its client asks; undefined = any. */
+  /** The index of the only node that the client contacts, or undefined if it may contact any. */
   readonly node: number | undefined;
   sleep(delayMs: number): Promise<void>;
 }
@@ -24,8 +27,8 @@ const givenUpEvery = 10;
 const givenUpAfterMs = 2;
 
 /**
- * Moments at which clients work all at once. A fault that lasts a tenth of a second finds most of them between two bursts; so
- * it may call them.
+ * Makes all clients work at once for a while. A fault that lasts a tenth of a second would find most clients
+ * idle, so it can call for a burst.
  */
 export class Bursts {
   readonly #time: { readonly nowMs: number };
@@ -43,9 +46,9 @@ export class Bursts {
     for (const [sequence, wake] of [...this.#sleeping]) if (this.#calls(sequence)) wake();
   }
 
-  /** A sequence's pause before its next operation: as long as it likes, unless it is called. */
+  /** Waits for `thinkMs` before a sequence's next operation, unless a burst cuts the pause short. */
   pause(sequence: Sequence, thinkMs: number): Promise<void> {
-    // By the client's own timer: one that is paused does not come.
+    // This uses the client's own timer, so a paused client does not join the burst.
     const hurried = (): Promise<void> => sequence.sleep(thinkMs % (this.#call.paceMs ?? paceMsDefault));
     if (this.#calls(sequence)) return hurried();
     return new Promise((resolve) => {
@@ -55,7 +58,7 @@ export class Bursts {
       };
       this.#sleeping.set(sequence, wake);
       void sequence.sleep(thinkMs).then(() => {
-        // Woken before, it may be in a later pause already.
+        // If the sequence was woken early, it may already be in a later pause.
         if (this.#sleeping.get(sequence) !== wake) return;
         this.#sleeping.delete(sequence);
         resolve();
@@ -63,7 +66,7 @@ export class Bursts {
     });
   }
 
-  /** The sequence's next operation, as the burst of now wants it. */
+  /** Adapts a sequence's next operation to the current burst, if there is one. */
   shaped(sequence: Sequence, operation: PlannedOperation): PlannedOperation {
     if (!this.#calls(sequence)) return operation;
     const { only, givesUp = false } = this.#call;
@@ -78,7 +81,7 @@ export class Bursts {
   }
 }
 
-/** An update stays one where puts are wanted, and a key that only updates change gets no plain write. */
+/** An update stays an update in a burst of puts, and a key that only updates change gets no plain write. */
 function kindInstead(
   { kind, key }: PlannedOperation,
   only: 'get' | 'put' | 'delete',

@@ -3,27 +3,27 @@ import { parseArgs } from 'node:util';
 import { seedsOfFullRun } from './minimum.js';
 import { bugSeedsMax } from './search-bug.js';
 
-/** What the command is asked to do. */
+/** The parsed command line of `sim`. */
 export interface Command {
   readonly seeds: number;
-  /** Seeds that may be tried for each deliberate bug. */
+  /** The most seeds to try for each deliberate bug. */
   readonly tries: number;
   readonly from: number;
-  /** Less than the minimum of continuous integration is a failure. */
+  /** Fails the run if it stays below the minimum that CI demands. */
   readonly full: boolean;
-  /** After so long no further seed is started; 0 = no bound. */
+  /** No further seed starts after this time. With 0 there is no limit. */
   readonly minutes: number;
   readonly nodes: number | undefined;
-  /** Plant this one. */
+  /** The name of a deliberate bug to plant. */
   readonly bug: string | undefined;
   readonly listBugs: boolean;
-  /** Show that each deliberate bug is caught. */
+  /** Shows that each deliberate bug is caught. */
   readonly bugs: boolean;
-  /** Write down the seeds that show them, for the next time. */
+  /** Stores the seeds that catch the deliberate bugs, for the next time. */
   readonly store: boolean;
-  /** Run each seed once only: no check of determinism. */
+  /** Runs each seed only once, without the check for determinism. */
   readonly once: boolean;
-  /** Reduce the first failing seed to a minimal case. */
+  /** Reduces the first failing seed to a minimal case. */
   readonly shrink: boolean;
   readonly workers: number;
 }
@@ -47,7 +47,7 @@ export const usage = `usage: npm run -s sim -- [options]
 The last line of the output is a summary as JSON.
 `;
 
-/** @throws Error, one sentence, for words that make no sense */
+/** @throws Error with a one-sentence message if the arguments are invalid. */
 export function readCommandLine(words: readonly string[]): Command {
   const { values } = parseArgs({
     args: [...words],

@@ -1,4 +1,4 @@
-/** The command `sim`: what belongs to a process is here and only here. */
+/** The command `sim`. Only this file handles its arguments, output and exit code. */
 import { bugNamed, deliberateBugs } from '../bugs/bug-table.js';
 import { drawPlan } from '../plan/draw-plan.js';
 import { shrinkRun } from '../shrink/shrink-run.js';
@@ -19,7 +19,7 @@ const { performance: realPerformance } = globalThis;
 
 const exitCodes = { ok: 0, failed: 1, usage: 2 } as const;
 
-/** Resolves with the exit code. */
+/** Runs the command, and sets the exit code of the process. */
 export async function runCommand(own: NodeJS.Process): Promise<void> {
   const words = own.argv.slice(2);
   if (words[0] === workerWord) {
@@ -76,7 +76,7 @@ async function runMany(command: Command, { workers, own }: Surroundings): Promis
     isEnough: (report) => bug !== undefined && catches(report, bug),
   });
   progress.end();
-  // A seed without events has cost a worker its life, and would do the same to this process.
+  // A seed without events has hung or crashed its worker, and would do the same to this process.
   const first = reports
     .filter(({ violations, events }) => violations.length > 0 && events > 0)
     .sort((a, b) => a.seed - b.seed)[0];
@@ -113,7 +113,7 @@ function replayLine(seed: number, { nodes, bug }: Command): string {
   return `npm run -s sim -- --seeds 1 --from ${seed}${more.join('')}`;
 }
 
-/** Runs the seed once more, now with a trace to read; smaller first, if that is wanted. */
+/** Runs the seed again with a readable trace. With `--shrink`, it shrinks the plan first. */
 async function explainSeed({ seed, violations }: SeedReport, command: Command): Promise<string> {
   const bug = command.bug === undefined ? undefined : bugNamed(command.bug);
   const checker = bug?.checker ?? violations[0]!.checker;

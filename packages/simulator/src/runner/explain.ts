@@ -3,11 +3,11 @@ import { describeLock, describeOperation, describeUpdate } from '@kv/testing/che
 import type { RunResult } from './run-plan.js';
 import type { RunViolation } from './run-violation.js';
 
-/** Milliseconds of the trace shown before the first operation concerned, and after the last. */
+/** The trace is shown from this long before the first operation concerned until this long after the last. */
 const marginMs = 30;
 const linesMax = 250;
 
-/** What went wrong, for a person: the violation, the operations concerned, and what happened around them. */
+/** Formats a violation for a person, with the operations concerned and the trace around them. */
 export function explain(result: RunResult, violation: RunViolation): string {
   const { operations, updates = [], locks = [] } = result.history;
   const concerned = [

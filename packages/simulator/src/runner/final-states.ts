@@ -9,12 +9,12 @@ import type { Plan } from '../plan/plan.js';
 
 export interface FinalStates {
   readonly states: readonly FinalState[];
-  /** Partitions whose replicas are not equal. */
+  /** The partitions whose replicas are not equal. */
   readonly differing: readonly number[];
   readonly isEqual: boolean;
 }
 
-/** What each replica holds of each partition; undefined while a node is not there. Owners are those who hold something. */
+/** Returns what each owner holds of each partition, or undefined while any node is down. */
 export function finalStates(plan: Plan, machines: readonly Machine[]): FinalStates | undefined {
   const states: FinalState[] = [];
   const differing = new Set<number>();
@@ -36,7 +36,7 @@ export function finalStates(plan: Plan, machines: readonly Machine[]): FinalStat
 
 interface HeldRecord {
   readonly final: FinalRecord;
-  /** Of the whole record, whether its value was dropped or not. */
+  /** The record's head in hex. It is the same whether or not the value was dropped. */
   readonly head: string;
 }
 
@@ -53,7 +53,7 @@ function recordsOf(machine: Machine, partition: number): HeldRecord[] {
   }));
 }
 
-/** The simulation's own, from the records themselves: it does not lean on the digests of the code under test. */
+/** Computes a digest from the records themselves, so as not to rely on those of the code under test. */
 function digestOf(records: readonly HeldRecord[]): string {
   const sorted = [...records].sort((a, b) =>
     a.final.key === b.final.key

@@ -1,4 +1,4 @@
-/** A cluster grows one node at a time while clients work, and is judged by the checkers of every other run. */
+/** Grows a cluster one node at a time while clients work, and judges it with the usual checkers. */
 import { ownerLists, type View } from '@kv/membership';
 import { createSeededRandom } from '@kv/testing';
 import { check } from '@kv/testing/checkers';
@@ -25,14 +25,14 @@ export interface GrowthOptions {
 
 export interface Join {
   readonly members: number;
-  /** Of virtual time, from the newcomer's start until all members have the final view. */
+  /** The virtual time from the newcomer's start until all members have the final view. */
   readonly tookMs: number;
-  /** Partitions that kept none of their owners. */
+  /** The number of partitions that kept none of their owners. */
   readonly partitionsHandedOver: number;
 }
 
 const joinMsMax = 120_000;
-/** Clients have work for this long a join. That is more than a join takes, so none runs without load. */
+/** Clients get this much work per join. A join takes less time, so none runs without load. */
 const loadMsPerJoin = 3_000;
 const operationsPerJoin = 100;
 

@@ -9,16 +9,16 @@ import { finalStates } from './final-states.js';
 import type { RunViolation } from './run-violation.js';
 import { waitUntil } from './start-and-stop.js';
 
-/** After the last fault every operation succeeds within this time ... */
+/** Every operation must succeed from this long after the last fault. */
 const operationsMs = 5_000;
-/** ... and all replicas of a partition are equal. */
+/** All replicas of a partition must be equal this long after the last fault. */
 const convergenceMs = 30_000;
 
 export interface LivenessRun extends SimulatedCluster {
   readonly world: World;
 }
 
-/** Faults have stopped: things must become well again by themselves. */
+/** Runs the liveness phase: faults have stopped, and the cluster must recover by itself. */
 export async function runLiveness(plan: Plan, run: LivenessRun): Promise<RunViolation[]> {
   const { world, machines, clients, recorder } = run;
   const healedMs = world.nowMs;
@@ -64,7 +64,7 @@ export async function runLiveness(plan: Plan, run: LivenessRun): Promise<RunViol
   return problems;
 }
 
-/** Every change has come to its end, and all know of it. */
+/** Returns whether every change of members has ended, and all members know that. */
 export function isSettled({ machines, evidence }: Pick<LivenessRun, 'machines' | 'evidence'>): boolean {
   const newest = evidence.views.newest!;
   return (
@@ -75,7 +75,10 @@ export function isSettled({ machines, evidence }: Pick<LivenessRun, 'machines' |
   );
 }
 
-/** A key that was used at LINEARIZABLE alone stays so: only then is it promised to be a register. */
+/**
+ * Picks a level for each key. A key that was used only at LINEARIZABLE keeps that level, because only then is
+ * it promised to be a register.
+ */
 function levelsOf({ operations }: Plan): Map<string, Level> {
   const levels = new Map<string, Level>();
   for (const { key, kind, level } of operations) {

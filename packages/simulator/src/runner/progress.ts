@@ -12,7 +12,7 @@ export interface ProgressPorts {
 
 const lineEveryMs = 15_000;
 
-/** How far it is: one line that changes on a terminal, a line now and then elsewhere. */
+/** Reports progress. A terminal gets one line that is updated, and other streams get a line now and then. */
 export function createProgress(seeds: number, { stream, elapsedMs }: ProgressPorts): Progress {
   const isTerminal = stream.isTTY === true;
   let done = 0;

@@ -8,12 +8,12 @@ import type { RunViolation } from './run-violation.js';
 export interface ClientsRun {
   readonly clients: readonly SimulatedClient[];
   readonly world: World;
-  /** What has not begun by then does not begin. */
+  /** No operation begins after this time. */
   readonly endMs: number;
   readonly bursts: Bursts;
 }
 
-/** Every client does its operations, each sequence one after the other. Returns failures that must not have been. */
+/** Runs the operations of all clients, each sequence in order. Returns the failures that are not allowed. */
 export async function runClients(plan: Plan, run: ClientsRun): Promise<RunViolation[]> {
   const sequences = new Map<string, PlannedOperation[]>();
   for (const operation of plan.operations) {

@@ -8,12 +8,12 @@ import type { Bursts } from './bursts.js';
 
 export interface FaultsRun extends SimulatedCluster {
   readonly world: World;
-  /** Counts those that were inflicted. */
+  /** Counts the faults that were inflicted. */
   readonly faultsByKind: Partial<Record<FaultKind, number>>;
   readonly bursts: Bursts;
 }
 
-/** Inflicts the faults of a plan in their time, counted from now. `stop` ends all that still last. */
+/** Inflicts the faults of a plan at their times, counted from now. `stop` ends those that still last. */
 export function runFaults(plan: Plan, run: FaultsRun): { stop(): Promise<void> } {
   const { world, faultsByKind, machines, bursts } = run;
   const hasSingleCopies = plan.cluster.founders === 1 || plan.cluster.losesMajorities === true;
@@ -27,7 +27,7 @@ export function runFaults(plan: Plan, run: FaultsRun): { stop(): Promise<void> }
       machines.every((other) => other === machine || !other.isDoubtful),
   };
   const lasting = new Set<Undo>();
-  /** Some take their time to begin. */
+  /** The faults that are still being set up, which can take time. */
   const beginning = new Set<Promise<void>>();
   let isOver = false;
   const note = (fault: PlannedFault, what: string): void => {

@@ -25,9 +25,9 @@ import { type RunViolation, violationOf, violationsOf } from './run-violation.js
 import { startCluster, stopCluster } from './start-and-stop.js';
 
 export interface RunOptions {
-  /** Keep a trace to read. */
+  /** Keeps the trace as readable lines. */
   readonly readable?: boolean | undefined;
-  /** Planted in every node. */
+  /** A deliberate bug to plant in every node. */
   readonly bug?: DeliberateBug | undefined;
 }
 
@@ -37,13 +37,13 @@ export interface RunResult {
   readonly verdict: Verdict;
   readonly history: History;
   readonly figures: HistoryFigures;
-  /** Deletes and expired puts. */
+  /** The number of deletes and expired puts that were purged. */
   readonly purged: number;
-  /** Of members or factor, that moved partitions. */
+  /** The number of changes of the members or the replication factor that moved partitions. */
   readonly changes: number;
-  /** By `kv recover`. */
+  /** The number of recoveries by `kv recover`. */
   readonly recoveries: number;
-  /** 1 if the partitions were scattered at first, and are in groups in the end. */
+  /** Is 1 if the partitions were scattered at the start and in groups at the end, and otherwise 0. */
   readonly rebalances: number;
   readonly faultsByKind: Readonly<Partial<Record<FaultKind, number>>>;
   readonly traceHash: string;
@@ -52,13 +52,13 @@ export interface RunResult {
   readonly trace: readonly TraceLine[];
 }
 
-/** By which two runs of one plan are compared. */
+/** The fields by which two runs of one plan are compared. */
 export type RunTrace = Pick<RunResult, 'traceHash' | 'events'>;
 
-/** Each is many times what the longest of the sound runs needs. */
+/** Each bound is many times what the longest correct run needs. */
 const bounds: RunBounds = { eventsMax: 3_000_000, timeMsMax: 600_000, eventsAtOnceMax: 100_000 };
 
-/** Runs a plan from the first node's start to the verdict. The same plan gives the same result, whatever the machine. */
+/** Runs a plan, from the first node's start to the verdict. A plan gives the same result on every machine. */
 export async function runPlan(plan: Plan, options: RunOptions = {}): Promise<RunResult> {
   const { world, cluster, problems, faultsByKind, history, wasScattered } = await perform(plan, options);
   const verdicts = erasOf(history, cluster.evidence.losses.losses).map((era) => check(era));
@@ -80,7 +80,7 @@ export async function runPlan(plan: Plan, options: RunOptions = {}): Promise<Run
   };
 }
 
-/** Runs a plan once more, for its trace: the same history need not be judged twice. */
+/** Runs a plan again only for its trace, because the same history need not be judged twice. */
 export async function retrace(plan: Plan, options: RunOptions = {}): Promise<RunTrace> {
   const { world } = await perform(plan, options);
   return { traceHash: world.trace.hash, events: world.events };

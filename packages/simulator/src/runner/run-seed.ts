@@ -7,11 +7,11 @@ import { type RunCheckerName, type RunViolation, violationOf } from './run-viola
 
 export interface SeedOptions extends DrawOptions {
   readonly bug?: DeliberateBug | undefined;
-  /** Run it a second time, and compare. */
+  /** Runs the seed a second time, and checks that the trace is the same. */
   readonly twice: boolean;
 }
 
-/** What one seed came to, as plain data: it travels between processes. */
+/** The result of one seed. It is plain data, because it is sent between processes. */
 export interface SeedReport {
   readonly seed: number;
   readonly profile: ProfileName;
@@ -20,35 +20,37 @@ export interface SeedReport {
   readonly checkedReads: number;
   readonly concurrentPairs: number;
   readonly scannedEntries: number;
-  /** Updates that were answered, and locks that were granted. */
+  /** The number of updates that were answered. */
   readonly updates: number;
   readonly locks: number;
-  /** What watches told: `put` and `gone`, `synced`, and `stale`. */
+  /** The number of `put` and `gone` events. `watchMarks` counts `synced`, and `watchGaps` counts `stale`. */
   readonly watchEvents: number;
   readonly watchMarks: number;
   readonly watchGaps: number;
-  /** Of runs that purge. */
+  /** The number of deletes, or 0 if the run does not purge. */
   readonly deletes: number;
-  /** Deletes and expired puts that were purged before something replaced them. */
+  /** The number of deletes and expired puts that were purged before something replaced them. */
   readonly purged: number;
-  /** Of members or factor, that moved partitions. */
+  /** The number of changes of the members or the replication factor that moved partitions. */
   readonly changes: number;
-  /** By `kv recover`. */
+  /** The number of recoveries by `kv recover`. */
   readonly recoveries: number;
-  /** From scattered partitions to groups. */
+  /** Is 1 if the run rebalanced scattered partitions into groups, and otherwise 0. */
   readonly rebalances: number;
   readonly faultsByKind: Readonly<Partial<Record<FaultKind, number>>>;
   readonly violationsByChecker: Readonly<Partial<Record<RunCheckerName, number>>>;
-  /** The first few. */
+  /** The first few violations of each checker. */
   readonly violations: readonly RunViolation[];
   readonly traceHash: string;
-  /** Of all runs of it. */
+  /** The number of events, including those of a second run. */
   readonly events: number;
-  /** Of one run. */
+  /** The virtual duration of one run. */
   readonly simulatedMs: number;
-  /** Of keys used at LINEARIZABLE alone: values judged as those of a register, each with its reads. */
+  /** The number of clusters (a value's write with its reads) judged on keys used only at LINEARIZABLE. */
   readonly linearizableClusters: number;
-  /** Of keys used at QUORUM: how far they are from linearizable registers. */
+  /**
+   * The clusters on keys used at QUORUM. `quorumClustersViolating` counts those that are not linearizable.
+   */
   readonly quorumClusters: number;
   readonly quorumClustersViolating: number;
 }
@@ -89,7 +91,7 @@ export async function runSeed(seed: number, options: SeedOptions): Promise<SeedR
   };
 }
 
-/** Of a seed whose process was lost with all that it had counted. */
+/** Returns the report for a seed whose worker hung or died, so that its counts are lost. */
 export function reportOfLostSeed(seed: number, options: DrawOptions, message: string): SeedReport {
   const { profile, cluster } = drawPlan(seed, options);
   return {
@@ -116,7 +118,7 @@ function countByChecker(violations: readonly RunViolation[]): Partial<Record<Run
   return counts;
 }
 
-/** One checker's many words must not hide another's. */
+/** Keeps a few violations per checker, so that one checker's many do not hide another's. */
 function firstOfEach(violations: readonly RunViolation[]): RunViolation[] {
   const seen = new Map<RunCheckerName, number>();
   return violations.filter(({ checker }) => {

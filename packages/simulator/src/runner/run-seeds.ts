@@ -10,14 +10,14 @@ export interface SeedsRun {
   }) => Promise<SeedReport>;
   readonly onReport: (report: SeedReport) => void;
   readonly elapsedMs: () => number;
-  /** True = no further seed. */
+  /** Returns true if no further seed should start. */
   readonly isEnough: (report: SeedReport) => boolean;
 }
 
-/** In a full run every so many-th seed is run twice: whoever touches the real world does so in most of them. */
+/** A full run repeats only one in this many seeds, because nondeterministic code shows in most seeds. */
 const repeatedEvery = 16;
 
-/** Runs seeds one after the other on each worker, until there are no more, the time is up, or enough was seen. */
+/** Runs seeds on all workers, until none is left, the time is up, or `isEnough` returns true. */
 export async function runSeeds(
   { seeds, from, full, minutes, nodes, bug, once, workers }: Command,
   { run, onReport, elapsedMs, isEnough }: SeedsRun,

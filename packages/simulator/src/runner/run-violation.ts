@@ -3,8 +3,12 @@ import type { CheckerName, Verdict } from '@kv/testing/checkers';
 import type { Defect } from '../world/world.js';
 
 /**
- * What judges beside the checkers of histories: nothing throws or leaks in, nothing fails while a majority is well,
- * everything becomes well again in time, the run ends, and the same seed gives the same run.
+ * The name of any checker. Besides those of histories and evidence, five judge the run itself:
+ * - `defect`: nothing throws, and nothing uses real time or randomness
+ * - `available`: nothing fails while a majority is healthy
+ * - `liveness`: the cluster recovers in time
+ * - `watchdog`: the run ends
+ * - `deterministic`: the same seed gives the same run
  */
 export type RunCheckerName =
   CheckerName | EvidenceCheckerName | 'defect' | 'available' | 'liveness' | 'watchdog' | 'deterministic';
@@ -31,7 +35,7 @@ export interface RunViolation {
   readonly operations: readonly number[];
 }
 
-/** A violation that concerns no key and no operation. */
+/** Creates a violation that concerns no key and no operation. */
 export function violationOf(checker: RunCheckerName, message: string): RunViolation {
   return { checker, message, key: undefined, operations: [] };
 }
@@ -53,7 +57,7 @@ export function violationsOf(
   ];
 }
 
-/** The eras of a history overlap. */
+/** Removes duplicates, which arise because the eras of a history overlap. */
 function distinct(violations: readonly RunViolation[]): RunViolation[] {
   return [
     ...new Map(violations.map((violation) => [violation.checker + violation.message, violation])).values(),

@@ -9,13 +9,13 @@ import { waitUntil } from './start-and-stop.js';
 const catchUpMsMax = 20_000;
 
 export interface RunningWatchers {
-  /** Faults have stopped, so nobody is slow or leaves any more. */
+  /** Makes all watchers read at once and stay. Call it when the faults have stopped. */
   hurry(): void;
-  /** Nothing is written any more. Waits until each watch has vouched for a later time than now, and closes it. */
+  /** Call this after the last write. It waits until each watch has a mark later than now, and closes it. */
   finish(): Promise<RunViolation[]>;
 }
 
-/** Begins the watchers of a plan in their time, counted from now. */
+/** Starts the watchers of a plan at their times, counted from now. */
 export function runWatchers(
   plan: Plan,
   { clients, world }: { readonly clients: readonly SimulatedClient[]; readonly world: World },

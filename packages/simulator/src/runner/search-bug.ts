@@ -7,26 +7,25 @@ import type { SeedTask } from './worker.adapter.js';
 export interface BugVerdict {
   readonly bug: string;
   readonly checker: string;
-  /** Undefined = no seed tried catches it. */
+  /** The seed that catches the bug, or undefined if none of those tried does. */
   readonly seed: number | undefined;
-  /** Seeds tried, the catching one included. */
+  /** The number of seeds tried, including the one that catches the bug. */
   readonly tried: number;
 }
 
 type Run = (task: SeedTask) => Promise<SeedReport>;
 
-/** A bug that none of so many seeds shows is missed. */
+/** A bug counts as missed if this many seeds do not show it. */
 export const bugSeedsMax = 200;
 
-/** The seeds that a search chooses from: enough to have a dozen of the rarest profile. */
+/** A search chooses among this many seeds, which include a dozen of the rarest profile. */
 const seedsSearched = 1_024;
 
 /**
- * Looks for a seed under which the named checker objects to the bug, and to nothing without it. It begins with the seed that
- * is stored for the bug, goes on with those of the profile that suits it, then with the others: a stored seed that is out of
- * date costs time, and proves no less.
- *
- * @param triesMax seeds tried at most
+ * Looks for a seed under which the bug's checker objects, and which passes without the bug. It tries the
+ * stored seed first, then the seeds of the bug's profile, then the others. So a stored seed that is out of
+ * date costs time, but does not weaken the proof.
+ * @param triesMax The most seeds to try.
  */
 export async function searchBug(
   bug: DeliberateBug,
@@ -45,7 +44,7 @@ export async function searchBug(
   return { bug: name, checker, seed: undefined, tried };
 }
 
-/** Many bugs are shown by the same seed, whose run without a bug is the same for all of them. */
+/** Caches the runs without a bug, because one seed often catches many bugs. */
 export function sharingSoundRuns(run: Run): Run {
   const sound = new Map<number, Promise<SeedReport>>();
   return (task) => {

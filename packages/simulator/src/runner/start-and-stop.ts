@@ -7,7 +7,7 @@ const startMsMax = 20_000;
 const stopMsMax = 20_000;
 const lookEveryMs = 50;
 
-/** Returns whether every node serves. */
+/** Starts all machines, and returns whether every node serves in time. */
 export async function startCluster(machines: readonly Machine[], world: World): Promise<boolean> {
   for (const machine of machines) await machine.prepare();
   for (const machine of machines) machine.start();
@@ -17,7 +17,7 @@ export async function startCluster(machines: readonly Machine[], world: World): 
   });
 }
 
-/** Everything can be stopped, and ends. */
+/** Stops all clients and nodes, and reports a violation if the nodes do not stop in time. */
 export async function stopCluster(
   {
     machines,

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { bugSeeds } from '../bugs/bug-seeds.js';
 import type { BugVerdict } from './search-bug.js';
 
-/** The source file that holds them; it lies beside what was built from it. */
+/** The source file of the stored seeds. The path leads from `dist` back to `src`. */
 const source = new URL('../../src/bugs/bug-seeds.ts', import.meta.url);
 
 /** Rewrites the stored seeds with those that were found. */

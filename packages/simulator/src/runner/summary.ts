@@ -3,33 +3,33 @@ import type { SeedReport } from './run-seed.js';
 import type { RunCheckerName } from './run-violation.js';
 import { Trace } from '../world/trace.js';
 
-/** What many seeds came to: the last line of the command's output. */
+/** The totals of many seeds. The command prints them as its last line. */
 export interface Summary {
   readonly seeds: number;
-  /** Virtual hours of clusters, summed over seeds; second runs do not count. */
+  /** The virtual hours of all seeds together. Second runs do not count. */
   readonly simulatedHours: number;
   readonly operations: number;
   readonly checkedReads: number;
-  /** Pairs of operations on one key, one of them a write at least, that overlapped in time. */
+  /** The number of pairs of operations on one key that overlapped in time, with at least one write. */
   readonly concurrentPairs: number;
-  /** Entries that scans told. */
+  /** The number of entries that scans returned. */
   readonly scannedEntries: number;
-  /** Updates that were answered, and locks that were granted. */
+  /** The number of updates that were answered. `locks` counts the locks that were granted. */
   readonly updates: number;
   readonly locks: number;
-  /** What watches told: `put` and `gone`, `synced`, and `stale`. */
+  /** The number of `put` and `gone` events. `watchMarks` counts `synced`, and `watchGaps` counts `stale`. */
   readonly watchEvents: number;
   readonly watchMarks: number;
   readonly watchGaps: number;
-  /** Of runs that purge. */
+  /** The number of deletes in runs that purge. */
   readonly deletes: number;
-  /** Deletes and expired puts that were purged before something replaced them. */
+  /** The number of deletes and expired puts that were purged before something replaced them. */
   readonly purged: number;
-  /** Of members or factor, that moved partitions. */
+  /** The number of changes of the members or the replication factor that moved partitions. */
   readonly changes: number;
-  /** By `kv recover`. */
+  /** The number of recoveries by `kv recover`. */
   readonly recoveries: number;
-  /** From scattered partitions to groups. */
+  /** The number of runs that rebalanced scattered partitions into groups. */
   readonly rebalances: number;
   readonly faults: number;
   readonly faultKinds: number;
@@ -37,26 +37,31 @@ export interface Summary {
   readonly violations: number;
   readonly violationsByChecker: Readonly<Partial<Record<RunCheckerName, number>>>;
   readonly failingSeeds: readonly number[];
-  /** Of keys used at LINEARIZABLE alone: values judged as those of a register, each with its reads. */
+  /** The number of clusters (a value's write with its reads) judged on keys used only at LINEARIZABLE. */
   readonly linearizableClusters: number;
-  /** Of keys used at QUORUM: clusters of a value's write and reads, and how many fit no order of a register. */
+  /**
+   * The clusters on keys used at QUORUM. `quorumClustersViolating` counts those that are not linearizable.
+   */
   readonly quorumClusters: number;
   readonly quorumClustersViolating: number;
-  /** Second runs included. */
+  /** The number of events, including those of second runs. */
   readonly events: number;
   readonly eventsPerSecond: number;
   readonly seconds: number;
-  /** Over the traces of all seeds in their order. */
+  /** One hash over the traces of all seeds, in the order of the seeds. */
   readonly traceHash: string;
-  /** Why the run proves nothing, if it does not. */
+  /** The reason why the run covered too little to prove anything. It is absent if the run covered enough. */
   readonly provesNothing?: string | undefined;
 }
 
-/** Per seed, on average: less than this is no test of anything. */
+/** A run proves nothing if its seeds stay below these numbers on average. */
 const operationsLeast = 200;
 const faultsLeast = 5;
 const pairsLeast = 10;
-/** A single seed may have a few staged faults only, and no key that is used at LINEARIZABLE alone. So many seeds may not. */
+/**
+ * The stricter checks apply from this many seeds on. A single seed may have only a few staged faults, and no
+ * key that is used only at LINEARIZABLE.
+ */
 const seedsForAverages = 10;
 
 export function summarise(

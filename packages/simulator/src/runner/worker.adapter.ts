@@ -1,4 +1,4 @@
-/** One of the processes that run seeds: told by its parent, over the channel of `fork`. */
+/** A worker process that runs seeds. Its parent sends them over the IPC channel of `fork`. */
 import { bugNamed } from '../bugs/bug-table.js';
 import { runSeed, type SeedReport } from './run-seed.js';
 

@@ -3,12 +3,12 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { reportOfLostSeed, type SeedReport } from './run-seed.js';
 import { heartbeatMs, type SeedTask, type WorkerMessage } from './worker.adapter.js';
 
-/** The word by which the command knows that it is to be a worker. */
+/** The argument that makes the command run as a worker. */
 export const workerWord = '--worker';
 
 /**
- * All code of a cluster is compiled simply from its first call on: runs are short, and interpreting them costs more. Most
- * objects live for a few events only, so that a large young generation saves most of the collections.
+ * Compiles all code with the baseline compiler from its first call, because runs are short and interpreting
+ * costs more. Most objects live for only a few events, so a large young generation saves most collections.
  */
 const execArgv = ['--always-sparkplug', '--min-semi-space-size=64', '--max-semi-space-size=64'];
 
@@ -19,9 +19,12 @@ export interface Workers {
 }
 
 export interface WorkersOptions {
-  /** The program of a worker. */
+  /** The script that a worker runs. */
   readonly main?: URL;
-  /** A worker that misses so many in a row is killed. They are counted, so that a suspended machine kills none. */
+  /**
+   * A worker that misses more heartbeats in a row is killed. They are counted rather than timed, so that
+   * suspending the machine kills no worker.
+   */
   readonly missedHeartbeatsMax?: number;
 }
 
@@ -33,8 +36,8 @@ interface Waiting {
 }
 
 /**
- * A simulation fills one core, and traps what a process has only one of: hence processes. A worker that spins or dies is
- * replaced, and its seed fails.
+ * Starts worker processes. Each simulation needs its own, because it fills one core and traps globals. A
+ * worker that spins or dies is replaced, and its seed fails.
  */
 export function startWorkers(count: number, options: WorkersOptions = {}): Workers {
   const { main = new URL('../main.js', import.meta.url), missedHeartbeatsMax = 60 } = options;

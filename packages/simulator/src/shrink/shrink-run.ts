@@ -4,7 +4,7 @@ import { runPlan } from '../runner/run-plan.js';
 import type { RunCheckerName } from '../runner/run-violation.js';
 import { shrink } from './shrink.js';
 
-/** A run takes about a second: minutes, not hours. */
+/** A run takes about a second, so this keeps shrinking to a few minutes. */
 const triesMax = 250;
 
 interface Failing {
@@ -12,7 +12,7 @@ interface Failing {
   readonly bug: DeliberateBug | undefined;
 }
 
-/** The smallest plan found under which the same checker still objects. */
+/** Returns the smallest plan found under which the same checker still objects. */
 export async function shrinkRun(plan: Plan, { checker, bug }: Failing): Promise<Plan> {
   const stillFails = async (candidate: Plan): Promise<boolean> => {
     const { violations } = await runPlan(candidate, { bug });
@@ -23,7 +23,7 @@ export async function shrinkRun(plan: Plan, { checker, bug }: Failing): Promise<
   return shrink(start, stillFails, { triesMax });
 }
 
-/** What was to come after the first violation has no part in it, and makes every try longer. */
+/** Cuts a plan off after its first violation. The rest plays no part in it, and makes every try longer. */
 async function endingWithViolation(plan: Plan, { checker, bug }: Failing): Promise<Plan | undefined> {
   const { violations, history } = await runPlan(plan, { bug });
   const ends = violations

@@ -1,15 +1,15 @@
 import type { Plan } from '../plan/plan.js';
 
 export interface ShrinkOptions {
-  /** Plans tried at most. */
+  /** The most plans to try. */
   readonly triesMax: number;
 }
 
 /**
- * Makes a failing plan smaller for as long as it fails: fewer faults first, since they explain most, then fewer
- * operations. Chunks are left out from halves down to single ones (delta debugging, Zeller and Hildebrandt, 2002).
- *
- * @param stillFails whether a plan shows the same violation
+ * Makes a failing plan smaller for as long as it still fails. It removes faults first, because they explain
+ * the most, and then operations. It leaves out chunks, from halves down to single items (delta debugging,
+ * Zeller and Hildebrandt, 2002).
+ * @param stillFails Returns whether a plan shows the same violation.
  */
 export async function shrink(
   plan: Plan,

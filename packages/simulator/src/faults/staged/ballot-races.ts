@@ -1,6 +1,6 @@
 /**
- * Races on one key that need every message in its place, and so hardly ever meet by chance. Each play has a new key, and a client at
- * each of its three owners. The first owner keeps the key's queue.
+ * Races on one key that need exact timing of every message, and so hardly ever happen by chance. Each race
+ * has a new key, and a client at each of its three owners. The first owner keeps the key's queue.
  */
 import { ownerLists } from '@kv/membership';
 
@@ -20,13 +20,13 @@ interface Race {
   readonly via: (owner: Machine, probe: Omit<Probe, 'key'>) => Promise<Failure[]>;
 }
 
-/** Longer than clocks differ, so that a timestamp made after this is the higher one. */
+/** This is more than clocks differ, so a timestamp that is made this much later is the higher one. */
 const skewMs = 300;
 
-/** After this long a cut, two members have each missed a probe of the other. */
+/** After a cut of this length, two members have each missed a probe of the other. */
 const missedProbeMs = 2_100;
 
-/** Longer than any operation waits. */
+/** This is longer than any operation waits. */
 const neverMs = 6_000;
 
 /**
@@ -60,8 +60,9 @@ export function passOverPut(stage: Stage): Promise<Undo | undefined> {
 }
 
 /**
- * Rules 27, 29, 31: a majority has accepted a try, and it is read, but its coordinator never hears so. The next ballot finds the try
- * itself, a put that has replaced it, or nothing because it was deleted and purged.
+ * Rules 27, 29, 31: a majority has accepted a try and a client reads it, but its coordinator never learns
+ * that. The next ballot finds the try itself, a put that has replaced it, or nothing because it was deleted
+ * and purged.
  */
 export function loseAcceptance(stage: Stage): Promise<Undo | undefined> {
   return race(stage, 'mixed', async ({ key, owners, via }) => {
@@ -84,7 +85,7 @@ export function loseAcceptance(stage: Stage): Promise<Undo | undefined> {
   });
 }
 
-/** Rule 27: an entry expires, and is read so, while the ballot of a touch is on its way. */
+/** Rule 27: an entry expires, and a read finds it expired, while the ballot of a touch is in flight. */
 export function touchLate(stage: Stage): Promise<Undo | undefined> {
   return race(stage, 'mixed', async ({ owners: [first, second, third], via }) => {
     await via(first, { kind: 'put', level: 'all', ttlMs: skewMs });
@@ -98,7 +99,9 @@ export function touchLate(stage: Stage): Promise<Undo | undefined> {
   });
 }
 
-/** Rule 31: an increment has taken effect, and its coordinator dies before the node that forwarded it hears so. */
+/**
+ * Rule 31: an increment takes effect, and its coordinator dies before the forwarding node gets the answer.
+ */
 export function loseAnswer(stage: Stage): Promise<Undo | undefined> {
   return race(stage, 'counter', async ({ owners: [first, , third], via }) => {
     stage.slow(first, third, skewMs);
@@ -152,7 +155,7 @@ async function race(
   const owners = [first, second, third] as const;
   const clients = new Map(owners.map((owner) => [owner, stage.createClient([owner.host])]));
   const via: Race['via'] = (owner, probe) => stage.probes.run([{ ...probe, key }], [clients.get(owner)!]);
-  // So each client is connected when its time comes.
+  // These reads connect each client before the race begins.
   await Promise.all(owners.map((owner) => via(owner, { kind: 'get' })));
   await play({ key, owners, via });
   await stage.end();

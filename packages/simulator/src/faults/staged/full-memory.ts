@@ -1,4 +1,7 @@
-/** Memory limits are reached. Puts are refused then; the checker `full` demands that reads, deletes and growing go on. */
+/**
+ * Staged faults that reach the memory limit. Puts may be refused then, but the checker `full` demands that
+ * reads, deletes and adding nodes keep working.
+ */
 import type { Probe } from '../../history/probes.js';
 import type { SimulatedClient } from '../../history/simulated-client.js';
 import { largestLimitOf, type Machine } from '../../machines/machine.js';
@@ -8,16 +11,19 @@ import type { Stage } from './stage.js';
 
 const ballastKeys = Array.from({ length: 48 }, (_, index) => `ballast${index}`);
 
-/** For a newcomer to get its share. */
+/** The time within which a newcomer must get its share of the partitions. */
 const growthMsMax = 12_000;
 
-/** More arrives at all nodes at once than there is room for, so the last values reach only some of their owners. */
+/**
+ * Sends more data to all nodes at once than fits, so that the last values reach only some of their owners.
+ */
 export async function fillMemory(stage: Stage): Promise<Undo> {
   await stage.probes.run(ballast('put'));
   if ((await putBallast(stage, { share: 1.6 })) === 0)
     stage.object('full', 'no put was refused above the limit');
   await stage.sleep(stage.between(0, 2_000));
-  // Another coordinator might ask just the owners that agree, and need no write-back.
+  // Read through every owner, because one coordinator might ask only owners that agree, and need no
+  // write-back.
   await withClientOfEach(stage, async (clients) => {
     for (const client of clients)
       await expectSuccess(stage, [...ballast('get'), { kind: 'scan', key: 'ballast' }], [client]);
@@ -48,7 +54,7 @@ export async function joinTooSmall(stage: Stage): Promise<Undo | undefined> {
     join();
     isTooSmall = await fillWhileMerging(stage, newcomer);
   }
-  // Longer than a change waits for new owners that make no progress.
+  // This is longer than a change waits for new owners that make no progress.
   await stage.sleep(6_000);
   if (isTooSmall && stage.view.layout.members.includes(newcomer.member))
     stage.object('full', `${newcomer.id} cannot hold its share, and was made an owner`);
@@ -64,7 +70,7 @@ export async function joinTooSmall(stage: Stage): Promise<Undo | undefined> {
 /** Resolves with whether the newcomer reached its limit before it had merged everything. */
 async function fillWhileMerging(stage: Stage, newcomer: Machine): Promise<boolean> {
   await stage.until(() => stage.view.next !== undefined, 4_000);
-  // Writes reach it at once, and its requests for pages take their time.
+  // Writes reach the newcomer at once, but its requests for pages are slow.
   for (const member of stage.members) stage.slow(newcomer, member, 200);
   await putBallast(stage, { share: 0.6 });
   const isFull = (): boolean => (newcomer.engine?.liveBytes ?? 0) >= newcomer.memoryBytesMax;
@@ -81,7 +87,7 @@ function hasShare(stage: Stage, newcomer: Machine): boolean {
   return stage.view.layout.members.includes(newcomer.member) && newcomer.isServing && !newcomer.isDoubtful;
 }
 
-/** @returns how many puts were refused */
+/** Fills this share of the cluster's memory, and returns how many puts were refused. */
 async function putBallast(stage: Stage, { share }: { readonly share: number }): Promise<number> {
   const { members, copies } = stage.view.layout;
   const roomBytes = (largestLimitOf(stage.members) * members.length) / copies / usedPerStoredByte;
@@ -90,7 +96,7 @@ async function putBallast(stage: Stage, { share }: { readonly share: number }): 
   return (await withClientOfEach(stage, (clients) => stage.probes.run(puts, clients))).length;
 }
 
-/** Each of these clients asks one owner only. */
+/** Runs `use` with one client per owner. Each client contacts only its owner. */
 async function withClientOfEach<Result>(
   stage: Stage,
   use: (clients: readonly SimulatedClient[]) => Promise<Result>,
@@ -106,7 +112,7 @@ async function withClientOfEach<Result>(
 /** The engine's capacity check counts a record with the room that it takes between two cleanings. */
 const usedPerStoredByte = 1.4;
 
-/** Deletes get through, and make room for puts. */
+/** Checks that deletes succeed, and that they make room for puts. */
 async function dropBallast(stage: Stage): Promise<Undo> {
   await expectSuccess(stage, [...ballast('get'), ...ballast('delete')]);
   await stage.sleep(500);

@@ -1,4 +1,7 @@
-/** More is lost than the cluster can do without, and for good. The operator is called, and has to find the way out. */
+/**
+ * Staged faults that permanently lose more than the cluster tolerates. The operator is called, and must find
+ * the way back to full service.
+ */
 import { ownerLists } from '@kv/membership';
 
 import type { Machine } from '../../machines/machine.js';
@@ -9,9 +12,9 @@ import type { Stage } from './stage.js';
 type Fate = 'gone' | 'emptied';
 
 /**
- * The owners of a partition lose their quorum. Often members are changing meanwhile, and the survivors missed the latest writes.
- *
- * @param fates of the victims, in turn
+ * Makes the owners of a partition lose their quorum. Often the members are changing meanwhile, and the
+ * survivors have missed the latest writes.
+ * @param fates What happens to the victims. They take these fates in turn.
  */
 export async function loseMajority(stage: Stage, fates: readonly Fate[]): Promise<Undo | undefined> {
   if (stage.members.length < 3) return join(stage);
@@ -23,14 +26,14 @@ export async function loseMajority(stage: Stage, fates: readonly Fate[]): Promis
   stage.burst(40);
   await stage.sleep(stage.pick([20, 80, 300])!);
   for (const [index, victim] of victims.entries()) {
-    // One that was removed meanwhile has stopped.
+    // A victim that was removed meanwhile has already stopped.
     if (victim.isSpare) continue;
     if (fates[index % fates.length] === 'gone') await victim.vanish();
     else await victim.loseDisk({ hasSameFlags: stage.view.epoch === 1 });
   }
   stage.disksLost();
   await mend();
-  // A supervisor starts them before anybody asks doctor.
+  // In half of the cases, a supervisor restarts the victims before anybody runs doctor.
   if (stage.chance(0.5)) for (const victim of victims) victim.start();
   await stage.sleep(stage.between(3_000, 100));
   const unlucky = stage.chance(0.4) ? survivors.slice(0, 1) : [];
@@ -62,7 +65,7 @@ export async function missJoin(stage: Stage): Promise<Undo | undefined> {
     await dying!.vanish();
   }
   absent!.start();
-  // Rule 35: a member that purging went on without needs both other owners.
+  // Rule 35: if the others purged without this member, it needs both other owners to be rebuilt.
   stage.operator.call({ mayRecover: () => absent!.wasLeftOut });
   return stage.end;
 }
@@ -87,7 +90,9 @@ async function beginChange(stage: Stage): Promise<void> {
   await stage.sleep(stage.pick([0, 10, 60, 150])!);
 }
 
-/** Half of a partition's old or new owners or more, at times all of them. One old owner of some partition is spared. */
+/**
+ * Picks half of a partition's old or new owners or more, and sometimes all. It always spares one old member.
+ */
 function drawVictims(stage: Stage): Machine[] {
   const { layout, next = layout } = stage.view;
   const owners = stage.pick(ownerLists(stage.pick([layout, next])!))!;

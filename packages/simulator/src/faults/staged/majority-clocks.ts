@@ -1,26 +1,27 @@
 /**
- * Rule 38: the clocks of most machines are ahead, as those of virtual machines of one host, and are put right. The cluster has
- * to go on from the time that it had reached. Where one machine's alone is wrong, that must lead nobody.
+ * Rule 38: the clocks of most machines are ahead, like those of virtual machines on one host, and are then
+ * corrected. The cluster must continue from the time that it had reached. If only one machine's clock is
+ * wrong, the others must not follow it.
  */
 import type { Machine } from '../../machines/machine.js';
 import { nothingToUndo, type Undo } from '../fault.js';
 import type { Stage } from './stage.js';
 
-/** Shorter, and nobody may have noticed that they were ahead. */
+/** Clocks stay ahead for this long. With less, the cluster might not notice. */
 const aheadForMs = 6_000;
 const burstMs = 150;
 const startMsMax = 8_000;
-/** Longer than members take to start. */
+/** This is longer than members take to start. */
 const expiryMs = 4_000;
 
-/** All at once, as by a time server that is reached again. */
+/** Corrects all clocks at once, as a time server does that is reachable again. */
 export async function putRightTogether(stage: Stage): Promise<Undo> {
   const { machines, byMs } = await setAhead(stage);
   for (const { clock } of machines) clock.jump(-byMs);
   return nothingToUndo;
 }
 
-/** As by an operator who goes from one machine to the next. */
+/** Corrects the clocks one by one, as an operator does who goes from machine to machine. */
 export async function putRightInTurn(stage: Stage): Promise<Undo> {
   const pauseMs = stage.between(500, 2_500);
   const { machines, byMs } = await setAhead(stage);
@@ -31,10 +32,12 @@ export async function putRightInTurn(stage: Stage): Promise<Undo> {
   return nothingToUndo;
 }
 
-/** Nobody is left who knows how late it was, but for the disks. */
+/**
+ * Corrects the clocks while all nodes are down, so that only the disks remember the time that was reached.
+ */
 export async function putRightWhileDown(stage: Stage): Promise<Undo> {
   const { machines, byMs } = await setAhead(stage);
-  // Records expire and are seen expired, while no write tells the disks how late it is.
+  // Records expire and reads find them expired, while no write records the current time on disk.
   stage.burst(burstMs, { only: 'put' });
   await stage.sleep(burstMs);
   stage.burst(expiryMs, { only: 'get', paceMs: 150 });
@@ -51,7 +54,7 @@ export async function putRightWhileDown(stage: Stage): Promise<Undo> {
   return nothingToUndo;
 }
 
-/** It starts before its clock is set, which happens while it runs. Then it is asked. */
+/** Starts a node with a wrong clock, corrects the clock while the node runs, and then sends it requests. */
 export async function startWithWrongClock(stage: Stage): Promise<Undo> {
   const machine = stage.cast[0]!;
   const byMs = farMs(stage.between(0, 1));
@@ -70,7 +73,7 @@ async function setAhead(
   stage: Stage,
 ): Promise<{ readonly machines: readonly Machine[]; readonly byMs: number }> {
   const { cast } = stage;
-  // Sometimes all of them.
+  // In half of the cases all clocks are set ahead, and otherwise those of a bare majority.
   const machines = stage.between(0, 1) < 0.5 ? cast : cast.slice(0, Math.floor(cast.length / 2) + 1);
   const byMs = farMs(stage.between(0, 1));
   stage.setAhead(machines, byMs);
@@ -80,7 +83,7 @@ async function setAhead(
   return { machines, byMs };
 }
 
-/** Eight seconds to an hour. */
+/** Maps a severity to a jump of eight seconds to one hour. */
 function farMs(amount: number): number {
   return 8_000 * 450 ** amount;
 }

@@ -1,4 +1,7 @@
-/** Changes of the members (rules 19-21, 39). An operator's request may be refused, or lost: what comes of it is judged all the same. */
+/**
+ * Staged changes of the members (rules 19-21, 39). An operator's request may be refused or lost, and the
+ * result is judged all the same.
+ */
 import { ChangeRequest } from '@kv/proto';
 
 import type { Machine } from '../../machines/machine.js';
@@ -50,7 +53,7 @@ export function compete(stage: Stage): Promise<Undo> | undefined {
   );
 }
 
-/** A single owner is to share with two newcomers, who die as soon as they are needed. */
+/** Two newcomers join a single owner, and die as soon as the change depends on them. */
 export async function loseNewcomers(stage: Stage): Promise<Undo | undefined> {
   if (stage.view.members.length > 1) {
     spares(stage)[0]?.join();
@@ -65,7 +68,10 @@ export async function loseNewcomers(stage: Stage): Promise<Undo | undefined> {
   return stage.end;
 }
 
-/** One owner misses the writes before the change, others are on their way throughout, and at times a member restarts in between. */
+/**
+ * Runs a change under load. One owner misses the writes before it, other writes are in flight throughout, and
+ * sometimes a member restarts in the middle.
+ */
 export async function underWrites(stage: Stage, begin?: () => Promise<unknown>): Promise<Undo> {
   const [behind, ...others] = stage.cast.filter(({ isOwner, isSpare }) => isOwner && !isSpare);
   if (behind !== undefined && stage.view.layout.copies > 2) {
@@ -76,7 +82,7 @@ export async function underWrites(stage: Stage, begin?: () => Promise<unknown>):
     await mend();
     await stage.until(() => behind.isServing, 500);
   }
-  // An operator whose node is killed waits for ever.
+  // This is not awaited, because a request to a node that is then killed never settles.
   void begin?.();
   await stage.until(() => stage.view.next !== undefined, 2_000);
   stage.burst(400, { paceMs: 80 });

@@ -1,16 +1,16 @@
 /**
- * One node at a time is in trouble, and the others are well: no operation may fail. What is left of one trouble must not
- * matter in the next, which hits another node.
+ * Staged faults that hit one node at a time while the others are healthy, so no operation may fail. The
+ * remains of one fault must not matter in the next, which hits another node.
  */
 import type { Machine } from '../../machines/machine.js';
 import { nothingToUndo, type Undo } from '../fault.js';
 import type { Stage } from './stage.js';
 
-/** A node that went on, or whose link is well again, is connected to all others after this. */
+/** A node has reconnected to all others this long after its pause or its link's fault has ended. */
 const recoveryMs = 2_000;
 const startMsMax = 4_000;
 
-/** As an operator upgrades a cluster: the next node is stopped as soon as the last one says that it serves. */
+/** Does a rolling restart, as for an upgrade: each node is stopped as soon as the previous one serves. */
 export async function restartInTurn(stage: Stage): Promise<Undo> {
   for (const machine of stage.cast) {
     machine.holdDown();
@@ -20,7 +20,7 @@ export async function restartInTurn(stage: Stage): Promise<Undo> {
   return nothingToUndo;
 }
 
-/** News between two nodes are late, and those of a third are not. Then one of the three is away. */
+/** Delays the messages between two nodes, but not those of a third. Then one of the three goes down. */
 export async function delayLink(stage: Stage): Promise<Undo> {
   const [first, second, third] = stage.cast;
   const delayMs = stage.between(150, 350);
@@ -31,13 +31,13 @@ export async function delayLink(stage: Stage): Promise<Undo> {
   return stage.end;
 }
 
-/** A process is stopped and goes on, as on a machine that was starved; a moment later another one is away. */
+/** Pauses a process, as on a starved machine. Shortly after it resumes, another node goes down. */
 export async function stopAndGoOn(stage: Stage): Promise<Undo> {
   const [stopped, next] = stage.cast;
   const forMs = stage.between(500, 4_000);
   stopped!.pause(forMs);
   await stage.sleep(forMs + recoveryMs);
-  // Sometimes for longer than an operation may last.
+  // Sometimes the node is down for longer than an operation may last.
   await beAway(stage, next!, stage.between(6_000, 500));
   return nothingToUndo;
 }

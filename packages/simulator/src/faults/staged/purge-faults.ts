@@ -17,7 +17,7 @@ export async function delayRequests(stage: Stage): Promise<Undo> {
   const [coordinator, , ...late] = stage.cast;
   const lateMs = stage.between(2_500, 4_000);
   stage.burst(60, { at: coordinator! });
-  // Some have their version by then.
+  // Some of the requests have their version after this pause.
   await stage.sleep(10);
   for (const machine of late) stage.slow(coordinator!, machine, lateMs);
   await stage.sleep(50);
@@ -26,7 +26,7 @@ export async function delayRequests(stage: Stage): Promise<Undo> {
   return stage.end;
 }
 
-/** Rule 9: a replica misses puts, and what is to repair it arrives when they were deleted and purged. */
+/** Rule 9: a replica misses puts, and their write-backs arrive after the keys were deleted and purged. */
 export async function delayWriteBack(stage: Stage): Promise<Undo> {
   const [coordinator, behind] = stage.cast;
   const lateMs = stage.between(2_500, 4_000);

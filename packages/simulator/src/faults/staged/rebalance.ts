@@ -1,4 +1,4 @@
-/** `kv node rebalance`: a cluster of an earlier release moves its scattered partitions into groups (rules 19-21). */
+/** `kv node rebalance`: a cluster of release 0.1 moves its scattered partitions into groups (rules 19-21). */
 import { spreadOf, type View } from '@kv/membership';
 
 import type { Machine } from '../../machines/machine.js';
@@ -9,7 +9,10 @@ import type { Stage } from './stage.js';
 /** How long the operator repeats a request that the cluster refuses or loses. */
 const insistMsMax = 5_000;
 
-/** Slow disks draw the transfer out, and one trouble strikes within it. Once there are groups, the members change instead. */
+/**
+ * Slow disks prolong the transfer, and one fault strikes during it. Once there are groups, the members change
+ * instead.
+ */
 export async function rebalance(stage: Stage): Promise<Undo | undefined> {
   if (!isScattered(stage.view)) return stage.pick([join, leave, replace])!(stage);
   for (const machine of stage.members) stage.slowDisk(machine, stage.between(10, 40));
@@ -47,7 +50,7 @@ async function losePower(stage: Stage, members: readonly Machine[]): Promise<voi
   for (const machine of struck) machine.start();
 }
 
-/** At times for so long that the change is given up. */
+/** Splits the network, sometimes for so long that the change is given up. */
 async function split(stage: Stage, members: readonly Machine[]): Promise<void> {
   const mend = stage.cut(members.slice(0, 2), members.slice(2));
   await stage.sleep(stage.between(500, 6_000));

@@ -15,15 +15,17 @@ const cutsEach = 100;
 
 const lookEveryMs = 2;
 
-/** A node's machine or a client's. */
+/** The machine of a node or of a client. */
 interface Host {
   readonly host: string;
 }
 
 /**
- * Where a staged fault plays: several troubles in a row, with the traffic that makes them matter. A rule that only counts
- * when a disk is lost just after a write had missed another replica is met once in thousands of seeds by troubles that are
- * drawn one by one; so such a sequence is drawn as a whole, and left to chance in its times and its cast.
+ * The tools for one staged fault, or play: several faults in a row, with the traffic that makes them matter.
+ *
+ * Some rules matter only in a rare sequence, such as a disk that is lost just after a write missed another
+ * replica. Faults that are drawn one by one meet that once in thousands of seeds. So the sequence is drawn as
+ * a whole, and only its timing and its machines are left to chance.
  */
 export class Stage {
   readonly #fault: PlannedFault;
@@ -36,7 +38,7 @@ export class Stage {
     this.#surroundings = surroundings;
   }
 
-  /** All machines, the target first, the others in an order of the fault's own. */
+  /** All machines: the fault's target first, and then the others in an order that the fault selects. */
   get cast(): readonly Machine[] {
     const { machines } = this.#surroundings;
     const target = this.#fault.target % machines.length;
@@ -50,7 +52,7 @@ export class Stage {
     return this.#surroundings.machines;
   }
 
-  /** Those of the cast that the newest view names. */
+  /** The machines that are members in the newest view, in the order of `cast`. */
   get members(): readonly Machine[] {
     return this.cast.filter(({ id, isSpare }) => !isSpare && memberNamed(this.view, id) !== undefined);
   }
@@ -67,12 +69,12 @@ export class Stage {
     return this.#surroundings.createClient(endpoints);
   }
 
-  /** What had to come of this play did not. */
+  /** Reports a violation: something that this play demands did not happen. */
   object(checker: RunCheckerName, message: string): void {
     this.#surroundings.evidence.object(checker, undefined, message);
   }
 
-  /** The newest that any member has adopted. */
+  /** The newest view that any member has adopted. */
   get view(): View {
     return this.#surroundings.evidence.views.newest!;
   }
@@ -90,7 +92,7 @@ export class Stage {
     return this.#surroundings.random.float() < probability;
   }
 
-  /** Between two bounds, as badly as the fault is. */
+  /** Interpolates between two bounds by the fault's severity. */
   between(least: number, most: number): number {
     return least + (most - least) * this.#fault.amount;
   }
@@ -103,20 +105,23 @@ export class Stage {
     return this.#surroundings.world.nowMs;
   }
 
-  /** Clients hurry for so long. @param at only those of this node */
+  /**
+   * Makes clients send their operations quickly for this long.
+   * @param at Leaves out the clients that are bound to another node than this one.
+   */
   burst(forMs: number, { at, ...call }: Omit<BurstCall, 'node'> & { at?: Machine } = {}): void {
     const node = at === undefined ? undefined : this.machines.indexOf(at);
     this.#surroundings.burst(forMs, { ...call, node });
   }
 
-  /** Resolves once it is so, or with false when the time is over. */
+  /** Resolves with true once the condition holds, or with false when the time is up. */
   async until(isSo: () => boolean, withinMs: number): Promise<boolean> {
     const endMs = this.nowMs + withinMs;
     while (!isSo() && this.nowMs < endMs) await this.sleep(lookEveryMs);
     return isSo();
   }
 
-  /** No node of the first group hears one of the second, nor the other way round. Only the hosts that are named are hit. */
+  /** Cuts all links between the two groups of hosts, in both directions. Other hosts are not affected. */
   cut(first: readonly Host[], second: readonly Host[]): Undo {
     const undos = [this.cutOneWay(first, second), this.cutOneWay(second, first)];
     return async () => {
@@ -143,7 +148,9 @@ export class Stage {
     });
   }
 
-  /** Its connections with these break, so it does not wait for answers that were lost. */
+  /**
+   * Breaks the machine's connections with the others, so that it does not wait for answers that were lost.
+   */
   reset(machine: Machine, others: readonly Machine[]): void {
     for (const other of others) this.#surroundings.network.reset(machine.host, other.host);
   }
@@ -155,13 +162,13 @@ export class Stage {
     });
   }
 
-  /** Its disk takes no more: it refuses writes and repairs, and serves reads. */
+  /** Fills the machine's disk. The node then refuses writes and repairs, but serves reads. */
   fill(machine: Machine): Undo {
     machine.disk.limit(0);
     return this.#lasts(() => machine.disk.limit(Infinity));
   }
 
-  /** Their clocks are ahead of true time, and of the others', by so much more. */
+  /** Sets the wall clocks of these machines forward, and tells the checkers. */
   setAhead(machines: readonly Machine[], byMs: number): void {
     for (const { clock } of machines) clock.jump(byMs);
     this.#surroundings.evidence.clocksSetAhead(byMs);
@@ -171,7 +178,10 @@ export class Stage {
     return this.#surroundings.mayLoseData(machine);
   }
 
-  /** It comes back at once, with an empty disk; or without what it had not synced, where answers do not wait for that. */
+  /**
+   * Restarts a node with data lost. It gets an empty disk, or loses its unsynced data if it answers before
+   * syncing.
+   */
   async lose(machine: Machine): Promise<void> {
     machine.becomesDoubtful();
     machine.holdDown();
@@ -182,7 +192,10 @@ export class Stage {
     machine.start();
   }
 
-  /** After `Machine.loseDisk`: tells the checkers, which allow what the guarantees do not cover then. */
+  /**
+   * Call this after `Machine.loseDisk`, so that the checkers allow the losses that the guarantees do not
+   * cover.
+   */
   disksLost(): void {
     this.#surroundings.evidence.views.disksLost();
   }
@@ -193,7 +206,7 @@ export class Stage {
     machine.start();
   }
 
-  /** Undoes what still lasts. */
+  /** Ends all faults of this stage that still last. */
   readonly end: Undo = async () => {
     for (const undo of [...this.#lasting]) await undo();
   };

@@ -21,10 +21,10 @@ import { raceWithWatch } from './watch-races.js';
 
 type StagedFault = Extract<FaultKind, `staged-${string}`>;
 
-/** Undefined = the cast or the moment does not allow it. */
+/** Plays a staged fault. Returns undefined if the machines or the moment do not allow it. */
 type Play = (stage: Stage) => Undo | undefined | Promise<Undo | undefined>;
 
-/** For which rule of docs/PROTOCOL.md each is staged stands with it. */
+/** The comment on each play names the rule of docs/PROTOCOL.md that it tests. */
 export const stagedFaults: Record<StagedFault, Inflict> = {
   /** Rule 8: writes reach one replica only, and can be read but not written back for a while. */
   'staged-full-majority': staged((stage) => {
@@ -42,7 +42,10 @@ export const stagedFaults: Record<StagedFault, Inflict> = {
   'staged-suspect': staged(meetSuspect),
   'staged-rebuild': staged(interruptRebuild),
   'staged-late-answer': staged(answerLate),
-  /** Rule 16: what was just written expires while clocks that differ look at it, and nothing else tells them the time. */
+  /**
+   * Rule 16: fresh entries expire while nodes with differing clocks read them, and no write aligns their
+   * time.
+   */
   'staged-expiry': staged(async (stage) => {
     stage.burst(30, { only: 'put', paceMs: 10 });
     await stage.sleep(30);
@@ -99,7 +102,9 @@ function staged(play: Play): Inflict {
 
 const playingAlone = new WeakSet<FaultSurroundings>();
 
-/** For plays of which nobody knows how long they take: none begins before the cluster is through with the one before. */
+/**
+ * Wraps a play of unknown duration, which is skipped while another such play runs or the operator is at work.
+ */
 function alone(play: Play): Inflict {
   return async (fault, surroundings) => {
     if (playingAlone.has(surroundings) || surroundings.operator.isAtWork) return undefined;
@@ -127,7 +132,7 @@ async function readUnsynced(stage: Stage): Promise<Undo | undefined> {
     await machine.powerLoss({ keptShare: 0 });
   }
   for (const { disk } of machines) disk.trouble.stalledSyncsUntilMs = 0;
-  // Whoever was writing gives up: a retry would write again what was lost, and nobody would miss it.
+  // The outage makes writers give up. Otherwise a retry would rewrite what was lost, and hide the loss.
   await stage.sleep(outageMs);
   for (const machine of machines) machine.start();
   await stage.until(() => machines.every(({ isServing }) => isServing), 2_000);
@@ -136,8 +141,8 @@ async function readUnsynced(stage: Stage): Promise<Undo | undefined> {
 }
 
 /**
- * Rule 14: a write misses one replica, another that has it is out of reach, and the third loses its disk. What the two
- * that are left say together is wrong; and the one that lost its disk must not take part in saying it.
+ * Rule 14: a write misses one replica, a second that has it is unreachable, and the third loses its disk. The
+ * two reachable replicas would give a wrong answer together, so the one that lost its disk must abstain.
  */
 async function meetSuspect(stage: Stage): Promise<Undo | undefined> {
   const [loser, full, away] = stage.cast;
@@ -157,8 +162,9 @@ async function meetSuspect(stage: Stage): Promise<Undo | undefined> {
 }
 
 /**
- * Rule 14: the same, and the owner that has what the other one missed answers the rebuild slowly and then not at all. In
- * some plays the process that is rebuilt is killed before it is done, and must not have forgotten that it is suspect.
+ * Rule 14: as in `meetSuspect`, but the owner that has the missed writes answers the rebuild slowly, and then
+ * not at all. In some plays the node is killed before its rebuild is done, and must remember that it is
+ * suspect.
  */
 async function interruptRebuild(stage: Stage): Promise<Undo | undefined> {
   const [loser, full, away] = stage.cast;
@@ -167,7 +173,7 @@ async function interruptRebuild(stage: Stage): Promise<Undo | undefined> {
   stage.burst(80);
   await stage.sleep(80);
   stage.slow(away!, loser!, stage.between(100, 300));
-  // Else repair brings the missed writes before anybody can miss them.
+  // Without this cut, repair would deliver the missed writes before their absence could show.
   stage.cut([away!], [full!]);
   await empty();
   await stage.lose(loser!);

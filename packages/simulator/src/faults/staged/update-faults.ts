@@ -1,9 +1,9 @@
-/** Troubles that strike between the steps of a ballot (rules 26 to 32). */
+/** Staged faults that strike between the steps of a ballot (rules 26 to 32). */
 import { nothingToUndo, type Undo } from '../fault.js';
 import { comeBack } from './minority-faults.js';
 import type { Stage } from './stage.js';
 
-/** A member that is cut off is taken for silent after this. */
+/** A member that is cut off is considered silent after this time. */
 const noticeMs = 1_500;
 
 /** Rule 26: two owners do not hear each other, so each runs a queue of the same keys, and the third has to promise to both. */
@@ -12,7 +12,7 @@ export async function splitCoordinators(stage: Stage): Promise<Undo> {
   stage.cut([first!], [second!]);
   stage.burst(noticeMs, { paceMs: 1_000 });
   await stage.sleep(noticeMs);
-  // Slower than a lease lasts, in some plays.
+  // In some plays this delay is longer than a lease lasts.
   stage.slow(first!, third!, stage.between(2, 700));
   const forMs = stage.between(150, 1_500);
   stage.burst(forMs, { paceMs: forMs / 6 });

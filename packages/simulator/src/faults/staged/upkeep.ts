@@ -1,4 +1,4 @@
-/** What operators do on an ordinary day. Where nothing else goes wrong, no operation may fail. */
+/** Staged routine work of operators. In runs without other faults, no operation may fail. */
 import { majorityOf, ownerLists } from '@kv/membership';
 
 import type { Probe } from '../../history/probes.js';
@@ -17,7 +17,8 @@ export async function lowerAndRaiseFactor(stage: Stage): Promise<Undo> {
     stage.view.next === undefined && stage.view.layout.copies === copies;
   const lowered = stage.pick([1, 1, 2])!;
   await insist(stage, { replicationFactor: lowered }, () => hasCopies(lowered));
-  // So few records are rebuilt before an operation's time is up. Clients of a real cluster would wait in vain.
+  // Check the quorums directly. These few records are rebuilt before an operation times out, but clients of a
+  // real cluster would wait in vain.
   const stalled = new Set<number>();
   await insist(stage, { replicationFactor: 3 }, () => {
     for (const partition of partitionsWithoutQuorum(stage)) stalled.add(partition);
@@ -28,7 +29,7 @@ export async function lowerAndRaiseFactor(stage: Stage): Promise<Undo> {
   return stage.end;
 }
 
-/** Among the new owners of the change under way. */
+/** Returns the partitions that lack a quorum among their new owners in the current change. */
 function partitionsWithoutQuorum({ view: { next }, members }: Stage): number[] {
   const lists = next === undefined ? [] : ownerLists(next);
   return [...lists.keys()].filter((partition) => {
@@ -49,7 +50,7 @@ export async function moveMember(stage: Stage): Promise<Undo> {
     await stage.until(() => stage.view.next !== undefined, 2_000);
   }
   const port = machine.port === firstPort ? secondPort : firstPort;
-  // Beside its old address the founders' list would say that all members have moved back (rule 46).
+  // At its old address, the founders' list of peers would say that all members have moved back (rule 46).
   const others = stage.members
     .filter((other) => other !== machine)
     .map(({ id, host }) => ({ id, address: host }));
@@ -73,7 +74,8 @@ export async function restartRemovedFirst(stage: Stage): Promise<Undo | undefine
   first.startStray({ isListed: stage.chance(0.3) });
   await stage.until(() => first.isServing, 4_000);
   const endpoints = [first.host, stage.members[0]!.host];
-  // The checkers of the history judge what they read. Refusing to choose between two clusters is right, too.
+  // The history's checkers judge what these clients read. Refusing to choose between two clusters is right,
+  // too.
   for (const probe of probes) {
     const client = stage.createClient(endpoints);
     await stage.probes.run([{ ...probe, kind: 'get' }], [client]);
@@ -96,7 +98,7 @@ async function growTo(stage: Stage, members: number): Promise<void> {
   await stage.until(isGrown, changeMsMax);
 }
 
-/** Asks for a change as soon as the cluster takes it. Resolves with whether it was done in time. */
+/** Repeats a request until the cluster accepts it. Resolves with whether the change was done in time. */
 async function insist(
   stage: Stage,
   request: Parameters<typeof ask>[1],

@@ -1,6 +1,7 @@
 /**
- * Races between a write and a watch that need every message in its place. Each play has a new key with three owners, and a watch at a
- * fourth member, so that all of its notices and reads cross the network. The writer asks the first owner.
+ * Races between a write and a watch that need exact timing of every message. Each race has a new key with
+ * three owners, and a watch at a fourth member, so that all of its notices and reads cross the network. The
+ * writer contacts the first owner.
  */
 import { ownerLists } from '@kv/membership';
 import type { WatchedKeys } from '@kv/testing/checkers';
@@ -15,18 +16,20 @@ import type { Stage } from './stage.js';
 interface Race {
   readonly key: string;
   readonly owners: readonly [Machine, Machine, Machine];
-  /** It serves the watch. */
+  /** The member that serves the watch. */
   readonly server: Machine;
-  /** Resolves at the first mark, or when that takes too long. */
+  /** Starts the watch. Resolves at its first mark, or when that takes too long. */
   readonly watch: (keys?: WatchedKeys) => Promise<void>;
-  /** Of the key, unless it names another. It is part of the history, and may fail. */
+  /**
+   * Runs an operation on the race's key, unless it names another. It is part of the history, and may fail.
+   */
   readonly run: (probe: Omit<Probe, 'key'> & { readonly key?: string }) => Promise<unknown>;
 }
 
-/** Longer than the time between two marks, and shorter than a source may be silent. */
+/** This is longer than the time between two marks, and shorter than a source may be silent. */
 const lateMs = 1_700;
 
-/** A member that is cut off is taken for silent after this. */
+/** A member that is cut off is considered silent after this time. */
 const silentMs = 3_000;
 
 type Play = (stage: Stage, race: Race) => Promise<void>;
@@ -41,7 +44,7 @@ const plays: readonly Play[] = [
   (stage, race) => completeQuorumLate(stage, race, 'no source'),
 ];
 
-/** By the machines of a run. */
+/** Counts the plays of each run. The run's array of machines identifies it. */
 const playsBegun = new WeakMap<Stage['machines'], number>();
 
 /** A run has time for about eight plays. They take turns, because a draw would leave some out. */
@@ -139,7 +142,7 @@ async function race(stage: Stage, play: Play): Promise<Undo | undefined> {
     return nextMark();
   };
   const run: Race['run'] = (probe) => stage.probes.run([{ key, ...probe }], [writer]);
-  // So the writer is connected when its time comes.
+  // This read connects the writer before the race begins.
   await run({ kind: 'get' });
   await play(stage, { key, owners: [first, second, third], server, watch, run });
   await stage.end();
