@@ -14,9 +14,8 @@ interface Flags {
 }
 
 /**
- * Prints help or a usage error and ends the process, like any command.
- *
- * @param words without node and script
+ * Parses the command line. For `--help` or a usage error, it prints the text and ends the process.
+ * @param words The arguments, without the paths of Node and of the script.
  */
 export function parseArguments(words: readonly string[], invocation: Invocation): LocalClusterOptions {
   const command = new Command(invocation.command)

@@ -8,23 +8,33 @@ import { type LocalClusterOptions, resolveOptions } from './options.js';
 import { chooseHttpPort, findFreePorts, portsFrom, requireFreePorts } from './ports.js';
 
 export interface LocalCluster {
-  /** In the order of their ids: node1, node2, ... */
+  /** The nodes in the order of their ids: node1, node2 and so on. */
   readonly nodes: readonly LocalNode[];
-  /** host:port of each, for a client. */
+  /** The `host:port` of each node, to pass to a client. */
   readonly endpoints: readonly string[];
-  /** Of the console of each, if `httpPort` was given. */
+  /** The URL of each node's console. The list is empty unless `httpPort` was given. */
   readonly consoleUrls: readonly string[];
-  /** `redis://127.0.0.1:PORT`, if `redis` was given. */
+  /** The gateway's URL, `redis://127.0.0.1:PORT`, if `redis` was given. */
   readonly redisUrl?: string | undefined;
-  /** Ends every node in order (SIGTERM, later SIGKILL); the data stays. */
+  /**
+   * Stops the gateway and then all nodes: with SIGTERM, and with SIGKILL after 10 seconds. The data stays.
+   */
   stop(): Promise<void>;
 }
 
 /**
- * Starts node processes on 127.0.0.1 and resolves when all of them serve. If one cannot, none is left running.
+ * Starts node processes on 127.0.0.1, and resolves when all of them serve. If one fails, none is left
+ * running.
  *
- * @throws KvError invalid-argument (options; data made for another shape), unavailable (busy port; a node ended, with
- *   the end of its log), internal (directory not writable), timeout; or the reason of `signal`
+ * @throws KvError `invalid-argument` for bad options, or for data of another node count or base port.
+ * @throws KvError `unavailable` if a port is busy, or if a node ends. The message has the end of its log.
+ * @throws KvError `internal` if the directory is not writable, or `timeout` if a node does not serve in time.
+ * @throws The reason of `signal`, if that is aborted.
+ *
+ * @example
+ * const cluster = await startLocalCluster({ dataDirectory: 'kv-data', basePort: 0 });
+ * console.log(cluster.endpoints);
+ * await cluster.stop();
  */
 export async function startLocalCluster(options: LocalClusterOptions): Promise<LocalCluster> {
   const { signal } = options;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 import { KvError } from '@kv/errors';
 
-/** What the data in a directory was made for. Another shape on old data would leave keys where nobody looks. */
+/** The settings that a directory's data was created with. With others, keys would lie where no node looks. */
 export interface ClusterShape {
   readonly nodes: number;
   readonly basePort: number;
@@ -12,9 +12,8 @@ export interface ClusterShape {
 const shapeFile = 'local-cluster.json';
 
 /**
- * The shape that the directory's data was made for, or undefined if it holds none.
- *
- * @throws KvError corrupt if the note about it cannot be understood
+ * Returns the shape that the directory's data was created with, or undefined if it holds no cluster.
+ * @throws KvError `corrupt` if `local-cluster.json` cannot be parsed.
  */
 export async function readShape(directory: string): Promise<ClusterShape | undefined> {
   const path = join(directory, shapeFile);
@@ -27,7 +26,7 @@ export async function readShape(directory: string): Promise<ClusterShape | undef
     const { nodes, basePort } = JSON.parse(text) as Record<string, unknown>;
     if (Number.isInteger(nodes) && Number.isInteger(basePort)) return { nodes, basePort } as ClusterShape;
   } catch {
-    // told below, like a note that is JSON but of something else
+    // Invalid JSON gets the same error below as JSON with the wrong fields.
   }
   throw new KvError(
     'corrupt',
@@ -35,7 +34,9 @@ export async function readShape(directory: string): Promise<ClusterShape | undef
   );
 }
 
-/** @throws KvError invalid-argument naming both, if old data was made for another shape */
+/**
+ * @throws KvError `invalid-argument`, naming both values, if existing data was created with another shape.
+ */
 export function requireSameShape(
   directory: string,
   old: ClusterShape | undefined,
@@ -54,9 +55,8 @@ function otherShape(directory: string, flag: string, was: number, asked: number)
 }
 
 /**
- * Makes the directory with a folder for each node, and notes the shape.
- *
- * @throws KvError internal naming the directory if it cannot be written
+ * Creates the directory with a folder for each node, and stores the shape.
+ * @throws KvError `internal`, naming the directory, if it cannot be written.
  */
 export async function prepareDirectory(
   directory: string,
@@ -79,7 +79,10 @@ function unusable(directory: string, cause: unknown): KvError {
   return new KvError('internal', `data directory ${directory} cannot be written (${reason})`, { cause });
 }
 
-/** By its field, not by class: errors of Node itself come from another realm inside jest. */
+/**
+ * Reads the field instead of using `instanceof`, because under Jest Node's own errors come from another
+ * realm.
+ */
 function codeOf(error: unknown): string | undefined {
   return (error as NodeJS.ErrnoException | null | undefined)?.code;
 }

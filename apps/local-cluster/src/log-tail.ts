@@ -3,8 +3,8 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { logTailBytes, logTailLines } from './limits.js';
 
 /**
- * The last lines that were written to a log at or after a byte position. Empty if there are none or the log cannot be
- * read: it only explains a failure, and must not replace it with one of its own.
+ * Returns the last lines that were written to a log at or after a byte position. The result is empty if there
+ * are none or the log cannot be read: it only explains another failure, and must not hide that by throwing.
  */
 export function logTail(path: string, from: number): string {
   let file: number | undefined;

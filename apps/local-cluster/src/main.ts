@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 
 import { runInForeground } from './run-in-foreground.js';
 
-/** Installed commands lie side by side; npx finds those of the folder where it is called. */
+/** Returns how to call `kv`: through npx if the current folder has it, or else from beside this command. */
 function kvCommand(): string {
   if (existsSync(join('node_modules', '.bin', 'kv'))) return 'npx kv';
   return join(dirname(process.argv[1] ?? ''), 'kv');

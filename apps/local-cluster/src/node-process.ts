@@ -11,60 +11,61 @@ import { waitUntilServing } from './wait-until-serving.js';
 
 export interface LocalNodeOptions {
   readonly id: string;
-  /** On 127.0.0.1. */
+  /** The port on 127.0.0.1 that the node listens on. */
   readonly port: number;
-  /** Its own, made already; also gets the node's output, as `node.log`. */
+  /** The node's own directory, which must exist. Its output goes to `node.log` in there. */
   readonly dataDirectory: string;
-  /** What more to put on the command line of kv-node. */
+  /** Extra command-line arguments for kv-node. */
   readonly arguments: readonly string[];
-  /** What to put on the command line of Node itself, before the script. */
+  /** Command-line arguments for Node itself, which go before the script. */
   readonly execArguments?: readonly string[];
 }
 
 /** One kv-node process that can be ended and started again, on the same port and data. */
 export interface LocalNode {
   readonly id: string;
-  /** host:port */
+  /** The node's address, as `host:port`. */
   readonly address: string;
   readonly port: number;
   readonly dataDirectory: string;
   readonly logPath: string;
-  /** While it runs. */
+  /** The process id, or undefined if the node is not running. */
   readonly pid: number | undefined;
-  /** Resolves when the process that runs now ends; undefined if none runs. */
+  /** Resolves when the current process ends. It is undefined if the node is not running. */
   readonly exit: Promise<NodeExit> | undefined;
   /**
-   * Starts the process; does not wait until it serves.
-   *
-   * @throws KvError internal if it runs already or cannot be started
+   * Starts the process, without waiting until it serves.
+   * @throws KvError `internal` if it is already running or its log cannot be opened.
    */
   start(): void;
   /**
-   * Waits until its health check says SERVING.
-   *
-   * @throws KvError unavailable if the process ends first (with the last lines of its log), timeout; or the reason of
-   *   `signal`
+   * Waits until the node's health check reports SERVING.
+   * @throws KvError `unavailable`, with the last lines of the log, if the process ends first, or `timeout`.
+   * @throws The reason of `signal`, if that is aborted.
    */
   waitUntilServing(options?: { readonly timeoutMs?: number; readonly signal?: AbortSignal }): Promise<void>;
-  /** SIGTERM, then SIGKILL if it takes too long. Resolves when the process is gone. */
+  /** Sends SIGTERM, and SIGKILL after 10 seconds. Resolves when the process is gone. */
   stop(): Promise<void>;
-  /** Resolves when the process is gone. Default SIGKILL. */
+  /** Sends a signal, by default SIGKILL. Resolves when the process is gone. */
   kill(signal?: NodeJS.Signals): Promise<void>;
 }
 
-/** The kv-node command, built. */
+/** The path of the built kv-node script. */
 export const nodeMain = join(
   createRequire(import.meta.url).resolve('@kv/node/package.json'),
   '../dist/main.js',
 );
 
 /**
- * V8 counts the memory of all buffers against a limit that follows its few old objects, and would collect everything several times
- * a second in a busy node. V8 takes this flag at the start only.
+ * V8 counts the memory of all buffers against a limit that follows its few old objects. Without this flag it
+ * would run a full collection several times a second in a busy node. V8 accepts the flag only at startup.
  */
 const heapGrowth = '--heap-growing-percent=300';
 
-/** Each node is told these by flag; taken from the environment they would be wrong for all nodes but one. */
+/**
+ * Nodes do not inherit these variables. Each gets its own flags, and one value would be wrong for all but
+ * one.
+ */
 const perNodeVariables = new Set([
   'KV_ID',
   'KV_HOST',
@@ -155,7 +156,7 @@ function openLog(id: string, path: string): number {
 }
 
 function nodeEnvironment(): NodeJS.ProcessEnv {
-  // KV_TLS_CA and its like are there for the kv command and another cluster: this one speaks plain text.
+  // KV_TLS_CA and the like are meant for the kv command and another cluster. This cluster uses plaintext.
   const kept = Object.entries(process.env).filter(
     ([name]) => !perNodeVariables.has(name) && !name.startsWith('KV_TLS_'),
   );

@@ -5,27 +5,32 @@ import { KvError } from '@kv/errors';
 import { nodesMax, portMax, readyTimeoutMs } from './limits.js';
 
 export interface LocalClusterOptions {
-  /** Where the nodes keep their data, each in a folder named by its id. Made if absent. */
+  /**
+   * The directory in which each node keeps its data, in a folder named by its id. It is created if needed.
+   */
   readonly dataDirectory: string;
-  /** How many, default 3; their ids are node1, node2, ... */
+  /** The number of nodes. The default is 3. Their ids are node1, node2 and so on. */
   readonly nodes?: number;
-  /** Port of node1; the others follow. Default 50051; 0 = whatever ports are free. */
+  /** The port of node1. The other nodes take the next ports. The default is 50051, and 0 picks free ports. */
   readonly basePort?: number;
-  /** Port of node1 for the console and metrics; the others follow. 0 = whatever ports are free. Default: none. */
+  /**
+   * The port of node1 for the console and metrics. The other nodes take the next ports, and 0 picks free
+   * ones. By default HTTP is off.
+   */
   readonly httpPort?: number | undefined;
-  /** A gateway for Redis clients on 127.0.0.1, in this process. Port 0 = a free one. Default: none. */
+  /** Also starts a gateway for Redis clients on 127.0.0.1, in this process. Port 0 picks a free port. */
   readonly redis?: { readonly port: number; readonly allowNonAtomic?: boolean | undefined } | undefined;
-  /** Default 3, or the number of nodes if that is smaller. */
+  /** The number of copies of each key. The default is 3, or the number of nodes if that is smaller. */
   readonly replicationFactor?: number;
-  /** Default: the node's own, which is `always`. */
+  /** The nodes' `--durability`. The default is `always`. */
   readonly durability?: 'always' | 'interval' | 'os';
-  /** More command line for every node, for example `['--snapshot-interval', '1']`. */
+  /** Extra command-line arguments for every node, for example `['--snapshot-interval', '1']`. */
   readonly extraArguments?: readonly string[];
-  /** Command line of Node itself, before the script, for example `['--import', 'file:///...']`. */
+  /** Command-line arguments for Node itself, for example `['--import', 'file:///...']`. */
   readonly execArguments?: readonly string[];
-  /** How long all nodes together may take until they serve, in milliseconds; default 60,000. */
+  /** The time within which all nodes must serve, in milliseconds. The default is 60,000. */
   readonly readyTimeoutMs?: number;
-  /** Gives up starting. */
+  /** Aborts the start, and stops the nodes that are already running. */
   readonly signal?: AbortSignal;
 }
 
@@ -38,7 +43,10 @@ export interface ResolvedOptions {
   readonly readyTimeoutMs: number;
 }
 
-/** @throws KvError invalid-argument */
+/**
+ * Applies the defaults.
+ * @throws KvError `invalid-argument` if an option is out of range.
+ */
 export function resolveOptions(options: LocalClusterOptions): ResolvedOptions {
   const { nodes = 3, basePort = 50_051, replicationFactor = Math.min(3, nodes), durability } = options;
   checkRange('nodes', nodes, 1, nodesMax);

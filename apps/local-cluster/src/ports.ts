@@ -4,14 +4,14 @@ import { createServer } from 'node:net';
 import { KvError } from '@kv/errors';
 
 /**
- * Below the range from which systems take the ports of outgoing connections (32,768 on Linux): there, another
- * connection could sit on a node's port just while the node restarts, or a connection attempt meet itself.
+ * Free ports are picked below the ephemeral range, which begins at 32,768 on Linux. Within it, an outgoing
+ * connection could take a node's port while the node restarts, or a connection attempt could reach itself.
  */
 const lowest = 10_000;
 const highest = 32_000;
 const attemptsMax = 200;
 
-/** So many consecutive ports of 127.0.0.1 that nobody listens on, picked at random; the first of them. */
+/** Finds `count` consecutive free ports on 127.0.0.1 at random, and returns the first. */
 export async function findFreePorts(count: number): Promise<number> {
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
     const first = randomInt(lowest, highest - count);
@@ -21,10 +21,10 @@ export async function findFreePorts(count: number): Promise<number> {
 }
 
 /**
- * The first of the nodes' HTTP ports. Only the cluster on the usual ports gets the usual ones: any rule that derived them from its
- * other ports would take those of some cluster that is started beside it.
- *
- * @param wanted 0 = whatever ports are free
+ * Returns the first of the nodes' HTTP ports. Only a cluster on the default ports gets the default HTTP
+ * ports. Any rule that derived them from the base port could take the ports of another cluster on this
+ * machine.
+ * @param wanted The port that was asked for, or 0 to pick free ones.
  */
 export async function chooseHttpPort(
   wanted: number,
@@ -51,7 +51,7 @@ async function areFree(first: number, count: number): Promise<boolean> {
   return taken.every((reason) => reason === undefined);
 }
 
-/** @throws KvError unavailable naming the first port that cannot be listened on */
+/** @throws KvError `unavailable`, naming the first port that cannot be listened on. */
 export async function requireFreePorts(first: number, count: number, flag = '--base-port'): Promise<void> {
   for (const port of portsFrom(first, count)) {
     const reason = await reasonNotToListen(port);

@@ -6,16 +6,16 @@ import { parseArguments } from './arguments.js';
 import { type LocalCluster, startLocalCluster } from './cluster.js';
 import { describeExit } from './node-exit.js';
 
-/** How the command was called, for what it prints. */
+/** Describes how the command was called, so that it can print commands that work in the same place. */
 export interface Invocation {
-  /** This command, as it is typed. */
+  /** This command, as the user types it. */
   readonly command: string;
-  /** The kv command, as it is typed in the same folder. */
+  /** The kv command, as the user types it in the same folder. */
   readonly kvCommand: string;
   readonly dataDirectory: string;
 }
 
-/** A cluster in the foreground, until Ctrl-C. */
+/** Runs a cluster in the foreground until Ctrl-C. */
 export function runInForeground(invocation: Invocation): void {
   run(invocation).catch((error: unknown) => {
     process.stderr.write(`${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`);
@@ -58,7 +58,10 @@ async function run(invocation: Invocation): Promise<void> {
   await cluster.stop();
 }
 
-/** Aborted by the first Ctrl-C, SIGTERM or closed terminal. Later ones change nothing: stopping has its own bound. */
+/**
+ * Returns a signal that Ctrl-C, SIGTERM or a closed terminal aborts. Repeats are ignored: stopping has a
+ * timeout.
+ */
 function stopRequested(): AbortSignal {
   const controller = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
@@ -74,7 +77,7 @@ function aborted(signal: AbortSignal): Promise<void> {
   });
 }
 
-/** Where the kv command looks by itself. */
+/** The endpoints that the kv command uses by default. */
 const defaultEndpoints = '127.0.0.1:50051,127.0.0.1:50052,127.0.0.1:50053';
 
 function commandsToTry(endpoints: readonly string[], kvCommand: string): string {

@@ -9,18 +9,20 @@ import { describeExit, type NodeExit } from './node-exit.js';
 
 export interface ServingWait {
   readonly id: string;
-  /** host:port */
+  /** The node's address, as `host:port`. */
   readonly address: string;
-  /** Ends the wait: a process that is gone will not serve any more. */
+  /** Ends the wait when the process exits, because it can no longer serve. */
   readonly exit: Promise<NodeExit>;
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
 }
 
-/** HealthCheckResponse.ServingStatus of grpc.health.v1. */
+/** The value of SERVING in `HealthCheckResponse.ServingStatus` of grpc.health.v1. */
 const serving = 1;
 
-/** grpc-js waits a second after a refused connection by itself, which would be most of a node's start. */
+/**
+ * By default grpc-js waits a second after a refused connection, which would be most of a node's start time.
+ */
 const channelOptions = {
   'grpc.initial_reconnect_backoff_ms': healthIntervalMs,
   'grpc.max_reconnect_backoff_ms': healthIntervalMs,
@@ -28,14 +30,17 @@ const channelOptions = {
   'grpc.enable_http_proxy': 0,
 };
 
-/** Asks the standard health service until it says SERVING. @throws KvError unavailable | timeout */
+/**
+ * Polls the standard health service until it reports SERVING.
+ * @throws KvError `unavailable` if the process ends first, or `timeout`.
+ */
 export async function waitUntilServing({ id, address, exit, ...wait }: ServingWait): Promise<void> {
   const { timeoutMs = readyTimeoutMs, signal } = wait;
   const channel = createChannel(address, undefined, channelOptions);
   const health = createClient(HealthDefinition, channel);
   const ended = new AbortController();
   void exit.then((how) => {
-    // The lines of the log stay lines, which the constructor would escape.
+    // The message is assigned again, because the constructor would escape the line breaks of the log.
     const message = describeExit(id, how).split('\n').map(escapeControls).join('\n');
     ended.abort(Object.assign(new KvError('unavailable', message), { message }));
   });
@@ -46,7 +51,7 @@ export async function waitUntilServing({ id, address, exit, ...wait }: ServingWa
       const attempt = AbortSignal.any([stop, AbortSignal.timeout(healthTimeoutMs)]);
       const status = await health.check({ service: '' }, { signal: attempt }).then(
         (reply): number => reply.status,
-        () => undefined, // not listening yet
+        () => undefined, // The node is not listening yet.
       );
       if (status === serving) return;
       await sleep(healthIntervalMs, undefined, { signal: stop }).catch(() => undefined);
