@@ -10,7 +10,7 @@ import type { DeliberateBug } from './deliberate-bug.js';
 export const clockBugs: readonly DeliberateBug[] = [
   {
     name: 'own-clock-is-enough',
-    breaks: 'a member stamps, and remembers its time, before anybody agreed with it',
+    breaks: 'a member issues timestamps and stores its time before any peer has confirmed its clock',
     rule: '38',
     checker: 'drift',
     profile: 'majority-clocks',
@@ -18,7 +18,7 @@ export const clockBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'reached-time-forgotten',
-    breaks: 'how late it was is lost when all members stop',
+    breaks: 'the time that the cluster had reached is forgotten when all members stop',
     rule: '38',
     checker: 'liveness',
     profile: 'majority-clocks',

@@ -17,7 +17,7 @@ export const durabilityBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'disk-lies',
-    breaks: 'fsync returns and nothing was synced',
+    breaks: 'fsync reports success without syncing',
     rule: '1',
     checker: 'durable',
     composition: deciding({}),
@@ -25,7 +25,7 @@ export const durabilityBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'last-write-by-arrival',
-    breaks: 'a replica keeps what came last, not what is newest',
+    breaks: 'a replica keeps the record that arrived last instead of the newest one',
     rule: '8',
     checker: 'no-phantom',
     composition: keeping((engine, { hlc }) =>

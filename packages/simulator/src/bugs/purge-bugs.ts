@@ -14,7 +14,7 @@ function purgingSo(change: (sound: Purging) => Partial<Purging>): () => NodeComp
 export const purgeBugs: readonly DeliberateBug[] = [
   {
     name: 'purged-without-proof',
-    breaks: 'tombstones go although an owner still has the value',
+    breaks: 'tombstones are purged although an owner still has the value',
     rule: '18',
     checker: 'resurrection',
     profile: 'deletes',
@@ -60,7 +60,7 @@ export const purgeBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'old-evidence-accepted',
-    breaks: 'a write-back is stored whenever its record was seen',
+    breaks: 'a write-back is stored even if its record was read before a purge',
     rule: '9',
     checker: 'resurrection',
     profile: 'late-for-purge',
@@ -71,7 +71,7 @@ export const purgeBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'rounds-mixed',
-    breaks: 'a reply from before a purge counts as one of the round that other replies name',
+    breaks: 'a reply from before a purge is treated as if it had the newer floor of the other replies',
     rule: '9',
     checker: 'resurrection',
     profile: 'late-for-purge',
@@ -95,7 +95,7 @@ export const purgeBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'nothing-freed',
-    breaks: 'what a round has proved stays in memory',
+    breaks: 'records that were proved safe to purge stay in memory',
     rule: '18',
     checker: 'liveness',
     profile: 'purging',

@@ -27,7 +27,7 @@ const isLive = ({ expiresAtMs }: RecordView, nowMs: number): boolean =>
 export const readBugs: readonly DeliberateBug[] = [
   {
     name: 'scan-from-one-replica',
-    breaks: 'a scan shows what one replica holds, though it is asked for what a quorum knows',
+    breaks: 'a scan at QUORUM returns what a single replica holds',
     rule: 'scans',
     checker: 'scans',
     profile: 'lost-disks',
@@ -43,7 +43,7 @@ export const readBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'expires-too-late',
-    breaks: 'a record with a time to live is there seconds after its time',
+    breaks: 'a record with a time to live is still returned seconds after its expiry',
     rule: '16',
     checker: 'expiry',
     profile: 'expiry',
@@ -73,7 +73,7 @@ export const readBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'records-told-apart-by-key',
-    breaks: 'a client that asks two owners takes any two records of a key for the same',
+    breaks: 'a client that asks two owners treats any two records of a key as equal',
     rule: '24',
     checker: 'visible',
     composition: deciding({ recordIdentity: ({ key }) => key }),
@@ -128,7 +128,7 @@ export const readBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'remainder-taken-for-a-record',
-    breaks: 'what is left of an expired record counts as a record of its own, with an empty value',
+    breaks: 'the remainder of an expired record is treated as a record with an empty value',
     rule: '16',
     checker: 'no-phantom',
     profile: 'expiry',

@@ -81,7 +81,7 @@ export const rebuildBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'digest-ignores-deletes',
-    breaks: 'replicas that differ in deletes only are taken for equal',
+    breaks: 'replicas that differ only in deletes are considered equal',
     rule: 'anti-entropy',
     checker: 'convergent',
     profile: 'deletes',

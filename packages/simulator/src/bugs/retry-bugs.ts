@@ -9,7 +9,7 @@ const versionsAnew = deciding({ keepsReserved: () => false });
 export const retryBugs: readonly DeliberateBug[] = [
   {
     name: 'upper-bound-ignored',
-    breaks: 'an abandoned attempt gets its timestamp when its client has long gone on',
+    breaks: 'an abandoned attempt gets a timestamp long after its client has moved on',
     rule: '11',
     checker: 'later-wins',
     profile: 'impatient',

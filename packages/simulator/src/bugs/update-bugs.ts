@@ -31,7 +31,7 @@ export const updateBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'read-after-a-try',
-    breaks: 'a read answers a batch whose try may still take effect',
+    breaks: 'a batch of updates is answered from a read although its earlier try may still take effect',
     rule: '29',
     checker: 'compare-and-set',
     profile: 'updates-races',

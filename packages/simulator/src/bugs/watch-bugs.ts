@@ -37,7 +37,7 @@ export const watchBugs: readonly DeliberateBug[] = [
   {
     ...common,
     name: 'notice-delivered-unconfirmed',
-    breaks: 'a watch tells what one owner holds of a noticed key, which a later event takes back',
+    breaks: 'a watch reports a value that only one owner holds, and a later event takes it back',
     rule: '41',
     checker: 'watch-events',
     composition: reading((reader, { coordinator }) => ({
@@ -65,7 +65,7 @@ export const watchBugs: readonly DeliberateBug[] = [
   {
     ...common,
     name: 'mark-after-a-quorum',
-    breaks: 'a mark follows when two of three sources have answered their pings',
+    breaks: 'a mark is sent when only two of three sources have answered their pings',
     rule: '43',
     composition: asking(pingingAQuorum),
   },

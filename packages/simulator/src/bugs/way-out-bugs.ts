@@ -73,8 +73,7 @@ export const wayOutBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'filling-up-not-noticed',
-    breaks:
-      'members tell that they use next to no memory, so a newcomer that cannot hold its share becomes an owner',
+    breaks: 'members report almost no memory use, so a newcomer that cannot hold its share becomes an owner',
     rule: '20',
     checker: 'full',
     profile: 'full',

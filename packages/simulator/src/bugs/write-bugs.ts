@@ -59,7 +59,7 @@ export const writeBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'newer-is-stored-alone',
-    breaks: 'an owner tells a client that it stored what a newer version there has beaten',
+    breaks: 'an owner tells a client that it stored a write although it holds a newer version',
     rule: '25',
     checker: 'later-wins',
     profile: 'hot-key',
@@ -94,7 +94,7 @@ export const writeBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'drifted-timestamp-merged',
-    breaks: 'a replica takes in times that lie far ahead, and passes them on',
+    breaks: 'a replica accepts timestamps that are far ahead, and passes them on',
     rule: '5',
     checker: 'drift',
     profile: 'clocks',
@@ -110,7 +110,7 @@ export const writeBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'partial-is-not-applied',
-    breaks: 'a write that some replicas stored and others did not is called not applied',
+    breaks: 'a write that only some replicas stored is reported as not applied',
     rule: '12',
     checker: 'honest-outcome',
     composition: deciding({ leftNoTrace: () => true }),

@@ -40,7 +40,7 @@ export function judgeLosses(machines: readonly Machine[]): RunViolation[] {
         !everLostData && !wasLeftOut && (engine?.incarnation ?? 1) > 1,
     )
     .map(({ id }) => id);
-  const message = `a healthy node was taken for one that lost its disk: ${marked.join(', ')}`;
+  const message = `a healthy node was treated as if it had lost its disk: ${marked.join(', ')}`;
   return marked.length === 0 ? [] : [{ checker: 'available', message, key: undefined, operations: [] }];
 }
 

@@ -120,7 +120,10 @@ export async function simulate<Result>(options: SimulateOptions<Result>): Promis
     }
   });
   const defect = world.defects[0];
-  if (defect !== undefined) throw new Error(`${defect.kind} at ${defect.atMs} ms: ${defect.message}`);
+  if (defect !== undefined) {
+    const what = defect.kind === 'trap' ? 'use of real time, timers or randomness' : defect.kind;
+    throw new Error(`${what} at ${defect.atMs} ms: ${defect.message}`);
+  }
   const { trace, events, nowMs } = world;
   return {
     ...{ result, events, faultsByKind },

@@ -67,5 +67,7 @@ function trappedDate(RealDate: DateConstructor, onUse: (what: string) => void): 
 
 function touched(what: string, onUse: (what: string) => void): never {
   onUse(what);
-  throw new Error(`${what} is out of bounds in a simulation: take it from a port`);
+  throw new Error(
+    `${what} is out of bounds in a simulation, because it would make runs differ: use the scenario's sleep, nowMs or random, or an injected port`,
+  );
 }
