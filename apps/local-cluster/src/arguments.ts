@@ -25,7 +25,7 @@ export function parseArguments(words: readonly string[], invocation: Invocation)
     .option('--data-dir <directory>', 'where the nodes keep their data', invocation.dataDirectory)
     .option(
       '--http-port <port>',
-      'of the first node, for the console and metrics; 0 = free ones',
+      'port of the first node for the console and metrics; 0 = free ports',
       wholeNumber,
       0,
     )

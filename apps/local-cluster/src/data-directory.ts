@@ -28,10 +28,7 @@ export async function readShape(directory: string): Promise<ClusterShape | undef
   } catch {
     // Invalid JSON gets the same error below as JSON with the wrong fields.
   }
-  throw new KvError(
-    'corrupt',
-    `${path} is not what this program writes: restore it, or move the directory away`,
-  );
+  throw new KvError('corrupt', `${path} is damaged: restore it, or move the directory away`);
 }
 
 /**

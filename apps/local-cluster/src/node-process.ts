@@ -112,7 +112,7 @@ export function createLocalNode(options: LocalNodeOptions): LocalNode {
       return running?.exit;
     },
     start() {
-      if (running !== undefined) throw new KvError('internal', `${id} runs already`);
+      if (running !== undefined) throw new KvError('internal', `${id} is already running`);
       running = spawnNode(options, logPath);
       void running.exit.then(() => (running = undefined));
     },
