@@ -3,7 +3,7 @@ import type { Loss } from '@kv/testing/checkers';
 
 import type { Machine } from '../machines/machine.js';
 import { partitionOf } from './partition-of.js';
-import type { WatchPorts } from './purge-watch.js';
+import type { WatchPorts } from './watch-ports.js';
 
 /** The losses that `kv recover` announces before it asks for confirmation. */
 export interface Announcement {

@@ -4,9 +4,9 @@ import { hashesOfPartition, partitionOfHash, type RecordView, type StorageEngine
 
 import { latin1 } from '../disk/record-scan.js';
 import type { Machine } from '../machines/machine.js';
-import type { EvidenceCheckerName } from '../runner/run-violation.js';
 import { epochMs } from '../world/simulated-clock.js';
 import type { LossWatch } from './loss-watch.js';
+import type { WatchPorts } from './watch-ports.js';
 
 interface Held {
   readonly partition: number;
@@ -14,11 +14,6 @@ interface Held {
   readonly stamp: Version;
   /** Whether the record was deleted, or had expired, before the floor. */
   readonly isDead: boolean;
-}
-
-export interface WatchPorts {
-  readonly machines: readonly Machine[];
-  object(checker: EvidenceCheckerName, key: string | undefined, message: string): void;
 }
 
 /** The most that a timestamp may be ahead of true time. */

@@ -4,7 +4,8 @@ import { ownerLists, type View, type ViewMember } from '@kv/membership';
 import type { Machine } from '../machines/machine.js';
 import type { AllowedLoss, LossWatch } from './loss-watch.js';
 import { partitionOf } from './partition-of.js';
-import type { PurgeWatch, WatchPorts } from './purge-watch.js';
+import type { PurgeWatch } from './purge-watch.js';
+import type { WatchPorts } from './watch-ports.js';
 
 /**
  * Judges changes of members by the views that members adopt, and by what the newest view's owners have on

@@ -2,7 +2,6 @@ import type { SeededRandom } from '@kv/testing';
 
 import type { SimulatedProcess } from '../world/simulated-process.js';
 import { labels } from '../world/world.js';
-import type { Connection } from './connection.js';
 import { createLink, type Link } from './link.js';
 import type { NetworkTime } from './network-time.js';
 import type { Handler } from './rpc.js';
@@ -22,6 +21,16 @@ export interface Listening {
   readonly handle: Handler;
   /** A program that stops gracefully reads no further call, and answers those that it has begun. */
   state: 'serving' | 'draining' | 'drained';
+}
+
+/** The part of a connection that the network uses when a process ends or a link is reset. */
+interface OpenConnection {
+  readonly from: string;
+  readonly to: string;
+  readonly owner: SimulatedProcess;
+  ownerEnded(): void;
+  peerEnded(process: SimulatedProcess): void;
+  break(reason: string): void;
 }
 
 const packet = { process: undefined, label: labels.packet };
@@ -46,7 +55,7 @@ export class Network {
   readonly #links = new Map<string, Link>();
   readonly #listening = new Map<string, Listening>();
   readonly #unpowered = new Set<string>();
-  readonly #connections = new Set<Connection>();
+  readonly #connections = new Set<OpenConnection>();
 
   constructor(options: NetworkOptions, { world, random }: { world: NetworkTime; random: SeededRandom }) {
     this.#world = world;
@@ -112,11 +121,11 @@ export class Network {
     else this.#unpowered.add(host);
   }
 
-  opened(connection: Connection): void {
+  opened(connection: OpenConnection): void {
     this.#connections.add(connection);
   }
 
-  closed(connection: Connection): void {
+  closed(connection: OpenConnection): void {
     this.#connections.delete(connection);
   }
 

@@ -1,8 +1,9 @@
+import { isStandby } from '@kv/membership';
+
 import type { EvidenceCollector } from '../history/evidence.js';
 import { partitionOf } from '../history/partition-of.js';
 import type { Probe, Probes } from '../history/probes.js';
-import type { Machine } from '../machines/machine.js';
-import { isSettled } from '../runner/liveness.js';
+import { inUse, type Machine } from '../machines/machine.js';
 
 export interface ServicePorts {
   readonly machines: readonly Machine[];
@@ -39,6 +40,17 @@ export async function lackOfService(
     if (failure !== undefined) return `${kind} fails: ${failure.message}`;
   }
   return undefined;
+}
+
+/** Returns whether every change of members has ended, and all members know that. */
+export function isSettled({ machines, evidence }: Pick<ServicePorts, 'machines' | 'evidence'>): boolean {
+  const newest = evidence.views.newest!;
+  return (
+    newest.next === undefined &&
+    inUse(machines).every(
+      ({ view, isOwner, member }) => view?.epoch === newest.epoch && (isOwner || isStandby(newest, member)),
+    )
+  );
 }
 
 function textOf({ id, node, startFailures }: Machine): string {

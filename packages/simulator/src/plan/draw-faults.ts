@@ -2,7 +2,8 @@ import type { SeededRandom } from '@kv/testing';
 
 import { allFaultKinds, type FaultKind, faultKinds } from '../faults/fault-kinds.js';
 import type { PlannedFault } from './plan.js';
-import { faultWeightOf, type Profile } from './profiles.js';
+import type { Profile } from './profile.js';
+import { faultWeightOf } from './profiles.js';
 
 export interface FaultsFacts {
   readonly safetyMs: number;

@@ -3,7 +3,7 @@ import type { Level } from '@kv/testing/checkers';
 
 import { withUpdates } from './draw-updates.js';
 import type { ClientPlan, PlannedOperation } from './plan.js';
-import type { Profile } from './profiles.js';
+import type { Profile } from './profile.js';
 
 export interface OperationsFacts {
   readonly clients: readonly ClientPlan[];

@@ -4,7 +4,8 @@ import { drawFaults } from './draw-faults.js';
 import { drawOperations } from './draw-operations.js';
 import { drawWatchers, hasWatchers, hasWatchRaces } from './draw-watchers.js';
 import type { ClientPlan, ClusterPlan, Plan } from './plan.js';
-import { type Profile, profileNames, type ProfileName, profiles } from './profiles.js';
+import type { Profile } from './profile.js';
+import { profileNames, type ProfileName, profiles } from './profiles.js';
 import { updateProfiles } from './update-profiles.js';
 
 /** Overrides choices that the seed would otherwise make. */

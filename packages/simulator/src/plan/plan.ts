@@ -2,6 +2,7 @@ import type { Level, WatchedKeys } from '@kv/testing/checkers';
 import type { Durability } from '@kv/storage';
 
 import type { FaultKind } from '../faults/fault-kinds.js';
+import type { PurgingMode } from './profile.js';
 import type { ProfileName } from './profiles.js';
 
 /** Describes a whole run as plain data. `drawPlan` draws it from a seed, and `shrinkRun` makes it smaller. */
@@ -36,7 +37,7 @@ export interface ClusterPlan {
   readonly snapshotIntervalMs: number;
   readonly requestTimeoutMs: number;
   /** How tombstones are purged. With `never`, checkers know that a key without a record was never written. */
-  readonly purging: 'never' | 'with-all' | 'without-absent';
+  readonly purging: PurgingMode;
   /** A packet takes at least `delayMs`, plus a random delay with the mean `delayVariesMs`. */
   readonly delayMs: number;
   readonly delayVariesMs: number;

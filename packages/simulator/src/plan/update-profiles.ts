@@ -1,4 +1,4 @@
-import type { Profile } from './profiles.js';
+import type { Profile } from './profile.js';
 
 /** Three keys are shared by updates and plain writes. `draw-updates.ts` adds keys that only updates change. */
 const updating = {

@@ -2,7 +2,8 @@ import type { Failure } from '../history/simulated-client.js';
 import type { Machine } from '../machines/machine.js';
 import { hasUpdatesAlone, isUpdate, type Plan, type PlannedOperation } from '../plan/plan.js';
 import { timeoutMsDefault } from '../plan/draw-operations.js';
-import { type Profile, profiles } from '../plan/profiles.js';
+import type { Profile } from '../plan/profile.js';
+import { profiles } from '../plan/profiles.js';
 import type { RunViolation } from './run-violation.js';
 
 /**

@@ -4,13 +4,14 @@ import { createSeededRandom } from '@kv/testing';
 import { check } from '@kv/testing/checkers';
 
 import { createSimulatedCluster, type SimulatedCluster } from '../machines/simulated-cluster.js';
+import { isSettled } from '../operator/full-service.js';
 import { drawOperations } from '../plan/draw-operations.js';
 import { drawPlan } from '../plan/draw-plan.js';
 import type { Plan } from '../plan/plan.js';
 import { profiles } from '../plan/profiles.js';
 import { World } from '../world/world.js';
 import { Bursts } from './bursts.js';
-import { isSettled, runLiveness } from './liveness.js';
+import { runLiveness } from './liveness.js';
 import { runClients } from './run-clients.js';
 import { type RunViolation, violationOf, violationsOf } from './run-violation.js';
 import { startCluster, stopCluster, waitUntil } from './start-and-stop.js';

@@ -1,8 +1,8 @@
-import { isStandby } from '@kv/membership';
 import type { Level } from '@kv/testing/checkers';
 
 import { inUse } from '../machines/machine.js';
 import type { SimulatedCluster } from '../machines/simulated-cluster.js';
+import { isSettled } from '../operator/full-service.js';
 import { hasUpdatesAlone, isCold, keyUseOf, type Plan, type PlannedOperation } from '../plan/plan.js';
 import type { World } from '../world/world.js';
 import { finalStates } from './final-states.js';
@@ -62,17 +62,6 @@ export async function runLiveness(plan: Plan, run: LivenessRun): Promise<RunViol
   }
   run.evidence.purges.judgeEnd();
   return problems;
-}
-
-/** Returns whether every change of members has ended, and all members know that. */
-export function isSettled({ machines, evidence }: Pick<LivenessRun, 'machines' | 'evidence'>): boolean {
-  const newest = evidence.views.newest!;
-  return (
-    newest.next === undefined &&
-    inUse(machines).every(
-      ({ view, isOwner, member }) => view?.epoch === newest.epoch && (isOwner || isStandby(newest, member)),
-    )
-  );
 }
 
 /**

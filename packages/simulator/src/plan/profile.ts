@@ -1,0 +1,68 @@
+import type { Durability } from '@kv/storage';
+
+import type { FaultKind } from '../faults/fault-kinds.js';
+
+type StagedKind = Extract<FaultKind, `staged-${string}`>;
+
+export type PurgingMode = 'never' | 'with-all' | 'without-absent';
+
+/** Biases a run towards certain faults and operations. Repeating one kind finds bugs that a mix hides. */
+export interface Profile {
+  /**
+   * Multiplies the weights in `faultKinds`. A key is a kind of fault, or its first word. The default is 1.
+   */
+  readonly faults: Readonly<Record<string, number>>;
+  /** The share of puts that have a time to live. */
+  readonly ttlShare?: number;
+  readonly deleteShare?: number;
+  readonly getShare?: number;
+  readonly abandonShare?: number;
+  readonly keysMax?: number;
+  /** The probability that a key is used only at LINEARIZABLE. */
+  readonly linearizableShare?: number;
+  /** Multiplies the usual pause between two bursts of operations. */
+  readonly thinkFactor?: number;
+  /** Makes clocks differ by almost as much as is allowed. */
+  readonly hasWideSkews?: boolean;
+  /** One of these faults is staged every few seconds. Fewer other faults are drawn then. */
+  readonly staged?: readonly StagedKind[];
+  /** Leaves more time between staged faults, for those that take long. */
+  readonly stagesLong?: boolean;
+  /** Only staged faults strike, at one node at a time. Every operation with default settings must succeed. */
+  readonly isAvailable?: boolean;
+  /** Rules out a wide-area network, on which operations would miss their time bounds without any fault. */
+  readonly isLocal?: boolean;
+  /** The cluster sizes to draw from. By default most runs have three nodes. */
+  readonly nodes?: readonly number[];
+  /** The default is 16 partitions. */
+  readonly partitions?: number;
+  /** The number of nodes that found the cluster. By default all do. */
+  readonly founders?: number;
+  /** The number of nodes that are not founders. It takes precedence over `founders`. */
+  readonly spares?: number;
+  readonly isScattered?: boolean;
+  readonly losesMajorities?: boolean;
+  /** The memory limit of each node. The default is never reached. */
+  readonly memoryBytesMax?: number;
+  /**
+   * Set this where staged faults fill a disk to make a replica miss writes: a reserve would admit repairs.
+   */
+  readonly lacksDiskReserve?: boolean;
+  /** Binds each client to one node, and spreads the clients over the nodes. */
+  readonly isBound?: boolean;
+  /** The least number of operations that a client runs concurrently. */
+  readonly sequencesLeast?: number;
+  /** The share of all operations that go to cold keys, which no client gets. */
+  readonly coldShare?: number;
+  /** The durability modes to draw from. The default is `always`. */
+  readonly durabilities?: readonly Durability[];
+  /** The upper bound of most times to live. Some are longer. */
+  readonly ttlMsMax?: number;
+  readonly scanShare?: number;
+  /** By default, each purging mode gets a third of the seeds. */
+  readonly purging?: PurgingMode;
+  /** No time-out is shorter than the default. */
+  readonly waitsLong?: boolean;
+  /** Clients also use conditions, counters, touches and locks, on a few hot keys. */
+  readonly hasUpdates?: boolean;
+}
