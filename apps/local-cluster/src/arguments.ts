@@ -1,7 +1,15 @@
 import { Command, InvalidArgumentError } from 'commander';
 
 import type { LocalClusterOptions } from './options.js';
-import type { Invocation } from './run-in-foreground.js';
+
+/** Describes how the command was called, so that it can print commands that work in the same place. */
+export interface Invocation {
+  /** This command, as the user types it. */
+  readonly command: string;
+  /** The kv command, as the user types it in the same folder. */
+  readonly kvCommand: string;
+  readonly dataDirectory: string;
+}
 
 interface Flags {
   readonly nodes: number;

@@ -2,18 +2,9 @@ import { resolve } from 'node:path';
 
 import { isKvError } from '@kv/errors';
 
-import { parseArguments } from './arguments.js';
+import { type Invocation, parseArguments } from './arguments.js';
 import { type LocalCluster, startLocalCluster } from './cluster.js';
 import { describeExit } from './node-exit.js';
-
-/** Describes how the command was called, so that it can print commands that work in the same place. */
-export interface Invocation {
-  /** This command, as the user types it. */
-  readonly command: string;
-  /** The kv command, as the user types it in the same folder. */
-  readonly kvCommand: string;
-  readonly dataDirectory: string;
-}
 
 /** Runs a cluster in the foreground until Ctrl-C. */
 export function runInForeground(invocation: Invocation): void {
