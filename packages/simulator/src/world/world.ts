@@ -119,7 +119,7 @@ export class World {
   #step(): void {
     const event = this.#next();
     if (event === undefined)
-      throw new EndlessRun('no event is left: the code awaits a promise that can never settle');
+      throw new EndlessRun('nothing is left to happen: the code awaits a promise that can never settle');
     this.#nowMs = Math.max(this.#nowMs, event.atMs);
     this.#watchdog.count(this.#nowMs, event.process?.name);
     this.trace.number(event.atMs);
