@@ -1,7 +1,15 @@
 import { Command, InvalidArgumentError } from 'commander';
 
 import type { LocalClusterOptions } from './options.js';
-import type { Invocation } from './run-in-foreground.js';
+
+/** Describes how the command was called, so that it can print commands that work in the same place. */
+export interface Invocation {
+  /** This command, as the user types it. */
+  readonly command: string;
+  /** The kv command, as the user types it in the same folder. */
+  readonly kvCommand: string;
+  readonly dataDirectory: string;
+}
 
 interface Flags {
   readonly nodes: number;
@@ -14,9 +22,8 @@ interface Flags {
 }
 
 /**
- * Prints help or a usage error and ends the process, like any command.
- *
- * @param words without node and script
+ * Parses the command line. For `--help` or a usage error, it prints the text and ends the process.
+ * @param words The arguments, without the paths of Node and of the script.
  */
 export function parseArguments(words: readonly string[], invocation: Invocation): LocalClusterOptions {
   const command = new Command(invocation.command)
@@ -26,7 +33,7 @@ export function parseArguments(words: readonly string[], invocation: Invocation)
     .option('--data-dir <directory>', 'where the nodes keep their data', invocation.dataDirectory)
     .option(
       '--http-port <port>',
-      'of the first node, for the console and metrics; 0 = free ones',
+      'port of the first node for the console and metrics; 0 = free ports',
       wholeNumber,
       0,
     )

@@ -2,20 +2,11 @@ import { resolve } from 'node:path';
 
 import { isKvError } from '@kv/errors';
 
-import { parseArguments } from './arguments.js';
+import { type Invocation, parseArguments } from './arguments.js';
 import { type LocalCluster, startLocalCluster } from './cluster.js';
 import { describeExit } from './node-exit.js';
 
-/** How the command was called, for what it prints. */
-export interface Invocation {
-  /** This command, as it is typed. */
-  readonly command: string;
-  /** The kv command, as it is typed in the same folder. */
-  readonly kvCommand: string;
-  readonly dataDirectory: string;
-}
-
-/** A cluster in the foreground, until Ctrl-C. */
+/** Runs a cluster in the foreground until Ctrl-C. */
 export function runInForeground(invocation: Invocation): void {
   run(invocation).catch((error: unknown) => {
     process.stderr.write(`${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`);
@@ -58,7 +49,10 @@ async function run(invocation: Invocation): Promise<void> {
   await cluster.stop();
 }
 
-/** Aborted by the first Ctrl-C, SIGTERM or closed terminal. Later ones change nothing: stopping has its own bound. */
+/**
+ * Returns a signal that Ctrl-C, SIGTERM or a closed terminal aborts. Repeats are ignored: stopping has a
+ * timeout.
+ */
 function stopRequested(): AbortSignal {
   const controller = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
@@ -74,7 +68,7 @@ function aborted(signal: AbortSignal): Promise<void> {
   });
 }
 
-/** Where the kv command looks by itself. */
+/** The endpoints that the kv command uses by default. */
 const defaultEndpoints = '127.0.0.1:50051,127.0.0.1:50052,127.0.0.1:50053';
 
 function commandsToTry(endpoints: readonly string[], kvCommand: string): string {

@@ -4,13 +4,13 @@ import type { NodeComposition } from '@kv/node';
 import type { DeliberateBug } from './deliberate-bug.js';
 
 /**
- * Each leaves out one clause of what lets a cluster go on when the clocks of most members are put right. The other clauses
- * need rarer histories: packages/hlc/src/lead.test.ts has them.
+ * Each of these bugs omits one clause of the rule that lets a cluster continue when most clocks are
+ * corrected. The other clauses need rarer histories, and are tested in packages/hlc/src/lead.test.ts.
  */
 export const clockBugs: readonly DeliberateBug[] = [
   {
     name: 'own-clock-is-enough',
-    breaks: 'a member stamps, and remembers its time, before anybody agreed with it',
+    breaks: 'a member issues timestamps and stores its time before any peer has confirmed its clock',
     rule: '38',
     checker: 'drift',
     profile: 'majority-clocks',
@@ -18,7 +18,7 @@ export const clockBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'reached-time-forgotten',
-    breaks: 'how late it was is lost when all members stop',
+    breaks: 'the time that the cluster had reached is forgotten when all members stop',
     rule: '38',
     checker: 'liveness',
     profile: 'majority-clocks',

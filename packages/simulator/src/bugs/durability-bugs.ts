@@ -4,7 +4,7 @@ import { keepingInstead, nowhere, rewritten } from './changed-records.js';
 import type { DeliberateBug } from './deliberate-bug.js';
 import { changed, deciding, keeping } from './seams.js';
 
-/** Mistakes between memory and disk. */
+/** Bugs in how a replica stores records and makes them durable. */
 export const durabilityBugs: readonly DeliberateBug[] = [
   {
     name: 'ack-before-fsync',
@@ -17,7 +17,7 @@ export const durabilityBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'disk-lies',
-    breaks: 'fsync returns and nothing was synced',
+    breaks: 'fsync reports success without syncing',
     rule: '1',
     checker: 'durable',
     composition: deciding({}),
@@ -25,14 +25,14 @@ export const durabilityBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'last-write-by-arrival',
-    breaks: 'a replica keeps what came last, not what is newest',
+    breaks: 'a replica keeps the record that arrived last instead of the newest one',
     rule: '8',
     checker: 'no-phantom',
     composition: keeping((engine, { hlc }) =>
       keepingInstead((record) => {
         const held = engine.get(record.key, record.keyHash)?.record;
         const isLate = held !== undefined && compareVersions(held.stamp, record.stamp) > 0;
-        // The only way in which an engine that orders by version could be made to take it.
+        // An engine orders by version, so it accepts the late record only under a new one.
         if (!isLate) return record;
         const version = { timestamp: hlc.now(), node: record.stamp.node };
         return rewritten(record, { version, stamp: version });

@@ -5,7 +5,7 @@ import { keepingInstead, nowhere, rewritten } from './changed-records.js';
 import type { DeliberateBug } from './deliberate-bug.js';
 import { answering, changed, deciding, keeping, storing } from './seams.js';
 
-/** Far more than clocks disagree. */
+/** This is far more than clocks differ. */
 const farMs = 3_000;
 
 const expiringLater = (byMs: number) =>
@@ -23,11 +23,11 @@ const takenAsWhole = ({ record, position }: StoredRecord): StoredRecord => ({
 const isLive = ({ expiresAtMs }: RecordView, nowMs: number): boolean =>
   expiresAtMs === 0 || expiresAtMs > nowMs;
 
-/** Mistakes of those who read, and of what expires. */
+/** Bugs in reads and in expiry. */
 export const readBugs: readonly DeliberateBug[] = [
   {
     name: 'scan-from-one-replica',
-    breaks: 'a scan shows what one replica holds, though it is asked for what a quorum knows',
+    breaks: 'a scan at QUORUM returns what a single replica holds',
     rule: 'scans',
     checker: 'scans',
     profile: 'lost-disks',
@@ -43,7 +43,7 @@ export const readBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'expires-too-late',
-    breaks: 'a record with a time to live is there seconds after its time',
+    breaks: 'a record with a time to live is still returned seconds after its expiry',
     rule: '16',
     checker: 'expiry',
     profile: 'expiry',
@@ -73,7 +73,7 @@ export const readBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'records-told-apart-by-key',
-    breaks: 'a client that asks two owners takes any two records of a key for the same',
+    breaks: 'a client that asks two owners treats any two records of a key as equal',
     rule: '24',
     checker: 'visible',
     composition: deciding({ recordIdentity: ({ key }) => key }),
@@ -128,7 +128,7 @@ export const readBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'remainder-taken-for-a-record',
-    breaks: 'what is left of an expired record counts as a record of its own, with an empty value',
+    breaks: 'the remainder of an expired record is treated as a record with an empty value',
     rule: '16',
     checker: 'no-phantom',
     profile: 'expiry',

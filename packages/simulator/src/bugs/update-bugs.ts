@@ -1,7 +1,7 @@
 import type { DeliberateBug } from './deliberate-bug.js';
 import { changed, changingConnections, deciding } from './seams.js';
 
-/** Mistakes of those who coordinate updates. */
+/** Bugs in the coordination of updates. */
 export const updateBugs: readonly DeliberateBug[] = [
   {
     name: 'one-version-for-a-batch',
@@ -31,7 +31,7 @@ export const updateBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'read-after-a-try',
-    breaks: 'a read answers a batch whose try may still take effect',
+    breaks: 'a batch of updates is answered from a read although its earlier try may still take effect',
     rule: '29',
     checker: 'compare-and-set',
     profile: 'updates-races',

@@ -12,7 +12,7 @@ function neverAdvising(...actions: readonly Remedy['action'][]): NonNullable<Del
   });
 }
 
-/** Mistakes that show only when memory is full or a majority is lost. */
+/** Bugs that show only when memory is full or a majority is lost. */
 export const wayOutBugs: readonly DeliberateBug[] = [
   {
     name: 'recover-never-advised',
@@ -73,8 +73,7 @@ export const wayOutBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'filling-up-not-noticed',
-    breaks:
-      'members tell that they use next to no memory, so a newcomer that cannot hold its share becomes an owner',
+    breaks: 'members report almost no memory use, so a newcomer that cannot hold its share becomes an owner',
     rule: '20',
     checker: 'full',
     profile: 'full',
