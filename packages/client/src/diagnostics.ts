@@ -1,6 +1,6 @@
 /**
- * What the client tells whoever listens, through node's `diagnostics_channel`. Without subscribers an event costs one look
- * at a flag, and is not even made.
+ * The events that the client publishes through Node's `diagnostics_channel`. Without subscribers an event is not created, and
+ * costs only the check of a flag.
  */
 import { channel } from 'node:diagnostics_channel';
 
@@ -9,20 +9,20 @@ import type { KvError } from '@kv/errors';
 /** `kv:client:operation`: an operation is over. */
 export interface OperationEvent {
   readonly name: string;
-  /** As bytes; not to be changed. */
+  /** The key's bytes. Do not change them. */
   readonly key: Uint8Array;
-  /** The endpoint of its first attempt; undefined if there was none to send it to at once. */
+  /** The endpoint of the first attempt, or `undefined` if the operation was never sent. */
   readonly endpoint: string | undefined;
   readonly durationMs: number;
-  /** Undefined: it succeeded. */
+  /** Why the operation failed, or `undefined` if it succeeded. */
   readonly error: unknown;
 }
 
 /** `kv:client:retry`: an attempt failed, and another may follow. */
 export interface RetryEvent {
-  /** `read`, `ticket` or `write`. */
+  /** The kind of attempt: `read`, `ticket` or `write`. */
   readonly kind: string;
-  /** Undefined: no endpoint was reached. */
+  /** The endpoint that failed, or `undefined` if none was reached. */
   readonly endpoint: string | undefined;
   readonly error: KvError;
 }
@@ -34,7 +34,7 @@ export interface HedgeEvent {
   readonly to: string;
 }
 
-/** `kv:client:connection`: an endpoint answers, or does not any more. */
+/** `kv:client:connection`: an endpoint has started or stopped answering. */
 export interface ConnectionEvent {
   readonly endpoint: string;
   readonly state: 'up' | 'down';

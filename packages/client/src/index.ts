@@ -1,4 +1,4 @@
-// For applications.
+// Applications use these.
 export { KvClient } from './kv-client.js';
 export {
   type ConditionalResult,
@@ -42,7 +42,7 @@ export { type Previous, unknown } from './operations/previous.js';
 export { type ErrorCode, isKvError, KvError, type Outcome } from '@kv/errors';
 export { compareVersions, type Timestamp, type Version } from '@kv/hlc';
 
-// For observers.
+// These are the messages of the diagnostics channels.
 export {
   type ConnectionEvent,
   type HedgeEvent,
@@ -50,7 +50,7 @@ export {
   type RetryEvent,
 } from './diagnostics.js';
 
-// For tools.
+// Tools such as the CLI use these.
 export { parseEndpoints } from './discovery/parse-endpoints.js';
 export {
   type ClusterDescription,
@@ -64,7 +64,7 @@ export { isLockEntry } from './locks/lock-value.js';
 export { checkedServerTls, type ServerPems } from './transport/server-tls.adapter.js';
 export { keyBytesMax, timeoutMsDefault, valueBytesMax } from './limits.js';
 
-// For tests, and other ways to reach a node.
+// Tests and custom transports use these.
 export { type Clock, type Random, type Timers } from './ports.js';
 export { type KvClientPorts } from './options.js';
 export {

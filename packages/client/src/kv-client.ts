@@ -84,9 +84,16 @@ import type { Mirror } from './watches/mirror.js';
 import { ResumingWatches } from './watches/resuming-watches.js';
 
 /**
- * A client of one cluster, for as long as the application runs. The constructor only reads the files of `tls`; connections are made when they
- * are needed. Every method rejects with a KvError, with a TypeError for a wrong JavaScript type, or with the reason of the
- * caller's signal.
+ * A client of one cluster. Create one, and share it for as long as the application runs. It connects on first use, and the
+ * constructor only reads the files named in `tls`.
+ *
+ * Methods fail with a `KvError`, with a `TypeError` for a wrong JavaScript type, or with the reason of the caller's signal.
+ *
+ * @example
+ * const client = new KvClient('127.0.0.1:50051');
+ * await client.put('greeting', 'hello');
+ * await client.get('greeting'); // 'hello'
+ * await client.close();
  */
 export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'> {
   readonly #options: ResolvedOptions<K, V>;
@@ -103,7 +110,8 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
   readonly #backgroundTimers = backgroundTimers();
 
   /**
-   * @param addresses `host:port` of some nodes, as an array or a list with commas; any of them serves every key, more let it fail over
+   * @param addresses The `host:port` of one or more nodes, as an array or separated by commas. Any node serves every key, and
+   * listing several lets the client fail over.
    */
   constructor(
     addresses: string | readonly string[],
@@ -115,7 +123,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     const parsed = parseEndpoints(addresses);
     this.#options = resolveOptions(options);
     if (ports.transport !== undefined && (Boolean(options.tls) || options.token !== undefined)) {
-      // Passing over them would send in plain text what was meant to be encrypted.
+      // Ignoring these options would send in plain text what the caller wanted encrypted.
       throw new KvError(
         'invalid-argument',
         'tls, token: with a transport of your own, give them to the transport',
@@ -155,7 +163,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     this.#locks = new Locks(this.#options, { ...loopPorts, ...background, watches: this.#watches });
   }
 
-  /** Resolves once an endpoint says that it serves; until then it asks again. */
+  /** Waits until a node is ready for requests. Rejects with `timeout` if none is ready in time. */
   async ready(options: CallerOptions = {}): Promise<void> {
     checkNames(options, callerOptionNames);
     const send: Send<void> = async ({ connection, endpoint }, call) => {
@@ -168,22 +176,28 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     });
   }
 
-  /** The value, or undefined if the key is absent, deleted or expired. */
+  /**
+   * Returns the value, or `undefined` if the key is absent, deleted or expired.
+   *
+   * @example
+   * const theme = (await client.get('config:theme')) ?? 'light';
+   */
   get(key: Encodable<K>, options: ReadOptions = defaultOptions): Promise<Decoded<V> | undefined> {
-    // What an executor throws rejects its promise, here and below. Each has its own: shared, it would take a closure more a call.
+    // An error that the executor throws rejects the promise. Each method has its own executor, because a shared helper would cost
+    // one more closure per call.
     return new Promise((resolve, reject) => {
       this.#attempts.begin(this.#operations.get(key, options), { resolve, reject });
     });
   }
 
-  /** Whether the key has a value, which stays where it is. */
+  /** Returns whether the key exists, without fetching its value. */
   has(key: Encodable<K>, options: ReadOptions = defaultOptions): Promise<boolean> {
     return new Promise((resolve, reject) => {
       this.#attempts.begin(this.#operations.has(key, options), { resolve, reject });
     });
   }
 
-  /** The value with its version and expiry. */
+  /** Returns the value with its version and expiry, or `undefined` if the key does not exist. */
   getEntry(
     key: Encodable<K>,
     options: ReadOptions = defaultOptions,
@@ -193,9 +207,20 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     });
   }
 
-  /** Stores the value only if the key is absent, or has a given version. A refused condition is no error: look at `applied`. */
+  /**
+   * Stores the value only if the key is absent, or has a given version. A failed condition is not an error, so check `applied`.
+   *
+   * @example
+   * const result = await client.put('name:ada', 'user 1', { ifAbsent: true });
+   * if (!result.applied) console.log('taken by', result.current?.value);
+   */
   put(key: Encodable<K>, value: Encodable<V>, options: PutIfOptions): Promise<ConditionalResult<Decoded<V>>>;
-  /** Stores the value and tells the one before it. */
+  /**
+   * Stores the value, and returns its version and the value that it replaced.
+   *
+   * @example
+   * const { previous } = await client.put('session:42', 'ada', { ttlMs: 60_000 });
+   */
   put(
     key: Encodable<K>,
     value: Encodable<V>,
@@ -212,10 +237,11 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
   }
 
   /**
-   * Sets a new expiry without resending the value, which gets a new version. Without options the key never expires. It never undoes a
-   * put or a delete.
+   * Sets a new expiry without resending the value, which gets a new version. Without options the key never expires. It never
+   * undoes a put or a delete. Returns `false` if the key does not exist.
    *
-   * @returns whether there is a value
+   * @example
+   * const exists = await client.touch('session:42', { ttlMs: 60_000 });
    */
   async touch(key: Encodable<K>, options: TouchOptions = {}): Promise<boolean> {
     const touch = this.#operations.touch(key, options);
@@ -224,9 +250,14 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     return (await this.delete(key, { signal, timeoutMs })).previous !== undefined;
   }
 
-  /** Removes the key only if it has a given version. A refused condition is no error: look at `applied`. */
+  /** Deletes the key only if it has a given version. A failed condition is not an error, so check `applied`. */
   delete(key: Encodable<K>, options: DeleteIfOptions): Promise<ConditionalResult<Decoded<V>>>;
-  /** Removes the key and tells its last value. Deleting an absent key is no error. */
+  /**
+   * Deletes the key, and returns the version of the delete and the value that it removed. Deleting an absent key is not an error.
+   *
+   * @example
+   * const { previous } = await client.delete('session:42');
+   */
   delete(key: Encodable<K>, options?: WriteOptions & Unconditional): Promise<WriteResult<Decoded<V>>>;
   delete(key: Encodable<K>, options: WriteOptions = defaultOptions): Promise<ConditionalResult<Decoded<V>>> {
     return new Promise((resolve, reject) => {
@@ -234,9 +265,15 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     });
   }
 
-  /** Adds to a counter of 64 bits and gives the sum. An absent key counts as 0. */
+  /** Adds to a signed 64-bit counter atomically, and returns the sum. An absent key counts as 0. */
   increment(key: Encodable<K>, by: bigint, options?: IncrementOptions): Promise<bigint>;
-  /** With a number, a sum beyond the safe integers is stored, and the call rejects rather than round it. */
+  /**
+   * Adds to a counter atomically, and returns the sum. An absent key counts as 0, and `by` defaults to 1. A sum beyond the safe
+   * integers is stored, but the call rejects rather than round it. Pass a bigint for such counters.
+   *
+   * @example
+   * const requests = await client.increment('requests:ada', 1, { ttlMs: 60_000 });
+   */
   increment(key: Encodable<K>, by?: number, options?: IncrementOptions): Promise<number>;
   increment(key: Encodable<K>, by: number | bigint, options?: IncrementOptions): Promise<number | bigint>;
   async increment(
@@ -248,8 +285,11 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
   }
 
   /**
-   * Replaces the value by what the function makes of it, atomically, and gives the new value. The function is called again if another
+   * Atomically replaces the value with the result of `change`, and returns the new value. `change` is called again if another
    * client has changed the key meanwhile. Returning `undefined` deletes the key.
+   *
+   * @example
+   * await client.update('cart:ada', (items) => (items === undefined ? 'tea' : `${items},tea`));
    */
   update(
     key: Encodable<K>,
@@ -261,17 +301,29 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     return this.#updater.update(key, change, options);
   }
 
-  /** Waits for the lock of this name, which is a key, and extends it until it is released. It is not re-entrant. */
+  /**
+   * Waits for the lock, and keeps extending it until it is released. The name is an ordinary key. Locks are not re-entrant.
+   *
+   * @example
+   * await using lock = await client.lock('lock:report', { timeoutMs: 60_000 });
+   * await client.put('report', 'done', { signal: lock.signal });
+   */
   lock(name: Encodable<K>, options: LockOptions = {}): Promise<Lock> {
     return this.#locks.lock(name, options);
   }
 
-  /** Like `lock`, but gives `undefined` if the lock is held. */
+  /** Acquires the lock like `lock`, but returns `undefined` instead of waiting if the lock is held. */
   tryLock(name: Encodable<K>, options: LockOptions = {}): Promise<Lock | undefined> {
     return this.#locks.tryLock(name, options);
   }
 
-  /** The values of many keys, in their order: for each its value, `undefined` if it is absent, or the error. */
+  /**
+   * Reads many keys. Returns one result per key, in their order: the value, `undefined` if the key is absent, or a `KvError`.
+   *
+   * @example
+   * const [first, second] = await client.getMany(['color:1', 'color:2']);
+   * if (isKvError(first)) throw first;
+   */
   getMany(
     keys: Many<Encodable<K>>,
     options: ReadOptions = defaultOptions,
@@ -279,7 +331,14 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     return this.#runMany(keys, options, (key) => this.#operations.get(key, options));
   }
 
-  /** Stores many: for each, in their order, what `put` gives, or the error. They are writes of their own, not a transaction. */
+  /**
+   * Stores many entries. Returns one result per entry, in their order: the result of `put`, or a `KvError`. The writes are
+   * independent, and not a transaction.
+   *
+   * @example
+   * const results = await client.putMany([['color:1', 'red'], ['color:2', 'green']]);
+   * const failures = results.filter(isKvError);
+   */
   async putMany(
     entries: Many<PutEntry<Encodable<K>, Encodable<V>>>,
     options: PutOptions = defaultOptions,
@@ -292,7 +351,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     );
   }
 
-  /** Removes many: for each, in their order, what `delete` gives, or the error. */
+  /** Deletes many keys. Returns one result per key, in their order: the result of `delete`, or a `KvError`. */
   async deleteMany(
     keys: Many<Encodable<K>>,
     options: WriteOptions = defaultOptions,
@@ -302,15 +361,18 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
   }
 
   /**
-   * Deletes every key of a range, all without one, and tells how many there were; not as a whole. Of keys that are put meanwhile some
-   * may be deleted, too.
+   * Deletes the keys of a range, or all keys if no range is given, and returns their number. It is not atomic, and may also
+   * delete keys that are put while it runs.
+   *
+   * @example
+   * const deleted = await client.clear({ prefix: 'session:' });
    */
   async clear(options: ClearOptions<K> = {}): Promise<number> {
     refuseConditions(options, 'clear');
-    // Each by its name: a spread would drop the bounds that are getters of a class, and every key would be deleted.
+    // The bounds are read by name. A spread would drop those that are getters of a class, and every key would be deleted.
     const { prefix, gt, gte, lt, lte, signal, timeoutMs } = checkNames(options, clearOptionNames);
     const { consistency = this.#options.consistency } = options;
-    // Keys are looked for as in a scan.
+    // The keys are listed by a range read, which cannot be linearizable.
     const level = consistency === 'linearizable' ? 'quorum' : consistency;
     const keys = this.#ranges.storedKeys({ prefix, gt, gte, lt, lte, signal, timeoutMs, consistency: level });
     const deletion = { consistency, signal, timeoutMs, previous: false };
@@ -320,8 +382,12 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
   }
 
   /**
-   * Every key that is present throughout, once, in no order that means anything to people; not a snapshot. Goes on
-   * behind the last answer when a connection breaks. The time-out is of each answer, not of the whole.
+   * Iterates over entries with their versions and expiries, partition by partition unless `ordered` is set. A scan is not a
+   * snapshot, but every key that exists throughout appears once. It resumes when a connection breaks. `timeoutMs` applies to each
+   * page.
+   *
+   * @example
+   * for await (const { key, expiresAtMs } of client.scan({ prefix: 'session:' })) console.log(key, expiresAtMs);
    */
   scan(options: ScanOptions<K> = {}): AsyncGenerator<KeyValueEntry<Decoded<K>, Decoded<V>>, void, undefined> {
     checkNames(options, scanOptionNames);
@@ -345,44 +411,67 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
   }
 
   /**
-   * Pairs of key and value in the order of the keys' bytes, over the whole cluster, and each time it is gone through anew. Every key
-   * that is present throughout comes once; not a snapshot. The time-out is of each answer, not of the whole.
+   * Iterates over the `[key, value]` pairs of a range, sorted by the bytes of the keys. Each iteration starts from the beginning.
+   * It is not a snapshot, but every key that exists throughout appears once. `timeoutMs` applies to each page.
+   *
+   * @example
+   * for await (const [key, value] of client.entries({ prefix: 'color:', limit: 10 })) console.log(key, value);
    */
   entries(options: RangeOptions<K> = {}): AsyncIterable<[key: Decoded<K>, value: Decoded<V>]> {
     return this.#ranges.entries(options);
   }
 
-  /** The keys alone: their values stay where they are. */
+  /** Iterates over the keys of a range in order, without fetching their values. */
   keys(options: RangeOptions<K> = {}): AsyncIterable<Decoded<K>> {
     return this.#ranges.keys(options);
   }
 
-  /** The values alone, in the order of their keys. */
+  /** Iterates over the values of a range, in the order of their keys. */
   values(options: RangeOptions<K> = {}): AsyncIterable<Decoded<V>> {
     return this.#ranges.values(options);
   }
 
   /**
-   * Keeps a copy of a key or a prefix current: tells the entries as `put`, then `synced`, then changes and a `synced` every second. It is
-   * no log, so states in between may be skipped. After `stale` it reconnects and finds what has changed meanwhile.
+   * Returns the events that keep a copy of a key or a prefix current: a `put` for each entry, then `synced`, then the changes and
+   * a `synced` every second. A watch is not a log, so it may skip intermediate states. After `stale` it reconnects, and reports
+   * what has changed meanwhile.
+   *
+   * @example
+   * const config = new Map();
+   * for await (const event of client.watch({ prefix: 'config:' })) {
+   *   if (event.type === 'put') config.set(event.key, event.value);
+   *   if (event.type === 'gone') config.delete(event.key);
+   * }
    */
   watch(options: WatchOptions<Encodable<K>>): Watch<Decoded<K>, Decoded<V>> {
     return this.#encodedWatches.watch(options);
   }
 
-  /** A read-only map of a prefix in this process, which a watch keeps current. It resolves once it is synced. */
+  /**
+   * Returns a read-only map of a prefix in local memory, which a watch keeps current. It resolves once the map is synced.
+   *
+   * @example
+   * using flags = await client.mirror({ prefix: 'flag:' });
+   * const isEnabled = flags.get('flag:search') === 'on';
+   */
   mirror(options: MirrorOptions<K>): Promise<Mirror<Encodable<K>, Decoded<K>, Decoded<V>>> {
     return this.#encodedWatches.mirror(options);
   }
 
-  /** Members, partitions and their owners. If the endpoints belong to different clusters, it describes the largest. */
+  /**
+   * Returns the members and the owners of each partition. If the endpoints belong to different clusters, it describes the
+   * largest.
+   */
   async describe(options: CallerOptions = {}): Promise<ClusterDescription> {
     checkNames(options, callerOptionNames);
     const send: Send<DescribeResponse> = ({ connection }, call) => connection.describe({}, call);
     return clusterDescriptionOf(await this.#call('describe', options, { send, needs: 'any-cluster' }));
   }
 
-  /** Figures of the node behind this very endpoint, which need not be in the list. No other is asked, and nothing is retried. */
+  /**
+   * Returns the state of the node at this endpoint, which need not be one of the client's. It asks no other node, and is not
+   * retried.
+   */
   async status(endpoint: string, options: CallerOptions = {}): Promise<NodeStatus> {
     checkNames(options, callerOptionNames);
     const first = this.#endpoints.member(checkedEndpoint(endpoint)).base;
@@ -390,7 +479,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     return nodeStatusOf(await this.#call('status', options, { send, first, isRetried: false }));
   }
 
-  /** What the node behind this very endpoint has measured, and how it is secured. Asked like `status`. */
+  /** Returns the metrics and security settings of the node at this endpoint. It asks no other node, and is not retried. */
   async vitals(endpoint: string, options: CallerOptions = {}): Promise<NodeVitals> {
     checkNames(options, callerOptionNames);
     const first = this.#endpoints.member(checkedEndpoint(endpoint)).base;
@@ -399,7 +488,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     return this.#call('vitals', options, { send, first, isRetried: false });
   }
 
-  /** What each owner holds of a key, and which version wins. Unlike a read it repairs nothing. */
+  /** Returns what each replica holds of a key, and which version wins. Unlike a read, it repairs nothing. */
   async explain(key: Encodable<K>, options: CallerOptions = {}): Promise<KeyExplanation> {
     checkNames(options, callerOptionNames);
     const request = { key: keyBytes(this.#options.keys, key) };
@@ -408,7 +497,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     return keyExplanationOf(await this.#call('explain', options, { send }));
   }
 
-  /** Begins a change of the members; `describe` shows how it goes on. It is not retried. */
+  /** Starts or previews a change of members, whose progress `describe` shows. The call is not retried. */
   async changeMembers(change: MemberChange, options: CallerOptions = {}): Promise<ChangePlan> {
     checkNames(change, changeNames);
     checkNames(options, callerOptionNames);
@@ -418,14 +507,20 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     return this.#call('changeMembers', options, { send, isRetried: false });
   }
 
-  /** From now on only operations under way keep the process alive, and no open connection, held lock, watch or mirror. */
+  /**
+   * Lets the process exit although the client is open. Operations in flight still keep the process alive, but connections, held
+   * locks, watches and mirrors no longer do.
+   */
   unref(): this {
     this.#endpoints.unref();
     this.#backgroundTimers.unref();
     return this;
   }
 
-  /** Ends what is under way with the code `closed`, ends held locks, watches and mirrors, and frees the connections. Calling it again does nothing. */
+  /**
+   * Ends operations in flight, watches and mirrors with the code `closed`, and closes the connections. Held locks are aborted and
+   * left to expire. Calling it again does nothing.
+   */
   close(): Promise<void> {
     this.#watches.close();
     this.#attempts.close();
@@ -445,7 +540,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     operationOf: (item: Item) => Operation<T>,
   ): Promise<(T | KvError)[]> {
     return runMany<Item, T>(items, {
-      // Options that are no object are refused with the first item.
+      // `options` may be null here. It is checked with the first item.
       signal: (options as CallerOptions | null)?.signal,
       hasRoomBeside: (own) => this.#pace.hasRoomBeside(own, this.#attempts.load),
       begin: (item, waiter, place) => {

@@ -1,30 +1,30 @@
-/** Every bound of the client, with its reason. docs/LIMITS.md lists them. */
+/** Every limit of the client, with its reason. docs/LIMITS.md lists those that users can set or hit. */
 
-/** A key is 1 byte to 1 KiB: it travels with every operation and lies in every log record. */
+/** A key has 1 byte to 1 KiB, because it travels with every operation and is stored in every log record. */
 export const keyBytesMax = 1024;
 
-/** 1 MiB: a value is copied several times on its way; larger things belong into an object store. */
+/** A value has at most 1 MiB, because it is copied several times on its way. Larger data belongs in an object store. */
 export const valueBytesMax = 1024 * 1024;
 
-/** 2^43 ms, 278 years: expiry is an absolute time, and stays exact. */
+/** The longest time to live is 2^43 ms, or 278 years, so that the absolute expiry time stays exact. */
 export const ttlMsMax = 2 ** 43;
 
-/** Of a whole operation, its retries included, where the caller names none. */
+/** The default time limit of a whole operation, retries included. */
 export const timeoutMsDefault = 5_000;
 
 /**
- * Of each answer of a scan, where the caller names none. Longer, since nodes may have to put
- * all keys in order before they have anything to answer.
+ * The default time limit of each page of a scan. It is longer than an operation's, since nodes may have to sort all their keys
+ * before they can answer.
  */
 export const scanTimeoutMsDefault = 60_000;
 
-/** What timers can hold (2^31 − 1); beyond it they would fire at once. */
+/** The longest delay that timers can hold (2^31 − 1). With a longer one they would fire at once. */
 export const timeoutMsMax = 2_147_483_647;
 
-/** Attempts that may fail with what is hardly better elsewhere. Other failures are retried until the deadline. */
+/** The most attempts after errors that another node is unlikely to avoid. Transient errors are retried until the deadline. */
 export const fewAttempts = 3;
 
-/** Retries of one client that are under way at once; later ones wait for their turn. */
+/** The most retries that one client has in flight. Later ones wait for their turn. */
 export const retriesUnderWayMax = 512;
 
 /**
@@ -33,107 +33,128 @@ export const retriesUnderWayMax = 512;
  */
 export const attemptMsMin = 20;
 
-/** Operations in one message to a node: its place in a message is ten bits of an operation's id. */
+/** The most operations in one message to a node. An operation's id has ten bits for its position in the message. */
 export const operationsPerBatchMax = 1_024;
 
-/** Operations in one message, unless one alone is larger: half of what a node accepts, so that estimates may be wrong. */
+/**
+ * The most bytes in one message, unless a single operation is larger. It is half of what a node accepts, since sizes are
+ * estimates.
+ */
 export const batchBytesMax = 512 * 1024;
 
-/** What an operation counts beside its key and value. */
+/** The bytes that an operation counts in addition to its key and value. */
 export const operationOverheadBytes = 96;
 
-/** Batches under way to one node before later operations wait for the next. More would be smaller, and cost more each. */
+/**
+ * The most batches in flight to one node. Later operations wait, because more batches would be smaller and cost more per
+ * operation.
+ */
 export const queueBatchesMax = 4;
 
 /**
- * A batch that is not answered by half after this holds back no others any more: it waits for something slow, which
- * later operations need not.
+ * A batch that is not half answered after this time no longer holds back others. It waits for something slow, and later
+ * operations need not.
  */
 export const slowBatchMs = 20;
 
-/** Operations under way to one node: so many at first, at most as many as a node serves of one session at once. */
+/**
+ * The initial and the highest limit on operations in flight to one node. The highest is what a node serves at once per session.
+ */
 export const queueRequestsFirst = 1_024;
 export const queueRequestsMax = 16_384;
 
-/** Bytes of operations under way to one node, unless one alone is larger. */
+/** The most bytes in flight to one node, unless a single operation is larger. */
 export const queueBytesMax = 4 * 1024 * 1024;
 
-/** Bytes that may be under way to one node however late it answers. Fewer would spare it nothing, and a backlog would never drain. */
+/**
+ * This many bytes may be in flight to one node however late it answers. Fewer would not relieve it, and a backlog would never
+ * drain.
+ */
 export const queueBytesLeast = 32 * 1024;
 
-/** An answer after this is late: half of `timestampWindowMs`, so that fewer are under way before writes fail for it. */
+/**
+ * An answer counts as late after this time. It is half of `timestampWindowMs`, so that the queue slows down before writes fail.
+ */
 export const lateAnswerMs = 200;
 
-/** Operations of one client that are not settled, and their bytes; above it they are refused as `overloaded`. */
+/** The default limits on a client's pending operations and their bytes. Further operations fail with `overloaded`. */
 export const operationsMaxDefault = 65_536;
 export const bytesMaxDefault = 128 * 1024 * 1024;
 
-/** Of `busyPollMs`: what takes longer is not worth a processor. */
+/** The highest `busyPollMs`. A longer wait is not worth a busy CPU core. */
 export const busyPollMsMax = 100;
 
-/** What an operation that a full client refuses is told to wait. */
+/** The `retryAfterMs` of an operation that the client itself refuses as `overloaded`. */
 export const overloadedRetryMs = 50;
 
-/** Deadlines are looked for no more often than this, and more seldom with more operations than this for each millisecond. */
+/** Deadlines are checked at most once in `sweepMsMin`. With many operations the pause is 1 ms for every `sweptPerMs` of them. */
 export const sweepMsMin = 5;
 export const sweptPerMs = 1_000;
 
-/** Operations that one `getMany`, `putMany` or `deleteMany` has under way; the rest of its keys wait their turn. */
+/** The most operations that one `getMany`, `putMany` or `deleteMany` has in flight. Its other keys wait their turn. */
 export const manyUnderWayMax = 4_096;
 
-/** They begin no more while the client has so many bytes under way: enough to keep nodes busy. */
+/** The `…Many` methods pause while the client has this many bytes in flight, which is enough to keep the nodes busy. */
 export const manyBytesMax = 4 * 1024 * 1024;
 
-/** An operation of many that takes longer than this halves what they have under way; one that takes half of it doubles it. */
+/** An operation slower than this halves what the `…Many` methods keep in flight. One that takes under half as long doubles it. */
 export const manySlowMs = 300;
 
-/** Of the two above: what they begin with, and the least that is left of them. */
+/** The initial and the smallest share of `manyUnderWayMax` and `manyBytesMax` that the `…Many` methods use. */
 export const manyShareFirst = 1 / 64;
 export const manyShareMin = 1 / 256;
 
 /**
- * What a member is given before the next one is preferred, and what it may have beyond its fair share. About so many
- * operations cost as much as the message that carries them.
+ * A member gets this many operations before the next one is preferred, and may exceed its fair share by as many. This many
+ * operations cost about as much as the message that carries them.
  */
 export const preferredOperations = 32;
 
-/** What it is given while less than that is under way: few operations find it warm, and work spreads all the same. */
+/** Replaces `preferredOperations` under light load, so that operations find the member warm and the work still spreads. */
 export const quietPreferredOperations = 128;
 
-/** Operations to one member before another one is given some: in larger messages each would hardly cost less. */
+/** A member gets this many operations before another shares the load. Larger messages would hardly make an operation cheaper. */
 export const groupOperations = 128;
 
-/** A key with so many writes under way is hot. With fewer, a second timestamp now and then costs less than messages. */
+/** A key with this many writes in flight is hot. With fewer, an occasional second timestamp costs less than extra messages. */
 export const hotKeyWrites = 3;
 
-/** By so many slots hot keys are told apart; a power of two, and as many as operations under way to one node. */
+/** The size of the table of hot keys. It is a power of two, and equals the most operations in flight to one node. */
 export const hotKeySlots = 16_384;
 
-/** With more than this share of so many operations on hot keys, what meets costs more than the messages that turns save. */
+/**
+ * If more than this share of a sample of operations is on hot keys, all operations go to their key's home. Conflicts between
+ * coordinators then cost more than batching saves.
+ */
 export const hotShareMax = 1 / 16;
 export const hotSampleOperations = 1_024;
 
 /**
- * While no more operations than this are under way two owners are asked, instead of one that asks the others. With many the nodes'
- * messages to each other cost less than the client's second one.
+ * The client contacts two owners directly only while at most this many operations are in flight. With more, the nodes' messages
+ * to each other cost less than the client's second message.
  */
 export const twoOwnersOperationsMax = 16;
 
-/** Likewise of no more bytes each, as the client sends them twice. */
+/** The largest operation that goes to two owners directly, since the client sends its bytes twice. */
 export const twoOwnersBytesMax = 16 * 1024;
 
-/** A node coordinates what two owners have not both answered by then. */
+/** If two owners have not both answered within this time, a node coordinates the operation instead. */
 export const twoOwnersTimeoutMs = 50;
 
 /** An idle client keeps a timer that is due within this time, as that of two owners is. It may delay the process's exit so long. */
 export const idleTimerMsMax = twoOwnersTimeoutMs;
 
-/** If two owners disagree more often than this in so many operations, or one is silent, nodes coordinate everything for a while. */
+/**
+ * If two owners disagree more than `breakerFailuresMax` times in `breakerSample` operations, or one is silent, nodes coordinate
+ * everything for `breakerRestMs`.
+ */
 export const breakerSample = 64;
 export const breakerFailuresMax = 8;
 export const breakerRestMs = 1_000;
 
-/** Versions that nodes reserved, and how long each is kept: the older one is, the likelier somebody has written above it. */
+/**
+ * How many reserved versions the client keeps, and for how long. The older one is, the likelier a newer write has overtaken it.
+ */
 export const reservedVersionsMax = 32;
 export const reservedKeptMs = 1_000;
 
@@ -143,25 +164,30 @@ export const expiryClockMsMax = 20;
 /** The ring is fetched no more often than this, whatever fails meanwhile. */
 export const ringRefreshMs = 1_000;
 
-/** A member that does not answer is tried again after this, doubled with every failure: its address may mean nothing here. */
+/** The pause before a silent member is tried again doubles with every failure, since its address may be unreachable from here. */
 export const memberRetryMsFirst = 250;
 export const memberRetryMsMax = 30_000;
 
-/** A read is hedged once it takes longer than all but this share of reads did; of all so many may be, and so many in a row. */
+/** A read is hedged once it is among this slowest share of reads. At most this share is hedged, and `hedgeBurstMax` in a row. */
 export const hedgeShareMax = 0.05;
 export const hedgeBurstMax = 16;
 
-/** Never sooner than this, as timers are no finer, and not before so many were answered. */
+/**
+ * No read is hedged sooner than `hedgeDelayMsMin`, since timers are no finer, or before `hedgeSamplesMin` reads were answered.
+ */
 export const hedgeDelayMsMin = 2;
 export const hedgeSamplesMin = 64;
 
 /** A stream that broke before it answered anything is not opened again within this time. */
 export const sessionBackoffMs = 100;
 
-/** Bytes of a node's results on their way: more than it sends of one queue's operations before they are read. */
+/** The flow-control window for a node's results. It is larger than what a node sends for one queue before the client reads it. */
 export const sessionWindowBytes = 4 * 1024 * 1024;
 
-/** Nobody waits longer for a session's connection. An attempt to make it goes on that long: a node may only be busy. */
+/**
+ * Operations wait `connectSoftTimeoutMs` for a connection. The attempt goes on for `connectAttemptMs`, since the node may only be
+ * busy.
+ */
 export const connectSoftTimeoutMs = 1_000;
 export const connectAttemptMs = 5_000;
 
@@ -169,7 +195,7 @@ export const connectAttemptMs = 5_000;
 export const keepAliveMs = 10_000;
 export const keepAliveTimeoutMs = 5_000;
 
-/** Before an endpoint is used, one call has to be answered within this time: a machine that vanished answers nothing. */
+/** An endpoint has to answer one call within this time before it is used, because a machine that has vanished sends no error. */
 export const contactTimeoutMs = 1_000;
 
 /**
@@ -190,7 +216,7 @@ export const searchPauseMs = 50;
 /** Once no node could be reached for this long, new operations fail at once. Earlier ones wait until their deadline. */
 export const outageMs = 1_000;
 
-/** The same for a client that reaches a cluster of several nodes through one address only: that one node may just be restarting. */
+/** Replaces `outageMs` for a client that reaches only one node of a larger cluster, since that node may just be restarting. */
 export const loneEndpointOutageMs = 4_000;
 
 /** A node that has said nothing for this long must answer a status check before it gets an operation, since it may be frozen. */
@@ -202,7 +228,10 @@ export const statusOverdueMs = 30;
 /** An operation that has waited this long has its node checked, and again after each further wait of this length. */
 export const lateOperationMs = 150;
 
-/** Pauses between attempts begin here, double, and vary between half and all of it, so that clients do not return in step. */
+/**
+ * Pauses between attempts double from the first to the maximum. Each is cut by up to half at random, so clients do not retry in
+ * step.
+ */
 export const backoffMsFirst = 25;
 export const backoffMsMax = 1_000;
 
@@ -225,25 +254,25 @@ export const fastestClockShareMax = 5 / 8;
  */
 export const boundKeptMs = 2_000;
 
-/** Keys that `clear` gathers before it deletes them. */
+/** `clear` collects this many keys before it deletes them. */
 export const clearedAtOnce = 4_096;
 
-/** Of a scan, per answer. */
+/** The highest `limit` of a scan, which is a 32-bit number on the wire. */
 export const scanLimitMax = 0xffff_ffff;
 
-/** A scan's answer holds many values, a cluster description many partitions. */
+/** The largest message that the client accepts. A page of a scan holds many values, and a cluster description many partitions. */
 export const messageBytesReceivedMax = 16 * 1024 * 1024;
 
-/** A client in use asks for the ring again after so many milliseconds: nothing fails when members were added. */
+/** A client in use fetches the ring again after this time, because no operation fails to tell it that members were added. */
 export const ringAgeMsMax = 2_000;
 
-/** It looks at the ring's age once in so many operations. */
+/** The client checks the ring's age once in this many operations. */
 export const ringLookOperations = 256;
 
 /** `update` sends no write in this last share of its time: one that is cut off by the deadline would end `unknown`. */
 export const updateReserveShare = 0.1;
 
-/** How long a lock outlives a holder that has died, where the caller names no time. */
+/** How long a lock outlives a holder that has died, unless the caller gives `ttlMs`. */
 export const lockTtlMsDefault = 10_000;
 
 /** A holder counts its lease shorter than the lock's time to live by this: twice the clocks' drift bound (protocol rule 34). */
@@ -255,7 +284,7 @@ export const leaseCheckMs = 500;
 /** A shorter time to live would leave a lease that ends before a failed extension can be repeated. */
 export const lockTtlMsMin = 2 * leaseMarginMs;
 
-/** A lock is extended so often in each lease, which leaves two thirds of the lease for retries. */
+/** A lock is extended this many times per lease, which leaves two thirds of the lease for retries. */
 export const extensionsPerLease = 3;
 
 /** After a failed extension the holder waits this share of the remaining lease, so it asks more often towards the end. */
@@ -264,32 +293,40 @@ export const extensionPauseShare = 1 / 16;
 /** A watch wakes the waiter for a lock. While that watch is stale or refused, the waiter asks for the lock at least this often. */
 export const lockPollMsMax = 500;
 
-/** It also asks this often while its watch shows a holder, in case a new holder has a shorter lease than the last one that it met. */
+/**
+ * While its watch shows a holder, the waiter still asks this often, in case a new holder has a shorter lease than the last one.
+ */
 export const lockWatchedPollMs = 5_000;
 
-/** Requests in a row that may end `unknown` before acquiring or releasing a lock fails. */
+/** Acquiring or releasing a lock fails after this many requests in a row have ended `unknown`. */
 export const lockRequestsMax = 5;
 
 /** A request for a lock gets at least this time, even shortly before a deadline. With less it would probably end `unknown`. */
 export const lockRequestMsMin = 250;
 
-/** A watch that has waited so long for a mark is reported as stale, and calls another node. Marks come every second. */
+/** A watch that has waited this long for a mark is reported as stale, and calls another node. Marks come every second. */
 export const markSilenceMsMax = 5_000;
 
-/** The same for each page of its listing. The first page of a large store waits until the nodes have put their keys in order. */
+/**
+ * A watch waits this long for each page of its listing. The first page of a large store waits until the nodes have sorted their
+ * keys.
+ */
 export const listingSilenceMsMax = 15_000;
 
-/** The pause before a watch calls again doubles up to this. */
+/** The pause before a watch reconnects doubles up to this. */
 export const watchBackoffMsMax = 3_000;
 
-/** Watches on one connection; further ones get another. A node allows 512 streams, and operations need some of them. */
+/**
+ * The most watches on one connection. Further ones open another, since a node allows 512 streams and operations need some of
+ * them.
+ */
 export const connectionWatchesMax = 256;
 
-/** Keys and values that a mirror may hold, as they are stored. Beyond it the mirror ends with the code `memory-full`. */
+/** The default limit on the stored keys and values of a mirror. Beyond it the mirror ends with the code `memory-full`. */
 export const mirrorBytesMaxDefault = 64 * 1024 * 1024;
 
-/** Each entry of a mirror counts for so many bytes more, which is about what its objects take. */
+/** Each entry of a mirror counts this many extra bytes, which is about what its objects take. */
 export const mirrorEntryOverheadBytes = 384;
 
-/** `mirror` rejects if its copy is not synced for the first time within this. */
+/** By default `mirror` rejects if its first sync takes longer than this. */
 export const mirrorTimeoutMsDefault = 30_000;

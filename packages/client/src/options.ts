@@ -19,21 +19,24 @@ import type { Clock, Random, Timers } from './ports.js';
 import type { ClientTransport } from './transport/transport.js';
 
 /**
- * How many replicas have to answer: `one`, a majority (`quorum`), `all`; `linearizable` asks first and then stores. Only
- * the last three are ordered among each other.
+ * How many replicas have to answer: `one`, a majority (`quorum`), or `all`. At `linearizable` a write first reserves its version
+ * at a majority, so it takes effect at most once. Operations at `one` are not ordered with other operations.
  */
 export type ConsistencyLevel = 'one' | 'quorum' | 'all' | 'linearizable';
 
 export interface SecurityOptions {
-  /** Encrypts, and checks the nodes' certificates; `true`: against the authorities that Node trusts. Default: plain text. */
+  /**
+   * Encrypts connections and verifies the nodes' certificates. `true` uses the certificate authorities that Node.js trusts.
+   * Default: plain text.
+   */
   readonly tls?: boolean | TlsOptions | undefined;
-  /** Of a user, as `kv users add` printed it. Without `tls` it travels in plain text. */
+  /** The user's token, as `kv users add` printed it. Without `tls` it is sent in plain text. */
   readonly token?: string | undefined;
 }
 
-/** Each part as PEM, or as a file that is read again for each new connection. */
+/** Each certificate or key is given as PEM text, or as a file that is read again for each new connection. */
 export interface TlsOptions {
-  /** The authorities that sign the nodes' certificates. Default: those that Node trusts. */
+  /** The certificate authorities that sign the nodes' certificates. Default: those that Node.js trusts. */
   readonly ca?: string | Uint8Array | undefined;
   readonly caFile?: string | undefined;
   /** The client's own certificate and key, for mutual TLS. */
@@ -49,37 +52,46 @@ export interface KvClientOptions<
   K extends AnyEncoding = 'utf8',
   V extends AnyEncoding = 'utf8',
 > extends SecurityOptions {
-  // The union types the functions of an encoding that is written in place: alone, the parameter would take its default there.
-  /** Of keys: `utf8` (default), `json`, `binary`, or `{ name, encode, decode }`. */
+  // The union gives types to the parameters of an inline encoding's functions. `K` alone would fall back to its default there.
+  /** How keys are encoded: `utf8` (default), `json`, `binary`, or `{ name, encode, decode }`. */
   readonly keyEncoding?: K | CustomEncoding;
-  /** Of values, likewise. */
+  /** How values are encoded: `utf8` (default), `json`, `binary`, or `{ name, encode, decode }`. */
   readonly valueEncoding?: V | CustomEncoding;
-  /** Of operations that name none. Default `quorum`. */
+  /** The consistency level of operations that do not set their own. Default `quorum`. */
   readonly consistency?: ConsistencyLevel;
-  /** Of operations that name none, retries included, in milliseconds; not of scans. Default 5,000; sensible from 100 to 60,000. */
+  /**
+   * The time limit in milliseconds, retries included, of operations that do not set their own. Scans and ranges have a separate
+   * default. Default 5,000. Values from 100 to 60,000 are sensible.
+   */
   readonly timeoutMs?: number;
-  /** Operations that may be under way in this client; above it they are refused as `overloaded`. Default 65,536. */
+  /** The most operations that this client has in flight. Further ones fail with `overloaded`. Default 65,536. */
   readonly operationsMax?: number;
-  /** Likewise, the bytes of their keys and values. Default 128 MiB. */
+  /** The most bytes of keys and values in flight. Further operations fail with `overloaded`. Default 128 MiB. */
   readonly bytesMax?: number;
-  /** Send a read that takes longer than 95 of 100 to another owner as well, one in twenty at most. Default true. */
+  /**
+   * Sends a read to a second replica too, once it has taken longer than 95 % of recent reads. At most one read in twenty is
+   * hedged. Default true.
+   */
   readonly hedging?: boolean;
   /**
-   * While few operations are under way, ask two owners of a key side by side, and so read at `quorum` and `linearizable`, and write
-   * at `quorum`, without the way over a coordinator; a node coordinates if that does not do. Needs `hedging` and `routing`. Default true.
+   * While few operations are in flight, the client contacts two replicas directly, which saves one network hop. This applies to
+   * reads at `quorum` and `linearizable`, and to writes at `quorum`. If the two disagree or fail, a node coordinates as usual. It
+   * needs `hedging` and `routing`. Default true.
    */
   readonly coordinating?: boolean;
-  /** Send each operation to an owner of its key, if that can be reached; false: to one endpoint, whatever the key. Default true. */
+  /**
+   * Sends each operation to a reachable node that holds its key. With `false`, all operations go to one endpoint. Default true.
+   */
   readonly routing?: boolean;
   /**
-   * Look for answers without a rest for so long after an operation began, in milliseconds, instead of sleeping until one comes: a
-   * way of 100 µs takes half as long, and one of the machine's processors is busy meanwhile. For a client that does one thing at a
-   * time and has a processor to itself. Default 0: never; at most 100.
+   * Busy-polls for the reply for this many milliseconds after an operation begins. That can halve a round trip of 100 µs, but
+   * keeps one CPU core busy. It suits a client that sends one operation at a time and has a core to itself. Default 0, which
+   * turns it off. At most 100.
    */
   readonly busyPollMs?: number;
 }
 
-/** What the client takes from outside; each has a real default. */
+/** Replacements for the client's network, clock, timers and randomness, as in tests. Each defaults to the real one. */
 export interface KvClientPorts {
   readonly transport?: ClientTransport;
   readonly clock?: Clock;
@@ -89,11 +101,11 @@ export interface KvClientPorts {
 
 export interface CallerOptions {
   /**
-   * Gives the operation up: it rejects with the signal's reason (an `AbortError` unless another was given). A write
-   * given up has an unknown outcome.
+   * Aborts the operation, which then rejects with the signal's reason (by default an `AbortError`). The outcome of an aborted
+   * write is unknown.
    */
   readonly signal?: AbortSignal | undefined;
-  /** Of the whole operation, retries included, in milliseconds. */
+  /** The time limit of the whole operation in milliseconds, retries included. */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -103,13 +115,13 @@ export interface ReadOptions extends CallerOptions {
 
 export interface WriteOptions extends CallerOptions {
   readonly consistency?: ConsistencyLevel | undefined;
-  /** False declines the previous value and saves its way over the network. Default true. */
+  /** With `false`, the replaced value is not sent back, and `previous` in the result is the symbol `unknown`. Default true. */
   readonly previous?: boolean | undefined;
 }
 
 export interface PutOptions extends WriteOptions, Lifetime {}
 
-/** Keeps options that may hold a condition from the overloads whose result is always applied. */
+/** Stops options that may hold a condition from matching the overloads whose result is always applied. */
 export interface Unconditional {
   readonly ifAbsent?: never;
   readonly ifVersion?: never;
@@ -121,7 +133,7 @@ export interface ConditionalOptions extends WriteOptions {
 }
 
 export interface DeleteIfOptions extends ConditionalOptions {
-  /** Only if the key has this version. `undefined` is an error: an absent key has no version. */
+  /** Writes only if the key has this version. `undefined` is an error, because an absent key has no version. */
   readonly ifVersion: Version;
 }
 
@@ -131,7 +143,7 @@ export interface PutIfVersionOptions extends DeleteIfOptions, Lifetime {
 }
 
 export interface PutIfAbsentOptions extends ConditionalOptions, Lifetime {
-  /** Only if the key is absent, deleted or expired. False is no condition. */
+  /** Writes only if the key is absent, deleted or expired. `false` sets no condition. */
   readonly ifAbsent: boolean;
 }
 
@@ -139,16 +151,19 @@ export type PutIfOptions = PutIfAbsentOptions | PutIfVersionOptions;
 
 export interface TouchOptions extends CallerOptions, Lifetime {}
 
-/** The lifetime applies only if the increment creates the key. */
+/** `ttlMs` and `expiresAtMs` apply only if the increment creates the key. */
 export interface IncrementOptions extends CallerOptions, Lifetime {}
 
-/** Without a lifetime the key keeps its expiry; `ttlMs: 0` removes it. */
+/** The key keeps its expiry unless `ttlMs` or `expiresAtMs` is given. `ttlMs: 0` removes the expiry. */
 export interface UpdateOptions extends CallerOptions, Lifetime {}
 
 export type MirrorOptions<K extends AnyEncoding = 'utf8'> = WatchedKeys<Encodable<K>> & {
-  /** Of the stored keys and values, and 384 more for each entry. Beyond it the mirror ends with `memory-full`. Default 64 MiB. */
+  /**
+   * The most bytes of keys and values that the mirror holds, counting 384 more for each entry. Beyond it the mirror ends with
+   * `memory-full`. Default 64 MiB.
+   */
   readonly bytesMax?: number | undefined;
-  /** Until the mirror is synced for the first time. Default 30,000. */
+  /** How long to wait for the first sync, in milliseconds. Default 30,000. */
   readonly timeoutMs?: number | undefined;
   /** Ends the mirror, also after it was synced. */
   readonly signal?: AbortSignal | undefined;
@@ -159,30 +174,33 @@ export interface LockOptions {
   readonly ttlMs?: number | undefined;
   /** The least time for which the lock stays held, in milliseconds, even if its holder releases it or dies earlier. Default 0. */
   readonly minHoldMs?: number | undefined;
-  /** Gives up waiting. It has no effect on a lock that was acquired. */
+  /** Stops the waiting. It has no effect once the lock is acquired. */
   readonly signal?: AbortSignal | undefined;
   /** How long to wait for the lock, in milliseconds. Default: without limit. */
   readonly timeoutMs?: number | undefined;
 }
 
 export interface ScanOptions<K extends AnyEncoding = 'utf8'> extends ReadOptions {
-  /** Only keys that begin with it: text or bytes, whatever the key encoding. */
+  /** Selects the keys that begin with this prefix. It is text or bytes, whatever the key encoding. */
   readonly prefix?: string | Uint8Array | undefined;
-  /** Continue behind this key, the last one of an earlier scan. */
+  /** Continues after this key, which is the last one of an earlier scan. */
   readonly after?: Encodable<K> | undefined;
-  /** In the order of keys, as `entries`, and not of partitions. Default false. */
+  /** Sorts the entries by key, as `entries` does, instead of going partition by partition. Default false. */
   readonly ordered?: boolean | undefined;
-  /** If it is ordered: from the last key to the first, and so to those before `after`. Default false. */
+  /** Goes from the last key to the first, so `after` continues with smaller keys. It needs `ordered`. Default false. */
   readonly reverse?: boolean | undefined;
-  /** Entries in all. */
+  /** The most entries to return. Default: all. */
   readonly limit?: number | undefined;
-  /** Of each answer, in milliseconds: a whole scan may take hours. Default 60,000, whatever the client's. */
+  /**
+   * The time limit of each page in milliseconds, since a whole scan may take hours. Default 60,000, whatever the client's
+   * `timeoutMs`.
+   */
   readonly timeoutMs?: number | undefined;
 }
 
-/** Keys in the order of their bytes; a bound left out is none. */
+/** A range of keys, which are compared by their bytes. It is open at an end that has no bound. */
 export interface KeyRange<K extends AnyEncoding = 'utf8'> {
-  /** Only keys that begin with it: text or bytes, whatever the key encoding. */
+  /** Selects the keys that begin with this prefix. It is text or bytes, whatever the key encoding. */
   readonly prefix?: string | Uint8Array | undefined;
   readonly gt?: Encodable<K> | undefined;
   readonly gte?: Encodable<K> | undefined;
@@ -193,15 +211,18 @@ export interface KeyRange<K extends AnyEncoding = 'utf8'> {
 export interface ClearOptions<K extends AnyEncoding = 'utf8'> extends KeyRange<K>, ReadOptions {}
 
 export interface RangeOptions<K extends AnyEncoding = 'utf8'> extends KeyRange<K>, ReadOptions {
-  /** From the last to the first. Default false. */
+  /** Goes from the last key to the first. Default false. */
   readonly reverse?: boolean | undefined;
-  /** At most so many entries. Default all. */
+  /** The most entries to return. Default: all. */
   readonly limit?: number | undefined;
-  /** Of each answer, in milliseconds: all of them may take hours. Default 60,000, whatever the client's. */
+  /**
+   * The time limit of each page in milliseconds, since a whole range may take hours. Default 60,000, whatever the client's
+   * `timeoutMs`.
+   */
   readonly timeoutMs?: number | undefined;
 }
 
-/** A Map: it has no names but these. */
+/** This is a Map, because an object would also answer to inherited names such as `toString`. */
 const levelMessages: ReadonlyMap<ConsistencyLevel, LevelMessage> = new Map([
   ['one', LevelMessage.ONE],
   ['quorum', LevelMessage.QUORUM],
@@ -252,7 +273,7 @@ export function checkedTimeoutMs(timeoutMs: number): number {
   return checkedWhole(timeoutMs, { name: 'timeoutMs', min: 1, max: timeoutMsMax });
 }
 
-/** 0 = no limit, as on the wire. */
+/** Returns the limit in its wire form, where 0 means no limit. */
 export function checkedScanLimit(limit: number | undefined): number {
   return limit === undefined ? 0 : checkedWhole(limit, { name: 'limit', min: 1, max: scanLimitMax });
 }

@@ -1,22 +1,25 @@
-/** Time that never goes back. Real one: `systemClock()`. */
+/** The client's source of time. The default is `systemClock()`. */
 export interface Clock {
-  /** Milliseconds since some fixed moment; fractions allowed. */
+  /** Returns milliseconds since some fixed moment, possibly with a fraction. The result never decreases. */
   monotonicMs(): number;
-  /** Unix milliseconds, for `expiresAtMs` and for noticing that a lock has expired during a suspend; default: `Date.now()`. */
+  /**
+   * Returns Unix milliseconds, for `expiresAtMs` and for noticing that a lock has expired during a suspend. Default:
+   * `Date.now()`.
+   */
   nowMs?(): number;
 }
 
 export interface Timers {
-  /** Calls back once after the delay. Returns what cancels it. */
+  /** Calls back once after the delay. Returns a function that cancels the timer. */
   after(delayMs: number, callback: () => void): () => void;
-  /** Calls back in a later turn of the event loop, after pending input and output had theirs. */
+  /** Calls back in a later turn of the event loop, after pending I/O, as `setImmediate` does. */
   nextTurn(callback: () => void): void;
 }
 
 export interface Random {
-  /** A whole number, 0 to 2^32 − 1. */
+  /** Returns an integer from 0 to 2^32 − 1. */
   uint32(): number;
-  /** At least 0, below 1. */
+  /** Returns a number that is at least 0 and below 1. */
   float(): number;
 }
 

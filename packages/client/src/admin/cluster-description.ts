@@ -13,13 +13,13 @@ export interface ClusterDescription {
   /** How many replicas each key has. */
   readonly replicationFactor: number;
   readonly members: readonly ClusterMember[];
-  /** Index = partition; member numbers in order of preference, the primary first. */
+  /** The member numbers of each partition's owners, in order of preference. The index is the partition. */
   readonly partitions: readonly (readonly number[])[];
   /** The partition of a key is `hash(key, seed) >>> shift`, and 0 where the shift is 32. */
   readonly keyHash: { readonly algorithm: string; readonly seed: number; readonly shift: number };
-  /** Partitions are moving, or about to; `partitions` names their old owners until that has ended. */
+  /** Set while partitions are moving, or about to. `partitions` names their old owners until the change has ended. */
   readonly isChanging?: true;
-  /** During a change: the owners that the partitions will have, in no particular order. */
+  /** The owners that the partitions will have after the current change, in no particular order. */
   readonly nextPartitions?: readonly (readonly number[])[];
   /** The change is a recovery from a lost majority. */
   readonly isRecovery?: true;
@@ -27,60 +27,66 @@ export interface ClusterDescription {
 
 export interface ClusterMember {
   readonly id: string;
-  /** Assigned once, never reused; upper 16 bits of a version's node. */
+  /** The member's number is assigned once and never reused. It is the upper 16 bits of a version's `node`. */
   readonly number: number;
-  /** host:port */
+  /** The member's `host:port`. */
   readonly address: string;
   readonly zone: string;
-  /** As the answering node sees it. */
+  /** The member's state as the answering node sees it. */
   readonly state: 'up' | 'down' | 'unknown';
-  /** Absent for an ordinary member. Else `joining`, `leaving`, `waiting`, or `standby`: a second member, until a third is there. */
+  /**
+   * The role is `joining`, `leaving`, `waiting`, or `standby` (a second member, until a third joins). An ordinary member has
+   * none.
+   */
   readonly role?: string;
-  /** That it has yet to merge in the change under way, if any. */
+  /** How many partitions the member has yet to merge in the current change. */
   readonly partitionsLeft?: number;
-  /** It votes on changes of the members. */
+  /** Set if the member votes on changes of members. */
   readonly isVoter?: true;
 }
 
-/** Figures of one node. */
+/** The state of one node. */
 export interface NodeStatus {
   readonly id: string;
-  /** Empty for a node of an earlier release. */
+  /** Nodes before release 0.3 leave the cluster id empty. */
   readonly clusterId?: string;
-  /** Of its software. */
+  /** The version of the node's software. */
   readonly version: string;
   readonly uptimeMs: number;
   readonly serving: boolean;
-  /** `always`, `interval` or `os`. */
+  /** When the node syncs its log: `always`, `interval` or `os`. */
   readonly durability: string;
-  /** Without tombstones. */
+  /** The number of keys, not counting tombstones. */
   readonly keys: number;
   readonly tombstones: number;
-  /** The figure that the limit applies to: puts are refused once it has reached `memoryBytesMax`. */
+  /** The memory that counts towards the limit. Puts are refused once it has reached `memoryBytesMax`. */
   readonly memoryBytes: number;
   readonly memoryBytesMax: number;
   readonly logBytes: number;
-  /** Puts are refused for want of room on the disk. */
+  /** Whether puts are refused because the disk is full. */
   readonly diskFull?: boolean;
-  /** Not served, because their stored data failed its checksum. */
+  /** The partitions that are not served because their stored data failed its checksum. */
   readonly damagedPartitions: readonly number[];
-  /** Of its clock, Unix milliseconds. */
+  /** The time of the node's clock, in Unix milliseconds. */
   readonly serverTimeMs: number;
-  /** By how much that is ahead of its wall clock, since the clocks of most members were ahead and were put right. */
+  /**
+   * How far `serverTimeMs` is ahead of the node's wall clock. That happens when the clocks of most members were ahead and have
+   * been corrected.
+   */
   readonly leadMs?: number;
-  /** Undefined: the node is of a release that purges nothing. */
+  /** The state of purging. It is undefined for nodes of release 0.1, which purge nothing. */
   readonly purging?: PurgingStatus | undefined;
-  /** Whether its copies count in quorums. This and the next are explained in `kv/v1/cluster.proto`; earlier releases tell neither. */
+  /** Whether the node's copies count in quorums. See `kv/v1/cluster.proto`. Nodes before release 0.3 do not report it. */
   readonly standing?: StatusResponse['standing'];
-  /** What keeps the members from changing. */
+  /** What prevents a change of members. See `kv/v1/cluster.proto`. Nodes before release 0.3 do not report it. */
   readonly changeObstacles?: StatusResponse['changeObstacles'];
 }
 
-/** How deleted and expired records are freed; `tombstones` counts those that wait for it. */
+/** The progress of freeing deleted and expired records. `NodeStatus.tombstones` counts those that wait to be freed. */
 export interface PurgingStatus {
-  /** Memory that they take. */
+  /** The memory taken by records that wait to be freed. */
   readonly remainderBytes: number;
-  /** Freed since the node started. */
+  /** How many records the node has freed since it started. */
   readonly purgedRecords: number;
   /** Members that purging waits for (`away`, `older-release`, `no-report`), or goes on without (`left-out`). */
   readonly blockers: readonly { readonly id: string; readonly reason: string; readonly durationMs: number }[];

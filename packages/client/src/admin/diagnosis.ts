@@ -3,15 +3,15 @@ import type { ExplainedReplica, ExplainResponse, VitalsResponse } from '@kv/prot
 
 import { versionOf } from '../operations/entry.js';
 
-/** What one node has measured, and how it is secured. */
+/** The metrics and security settings of one node. */
 export type NodeVitals = Readonly<VitalsResponse>;
 
-/** Where a key lies, and which version wins. */
+/** Where a key is stored, and which version wins. */
 export interface KeyExplanation {
   readonly partition: number;
   /** The owners, in order of preference. */
   readonly replicas: readonly ReplicaExplanation[];
-  /** For people. */
+  /** A summary for people to read. */
   readonly verdict: string;
 }
 

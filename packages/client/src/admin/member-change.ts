@@ -1,23 +1,26 @@
 import { KvError } from '@kv/errors';
 import { ChangeRequest, type ChangeResponse } from '@kv/proto';
 
-/** One of: `add`; `remove`; both, which replaces one member; `replicationFactor`, a lower one also beside `remove`; `recover`; `rebalance`. */
+/**
+ * A change of members. Give one of `add`, `remove`, `replicationFactor`, `recover` and `rebalance`. `add` with `remove` replaces
+ * one member, and `remove` may come with a lower `replicationFactor`.
+ */
 export interface MemberChange {
-  /** It gets its partitions once a node with an empty directory runs under that id and address. */
+  /** The member to add. It gets its partitions once a node with an empty data directory runs under this id and address. */
   readonly add?: {
     readonly id: string;
     readonly address: string;
     readonly zone?: string;
     readonly weight?: number;
   };
-  /** Ids. */
+  /** The ids of the members to remove. */
   readonly remove?: readonly string[];
   readonly replicationFactor?: number;
-  /** Goes on without a majority that is lost for good. `remove` has to name the members that a dry run called lost. */
+  /** Recovers from the permanent loss of a majority. `remove` has to name the members that a dry run reported as lost. */
   readonly recover?: boolean;
   /** Moves scattered partitions into few replica sets. Nothing changes if the sets are few already. */
   readonly rebalance?: boolean;
-  /** Only says what would move. */
+  /** Previews which data would move, and changes nothing. */
   readonly dryRun?: boolean;
 }
 

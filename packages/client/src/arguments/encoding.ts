@@ -10,10 +10,10 @@ import {
   type TypeBy,
 } from '@kv/arguments';
 
-/** Those that have a name. */
+/** The names of the built-in encodings. */
 export type Encoding = keyof DecodedTypes;
 
-/** By name, or of the application's own. */
+/** A built-in encoding's name, or the application's own encoding. */
 export type AnyEncoding = Encoding | CustomEncoding;
 
 export type Encodable<E extends AnyEncoding> = TypeBy<E, EncodableTypes>;
@@ -22,13 +22,13 @@ export type Decoded<E extends AnyEncoding> = TypeBy<E, DecodedTypes>;
 export interface Codec<E extends AnyEncoding> {
   /** The encoding is `utf8`. */
   readonly isText: boolean;
-  /** Bytes of the client's own: the caller may change what it passed in, while retries still send this. */
+  /** Returns a copy, because the caller may change its input while retries still send these bytes. */
   encode(input: Encodable<E>, subject: Subject): Uint8Array;
-  /** A copy: received bytes are a window into the whole message and would keep it in memory. */
+  /** Returns a copy, because a view of the received bytes would keep the whole message in memory. */
   decode(bytes: Uint8Array, subject: Subject): Decoded<E>;
 }
 
-/** @param option where the encoding was given, for messages */
+/** @param option The name of the option that gave the encoding, for error messages. */
 export function codecOf<E extends AnyEncoding>(option: string, encoding: E): Codec<E> {
   const codec = codecFor<Encodable<E>, Decoded<E>>(option, encoding);
   return {
@@ -41,7 +41,7 @@ export function codecOf<E extends AnyEncoding>(option: string, encoding: E): Cod
   };
 }
 
-/** The generated messages want Buffers; a view, no copy. */
+/** Wraps bytes in a Buffer without copying them, because the generated messages need Buffers. */
 export function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

@@ -9,18 +9,20 @@ import { systemClock } from '../transport/system.adapter.js';
 /** A value with the longest time to live expires before this date, so its expiry can be read and given again. */
 const expiresAtMsMax = 2 * ttlMsMax;
 
-/** How long a value lives: for ever, unless one of these says otherwise. */
+/** How long a value lives. Without either option it never expires. */
 export interface Lifetime {
-  /** Milliseconds from now after which the value is gone; 0 or left out: never. */
+  /** The value expires this many milliseconds from now. With 0, the default, it never expires. */
   readonly ttlMs?: number | undefined;
   /**
-   * When the value is gone, in Unix milliseconds by this machine's clock; a time that has passed: at once. Safer than a `ttlMs`
-   * that was computed, which means never when it comes to 0.
+   * When the value expires, in Unix milliseconds by this machine's clock. If that time has passed, it expires at once. This is
+   * safer than a computed `ttlMs`, which means "never" when it reaches 0.
    */
   readonly expiresAtMs?: number | undefined;
 }
 
-/** What is left of a value's life, 0 = for ever, as on the wire; undefined: nothing. */
+/**
+ * Returns the remaining time to live in its wire form, where 0 means no expiry. Returns `undefined` if `expiresAtMs` has passed.
+ */
 export function checkedLifetimeMs({ ttlMs, expiresAtMs }: Lifetime, nowMs: () => number): number | undefined {
   if (expiresAtMs === undefined) {
     return ttlMs === undefined ? 0 : checkedWhole(ttlMs, { name: 'ttlMs', min: 0, max: ttlMsMax });
@@ -35,12 +37,12 @@ export function checkedLifetimeMs({ ttlMs, expiresAtMs }: Lifetime, nowMs: () =>
 /** The time to live of a key that is created after its expiry: the shortest there is, since 0 means for ever. */
 export const expiredTtlMs = 1;
 
-/** Tells Unix milliseconds, by this clock if it can. */
+/** Returns a function that reads Unix milliseconds from this clock, or from the system's if this one has no `nowMs`. */
 export function wallClockOf(clock: Clock): () => number {
   return () => clock.nowMs?.() ?? systemClock().nowMs();
 }
 
-/** Unix milliseconds. What must be seconds is refused: the value would be gone at once. */
+/** Checks a time in Unix milliseconds. A number that looks like seconds is refused, because the value would expire at once. */
 export function checkedExpiresAtMs(expiresAtMs: number): number {
   const checked = checkedWhole(expiresAtMs, { name: 'expiresAtMs', min: 0, max: expiresAtMsMax });
   refuseSeconds(checked);

@@ -18,7 +18,7 @@ import type {
   TouchOptions,
 } from '../options.js';
 
-/** Every option there is, so that a misspelt one is an error and not a default. */
+/** These sets list every option, so that a misspelt one is an error and is not silently ignored. */
 
 export const clientOptionNames = namesOf<KvClientOptions>({
   keyEncoding: true,
@@ -60,7 +60,7 @@ export const putOptionNames = namesOf<PutIfAbsentOptions & PutIfVersionOptions>(
   ...lifetime,
   ...{ ifAbsent: true, ifVersion: true, keepTtl: true },
 });
-/** Of touch, increment and update. */
+/** The options of `touch`, `increment` and `update`. */
 export const lifetimeOptionNames = namesOf<TouchOptions>({ ...caller, ...lifetime });
 export const lockOptionNames = namesOf<LockOptions>({ ...caller, ttlMs: true, minHoldMs: true });
 export const putEntryNames = new Set(['key', 'value', 'version', ...Object.keys(lifetime)]);

@@ -1,8 +1,8 @@
 import type { TimePorts } from '../ports.js';
 
 /**
- * Keeps the event loop awake while an answer is expected. Whoever sleeps has to be woken, by an interrupt to a processor that
- * idles: on a virtual machine that takes as long as the rest of the way. The price is a processor that has no rest.
+ * Keeps the event loop awake while a reply is expected. Waking a sleeping process takes an interrupt to an idle core, which on a
+ * virtual machine takes as long as the rest of the round trip. The price is one busy CPU core.
  */
 export class BusyPoll {
   readonly #pollMs: number;
@@ -10,13 +10,13 @@ export class BusyPoll {
   #untilMs = 0;
   #isAwake = false;
 
-  /** @param options.pollMs after the last operation began; 0 = never */
+  /** @param options.pollMs How long to poll after the latest operation began. 0 turns polling off. */
   constructor({ pollMs }: { readonly pollMs: number }, ports: TimePorts) {
     this.#pollMs = pollMs;
     this.#ports = ports;
   }
 
-  /** An operation begins. */
+  /** Starts or prolongs the polling when an operation begins. */
   expect(nowMs: number): void {
     if (this.#pollMs === 0) return;
     this.#untilMs = nowMs + this.#pollMs;
@@ -25,7 +25,7 @@ export class BusyPoll {
     this.#ports.timers.nextTurn(this.#look);
   }
 
-  /** Nothing more is expected. */
+  /** Stops the polling when no more replies are expected. */
   rest(): void {
     this.#untilMs = 0;
   }

@@ -4,22 +4,22 @@ import { kvErrorFromMessage, type Operation, type OperationResult } from '@kv/pr
 import type { Contact } from '../discovery/member.js';
 import { QueuedRequest } from './request.js';
 
-/** The operation of which it is a part. */
+/** An operation that sends its requests as parts. */
 export interface Divided {
   readonly timeoutMs: number;
   readonly bytes: number;
-  /** Well or not, as the part tells. */
+  /** Called when a part has been answered or has failed. */
   partOver(part: Part, nowMs: number): void;
 }
 
-/** What that node is asked: exactly one of these. */
+/** The request of a part. Exactly one field is set. */
 export type PartMessage = Partial<Pick<Operation, 'get' | 'replicaRead' | 'replicaWrite' | 'fence'>>;
 
-/** One of several requests of an operation, each to a node of its own. */
+/** One of several requests of an operation, each of which goes to a different node. */
 export class Part extends QueuedRequest {
-  /** Also one that holds an error. */
+  /** The node's answer, which may hold an error. */
   result: OperationResult | undefined = undefined;
-  /** Undefined as long as it has not failed. */
+  /** Set if the node answered with an error, or the request was lost. */
   error: KvError | undefined = undefined;
   readonly fence: Operation['fence'];
   readonly contact: Contact;

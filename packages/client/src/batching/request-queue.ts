@@ -1,12 +1,11 @@
 /**
- * Requests on their way to one node, collected into batches. They leave as soon as what runs now has ended, and while others are
- * under way once in a turn of the event loop. While as many batches are under way as may be, later requests wait: so batches
- * grow with the load, and where there is none a request waits for nothing.
+ * Collects the requests for one node into batches. An idle queue sends as soon as the running code has finished, and a busy one
+ * sends once per turn of the event loop. While `queueBatchesMax` batches are in flight, later requests wait. So batches grow with
+ * the load, and without load a request waits for nothing.
  *
- * How many requests are right to have under way depends on the machines, and on other clients of theirs. So that bound
- * follows what comes back, as TCP's congestion window does: half of it when answers come late, one more for every round
- * that came in time, and a quarter more until it is back where it began. Else ten thousand puts at once would spend their timestamp
- * windows in the queues of sockets.
+ * The right number of requests in flight depends on the machines and on their other clients, so the limit adapts like TCP's
+ * congestion window. It halves when answers come late. Each round that comes in time raises it by one, or by a quarter while it
+ * is below its initial value. Without this, a burst of ten thousand puts would use up their timestamp windows in socket buffers.
  */
 import type { KvError } from '@kv/errors';
 import { type OperationResult, OutcomeMessage } from '@kv/proto';
@@ -27,18 +26,18 @@ import type { ClientConnection, Exchange, ExchangeSink } from '../transport/tran
 import type { Batch, QueuedRequest } from './request.js';
 
 export class RequestQueue {
-  /** When its node answered anything last, by the monotonic clock. */
+  /** When the node last answered anything, by the monotonic clock. */
   heardAtMs = -Infinity;
   readonly #connection: ClientConnection;
   readonly #ports: TimePorts;
-  /** With gaps where some were withdrawn. */
+  /** A withdrawn request leaves a gap in this list. */
   #waiting: (QueuedRequest | undefined)[] = [];
-  /** Where those begin that have not left, … */
+  /** The position in `#waiting` of the first request that has not been sent. */
   #first = 0;
-  /** … and how many there were before the list, as places are counted on. */
+  /** How many entries were dropped from the front of `#waiting`. A request's `index` counts them too. */
   #passed = 0;
   #flushIsDue: 'now' | 'next-turn' | undefined = undefined;
-  /** Messages that hold back others, oldest first. */
+  /** The batches in flight that count towards `queueBatchesMax`, oldest first. */
   #batches: QueuedBatch[] = [];
   #underWay = 0;
   #bytes = 0;
@@ -51,17 +50,17 @@ export class RequestQueue {
     this.#ports = ports;
   }
 
-  /** As many as may be under way at the moment. */
+  /** The current limit on requests in flight. */
   get requestsMax(): number {
     return Math.floor(this.#requestsMax);
   }
 
-  /** Operations that wait or are under way. */
+  /** The number of requests that are waiting or in flight. */
   get load(): number {
     return this.#underWay + this.#waiting.length - this.#first;
   }
 
-  /** @param isPart of what leaves for another node now: it leaves at the same time, as soon as what runs now has ended */
+  /** @param isPart The request belongs with one to another node. Both are sent as soon as the running code has finished. */
   add(request: QueuedRequest, isPart = false): void {
     request.batch = undefined;
     request.index = this.#passed + this.#waiting.length;
@@ -70,7 +69,7 @@ export class RequestQueue {
     else if (this.#flushIsDue !== 'now') this.#flushSoon();
   }
 
-  /** Nobody waits for it any more: it does not leave, or its node is told. */
+  /** Takes a request back. If it has been sent already, it is cancelled at the node. */
   withdraw(request: QueuedRequest): void {
     if (request.batch !== undefined) request.batch.withdraw(request.index);
     else if (this.isWaiting(request)) this.#waiting[request.index - this.#passed] = undefined;
@@ -90,7 +89,8 @@ export class RequestQueue {
 
   #scheduleFlush(): void {
     if (this.#flushIsDue !== undefined) return;
-    // Whoever waits for answers has been resumed by them, all before this: they are under way together.
+    // With nothing in flight, every caller that the last answers woke queues its request before this flush runs. So the queue
+    // need not wait a turn.
     if (this.#underWay === 0) this.#flushSoon();
     else this.gather();
   }
@@ -118,7 +118,7 @@ export class RequestQueue {
     this.#compact();
   };
 
-  /** What fits into one message, and under the bounds; empty if nothing may leave now. */
+  /** Takes as many requests as fit into one message and under the limits. Returns none if nothing may be sent now. */
   #takeBatch(nowMs: number): QueuedRequest[] {
     const requests: QueuedRequest[] = [];
     let bytes = 0;
@@ -129,7 +129,7 @@ export class RequestQueue {
       if (requests.length === operationsPerBatchMax) break;
       if (!isFirst && bytes + request.bytes > batchBytesMax) break;
       if (this.#underWay >= this.requestsMax && this.#bytes + request.bytes > queueBytesLeast) break;
-      // One alone may be larger than all that is allowed.
+      // A request that is larger than the limit is sent when nothing else is in flight.
       if (this.#underWay > 0 && this.#bytes + request.bytes > queueBytesMax) break;
       if (!request.leaves(nowMs)) continue;
       bytes += request.bytes;
@@ -148,7 +148,7 @@ export class RequestQueue {
     this.#first = 0;
   }
 
-  /** A message that is slow, or whose half is answered, holds back nobody: what it waits for is some slow operation. */
+  /** Stops counting slow batches towards `queueBatchesMax`. Like half-answered ones, they only wait for some slow operation. */
   #forgetSlow(nowMs: number): void {
     while (this.#batches.length > 0 && nowMs - this.#batches[0]!.sentAtMs >= slowBatchMs) {
       this.#batches.shift();
@@ -164,7 +164,7 @@ export class RequestQueue {
     });
   }
 
-  /** Called by batches. */
+  /** A batch calls this when one of its requests is no longer in flight. */
   left(request: QueuedRequest): void {
     this.#underWay -= 1;
     this.#bytes -= request.bytes;
@@ -175,7 +175,7 @@ export class RequestQueue {
     if (at >= 0) this.#batches.splice(at, 1);
   }
 
-  /** Some of a batch are over. */
+  /** Adapts the limit and resumes sending after some requests of a batch have ended. */
   settled(batch: QueuedBatch, { count, isLate }: { readonly count: number; readonly isLate: boolean }): void {
     if (count > 0) this.heardAtMs = this.#ports.clock.monotonicMs();
     if (isLate) this.#narrow(batch);
@@ -189,7 +189,7 @@ export class RequestQueue {
     } else this.#scheduleFlush();
   }
 
-  /** Those that were under way together come late together: one reason, one narrowing. */
+  /** Halves the limit. Batches that were in flight together are late for the same reason, so they halve it only once. */
   #narrow({ sentAtMs }: QueuedBatch): void {
     if (sentAtMs < this.#narrowedAtMs) return;
     this.#narrowedAtMs = this.#ports.clock.monotonicMs();
@@ -201,14 +201,14 @@ export class RequestQueue {
   }
 }
 
-/** One message. Its requests are told as results come. */
+/** The requests of one message. It hands each result to its request as it arrives. */
 class QueuedBatch implements ExchangeSink, Batch {
   readonly sentAtMs: number;
   exchange: Exchange | undefined;
   readonly #queue: RequestQueue;
   readonly #requests: (QueuedRequest | undefined)[];
   #remaining: number;
-  /** Of those that come together. */
+  /** The number of results since the last `onResultsEnd`. */
   #answers = 0;
   #answersAtMs = 0;
   #hasTimedOut = false;
@@ -231,7 +231,7 @@ class QueuedBatch implements ExchangeSink, Batch {
     if (request === undefined) return;
     if (this.#answers === 0) this.#answersAtMs = this.#queue.nowMs();
     this.#answers += 1;
-    // One that left a backlog just before its deadline says nothing of its node.
+    // A request that left a backlog just before its deadline says nothing about the node's speed.
     if (cameTooLate(result) && this.#answersAtMs - this.sentAtMs < request.timeoutMs)
       this.#hasTimedOut = true;
     request.answered(result, this.#answersAtMs);
@@ -239,7 +239,7 @@ class QueuedBatch implements ExchangeSink, Batch {
 
   onResultsEnd(): void {
     const isSlow = this.#queue.nowMs() - this.sentAtMs > lateAnswerMs;
-    // A node may be slow for reasons of its own: that alone is no reason to send few.
+    // A node may be slow for reasons other than load. So slowness alone does not push the limit below its initial value.
     const isLate = isSlow && (this.#hasTimedOut || this.#queue.requestsMax > queueRequestsFirst);
     const count = this.#answers;
     this.#answers = 0;
@@ -263,7 +263,7 @@ class QueuedBatch implements ExchangeSink, Batch {
     const request = this.#requests[index];
     if (request === undefined) return undefined;
     this.#requests[index] = undefined;
-    // Else one that a collection of garbage made old would hold all that travelled with it.
+    // Clear the reference, or one long-lived request would keep its whole batch in memory.
     request.batch = undefined;
     this.#remaining -= 1;
     this.#queue.left(request);
@@ -275,7 +275,7 @@ class QueuedBatch implements ExchangeSink, Batch {
   }
 }
 
-/** The window for its timestamp was over when a node came to it. */
+/** Returns whether the request's timestamp window had passed when the node got to it. */
 function cameTooLate({ error }: OperationResult): boolean {
   return error?.code === 'timeout' && error.outcome === OutcomeMessage.NOT_APPLIED;
 }

@@ -11,13 +11,13 @@ import type {
 } from '@kv/proto';
 
 /**
- * A request on its way to one node: the message that travels, of which one field says what is asked, and whoever waits for its result.
- * One object for both, since one is made for each operation.
+ * A request to one node. It is both the wire message, in which one field says what is asked, and the receiver of the result. One
+ * object serves both purposes to save an allocation per operation.
  */
 export abstract class QueuedRequest implements Operation {
-  /** The transport's. */
+  /** The transport assigns the id. */
   id = 0;
-  /** As the node is told. */
+  /** The time limit that is sent to the node. */
   timeoutMs = 0;
   get: GetRequest | undefined = undefined;
   put: PutRequest | undefined = undefined;
@@ -25,23 +25,23 @@ export abstract class QueuedRequest implements Operation {
   ticket: TicketRequest | undefined = undefined;
   replicaRead: ReplicaReadRequest | undefined = undefined;
   replicaWrite: ReplicaWriteRequest | undefined = undefined;
-  /** With which it left; undefined before, and when it is over. */
+  /** The batch that carries the request, while it is in flight. */
   batch: Batch | undefined = undefined;
-  /** Its place in the batch, or before in the queue. */
+  /** The request's position in its batch, or in the queue until it is sent. */
   index = 0;
 
-  /** @param bytes about as many as it takes in a message */
+  /** @param bytes The approximate size of the request in a message. */
   constructor(readonly bytes: number) {}
 
   /**
-   * It would leave now: the last moment to say how long its node has, and which timestamps are allowed. False: it stays, and is
-   * the queue's no more.
+   * Called just before the request is sent, which is the last moment to set its time limit and timestamp bounds. If it returns
+   * `false`, the queue drops the request without sending it.
    */
   abstract leaves(nowMs: number): boolean;
   /**
-   * At most one of the two is called, once, and never from within `add`.
+   * At most one of `answered` and `lost` is called, once, and never from within the queue's `add`.
    *
-   * @param nowMs by the monotonic clock, read once for all that came together
+   * @param nowMs The monotonic time, read once for all results that arrived together.
    */
   abstract answered(result: OperationResult, nowMs: number): void;
   abstract lost(error: KvError, nowMs: number): void;

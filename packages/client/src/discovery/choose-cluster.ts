@@ -19,7 +19,7 @@ export interface Sightings {
   readonly named: readonly Member[];
 }
 
-/** The cluster to use after all nodes were asked. Undefined: the client has none yet. */
+/** Returns the cluster to use after all nodes were asked, or `undefined` if the client has none yet. */
 export function chooseCluster(current: Cluster | undefined, sightings: Sightings): Cluster | undefined {
   const [found, ...others] = clustersOf(sightings.listed);
   if (found === undefined || others.length > 0) return current;
@@ -56,7 +56,7 @@ export function conflictOf(listed: readonly Member[]): KvError | undefined {
   return new KvError('invalid-argument', message, { outcome: 'not-applied' });
 }
 
-/** Why a node that answers is not used. */
+/** Returns the error for a node that answers but belongs to another cluster. */
 export function foreignError(found: Cluster, own: Cluster): KvError {
   const which =
     found.id === own.id
@@ -66,7 +66,7 @@ export function foreignError(found: Cluster, own: Cluster): KvError {
   return new KvError('unavailable', message, { outcome: 'not-applied' });
 }
 
-/** The newest description of each. */
+/** Returns the newest description of each cluster that these members reported. */
 function clustersOf(members: readonly Member[]): Cluster[] {
   const newest = new Map<string, Cluster>();
   for (const cluster of members.flatMap(({ health }) => health?.cluster ?? []))

@@ -33,11 +33,11 @@ export interface EndpointPoolPorts extends SystemPorts {
 
 export class EndpointPool {
   readonly outage = new Outage();
-  /** Called when the client leaves its cluster, so that nothing known of it is applied to the next. */
+  /** Called when the client leaves its cluster, so that nothing known about it is applied to the next. */
   onClusterLeft = (): void => undefined;
   readonly #usesMembers: boolean;
   readonly #ports: EndpointPoolPorts;
-  /** Those that the caller named come first. */
+  /** The members by address. The endpoints that the application listed come first. */
   readonly #members = new Map<string, Member>();
   readonly #listed: readonly Member[];
   readonly #calls: TimedCalls;
@@ -71,7 +71,7 @@ export class EndpointPool {
     return usable(this.#listed[this.#current]!);
   }
 
-  /** An endpoint that answers, of whichever cluster. The largest cluster comes first, since a stray node is alone. */
+  /** An endpoint that answers, whatever its cluster. The largest cluster is preferred, since a stray node is alone. */
   get ofAnyCluster(): Contact | undefined {
     const sizeOf = ({ health }: Member): number => health?.cluster.addresses.length ?? 0;
     const answering = this.#listed.filter(({ health }) => health !== undefined);
@@ -99,10 +99,10 @@ export class EndpointPool {
     return this.#search.find({ compares: this.#cluster === undefined, timeoutMs });
   }
 
-  /** The contact failed: the next operation goes elsewhere, and this one has to prove itself again. */
+  /** Stops using a contact that has failed, until it passes a health check again. */
   blame(contact: Contact): void {
     const member = this.member(contact.endpoint);
-    // Else it has answered again since, and the failure is of before.
+    // A different contact means that the node has answered since, so the failure is out of date.
     if (member.contact === contact) this.#lose(member);
   }
 
@@ -114,7 +114,7 @@ export class EndpointPool {
     return false;
   }
 
-  /** This very address, listed or not, whether it answers or not. */
+  /** Returns the member at this address, and creates it if needed. The address need not be listed or reachable. */
   member(endpoint: string): Member {
     const known = this.#members.get(endpoint);
     if (known !== undefined) return known;
@@ -135,7 +135,9 @@ export class EndpointPool {
     return member;
   }
 
-  /** If it is known to answer; else it is asked meanwhile, so that it may be next time. */
+  /**
+   * Returns the member's contact if it is usable. Otherwise a health check runs in the background, so it may be usable next time.
+   */
   reach(member: Member): Contact | undefined {
     if (member.contact !== undefined || member.healthCheck !== undefined) return usable(member);
     if (this.#ports.clock.monotonicMs() < member.retryAtMs) return undefined;
@@ -143,7 +145,7 @@ export class EndpointPool {
     return undefined;
   }
 
-  /** An operation begins. Endpoints that are not in use are checked now and then, since one may come up in another cluster. */
+  /** Called when an operation begins. It checks unused endpoints now and then, since one may come up in another cluster. */
   watch(nowMs: number): void {
     if (nowMs < this.#watchAtMs || this.#cluster === undefined) return;
     this.#watchAtMs = nowMs + memberRetryMsFirst;
@@ -179,13 +181,13 @@ export class EndpointPool {
     return addresses.map((address) => this.member(address));
   }
 
-  /** In the order of preference. */
+  /** The nodes to try, in order of preference. */
   get #candidates(): Member[] {
     const listed = this.#listed;
     return [...new Set([...listed.slice(this.#current), ...listed, ...this.#named])];
   }
 
-  /** Ends a search. */
+  /** Ends a search: chooses the cluster and returns a node of it, or throws the reason why none can be used. */
   #conclude(beganAtMs: number): Contact {
     if (this.#isClosed) throw closedError('not-applied');
     this.#use(chooseCluster(this.#cluster, { listed: this.#listed, named: this.#named }));
@@ -193,7 +195,7 @@ export class EndpointPool {
     const own = candidates.find(
       ({ health }) => health !== undefined && belongsTo(health.cluster, this.#cluster),
     );
-    // A node that does not serve can describe itself, and tells what it waits for.
+    // A node that does not serve yet can still describe itself, and say what it waits for.
     const contact = this.reachable() ?? own?.base;
     if (contact !== undefined) return contact;
     const failures = candidates.map((member) => member.failure ?? failedAt(member.base, noAnswerYet()));
@@ -220,7 +222,7 @@ export class EndpointPool {
     for (const member of this.#candidates.reverse()) this.#accept(member);
   }
 
-  /** @returns whether it is the client's cluster */
+  /** Returns whether this describes the client's cluster, and adopts the description unless it is older than the known one. */
   #learn(cluster: Cluster): boolean {
     if (!belongsTo(cluster, this.#cluster)) return false;
     if (cluster.epoch < this.#cluster!.epoch) return true;
@@ -271,7 +273,7 @@ export class EndpointPool {
     this.outage.end();
     // A sick node is still the best one if all others are down: it serves level ONE, and its errors say what is missing.
     const isAvoided = health.isSick && this.hasAlternativeTo(member.base);
-    // One that waits for its clock, which was far ahead, tells a time that the others do not have.
+    // A node that does not serve may be waiting because its clock was far ahead. Its time must not be used for bounds.
     if (health.isServing && !isAvoided) {
       this.#ports.timestamps.observe(health.serverTime, health.toldAtMs);
       member.contact = { ...member.base };
@@ -319,7 +321,7 @@ function noAnswerYet(): KvError {
   return new KvError('timeout', 'no answer yet');
 }
 
-/** Waiting does not mend a wrong token. */
+/** Finds a failed authentication among the failures. It ends the operation, because waiting does not mend a wrong token. */
 function refusalIn(failures: readonly KvError[]): KvError | undefined {
   const refusal = failures.find(({ code }) => code === 'unauthenticated');
   return refusal && new KvError(refusal.code, refusal.message, { outcome: 'not-applied' });

@@ -17,7 +17,7 @@ export interface Health {
   /** The node holds no key. */
   readonly isEmpty: boolean;
   readonly serverTime: number;
-  /** When the server time was told, by the monotonic clock. */
+  /** When `serverTime` was received, by the monotonic clock. */
   readonly toldAtMs: number;
   readonly cluster: Cluster;
 }
@@ -26,7 +26,7 @@ export interface Health {
 export interface Cluster {
   readonly id: string;
   readonly epoch: number;
-  /** Of its members. They are the cluster's word, and may mean other machines here. */
+  /** The members' addresses as the cluster reports them. In the client's network they may lead to other machines. */
   readonly addresses: readonly string[];
 }
 

@@ -13,9 +13,9 @@ export interface Contact {
 
 /** An address at which a node may be reached. */
 export interface Member {
-  /** Made once: what is under way after a failure is under way still. */
+  /** The member's connection and queue. They are created once, because requests stay in flight after a failure. */
   readonly base: Contact;
-  /** Set while it is known to serve the client's cluster; another object after each failure. */
+  /** Set while the node is known to serve the client's cluster. It is a new object after each failure. */
   contact?: Contact | undefined;
   /** The health check in flight, shared by all that wait for it. It never rejects. */
   healthCheck?: Promise<void> | undefined;
@@ -23,7 +23,7 @@ export interface Member {
   health?: Health | undefined;
   /** Why its last health check failed. */
   failure?: KvError | undefined;
-  /** A health check waited in vain for it, and none was answered since. */
+  /** A health check has timed out, and the node has answered none since. */
   isSilent: boolean;
   /** Its answer to a status check is overdue, so operations go to other nodes meanwhile. */
   isOverdue: boolean;
@@ -31,7 +31,7 @@ export interface Member {
   wasOfCluster: boolean;
   /** The id of another cluster that answered here while the client's own was running. */
   strayClusterId?: string | undefined;
-  /** In the background it is not asked before, after so many failures in a row. */
+  /** No background health check starts before this time. The pause grows with `failures`, the failed checks in a row. */
   retryAtMs: number;
   failures: number;
 }

@@ -8,14 +8,18 @@ export class Outage {
   #knownAtMs = Infinity;
   #confirmedAtMs = -Infinity;
 
-  /** A search reached no node. @param isLoneEndpoint the cluster has other members, which this client has no way to */
+  /**
+   * Records that a search reached no node.
+   *
+   * @param isLoneEndpoint The client has only ever reached one node of a cluster that has several.
+   */
   confirm(search: { readonly beganAtMs: number; readonly endedAtMs: number }, isLoneEndpoint: boolean): void {
     const patienceMs = isLoneEndpoint ? loneEndpointOutageMs : outageMs;
     this.#knownAtMs = Math.min(this.#knownAtMs, search.endedAtMs + patienceMs);
     this.#confirmedAtMs = search.beganAtMs;
   }
 
-  /** A node answered. */
+  /** Ends the outage when a node answers. */
   end(): void {
     this.#knownAtMs = Infinity;
   }

@@ -3,7 +3,7 @@ import { KvError } from '@kv/errors';
 import { type Endpoint, endpointForm, formatEndpoint, listItems, parseEndpoint } from '@kv/streams';
 
 /**
- * The endpoints, each once and as `host:port`, of lists in one text or several. Throws a KvError that names the first
+ * Parses one or more lists of endpoints, and returns each endpoint once, as `host:port`. Throws a `KvError` that names the first
  * malformed one.
  */
 export function parseEndpoints(endpoints: string | readonly string[]): string[] {
@@ -16,7 +16,7 @@ export function parseEndpoints(endpoints: string | readonly string[]): string[] 
   throw new KvError('invalid-argument', 'endpoints: at least one host:port is needed, the list is empty');
 }
 
-/** One endpoint as `host:port`. */
+/** Checks one endpoint, and returns it as `host:port`. */
 export function checkedEndpoint(endpoint: string): string {
   return formatEndpoint(hostAndPort(endpoint));
 }

@@ -4,17 +4,17 @@ import type { TimePorts } from '../ports.js';
 import type { Contact, Member } from './member.js';
 
 export interface SearchPorts extends TimePorts {
-  /** In the order of preference. */
+  /** Returns the nodes to ask, in order of preference. */
   readonly candidates: () => readonly Member[];
   readonly check: (member: Member) => Promise<void>;
-  /** Called when no further answer is waited for. @throws KvError if no node can be used */
+  /** Called when the search has stopped waiting for answers. @throws KvError if no node can be used */
   readonly conclude: (beganAtMs: number) => Contact;
 }
 
 export interface SearchTerms {
   /** The client has no cluster yet, so the first answer has to be compared with those of the other endpoints. */
   readonly compares: boolean;
-  /** Of the operation that waits. */
+  /** The time limit of the operation that waits for the search. */
   readonly timeoutMs: number;
 }
 
@@ -61,7 +61,7 @@ export class Search {
   async #askPreferredFirst(members: readonly Member[], terms: SearchTerms): Promise<void> {
     const preferred = members[0]!;
     if (!preferred.isSilent) await Promise.race([this.#ports.check(preferred), this.#sleep(searchStaggerMs)]);
-    // One that has failed is not asked twice.
+    // If the preferred node's check has failed already, it is not asked again.
     const isOver = !preferred.isSilent && preferred.healthCheck === undefined;
     if (preferred.contact === undefined) await this.#askAll(isOver ? members.slice(1) : members, terms);
   }
@@ -69,7 +69,7 @@ export class Search {
   /** Resolves once a node can be used, or the wait for the others is not worth it. Their checks go on. */
   async #askAll(members: readonly Member[], { compares, timeoutMs }: SearchTerms): Promise<void> {
     const checks = members.map((member) => {
-      // One may have answered a check in the background meanwhile.
+      // The node may have passed a background check meanwhile.
       const check = member.contact === undefined ? this.#ports.check(member) : Promise.resolve();
       return member.isSilent ? Promise.race([check, this.#sleep(searchStaggerMs)]) : check;
     });

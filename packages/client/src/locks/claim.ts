@@ -18,7 +18,10 @@ export interface ClaimPorts {
   readonly random: Random;
 }
 
-/** `own`: the key holds this claim's value. `other`: it does not, and what it holds expires after this time. */
+/**
+ * Who holds the lock. With `own` the key holds this claim's value. With `other` it does not, and its entry expires in
+ * `expiresInMs`.
+ */
 export type Holder = { readonly is: 'own' } | { readonly is: 'other'; readonly expiresInMs: number };
 
 export interface ClaimTerms {
@@ -38,12 +41,12 @@ export class Claim {
   readonly key: Buffer;
   /** How long the lock counts as held after a request was sent. */
   readonly leaseMs: number;
-  /** Of the entry with this claim's value, as last seen; undefined: there is none. */
+  /** The version of the entry with this claim's value, as last seen. It is undefined if there is no such entry. */
   version: Version | undefined;
   readonly #terms: ClaimTerms;
   readonly #value: Buffer;
   readonly #ports: ClaimPorts;
-  /** When the first request to acquire was sent whose outcome is unknown. */
+  /** When the first acquiring request with an unknown outcome was sent. */
   #doubtSince: Moment | undefined;
   #leaseBegan = longAgo;
   /** When the caller got the lock, by the monotonic clock. */
@@ -95,7 +98,7 @@ export class Claim {
     if (result.applied) return this.#hold(result.version, sentAt);
     const { current, serverTime } = result;
     if (current?.value.equals(this.#value) === true) {
-      // Which request wrote it is not known, so the lease is the shortest that any of them gave.
+      // Any of the requests may have written the value, so the lease is the shortest that one of them gave.
       const [doubted, known] = [this.#doubtSince ?? longAgo, this.#leaseBegan];
       return this.#hold(current.version, doubted.monotonicMs > known.monotonicMs ? doubted : known);
     }
@@ -139,7 +142,7 @@ export class Claim {
   }
 }
 
-/** The reason of a caller's signal says nothing about the outcome. */
+/** Returns whether a failed write may have taken effect. The reason of a caller's signal says nothing about the outcome. */
 export function mayHaveApplied(error: unknown): boolean {
   return !isKvError(error) || error.outcome !== 'not-applied';
 }

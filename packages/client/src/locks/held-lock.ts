@@ -14,7 +14,7 @@ import { type Claim, mayHaveApplied } from './claim.js';
 
 /** A lock that this client holds, and extends until it is released or lost. */
 export interface Lock extends AsyncDisposable {
-  /** The fencing token. Each holder of a name has a greater one than all before it. */
+  /** The fencing token. It is greater for each later holder of the same name. */
   readonly token: number;
   /** Aborts when the lock is lost or the client is closed, with a KvError that says why. `release` does not abort it. */
   readonly signal: AbortSignal;
@@ -36,13 +36,13 @@ export class HeldLock implements Lock {
   readonly #controller = new AbortController();
   #state: 'held' | 'lost' | 'released' = 'held';
   #released: Promise<void> | undefined;
-  /** Of the latest extension, if it failed. */
+  /** The error of the latest extension, if it failed. */
   #failure: KvError | undefined;
   #isExtending = false;
   #cancelExtension = (): void => undefined;
   #cancelWatch = (): void => undefined;
 
-  /** @param timeoutMs of each request */
+  /** @param timeoutMs The time limit of each request. */
   constructor(claim: Claim, timeoutMs: number, ports: HeldLockPorts) {
     this.token = claim.version!.timestamp;
     this.#claim = claim;
@@ -59,7 +59,7 @@ export class HeldLock implements Lock {
     return this.#controller.signal;
   }
 
-  /** Bound, so that it can be taken from the lock and passed on. */
+  /** This is an arrow function, so that callers can take it from the lock and pass it on. */
   readonly release = (): Promise<void> => (this.#released ??= this.#release());
 
   /** A failed release is no reason to fail the work that was done under the lock: the lock expires by itself. */
@@ -106,7 +106,7 @@ export class HeldLock implements Lock {
   async #extend(): Promise<void> {
     this.#checkLease();
     if (this.#state !== 'held') return;
-    // A node that is silent must leave time to ask another.
+    // A request gets half of the remaining lease, so that a silent node leaves time to ask another.
     const shareMs = Math.max(lockRequestMsMin, Math.ceil(this.#claim.leaseLeftMs / 2));
     this.#isExtending = true;
     try {

@@ -1,6 +1,6 @@
 import type { Random } from '../ports.js';
 
-/** Backups of earlier releases hold this form too, so it must stay recognisable. */
+/** Backups made with release 0.3 hold this form too, so it must stay recognisable. */
 const lockValuePattern = /^"lock:[0-9a-f]{32}"$/;
 const lockValueBytes = 39;
 

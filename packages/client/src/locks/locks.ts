@@ -30,7 +30,7 @@ import { ReleaseWatch } from './release-watch.js';
 export interface LocksPorts extends ClaimPorts {
   readonly waits: Waits;
   readonly watches: Pick<ResumingWatches, 'follow'>;
-  /** For work that no caller waits for. After the client's `unref()` they do not keep the process alive. */
+  /** Timers for background work. After the client's `unref()` they do not keep the process alive. */
   readonly timers: Timers;
 }
 
@@ -38,7 +38,7 @@ export class Locks<K extends AnyEncoding> {
   readonly #options: Pick<ResolvedOptions<K, AnyEncoding>, 'keys' | 'timeoutMs'>;
   readonly #ports: LocksPorts;
   readonly #queues: KeyQueues;
-  /** Held locks and clean-ups. */
+  /** The held locks and pending clean-ups that `close` has to end. */
   readonly #open = new Set<{ close(): void }>();
 
   constructor(options: Pick<ResolvedOptions<K, AnyEncoding>, 'keys' | 'timeoutMs'>, ports: LocksPorts) {
@@ -104,7 +104,8 @@ export class Locks<K extends AnyEncoding> {
     try {
       for (let polls = 0; holder.is === 'other'; polls += 1) {
         if (watch.showsHolder) polls = 0;
-        // The watch tells an expiry late. And an entry expires by the clock of a node, so a request at that very time may come too early.
+        // The watch reports an expiry late, so the waiter sets its own timer. It adds 1 ms, because the entry expires by a node's
+        // clock.
         const expiryMs = Math.max(0, holder.expiresInMs) + 1;
         const pauseMs = watch.showsHolder ? lockWatchedPollMs : this.#backoffMs(polls);
         await this.#ports.waits.pause(Math.min(pauseMs, expiryMs), bounds, watch);
@@ -155,8 +156,8 @@ export class Locks<K extends AnyEncoding> {
   }
 
   /**
-   * Frees a lock that its caller gave up, so that others need not wait for its expiry. A request that is still on its way may take the
-   * lock after the first look, so a second follows once no node accepts that request's timestamp any more.
+   * Frees a lock that its caller gave up, so that others need not wait for its expiry. A request in flight may still take the
+   * lock after the first removal, so a second follows once no node accepts that request's timestamp any more.
    */
   #cleanUp(claim: Claim): void {
     if (!claim.mayBeStored || this.#ports.waits.isClosed) return;
@@ -188,7 +189,7 @@ function checkedLockTtlMs(ttlMs: number): number {
   return checkedWhole(ttlMs, { name: 'ttlMs', min: lockTtlMsMin, max: timeoutMsMax });
 }
 
-/** If the caller's signal has aborted or the client was closed, the next pause says so. */
+/** Returns whether waiting may mend this error. An abort or a close counts too, because the next pause rejects with it. */
 function isTransient(error: unknown): boolean {
   return isKvError(error) && attemptsMax(error) === Infinity;
 }

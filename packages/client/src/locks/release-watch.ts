@@ -4,16 +4,16 @@ import type { ResumingWatches } from '../watches/resuming-watches.js';
 
 /** Tells a waiter when the key of its lock has gone. It is only a hint: the waiter still has to win the conditional put. */
 export class ReleaseWatch {
-  /** The watch is current and shows a holder, so it will tell the release. Otherwise the waiter has to poll. */
+  /** The watch is current and shows a holder, so it will report the release. Otherwise the waiter has to poll. */
   showsHolder = false;
-  /** Is called when the key has gone, or the watch can no longer tell. */
+  /** Called when the key has gone, or the watch has become stale. */
   wake: (() => void) | undefined;
   readonly #end = new AbortController();
   #hasEntry = false;
   #isSynced = false;
 
   constructor(key: Uint8Array, watches: Pick<ResumingWatches, 'follow'>) {
-    // Where watches are refused, polling is all that is left.
+    // If the watch is refused, the waiter falls back to polling.
     this.#follow(key, watches).catch(() => this.#hear('stale'));
   }
 
@@ -28,7 +28,7 @@ export class ReleaseWatch {
   }
 
   #hear(type: StoredEvent['type']): void {
-    // The first mark of a watch that shows no entry: the lock was released before the watch began.
+    // If the first mark finds no entry, the lock was released before the watch began.
     const isFirstMark = type === 'synced' && !this.#isSynced;
     if (type === 'put' || type === 'gone') this.#hasEntry = type === 'put';
     else this.#isSynced = type === 'synced';

@@ -1,12 +1,12 @@
 /**
- * One operation: the message that travels, and all that is known of its attempts. One object, without a timer, a signal or a promise of
- * its own, since every operation pays for each of them. Its steps, in order:
+ * One operation: its wire message and the state of its attempts. It is a single object without a timer, a signal or a promise of
+ * its own, since every operation would pay for each of them. Its steps, in order:
  *
- * 1. `Attempts.begin` chooses an owner of its key (`routing/`), and `start` puts it into that node's queue (`batching/`).
- * 2. `leaves`: the queue would send it now. While little is under way two owners are asked instead (`routing/two-owners.ts`); else `prepare`
- *    fills in what its message says, such as the bounds of a write's timestamp (`retries/timestamp-bounds.ts`).
- * 3. `answered`: `take` reads the result, and `decode` makes of it what the caller gets.
- * 4. `lost` or `expire`: the attempt failed, and `Attempts` tries again until the deadline.
+ * 1. `Attempts.begin` chooses an owner of the key (`routing/`), and `start` puts the operation into that node's queue (`batching/`).
+ * 2. The queue calls `leaves` just before it sends. Under light load two owners are asked instead (`routing/two-owners.ts`).
+ *    Otherwise `prepare` fills in the message, such as the bounds of a write's timestamp (`retries/timestamp-bounds.ts`).
+ * 3. In `answered`, `take` reads the result, and `decode` turns it into what the caller gets.
+ * 4. `lost` or `expire` ends a failed attempt, and `Attempts` tries again until the deadline.
  */
 import { KvError, type Outcome, toKvError } from '@kv/errors';
 import { kvErrorFromMessage, type OperationResult } from '@kv/proto';
@@ -19,28 +19,31 @@ import { outcomeOf } from '../retries/failure.js';
 import type { Routed } from '../routing/router.js';
 import { Pair, type PairOwner, type Question } from '../routing/two-owners.js';
 
-/** Who waits for it. `place` tells apart what waits for many. */
+/** Receives the result of an operation. `place` identifies the operation if one waiter has many. */
 export interface Waiter<T> {
   readonly resolve: (value: T, place: number) => void;
   readonly reject: (reason: unknown, place: number) => void;
 }
 
-/** Of the whole operation. */
+/** The time limit and the abort signal of a whole operation. */
 export interface Bounds {
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
 }
 
-/** `seeking`: no node is known to answer. `pausing`: before the next attempt. */
+/** An operation is `seeking` while it waits for a usable node, and `pausing` while it waits for its next attempt. */
 export type OperationState = 'seeking' | 'sent' | 'pausing' | 'over';
 
 /**
- * How an operation differs while no node can be used. `patience`: it waits until its deadline, even in a known outage. `any-cluster`: it
- * asks an endpoint of whichever cluster, since tools have to describe what they find.
+ * What an operation does while no node can be used. With `patience` it waits until its deadline, even in a known outage. With
+ * `any-cluster` it asks an endpoint of any cluster, since tools have to describe what they find.
  */
 export type Needs = 'patience' | 'any-cluster';
 
-/** @typeParam T what its caller gets @typeParam R what a node answers */
+/**
+ * @typeParam T What the caller gets.
+ * @typeParam R What a node answers.
+ */
 export abstract class Operation<T = unknown, R = unknown>
   extends QueuedRequest
   implements Routed, PairOwner<R>
@@ -48,32 +51,32 @@ export abstract class Operation<T = unknown, R = unknown>
   readonly key: Buffer;
   readonly bounds: Bounds;
   onAbort: (() => void) | undefined = undefined;
-  /** Of `never`: operations of all results are in one list. */
+  /** The result type is `never`, so that operations with different results fit into one list. */
   #resolve: Waiter<never>['resolve'] = noWaiter;
   #reject: Waiter<never>['reject'] = noWaiter;
   #place = 0;
 
-  /** The router's. */
+  /** The router keeps the key's slot in the table of hot keys here. */
   slot = -1;
 
-  // Of `Attempts`.
+  // `Attempts` manages the following fields.
   attempts: Attempts | undefined = undefined;
   state: OperationState = 'pausing';
-  /** By the monotonic clock, as all times. */
+  /** This and all other times are by the monotonic clock. */
   beganAtMs = 0;
   endsAtMs = 0;
-  /** When its attempt is over, or its pause. */
+  /** When the current attempt or pause ends. */
   dueAtMs = 0;
   contact: Contact | undefined = undefined;
-  /** Of its first attempt. */
+  /** The endpoint of the first attempt. */
   endpoint: string | undefined = undefined;
-  /** Whom to ask at first, whoever owns its key. */
+  /** If set, the first attempt goes to this node, whether or not it owns the key. */
   first: Contact | undefined = undefined;
   failures = 0;
-  /** The one that says most. */
+  /** The most informative failure so far. */
   failure: KvError | undefined = undefined;
   isRetry = false;
-  /** While two owners are asked. */
+  /** Set while two owners are asked directly. */
   #pair: Pair<R> | undefined = undefined;
   #isCoordinated = false;
   before: this | undefined = undefined;
@@ -85,12 +88,12 @@ export abstract class Operation<T = unknown, R = unknown>
     this.bounds = bounds;
   }
 
-  /** `get`, `put`, `delete`, or of what else an error speaks. */
+  /** The name in error messages and diagnostics, such as `get`, `put` or `delete`. */
   abstract readonly name: string;
-  /** As diagnostics tell it. */
+  /** The kind of attempt that `RetryEvent` reports. */
   abstract readonly kind: 'read' | 'ticket' | 'write';
 
-  /** What may have happened, over all attempts so far (protocol rule 12). Undefined for what writes nothing. */
+  /** The outcome of all attempts so far (protocol rule 12). It is undefined for an operation that writes nothing. */
   get outcome(): Outcome | undefined {
     return undefined;
   }
@@ -122,14 +125,18 @@ export abstract class Operation<T = unknown, R = unknown>
     return undefined;
   }
 
-  /** Fills in what its message says. @returns how long it has to wait before it can leave, in milliseconds */
+  /** Fills in the message. Returns how many milliseconds the operation has to wait before it can be sent. */
   protected abstract prepare(nowMs: number): number;
-  /** The response; undefined if there is more to do, and it was sent again. @throws KvError if it is none */
+  /**
+   * Extracts the response from a result. Returns `undefined` if it has sent the operation again for another round.
+   *
+   * @throws KvError if the result does not answer the request
+   */
   protected abstract take(result: OperationResult, nowMs: number): R | undefined;
-  /** @throws KvError */
+  /** Turns the response into what the caller gets. @throws KvError */
   protected abstract decode(response: R): T;
 
-  /** Before it begins. */
+  /** Sets who receives the result. Call it before the operation begins. */
   awaitedBy({ resolve, reject }: Waiter<T>, place: number): void {
     this.#resolve = resolve;
     this.#reject = reject;
@@ -140,7 +147,7 @@ export abstract class Operation<T = unknown, R = unknown>
     this.#reject(reason, this.#place);
   }
 
-  /** An attempt begins. */
+  /** Starts an attempt at this node. */
   start(contact: Contact): void {
     contact.queue.add(this);
   }
@@ -160,15 +167,18 @@ export abstract class Operation<T = unknown, R = unknown>
     return false;
   }
 
-  /** Whether it is such that two owners may be asked. */
+  /** Whether this kind of operation may go to two owners directly. */
   protected get isForTwo(): boolean {
     return false;
   }
 
-  /** What they are asked; undefined: a node shall coordinate all the same. */
+  /** Returns the requests for two owners, or `undefined` if a node has to coordinate after all. */
   protected questionForTwo?(second: Contact, nowMs: number): Question<R> | undefined;
 
-  /** Only now, since it depends on how many leave together. @returns whether it was worth it */
+  /**
+   * Sends the operation to two owners if that pays, and returns whether it did. This is decided just before sending, since it
+   * depends on how many operations are sent together.
+   */
   #askTwo(nowMs: number): boolean {
     const contact = this.contact!;
     const second = this.attempts!.ports.twoOwners.secondFor(this, contact, nowMs);
@@ -194,13 +204,13 @@ export abstract class Operation<T = unknown, R = unknown>
     if (response !== undefined) this.complete(response, nowMs);
   }
 
-  /** Undefined: two owners do not say the same, or not both say anything. */
+  /** `response` is undefined if the two owners disagree, or if one of them failed. */
   answeredByTwo(response: R | undefined, nowMs: number): void {
     if (response === undefined) this.#coordinate({ isTimedOut: false }, nowMs);
     else this.complete(response, nowMs);
   }
 
-  /** It is over, and has succeeded if the response is worth anything. */
+  /** Ends the operation with this response. It rejects if the response cannot be decoded. */
   protected complete(response: R, nowMs: number): void {
     let value: T;
     try {
@@ -218,7 +228,7 @@ export abstract class Operation<T = unknown, R = unknown>
     this.attempts!.failed(this, error, nowMs);
   }
 
-  /** The time of the attempt is over. */
+  /** Called when the attempt's time has run out. */
   expire(nowMs: number): void {
     if (this.#pair !== undefined && nowMs < this.endsAtMs) {
       this.#coordinate({ isTimedOut: true }, nowMs);
@@ -236,7 +246,7 @@ export abstract class Operation<T = unknown, R = unknown>
     this.lost(new KvError('timeout', `no answer within ${timeoutMs} ms`, { outcome }), nowMs);
   }
 
-  /** Two owners alone do not do: a node has to see to it. */
+  /** Falls back to a coordinator when asking two owners has not settled the operation. */
   #coordinate(how: { readonly isTimedOut: boolean }, nowMs: number): void {
     const pair = this.#pair!;
     const attempts = this.attempts!;
@@ -252,7 +262,7 @@ export abstract class Operation<T = unknown, R = unknown>
     attempts.send(this, pair.coordinator, nowMs);
   }
 
-  /** The attempt is over. */
+  /** Ends the current attempt, and withdraws its pending requests. */
   end(end: AttemptEnd): void {
     const pair = this.#pair;
     if (end !== 'answered') {
@@ -267,14 +277,14 @@ export abstract class Operation<T = unknown, R = unknown>
     pair.withdraw();
   }
 
-  /** Nothing of the attempt has taken effect, or will. */
+  /** Whether the current attempt has certainly had no effect, and will have none. */
   get isUnsent(): boolean {
     return this.#pair === undefined ? this.batch === undefined : !this.#pair.mayHaveEffect;
   }
 
-  /** Nobody knows what became of the attempt. */
+  /** Called when an attempt ends with an unknown outcome. */
   protected abandon(): void {
-    // Reading leaves nothing behind.
+    // A read has no effect to keep track of.
   }
 }
 
@@ -282,5 +292,5 @@ export abstract class Operation<T = unknown, R = unknown>
 export type AttemptEnd = 'answered' | 'given-up' | KvError;
 
 function noWaiter(): void {
-  // It has not begun.
+  // This placeholder is replaced before the operation begins.
 }

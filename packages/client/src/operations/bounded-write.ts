@@ -25,7 +25,7 @@ interface BoundedRequest {
 export abstract class BoundedWrite<T, R> extends Operation<T, R> implements Divided {
   /** Some attempt may have taken effect, as a version up to the lower bound of the next one. */
   protected mayHaveEffect = false;
-  /** The latest version that the attempt under way may get. */
+  /** The highest timestamp that the attempt in flight may get. */
   protected upper = 0;
   #lower = 0;
   /** The lower bound of the attempt in flight. */
@@ -102,9 +102,9 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> implements Divi
   }
 
   /**
-   * Fills in the bounds of an attempt that leaves now.
+   * Fills in the bounds of an attempt that is about to be sent.
    *
-   * @returns how long it has to wait until there is room between them, in milliseconds
+   * @returns how many milliseconds the attempt has to wait until there is room between its bounds
    */
   protected fillBounds(request: BoundedRequest, nowMs: number): number {
     const { timestamps } = this;

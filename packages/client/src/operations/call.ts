@@ -8,13 +8,13 @@ const noKey = Buffer.alloc(0);
 
 export interface CallRequest<R> {
   readonly send: (contact: Contact, options: CallOptions) => Promise<R>;
-  /** Whom to ask at first. */
+  /** The node that gets the first attempt. */
   readonly first?: Contact | undefined;
   readonly isRetried?: boolean;
   readonly needs?: Needs;
 }
 
-/** What travels by itself, and not in a batch: retried like a read, at any node. */
+/** An operation that is a call of its own, and not part of a batch. It is retried like a read, at any node. */
 export class Call<R> extends Operation<R, R> {
   readonly name: string;
   readonly kind = 'read';

@@ -9,9 +9,9 @@ import { Update } from './update.js';
 /** A conditional put or delete, checked and encoded. */
 export interface ConditionalWrite extends Condition {
   readonly key: Buffer;
-  /** Undefined: a delete, which needs a version. */
+  /** Without a value the write is a delete, which needs `ifVersion`. */
   readonly value: Buffer | undefined;
-  /** As `checkedLifetimeMs` gives it: 0 = for ever, undefined = its time has passed. */
+  /** The result of `checkedLifetimeMs`: 0 means no expiry, and `undefined` means that the expiry has passed. */
   readonly ttlMs: number | undefined;
   /** The date from which `ttlMs` was computed, if the caller gave one. */
   readonly expiresAtMs?: number | undefined;
@@ -20,7 +20,7 @@ export interface ConditionalWrite extends Condition {
 
 export interface ConditionalContext<T> {
   readonly timestamps: TimestampBounds;
-  /** What the caller gets. @throws KvError */
+  /** Turns the response into what the caller gets. @throws KvError */
   readonly decode: (response: PutIfResponse) => T;
 }
 

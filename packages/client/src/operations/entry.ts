@@ -8,11 +8,11 @@ import type { AnyEncoding, Codec, Decoded } from '../arguments/encoding.js';
 import type { Lifetime } from '../arguments/lifetime.js';
 import type { Previous } from './previous.js';
 
-/** A value with what the store knows about it. */
+/** A value with its version and expiry. */
 export interface ValueEntry<V> {
   readonly value: V;
   readonly version: Version;
-  /** Unix milliseconds; undefined = never. */
+  /** When the value expires, in Unix milliseconds. It is undefined if the value never expires. */
   readonly expiresAtMs: number | undefined;
 }
 
@@ -20,7 +20,10 @@ export interface KeyValueEntry<K, V> extends ValueEntry<V> {
   readonly key: K;
 }
 
-/** One of many to put: a pair, as a Map has them, or what `scan` gives. Its own lifetime goes before that of the options. */
+/**
+ * An entry for `putMany`: a `[key, value]` pair, or an object such as `scan` returns. Its own expiry overrides that of the
+ * options.
+ */
 export type PutEntry<K, V> =
   | readonly [key: K, value: V]
   | (Lifetime & { readonly key: K; readonly value: V; readonly version?: Version });
@@ -28,16 +31,16 @@ export type PutEntry<K, V> =
 export interface WriteResult<V> {
   /** The write took effect. Only a conditional write can be refused. */
   readonly applied: true;
-  /** Of the write; greater than that of every quorum write acknowledged before it began. */
+  /** The version of the write. It is greater than that of every quorum write that was acknowledged before this one began. */
   readonly version: Version;
-  /** What it replaced: a value, `undefined` for none, the symbol `unknown`. */
+  /** The value that the write replaced, `undefined` if there was none, or the symbol `unknown`. */
   readonly previous: Previous<V>;
 }
 
 /** A conditional write whose condition did not hold. Nothing has changed. */
 export interface RefusedWrite<V> {
   readonly applied: false;
-  /** The entry that was in the way; undefined if the key is absent. */
+  /** The key's current entry, or `undefined` if the key is absent. */
   readonly current: ValueEntry<V> | undefined;
 }
 
@@ -60,7 +63,7 @@ export function valueEntryOf<V extends AnyEncoding>(
   };
 }
 
-/** @throws KvError that names the key */
+/** Decodes an entry of a scan. @throws KvError that names the key */
 export function keyValueEntryOf<K extends AnyEncoding, V extends AnyEncoding>(
   keys: Codec<K>,
   values: Codec<V>,
@@ -73,19 +76,19 @@ export function keyValueEntryOf<K extends AnyEncoding, V extends AnyEncoding>(
   }
 }
 
-/** What does not fit the encoding, by its key, of which the caller knows nothing yet. */
+/** Returns the error for an entry that does not fit the encoding. It names the key, which the caller has not seen yet. */
 export function unreadable({ key }: ScanEntry, error: unknown, advice: string): KvError {
   const { code, message, cause } = toKvError(error);
   const name = isUtf8(key) ? JSON.stringify(key.toString()) : `0x${key.toString('hex')}`;
   return new KvError(code, `${name}: ${message}; ${advice}`, { cause });
 }
 
-/** When a version was issued, by the clock of the node that issued it. */
+/** Returns when a version was issued, by the clock of the node that issued it. */
 export function versionDate({ timestamp }: Version): Date {
   return toDate(timestamp);
 }
 
-// Classes, for the reason that messages.ts gives.
+// These are classes and not literals, to avoid the pretenuring that `messages.ts` describes.
 
 export class WriteReceipt<V> implements WriteResult<V> {
   constructor(
@@ -93,7 +96,10 @@ export class WriteReceipt<V> implements WriteResult<V> {
     readonly previous: Previous<V>,
   ) {}
 
-  /** A getter, so that programs which print or compare the result of a plain write see only its version and previous value. */
+  /**
+   * This is a getter, so that programs which print or compare the result of a plain write see only its version and previous
+   * value.
+   */
   get applied(): true {
     return true;
   }
@@ -106,7 +112,7 @@ class AssignedVersion implements Version {
   ) {}
 }
 
-/** `outcome`: of the write that was answered. */
+/** Checks the version in a node's answer. If it is missing, the error gets this `outcome`. */
 export function versionOf(version: VersionMessage | undefined, outcome?: Outcome): Version {
   if (version !== undefined && isTimestamp(version.timestamp)) {
     return new AssignedVersion(version.timestamp, version.node);
@@ -114,7 +120,7 @@ export function versionOf(version: VersionMessage | undefined, outcome?: Outcome
   throw new KvError('internal', 'the node answered without a version; is it a kv node?', { outcome });
 }
 
-/** What the result of an operation holds for what was asked. @throws KvError `internal` if that is nothing */
+/** Returns the field of a result that answers the request. @throws KvError `internal` if the field is missing */
 export function answered<R>(response: R | undefined): R {
   if (response === undefined) throw noAnswer();
   return response;

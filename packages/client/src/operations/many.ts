@@ -4,21 +4,21 @@ import { isKvError, type KvError } from '@kv/errors';
 import type { Waiter } from './base-operation.js';
 import type { Load } from './pace.js';
 
-/** Anything to iterate over: an array, a Map, a Set, a generator, or an asynchronous one. */
+/** Any iterable or async iterable, such as an array, a Map, a Set or a generator. */
 export type Many<Item> = Iterable<Item> | AsyncIterable<Item>;
 
 export interface ManyPorts<Item, T> {
-  /** Begins the operation of an item, and tells how many bytes it counts. */
+  /** Begins the operation for an item, and returns its size in bytes. */
   readonly begin: (item: Item, waiter: Waiter<T>, place: number) => number;
-  /** The caller's. Its reason rejects the whole even if it is a KvError, as that of a lost lock is. */
+  /** The caller's signal. Its reason rejects the whole call even if it is a KvError, as that of a lost lock is. */
   readonly signal: AbortSignal | undefined;
-  /** Whether it may begin more, with so much under way. */
+  /** Returns whether a call with this load in flight may begin another operation. */
   readonly hasRoomBeside: (own: Load) => boolean;
 }
 
 /**
- * Many operations under one promise: for each, in its place, what it gave or the KvError that it failed with. What is no
- * KvError, such as the reason of a signal, or a mistake of the caller's, rejects the whole, once nothing is under way.
+ * Runs one operation per item, and resolves to their results or KvErrors in order. Any other error, such as a signal's reason or
+ * a TypeError, rejects the whole call once nothing is in flight.
  */
 export function runMany<Item, T>(items: Many<Item>, ports: ManyPorts<Item, T>): Promise<(T | KvError)[]> {
   return new Promise((resolve, reject) => {
@@ -26,9 +26,9 @@ export function runMany<Item, T>(items: Many<Item>, ports: ManyPorts<Item, T>): 
   });
 }
 
-/** A generator is drawn from as there is room; what the caller may change meanwhile is copied. */
+/** A generator is read only as there is room. A collection is copied, because the caller may change it meanwhile. */
 function iteratorOf<Item>(items: Many<Item>): Iterator<Item> | AsyncIterator<Item> {
-  // A text and bytes are iterable, and meant as one key.
+  // Strings and byte arrays are iterable too, but the caller means them as one key.
   if (typeof items === 'object' && (items as object | null) !== null && !ArrayBuffer.isView(items)) {
     if (Symbol.asyncIterator in items) return items[Symbol.asyncIterator]();
     if (Symbol.iterator in items) {
@@ -50,11 +50,11 @@ class ManyOperations<Item, T> implements Waiter<T> {
   readonly #ports: ManyPorts<Item, T>;
   readonly #outcome: Outcome<T>;
   readonly #results: (T | KvError)[] = [];
-  /** Of each operation. */
+  /** The size of each operation, by its place. */
   readonly #bytes: number[] = [];
   #bytesUnderWay = 0;
   #underWay = 0;
-  /** An item is being drawn, or its operation begun. */
+  /** Set while an item is being read from the iterator, or its operation is being started. */
   #isDrawing = false;
   #isDrawn = false;
   #failure: { readonly reason: unknown } | undefined;
@@ -144,7 +144,7 @@ class ManyOperations<Item, T> implements Waiter<T> {
   #fail(reason: unknown): void {
     if (this.#failure !== undefined) return;
     this.#failure = { reason };
-    // What it holds, such as the stream of a scan, is free again.
+    // Closing the iterator frees what it holds, such as the stream of a scan.
     new Promise((resolve) => resolve(this.#items.return?.())).catch(() => undefined);
   }
 }

@@ -1,7 +1,7 @@
 /**
- * The requests of operations. Classes, though literals would do: where what a literal made is alive at a
- * collection, as in a burst of operations, V8 puts all that it makes from then on among the old objects, and has to collect
- * those every second (`--trace-pretenuring-statistics` tells of it).
+ * The requests of operations. They are classes, because V8 pretenures literals: once the objects of a literal survive a
+ * collection, as in a burst of operations, it allocates all later ones in the old generation, and has to collect that every
+ * second. `--trace-pretenuring-statistics` shows it.
  */
 import type {
   ConsistencyLevel,
@@ -29,7 +29,7 @@ export class ReplicaReadMessage implements ReplicaReadRequest {
   ) {}
 }
 
-/** A delete, where the value is undefined. */
+/** A write to one owner. It is a delete if `value` is undefined. */
 export class ReplicaWriteMessage implements ReplicaWriteRequest {
   readonly key: Buffer;
   readonly value: Buffer;
@@ -84,7 +84,7 @@ export class PutMessage extends WriteMessage implements PutRequest {
 
 export class DeleteMessage extends WriteMessage implements DeleteRequest {}
 
-/** The same put or delete as an update. */
+/** A put or a delete that is sent as an update. */
 export class SetMessage implements SetRequest {
   readonly key: Buffer;
   readonly value: Buffer;

@@ -1,6 +1,10 @@
 import { hasCode, KvError } from '@kv/errors';
 
-/** A call that nodes of earlier releases do not know. @param missing for people, in its place */
+/**
+ * Awaits a call that nodes of release 0.1, or a custom transport, may not offer.
+ *
+ * @param missing The message of the `unimplemented` error in that case.
+ */
 export async function offered<Response>(
   call: Promise<Response> | undefined,
   missing: string,

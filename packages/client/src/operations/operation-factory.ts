@@ -62,18 +62,18 @@ import { Touch } from './touch.js';
 import { Update } from './update.js';
 import { Write, type WriteContext } from './write.js';
 
-/** Of callers that give none: nothing of them needs to be checked. */
+/** The options of callers that pass none. Recognising this object saves checking them. */
 export const defaultOptions: Readonly<Record<string, never>> = Object.freeze({});
 
 export type OperationPorts = ReadContext<never>['ports'] &
   WriteContext<never>['ports'] & { readonly clock: Clock; readonly random: Random };
 
-/** Makes operations of what callers give, checked and encoded. Each method throws what the caller did wrong. */
+/** Checks and encodes the caller's arguments, and creates the operation. Each method throws if an argument is wrong. */
 export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
   readonly #options: ResolvedOptions<K, V>;
   readonly #keys: Codec<K>;
   readonly #values: Codec<V>;
-  /** Of callers that give none of their own. */
+  /** The bounds of all operations that have no signal or time limit of their own. */
   readonly #bounds: Bounds;
   readonly #valueContext: ReadContext<Decoded<V> | undefined>;
   readonly #entryContext: ReadContext<ValueEntry<Decoded<V>> | undefined>;
@@ -117,7 +117,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
     }
   }
 
-  /** One of many. */
+  /** Creates the put for one entry of `putMany`. */
   putEntry(
     entry: PutEntry<Encodable<K>, Encodable<V>>,
     options: PutOptions,
@@ -144,7 +144,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
     }
   }
 
-  /** Undefined: there is no life left. */
+  /** Returns `undefined` if the new expiry has passed already. */
   touch(key: Encodable<K>, options: TouchOptions): Touch | undefined {
     return beforeWrite(() => {
       const ttlMs = checkedLifetimeMs(checkNames(options, lifetimeOptionNames), this.#nowMs);
@@ -171,12 +171,12 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
     });
   }
 
-  /** Of a key as it is stored. */
+  /** Creates the delete of a key that is encoded already. */
   deleteStored(key: Buffer, options: WriteOptions): Operation<ConditionalResult<Decoded<V>>> {
     return this.#delete(key, options);
   }
 
-  // Object by object and field by field, without a spread or a closure: every operation pays for what happens here.
+  // This path avoids spreads and closures, because every put pays for them.
 
   #put(
     key: Encodable<K>,
@@ -195,7 +195,7 @@ export class OperationFactory<K extends AnyEncoding, V extends AnyEncoding> {
     const level = this.#levelOf(options);
     const omits = omitsPrevious(options);
     const id = this.#nextOperationId();
-    // What has expired already is not there, and nor is what it replaces.
+    // A put whose expiry has passed is a delete: it leaves neither the new value nor the old one.
     const request =
       ttlMs === undefined
         ? new DeleteMessage(keyPut, level, omits, id)

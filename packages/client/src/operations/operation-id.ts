@@ -2,7 +2,10 @@ import { Buffer } from 'node:buffer';
 
 import type { Random } from '../ports.js';
 
-/** Gives each operation 16 bytes that all its attempts share: 8 random ones of the client, then its sequence number. */
+/**
+ * Returns a generator of operation ids. An id has 16 bytes, which all attempts share: 8 random bytes of the client, then a
+ * counter.
+ */
 export function createOperationIds(random: Random): () => Buffer<ArrayBuffer> {
   const first = random.uint32();
   const second = random.uint32();

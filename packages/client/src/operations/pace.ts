@@ -1,18 +1,18 @@
 import { manyBytesMax, manyShareFirst, manyShareMin, manySlowMs, manyUnderWayMax } from '../limits.js';
 
-/** Operations under way, and their bytes. */
+/** A number of operations in flight, and their bytes. */
 export interface Load {
   readonly operations: number;
   readonly bytes: number;
 }
 
 /**
- * How much `getMany`, `putMany` and `deleteMany` have under way: as much as is answered soon. More would not be done any earlier,
- * and would be late for its deadline.
+ * Limits what `getMany`, `putMany` and `deleteMany` keep in flight to what the nodes answer quickly. More operations would finish
+ * no sooner, and might miss their deadlines.
  */
 export class Pace {
   readonly #clientMax: Load;
-  /** Of the most that one of them may have. */
+  /** The share of `manyUnderWayMax` and `manyBytesMax` that one call may use now. */
   #share = manyShareFirst;
   #changedAtMs = -Infinity;
 
@@ -20,7 +20,7 @@ export class Pace {
     this.#clientMax = clientMax;
   }
 
-  /** Whether one that has so much under way may begin more. @param all of the client */
+  /** Returns whether a call may begin another operation. `own` is the load of that call, and `all` that of the whole client. */
   hasRoomBeside(own: Load, all: Load): boolean {
     // Half of the client's bounds is left to other operations.
     const operationsMax = this.#clientMax.operations / 2;
@@ -28,14 +28,14 @@ export class Pace {
     return (
       own.operations < manyUnderWayMax * this.#share &&
       all.operations < operationsMax &&
-      // Small values go on beside the large ones of others.
+      // A call with small values continues even while other calls have large ones in flight.
       (all.bytes < bytesMax || own.bytes < bytesMax / 16)
     );
   }
 
-  /** An operation of this client is over. */
+  /** Adapts the share to the latency of an operation that has ended. */
   observe(beganAtMs: number, nowMs: number): void {
-    // What began before the last change says nothing of it.
+    // An operation that began before the share last changed says nothing about the new share.
     if (beganAtMs < this.#changedAtMs) return;
     const tookMs = nowMs - beganAtMs;
     const share = this.#share;

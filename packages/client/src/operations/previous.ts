@@ -4,8 +4,8 @@ import { PreviousState } from '@kv/proto';
 import type { AnyEncoding, Codec, Decoded } from '../arguments/encoding.js';
 
 /**
- * The previous value cannot be told: a retry met its own first attempt, the caller declined it, or it does not fit the value
- * encoding. Distinct from `undefined`, which says that there was none.
+ * Stands for a previous value that is not known: a retry met its own first attempt, the caller passed `previous: false`, or the
+ * value does not fit the encoding. In contrast, `undefined` means that there was no previous value.
  */
 export const unknown: unique symbol = Symbol('kv.unknown');
 
@@ -28,7 +28,7 @@ export function decodeReplaced<V extends AnyEncoding>(
   try {
     return codec.decode(value, 'value');
   } catch (error) {
-    // The write succeeded, and must not look as if it had failed because of what lay there before.
+    // The write succeeded, so an undecodable previous value must not make it look failed.
     if (isKvError(error)) return unknown;
     throw error;
   }

@@ -12,7 +12,7 @@ import { ReplicaReadMessage } from './messages.js';
 /** What the reads of a client have in common. */
 export interface ReadContext<T> {
   readonly ports: { readonly timestamps: TimestampBounds; readonly hedges: Hedges };
-  /** What the caller gets. @throws KvError */
+  /** Turns the response into what the caller gets. @throws KvError */
   readonly decode: (response: GetResponse) => T;
 }
 
@@ -21,7 +21,7 @@ export class Read<T> extends Operation<T, GetResponse> implements Divided {
   readonly kind = 'read';
   readonly #context: ReadContext<T>;
   #mayBeHedged = false;
-  /** The same request to another owner, since this takes long. */
+  /** The hedged request, which goes to a second owner when the first is slow. */
   #hedge: Part | undefined;
 
   constructor(request: GetRequest, bounds: Bounds, context: ReadContext<T>) {
@@ -30,13 +30,13 @@ export class Read<T> extends Operation<T, GetResponse> implements Divided {
     this.#context = context;
   }
 
-  /** At LINEARIZABLE a read is one at QUORUM. */
+  /** A read at LINEARIZABLE is the same as one at QUORUM. */
   protected override get isForTwo(): boolean {
     const { consistency } = this.get!;
     return consistency === ConsistencyLevel.QUORUM || consistency === ConsistencyLevel.LINEARIZABLE;
   }
 
-  /** Of the second owner the head of its record is enough. */
+  /** The second owner sends only the head of its record, which is enough to compare the two. */
   protected override questionForTwo(): Question<GetResponse> {
     const whole = { replicaRead: new ReplicaReadMessage(this.key, this.get!.omitValue) };
     const head = { replicaRead: new ReplicaReadMessage(this.key, true) };
@@ -60,7 +60,7 @@ export class Read<T> extends Operation<T, GetResponse> implements Divided {
     this.#askAnother();
   }
 
-  /** Whichever answers first counts. */
+  /** Sends the read to a second owner too. The first answer wins. */
   #askAnother(): void {
     const { key, contact } = this;
     const other = this.attempts!.ports.router.another(key, contact!);
@@ -73,7 +73,7 @@ export class Read<T> extends Operation<T, GetResponse> implements Divided {
     other.queue.add(this.#hedge);
   }
 
-  /** Only a good answer matters: the read itself is still under way. */
+  /** A failed hedge is ignored, because the original read is still in flight. */
   partOver({ result, error }: Part, nowMs: number): void {
     if (result === undefined || error !== undefined) return;
     this.#hedge = undefined;

@@ -7,13 +7,13 @@ import type { AttemptEnd, Bounds } from './base-operation.js';
 import { BoundedWrite } from './bounded-write.js';
 import { offered } from './offered.js';
 
-/** The one update that may be repeated. It travels in a call of its own, since sessions of released nodes do not know it. */
+/** The only update that may be repeated. It travels in a call of its own, since sessions of released nodes do not know it. */
 export class Touch extends BoundedWrite<boolean, TouchResponse> {
   readonly name = 'touch';
   readonly kind = 'write';
   protected readonly timestamps: TimestampBounds;
   readonly #request: TouchRequest;
-  /** Of the call in flight. */
+  /** Aborts the call in flight. */
   #controller: AbortController | undefined;
 
   constructor(request: TouchRequest, bounds: Bounds, timestamps: TimestampBounds) {

@@ -19,7 +19,7 @@ import { BoundedWrite } from './bounded-write.js';
 import { answered, versionOf } from './entry.js';
 import { ReplicaWriteMessage, SetMessage } from './messages.js';
 
-/** Of a put or a delete: bounds of the timestamp, and the ticket, are filled in. */
+/** The request of a put or a delete. Its timestamp bounds and its ticket are filled in later. */
 export type WriteRequest = PutRequest | DeleteRequest;
 type WriteResponse = PutResponse | DeleteResponse;
 
@@ -29,17 +29,18 @@ export interface WriteContext<T> {
     readonly timestamps: TimestampBounds;
     readonly router: Pick<Router, 'memberOf' | 'takesExpiringWrites'>;
   };
-  /** What the caller gets. @throws KvError */
+  /** Turns the response into what the caller gets. @throws KvError */
   readonly decode: (response: WriteResponse) => T;
 }
 
 /**
- * A put or a delete. At `linearizable` it has two rounds (protocol rule 10): at first a node reserves a version for it after asking a
- * quorum for the key (a `ticket` on the wire); that writes nothing. Then the write is stored as that version, through whichever node
- * answers, as often as it takes: all of these are one write. There is no second version: the first may still take effect, and then it
- * would be two writes.
+ * A put or a delete. At `linearizable` it has two rounds (protocol rule 10). First a node asks a quorum about the key and
+ * reserves a version (a `ticket` on the wire), which writes nothing. Then the write is stored with that version, through any node
+ * and with any number of retries. It never gets a second version, because the first may still take effect and that would make two
+ * writes.
  *
- * On a key that is being updated the reserved version would probably expire. The write is then sent as the update `set` (rule 30).
+ * On a key that is being updated the reserved version would probably expire. The write is then sent as the update `set` (rule
+ * 30).
  */
 export class Write<T> extends BoundedWrite<T, WriteResponse> {
   readonly name: 'put' | 'delete';
@@ -77,7 +78,10 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
     return this.#request.consistency === ConsistencyLevel.QUORUM && !this.mayHaveEffect;
   }
 
-  /** As a version that was reserved for it; without one, the node that coordinates reserves one for the next. */
+  /**
+   * Two owners store the write with a reserved version. If there is none, a node coordinates, and reserves one for the next
+   * write.
+   */
   protected override questionForTwo(second: Contact, nowMs: number): Question<WriteResponse> | undefined {
     const { timestamps, router } = this.#context.ports;
     const expiresAtMs = this.#expiryForTwo(nowMs);
@@ -90,7 +94,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
       expiresAtMs === 0 ? undefined : Math.max(1, expiresAtMs - physicalMs(version.timestamp as Timestamp));
     this.upper = version.timestamp;
     const value = 'value' in this.#request ? this.#request.value : undefined;
-    // The first sends it on to the other owners, but for the second.
+    // The first owner forwards the write to all other owners except the second.
     const first = new ReplicaWriteMessage(
       this.#request,
       value,
@@ -109,7 +113,10 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
     };
   }
 
-  /** Unix milliseconds; 0 = never. Undefined: a node has to set the expiry, because an owner is too old or this machine's clock is off. */
+  /**
+   * Returns the expiry in Unix milliseconds, or 0 for none. Returns `undefined` if a node has to set the expiry, because an
+   * owner's release is too old or this machine's clock is off.
+   */
   #expiryForTwo(nowMs: number): number | undefined {
     this.fillTtl(this.#request);
     const ttlMs = 'ttlMs' in this.#request ? this.#request.ttlMs : 0;
@@ -125,7 +132,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
     if (this.kind === 'ticket') {
       this.ticket = { key: this.key, stampAbove: 0, stampNotAfter: 0 };
       const waitMs = this.fillBounds(this.ticket, nowMs);
-      // A ticket that comes too late is used by nobody. It needs a latest time only if it could move the date of an expiry.
+      // A late ticket does no harm, since nobody uses it. It needs an upper bound only if a delay could move `expiresAtMs`.
       if (!this.fillTtl(request)) this.ticket.stampNotAfter = 0;
       return waitMs;
     }
@@ -157,7 +164,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
   protected override complete(response: WriteResponse, nowMs: number): void {
     const { timestamps } = this.#context.ports;
     timestamps.observe(response.serverTime, nowMs);
-    // One replica's acknowledgement says nothing to the coordinator of the next write, which may not ask that one.
+    // A write at ONE does not lift the key's lower bound, because the next coordinator may not ask the one replica that has it.
     const { consistency, ticket } = this.#request;
     const version = ticket ?? response.version;
     if (version !== undefined && consistency !== ConsistencyLevel.ONE) {

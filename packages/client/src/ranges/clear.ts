@@ -3,10 +3,10 @@ import { isKvError, KvError } from '@kv/errors';
 import { clearedAtOnce } from '../limits.js';
 
 /**
- * Deletes keys as they come, some at a time, so that what is kept does not grow with their number.
+ * Deletes the keys in batches as they arrive, so that memory does not grow with their number.
  *
- * @returns how many there were
- * @throws KvError of the first that could not be deleted; it tells how many were
+ * @returns how many keys were deleted
+ * @throws KvError of the first failed delete, with the number of deleted keys in its message
  */
 export async function clear(
   keys: AsyncIterable<Buffer>,

@@ -3,34 +3,34 @@ import type { RangeRequest, RangeResponse, ScanEntry } from '@kv/proto';
 import type { Timers } from '../ports.js';
 
 export interface EntriesOf<Item> {
-  /** Undefined: no key can be in the range. */
+  /** The request for the first page, or `undefined` if no key can be in the range. */
   readonly request: RangeRequest | undefined;
-  /** Infinity = all. */
+  /** The most entries to return, or `Infinity` for all. */
   readonly limit: number;
-  /** Asks until there is an answer; rejects once the client is closed. */
+  /** Fetches one page, with retries. Rejects once the client is closed. */
   readonly ask: (request: RangeRequest) => Promise<RangeResponse>;
-  /** What the caller gets. @throws KvError */
+  /** Turns an entry into what the caller gets. @throws KvError */
   readonly item: (entry: ScanEntry) => Item;
   readonly timers: Timers;
 }
 
-/** Entries in the order of their keys, to be gone through once or more; each time begins anew. */
+/** Returns the entries in key order. Each iteration starts from the beginning. */
 export function createEntries<Item>(of: EntriesOf<Item>): AsyncIterable<Item> {
   return { [Symbol.asyncIterator]: () => new EntryIterator(of) };
 }
 
-/** Not a generator, whose steps through the queue of promises would be most of what an entry costs. */
+/** This is not an async generator, because its extra promise steps would be most of the cost of an entry. */
 class EntryIterator<Item> implements AsyncIterableIterator<Item, undefined> {
   readonly #of: EntriesOf<Item>;
   #entries: readonly ScanEntry[] = [];
   #at = 0;
-  /** For the next answer; undefined = there is none. */
+  /** The request for the next page, or `undefined` after the last. */
   #request: RangeRequest | undefined;
   #left: number;
   #answers = 0;
-  /** Which is on its way while this one is gone through. */
+  /** The next page, which is prefetched while the caller reads the current one. */
   #ahead: Promise<RangeResponse> | undefined;
-  /** The last call that waits for an answer: others wait for it. */
+  /** The latest call of `next` that waits for a page. Later calls queue behind it. */
   #waiting: Promise<unknown> | undefined;
 
   constructor(of: EntriesOf<Item>) {
@@ -48,7 +48,7 @@ class EntryIterator<Item> implements AsyncIterableIterator<Item, undefined> {
       return new Promise((resolve) => resolve(this.#take()));
     }
     const result = this.#nextAfter(this.#waiting);
-    // One step, before the caller's: else its next call would wait too, and so would all later ones.
+    // This must run before the caller resumes. Otherwise its next call would queue too, and so would all later ones.
     const over = (): void => {
       if (this.#waiting === waiting) this.#waiting = undefined;
     };
@@ -77,7 +77,7 @@ class EntryIterator<Item> implements AsyncIterableIterator<Item, undefined> {
       this.#end();
       throw error;
     }
-    // The caller may have left meanwhile.
+    // The caller may have ended the iteration meanwhile.
     if (this.#request === undefined) return;
     this.#ahead = undefined;
     this.#answers += 1;
@@ -85,11 +85,11 @@ class EntryIterator<Item> implements AsyncIterableIterator<Item, undefined> {
     this.#at = 0;
     this.#left -= answer.entries.length;
     this.#request = this.#left > 0 ? restOf(request, answer, this.#left) : undefined;
-    // Who wants a second answer will want a third.
+    // Prefetching starts with the second page: a caller that wants a second will probably want a third.
     if (this.#request === undefined || this.#answers === 1) return;
     this.#ahead = this.#of.ask(this.#request);
     this.#ahead.catch(() => undefined);
-    // The request leaves at the end of a turn, and the caller's loop may not let this one end.
+    // The request is sent at the end of the turn, and the caller's loop might never yield to the event loop.
     await new Promise<void>((resolve) => this.#of.timers.nextTurn(resolve));
   }
 
@@ -113,16 +113,16 @@ class EntryIterator<Item> implements AsyncIterableIterator<Item, undefined> {
   }
 }
 
-/** The same range behind what was answered. */
+/** Returns the request for the rest of the range after this page. */
 function restOf(request: RangeRequest, { next }: RangeResponse, left: number): RangeRequest | undefined {
   if (next.length === 0) return undefined;
-  // A copy: it is a window into the whole answer.
+  // Copy the key, or it would keep the whole page in memory.
   const bound = Buffer.from(next);
   const rest = request.reverse ? { ...request, before: bound } : { ...request, from: bound };
   return { ...rest, limit: limitOf(left) };
 }
 
-/** As on the wire: 0 = as many as fit into an answer. */
+/** Returns the limit in its wire form, where 0 means as many entries as fit into a page. */
 export function limitOf(left: number): number {
   return left > 0xffff_ffff ? 0 : left;
 }

@@ -2,13 +2,13 @@ import { prefixBytes } from '../arguments/bounded-bytes.js';
 import type { AnyEncoding, Codec, Encodable } from '../arguments/encoding.js';
 import type { KeyRange } from '../options.js';
 
-/** Keys from one on and below another, as nodes are asked for them; empty = no bound. */
+/** A range in its wire form: `from` is included and `before` is not. An empty buffer means no bound. */
 export interface KeyBounds {
   readonly from: Buffer;
   readonly before: Buffer;
 }
 
-/** Undefined: no key can be in it. */
+/** Converts a range to its wire form. Returns `undefined` if no key can be in it. */
 export function keyBoundsOf<K extends AnyEncoding>(
   keys: Codec<K>,
   { prefix, gt, gte, lt, lte }: KeyRange<K>,
@@ -30,12 +30,12 @@ function isGiven(bound: Buffer | undefined): bound is Buffer {
   return bound !== undefined;
 }
 
-/** The first key that may follow. */
+/** Returns the smallest key that is greater than this one. */
 function behind(key: Buffer | undefined): Buffer | undefined {
   return key && Buffer.concat([key, Buffer.alloc(1)]);
 }
 
-/** The first key that is above all that begin so; undefined if there is none. */
+/** Returns the smallest key above all keys with this prefix, or `undefined` if there is none. */
 function behindPrefix(prefix: Buffer): Buffer | undefined {
   const last = prefix.findLastIndex((byte) => byte !== 0xff);
   if (last < 0) return undefined;

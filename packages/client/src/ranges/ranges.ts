@@ -21,10 +21,10 @@ import type { Timers } from '../ports.js';
 import { createEntries, limitOf } from './entries.js';
 import { keyBoundsOf } from './key-bounds.js';
 
-/** Runs a call until it is answered. */
+/** Runs a call, with retries. */
 export type RunCall = (request: CallRequest<RangeResponse>, bounds: Bounds) => Promise<RangeResponse>;
 
-/** Keys in their order, over the whole cluster. */
+/** Reads ranges of the whole cluster in key order. */
 export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
   readonly #options: ResolvedOptions<K, V>;
   readonly #run: RunCall;
@@ -41,7 +41,7 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
     return this.#each(options, ({ key, value }) => [keys.decode(key, 'key'), values.decode(value, 'value')]);
   }
 
-  /** With what else is known of them. */
+  /** Yields the entries with their versions and expiries. */
   async *records(
     options: RangeOptions<K>,
   ): AsyncGenerator<KeyValueEntry<Decoded<K>, Decoded<V>>, void, undefined> {
@@ -57,9 +57,9 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
     return this.#each(options, ({ key }) => keys.decode(key, 'key'), { omitValues: true });
   }
 
-  /** The keys' own bytes. */
+  /** Yields the keys without decoding them. */
   storedKeys(options: RangeOptions<K>): AsyncIterable<Buffer> {
-    // Copies: they are windows into the whole answer.
+    // Copy each key, or it would keep the whole page in memory.
     return this.#each(options, ({ key }) => Buffer.from(key), { omitValues: true });
   }
 

@@ -5,7 +5,7 @@ import type { Contact } from '../discovery/member.js';
 import type { CallRequest } from '../operations/call.js';
 import type { CallOptions } from '../transport/transport.js';
 
-/** Runs a call until it is answered, with the caller's signal and the time-out; throws once the client is closed. */
+/** Runs a call with retries, under the caller's signal and time limit. Rejects once the client is closed. */
 export type RunCall = <R>(call: CallRequest<R>) => Promise<R>;
 
 interface OpenStream {
@@ -15,9 +15,9 @@ interface OpenStream {
 }
 
 /**
- * The entries of a scan. Each answer names the key behind which a later scan goes on; when a connection breaks, or a stream
- * ends without saying that it is complete, the next one begins there, so that no key comes twice. Each answer has the
- * time-out for itself: a whole scan may take hours.
+ * Yields the entries of a scan. Each page names the key after which the scan continues. When a connection breaks, or a stream
+ * ends early, the next stream begins there, so no key comes twice. The time limit applies to each page, since a whole scan may
+ * take hours.
  */
 export async function* runScan(
   request: ScanRequest,
@@ -34,7 +34,7 @@ export async function* runScan(
     return { contact, answers, end: () => controller.abort() };
   };
 
-  /** Of the stream that is open; whatever it meets, the next attempt opens another one. */
+  /** Reads the next page of the open stream. After any failure the next attempt opens a new stream. */
   const nextAnswer = async (contact: Contact, { signal }: CallOptions): Promise<ScanResponse> => {
     const current = stream ?? open(contact);
     stream = undefined;

@@ -1,6 +1,6 @@
 /**
- * The attempts of all operations under way: each has one at a time, and what may do better elsewhere or later is tried again until its
- * deadline, after pauses that grow.
+ * Runs the attempts of all operations in flight, one at a time for each. A failure that another node or a later moment may mend
+ * is retried until the deadline, with growing pauses.
  */
 import { listenToMany } from '@kv/arguments';
 import { KvError } from '@kv/errors';
@@ -28,7 +28,7 @@ import { checkLateNodes, failAttemptsAt } from './late-operations.js';
 import { Schedule } from './schedule.js';
 
 export interface AttemptsOptions {
-  /** Under way and waiting, in all. */
+  /** The most operations that may be in flight or waiting. */
   readonly operationsMax: number;
   readonly bytesMax: number;
 }
@@ -47,7 +47,7 @@ export class Attempts {
   readonly ports: AttemptsPorts;
   readonly #schedule: Schedule<Operation>;
   #bytes = 0;
-  /** Under way: a cluster in trouble must not be flooded by thousands that come back together. */
+  /** The number of retries in flight. It is limited, so that thousands at once do not flood a cluster that is in trouble. */
   #retries = 0;
   #isClosed = false;
 
@@ -62,17 +62,17 @@ export class Attempts {
       failAttemptsAt(this.#schedule, { contact, reason }, clock.monotonicMs());
   }
 
-  /** Operations and bytes under way. */
+  /** The number of operations in flight, and their bytes. */
   get load(): { readonly operations: number; readonly bytes: number } {
     return { operations: this.#schedule.size, bytes: this.#bytes };
   }
 
-  /** The waiter is told later, never from within; with this place. */
+  /** Starts an operation. The waiter gets the result together with `place`, and is never called from within this method. */
   begin<T>(operation: Operation<T>, waiter: Waiter<T>, place = 0): void {
     operation.awaitedBy(waiter, place);
     const refusal = this.#refusal(operation);
     if (refusal !== undefined) {
-      // Later, and without a timer: whoever began many must not be called back while it begins them.
+      // Reject in a microtask: a caller that starts many operations must not be called back while it starts them.
       void Promise.resolve().then(() => operation.reject(refusal));
       return;
     }
@@ -92,7 +92,7 @@ export class Attempts {
     this.#next(operation, nowMs);
   }
 
-  /** To this node, as one more attempt or as the next round of one. */
+  /** Sends the operation to this node, as a new attempt or as the next round of the current one. */
   send(operation: Operation, contact: Contact, nowMs: number): void {
     const { bounds, endsAtMs } = operation;
     const leftMs = endsAtMs - nowMs;
@@ -108,14 +108,15 @@ export class Attempts {
     operation.start(contact);
   }
 
-  /** The attempt is looked at earlier than at its end. */
+  /** Makes the attempt expire after `afterMs`, if that is earlier than planned. */
   hurry(operation: Operation, afterMs: number, nowMs: number): void {
     this.#schedule.set(operation, Math.min(operation.dueAtMs, nowMs + afterMs), nowMs);
   }
 
   /**
-   * The attempt may take half of the time that is left: a node that is silent must leave some for another. The last quarter at once.
-   * An update gets all the time unless its node turns out to be sick, since giving up on it might end it `unknown`.
+   * Sets when the attempt expires. It gets half of the remaining time, so that a silent node leaves some for another. In the last
+   * quarter it gets all that is left. An update gets all the time unless its node turns out to be sick, since giving up on it
+   * might end it `unknown`.
    */
   extend(operation: Operation, nowMs: number): void {
     const { endsAtMs, isRetried, isRepeatable, bounds } = operation;
@@ -125,13 +126,13 @@ export class Attempts {
     this.#schedule.set(operation, isLast ? endsAtMs : nowMs + leftMs / 2, nowMs);
   }
 
-  /** It cannot leave yet, and so that nobody behind it waits, it waits here. */
+  /** Pauses an operation that cannot be sent yet. It waits outside the queue, so that it holds up no others. */
   postpone(operation: Operation, waitMs: number, nowMs: number): void {
     this.#endAttempt(operation, 'given-up');
     this.#pause(operation, waitMs, nowMs);
   }
 
-  /** The attempt failed. Ends the operation, or tries again after a pause. */
+  /** Handles a failed attempt: ends the operation, or tries again after a pause. */
   failed(operation: Operation, error: KvError, nowMs: number): void {
     const { contact, kind, needsFence: wasFence } = operation;
     const { endpoints, router } = this.ports;
@@ -141,7 +142,7 @@ export class Attempts {
     // Updates need all nodes upgraded, so no other node would do better.
     const failuresMax = code === 'unimplemented' && !operation.isRepeatable ? 1 : attemptsMax(failure);
     operation.failures += 1;
-    // An answer that counts replicas says more than a refused connection after it, but less than an error that no retry mends.
+    // An error that counts replicas is more informative than a later refused connection, but less than one that no retry mends.
     const saysMore =
       operation.failure?.required === undefined || required !== undefined || failuresMax < Infinity;
     if (saysMore && !wasFence) operation.failure = failure;
@@ -172,7 +173,7 @@ export class Attempts {
     this.#conclude(operation, nowMs);
   }
 
-  /** It is over; its waiter is the caller's to tell. */
+  /** Removes a finished operation. The caller has to resolve or reject it. */
   settle(operation: Operation, error: unknown, nowMs: number): void {
     this.#endAttempt(operation, error === undefined ? 'answered' : 'given-up');
     const { name, key, endpoint, beganAtMs, onAbort } = operation;
@@ -206,7 +207,7 @@ export class Attempts {
     return new KvError('overloaded', message, { outcome, retryAfterMs: overloadedRetryMs });
   }
 
-  /** The next attempt, if it may begin now. */
+  /** Starts the next attempt, or pauses if too many retries are in flight. */
   #next(operation: Operation, nowMs: number): void {
     if (operation.failures > 0) {
       if (this.#retries >= retriesUnderWayMax) {
@@ -237,7 +238,7 @@ export class Attempts {
     }
   }
 
-  /** Nobody is known to answer now. */
+  /** Waits for a search, because no node is known to answer. */
   #seek(operation: Operation, nowMs: number): void {
     operation.state = 'seeking';
     operation.contact = undefined;
@@ -261,7 +262,7 @@ export class Attempts {
     this.#schedule.set(operation, Math.min(nowMs + pauseMs, operation.endsAtMs), nowMs);
   }
 
-  /** At least as long as a node asked for. */
+  /** Returns the pause before the next attempt. It respects the node's `retryAfterMs` unless another node may do better. */
   #pauseMs({ failures }: Operation, { code, retryAfterMs = 0 }: KvError): number {
     const { random, router } = this.ports;
     // A node that is overloaded speaks for its cluster; one that cannot serve yet speaks for itself.
@@ -283,7 +284,7 @@ export class Attempts {
     operation.state = 'over';
   }
 
-  /** Tells what all attempts together say. */
+  /** Rejects the operation with an error that sums up all its attempts. */
   #conclude(operation: Operation, nowMs: number): void {
     const { name, bounds, failure, failures, outcome } = operation;
     const late = new KvError('timeout', `${name} took longer than ${bounds.timeoutMs} ms`);
@@ -294,7 +295,7 @@ export class Attempts {
     operation.reject(error);
   }
 
-  /** @param reasonOf asked once it is clear what may have become of it */
+  /** @param reasonOf Called after the attempt has ended, when the operation's outcome is final. */
   #giveUp(operation: Operation, reasonOf: () => unknown): void {
     this.#endAttempt(operation, 'given-up');
     const reason = reasonOf();

@@ -1,7 +1,10 @@
 import { backoffMsFirst } from '../limits.js';
 import type { Random } from '../ports.js';
 
-/** Between half and all of a time that doubles with each round from 0 on, so that clients do not return in step. */
+/**
+ * Returns a pause that doubles with each round, counted from 0. It is cut by up to half at random, so clients do not retry in
+ * step.
+ */
 export function backoffMs(
   round: number,
   { maxMs, random }: { readonly maxMs: number; readonly random: Random },

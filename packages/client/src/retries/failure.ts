@@ -3,11 +3,11 @@ import { type ErrorCode, isKvError, KvError, type Outcome, toKvError } from '@kv
 import { fewAttempts } from '../limits.js';
 
 /**
- * How many attempts may end so. Another node, or the same one a moment later, may do better; what is wrong with a request, or with
- * what is stored, is the same everywhere.
+ * Returns how many attempts may fail with this error. Transient errors have no limit, since another node or a later moment may do
+ * better. A fault in the request or in the stored value is the same everywhere.
  */
 export function attemptsMax({ code, required }: KvError): number {
-  // Replicas were not asked: only the node that was to coordinate has no room.
+  // No replica was asked. Only the coordinator's disk is full, so another node may do better.
   if (code === 'disk-full' && required === undefined) return fewAttempts;
   return attemptsMaxOf[code];
 }
@@ -23,13 +23,13 @@ const attemptsMaxOf: Readonly<Record<ErrorCode, number>> = {
   'wrong-epoch': Infinity,
   corrupt: fewAttempts,
   unimplemented: fewAttempts, // Nodes of another release may know it.
-  closed: Infinity, // The node was.
+  closed: Infinity, // This refers to the node, which is shutting down.
   unauthenticated: fewAttempts, // Another node may have read the new users already.
   'permission-denied': 1,
   internal: fewAttempts,
 };
 
-/** Whatever fails before a write is sent: nothing was applied. */
+/** Marks a KvError as `not-applied`. Use it for failures before a write is sent. */
 export function notApplied(error: unknown): unknown {
   if (!isKvError(error)) return error;
   const { code, message, cause } = error;
@@ -49,7 +49,7 @@ export function closedError(outcome?: Outcome): KvError {
   return new KvError('closed', 'the client was closed', { outcome });
 }
 
-/** The failure of one attempt, naming the endpoint. */
+/** Returns the error of one attempt, with the endpoint in its message. */
 export function failedAt({ endpoint }: { readonly endpoint: string }, error: unknown): KvError {
   const failure = toKvError(error);
   const { code, message, outcome, required, received, retryAfterMs } = failure;
@@ -57,7 +57,7 @@ export function failedAt({ endpoint }: { readonly endpoint: string }, error: unk
   return new KvError(code, message.startsWith(endpoint) ? message : `${endpoint}: ${message}`, facts);
 }
 
-/** Of a failed write: what the node or the transport is certain of, else unknown. */
+/** Returns the outcome of a failed write. It is `unknown` unless the node or the transport is certain. */
 export function outcomeOf({ code, outcome }: KvError): Outcome {
   // A node that does not understand a request, or does not have the method, did nothing with it.
   return outcome ?? (code === 'invalid-argument' || code === 'unimplemented' ? 'not-applied' : 'unknown');

@@ -1,8 +1,8 @@
 /**
- * When a read is sent to another owner as well, and the first answer counts: once it takes longer than nearly all of late. So a
- * node that pauses, or a lost packet, costs a moment and not a deadline. Writes are not hedged.
+ * Decides when a read is hedged, that is, sent to a second owner too. That happens once it is slower than nearly all recent
+ * reads. So a node that pauses, or a lost packet, costs a moment and not the whole time limit. Writes are not hedged.
  *
- * So few are hedged that the nodes do not feel it, and none before there is a latency to compare with.
+ * A budget keeps hedges too few to burden the nodes. No read is hedged before there is a latency to compare with.
  */
 import { hedgeBurstMax, hedgeDelayMsMin, hedgeSamplesMin, hedgeShareMax } from '../limits.js';
 
@@ -10,37 +10,38 @@ export class Hedges {
   readonly #isOn: boolean;
   #answers = 0;
   #budget = 0;
-  /** One read in twenty takes longer: it rises with each of those by nineteen times as much as it falls with each other one. */
+  /** An estimate of the 95th percentile of latency. A slower read raises it 19 times as much as a faster one lowers it. */
   #slowMs = hedgeDelayMsMin;
 
   constructor({ isOn }: { readonly isOn: boolean }) {
     this.#isOn = isOn;
   }
 
-  /** A read leaves. @returns after how long another owner may be asked */
+  /** Called once for each read that is sent. Returns the delay after which it may be hedged. */
   delayMs(): number {
     this.#budget = Math.min(hedgeBurstMax, this.#budget + hedgeShareMax);
     return this.#isOn && this.#answers >= hedgeSamplesMin ? this.#slowMs * hedgeMargin : Infinity;
   }
 
-  /** Whether one more may be hedged now. */
+  /** Takes one hedge from the budget. Returns `false` if none is left. */
   take(): boolean {
     if (this.#budget < 1) return false;
     this.#budget -= 1;
     return true;
   }
 
-  /** A read was answered. */
+  /** Updates the estimate with the latency of an answered read. */
   record(latencyMs: number): void {
     this.#answers += 1;
     const step = latencyMs > this.#slowMs ? 1 - hedgeShareMax : -hedgeShareMax;
-    // Ever more slowly: the reads of one batch take equally long, and one fast batch must not make the next seem slow.
+    // The estimate moves ever more slowly. The reads of a batch take equally long, and one fast batch must not make the next seem
+    // slow.
     const inertia = Math.min(inertiaMax, 10 + this.#answers / 10);
     this.#slowMs = Math.max(hedgeDelayMsMin, this.#slowMs * (1 + step / inertia));
   }
 }
 
-/** What is hardly later than the others, as the end of a large batch is, comes before another node's answer. */
+/** A read that is only slightly late, like the end of a large batch, is answered before a hedge would be. */
 const hedgeMargin = 1.1;
 
 /** The delay doubles within some 350 slow reads. */

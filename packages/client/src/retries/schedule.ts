@@ -1,21 +1,21 @@
 /**
- * All operations under way, and one timer for the earliest moment at which one of them has to be looked at: with time-outs alike it is
- * set once in a while, and not once for each.
+ * Holds all operations in flight, with one timer for the earliest that is due. When operations have similar time limits, the
+ * timer is set only now and then, and not once for each.
  */
 import { idleTimerMsMax, lateOperationMs, sweepMsMin, sweptPerMs } from '../limits.js';
 import type { TimePorts } from '../ports.js';
 
 export interface Scheduled {
-  /** By the monotonic clock. Set by the schedule. */
+  /** When the entry is due, by the monotonic clock. The schedule sets it. */
   dueAtMs: number;
-  /** Neighbours in its list. */
+  /** The entry's neighbours in the schedule's linked list. */
   before: this | undefined;
   after: this | undefined;
 }
 
 export interface ScheduleListener<Entry> {
   onDue(entry: Entry, nowMs: number): void;
-  /** Called every `lateOperationMs`, for as long as the schedule is never empty. */
+  /** Called every `lateOperationMs` while the schedule has entries. */
   onTick(nowMs: number): void;
 }
 
@@ -62,7 +62,7 @@ export class Schedule<Entry extends Scheduled> {
     entry.before = undefined;
     entry.after = undefined;
     this.#size -= 1;
-    // A timer that is due soon holds up no exit, and spares the next operation of a loop its own.
+    // A timer that is due soon is kept. It hardly delays the process's exit, and the next operation of a loop can reuse it.
     if (this.#size === 0 && !this.#isDueSoon) this.rest();
   }
 
@@ -72,7 +72,7 @@ export class Schedule<Entry extends Scheduled> {
   }
 
   #sweepBy(atMs: number, nowMs: number): void {
-    // Looking touches every entry.
+    // A sweep visits every entry, so sweeps become rarer as the list grows.
     const pauseMs = Math.max(sweepMsMin, this.#size / sweptPerMs);
     const sweepAtMs = Math.max(atMs, this.#sweptAtMs + pauseMs);
     if (sweepAtMs >= this.#sweepAtMs) return;

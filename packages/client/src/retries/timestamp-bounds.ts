@@ -1,8 +1,8 @@
 /**
- * Between which timestamps the version of a write has to lie (protocol rule 11). The danger is an attempt that was given up
- * and is still under way: stamped later than a write that this client did afterwards, it would bring the old value back. So
- * each attempt names an upper bound, and whatever follows on that key lies above the upper bounds of all attempts of which the
- * outcome is unknown. Servers refuse timestamps far ahead of their clocks, hence the narrow window.
+ * Computes the bounds between which the version of a write has to lie (protocol rule 11). The danger is an attempt that was given
+ * up but is still in flight. If it got a later timestamp than this client's next write, it would bring the old value back. So
+ * each attempt names an upper bound, and later writes of that key lie above the upper bounds of all attempts with an unknown
+ * outcome. The window is narrow, because servers refuse timestamps far ahead of their clocks.
  */
 import { KvError } from '@kv/errors';
 import { isTimestamp, physicalMs, plusMs, type Timestamp } from '@kv/hlc';
@@ -21,30 +21,36 @@ import {
 
 /** All times in milliseconds are by the monotonic clock. */
 export class TimestampBounds {
-  /** The last time that a server told, and when. */
+  /** The latest time that a server reported. It arrived at `#toldAtMs`. */
   #serverTime: Timestamp | undefined;
   #toldAtMs = 0;
-  /** How far the fastest clock of a node is ahead of the monotonic clock, and when that node told its time. */
+  /** How far the fastest clock of a node is ahead of the monotonic clock. That node reported its time at `#fastestToldAtMs`. */
   #fastestOffsetMs = -Infinity;
   #fastestToldAtMs = -Infinity;
   /** The highest version of a write of this client. It may come from a node that the client never hears from. */
   #highestWritten = 0;
   /**
-   * Upper bounds of attempts that were given up, by key. Oldest first, since an entry that changes moves to the end: so the map
-   * holds no more than the keys of the last seconds.
+   * The upper bounds of attempts that were given up, by key. The oldest come first, since a changed entry moves to the end. So
+   * old entries are cheap to drop, and the map holds only the keys of the last seconds.
    */
   readonly #abandoned = new Map<string, Timestamp>();
-  /** The greatest that every server's clock has passed; a version that was reserved before may not have. */
+  /**
+   * The highest upper bound that was dropped. Every server's clock has passed it, but a version reserved earlier may lie below
+   * it.
+   */
   #forgotten = 0;
-  /** Ascending. */
+  /** The reserved versions, in ascending order. */
   readonly #reserved: { readonly version: Version; readonly untilMs: number }[] = [];
 
-  /** Of how many keys something is kept. */
+  /** The number of keys that have an abandoned attempt on record. */
   get size(): number {
     return this.#abandoned.size;
   }
 
-  /** The last one told, not the greatest: after a change to a node whose clock is behind, bounds would be too far ahead of it. */
+  /**
+   * Records a server's time. The latest one counts and not the highest, or the bounds would be too far ahead for a node whose
+   * clock is behind.
+   */
   observe(serverTime: number, nowMs: number): void {
     if (!(serverTime > 0 && isTimestamp(serverTime))) return;
     this.#serverTime = serverTime;
@@ -55,7 +61,11 @@ export class TimestampBounds {
     this.#fastestToldAtMs = nowMs;
   }
 
-  /** What time servers have: never ahead of the one that told it. @throws KvError, not applied, if none has */
+  /**
+   * Estimates the servers' time. The estimate is never ahead of the node that last reported it.
+   *
+   * @throws KvError with `not-applied` if no node has reported its time yet
+   */
   serverTime(nowMs: number): Timestamp {
     if (this.#serverTime !== undefined) {
       return plusMs(this.#serverTime, Math.max(0, Math.floor(nowMs - this.#toldAtMs)));
@@ -71,7 +81,7 @@ export class TimestampBounds {
     return Math.abs(wallMs - physicalMs(this.serverTime(nowMs))) <= expiryClockMsMax;
   }
 
-  /** What the next version of this key has to be above; 0 = no bound. */
+  /** Returns the timestamp that the key's next version has to exceed, or 0 if there is no bound. */
   lower(key: Uint8Array, nowMs: number): number {
     if (this.#abandoned.size === 0) return 0;
     this.#forgetPast(this.serverTime(nowMs));
@@ -92,12 +102,12 @@ export class TimestampBounds {
     return Math.min(estimate, serverTime + Math.floor((upper - serverTime) * fastestClockShareMax));
   }
 
-  /** Of an attempt that leaves now. */
+  /** Returns the upper bound of an attempt that is sent now. */
   upper(leftMs: number, nowMs: number): Timestamp {
     return plusMs(this.serverTime(nowMs), Math.max(1, Math.min(timestampWindowMs, Math.floor(leftMs))));
   }
 
-  /** It is not known what became of an attempt with this upper bound. */
+  /** Records that an attempt with this upper bound has an unknown outcome. */
   abandon(key: Uint8Array, upper: number, nowMs: number): void {
     this.#forgetPast(this.serverTime(nowMs));
     const name = nameOf(key);
@@ -106,16 +116,19 @@ export class TimestampBounds {
     this.#abandoned.set(name, Math.max(earlier, upper) as Timestamp);
   }
 
-  /** A quorum acknowledged a write of the key as this version: later writes meet it. */
+  /**
+   * Records that a quorum acknowledged a write of the key with this timestamp. Later writes will find that version and lie above
+   * it.
+   */
   acknowledge(key: Uint8Array, timestamp: number): void {
     if (timestamp > this.#highestWritten) this.#highestWritten = timestamp;
     if (this.#abandoned.size === 0) return;
     const name = nameOf(key);
-    // A write that ran beside the abandoned attempt may be acknowledged below its bound, and protects nothing.
+    // A write that ran concurrently with the abandoned attempt may be acknowledged below its bound, and then protects nothing.
     if (timestamp > (this.#abandoned.get(name) ?? 0)) this.#abandoned.delete(name);
   }
 
-  /** A version that a node reserved, for one write that two owners are given (rule 25). */
+  /** Keeps a version that a node has reserved, for one later write that goes to two owners directly (rule 25). */
   reserve(version: Version | undefined, nowMs: number): void {
     if (version === undefined || !isTimestamp(version.timestamp)) return;
     const reserved = this.#reserved;
@@ -125,7 +138,10 @@ export class TimestampBounds {
     if (reserved.length > reservedVersionsMax) reserved.shift();
   }
 
-  /** The greatest: it is the least likely to be below what somebody else wrote meanwhile. Undefined: none lies above the bounds. */
+  /**
+   * Takes the highest reserved version, which is the least likely to be below another client's recent write. Returns `undefined`
+   * if none lies above the key's lower bound.
+   */
   takeReserved(key: Uint8Array, nowMs: number): Version | undefined {
     const above = Math.max(this.lower(key, nowMs), this.#forgotten);
     for (;;) {
@@ -145,7 +161,9 @@ export class TimestampBounds {
   }
 }
 
-/** After how long there is a millisecond between the two, as the upper bound moves with time; 0: there is now. */
+/**
+ * Returns how long it takes until the upper bound, which moves with time, is 1 ms above the lower. Returns 0 if it is already.
+ */
 export function roomInMs(lower: number, upper: number): number {
   return Math.max(0, Math.ceil((lower - upper) / timestampsPerMs) + 1);
 }

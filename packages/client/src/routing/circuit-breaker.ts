@@ -2,12 +2,12 @@ import { breakerFailuresMax, breakerRestMs, breakerSample } from '../limits.js';
 
 /** Turns an optimistic path off for a while when it fails too often. */
 export class CircuitBreaker {
-  /** Of the sample that is being taken. */
+  /** The number of attempts in the current sample. */
   #attempts = 0;
   #failures = 0;
   #closesAtMs = -Infinity;
 
-  /** Asked once for each attempt, since it counts them. @param nowMs by the monotonic clock, here and below */
+  /** Returns whether the path may be tried. Call it once per attempt, since it counts them. Times are by the monotonic clock. */
   allows(nowMs: number): boolean {
     if (nowMs < this.#closesAtMs) return false;
     this.#attempts += 1;
@@ -23,7 +23,7 @@ export class CircuitBreaker {
     if (this.#failures > breakerFailuresMax) this.open(nowMs);
   }
 
-  /** It goes on from the beginning after a rest. */
+  /** Turns the path off for `breakerRestMs`. A new sample begins afterwards. */
   open(nowMs: number): void {
     this.#closesAtMs = nowMs + breakerRestMs;
     this.#attempts = 0;

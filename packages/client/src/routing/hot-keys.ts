@@ -1,31 +1,32 @@
 /**
- * Which operations go to their key's home, one owner that all clients agree on. Two coordinators that write one key at the
- * same time find each other's `newer` and take another timestamp, and reads beside them find replicas that differ; one coordinator
- * sends all of it in order. So a key with several writes under way goes home, until none is left. Where many operations
- * are of such keys all go home: then messages are split anyway, and keys that are only warm meet nobody either.
+ * Decides which operations go to their key's home, which is one owner that all clients agree on. Two coordinators that write one
+ * key concurrently get `newer` from the replicas and need another timestamp, and concurrent reads find replicas that differ. A
+ * single coordinator sends everything in order. So a key with several writes in flight is hot, and goes home until none is left.
  *
- * Keys are told apart by some bits of their hashes: one that is taken for another is sent where it need not go.
+ * If many operations are on hot keys, all operations go home. Batches are split anyway then, and warm keys avoid conflicts too.
+ *
+ * Keys are told apart by a few bits of their hashes. A collision only sends a key home needlessly.
  */
 import { hotKeySlots, hotKeyWrites, hotSampleOperations, hotShareMax } from '../limits.js';
 
 export class HotKeys {
-  /** Of each slot twice the writes under way, and one more while it is hot: both in one word, as memory is waited for. */
+  /** Each slot holds twice its writes in flight, plus 1 while it is hot. One word for both saves a cache miss. */
   readonly #states = new Uint32Array(hotKeySlots);
-  /** Of the sample that is being taken. */
+  /** The number of operations in the current sample. */
   #operations = 0;
   #hotOperations = 0;
   #areMany = false;
   #hotWrites = hotKeyWrites;
 
   /**
-   * In a larger cluster a key needs one write more to be hot, for each doubling. With more operations in flight more of them meet by chance,
-   * and each that leaves its batch costs messages of its own.
+   * Raises the threshold for a hot key by one write for each doubling of the cluster. With more operations in flight more of them
+   * collide by chance, and each that leaves its batch costs messages of its own.
    */
   fitTo(members: number): void {
     this.#hotWrites = hotKeyWrites + Math.max(0, Math.ceil(Math.log2(members / smallClusterMembers)));
   }
 
-  /** Asked once for each operation, as it is issued. */
+  /** Returns whether an operation goes to its key's home. Call it once per operation, since it counts them. */
   goesHome(slot: number): boolean {
     const isHot = (this.#states[slot]! & hot) !== 0;
     this.#operations += 1;
@@ -38,7 +39,7 @@ export class HotKeys {
     return isHot || this.#areMany;
   }
 
-  /** Besides the operation itself. */
+  /** Returns whether the operation's slot has writes in flight other than the operation itself. */
   hasOtherWrites({ slot, isWrite }: { readonly slot: number; readonly isWrite: boolean }): boolean {
     return this.#states[slot]! >= (isWrite ? 2 : 1) * oneWrite;
   }
@@ -54,13 +55,13 @@ export class HotKeys {
   }
 }
 
-/** So many members get messages in every turn anyway. */
+/** In a cluster of this size every member gets a message in every turn anyway. */
 const smallClusterMembers = 3;
 
 const hot = 1;
 const oneWrite = 2;
 
-/** The low bits of a key's hash: the high ones name the partition. */
+/** Uses the low bits of a key's hash, because the high bits select the partition. */
 export function slotOf(hash: number): number {
   return hash & (hotKeySlots - 1);
 }

@@ -22,9 +22,9 @@ import type { Timers } from '../ports.js';
 
 export interface PreferredNodeOptions {
   readonly members: number;
-  /** Where it begins. */
+  /** The rank that is preferred at first. */
   readonly rank: number;
-  /** Operations waiting for a member and in flight to it; infinite while it does not answer. */
+  /** Returns how many operations are queued for a member or in flight to it, or `Infinity` while it does not answer. */
   readonly loadOf: (place: number) => number;
 }
 
@@ -32,19 +32,19 @@ export interface PreferredNodeOptions {
 interface Batch {
   turn: number;
   operations: number;
-  /** Of its coordinator. */
+  /** The position of the batch's coordinator among the members. */
   place: number;
 }
 
 export class PreferredNode {
   readonly #options: PreferredNodeOptions;
   readonly #timers: Timers;
-  /** By the list of owners, which is one object for each replica set. */
+  /** The key is the list of owners, which is one shared object for each replica set. */
   readonly #batches = new Map<readonly number[], Batch>();
   #rank: number;
-  /** Since the rank changed. */
+  /** The number of operations since the rank last changed. */
   #given = 0;
-  /** Before the last operation of the turn was issued. */
+  /** How many operations were in flight when the latest one was issued. */
   #underWay = 0;
   #turn = 0;
   #isTurn = false;
@@ -59,7 +59,11 @@ export class PreferredNode {
     return owners[this.#rank % owners.length] ?? 0;
   }
 
-  /** The coordinator's place for an operation that is issued now. @param underWay operations in flight, to all members */
+  /**
+   * Returns the position of the coordinator for an operation that is issued now.
+   *
+   * @param underWay The number of operations in flight to all members.
+   */
   next(owners: readonly number[], underWay: number): number {
     const batch = this.#batchOf(owners);
     const isBurst =
@@ -87,13 +91,14 @@ export class PreferredNode {
   #choose(owners: readonly number[], underWay: number): number {
     const { members, loadOf } = this.#options;
     const share = shareOf(underWay, members);
-    // Wider within a turn than between turns: else the end of a burst would go to others in messages of its own.
+    // The limit is higher within a turn than between turns. Otherwise the end of a burst would go to other owners in extra
+    // messages.
     const loadMax = this.#isTurn ? share + preferredOperations : Math.max(share, preferredOperations);
     if (loadOf(this.placeAmong(owners)) > loadMax) this.#moveOn(owners, share);
     return this.placeAmong(owners);
   }
 
-  /** To the next owner that has room, or at least answers. */
+  /** Moves the rank to the next owner that has room, or else to the one with the least load. */
   #moveOn(owners: readonly number[], share: number): void {
     const loadAfter = (steps: number): number =>
       this.#options.loadOf(owners[(this.#rank + steps) % owners.length]!);
@@ -127,9 +132,9 @@ export class PreferredNode {
 }
 
 /**
- * How much of what is under way one member should have. In larger messages an operation costs less, up to about
- * `groupOperations`; so no more members share than can have that many, but two, since a client that works on answers leaves
- * the processors of nodes to others.
+ * Returns one member's fair share of the operations in flight. Operations get cheaper as a message grows to about
+ * `groupOperations`, so the load is shared only among as many members as can get that many. At least two share it, since they can
+ * use the CPU while the client works on answers.
  */
 export function shareOf(underWay: number, members: number): number {
   return underWay / Math.min(members, Math.max(2, Math.floor(underWay / groupOperations)));

@@ -3,25 +3,32 @@ import { sharedLists } from '@kv/ring/shared-lists';
 
 import { mayBeCalled } from '../discovery/health.js';
 
-/** Who owns what, as a node told. Members are named by their places in `addresses`. */
+/** The owners of each partition, as a node reported them. Members are identified by their positions in `addresses`. */
 export interface RingView {
   readonly epoch: number;
-  /** So many owners are a majority of a key's. */
+  /** The number of owners that make a majority for a key. */
   readonly quorum: number;
   readonly replicaSets: number;
   /** Every owner knows the time to live of a write that it is given directly (protocol rule 25). */
   readonly takesExpiringWrites: boolean;
-  /** Of all members but those that wait for their first partitions. */
+  /** The addresses of all members, except those that wait for their first partitions. */
   readonly addresses: readonly string[];
-  /** Number of the member at this address; 0 = of none that is known. */
+  /** Returns the number of the member at this address, or 0 if none is known there. */
   memberAt(address: string): number;
-  /** Places of the owners of a key's partition, ascending: one object for each replica set. @param hash xxh32 of the key, seed 0 */
+  /**
+   * Returns the positions of a key's owners in ascending order. The list is one shared object for each replica set.
+   *
+   * @param hash The xxh32 of the key, with seed 0.
+   */
   ownersOf(hash: number): readonly number[];
-  /** The same in order of preference, with those that leave. The first that answers keeps the key's queue of updates. */
+  /**
+   * Returns a key's owners in order of preference, leaving ones included. The first that answers keeps the key's queue of
+   * updates.
+   */
   preferenceListOf(hash: number): readonly number[];
 }
 
-/** Undefined if this client cannot tell a key's partition from it. */
+/** Returns `undefined` if this client cannot compute a key's partition from the description. */
 export function ringViewOf(response: DescribeResponse): RingView | undefined {
   const { epoch, partitions, keyHash, replicationFactor } = response;
   const members = response.members.filter(mayBeCalled);
@@ -31,7 +38,7 @@ export function ringViewOf(response: DescribeResponse): RingView | undefined {
   if (partitions.length !== 2 ** (32 - shift)) return undefined;
   const placeOf = new Map(members.map(({ number }, place) => [number, place]));
   const numbers = new Map(members.map(({ number, address }) => [address, number]));
-  // A cluster of three has one list, not a thousand.
+  // Equal lists are shared, so a cluster of three has one list and not a thousand.
   const owners = sharedLists(
     partitions.map((partition) =>
       coordinatorsOf(partition)
@@ -58,7 +65,7 @@ export function ringViewOf(response: DescribeResponse): RingView | undefined {
 }
 
 /**
- * Owners that stay are still the right ones when the change has ended, which this client hears seconds later. An application's own
+ * Prefers the owners that stay, because the client learns of the end of a change only seconds later. An application's own
  * transport may not know `leaving`.
  */
 function coordinatorsOf({ members = [], leaving = [] }: Partial<PartitionOwners>): readonly number[] {

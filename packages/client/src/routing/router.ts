@@ -1,7 +1,7 @@
 /**
- * To whom an operation is sent: the owner that its replica set prefers in this turn, or the next one if that does not
- * answer; a hot key to its home. Any node takes any key, so this saves ways between nodes and messages, and spreads the work;
- * nothing depends on it, and whatever is not known, or does not answer, leads to the endpoint that is used anyway.
+ * Chooses the node for each operation. That is the owner which its replica set prefers in this turn, or the next one if that does
+ * not answer. A hot key goes to its home. Routing only saves hops and messages and spreads the work, since any node serves any
+ * key. If the ring is unknown or no owner answers, the operation goes to the current endpoint.
  */
 import { xxh32 } from '@kv/ring/xxh32';
 
@@ -23,20 +23,20 @@ export interface RouterPorts extends SystemPorts {
   readonly endpoints: EndpointPool;
 }
 
-/** An operation on its way. */
+/** What the router needs to know about an operation. */
 export interface Routed {
   readonly key: Buffer;
   readonly isWrite: boolean;
-  /** Any other node would forward it to the key's first owner (protocol rule 26). Default false. */
+  /** An update goes to the key's first owner, because any other node would forward it there (protocol rule 26). Default false. */
   readonly isUpdate?: boolean;
-  /** Of its key among the hot ones; negative while it is not counted. */
+  /** The key's slot in the table of hot keys. It is negative while the operation is not counted there. */
   slot: number;
 }
 
 /** What is known of a cluster. */
 interface Routes {
   readonly ring: RingView;
-  /** In the order of the ring's addresses. */
+  /** The members, in the order of the ring's addresses. */
   readonly members: readonly Member[];
   readonly preferred: PreferredNode;
 }
@@ -64,16 +64,16 @@ export class Router {
   }
 
   /**
-   * Whom to send it to; undefined: nobody is known to answer now. To be followed by `over`.
+   * Returns the node for an attempt, or `undefined` if none is known to answer. Call `over` when the attempt has ended.
    *
-   * @param failed whom it was sent to before: another owner is asked, if there is one
+   * @param failed The node of the previous attempt. Another owner is chosen if there is one.
    */
   begin(operation: Routed, failed?: Contact): Contact | undefined {
     const { known } = this.#ports.endpoints;
     this.#untilLook -= 1;
     if (this.#untilLook === 0) this.#lookAtAge();
     if (this.#isOn && this.#isOutdated) this.#fetch();
-    // What has no key goes to any.
+    // An operation without a key can go to any node.
     if (this.#routes === undefined || operation.key.length === 0) return known;
     const { ring, preferred } = this.#routes;
     const hash = xxh32(operation.key);
@@ -94,7 +94,7 @@ export class Router {
     return contact;
   }
 
-  /** It was answered, or given up. */
+  /** Stops counting an attempt that was answered or given up. */
   over(operation: Routed): void {
     const { slot } = operation;
     if (slot < 0) return;
@@ -103,17 +103,17 @@ export class Router {
     if (operation.isWrite) this.#hotKeys.endWrite(slot);
   }
 
-  /** The owners may differ for a moment. */
+  /** Returns whether other writes of the key are in flight, so that its owners may differ for a moment. */
   isContended(operation: Routed): boolean {
     return this.#hotKeys.hasOtherWrites(operation);
   }
 
-  /** Operations that were sent to owners of their keys. */
+  /** The number of operations in flight that were routed to an owner of their key. */
   get underWay(): number {
     return this.#underWay;
   }
 
-  /** So many owners are a majority; 0 = not known. */
+  /** The number of owners that make a majority, or 0 while the ring is unknown. */
   get quorum(): number {
     return this.#routes?.ring.quorum ?? 0;
   }
@@ -122,7 +122,7 @@ export class Router {
     return this.#routes?.ring.takesExpiringWrites === true;
   }
 
-  /** Number of the member that is reached so; 0 = not known. */
+  /** Returns the member number of this contact, or 0 if it is not known. */
   memberOf({ endpoint }: Contact): number {
     return this.#routes?.ring.memberAt(endpoint) ?? 0;
   }
@@ -135,12 +135,14 @@ export class Router {
     return this.#ownerFrom(preferred.placeAmong(owners), owners, this.#loadMax, than);
   }
 
-  /** A member's part of what is under way, and some more. */
+  /** A member's fair share of the operations in flight, plus a margin. */
   get #loadMax(): number {
     return shareOf(this.#underWay, this.#routes!.members.length) + preferredOperations;
   }
 
-  /** The first owner at this place or behind it that answers and has room; if none has, the one with the least load. */
+  /**
+   * Returns the first owner from this position on that answers and has room. If none has room, it returns the least loaded one.
+   */
   #ownerFrom(
     place: number,
     owners: readonly number[],
@@ -160,7 +162,7 @@ export class Router {
     return full;
   }
 
-  /** A node failed, or knows another ring. */
+  /** Marks the ring as outdated, because a node has failed or knows another ring. */
   doubt(): void {
     this.#isOutdated = true;
   }
@@ -189,7 +191,7 @@ export class Router {
       .describe(contact)
       .then(
         (response) => this.#learn(ringViewOf(response)),
-        () => undefined, // Asked again, with the next operation after a while.
+        () => undefined, // A later operation fetches it again.
       )
       .finally(() => {
         this.#isFetching = false;
@@ -199,13 +201,13 @@ export class Router {
 
   #learn(ring: RingView | undefined): void {
     this.#isOutdated = false;
-    // An older one comes from a node that has not heard of the change.
+    // An older ring comes from a node that has not heard of the change.
     if (ring === undefined || (this.#routes !== undefined && ring.epoch < this.#routes.ring.epoch)) return;
     const { endpoints, random, timers } = this.#ports;
     const members = ring.addresses.map((address) => endpoints.member(address));
-    // Met now, so that they can be asked once they are needed.
+    // Check the members now, so that they are usable when they are needed.
     for (const member of members) endpoints.reach(member);
-    // Many clients begin at many owners.
+    // A random start spreads many clients over the owners.
     const rank = random.uint32() % members.length;
     const loadOf = (of: number): number => endpoints.reach(members[of]!)?.queue.load ?? Infinity;
     const preferred = new PreferredNode({ members: members.length, rank, loadOf }, timers);
@@ -214,7 +216,7 @@ export class Router {
   }
 }
 
-/** The same for all clients. */
+/** Returns the key's home, which is the same owner for all clients. */
 function homeOf(hash: number, owners: readonly number[]): number {
   return owners[hash % owners.length] ?? 0;
 }

@@ -1,7 +1,7 @@
 /**
- * Operations without a coordinator (protocol rules 24 and 25; DeCandia et al., "Dynamo", 2007, section 6.4). The same request goes
- * to two owners of the key side by side. Where a majority is two, that is a quorum if both say the same. Whatever else they say, a
- * node coordinates, which knows how to repair, to wait and to ask others.
+ * Operations without a coordinator (protocol rules 24 and 25; DeCandia et al., "Dynamo", 2007, section 6.4). The same request
+ * goes to two owners of the key in parallel. Where a majority is two, two matching answers are a quorum. In every other case a
+ * node coordinates, since it can repair, wait and ask other replicas.
  */
 import type { KvError } from '@kv/errors';
 import { compareVersions, isTimestamp, physicalMs, type Version } from '@kv/hlc';
@@ -23,7 +23,7 @@ import { outcomeOf } from '../retries/failure.js';
 import { CircuitBreaker } from './circuit-breaker.js';
 import type { Routed, Router } from './router.js';
 
-/** Says when it is worth asking two owners. */
+/** Decides when it pays to ask two owners directly. */
 export class TwoOwners {
   readonly #isOn: boolean;
   readonly #router: Router;
@@ -39,7 +39,7 @@ export class TwoOwners {
     this.#checks = checks;
   }
 
-  /** The other owner; undefined: a node shall coordinate. @param nowMs by the monotonic clock, here and below */
+  /** Returns the second owner to ask, or `undefined` if a node should coordinate. Times are by the monotonic clock. */
   secondFor(
     operation: Routed & { readonly bytes: number },
     first: Contact,
@@ -47,7 +47,7 @@ export class TwoOwners {
   ): Contact | undefined {
     const router = this.#router;
     if (!this.#isOn || operation.slot < 0 || router.quorum !== 2) return undefined;
-    // With many under way the nodes' messages to each other cost less than the client's second one.
+    // With many operations in flight, the nodes' messages to each other cost less than the client's second message.
     if (router.underWay > twoOwnersOperationsMax || operation.bytes > twoOwnersBytesMax) return undefined;
     if (router.isContended(operation) || !this.#breaker.allows(nowMs)) return undefined;
     const second = router.another(operation.key, first);
@@ -56,25 +56,25 @@ export class TwoOwners {
     return undefined;
   }
 
-  /** A node has to coordinate after all. */
+  /** Records that two owners did not settle an operation, so that a node has to coordinate after all. */
   disagreed({ isTimedOut }: { readonly isTimedOut: boolean }, nowMs: number): void {
     if (isTimedOut) this.#breaker.open(nowMs);
     else this.#breaker.failed(nowMs);
   }
 }
 
-/** Whose request goes to two owners. @typeParam R what a coordinator would answer */
+/** An operation whose request goes to two owners. @typeParam R What a coordinator would answer. */
 export interface PairOwner<R> {
   readonly timeoutMs: number;
   readonly bytes: number;
-  /** Undefined: they do not say the same, or not both say anything. */
+  /** `response` is undefined if the two owners disagree, or if one of them failed. */
   answeredByTwo(response: R | undefined, nowMs: number): void;
 }
 
 /** What two owners are asked, and how their answers are compared. */
 export interface Question<R> {
   readonly messages: readonly [PartMessage, PartMessage];
-  /** Of results without an error. Undefined: they do not say the same. */
+  /** Combines two results without errors into one response. Returns `undefined` if they disagree. */
   readonly compare: (first: OperationResult, second: OperationResult) => R | undefined;
 }
 
@@ -98,25 +98,27 @@ export class Pair<R> implements Divided {
     this.#compare = compare;
     this.#first = new Part(this, messages[0], contacts[0]);
     this.#second = new Part(this, messages[1], contacts[1]);
-    // They leave together, as soon as what runs now has ended.
+    // Both parts are sent together, as soon as the running code has finished.
     for (const part of [this.#first, this.#second]) part.contact.queue.add(part, true);
   }
 
-  /** Rule 12: not both have certainly refused it. */
+  /** Whether either owner may have applied the request, or still may (rule 12). */
   get mayHaveEffect(): boolean {
     return [this.#first, this.#second].some(({ batch, error, result }) =>
       error === undefined ? (batch ?? result) !== undefined : outcomeOf(error) === 'unknown',
     );
   }
 
-  /** Why the first shall not be asked again at once: it was lost, or refuses whatever it is asked. */
+  /**
+   * The first owner's error, if that owner should not be asked again at once: its request was lost, or it refuses all requests.
+   */
   get failure(): KvError | undefined {
     const { error, result } = this.#first;
     const isOfAll = result === undefined || error?.code === 'overloaded' || error?.code === 'closed';
     return isOfAll ? error : undefined;
   }
 
-  /** Who shall coordinate: the first, unless only the second did what it was asked. */
+  /** The owner that coordinates the fallback. It is the first, unless only the second answered without an error. */
   get coordinator(): Contact {
     const isSecond = !isDone(this.#first) && isDone(this.#second);
     return (isSecond ? this.#second : this.#first).contact;
@@ -141,7 +143,7 @@ function isDone({ result, error }: Part): boolean {
   return result !== undefined && error === undefined;
 }
 
-/** Rule 24: the first showed its record whole, the second its identity. */
+/** Compares the first owner's whole record with the identity of the second's (rule 24). Returns `undefined` unless they agree. */
 export function compareReads(
   { replicaRead: whole }: OperationResult,
   { replicaRead: head }: OperationResult,
@@ -149,14 +151,14 @@ export function compareReads(
   if (whole === undefined || head === undefined || !areQuorum(whole, head)) return undefined;
   if (!whole.identity.equals(head.identity)) return undefined;
   const { expiresAtMs, identity, tombstone, value, version } = whole;
-  // Rule 16: what another reader found expired, one of any two owners knows to be.
+  // If another reader has found the value expired, at least one of any two owners knows a time past the expiry (rule 16).
   const latest = Math.max(whole.serverTime, head.serverTime);
   if (expiresAtMs !== 0 && !(isTimestamp(latest) && expiresAtMs > physicalMs(latest))) return undefined;
-  // Owners tell the latest time that they heard of, which is no clock to make bounds from.
+  // `serverTime` is 0, because owners report the latest time that they have heard of, which is no basis for timestamp bounds.
   return { found: identity.length > 0 && !tombstone, value, version, expiresAtMs, serverTime: 0 };
 }
 
-/** Rule 25: both have stored it. */
+/** Returns the response if both owners have stored the write (rule 25), and `undefined` otherwise. */
 export function compareWrites(
   version: VersionMessage,
   { replicaWrite: one }: OperationResult,
@@ -167,7 +169,10 @@ export function compareWrites(
   return { version, previous, previousValue, serverTime: other.serverTime, reserved: undefined };
 }
 
-/** One member that was reached by two names is no quorum; nor are two of which one may know that the other lost data (rule 15). */
+/**
+ * Two answers are no quorum if they come from one member under two addresses, or if one owner may know that the other has lost
+ * its data (rule 15).
+ */
 function areQuorum(a: Answer, b: Answer): boolean {
   return (
     a.member !== b.member &&
@@ -183,7 +188,9 @@ interface Answer {
   readonly incarnations: readonly MemberIncarnation[];
 }
 
-/** Rule 13: the newest that one of the two replaced; unknown if it is of one of them. */
+/**
+ * Returns the answer with the newer previous value (rule 13). If either owner does not know the previous value, it is unknown.
+ */
 function newerReplaced(one: ReplicaWriteResponse, other: ReplicaWriteResponse): ReplicaWriteResponse {
   if (one.previous === PreviousState.UNKNOWN) return one;
   if (other.previous === PreviousState.UNKNOWN) return other;

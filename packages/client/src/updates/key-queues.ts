@@ -1,6 +1,6 @@
 import type { WaitBounds, Waits } from './waits.js';
 
-/** Lets the calls of one client take turns on each key, in the order in which they came. It keeps nothing of a key that is idle. */
+/** Lets the calls of one client take turns on each key, in order of arrival. An idle key takes no memory. */
 export class KeyQueues {
   readonly #waits: Waits;
   /** For each key whose turn is taken, the calls that wait for it. */

@@ -16,7 +16,7 @@ import type { Attempts } from '../retries/attempts.js';
 export interface StoredEntry {
   readonly value: Buffer;
   readonly version: Version;
-  /** Unix milliseconds; 0 = never. */
+  /** When the entry expires, in Unix milliseconds, or 0 if it never does. */
   readonly expiresAtMs: number;
 }
 

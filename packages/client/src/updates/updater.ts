@@ -15,7 +15,10 @@ import { KeyQueues } from './key-queues.js';
 import type { StoredEntries, StoredEntry } from './stored-entries.js';
 import { lateError, type WaitBounds, type Waits } from './waits.js';
 
-/** Computes a key's next value. `undefined` stands for an absent key, both ways. It may be called several times. */
+/**
+ * Computes a key's next value. It gets `undefined` for an absent key, and returns `undefined` to delete the key. It may be called
+ * several times.
+ */
 export type Change<V extends AnyEncoding, Next = Encodable<V> | undefined> = (
   current: Decoded<V> | undefined,
 ) => Next | PromiseLike<Next>;
@@ -32,7 +35,7 @@ interface UpdateCall<V extends AnyEncoding> {
   /** The key as a string, for maps. */
   readonly name: string;
   readonly change: Change<V>;
-  /** Undefined: the key keeps its expiry. */
+  /** The new expiry. Without it the key keeps its current one. */
   readonly lifetime: Lifetime | undefined;
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
@@ -99,7 +102,10 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
     return { key, name, change, lifetime, timeoutMs, signal: checkedSignal(signal), endsAtMs };
   }
 
-  /** A failed write ends it: after `unknown` the function's result may be stored already. */
+  /**
+   * Reads, changes and writes until the condition holds. A failed write ends the loop, because after `unknown` its value may be
+   * stored.
+   */
   async #loop(call: UpdateCall<V>): Promise<Decoded<V> | undefined> {
     const { key, lifetime, signal } = call;
     const { entries } = this.#ports;
@@ -136,7 +142,7 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
     }
     if (typeof (next as Partial<PromiseLike<unknown>> | null | undefined)?.then !== 'function') return next;
     const pending = Promise.resolve(next);
-    // It may fail after the call has ended.
+    // The function's promise may reject after the call has ended, which must not be an unhandled rejection.
     pending.catch(() => undefined);
     return this.#ports.waits.until<Encodable<V> | undefined>(
       (done, fail) => {

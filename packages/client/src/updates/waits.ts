@@ -8,19 +8,22 @@ import { closedError } from '../retries/failure.js';
 
 export interface WaitBounds {
   readonly signal: AbortSignal | undefined;
-  /** By the monotonic clock; `Infinity`: never. It is asked again at that time, so it may move. */
+  /**
+   * Returns the deadline by the monotonic clock, or `Infinity` for none. It is called again at that time, so the deadline may
+   * move.
+   */
   readonly endsAtMs: () => number;
-  /** The message of the time-out. */
+  /** Returns the message of the `timeout` error. */
   readonly lateness: () => string;
 }
 
-/** Starts to wait, and calls `done` or `fail` later. @returns what takes the wait back */
+/** Starts to wait, and calls `done` or `fail` later. Returns a function that cancels the wait. */
 export type Waitable<T> = (done: (value: T) => void, fail: (reason: unknown) => void) => () => void;
 
 export class Waits {
   readonly #waitsMax: number;
   readonly #ports: TimePorts;
-  /** What ends each wait. */
+  /** The functions that fail each pending wait. */
   readonly #open = new Set<(reason: unknown) => void>();
   #isClosed = false;
 
@@ -66,7 +69,7 @@ export class Waits {
     });
   }
 
-  /** @param alarm its `wake` is set to what ends the pause early */
+  /** @param alarm Its `wake` is set to a function that ends the pause early. */
   pause(pauseMs: number, bounds: WaitBounds, alarm?: { wake: (() => void) | undefined }): Promise<void> {
     return this.until((done) => {
       const cancel = this.#ports.timers.after(pauseMs, done);
@@ -79,7 +82,7 @@ export class Waits {
     }, bounds);
   }
 
-  /** Refuses a new call if it was aborted, the client is closed, or as many calls wait as operations may be under way. */
+  /** Refuses a new call if it was aborted, if the client is closed, or if `operationsMax` calls are waiting already. */
   checkNewCall(signal: AbortSignal | undefined): void {
     this.#refuse(signal);
     if (this.#open.size < this.#waitsMax) return;
