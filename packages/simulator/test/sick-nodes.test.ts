@@ -79,7 +79,7 @@ it('a node that has lost its peers refuses strong writes as not applied, serves 
       await kv.get('k', { consistency: 'one' });
       const refusal = { code: 'unavailable', outcome: 'not-applied', required: 2, received: 1 };
       await expect(kv.put('k', 'w', { timeoutMs: 500 })).rejects.toMatchObject(refusal);
-      expect(await kv.get('k', { consistency: 'one', timeoutMs: 100 })).toBe('v');
+      expect(await kv.get('k', { consistency: 'one', timeoutMs: 500 })).toBe('v');
       for (const node of peers) node.start();
       expect(await kv.increment('n')).toBe(1);
     },

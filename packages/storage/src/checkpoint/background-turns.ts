@@ -2,9 +2,9 @@ import { backgroundRestMsMax, backgroundRestRatio } from '../limits.js';
 import type { Clock, Timers } from '../ports.js';
 
 /**
- * Turns of the event loop for work beside the traffic: after each, everybody else has processor and disk for some times as
- * long as it took. What runs for the first time is not compiled yet, takes ten times as long, and is then compiled by other
- * threads: without rests that is a pause for all.
+ * Schedules background work. After each turn it rests several times as long as the turn took, leaving CPU and
+ * disk to the traffic. Code that runs for the first time takes ten times as long and is then compiled by
+ * other threads, which without rests would stall all requests.
  */
 export class BackgroundTurns implements Pick<Timers, 'nextTurn'> {
   readonly #clock: Clock;
@@ -12,6 +12,7 @@ export class BackgroundTurns implements Pick<Timers, 'nextTurn'> {
   #beganMs: number;
   #restMs = 0;
   #isHurried = false;
+  #cutRestShort: (() => void) | undefined;
 
   constructor({ clock, timers }: { readonly clock: Clock; readonly timers: Timers }) {
     this.#clock = clock;
@@ -19,14 +20,17 @@ export class BackgroundTurns implements Pick<Timers, 'nextTurn'> {
     this.#beganMs = clock.monotonicMs();
   }
 
-  /** Somebody waits for the end: no rests from now on. */
+  /** Ends the rests, because a caller waits for the work. The timer of a rest would not keep the process alive for that caller. */
   hurry(): void {
     this.#isHurried = true;
+    this.#cutRestShort?.();
+    this.#cutRestShort = undefined;
   }
 
   nextTurn(callback: () => void): void {
     this.#restMs += (this.#clock.monotonicMs() - this.#beganMs) * backgroundRestRatio;
     const begin = (): void => {
+      this.#cutRestShort = undefined;
       this.#beganMs = this.#clock.monotonicMs();
       callback();
     };
@@ -35,7 +39,11 @@ export class BackgroundTurns implements Pick<Timers, 'nextTurn'> {
       this.#timers.nextTurn(begin);
       return;
     }
-    this.#timers.after(Math.min(this.#restMs, backgroundRestMsMax), begin);
+    const cancel = this.#timers.after(Math.min(this.#restMs, backgroundRestMsMax), begin);
+    this.#cutRestShort = () => {
+      cancel();
+      this.#timers.nextTurn(begin);
+    };
     this.#restMs = 0;
   }
 }

@@ -1,7 +1,8 @@
 import type { ErrorCode } from '@kv/errors';
 import { isTimestamp, type Version } from '@kv/hlc';
 
-import type { RefusalCode, ScanOptions, StoredRecord } from '../engine/engine.js';
+import type { RefusalCode, ScanOptions } from '../engine/engine.js';
+import type { StoredRecord } from '../log/log-position.js';
 import { scanKeys } from '../engine/scan-keys.js';
 import { keyBytesFormatMax } from '../limits.js';
 import { allHashes, hashesOfPartition } from '../memory/hash-range.js';
@@ -19,7 +20,7 @@ export interface PromisesParts {
   readonly memory: SegmentedMemory;
   readonly updates: Pick<UpdatesMark, 'areAllowed'>;
   readonly purging: Pick<Purging, 'purgedBelow'>;
-  /** What would refuse a delete of the key. */
+  /** Returns the code with which a delete of the key would be refused, if any. */
   readonly refusalOf: (keyHash: number) => RefusalCode | undefined;
   readonly throwUnlessServed: (partition: number) => void;
   readonly onAppended: (bytes: number) => void;
