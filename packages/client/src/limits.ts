@@ -322,7 +322,7 @@ export const watchBackoffMsMax = 3_000;
  */
 export const connectionWatchesMax = 256;
 
-/** The default limit on the stored keys and values of a mirror. Beyond it the mirror ends with the code `memory-full`. */
+/** The default limit on the stored keys and values of a mirror. A mirror that stays beyond it ends with `memory-full`. */
 export const mirrorBytesMaxDefault = 64 * 1024 * 1024;
 
 /** Each entry of a mirror counts this many extra bytes, which is about what its objects take. */

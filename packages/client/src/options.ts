@@ -159,8 +159,8 @@ export interface UpdateOptions extends CallerOptions, Lifetime {}
 
 export type MirrorOptions<K extends AnyEncoding = 'utf8'> = WatchedKeys<Encodable<K>> & {
   /**
-   * The most bytes of keys and values that the mirror holds, counting 384 more for each entry. Beyond it the mirror ends with
-   * `memory-full`. Default 64 MiB.
+   * The most bytes of keys and values that the mirror holds, counting 384 more for each entry. A mirror that stays beyond it ends
+   * with `memory-full`. Default 64 MiB.
    */
   readonly bytesMax?: number | undefined;
   /** How long to wait for the first sync, in milliseconds. Default 30,000. */

@@ -12,12 +12,12 @@ function clientOf(cluster: FakeCluster, options: KvClientOptions = {}): KvClient
   return new KvClient(endpoints, options, cluster.ports);
 }
 
-/** Endpoints in the order in which they were sent what is named. */
+/** Returns the endpoints that were sent this method, in order. */
 function sentTo(cluster: FakeCluster, method: string): string[] {
   return cluster.calls.filter((call) => call.method === method).map(({ endpoint }) => endpoint);
 }
 
-/** After a restart with a clock that was far ahead before it. */
+/** A node answers this after a restart if its clock was far ahead before. */
 const notReady = new KvError('unavailable', 'the clock is not ready', {
   outcome: 'not-applied',
   retryAfterMs: 3_600_000,
@@ -257,7 +257,7 @@ describe('retries', () => {
     }
   });
 
-  // The fault is the node's own, or its release older than others.
+  // Another node may not have this fault, or may run a newer release.
   it.each(['internal', 'unimplemented'] as const)('after %s are few', async (code) => {
     const cluster = createFakeCluster();
     cluster.faults.get.push(...Array.from({ length: 9 }, () => ({ fail: new KvError(code, 'no') })));
@@ -270,7 +270,7 @@ describe('retries', () => {
     cluster.node(full).faults.put.push(...Array.from({ length: 999 }, () => ({ fail: ownDiskFull })));
     // Many writes of one key go to one node.
     const puts = Promise.all(Array.from({ length: 50 }, () => client.put('k', 'v')));
-    // Reads find that it answers.
+    // These reads find out that the node answers.
     for (let ms = 0; ms < 300; ms += 2) {
       void client.get('k');
       await cluster.timers.advanceAsync(2);

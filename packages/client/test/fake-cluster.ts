@@ -71,7 +71,7 @@ export type Fault =
   | { readonly fail: KvError }
   /** Takes effect, and then fails. */
   | { readonly failAfter: KvError }
-  /** Succeeds, so much later. */
+  /** Succeeds after this delay. */
   | { readonly slowMs: number }
   /** Answers only when aborted. */
   | 'hang'
@@ -81,15 +81,15 @@ export interface FakeNode {
   up: boolean;
   serving: boolean;
   sick: boolean;
-  /** How many it says that it holds. */
+  /** The number of keys that the node reports. */
   keys: number;
   /** Tells all clients that their connection to it is lost. */
   disconnect(): void;
   /** How far its clock is off, in milliseconds. */
   skewMs: number;
-  /** Of its local replica; `member` is in all that it shows. Default: of the one map, as by a member of its own. */
+  /** Overrides the node's answer to a replica read. By default it answers from the shared map, under its own member number. */
   shows: (request: ReplicaReadRequest) => Partial<ReplicaReadResponse>;
-  /** Likewise, of what it does with a record there. */
+  /** Overrides the node's answer to a replica write. */
   stores: (request: ReplicaWriteRequest) => Partial<ReplicaWriteResponse>;
   readonly faults: Record<Method, Fault[]>;
 }
@@ -101,26 +101,26 @@ export interface FakeCluster {
   /** What was sent, message by message. */
   readonly messages: { readonly endpoint: string; readonly operations: number }[];
   readonly node: (endpoint: string) => FakeNode;
-  /** Of whichever node is called next; before that node's own. */
+  /** Faults for whichever node is called next. They come before that node's own. */
   readonly faults: Record<Method, Fault[]>;
   describeResponse: DescribeResponse;
-  /** What single nodes say instead. */
+  /** Overrides `describeResponse` for single nodes. */
   readonly describedBy: Map<string, DescribeResponse>;
-  /** Who was asked for that. */
+  /** The endpoints that were asked to describe the cluster. */
   readonly described: string[];
   /** Live values by key, in latin1. */
   readonly stored: Map<string, Uint8Array>;
   /** Answers of a scan in turn; a KvError among them breaks the stream there. */
   scanAnswers: (request: { after: Buffer; limit: number }) => Iterable<Partial<ScanResponse> | KvError>;
-  /** Entries of one answer of a range. */
+  /** The most entries in one page of a range. */
   rangeEntriesMax: number;
-  /** What tickets say. */
+  /** Whether tickets report the key as contended. */
   isContended: boolean;
   /** Wall time, Unix milliseconds. */
   nowMs(): number;
   /** Server time, a timestamp. */
   serverTime(endpoint?: string): number;
-  /** The most writes that were ever under way together. */
+  /** The most writes that were ever in flight together. */
   readonly writesTogetherMax: number;
   readonly closed: string[];
   /** Lets time pass until the promise settles. */
@@ -210,7 +210,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
     return { timestamp: serverTime(endpoint) + reserved, node: 65_536 };
   }
 
-  /** What two owners are given is in the one map once. */
+  /** Stores a write that goes to two owners once in the shared map. */
   function storeAlone(request: ReplicaWriteRequest): Partial<ReplicaWriteResponse> {
     const name = request.key.toString('latin1');
     const timestamp = request.version!.timestamp;
@@ -227,7 +227,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
     const before = stored.get(name);
     const above = Math.max(request.stampAbove, newest.get(name) ?? 0);
     const timestamp = request.ticket?.timestamp ?? Math.max(serverTime(endpoint), above + 1);
-    // As in the real one, newer versions stay, and acknowledge the older one all the same.
+    // As in a real cluster, a newer version stays, and the older write is acknowledged all the same.
     if (timestamp >= (newest.get(name) ?? 0)) {
       newest.set(name, timestamp);
       expiries.delete(name);
@@ -365,7 +365,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
 
     return {
       exchange,
-      // Not recorded: it is asked for routing, beside everything else.
+      // This call is not recorded, because routing makes it in the background.
       describe: async () => {
         await Promise.resolve();
         if (!node(endpoint).up) throw new KvError('unavailable', 'no connection', { outcome: 'not-applied' });
@@ -433,12 +433,12 @@ function noFaults(): Record<Method, Fault[]> {
   };
 }
 
-/** As it was when it was sent: the client uses its messages again. */
+/** Copies a message as it was sent, because the client reuses its messages. */
 function copyOf<M extends object>(message: M): M {
   return { ...message };
 }
 
-/** With a key hash that nobody knows: clients do not route by it, unless a test says otherwise. */
+/** The key hash is unknown, so clients do not route unless a test replaces this description. */
 const unroutable: DescribeResponse = {
   epoch: 1,
   isChanging: false,

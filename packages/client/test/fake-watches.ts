@@ -8,7 +8,7 @@ export interface FakeWatchCall {
   readonly endpoint: string;
   readonly request: WatchRequest;
   readonly signal: AbortSignal;
-  /** Entries as key: [value, timestamp]. The client has handled them when it resolves. */
+  /** Sends entries, given as key: [value, timestamp]. It resolves once the client has handled them. */
   send(
     entries: Record<string, readonly [string | Buffer, number]>,
     more?: Partial<WatchResponse>,
@@ -23,7 +23,7 @@ export function watchingClient<K extends AnyEncoding = 'utf8', V extends AnyEnco
 ) {
   const cluster = createFakeCluster();
   const calls: FakeWatchCall[] = [];
-  /** Each refuses one call. */
+  /** Each of these errors refuses one call. */
   const refusals: KvError[] = [];
   const pass = (ms: number) => cluster.timers.advanceAsync(ms);
 

@@ -7,7 +7,7 @@ import { KvClient, type KvClientOptions } from '../src/index.js';
 import { createFakeCluster, type FakeCluster } from './fake-cluster.js';
 
 const members = ['a:1', 'b:1', 'c:1'];
-/** Everything belongs to all three. */
+/** All three members own every key. */
 const ring: DescribeResponse = {
   epoch: 1,
   isChanging: false,
@@ -30,7 +30,7 @@ const ring: DescribeResponse = {
   keyHash: { algorithm: 'xxh32', seed: 0, shift: 32 },
 };
 
-/** A client that has read often, 4 milliseconds each. */
+/** Returns a client that has made many reads of 4 milliseconds each. */
 async function experienced(options: KvClientOptions = {}) {
   const cluster = createFakeCluster();
   cluster.describeResponse = ring;
@@ -133,7 +133,7 @@ describe('diagnostics', () => {
     expect(messages('retry')).toMatchObject([
       { kind: 'write', endpoint: failed, error: { code: 'unavailable' } },
     ]);
-    // Whoever failed has to answer its status before it is asked again.
+    // The node that failed has to answer a status check before it is used again.
     await cluster.settle(client.get('k'));
     expect(messages('connection')).toMatchObject([
       { endpoint: failed, state: 'down' },

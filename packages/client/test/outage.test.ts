@@ -19,7 +19,7 @@ function setUp(cluster: FakeCluster, isUp: boolean, addresses: readonly string[]
   }
 }
 
-/** What the operation gave, and after how many milliseconds of the fake clock. */
+/** Returns the operation's result, and how many milliseconds it took by the fake clock. */
 async function timed(cluster: FakeCluster, operation: Promise<unknown>) {
   const beganAtMs = cluster.nowMs();
   const result = await cluster.settle(operation.catch((error: unknown) => error));

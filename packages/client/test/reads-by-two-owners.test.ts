@@ -10,7 +10,7 @@ import {
 } from '../src/limits.js';
 import { askedSince, leavingAllToNodes, members, methodsOf, routed, type World } from './routed-client.js';
 
-/** What the members show from now on, each in its turn; the last of them whoever comes after. */
+/** Sets the answers to the next replica reads, in order. The last answer is repeated. */
 function show({ cluster }: World, ...shown: Partial<ReplicaReadResponse>[]): void {
   let turn = 0;
   for (const member of members) {

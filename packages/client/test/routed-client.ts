@@ -3,10 +3,10 @@ import { type DescribeResponse, MemberState } from '@kv/proto';
 import { KvClient, type KvClientOptions } from '../src/index.js';
 import { createFakeCluster, type FakeCluster } from './fake-cluster.js';
 
-/** Of the largest cluster here. */
+/** The members of the largest cluster in these tests. */
 export const members = ['a:1', 'b:1', 'c:1', 'd:1', 'e:1'];
 
-/** Everything belongs to the first so many. */
+/** Returns a ring in which the first `replicationFactor` members own every key. */
 export function ringOf(replicationFactor: number): DescribeResponse {
   const numbers = members.slice(0, replicationFactor).map((_, index) => index + 1);
   return {
@@ -50,7 +50,7 @@ export async function routed(
 
 export type World = Awaited<ReturnType<typeof routed>>;
 
-/** Requests since then: what, and of whom. */
+/** Returns the method and endpoint of each request from this index on. */
 export function askedSince(cluster: FakeCluster, from: number): { method: string; endpoint: string }[] {
   return cluster.calls
     .slice(from)

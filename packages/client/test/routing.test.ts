@@ -34,13 +34,13 @@ const ring: DescribeResponse = {
   keyHash: { algorithm: 'xxh32', seed: 0, shift: 30 },
 };
 
-/** Its owners' addresses. */
+/** Returns the addresses of the key's owners. */
 const ownersOf = (key: string): string[] =>
   owners[xxh32(Buffer.from(key)) >>> 30]!.map((number) => members[number - 1]!);
 
 const keys = Array.from({ length: 40 }, (_, index) => `key${index}`);
 
-/** As with as many nodes as copies. */
+/** A ring with as many nodes as copies. */
 const everythingEverywhere: DescribeResponse = {
   ...ring,
   replicationFactor: 4,
@@ -148,7 +148,7 @@ describe('routing', () => {
 
   it('spreads a burst for a single replica set within its turn, as one message to each node', async () => {
     const { cluster, client } = await routed({ describe: everythingEverywhere });
-    // Until it begins so many at once.
+    // Warm up until the client starts this many reads at once.
     for (let round = 0; round < 4; round += 1) await cluster.settle(client.getMany(keys));
     const from = cluster.messages.length;
     const many = Array.from({ length: 1_000 }, (_, index) => `burst${index}`);
@@ -175,7 +175,7 @@ describe('routing', () => {
       cluster.faults.put.push({ slowMs: 40 });
       writes.push(client.put('hot', 'v'));
     };
-    // More than its node's part, even.
+    // These writes exceed even the fair share of the key's node.
     for (let count = 0; count < 100; count += 1) write();
     await cluster.timers.advanceAsync(0);
     const from = cluster.calls.length;
@@ -190,7 +190,7 @@ describe('routing', () => {
     const hot = countsOf(calls.filter(({ key }) => key === 'hot'));
     expect([...hot.values()]).toEqual([40]);
     expect(countsOf(calls).size).toBeGreaterThan(1);
-    // Once nothing of it is under way, and that was noticed, it goes anywhere again.
+    // Once the client has noticed that no write of the key is in flight, the key goes to any owner again.
     const later = cluster.calls.length;
     for (let turn = 0; turn < 60; turn += 1) {
       await cluster.settle(client.getMany(keys));
@@ -211,7 +211,7 @@ describe('routing', () => {
     await cluster.timers.advanceAsync(500);
     const stuck = countsOf(sent(cluster, 'get', from)).get('b:1');
     expect(stuck).toBeGreaterThan(0);
-    // So many under way make two groups.
+    // This many operations in flight make two groups.
     expect(stuck).toBeLessThanOrEqual(200 / 2 + 33);
     await client.close();
     await Promise.allSettled(reads);
@@ -310,7 +310,7 @@ describe('routing', () => {
   it('can be turned off', async () => {
     const { cluster } = await routed({ options: { routing: false } });
     expect(askedFor(cluster, 'get')).toEqual(new Set(['a:1']));
-    // Once, to learn its cluster.
+    // The client asks once, to learn its cluster.
     expect(cluster.described).toEqual(['a:1']);
   });
 });

@@ -43,7 +43,7 @@ async function reserving(options: KvClientOptions = {}, replicationFactor = 3): 
   return { ...world, asked: () => askedSince(cluster, from) };
 }
 
-/** What the owners do from now on, each in its turn; the last of them whoever comes after. */
+/** Sets the answers to the next replica writes, in order. The last answer is repeated. */
 function store({ cluster }: World, ...told: Partial<ReplicaWriteResponse>[]): void {
   let turn = 0;
   for (const member of members) {
@@ -313,7 +313,7 @@ describe('the outcome of a write that two owners were given', () => {
     const { stampNotAfter: ceiling } = lastPut(world);
     await cluster.timers.advanceAsync(3_000);
     await cluster.settle(client.get('other'));
-    // As in an answer that lay in a socket for so long.
+    // The reserved version is as old as if the answer had waited in a socket.
     for (const member of members) {
       const { stores } = cluster.node(member);
       cluster.node(member).stores = (request) => ({
@@ -339,7 +339,7 @@ describe('the outcome of a write that two owners were given', () => {
 });
 
 describe('a put with a time to live', () => {
-  /** Of a cluster whose members all know such writes. */
+  /** Returns a cluster whose members all take expiring writes directly. */
   async function upgraded(): Promise<World> {
     const world = await routed({}, 3, { ...ringOf(3), takesExpiringWrites: true });
     await world.cluster.settle(world.client.put('first', 'v', { ttlMs: 1_000 }));
@@ -429,7 +429,7 @@ describe('a client leaves a write to a node', () => {
   });
 });
 
-/** By one owner. */
+/** Returns the answer of an owner that has replaced this value. */
 function replaced(value: string, timestamp: number): Partial<ReplicaWriteResponse> {
   return {
     previous: PreviousState.VALUE,

@@ -1,4 +1,4 @@
-/** Takes connections in plain text, with TLS, or both on one port, and hands them to whoever speaks the protocol. */
+/** Accepts connections in plain text, with TLS, or both on one port, and hands them to the HTTP server. */
 import { constants } from 'node:crypto';
 import { createServer, type Server, type Socket } from 'node:net';
 import { Server as TlsServer, type TlsOptions, type TLSSocket } from 'node:tls';
@@ -9,13 +9,13 @@ import type { Timers } from './ports.js';
 import type { RemoteEnd } from './served-method.js';
 import type { TlsMaterial } from './tls-material.adapter.js';
 
-/** As it is now: fake timers that a test installs later must not stop connections. */
+/** The real function is captured here, so that fake timers which a test installs later do not stop connections. */
 const { setImmediate } = globalThis;
 
 export interface ServerTls {
-  /** Asked for each new connection; those that stand are not disturbed when it changes. */
+  /** Called for each new connection. Established connections are not affected when the material changes. */
   readonly material: () => TlsMaterial;
-  /** Callers are asked for a certificate. Whoever serves decides what those without one may do. */
+  /** Whether callers are asked for a certificate. The service decides what callers without one may do. */
   readonly asksForCertificate: boolean;
   readonly acceptsPlainText: boolean;
 }
@@ -32,14 +32,14 @@ export interface Accepted {
   readonly entry: ConnectionEntry;
 }
 
-/** The first byte of TLS, with which no HTTP begins. */
+/** The first byte of a TLS handshake. No HTTP request begins with it. */
 const handshakeRecord = 0x16;
 
 export class Acceptor {
   readonly table: ConnectionTable;
   readonly #options: AcceptorOptions;
   readonly #onAccepted: (accepted: Accepted) => void;
-  /** By their addresses: nothing else that is public ties a TLS socket to the socket under it. */
+  /** The open connections by their addresses, which are the only public link between a TLS socket and the socket under it. */
   readonly #open = new Map<string, { socket: Socket; readonly entry: ConnectionEntry }>();
   readonly #tlsServers = new WeakMap<TlsMaterial, Server>();
 
@@ -66,7 +66,7 @@ export class Acceptor {
 
   #connected(socket: Socket): void {
     const addresses = addressesOf(socket);
-    // In the next turn: the connection that is dropped may be the one that is being read.
+    // The socket is destroyed in the next turn, because the dropped connection may be the one that is being read.
     const entry = this.table.add(() => setImmediate(() => connection.socket.destroy()));
     const connection = { socket, entry };
     this.#open.set(addresses, connection);
@@ -84,7 +84,7 @@ export class Acceptor {
   #tellApart(socket: Socket, tls: ServerTls): void {
     socket.once('readable', () => {
       const first = socket.read() as Buffer | null;
-      if (first === null) return; // It has ended.
+      if (first === null) return; // The connection has ended.
       socket.unshift(first);
       if (first[0] === handshakeRecord) this.#tlsServer(tls).emit('connection', socket);
       else this.#accept(socket, { isEncrypted: false });
@@ -118,7 +118,10 @@ export class Acceptor {
   }
 }
 
-/** It resumes no session: a resumed handshake checks no certificate, at either end, so one that has expired since would pass. */
+/**
+ * Creates a TLS server that resumes no sessions. A resumed handshake checks no certificate at either end, so one that has expired
+ * since would pass.
+ */
 export function createTlsServer(material: TlsMaterial, options: TlsOptions): TlsServer {
   const secureOptions = constants.SSL_OP_NO_TICKET;
   return new TlsServer({ ...material.options, ...options, secureOptions, rejectUnauthorized: false });

@@ -1,9 +1,9 @@
 /**
- * Calls to one peer over one long stream, which is opened when it is first needed, and anew once it has ended. A call is a message
- * with an id, and its answers name that, in any order.
+ * Sends calls to one peer over one long-lived stream, which is opened on first use and again after it has ended. A call is a
+ * message with an id. Its answers carry that id, and come in any order.
  *
- * What needs care is whether a call has left: only of one that certainly has not may be said that nothing was applied (protocol
- * rule 12). A call that waits here has not left; once it was handed over every failure says `unknown`.
+ * It matters whether a call was sent, because only one that certainly was not may fail as `not-applied` (protocol rule 12). A
+ * call that waits here is unsent. Once it was handed to the stream, a failure is `unknown` unless the peer refused the call.
  */
 import { KvError } from '@kv/errors';
 import { type CallFailure, kvErrorFromFailure } from '@kv/proto';
@@ -14,30 +14,30 @@ import type { Timers } from './ports.js';
 import { UnderWay } from './under-way.js';
 
 export interface StreamCall {
-  /** Set by the stream. */
+  /** `CallStream.add` assigns the id. */
   id: number;
-  /** Over which it left; undefined before. */
+  /** The stream that the call was sent on, or `undefined` while it is unsent. */
   stream: MessageStream | undefined;
-  /** By the monotonic clock; `Infinity`: its caller sees to that. */
+  /** When the call times out, by the monotonic clock. With `Infinity` the caller enforces its own deadline. */
   readonly deadlineAtMs: number;
-  /** It leaves now. @returns its message with the prefix; undefined: nobody waits for it any more */
+  /** Called just before the call is sent. Returns its framed message, or `undefined` if the call is no longer wanted. */
   leave(nowMs: number): Buffer | undefined;
-  /** No answer follows. Never called from within `send`. */
+  /** Called when no answer will come, but never from within `send`. */
   fail(error: KvError): void;
 }
 
 export interface CallStreamOptions {
-  /** `/package.Service/Method`. */
+  /** The method's path, as in `/package.Service/Method`. */
   readonly path: string;
-  /** Of a message that is received. */
+  /** The largest message that this stream accepts. */
   readonly messageBytesMax: number;
-  /** Ids are below this. */
+  /** The number of distinct ids. Every id is below it. */
   readonly ids: number;
-  /** While the network has not taken so many bytes, calls wait here, and can still be taken back unsent. */
+  /** While this many bytes wait for the network, further calls are held back, and can still be withdrawn unsent. */
   readonly unsentBytesMax: number;
-  /** No call waits longer for a connection. */
+  /** The longest that a call waits for a connection. */
   readonly connectTimeoutMs: number;
-  /** A peer that ends a stream without one answer is left alone for so long: pauses double from the first to the last. */
+  /** The pause before reopening a stream that the peer ended without any answer. It doubles from `firstMs` to `lastMs`. */
   readonly pauses: { readonly firstMs: number; readonly lastMs: number };
 }
 
@@ -51,20 +51,23 @@ export class CallStream<Call extends StreamCall> {
   readonly #options: CallStreamOptions;
   readonly #ports: CallStreamPorts;
   readonly #onMessage: (message: Buffer) => void;
-  /** Neither answered nor given up, whichever stream took them. */
+  /** The calls that are neither answered nor given up, on this stream or an earlier one. */
   readonly #calls = new UnderWay<Call>();
   #stream: MessageStream | undefined;
-  /** They have not left, in order. */
+  /** The calls that are not sent yet, in order. */
   #waiting: Call[] = [];
   #isOpening = false;
   #lastId = 0;
-  /** Streams in a row without one answer. */
+  /** How many streams in a row have ended without any answer. */
   #failures = 0;
   #retryAtMs = -Infinity;
   #sweepAtMs = Infinity;
   #cancelSweep = (): void => undefined;
 
-  /** @param onMessage finds the call with `get`, and lets go of it with `forget`; whatever it throws ends the stream */
+  /**
+   * @param onMessage Handles an answer: it finds the call with `get`, and releases it with `forget`. If it throws, the stream
+   * ends.
+   */
   constructor(
     connection: Connection,
     options: CallStreamOptions,
@@ -81,18 +84,18 @@ export class CallStream<Call extends StreamCall> {
     return this.#calls.get(id);
   }
 
-  /** It was answered, or nobody waits for it. */
+  /** Releases a call that was answered or is no longer wanted. */
   forget(call: Call): void {
     this.#calls.delete(call.id);
   }
 
-  /** Names it; for a message that is made before `send`. */
+  /** Registers a call and assigns its id. This is separate from `send`, so that the message can be built in between. */
   add(call: Call): void {
     call.id = this.#nextId();
     this.#calls.add(call);
   }
 
-  /** What was added leaves at once, if it can. */
+  /** Sends a call that was added, or queues it until the stream can take it. */
   send(call: Call): void {
     this.#sweepBy(call.deadlineAtMs);
     if (this.#waiting.length === 0 && this.#canTake(this.#stream)) {
@@ -103,12 +106,12 @@ export class CallStream<Call extends StreamCall> {
     if (this.#stream?.isOpen !== true) void this.#open();
   }
 
-  /** Something that is not answered; nobody is told if it cannot leave now. */
+  /** Sends a message that gets no answer. It is silently dropped if the stream is not open. */
   tell(frame: Buffer): void {
     if (this.#stream?.isOpen === true) this.#stream.send(frame);
   }
 
-  /** Its connection was closed: what waits, or comes now, is told so. */
+  /** Call this after the connection was closed. Waiting and later calls then fail with `closed`. */
   close(): void {
     this.#stream = undefined;
     if (this.#waiting.length > 0) void this.#open();
@@ -135,7 +138,7 @@ export class CallStream<Call extends StreamCall> {
     for (const call of this.#waiting) {
       if (!this.#canTake(this.#stream)) break;
       sent += 1;
-      // Else it was given up.
+      // Skip a call that was given up while it waited.
       if (this.#calls.get(call.id) === call) this.#leave(call, this.#stream, nowMs);
     }
     this.#waiting = this.#waiting.slice(sent);
@@ -154,15 +157,15 @@ export class CallStream<Call extends StreamCall> {
     this.#sendWaiting();
   }
 
-  /** @throws KvError, not applied */
+  /** Opens a new stream. @throws KvError with `not-applied` */
   async #opened(): Promise<MessageStream> {
     if (this.#ports.clock.monotonicMs() < this.#retryAtMs) {
-      // Never from within `send`.
+      // A call must never fail from within `send`.
       await Promise.resolve();
       throw notSent('the peer ended its stream a moment ago');
     }
     const session = await this.#connection.connected({ timeoutMs: this.#options.connectTimeoutMs });
-    // One on a connection that is left keeps that open until it ends; what is under way is answered.
+    // The old stream would keep its abandoned connection open. Its calls in flight are still answered.
     this.#stream?.finish();
     let isAnswered = false;
     try {
@@ -214,7 +217,7 @@ export class CallStream<Call extends StreamCall> {
   }
 
   #fail(call: Call, error: KvError): void {
-    // Else it was given up.
+    // The call has been given up already.
     if (this.#calls.get(call.id) !== call) return;
     this.forget(call);
     call.fail(error);
@@ -226,7 +229,10 @@ export class CallStream<Call extends StreamCall> {
     return this.#lastId;
   }
 
-  /** One timer for all calls: most are answered long before, and a timer for each would cost more than its message. */
+  /**
+   * All calls share one timer. Most are answered long before their deadline, and a timer for each would cost more than its
+   * message.
+   */
   #sweepBy(atMs: number): void {
     if (atMs >= this.#sweepAtMs) return;
     this.#restSweep();

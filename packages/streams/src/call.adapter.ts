@@ -1,4 +1,4 @@
-/** A call with one request and any number of answers, which are read as they are asked for. */
+/** A call with one request and any number of answers, which are read on demand. */
 import type { ClientHttp2Session } from 'node:http2';
 
 import { KvError } from '@kv/errors';
@@ -10,13 +10,13 @@ import { countsResetsHeader } from './reset-budget.js';
 import { cancelledStatus } from './status.js';
 
 export interface CallOptions extends MessageStreamOptions {
-  /** With its prefix, as `encodeFramed` makes it. */
+  /** The request with its length prefix, as `encodeFramed` makes it. */
   readonly request: Buffer;
   /** Ends the call. */
   readonly signal: AbortSignal;
 }
 
-/** Ends with a KvError unless the peer ends it well. Whoever stops reading ends the call. */
+/** Yields the answers. Throws a KvError unless the peer ends the call with status 0. Leaving the loop cancels the call. */
 export async function* call(
   connection: Connection,
   session: ClientHttp2Session,

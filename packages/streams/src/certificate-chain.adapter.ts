@@ -1,4 +1,4 @@
-/** What certificates say about each other, and about their time and purpose. */
+/** Builds certificate chains, and checks the validity period and purpose of certificates. */
 import type { X509Certificate } from 'node:crypto';
 import type { PeerCertificate } from 'node:tls';
 
@@ -17,13 +17,13 @@ export function hasPurpose(certificate: X509Certificate, purpose: Purpose): bool
   return (certificate.keyUsage as string[] | undefined)?.includes(usages[purpose].id) ?? true;
 }
 
-/** The OU fields of its subject. */
+/** Returns the OU fields of the certificate's subject. */
 export function unitsOf(certificate: X509Certificate): readonly string[] {
   const { subject } = certificate.toLegacyObject() as Partial<PeerCertificate>;
   return [subject?.OU ?? []].flat();
 }
 
-/** Undefined: it is valid at that time. */
+/** Returns why the certificate is not valid at this time, or `undefined` if it is valid. */
 export function timeProblem(certificate: X509Certificate, nowMs: number): string | undefined {
   const [from, to] = [new Date(certificate.validFrom), new Date(certificate.validTo)];
   if (nowMs < from.getTime()) return `${nameOf(certificate)} is not valid before ${from.toISOString()}`;
@@ -36,8 +36,8 @@ export function nameOf({ subject }: X509Certificate): string {
 }
 
 /**
- * The first of `sent` and its issuers, as far as they are known. Like OpenSSL, it prefers the authorities to what is sent, and an
- * issuer that is valid to its expired predecessor.
+ * Returns the first certificate of `sent` and its issuers, as far as they are known. Like OpenSSL, it prefers the authorities to
+ * the sent certificates, and a valid issuer to its expired predecessor.
  */
 export function chainOf(
   { sent, authorities }: Readonly<Record<'sent' | 'authorities', readonly X509Certificate[]>>,
@@ -57,15 +57,16 @@ export function chainOf(
   return chain;
 }
 
-/** Whether trusting it means anything: it signs others, or stands for itself. */
+/** Returns whether the certificate can be a trust anchor, because it is a CA or self-signed. */
 export function isAuthority(certificate: X509Certificate): boolean {
   return certificate.ca || isSelfSigned(certificate);
 }
 
 /**
- * The bundle as OpenSSL is to trust it. OpenSSL follows a chain up to a self-signed root, unless a certificate on the way is marked as
- * trusted. So an intermediate whose issuer is not in the bundle gets that mark, as by `openssl x509 -addtrust`. Node's
- * `allowPartialTrustChain` would not do: `tls.createServer` of Node 20 drops it, and it skips the checks of a root that is there.
+ * Returns the bundle as PEM text for OpenSSL's trust store. OpenSSL follows a chain up to a self-signed root, unless a
+ * certificate on the way is marked as trusted. So an intermediate whose issuer is not in the bundle gets that mark, as by
+ * `openssl x509 -addtrust`. Node's `allowPartialTrustChain` would not do: `tls.createServer` of Node 20 drops it, and it skips
+ * the checks of a root that is there.
  */
 export function trustedText(bundle: readonly PemCertificate[]): string {
   const blocks = bundle.map(({ certificate, text }) => {
@@ -87,7 +88,7 @@ function isSelfSigned(certificate: X509Certificate): boolean {
   return certificate.subject === certificate.issuer && certificate.verify(certificate.publicKey);
 }
 
-/** Of fewer than 128 bytes. */
+/** Wraps the content in a DER sequence. It must be shorter than 128 bytes. */
 function derSequence(content: Buffer): Buffer {
   return Buffer.concat([Buffer.of(0x30, content.length), content]);
 }

@@ -1,33 +1,41 @@
-/** Keeps the connections to a server within their limits: how many they are, how long they do nothing, and what memory they hold. */
+/** Keeps a server's connections within their limits on number, idle time and memory. */
 import type { Timers } from './ports.js';
 
 export interface ConnectionTableLimits {
-  /** Of clients. Members are not counted. */
+  /** The most connections of clients. Members are not counted. */
   readonly connectionsMax: number;
-  /** From the moment of connecting until the protocol is spoken. */
+  /** The time limit from connecting until the peer speaks the protocol. */
   readonly handshakeMs: number;
-  /** Without a call. */
+  /** How long a connection may stay open without a call. */
   readonly idleMs: number;
-  /** Held for all connections together; above it those that are not proven are dropped, then the one that holds most. */
+  /**
+   * The most memory that all connections hold together. Above it unproven connections are dropped first, then the one that holds
+   * most.
+   */
   readonly heldBytesMax: number;
 }
 
 export type DropReason = 'connections' | 'handshake' | 'idle' | 'memory';
 
-/** What the table is told about one connection. */
+/** The handle through which the server reports one connection's events to the table. */
 export interface ConnectionEntry {
   readonly isOpen: boolean;
-  /** The handshake is done. */
+  /** Reports that the handshake is done. */
   established(): void;
-  /** A client was let in on it, so it no longer makes way for newcomers. Returns false if clients have taken all places. */
+  /**
+   * Reports an admitted client, whose connection is then no longer dropped for newcomers. Returns false if `connectionsMax` is
+   * reached.
+   */
   proven(): boolean;
-  /** A member was let in on it. It needs no place, and never makes way. */
+  /**
+   * Reports an authenticated member. Its connection does not count towards `connectionsMax`, and is never dropped for newcomers.
+   */
   provenMember(): void;
-  /** Its caller is no longer let in. Unless other calls are open on it, it gives up its place. */
+  /** Reports that the caller is no longer admitted. Unless it has other calls open, the connection counts as unproven again. */
   disproven(): void;
   callBegan(): void;
   callEnded(): void;
-  /** So many bytes more are held for it, or fewer. */
+  /** Adds to the bytes that are held for the connection. A negative number frees them. */
   hold(bytes: number): void;
   closed(): void;
 }
@@ -39,16 +47,21 @@ interface Row {
   readonly drop: (reason: DropReason) => void;
 }
 
-/** While clients have all places, so many newcomers are heard all the same: only its first call shows that one is a member. */
+/**
+ * This many new connections are accepted even when `connectionsMax` is reached, because only its first call identifies a member.
+ */
 const newcomersMax = 256;
 
 export class ConnectionTable {
-  /** Running totals. */
+  /** How many connections were dropped so far, by reason. */
   readonly dropped: Record<DropReason, number> = { connections: 0, handshake: 0, idle: 0, memory: 0 };
   readonly #limits: ConnectionTableLimits;
   readonly #timers: Timers;
   readonly #rows = new Set<Row>();
-  /** The oldest first. It makes way when the table is full, so that strangers cannot lock out members and users. */
+  /**
+   * The connections without an admitted call, oldest first. The oldest is dropped when the table is full, so that unauthenticated
+   * clients cannot lock out members and users.
+   */
   readonly #unproven = new Set<Row>();
   readonly #clients = new Set<Row>();
   #heldBytes = 0;
@@ -66,7 +79,7 @@ export class ConnectionTable {
     return this.#heldBytes;
   }
 
-  /** @param drop ends the connection */
+  /** @param drop Ends the connection when the table drops it. */
   add(drop: Row['drop']): ConnectionEntry {
     const { connectionsMax, handshakeMs, idleMs } = this.#limits;
     const rows = this.#rows;
@@ -106,7 +119,7 @@ export class ConnectionTable {
   #place(row: Row): boolean {
     if (!this.#unproven.has(row)) return true;
     if (this.#clients.size >= this.#limits.connectionsMax) {
-      // Whoever watches for dropped connections wants to hear of this, too.
+      // A refusal counts as a drop, once per connection, so that monitoring sees it too.
       if (!row.wasRefused) this.dropped.connections += 1;
       row.wasRefused = true;
       return false;
@@ -123,7 +136,10 @@ export class ConnectionTable {
     while (this.#heldBytes > this.#limits.heldBytesMax) this.#drop(this.#hoarder(), 'memory');
   }
 
-  /** Strangers first: many that hold little each must not push out a user who reads one large value. */
+  /**
+   * Chooses the connection to drop for memory. Unproven ones go first, so that many small ones cannot push out a user who reads
+   * one large value.
+   */
   #hoarder(): Row {
     for (const row of this.#unproven) if (row.heldBytes > 0) return row;
     return [...this.#rows].reduce((most, row) => (row.heldBytes > most.heldBytes ? row : most));

@@ -246,7 +246,7 @@ describe('a connection', () => {
       const stream = session.request({ ':method': 'POST', ':path': '/' }, { endStream: false });
       return stream.on('error', () => undefined).resume();
     };
-    // As a stream of messages ends.
+    // A message stream may end this way.
     const stream = open().on('end', () => stream.close(constants.NGHTTP2_CANCEL));
     stream.write(Buffer.alloc(10));
     await pause(60);

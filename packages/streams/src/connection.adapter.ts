@@ -1,6 +1,6 @@
 /**
- * The HTTP/2 connection to one endpoint: made when it is first wanted, and again after it was lost. Whoever wants it while
- * the endpoint cannot be reached is told so, and that nothing was sent.
+ * The HTTP/2 connection to one endpoint. It is opened on first use, and again after it was lost. While the endpoint cannot be
+ * reached, callers get an error with `not-applied`.
  */
 import { type ClientHttp2Session, connect, type Http2Session } from 'node:http2';
 
@@ -11,31 +11,33 @@ import type { Endpoint } from './endpoint.js';
 import type { Timers } from './ports.js';
 import { refusesStrangers } from './refuses-strangers.adapter.js';
 
-/** As they are now: fake timers that a test installs later must not stop connections. */
+/** The real function is captured here, so that fake timers which a test installs later do not stop connections. */
 const { setImmediate } = globalThis;
 
 export interface ConnectionLimits {
-  /** Bytes that may be on their way here, of each stream and of all: less would stop a busy one once every round trip. */
+  /** The receive window of each stream and of the whole connection. A small one would stall a busy stream once per round trip. */
   readonly windowBytes: number;
-  /** Nobody waits for an attempt to connect longer than this, and it is given up after that. */
+  /** Callers wait at most `softTimeoutMs` for an attempt to connect. The attempt itself is given up after `attemptMs`. */
   readonly softTimeoutMs: number;
   readonly attemptMs: number;
-  /** An endpoint is asked for a sign of life so often, and must give it within so long. */
+  /** The endpoint is pinged every `keepAliveMs`, and must answer within `keepAliveTimeoutMs`. */
   readonly keepAliveMs: number;
   readonly keepAliveTimeoutMs: number;
-  /** It is asked only if something was sent since the last time: for an owner of many connections that are seldom used. Default false. */
+  /**
+   * Pings only if something was sent since the last ping. This suits a process with many rarely used connections. Default false.
+   */
   readonly restsWhileUnused?: boolean;
   /**
-   * It tries by itself until the endpoint can be reached again, and meanwhile everybody is told at once that it cannot;
-   * pauses double from the first to the last. Undefined: it tries when somebody wants it.
+   * If set, a lost connection is redialled in the background, with pauses that double from `firstMs` to `lastMs`, and callers
+   * fail at once meanwhile. Otherwise it is redialled on demand.
    */
   readonly redialPauses?: { readonly firstMs: number; readonly lastMs: number };
 }
 
-/** `unreachable`: the last attempt failed, or takes so long that nobody waits for it. */
+/** A connection is `unreachable` if its last attempt failed, or has taken longer than `softTimeoutMs`. */
 type State = 'idle' | 'connecting' | 'open' | 'unreachable' | 'closed';
 
-/** One of each kind at a time. */
+/** At most one timer of each kind is pending. */
 type TimerKind = 'soft' | 'attempt' | 'redial' | 'steady' | 'probe';
 
 interface Waiter {
@@ -50,19 +52,19 @@ export class Connection {
   readonly #credentials: Credentials;
   #state: State = 'idle';
   #session: ClientHttp2Session | undefined;
-  /** With those that are left, but whose last streams are not over yet. */
+  /** All sessions, including abandoned ones whose last streams have not ended yet. */
   readonly #sessions = new Set<ClientHttp2Session>();
   /** Sessions that fell back to plain text, and whose peer demands `headers` there. */
   readonly #demanding = new WeakSet<ClientHttp2Session>();
   readonly #waiters = new Set<Waiter>();
   readonly #cancels = new Map<TimerKind, () => void>();
   #failures = 0;
-  /** Of the last attempt that failed. */
+  /** Why the last attempt to connect failed. */
   #failure: { readonly reason: string; readonly cause?: unknown } | undefined;
-  /** Streams of the current session that were given up. */
+  /** How many streams of the current session were reset. */
   #resets = 0;
   #keepsProcessAlive = true;
-  /** Since the endpoint was last asked for a sign of life. */
+  /** Whether anything was sent since the last keep-alive ping. */
   #wasUsed = false;
 
   constructor(
@@ -76,13 +78,13 @@ export class Connection {
     this.#timers = timers;
   }
 
-  /** Undefined: there is none at the moment. */
+  /** The open session, or `undefined` if there is none at the moment. */
   get open(): ClientHttp2Session | undefined {
     const session = this.#session;
     return this.#state === 'open' && session?.closed === false ? session : undefined;
   }
 
-  /** @throws KvError, not applied */
+  /** Returns the open session, and connects first if needed. @throws KvError with `not-applied` */
   connected({ timeoutMs }: { readonly timeoutMs: number }): Promise<ClientHttp2Session> {
     const { open } = this;
     this.noteUse();
@@ -109,8 +111,8 @@ export class Connection {
   }
 
   /**
-   * For a peer that did not answer: without a sign of life now, what comes next gets a new connection, since its name may lead to
-   * another machine meanwhile. Streams of the old one go on until they end.
+   * Pings a peer that did not answer a call. If the ping is not answered either, later calls get a new connection, since the host
+   * name may lead to another machine by now. Streams of the old connection go on until they end.
    */
   probe(): void {
     const session = this.open;
@@ -121,32 +123,38 @@ export class Connection {
     });
   }
 
-  /** What proves the caller. A secret that was meant for TLS leaves without it only for a peer that demands it. */
+  /**
+   * Returns the headers that authenticate the caller. A secret meant for TLS is sent in plain text only to a peer that demands
+   * it.
+   */
   headersFor(session: ClientHttp2Session): Readonly<Record<string, string>> | undefined {
     const { tls, headers } = this.#credentials;
     const maySend = tls === undefined || session.encrypted === true || this.#demanding.has(session);
     return maySend ? headers?.() : undefined;
   }
 
-  /** A message is sent on a stream that is open already. */
+  /** Records that a message is sent, for `restsWhileUnused`. */
   noteUse(): void {
     this.#wasUsed = true;
   }
 
-  /** A stream was given up before its end. Peers count that, and end a connection with many such streams. */
+  /**
+   * Records a reset stream, and renews the connection after `resetsMax`. Peers count resets, and end a connection that has too
+   * many.
+   */
   noteReset(session: ClientHttp2Session): void {
     if (session !== this.#session) return;
     this.#resets += 1;
     if (this.#resets >= resetsMax) this.#renew();
   }
 
-  /** From now on it does not keep the process alive. */
+  /** Stops the connection from keeping the process alive. */
   unref(): void {
     this.#keepsProcessAlive = false;
     for (const session of this.#sessions) session.unref();
   }
 
-  /** Its streams end with it. */
+  /** Closes the connection, and ends all its streams. */
   close(): void {
     this.#leave('closed');
     for (const session of this.#sessions) destroyNext(session);
@@ -162,7 +170,7 @@ export class Connection {
     const { softTimeoutMs, attemptMs, windowBytes } = this.#limits;
     const session = connect(`${scheme}://${textOf(withoutZone(this.#endpoint))}`, {
       settings: { enablePush: false, initialWindowSize: windowBytes },
-      // In megabytes. What is under way is bounded where it is handed over.
+      // Node's limit is turned off, because the senders already limit what is in flight.
       maxSessionMemory: Number.MAX_SAFE_INTEGER,
       createConnection: () => dial(this.#endpoint, credentials),
     });
@@ -184,7 +192,7 @@ export class Connection {
       else this.#lost(session);
     });
     session.on('goaway', () => this.#lost(session));
-    // Only now somebody has answered: a system accepts connections for a process that hangs, too.
+    // Only the peer's settings prove that it is alive. The operating system also accepts connections for a process that hangs.
     session.once('remoteSettings', () => {
       if (credentials === this.#credentials) this.#opened(session);
       else void this.#fellBack(session);
@@ -193,7 +201,9 @@ export class Connection {
     this.#after('attempt', attemptMs, () => session.destroy(new Error('it did not answer in time')));
   }
 
-  /** A peer that had the secret before it gets TLS refuses calls without it. Any other peer need not see it in plain text. */
+  /**
+   * A peer that was given the secret before TLS refuses calls without it. No other peer needs to see the secret in plain text.
+   */
   async #fellBack(session: ClientHttp2Session): Promise<void> {
     const { guardedPath } = this.#credentials;
     if (guardedPath !== undefined && (await refusesStrangers(session, guardedPath)))
@@ -212,7 +222,8 @@ export class Connection {
     for (const waiter of waiters) waiter.resolve(session);
     const { redialPauses } = this.#limits;
     if (redialPauses === undefined) return;
-    // One that is lost at once does not count: else a peer that drops every connection would be dialled without a pause.
+    // A connection counts as a success only once it has lasted. Otherwise a peer that drops each one would be dialled without a
+    // pause.
     this.#after('steady', redialPauses.lastMs, () => {
       this.#failures = 0;
     });
@@ -275,18 +286,23 @@ export class Connection {
   }
 }
 
-/** Half of what nghttp2, and so every node, allows at once. */
+/** This is half of the burst of resets that nghttp2, and so every node, allows. */
 const resetsMax = 500;
 
 /**
- * In the next turn. Node 20 aborts the process if a connection is destroyed in the turn in which a stream with unsent
- * messages was reset, and its peer resets that stream, too.
+ * Destroys a session in the next turn. Node 20 aborts the process if a connection is destroyed in the turn in which a stream with
+ * unsent messages was reset, and its peer resets that stream, too.
  */
 function destroyNext(session: Http2Session): void {
   setImmediate(() => session.destroy());
 }
 
-/** A peer that hangs, or a network that drops everything, closes no connection. @param isNeeded asked before each ping */
+/**
+ * Pings the peer regularly, and destroys the session if it does not answer. A peer that hangs, or a network that drops
+ * everything, would never close the connection.
+ *
+ * @param isNeeded Called before each ping, which is skipped if it returns false.
+ */
 export function keepAlive(
   session: Http2Session,
   { keepAliveMs, keepAliveTimeoutMs }: Pick<ConnectionLimits, 'keepAliveMs' | 'keepAliveTimeoutMs'>,
@@ -309,7 +325,7 @@ export function keepAlive(
   wait();
 }
 
-/** The zone of an IPv6 address means something to this machine only, and no URL has one. */
+/** Removes the zone of an IPv6 address. It has a meaning only on this machine, and a URL cannot hold it. */
 function withoutZone({ host, port }: Endpoint): Endpoint {
   return { host: host.replace(/%.*$/, ''), port };
 }

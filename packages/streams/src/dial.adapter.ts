@@ -4,17 +4,17 @@ import { connect as connectTls } from 'node:tls';
 import type { Endpoint } from './endpoint.js';
 import type { TlsMaterial } from './tls-material.adapter.js';
 
-/** How the calling end proves itself, and checks whom it calls. */
+/** How the caller authenticates itself, and verifies the peer. */
 export interface Credentials {
-  /** Asked for each new connection, so that renewed certificates are used. Default: plain text. */
+  /** Called for each new connection, so that renewed certificates are used. Default: plain text. */
   readonly tls?: (() => TlsMaterial) | undefined;
   /** What the peer's certificate must name. Default: the host that is called. */
   readonly serverName?: string | undefined;
   /** A peer that speaks no TLS is called in plain text, and without `headers`. */
   readonly mayFallBack?: boolean | undefined;
-  /** Such a peer gets `headers` after all if it refuses a call of this method without them. */
+  /** After a fallback to plain text, the peer still gets `headers` if it refuses a call of this method without them. */
   readonly guardedPath?: string | undefined;
-  /** Asked for each call. */
+  /** Returns the headers that authenticate a call. It is called for each one. */
   readonly headers?: (() => Readonly<Record<string, string>>) | undefined;
 }
 
@@ -45,12 +45,12 @@ export function isDistrusted(error: unknown): boolean {
   );
 }
 
-/** Whether a handshake failed because the answer was no TLS. A certificate that is refused is another matter. */
+/** Whether a handshake failed because the peer does not speak TLS. A refused certificate does not count. */
 export function speaksNoTls(error: unknown): boolean {
   return /WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG/.test(codeOf(error));
 }
 
-/** Why an attempt to connect failed, for people. */
+/** Explains in words why an attempt to connect failed. */
 export function dialFailure(error: Error | undefined, { tls }: Credentials): string {
   if (speaksNoTls(error)) return 'it does not speak TLS';
   if (isDistrusted(error)) return `its certificate is not trusted here: ${error!.message}`;

@@ -4,24 +4,25 @@ export interface Endpoint {
   readonly port: number;
 }
 
-/** Of an endpoint that names none. */
+/** The port of an endpoint that names none. */
 export const portDefault = 50_051;
 export const portMax = 65_535;
 
-/** What `parseEndpoint` wants, for the message that refuses something else. */
+/** Describes what `parseEndpoint` accepts, for error messages. */
 export const endpointForm = 'host:port (an IPv6 host in brackets; TLS is an option, not a scheme)';
 
-/** A dot at the end says that the name is complete, as Kubernetes writes it; the resolver wants to see it. */
+/** A final dot marks a fully qualified name, as Kubernetes writes it. It is kept, because the resolver needs it. */
 const hostName = /^[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?\.?$/;
 
-/** Of an URL, without anything behind the port. */
+/** Matches a URL that has nothing after its port. */
 const urlForm = /^(?:(?:http|grpc|h2c|tcp|kv):\/\/|dns:\/\/\/)([^/]*)\/?$/i;
 
 /**
- * `host:port` as people type it: with white space around it, as an URL, without the port, an IPv6 host with or without its
- * brackets. Undefined for what is none, and for what could be two: `::1:5000` has a port at its end, or is an address.
+ * Parses `host:port` as people type it: with white space around it, as a URL, without the port, or with an IPv6 host with or
+ * without brackets. Returns `undefined` if the text is malformed or ambiguous. For example, `::1:5000` may be an address, or end
+ * in a port.
  *
- * @param portIfNone 0: it has to name its port
+ * @param portIfNone The default port. With 0 the text has to name one.
  */
 export function parseEndpoint(text: string, portIfNone = portDefault): Endpoint | undefined {
   const trimmed = text.trim();
@@ -40,7 +41,7 @@ function endpointOf(hostText: string, port: number): Endpoint | undefined {
   return host !== undefined && port >= 1 && port <= portMax ? { host, port } : undefined;
 }
 
-/** A host by itself, as `--host` takes it: a name, an IPv4 address, an IPv6 address with or without brackets. */
+/** Parses a host without a port, as `--host` takes it: a name, an IPv4 address, or an IPv6 address with or without brackets. */
 export function parseHost(text: string): string | undefined {
   const trimmed = text.trim();
   const bracketed = /^\[(.+)\]$/.exec(trimmed)?.[1];
@@ -56,12 +57,12 @@ function isIPv6(host: string): boolean {
   );
 }
 
-/** The form that `parseEndpoint` reads: an IPv6 host in brackets. */
+/** Formats an endpoint as `host:port`, with an IPv6 host in brackets. */
 export function formatEndpoint({ host, port }: Endpoint): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
-/** The items of a list as people keep it: between them commas, semicolons, white space or lines, also at its ends. */
+/** Splits a list at commas, semicolons, white space and line breaks, and drops empty items. */
 export function listItems(text: string): string[] {
   return text.split(/[\s,;]+/).filter((item) => item !== '');
 }

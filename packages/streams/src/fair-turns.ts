@@ -8,14 +8,14 @@
 export type Step = () => number | undefined;
 
 export interface NextTurn {
-  /** Calls back in the next turn of the event loop, after input and output. */
+  /** Calls back in the next turn of the event loop, after I/O. */
   nextTurn(callback: () => void): void;
 }
 
 export class FairTurns {
   readonly #costMax: number;
   readonly #timers: NextTurn;
-  /** By connection, in the order of their turns. Only while the budget is spent. */
+  /** The waiting steps by connection, in the order of their turns. Steps wait only once the budget is spent. */
   readonly #waiting = new Map<object, Set<Step>>();
   #budget: number;
   #isTurnDue = false;
@@ -48,7 +48,7 @@ export class FairTurns {
   #turn(): void {
     this.#isTurnDue = false;
     this.#budget = this.#costMax;
-    // What is deleted and added again comes last, and this loop reaches it again.
+    // Deleting a connection and adding it again moves it to the end of the map, where this loop reaches it again.
     for (const [connection, steps] of this.#waiting) {
       if (this.#budget <= 0) break;
       const step = steps.values().next().value!;

@@ -1,10 +1,10 @@
-/** The other half of `encodeFramed` of @kv/proto, where the prefix of each message is described. */
+/** Reads what `encodeFramed` of @kv/proto writes. The prefix of each message is described there. */
 import { internalStatus, resourceExhaustedStatus } from './status.js';
 
 const prefixBytes = 5;
 
 export class UnreadableFrame extends Error {
-  /** Number of google.rpc.Code. */
+  /** The gRPC status, as a number of google.rpc.Code. */
   readonly status: number;
 
   constructor(reason: string, status: number) {
@@ -15,13 +15,13 @@ export class UnreadableFrame extends Error {
 
 export interface FrameReaderOptions {
   readonly bytesMax: number;
-  /** Gets a view that nobody overwrites; what it throws, `push` throws. */
+  /** Gets a view of each message, which is never overwritten. If it throws, `push` throws. */
   readonly onMessage: (message: Buffer) => void;
-  /** Default: a message that is compressed cannot be read. */
+  /** Without this function a compressed message is an error. */
   readonly decompress?: ((message: Buffer) => Buffer) | undefined;
 }
 
-/** Cuts what arrives into messages, wherever the network cut it. */
+/** Splits a stream of chunks into messages, wherever the chunks begin and end. */
 export class FrameReader {
   readonly #options: FrameReaderOptions;
   readonly #prefix = Buffer.alloc(prefixBytes);
@@ -34,17 +34,17 @@ export class FrameReader {
     this.#options = options;
   }
 
-  /** Of the last message a part has not come yet. */
+  /** Whether a message has arrived only in part. */
   get isWithinMessage(): boolean {
     return this.#prefixFilled > 0 || this.#message !== undefined;
   }
 
-  /** Set aside for a message that has not come whole. */
+  /** The memory that is allocated for an incomplete message. */
   get reservedBytes(): number {
     return this.#message?.length ?? 0;
   }
 
-  /** @throws UnreadableFrame if a message cannot be read or is larger than `bytesMax`; the stream is of no use then */
+  /** @throws UnreadableFrame if a message cannot be read or is larger than `bytesMax`. The stream is unusable after that. */
   push(chunk: Buffer): void {
     for (let at = 0; at < chunk.length;) at += this.pushSome(chunk, at);
   }
@@ -56,7 +56,7 @@ export class FrameReader {
     return this.#fillPrefix(chunk, at);
   }
 
-  /** The usual case: a message that lies in one chunk is handed on as it lies there. */
+  /** Handles the usual case without a copy: the whole message is within one chunk. */
   #whole(chunk: Buffer, at: number): number {
     const length = this.#checkedLength(chunk, at);
     const end = at + prefixBytes + length;

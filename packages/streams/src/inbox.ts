@@ -3,32 +3,32 @@ import { FrameReader, type FrameReaderOptions } from './frame-reader.js';
 /** A request message, or a part of one that is a message by itself. */
 export interface RequestPart {
   readonly message: Buffer;
-  /** In operations of a session, each of which takes a few microseconds. */
+  /** The cost of handling the part. Its unit is one operation of a session, which takes a few microseconds. */
   readonly cost: number;
 }
 
 export interface InboxOptions extends Omit<FrameReaderOptions, 'onMessage'> {
-  /** Default: each message is one part. */
+  /** Splits a message into parts. By default each message is one part. */
   readonly partsOf?: ((message: Buffer) => Iterator<RequestPart, void>) | undefined;
 }
 
-/** A call takes about as long as so many operations of a session. */
+/** A call takes about as long as this many operations of a session. */
 const messageCost = 32;
 
-/** Decompressing and reading so many bytes takes as long as one operation. */
+/** Decompressing and reading this many bytes takes as long as one operation. */
 export const bytesPerCost = 1024;
 
-/** The memory of a chunk beside its bytes: a caller can send one byte at a time. */
+/** The memory that a chunk takes in addition to its bytes. It matters because a caller can send one byte at a time. */
 const chunkOverheadBytes = 256;
 
-/** What has arrived for one call and was not handled yet. Nothing is decompressed or decoded before it is asked for. */
+/** Holds what has arrived for one call and is not handled yet. Nothing is decompressed or decoded before it is asked for. */
 export class Inbox {
-  /** Of the chunks that wait. */
+  /** The memory of the chunks that wait to be read. */
   waitingBytes = 0;
   readonly #reader: FrameReader;
   readonly #partsOf: InboxOptions['partsOf'];
   readonly #chunks: Buffer[] = [];
-  /** In the first chunk. */
+  /** The read position in the first chunk. */
   #at = 0;
   /** The message whose parts are being taken. */
   #message: Buffer | undefined;
@@ -65,7 +65,8 @@ export class Inbox {
   }
 
   /**
-   * Undefined: no whole message is there.
+   * Returns the next part, or `undefined` if no whole message has arrived.
+   *
    * @throws UnreadableFrame, and whatever `partsOf` throws
    */
   next(): RequestPart | undefined {

@@ -25,7 +25,7 @@ const messageBytesMax = 100_000;
 
 type OtherEnd = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void;
 
-/** A stream to an other end in the hands of the test, and what was heard on it. */
+/** Opens a stream to a peer that the test controls, and records what arrives on it. */
 async function open(otherEnd: OtherEnd, onMessage: (message: string) => void = () => undefined) {
   const server = createServer();
   server.on('stream', (stream, headers) => {
@@ -57,7 +57,7 @@ async function open(otherEnd: OtherEnd, onMessage: (message: string) => void = (
   );
   const end = async (): Promise<CallFailure> => {
     while (ends.length === 0) await new Promise((resolve) => setTimeout(resolve, 1));
-    // Whatever else may come.
+    // Wait for any further events.
     await new Promise((resolve) => setTimeout(resolve, 20));
     expect(ends).toHaveLength(1);
     expect(stream.isOpen).toBe(false);

@@ -1,4 +1,4 @@
-/** One stream of gRPC messages both ways, at the calling end. */
+/** The caller's end of one bidirectional stream of gRPC messages. */
 import {
   type ClientHttp2Session,
   type ClientHttp2Stream,
@@ -12,20 +12,20 @@ import { FrameReader, UnreadableFrame } from './frame-reader.js';
 import { internalStatus, refusalIn, statusIn, statusOfEnd } from './status.js';
 
 export interface MessageStreamHandler {
-  /** A view that nobody overwrites. Whatever it throws ends the stream. */
+  /** Gets a view of each message, which is never overwritten. If it throws, the stream ends. */
   onMessage(message: Buffer): void;
-  /** Everything that was handed over has left. */
+  /** Called when the network has taken all messages that were sent. */
   onDrain(): void;
-  /** Once, for whatever reason, also a good one (status 0); nothing is called after it. */
+  /** Called once when the stream ends, also on success (status 0). Nothing is called after it. */
   onEnd(end: CallFailure): void;
 }
 
 export interface MessageStreamOptions {
-  /** `/package.Service/Method`. */
+  /** The method's path, as in `/package.Service/Method`. */
   readonly path: string;
-  /** Of a message that is received. */
+  /** The largest message that this stream accepts. */
   readonly messageBytesMax: number;
-  /** Metadata of the call. */
+  /** The call's gRPC metadata. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
 }
 
@@ -37,7 +37,7 @@ export class MessageStream {
   #cause: Error | undefined;
   #isOver = false;
 
-  /** @throws Error if the connection was just lost: nothing was sent then */
+  /** @throws Error if the connection was just lost. Nothing was sent in that case. */
   constructor(
     session: ClientHttp2Session,
     { path, messageBytesMax, headers }: MessageStreamOptions,
@@ -58,32 +58,32 @@ export class MessageStream {
     this.#listen(messageBytesMax);
   }
 
-  /** Takes messages. The other end may have said that its connection shall be left, and still answer what it has. */
+  /** Whether the stream takes more messages. After a GOAWAY it takes none, though the peer may still answer earlier ones. */
   get isOpen(): boolean {
     return !this.#isOver && this.#stream.writable && !this.#session.closed;
   }
 
-  /** The other end never began the stream, as when it crossed a GOAWAY (RFC 9113, section 8.7). */
+  /** Whether the peer never began the stream, as when it crossed a GOAWAY (RFC 9113, section 8.7). */
   get wasRefused(): boolean {
     return this.#stream.rstCode === constants.NGHTTP2_REFUSED_STREAM;
   }
 
-  /** Handed over, and not taken by the network yet. */
+  /** The bytes of sent messages that the network has not taken yet. */
   get unsentBytes(): number {
     return this.#stream.writableLength;
   }
 
-  /** One message with its prefix, as `encodeFramed` makes it. */
+  /** Sends one message with its length prefix, as `encodeFramed` makes it. */
   send(frame: Buffer): void {
     this.#stream.write(frame);
   }
 
-  /** There is nothing more to say; what was sent is answered. */
+  /** Ends the sending side. Messages that were sent are still answered. */
   finish(lastFrame?: Buffer): void {
     this.#stream.end(lastFrame);
   }
 
-  /** Nothing more is read; what has arrived may still be handed on. */
+  /** Stops reading. Messages that have arrived already may still be delivered. */
   pause(): void {
     this.#stream.pause();
   }
@@ -129,7 +129,7 @@ export class MessageStream {
     });
     this.#stream.on('end', () => {
       this.#end(this.#status ?? this.#withoutStatus());
-      // Peers count every reset against the connection, so one is sent only to take back what has not left.
+      // Peers count every reset against the connection, so the stream is reset only to take back unsent messages.
       if (this.unsentBytes === 0) this.#stream.end();
       else this.#stream.close(constants.NGHTTP2_CANCEL);
     });

@@ -3,20 +3,22 @@ import { X509Certificate } from 'node:crypto';
 import { KvError } from '@kv/errors';
 
 export interface Pem {
-  /** The option or file that it came from, for messages. */
+  /** The option or file that the text came from, for error messages. */
   readonly name: string;
   readonly text: string;
 }
 
 const wholeBlock = /-----BEGIN ([A-Z\d ]+)-----((?:(?!-----).)*)-----END \1-----/gs;
-/** What a damaged block leaves behind: one of its two lines, a first line that was cut short, or UTF-16 appended to UTF-8. */
+/**
+ * Matches the remains of a damaged block: a lone BEGIN or END line, a first line that was cut short, or UTF-16 appended to UTF-8.
+ */
 const partOfBlock = /-(BEGIN|END) |^-{1,5}[A-Z]*\s*$(?![^])|\0/m;
-/** A file may hold these beside its certificates. */
+/** A file may hold blocks with these labels in addition to its certificates. */
 const otherLabels = /KEY|PARAMETERS|CRL/;
 
 export interface PemCertificate {
   readonly certificate: X509Certificate;
-  /** Its block, in the one layout that OpenSSL reads. */
+  /** The certificate's PEM block, in the layout that OpenSSL reads. */
   readonly text: string;
 }
 

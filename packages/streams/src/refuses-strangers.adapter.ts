@@ -4,7 +4,7 @@ import { kvErrorFromFailure } from '@kv/proto';
 
 import { MessageStream } from './message-stream.adapter.js';
 
-/** Whether the peer refuses a call of this method that shows no proof. The call carries no message. Never rejects. */
+/** Returns whether the peer refuses an unauthenticated call of this method. The call carries no message. It never rejects. */
 export function refusesStrangers(session: ClientHttp2Session, path: string): Promise<boolean> {
   return new Promise<boolean>((resolve) => {
     const stream = new MessageStream(

@@ -1,4 +1,4 @@
-/** nghttp2 forgives a connection so many resets a second. */
+/** nghttp2 forgives a connection this many resets a second. */
 const forgivenPerSecond = 33;
 
 /**

@@ -17,7 +17,7 @@ const answerHeaders = {
   'grpc-accept-encoding': 'identity,deflate,gzip',
 };
 
-/** About what an open stream takes beside its headers and messages. */
+/** The approximate memory of an open stream, without its headers and messages. */
 const streamBytes = 16 * 1024;
 
 const noPlace = 'this node has as many connections of clients as --max-connections allows';
@@ -26,16 +26,16 @@ const refusedHandler: CallHandler = { onMessage: () => undefined, onEnd: () => u
 
 export interface StreamedCallOptions {
   readonly connection: Accepted;
-  /** What may still arrive while the call is paused. */
+  /** How many bytes may still arrive while the call is paused. */
   readonly windowBytes: number;
   readonly turns: FairTurns;
   readonly method: ServedMethod;
   readonly headers: IncomingHttpHeaders;
-  /** What the caller is told of an error. */
+  /** Converts an error into the status that the caller gets. */
   readonly failureOf: (error: unknown, path: string) => CallFailure;
 }
 
-/** One call as HTTP/2 carries it: messages behind their lengths both ways, and a status in the trailers. */
+/** The server's end of one call over HTTP/2: length-prefixed messages in both directions, and a status in the trailers. */
 export class StreamedCall implements ServedCall {
   readonly metadata: ServedCall['metadata'];
   readonly remote: ServedCall['remote'];
@@ -47,13 +47,13 @@ export class StreamedCall implements ServedCall {
   #trailers: OutgoingHttpHeaders = { 'grpc-status': 0 };
   #isOver = false;
   #isPaused = false;
-  /** A handler may resume the call while it handles a message. */
+  /** Prevents re-entry, since a handler may resume the call while it handles a message. */
   #isHandling = false;
   /** The caller has ended its requests, and the handler was not told yet. */
   #isEndDue = false;
-  /** A call that is no stream keeps its request to the end. */
+  /** The size of the request, which a call that is not a stream holds until it ends. */
   #requestBytes = 0;
-  /** As the connection was last told. */
+  /** The memory that was last reported to the connection table. */
   #heldBytes = 0;
 
   constructor(stream: ServerHttp2Stream, options: StreamedCallOptions) {
@@ -68,7 +68,7 @@ export class StreamedCall implements ServedCall {
       decompress: decompressor(headers['grpc-encoding'], method),
       partsOf: method.partsOf,
     });
-    // At once: the caller learns that the call stands, though nothing is answered yet.
+    // Send the headers at once, so that the caller learns that the call is open before there is an answer.
     stream.respond(answerHeaders, { waitForTrailers: true });
     stream.on('wantTrailers', () => stream.sendTrailers(this.#trailers));
     stream.on('data', (chunk: Buffer) => {
@@ -119,15 +119,15 @@ export class StreamedCall implements ServedCall {
     if (this.#isOver) return;
     this.#over();
     this.#stream.end();
-    this.#stream.resume(); // What still comes is read, and dropped.
+    this.#stream.resume(); // Later requests are read and dropped.
   }
 
   fail(error: unknown): void {
-    // One who is gone reads no answer.
+    // The caller is gone, and would not read the error.
     if (this.#isOver && (error as { name?: unknown } | null)?.name === 'AbortError') return;
     const { failureOf, headers, connection } = this.#options;
     const failure = failureOf(error, headers[':path'] ?? '');
-    // The first reason stands. Ending a call makes its handler fail, perhaps before the trailers have left.
+    // The first reason is kept. Ending a call makes its handler fail, perhaps before the trailers are sent.
     if (!this.#isOver) this.#trailers = trailersOf(failure);
     this.end();
     if (hasCode(error, 'unauthenticated')) connection.entry.disproven();
@@ -148,7 +148,7 @@ export class StreamedCall implements ServedCall {
     this.#heldBytes = bytes;
   }
 
-  /** @throws KvError `overloaded` if the call is a client's, and clients have taken all connections */
+  /** @throws KvError `overloaded` if the caller is a client and the limit on clients' connections is reached */
   #takePlace(): void {
     const { method, connection } = this.#options;
     if (method.isSelfLimiting === true) connection.entry.provenMember();
@@ -160,7 +160,7 @@ export class StreamedCall implements ServedCall {
   #read(): void {
     if (this.#isHandling) return;
     const { method, turns } = this.#options;
-    // Members do not wait for their turn: the clients of other nodes would wait with them.
+    // Members do not wait for their turn, because the clients of other nodes would wait with them.
     if (method.isSelfLimiting === true) while (this.#step() !== undefined);
     else turns.run(this.remote, this.#step);
     this.#throttle();
@@ -173,7 +173,7 @@ export class StreamedCall implements ServedCall {
       return this.#handleNext();
     } catch (error) {
       this.fail(error instanceof UnreadableFrame ? this.#unreadable(error.message) : error);
-      // It may have failed at the end of the largest message.
+      // Charge the highest cost, since the step may have failed at the end of the largest message.
       return this.#options.method.requestBytesMax / bytesPerCost;
     } finally {
       this.#isHandling = false;
@@ -192,11 +192,13 @@ export class StreamedCall implements ServedCall {
     this.#isEndDue = false;
     if (this.#inbox.isWithinMessage) throw this.#unreadable('the call ended within a message');
     this.handler.onEnd();
-    // A call that is no stream decodes its request only now.
+    // A call that is not a stream decodes its request only now.
     return this.#requestBytes / bytesPerCost;
   }
 
-  /** More than one large message waits in the caller's memory, not in the node's. */
+  /**
+   * Pauses the stream once more than one largest message waits, so that the rest stays in the caller's memory and not the node's.
+   */
   #throttle(): void {
     const isFull = !this.#isOver && this.#inbox.waitingBytes > this.#options.method.requestBytesMax;
     if (isFull) this.#stream.pause();
@@ -224,7 +226,7 @@ export function trailersOf({ status, details, trailer }: CallFailure): OutgoingH
   return { ...trailers, [errorTrailerKey]: Buffer.from(trailer).toString('base64') };
 }
 
-/** Undefined: the caller has not said that it compresses, or how is not known here. */
+/** Returns `undefined` if the caller names no compression, or one that is not supported. */
 function decompressor(encoding: string | string[] | undefined, { requestBytesMax }: ServedMethod) {
   const decompress = encoding === 'gzip' ? gunzipSync : encoding === 'deflate' ? inflateSync : undefined;
   if (decompress === undefined) return undefined;

@@ -1,29 +1,34 @@
 import type { InboxOptions } from './inbox.js';
 
-/** What a node does with the calls to one method, whatever carries them. */
+/** How a node serves the calls to one method, independent of the transport. */
 export interface ServedMethod {
   readonly requestBytesMax: number;
-  /** Its calls go on for as long as the caller likes: what came before a message that cannot be read was carried out. */
+  /** The call is a long-lived stream. If one message cannot be read, earlier ones may have been carried out already. */
   readonly isStream?: boolean;
-  /** Anybody may call it, so a call proves nothing about its connection. */
+  /** Anybody may call the method, so a call does not authenticate its connection. */
   readonly isPublic?: boolean;
-  /** Only members call it. They bound their calls themselves, so it needs no place, waits for no turn and does not count against the memory of connections. */
+  /**
+   * Only members call the method, and they limit their own calls. So it is exempt from the limits on the number and memory of
+   * connections, and does not wait for its turn.
+   */
   readonly isSelfLimiting?: boolean;
-  /** Cuts a message into parts that are handled one at a time, between those of other connections. Default: it is one part. */
+  /**
+   * Splits a message into parts that are handled one at a time, between those of other connections. By default it is one part.
+   */
   readonly partsOf?: InboxOptions['partsOf'];
-  /** It is answered although clients have taken all connections: a node calls it before it can show that it is a member. */
+  /** The method is served even at the limit on connections, because a node calls it before it can show that it is a member. */
   readonly isAnsweredWhenFull?: boolean;
-  /** Whatever it throws refuses the call before a message is read. */
+  /** Begins a call. If it throws, the call is refused before any message is read. */
   open(call: ServedCall): CallHandler;
 }
 
-/** The other end of a connection: the same object for all of its calls. */
+/** The other end of a connection. All calls of the connection share this object. */
 export interface RemoteEnd {
   readonly address: string;
   readonly isEncrypted: boolean;
-  /** Only one that a trusted authority signed. `units`: the OU fields of its subject. */
+  /** The peer's certificate, if a trusted authority signed it. `units` holds the OU fields of its subject. */
   readonly certificate?: { readonly units: readonly string[]; readonly isForServers: boolean };
-  /** Why the one that it showed is not trusted. */
+  /** Why the peer's certificate is not trusted. */
   readonly certificateProblem?: string;
 }
 
@@ -31,25 +36,27 @@ export interface ServedCall {
   readonly remote: RemoteEnd;
   readonly metadata: { get(key: string): string | undefined };
   send(message: Buffer): void;
-  /** Of messages that the network has not taken yet. */
+  /** The bytes of sent messages that the network has not taken yet. */
   readonly unsentBytes: number;
-  /** Hands over no further message until `resume`. */
+  /** Stops delivering messages until `resume` is called. */
   pause(): void;
   resume(): void;
   end(): void;
-  /** Ends it with what a caller is told of the error. */
+  /** Ends the call, and sends the error to the caller as its status. */
   fail(error: unknown): void;
 }
 
-/** Whatever it throws ends the call. */
+/** Handles the messages of one call. If a method throws, the call ends. */
 export interface CallHandler {
   onMessage(message: Buffer): void;
-  /** The caller has nothing more to say, and waits for the rest. */
+  /** Called when the caller has sent its last message, and waits for the remaining answers. */
   onEnd(): void;
-  /** The network took a message. */
+  /** Called when the network has taken a message. */
   onSent?(): void;
-  /** The call is over. Nothing is called after it. */
+  /** Called when the call is over. Nothing is called after it. */
   onClosed?(): void;
-  /** The node stops: ends the call as soon as what is under way is answered. Default: it ends by itself. */
+  /**
+   * Called when the node stops. It ends the call once the requests in flight are answered. Without it the call ends by itself.
+   */
   drain?(): Promise<void>;
 }

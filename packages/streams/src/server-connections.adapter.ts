@@ -20,27 +20,27 @@ import type { CallHandler, ServedMethod } from './served-method.js';
 import { unimplementedStatus } from './status.js';
 
 export interface ServerOptions extends Pick<StreamedCallOptions, 'failureOf'> {
-  /** By path, such as `/package.Service/Method`. */
+  /** The methods by their paths, such as `/package.Service/Method`. */
   readonly methods: ReadonlyMap<string, ServedMethod>;
   readonly tls?: ServerTls | undefined;
   readonly limits: ConnectionTableLimits &
     Pick<ConnectionLimits, 'windowBytes' | 'keepAliveMs' | 'keepAliveTimeoutMs'> & {
-      /** Under way on one connection. */
+      /** The most calls in flight on one connection. */
       readonly callsMax: number;
-      /** Calls of one connection that were cancelled, or may be, before its client is told to take another. */
+      /** Once this many calls of a connection were cancelled, or still may be, its client is told to open another. */
       readonly resetsMax: number;
-      /** Of the requests of all clients in one turn of the event loop, in operations of a session. */
+      /** The most work for all clients in one turn of the event loop, counted in operations of a session. */
       readonly costPerTurnMax: number;
     };
 }
 
-/** The connections to a server of gRPC, which may listen on several addresses. */
+/** The connections of a gRPC server, which may listen on several addresses. */
 export class ServerConnections {
   readonly #options: ServerOptions;
   readonly #timers: Timers;
   readonly #acceptor: Acceptor;
   readonly #turns: FairTurns;
-  /** It does not listen: it is handed the connections that were accepted. */
+  /** This server does not listen. It is handed the connections that the acceptor has accepted. */
   readonly #http2: Http2Server;
   readonly #sessions = new Set<ServerHttp2Session>();
   readonly #calls = new Set<CallHandler>();
@@ -53,7 +53,7 @@ export class ServerConnections {
     const { limits, tls } = options;
     this.#turns = new FairTurns({ costMax: limits.costPerTurnMax }, { timers });
     this.#http2 = createServer({
-      maxSessionMemory: Number.MAX_SAFE_INTEGER, // The table of connections bounds it, for all together.
+      maxSessionMemory: Number.MAX_SAFE_INTEGER, // The connection table limits the memory of all sessions together.
       settings: { maxConcurrentStreams: limits.callsMax, initialWindowSize: limits.windowBytes },
     });
     const onAccepted = (connection: Accepted): void => this.#accepted(connection);
@@ -68,7 +68,10 @@ export class ServerConnections {
     return this.#acceptor.createServer();
   }
 
-  /** A graceful end alone would wait for ever on open streams, such as a health watch. */
+  /**
+   * Gives calls up to `drainMs` to finish, then ends all connections. A graceful close alone would wait for ever on open streams,
+   * such as a health watch.
+   */
   async close(drainMs: number): Promise<void> {
     this.#isDraining = true;
     if (drainMs > 0) {
@@ -76,7 +79,7 @@ export class ServerConnections {
       const timeIsUp = new Promise<void>((resolve) => {
         cancel = this.#timers.after(drainMs, resolve);
       });
-      // First the word that this node takes no more, so that nobody opens anew what is ended here.
+      // Send the GOAWAY first, so that clients do not reopen the drained calls on the same connection.
       const closed = [...this.#sessions].map(
         (session) => new Promise<void>((resolve) => session.once('close', resolve).close()),
       );
@@ -130,7 +133,10 @@ export class ServerConnections {
     if (this.#isDraining) void handler.drain?.();
   }
 
-  /** Before nghttp2 would end the connection, this tells the client to leave it. Its calls there are answered, and new ones take another. */
+  /**
+   * Sends a GOAWAY before nghttp2 would end the connection for its resets. Open calls are still answered, and new ones use
+   * another connection.
+   */
   #countResets(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
     const { session } = stream;
     const budget = session && this.#resetBudgets.get(session);
@@ -148,5 +154,5 @@ export class ServerConnections {
   }
 }
 
-/** Of all streams that a connection can have: none that is on its way is refused. */
+/** The highest possible stream id. A GOAWAY that names it refuses no stream that is already on its way. */
 const lastOfAll = 2 ** 31 - 1;

@@ -1,9 +1,9 @@
-/** How a stream ended, in gRPC's words: from its trailers or, where there are none, from what HTTP tells. */
+/** Derives the gRPC status of a stream from its trailers or, if it has none, from the way in which HTTP ended it. */
 import { type CallFailure, errorTrailerKey } from '@kv/proto';
 
 export type Headers = Readonly<Record<string, string | string[] | number | undefined>>;
 
-/** Numbers of google.rpc.Code. */
+/** These are the numbers of google.rpc.Code. */
 export const cancelledStatus = 1;
 const unknownStatus = 2;
 export const resourceExhaustedStatus = 8;
@@ -13,7 +13,7 @@ export const internalStatus = 13;
 export const unavailableStatus = 14;
 const unauthenticatedStatus = 16;
 
-/** As gRPC's "HTTP to gRPC Status Code Mapping" has it. */
+/** This table follows gRPC's "HTTP to gRPC Status Code Mapping". */
 const statusOfHttp: Readonly<Record<number, number>> = {
   400: internalStatus,
   401: unauthenticatedStatus,
@@ -25,7 +25,7 @@ const statusOfHttp: Readonly<Record<number, number>> = {
   504: unavailableStatus,
 };
 
-/** By the error code of RST_STREAM (RFC 9113, section 7); the others are internal errors. */
+/** The status for each error code of RST_STREAM (RFC 9113, section 7). Other codes are internal errors. */
 const statusOfReset: Readonly<Record<number, number>> = {
   0x7: unavailableStatus, // REFUSED_STREAM
   0x8: cancelledStatus, // CANCEL
@@ -33,7 +33,9 @@ const statusOfReset: Readonly<Record<number, number>> = {
   0xc: permissionDeniedStatus, // INADEQUATE_SECURITY
 };
 
-/** Undefined: the headers tell none. They may be a response's, when there is nothing but a status, or trailers. */
+/**
+ * Returns the status in trailers, or in the headers of a response that has only a status. Returns `undefined` if they hold none.
+ */
 export function statusIn(headers: Headers): CallFailure | undefined {
   const status = headers['grpc-status'];
   if (status === undefined) return undefined;
@@ -46,7 +48,7 @@ export function statusIn(headers: Headers): CallFailure | undefined {
   };
 }
 
-/** Undefined: messages may follow. Something that does not speak gRPC answers with another type, often with a page. */
+/** Returns a failure if the response is not gRPC, such as a web page. Returns `undefined` if messages may follow. */
 export function refusalIn(headers: Headers): CallFailure | undefined {
   const httpStatus = Number(headers[':status']);
   if (httpStatus !== 200) {
@@ -57,7 +59,7 @@ export function refusalIn(headers: Headers): CallFailure | undefined {
   return { status: unknownStatus, details: `an answer of type ${String(type)}` };
 }
 
-/** Of a stream that ended without a status. */
+/** Derives a status for a stream that ended without one. */
 export function statusOfEnd({
   resetCode,
   connectionIsLost,
@@ -77,7 +79,7 @@ export function statusOfEnd({
   return { status, details: `the stream ended: ${details}`, cause };
 }
 
-/** Percent-encoded UTF-8. What is no such thing is told as it is: some text says more than none. */
+/** Decodes percent-encoded UTF-8. Malformed text is returned as it is, since it says more than no text. */
 function decoded(message: Headers[string]): string {
   const text = message === undefined ? '' : String(message);
   try {

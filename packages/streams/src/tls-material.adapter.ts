@@ -16,21 +16,23 @@ import { certificatesIn, type Pem, refused } from './pem-certificates.adapter.js
 export interface TlsMaterial {
   readonly options: SecureContextOptions;
   readonly context: SecureContext;
-  /** One's own. */
+  /** This end's own certificate. */
   readonly certificate: X509Certificate | undefined;
-  /** When the first of one's own certificate, its issuers and its authority expires. `Infinity` without a certificate. */
+  /**
+   * The earliest expiry in the chain of this end's certificate, its authority included. It is `Infinity` without a certificate.
+   */
   readonly expiresAtMs: number;
 }
 
 export interface TlsUse {
-  /** What one's own certificate is needed for. Default: it is not checked. */
+  /** The purpose for which this end's certificate must be valid. By default it is not checked. */
   readonly purpose?: Purpose;
   readonly nowMs?: number;
 }
 
 /**
- * Checks each part first: OpenSSL's errors name no file, it takes any text for an empty list of authorities, and it leaves time and
- * purpose to the other end.
+ * Checks a certificate, a key and the authorities, and builds a TLS context from them. The checks are needed because OpenSSL's
+ * errors name no file, it reads any text as an empty list of authorities, and it leaves validity period and purpose to the peer.
  *
  * @throws KvError `invalid-argument`
  */
@@ -70,7 +72,7 @@ export function tlsMaterialOf(
   }
 }
 
-/** One usable authority is enough: a bundle keeps an old one beside its successor. */
+/** One usable authority is enough, because a bundle may keep an old one beside its successor. */
 function checkAuthorities(pem: Pem, certificates: readonly X509Certificate[], nowMs: number): void {
   const problems = certificates.map((certificate) =>
     isAuthority(certificate)

@@ -12,8 +12,8 @@ export interface Distrust {
 }
 
 /**
- * What a peer with the same authorities would say about one's own certificate. It makes a handshake with itself, in memory, because
- * Node offers OpenSSL's full check of a chain (signatures, path length, name constraints, key usage) in no other way.
+ * Returns why a peer with the same authorities would distrust this end's certificate. It makes a handshake with itself in memory,
+ * because Node offers OpenSSL's full check of a chain (signatures, path length, name constraints, key usage) in no other way.
  */
 export async function trialHandshake(material: TlsMaterial): Promise<Distrust> {
   const [near, far] = socketPair();
@@ -31,7 +31,7 @@ export async function trialHandshake(material: TlsMaterial): Promise<Distrust> {
       const failed = ({ message }: Error): void => resolve({ asServer: message, asClient: message });
       client.on('error', failed);
       server.on('tlsClientError', failed);
-      // In TLS 1.3 the calling end is done first.
+      // In TLS 1.3 the client finishes first, so both verdicts are known here.
       server.on('secureConnection', (served) => {
         served.on('error', () => undefined);
         resolve({ asServer: verdict(client), asClient: verdict(served) });
@@ -43,7 +43,7 @@ export async function trialHandshake(material: TlsMaterial): Promise<Distrust> {
   }
 }
 
-/** Why callers of this host would refuse the certificate. Undefined: it names the host. */
+/** Returns why callers of this host would refuse the certificate, or `undefined` if it names the host. */
 export function nameProblem({ certificate }: TlsMaterial, host: string): string | undefined {
   return (
     certificate && checkServerIdentity(serverNameOf(host) || host, certificate.toLegacyObject())?.message

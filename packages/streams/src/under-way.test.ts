@@ -3,7 +3,7 @@ import fc from 'fast-check';
 
 import { UnderWay } from './under-way.js';
 
-/** Few, and such that many share a place, also across the end of the table. */
+/** The ids are few and often collide, also across the end of the table. */
 const id = fc.oneof(
   fc.nat(40),
   fc.nat(40).map((low) => 0xffff_ffff - low),

@@ -1,13 +1,16 @@
 /**
- * What is under way on a stream, by id: open addressing with linear probing. A Map would do the same and cost more than all
- * else: as entries come and go it is laid out anew every few hundred of them, and a layout that it left is not cleared, and
- * holds the next. Once such a layout is in the old generation, all that was under way from that time on counts as alive with
- * each minor collection of garbage, though nobody can reach it, and becomes old itself: collections of everything, pauses of
- * 10 ms instead of 0.3.
+ * The calls in flight on a stream, by id, in a hash table with open addressing and linear probing.
+ *
+ * A Map would cost more than everything else. As entries come and go, V8 rebuilds its table every few hundred entries. A
+ * discarded table is not cleared, and points to its successor. Once one of them is in the old generation, every later entry
+ * survives minor collections although it is unreachable, and is promoted too. That causes full collections, with pauses of 10 ms
+ * instead of 0.3.
  */
 export class UnderWay<Entry extends { readonly id: number }> {
   #size = 0;
-  /** A power of two, at most half of them taken; those with one hash lie side by side from its place on. */
+  /**
+   * The length is a power of two, and at most half of the slots are used. Colliding entries follow their home slot without a gap.
+   */
   #places: (Entry | undefined)[] = emptyPlaces(placesMin);
 
   get size(): number {
@@ -18,7 +21,7 @@ export class UnderWay<Entry extends { readonly id: number }> {
     return this.#places[this.#placeOf(id)];
   }
 
-  /** @returns false if there is one with its id */
+  /** @returns false if an entry with this id exists already */
   add(entry: Entry): boolean {
     const place = this.#placeOf(entry.id);
     if (this.#places[place] !== undefined) return false;
@@ -28,13 +31,13 @@ export class UnderWay<Entry extends { readonly id: number }> {
     return true;
   }
 
-  /** @returns false if there is none */
+  /** @returns false if no entry has this id */
   delete(id: number): boolean {
     const places = this.#places;
     const mask = places.length - 1;
     let free = this.#placeOf(id);
     if (places[free] === undefined) return false;
-    // Those behind it close up, but for what lies at its own place already.
+    // Later entries move back into the gap, unless that would put them before their home slot.
     for (let at = (free + 1) & mask; ; at = (at + 1) & mask) {
       const entry = places[at];
       if (entry === undefined) break;
@@ -48,12 +51,12 @@ export class UnderWay<Entry extends { readonly id: number }> {
     return true;
   }
 
-  /** As they are now, in no order. */
+  /** Returns a snapshot of the entries, in no particular order. */
   all(): readonly Entry[] {
     return this.#places.filter((entry) => entry !== undefined);
   }
 
-  /** All of them; none is left. */
+  /** Removes and returns all entries. */
   takeAll(): readonly Entry[] {
     const all = this.all();
     this.#places = emptyPlaces(placesMin);
@@ -70,7 +73,7 @@ export class UnderWay<Entry extends { readonly id: number }> {
     before.fill(undefined);
   }
 
-  /** Where it lies, or where there is room for it. */
+  /** Returns the slot that holds this id, or the free slot where it belongs. */
   #placeOf(id: number): number {
     const places = this.#places;
     const mask = places.length - 1;
@@ -89,7 +92,7 @@ export class UnderWay<Entry extends { readonly id: number }> {
 
 const placesMin = 16;
 
-/** Of 2 ** 32, as Fibonacci hashing multiplies with it: ids that follow each other fall far apart. */
+/** This is 2^32 divided by the golden ratio, the multiplier of Fibonacci hashing. It spreads consecutive ids far apart. */
 const goldenRatio = 0x9e37_79b1;
 
 function emptyPlaces<Entry>(count: number): (Entry | undefined)[] {

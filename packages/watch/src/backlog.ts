@@ -16,11 +16,11 @@ export class Backlog {
   bytes = 0;
   readonly #copy: WatchedCopy;
   readonly #changes = new Map<KeyName, Change>();
-  /** The next key is the last element. A mark of 0 is none. */
+  /** The current round. Its next key is the last element, and a `markMs` of 0 means that it has no mark. */
   #round = { keys: [] as KeyName[], markMs: 0 };
   #nextMarkMs = 0;
 
-  /** @param copy learns of a change only when the reader takes it, so a backlog can be dropped at any time */
+  /** @param copy It learns of a change only when the reader takes it, so a backlog can be dropped at any time. */
   constructor(copy: WatchedCopy) {
     this.#copy = copy;
   }

@@ -1,7 +1,7 @@
 import type { KvError } from '@kv/errors';
 import type { Version } from '@kv/hlc';
 
-/** What a watch tells. Together the events keep a copy current; they are no log of every change. */
+/** An event of a watch. Together the events keep a copy current, but they are not a log of every change. */
 export type WatchEvent<K, V> = PutEvent<K, V> | UnreadableEvent<K> | GoneEvent<K> | SyncedEvent | StaleEvent;
 
 /** An event whose key and value are still the stored bytes. */
@@ -13,7 +13,7 @@ export interface PutEvent<K, V> {
   readonly key: K;
   readonly value: V;
   readonly version: Version;
-  /** Unix milliseconds; undefined = never. */
+  /** When the value expires, in Unix milliseconds. It is undefined if the value never expires. */
   readonly expiresAtMs: number | undefined;
   readonly error?: undefined;
 }
@@ -32,7 +32,7 @@ export interface GoneEvent<K> {
 /** The events so far reflect every write that was acknowledged before this time. */
 export interface SyncedEvent {
   readonly type: 'synced';
-  /** Unix milliseconds, by the clock of the store. */
+  /** The time in Unix milliseconds, by the store's clock. */
   readonly atMs: number;
 }
 

@@ -1,9 +1,9 @@
 /**
- * Finds the watches that a key concerns. Every write of a store asks, so a key that concerns nobody costs one pass over its first bytes
+ * Finds the watches that select a key. A store asks on every write, so an unwatched key costs only one pass over its first bytes
  * and no allocation, however many selectors there are.
  *
- * Selectors are filed under a hash of their bytes. The hash of a key grows byte by byte, and is looked up at each length that some
- * selector has. A trie would do the same with an object for each byte of each selector.
+ * Selectors are stored under a hash of their bytes. The hash of a key grows byte by byte, and is looked up at each length that
+ * some selector has. A trie would do the same with an object for each byte of each selector.
  */
 import { nameOf } from './key-name.js';
 
@@ -13,7 +13,7 @@ export interface KeySelector {
   readonly isPrefix: boolean;
 }
 
-/** The same for equal selectors, and for no others. */
+/** Returns a name that is the same for equal selectors, and differs for all others. */
 export function selectorName({ bytes, isPrefix }: KeySelector): string {
   return `${isPrefix ? 'p' : 'k'}${nameOf(bytes)}`;
 }
@@ -49,8 +49,8 @@ export class SelectorIndex<Item> {
   }
 
   /**
-   * The items of all selectors that select the key which lies in `bytes` from `start` to `end`. An item comes once for each of its
-   * selectors that does. Undefined: there is none.
+   * Returns the items of all selectors that match the key in `bytes` from `start` to `end`, or `undefined` if none does. An item
+   * appears once for each of its matching selectors.
    */
   matches(bytes: Uint8Array, start = 0, end = bytes.length): Item[] | undefined {
     const lengths = this.#lengths;
@@ -76,7 +76,7 @@ export class SelectorIndex<Item> {
   }
 
   #create({ bytes, isPrefix }: KeySelector, hash: number): Entry<Item> {
-    // A copy: the bytes may be a window into a whole message.
+    // Copy the bytes, because a view would keep its whole message in memory.
     const entry = { bytes: Uint8Array.from(bytes), isPrefix, items: new Set<Item>() };
     this.#byHash.set(hash, [...(this.#byHash.get(hash) ?? []), entry]);
     while (this.#lengths.length <= bytes.length) this.#lengths.push(0);

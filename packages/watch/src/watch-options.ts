@@ -10,16 +10,16 @@ export type WatchedKeys<K> =
   | { readonly key: K; readonly prefix?: undefined };
 
 export type WatchOptions<K> = WatchedKeys<K> & {
-  /** Ends the watch: its loop throws the reason. */
+  /** Ends the watch, whose loop then throws the signal's reason. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * Resumes an earlier watch: the keys of the copy that you kept, each with its version. Keys that still have that version are not told
-   * again, and keys that went meanwhile are told as `gone`.
+   * Resumes an earlier watch from the copy that you kept, given as pairs of key and version. Keys that still have that version
+   * are not reported again, and keys that were deleted or have expired meanwhile are reported as `gone`.
    */
   readonly known?: Iterable<readonly [key: K, version: Version]> | undefined;
 };
 
-/** They check what they are given, and return bytes that the caller cannot change. */
+/** Functions that check a key or a prefix, and return bytes that the caller cannot change. */
 export interface KeyEncoders<K> {
   readonly key: (key: K) => Uint8Array;
   readonly prefix: (prefix: string | Uint8Array) => Uint8Array;

@@ -9,14 +9,17 @@ export interface Watch<K, V> extends AsyncIterableIterator<WatchEvent<K, V>, und
   return(): Promise<IteratorReturnResult<undefined>>;
 }
 
-/** They throw if the bytes do not fit the encoding. */
+/** Functions that decode stored bytes. They throw if the bytes do not fit the encoding. */
 export interface EventDecoders<K, V> {
   readonly key: (bytes: Uint8Array) => K;
   readonly value: (bytes: Uint8Array) => V;
 }
 
 /**
- * @param open gives the events, some at a time. When its signal aborts it frees what it holds, even while nobody reads, and throws.
+ * Turns a source of stored events into the `Watch` that an application iterates over.
+ *
+ * @param open Yields the events in groups. When its signal aborts, it must free what it holds, even while nobody reads, and
+ * throw.
  */
 export function watchOf<K, V>(
   open: (signal: AbortSignal) => AsyncIterable<Iterable<StoredEvent>>,
@@ -50,7 +53,7 @@ export function watchOf<K, V>(
   const watch: Watch<K, V> = {
     [Symbol.asyncIterator]: () => watch,
     next: () => events.next(),
-    // A generator alone would return only after the event that it waits for.
+    // The abort is needed because a generator's own `return` would wait for its next event.
     return: async () => {
       hasLeft = true;
       end.abort();
@@ -62,8 +65,9 @@ export function watchOf<K, V>(
 }
 
 /**
- * One bad entry must not end a watch, or any writer could end those of all readers. So a value that does not fit its encoding is told as
- * an error. A key that does not fit is left out, because the reader could not name it in any other call either.
+ * Decodes an event. One bad entry must not end a watch, or any writer could end the watches of all readers. So a value that does
+ * not fit its encoding is reported as an error. A key that does not fit is left out, because the reader could not name it in any
+ * other call either.
  */
 export function decodedEvent<K, V>(
   event: StoredEvent,

@@ -3,12 +3,12 @@ import type { Version } from '@kv/hlc';
 import type { StoredEvent } from './events.js';
 import { type KeyName, keyNamed, nameOf } from './key-name.js';
 
-/** What a store says to a watch at a time: the results of reads, each key at most once, and perhaps a mark behind them. */
+/** One message from a store to a watch. It holds the results of reads, each key at most once, and may end with a mark. */
 export interface WatchPage {
   readonly entries: readonly WatchedEntry[];
   /** Keys that have no entry. */
   readonly gone: readonly Uint8Array[];
-  /** Unix milliseconds; 0 = the page has no mark. */
+  /** The time of the page's mark in Unix milliseconds, or 0 if it has none. */
   readonly syncedAtMs: number;
 }
 
@@ -16,7 +16,7 @@ export interface WatchedEntry {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
   readonly version: Version;
-  /** Unix milliseconds; 0 = never. */
+  /** When the entry expires, in Unix milliseconds, or 0 if it never does. */
   readonly expiresAtMs: number;
 }
 
@@ -26,8 +26,8 @@ interface Known extends Version {
 }
 
 /**
- * The version of each key that the reader of a watch takes for alive (protocol rule 44). It turns pages into events: it leaves out what
- * changes nothing, and finds the keys that went while no listing was followed.
+ * Tracks the version of each key that the reader of a watch believes to exist (protocol rule 44). It turns pages into events: it
+ * leaves out what changes nothing, and finds the keys that disappeared while the watch was disconnected.
  */
 export class WatchedCopy {
   readonly #known = new Map<KeyName, Known>();
@@ -42,7 +42,7 @@ export class WatchedCopy {
     return this.#known.has(name);
   }
 
-  /** The pages that follow name every key that has an entry, before their first mark. */
+  /** Starts a listing. The pages that follow name every existing key before their first mark. */
   beginListing(): void {
     this.#listing += 1;
     this.#isListing = true;

@@ -35,7 +35,7 @@ function openQueue() {
     for (const request of requests) queue.add(request);
     return requests;
   };
-  /** An idle queue does not wait for it. */
+  /** Ends the turn of the event loop, which an idle queue does not wait for. */
   const turn = async (): Promise<void> => {
     await Promise.resolve();
     timers.runTurn();

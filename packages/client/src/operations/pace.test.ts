@@ -5,7 +5,7 @@ import { type Load, Pace } from './pace.js';
 
 const nothing: Load = { operations: 0, bytes: 0 };
 
-/** How many small operations it lets begin, one beside the other. */
+/** Returns how many small operations the pace lets run at once. */
 function widthOf(pace: Pace): number {
   let operations = 0;
   while (pace.hasRoomBeside({ operations, bytes: 0 }, nothing)) operations += 1;

@@ -10,7 +10,7 @@ function favour(members: number) {
   const options = { members, rank: 0, loadOf: (place: number) => loads[place]! };
   const preferred = new PreferredNode(options, timers);
   const everybody = [loads.map((_, place) => place)];
-  /** So many in one turn, for each replica set alike, none of which is answered. */
+  /** Issues this many operations in one turn, spread evenly over the replica sets. None is answered. */
   const turn = (count: number, sets = everybody): number[] => {
     const places = Array.from({ length: count }, (_, index) => {
       const underWay = loads.filter(Number.isFinite).reduce((sum, load) => sum + load, 0);

@@ -7,7 +7,7 @@ import { type Credentials, looksLikeSecret, type Pem, type TlsMaterial, tlsMater
 import { tlsOptionNames } from '../arguments/option-names.js';
 import type { SecurityOptions, TlsOptions } from '../options.js';
 
-/** @throws KvError `invalid-argument`, TypeError */
+/** Checks the `tls` and `token` options, and reads the TLS files. @throws KvError `invalid-argument`, or TypeError */
 export function credentialsOf({ tls = false, token }: SecurityOptions): Credentials {
   const sent = token === undefined ? {} : { authorization: `Bearer ${checkedToken(token)}` };
   const headers = () => sent;
@@ -20,14 +20,14 @@ export function credentialsOf({ tls = false, token }: SecurityOptions): Credenti
     try {
       material = materialOf(options);
     } catch {
-      // A certificate and its key are replaced one after the other; the last pair that fitted serves meanwhile.
+      // A certificate and its key are replaced one after the other, so the last matching pair is used meanwhile.
     }
     return material;
   };
   return { headers, serverName, tls: current };
 }
 
-/** One that was read from a file ends with a line break. The message never shows it. */
+/** Trims the token, since one that was read from a file ends with a line break. The error never shows the token. */
 function checkedToken(token: string): string {
   const trimmed = checkedText(token, 'token').trim();
   if (/^[!-~]{1,1024}$/.test(trimmed)) return trimmed;
@@ -56,7 +56,7 @@ function readPem(path: string, option: string): Pem {
     bytes = readFileSync(path);
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException;
-    // A key that was given in the place of its path must not reach a log.
+    // A key that was given instead of its path must not reach a log.
     const file = looksLikeSecret(path) ? `the file that ${option} names` : path;
     const problem = path.includes('-----BEGIN')
       ? 'a path is needed, not PEM'

@@ -1,4 +1,6 @@
-/** All batches to one node over one stream of `kv.v1.KV.Session`: each is a message, and its results come in any order. */
+/**
+ * Sends all batches for one node over one stream of `kv.v1.KV.Session`. Each batch is a message, and results come in any order.
+ */
 import type { KvError } from '@kv/errors';
 import {
   decodeDirectly,
@@ -22,14 +24,14 @@ import type { Exchange, ExchangeSink } from './transport.js';
 
 const ports = { clock: systemClock(), timers: systemTimers() };
 
-/** An operation's id is that of its batch, and its place in it. */
+/** An operation's id consists of its batch's id and its index in the batch. */
 const indexBits = Math.log2(operationsPerBatchMax);
 
 const streamOptions = {
   path: `/${KVDefinition.fullName}/${KVDefinition.methods.session.name}`,
   messageBytesMax: messageBytesReceivedMax,
   ids: 2 ** (32 - indexBits),
-  // Whoever sends bounds what is under way.
+  // The request queue already limits what is in flight.
   unsentBytesMax: Infinity,
   connectTimeoutMs: connectSoftTimeoutMs,
   pauses: { firstMs: sessionBackoffMs, lastMs: sessionBackoffMs },
@@ -54,11 +56,11 @@ export class GrpcSession {
     if (batch.remaining === 0) this.#stream.forget(batch);
     if (batch.stream === undefined) return;
     this.#cancelled.push(idOf(batch, index));
-    // One signal may end a thousand operations: they are told together.
+    // One signal may abort a thousand operations, so cancellations are sent together.
     if (this.#cancelled.length === 1) ports.timers.nextTurn(() => this.#tellCancelled());
   }
 
-  /** Its connection was closed. */
+  /** Call this after the session's connection was closed. */
   close(): void {
     this.#stream.close();
   }
@@ -86,12 +88,12 @@ export class GrpcSession {
   }
 }
 
-/** Operations that travel as one message, and who waits for them. */
+/** Operations that travel as one message, with the sink that gets their results. */
 class Batch implements Exchange, StreamCall {
   id = 0;
   stream: MessageStream | undefined = undefined;
   readonly deadlineAtMs = Infinity;
-  /** Neither answered nor cancelled. */
+  /** The number of operations that are neither answered nor cancelled. */
   remaining: number;
   readonly sink: ExchangeSink;
   readonly #operations: readonly Operation[];

@@ -179,7 +179,7 @@ describe('the gRPC transport', () => {
     void server.shutdown();
     const refused = { code: 'unavailable', outcome: 'not-applied' };
     let later: unknown;
-    // The word that it leaves is on its way.
+    // The node's notice that it stops may not have arrived yet.
     while (later === undefined) later = await exchanged(connection, [get()]).done.then(() => undefined, asIs);
     expect(later).toMatchObject(refused);
     answer();
@@ -423,7 +423,7 @@ describe('a client over gRPC', () => {
     const { server, endpoint } = nodes[used]!;
     server.forceShutdown();
     await serve({ ...own('stray'), clusterId: 'another' }, Number(endpoint.split(':')[1]));
-    // Until the client has a new connection there.
+    // Wait until the client has a new connection there.
     while (!(await client.status(endpoint).catch(() => false)));
     expect(await client.get('k')).toBe(String(1 - used));
   });

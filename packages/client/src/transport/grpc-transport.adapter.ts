@@ -1,7 +1,8 @@
 /**
- * One connection to one node. Batches of operations travel over one stream, everything else in a call of its own.
+ * The gRPC transport, with one connection to each node. Batches of operations share one stream, and everything else is a call of
+ * its own.
  *
- * It speaks HTTP/2 itself: at a few microseconds an operation, a gRPC library would be most of the cost.
+ * It speaks HTTP/2 directly. An operation takes a few microseconds, so a gRPC library would be most of the cost.
  */
 import type { ClientHttp2Session } from 'node:http2';
 
@@ -57,15 +58,15 @@ const connectionLimits: ConnectionLimits = {
 };
 
 /**
- * A call is made only on an established connection, so the failure to establish one is certain to have sent nothing, and
- * says `not-applied`.
+ * Creates the default transport. It makes a call only on an established connection, so a failure to connect has certainly sent
+ * nothing, and is `not-applied`.
  */
 export function grpcTransport(security: SecurityOptions = {}): ClientTransport {
   const credentials = credentialsOf(security);
   return { connect: (endpoint) => new GrpcConnection(endpoint, credentials) };
 }
 
-/** Path, and how requests and responses are encoded. */
+/** Each method's path, request codec and response codec. */
 const methods = {
   touch: [`/${KVDefinition.fullName}/Touch`, TouchRequest, TouchResponse],
   range: [`/${KVDefinition.fullName}/Range`, RangeRequest, RangeResponse],
@@ -88,7 +89,9 @@ class GrpcConnection implements ClientConnection {
   readonly #connection: Connection;
   readonly #session: GrpcSession;
   readonly #connect: () => Connection;
-  /** How many watches each connection carries. Those beside the first are made for watches alone, and closed with their last one. */
+  /**
+   * How many watches each connection carries. All connections but the first carry only watches, and close with their last one.
+   */
   readonly #watches = new Map<Connection, number>();
   #keepsProcessAlive = true;
   #onDisconnect: (() => void) | undefined;
@@ -125,7 +128,7 @@ class GrpcConnection implements ClientConnection {
       [...this.#watches].find(([, count]) => count < connectionWatchesMax) ?? [];
     if (!this.#keepsProcessAlive) connection.unref();
     this.#countWatches(connection, 1);
-    // The signal, and not the end of this generator: its reader may never come back.
+    // The signal ends the count, because the generator never finishes if its reader does not come back.
     options.signal.addEventListener('abort', () => this.#countWatches(connection, -1), { once: true });
     yield* this.#call(methods.watch, request, options, connection);
   }
@@ -172,7 +175,9 @@ class GrpcConnection implements ClientConnection {
     connection.close();
   }
 
-  /** Only calls need this: the client makes a health check before it sends a batch. */
+  /**
+   * Reports the loss of this HTTP/2 session to `onDisconnect`. Batches need no such hook, because a health check precedes them.
+   */
   #noteLossOf(session: ClientHttp2Session): void {
     if (session === this.#latest) return;
     if (this.#latest !== undefined) this.#onDisconnect?.();
@@ -190,7 +195,7 @@ class GrpcConnection implements ClientConnection {
   ): Promise<Response> {
     let answer: Response | undefined;
     try {
-      // The call is read to its end. Leaving it sooner would reset its stream, and resets wear a connection out.
+      // Read the call to its end. Leaving sooner would reset its stream, and peers close a connection with too many resets.
       for await (const response of this.#call(method, request, options)) answer ??= response;
     } catch (error) {
       if (options.signal.aborted) this.#connection.probe();

@@ -1,10 +1,10 @@
 import { type Pem, tlsMaterialOf } from '@kv/streams';
 
-/** Each as PEM. */
+/** A server's certificate, key and certificate authorities, as PEM text. */
 export interface ServerPems {
   readonly cert: string;
   readonly key: string;
-  /** The authorities that sign for the server's clients. */
+  /** The authorities that sign the certificates of the server's clients. */
   readonly ca?: string | undefined;
 }
 

@@ -4,20 +4,20 @@ import { performance } from 'node:perf_hooks';
 import { timeoutMsMax } from '../limits.js';
 import type { Clock, Random, Timers } from '../ports.js';
 
-/** As they are now: a test that installs fake ones later means its own timers, and would stop every operation. */
+/** The real timers are captured here. Fake timers that an application's test installs later would stop every operation. */
 const { setTimeout, clearTimeout, setImmediate } = globalThis;
 const monotonicMs = performance.now.bind(performance);
 
 export function systemClock(): Required<Clock> {
-  // Looked up each time: a value expires by the time that its caller computed with.
+  // `Date.now` is looked up on each call, so that an expiry follows the clock that the caller computed it with, even a fake one.
   return { monotonicMs, nowMs: () => Date.now() };
 }
 
-/** @param options.keepAlive whether a timer that waits keeps the process alive */
+/** @param options.keepAlive Whether a pending timer keeps the process alive. */
 export function systemTimers({ keepAlive = true }: { readonly keepAlive?: boolean } = {}): Timers {
   return {
     after(delayMs, callback) {
-      // A longer one would fire at once; the difference is a fraction of a millisecond.
+      // A delay above the maximum would fire at once. Capping it costs only a fraction of a millisecond.
       const timer = setTimeout(callback, Math.min(delayMs, timeoutMsMax));
       if (!keepAlive) timer.unref();
       return () => clearTimeout(timer);
@@ -26,7 +26,7 @@ export function systemTimers({ keepAlive = true }: { readonly keepAlive?: boolea
   };
 }
 
-/** Timers that keep the process alive until `unref()`, which also frees those that are waiting. */
+/** Returns timers that keep the process alive until `unref()` is called, which also applies to those already pending. */
 export function backgroundTimers(): Timers & { unref(): void } {
   const waiting = new Set<NodeJS.Timeout>();
   let keepsAlive = true;

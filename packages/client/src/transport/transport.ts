@@ -22,47 +22,48 @@ import type {
   WatchResponse,
 } from '@kv/proto';
 
-/**
- * How the client reaches nodes. gRPC is one adapter (`grpcTransport()`); a test brings its own.
- */
+/** How the client reaches nodes. The default is `grpcTransport()`, and a test can bring its own. */
 export interface ClientTransport {
-  /** Makes a handle; no I/O before its first call. */
+  /** Returns the connection to one endpoint. It must do no I/O before its first call. */
   connect(endpoint: string): ClientConnection;
 }
 
 export interface CallOptions {
-  /** The call ends when it aborts. The caller does not wait for that: it has given the call up. */
+  /** Aborts the call. The caller has given up by then, and does not wait for the call to end. */
   readonly signal: AbortSignal;
-  /** Told to the node, so that it answers, or gives up, a little earlier. Not a timer of the transport. */
+  /** The time limit to send to the node, which answers or gives up a little earlier. The transport needs no timer for it. */
   readonly timeoutMs?: number | undefined;
 }
 
-/** What becomes of a batch. Nothing here is called from within `exchange`. */
+/** Receives the results of a batch. The transport must not call it from within `exchange`. */
 export interface ExchangeSink {
-  /** Of the operation at this place in the batch: at most once for each, in any order. */
+  /**
+   * Reports the result of the operation at this index in the batch. Results come in any order, and at most once for each
+   * operation.
+   */
   onResult(index: number, result: OperationResult): void;
-  /** What came together has been handed over. */
+  /** Called after each group of results that arrived together. */
   onResultsEnd(): void;
   /**
-   * The operations without a result get none. The error's `outcome` is `not-applied` if certainly none of them was
-   * handed to the network, and says otherwise that it cannot be told.
+   * Fails all operations that have no result yet. The error's `outcome` is `not-applied` only if certainly none of them was
+   * handed to the network.
    */
   onFailure(error: KvError): void;
 }
 
 export interface Exchange {
-  /** Nobody waits for the operation at this place any more: the node is told, and no result of it is reported. */
+  /** Cancels the operation at this index in the batch. The node is told, and no result is reported for it. */
   cancel(index: number): void;
 }
 
-/** One node. Every call fails with a KvError only. */
+/** The connection to one node. Its calls may fail only with a `KvError`. */
 export interface ClientConnection {
   /**
-   * Hands over operations that travel as one message; the `id` of each is the transport's. All batches of a connection
-   * share what it has: the transport neither orders them nor waits for one before it sends the next.
+   * Sends a batch of operations as one message. The transport assigns the `id` of each. All batches share the connection, and the
+   * transport neither orders them nor waits for one before it sends the next.
    */
   exchange(operations: readonly Operation[], sink: ExchangeSink): Exchange;
-  /** Left out, this and the other optional calls are not offered, and refused as `unimplemented`. */
+  /** If a transport leaves out this call or another optional one, the client's method fails with `unimplemented`. */
   touch?(request: TouchRequest, options: CallOptions): Promise<TouchResponse>;
   range?(request: RangeRequest, options: CallOptions): Promise<RangeResponse>;
   vitals?(request: VitalsRequest, options: CallOptions): Promise<VitalsResponse>;

@@ -1,4 +1,4 @@
-/** `watch` and `mirror` in the caller's encodings: their options are checked here. */
+/** Checks the options of `watch` and `mirror`, and applies the client's encodings. */
 import { checkedSignal, checkNames } from '@kv/arguments';
 import {
   checkedSelector,
@@ -57,7 +57,7 @@ export class EncodedWatches<K extends AnyEncoding, V extends AnyEncoding> {
     // A listing is taken whole, or the keys of interrupted listings would pile up in the mirror.
     const watched = { selector, known: [], listingBytesMax: bytesMax };
     const areKeysText = this.#areKeysText;
-    // Text is filed under itself, so that a look-up encodes nothing.
+    // A text key is its own name in the map, so that a lookup encodes nothing.
     const nameOfStored = areKeysText ? (key: Uint8Array) => asBuffer(key).toString() : nameOf;
     return openMirror(
       (signal) => this.#watches.follow(watched, signal),

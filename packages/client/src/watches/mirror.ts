@@ -13,7 +13,7 @@ import type { TimePorts } from '../ports.js';
  * Once it has ended, every read throws the reason: it was closed, it has outgrown `bytesMax`, or the right to read has gone.
  */
 export interface Mirror<Key, K, V> extends Iterable<[key: K, value: V]>, Disposable {
-  /** By the whole key, with its prefix. */
+  /** Returns the value of a key, or `undefined`. Pass the whole key, including its prefix. */
   get(key: Key): V | undefined;
   getEntry(key: Key): ValueEntry<V> | undefined;
   has(key: Key): boolean;
@@ -21,15 +21,15 @@ export interface Mirror<Key, K, V> extends Iterable<[key: K, value: V]>, Disposa
   keys(): IterableIterator<K>;
   values(): IterableIterator<V>;
   entries(): IterableIterator<[key: K, value: V]>;
-  /** Changes may be missing, because the cluster cannot be followed at the moment. The mirror recovers by itself. */
+  /** Whether changes may be missing, because the mirror cannot follow the cluster at the moment. It recovers by itself. */
   readonly isStale: boolean;
-  /** While it is stale: the time up to which it has every acknowledged write, in Unix milliseconds. */
+  /** While the mirror is stale, this is the time up to which it has every acknowledged write, in Unix milliseconds. */
   readonly staleSinceMs: number | undefined;
   /**
-   * Calls the listener after each change of the mirror (`put`, `gone`), when it becomes `stale`, and when it is `synced` again. If it
-   * ends by an error, and not on purpose, the last event is `stale` with that error.
+   * Calls the listener after each change of the mirror (`put`, `gone`), when it becomes `stale`, and when it is `synced` again.
+   * If the mirror ends by an error, and not on purpose, the last event is `stale` with that error.
    *
-   * @returns what removes the listener
+   * @returns a function that removes the listener
    */
   onChange(listener: (event: WatchEvent<K, V>) => void): () => void;
   /** Ends the watch and frees the copy. Calling it again does nothing. */
@@ -38,11 +38,11 @@ export interface Mirror<Key, K, V> extends Iterable<[key: K, value: V]>, Disposa
 
 export interface CheckedMirror<Key, K, V> {
   readonly bytesMax: number;
-  /** Until it is synced for the first time. */
+  /** How long to wait for the first sync. */
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
   readonly decoders: EventDecoders<K, V>;
-  /** What a key is filed under, as callers give it and as it is stored. */
+  /** These return a key's name in the map, from the caller's form of the key and from its stored bytes. */
   readonly nameOfKey: (key: Key) => string;
   readonly nameOfStored: (key: Uint8Array) => string;
 }
@@ -177,13 +177,13 @@ class WatchedMirror<Key, K, V> implements Mirror<Key, K, V> {
     this.#held.clear();
     this.#end.abort(reason);
     this.#onEnd(reason);
-    // Whoever ends it on purpose needs no event, and a listener that reads the mirror would throw in the midst of a shutdown.
+    // A deliberate end needs no event, and a listener that reads the mirror would throw in the middle of a shutdown.
     const isWanted = hasCode(reason, 'closed') || this.#options.signal?.aborted === true;
     if (!isWanted) this.#tell({ type: 'stale', error: toKvError(reason) });
     this.#listeners.clear();
   }
 
-  /** A copy that will never be current again must not pass for one. */
+  /** Throws once the mirror has ended, so that a copy which will never be current again is not mistaken for a live one. */
   get #copy(): ReadonlyMap<string, Held<K, V>> {
     if (this.#hasEnded) throw this.#end.signal.reason;
     return this.#held;

@@ -13,8 +13,8 @@ export interface ReadAheadOptions {
 }
 
 /**
- * Receives the pages of a call into a backlog, whether or not the reader asks for them. Left in the window of HTTP/2, every old state of
- * a key would wait there for the reader.
+ * Receives the pages of a call into a backlog, whether or not the reader asks for them. If they stayed in the HTTP/2 window, the
+ * reader would have to go through every old state of a key.
  */
 export class ReadAhead {
   hasToldMark = false;
@@ -33,7 +33,10 @@ export class ReadAhead {
     this.#backlog = new Backlog(copy);
   }
 
-  /** Each event is chosen only when it is iterated. Throws why the call has ended, and drops the backlog, which the next listing covers. */
+  /**
+   * Yields the events, choosing each only when it is iterated. When the call ends, it throws the reason and drops the backlog,
+   * which the next listing covers.
+   */
   async *events(): AsyncGenerator<Iterable<StoredEvent>, never> {
     const { ended } = this.#call;
     ended.addEventListener('abort', () => {
@@ -47,7 +50,8 @@ export class ReadAhead {
         await new Promise<void>((resolve) => (this.#wakeReader = resolve));
         continue;
       }
-      // The pages that arrive together are merged first. After a reader that blocked the event loop they are many.
+      // Wait a turn, so that pages which arrive together are merged first. There are many after a reader has blocked the event
+      // loop.
       await new Promise<void>((resolve) => this.#ports.timers.nextTurn(resolve));
       yield this.#slice();
     }

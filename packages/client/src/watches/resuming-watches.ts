@@ -23,7 +23,7 @@ type Followed = Pick<CheckedWatch, 'selector' | 'known'> & Partial<Pick<ReadAhea
 
 export class ResumingWatches {
   readonly #ports: ResumingWatchesPorts;
-  /** What ends each watch. */
+  /** The controllers that end the open watches. */
   readonly #open = new Set<AbortController>();
   #isClosed = false;
 
@@ -31,7 +31,7 @@ export class ResumingWatches {
     this.#ports = ports;
   }
 
-  /** The events, some at a time. It throws the signal's reason, or a KvError that no further call would mend. */
+  /** Yields a watch's events in groups. Throws the signal's reason, or a KvError that reconnecting would not mend. */
   async *follow(
     { selector, known, listingBytesMax = 0 }: Followed,
     signal: AbortSignal,
@@ -64,9 +64,9 @@ class WatchLoop {
   readonly #request: WatchRequest;
   readonly #signal: AbortSignal;
   readonly #ports: ResumingWatchesPorts;
-  /** Ends the call or the pause. */
+  /** Ends the current call or pause. */
   #interrupt = (): void => undefined;
-  /** Calls that have failed since the watch was last steady, and how many of the latest were refused. */
+  /** The calls that have failed since the watch was last steady. `#refusals` counts the latest refusals in a row. */
   #failures = 0;
   #refusals = 0;
   #wasAccepted = false;
@@ -85,7 +85,7 @@ class WatchLoop {
       this.#signal.throwIfAborted();
       this.#refusals = this.#isRefusal(error.code) ? this.#refusals + 1 : 0;
       if (finalCodes.has(error.code) || this.#refusals === fewAttempts) throw error;
-      // A watch that no node has accepted yet has no copy to doubt, and will probably end with this error.
+      // A watch that has only been refused has no copy that could be stale, and will probably end with this error.
       if (!this.#isStale && (this.#wasAccepted || this.#refusals === 0)) {
         this.#isStale = true;
         yield [{ type: 'stale', error }];
@@ -94,7 +94,7 @@ class WatchLoop {
     }
   }
 
-  /** @returns why it has ended */
+  /** Yields the events of one call, and returns the error that ended it. */
   async *#call(options: ReadAheadOptions): AsyncGenerator<Iterable<StoredEvent>, KvError> {
     let call: WatchCall;
     try {
@@ -110,7 +110,8 @@ class WatchLoop {
       return yield* readAhead.events();
     } catch (error) {
       if (readAhead.hasToldMark) this.#isStale = false;
-      // Only a third mark shows a call that lasts. Calls that fail right after their listing must not list again at full speed.
+      // Only a third mark shows that a call is steady. Calls that fail right after their listing must not list again at full
+      // speed.
       if (call.marksReceived >= 3) this.#failures = 0;
       if (!this.#signal.aborted) this.#ports.endpoints.blame(call.contact);
       return failedAt(call.contact, error);
@@ -119,7 +120,7 @@ class WatchLoop {
     }
   }
 
-  /** One attempt, at a node that is known to answer and to belong to the cluster. */
+  /** Makes one attempt to start the watch, at a node that is known to answer and to belong to the cluster. */
   #accepted(): Promise<WatchCall> {
     const send: CallRequest<WatchCall>['send'] = (contact, { signal }) => {
       const call = new WatchCall(contact, this.#request, this.#ports);
@@ -133,7 +134,10 @@ class WatchLoop {
     });
   }
 
-  /** Other nodes may think otherwise, so a few are asked. A watch that has run keeps trying while the nodes have no room. */
+  /**
+   * A refusal ends the watch only after a few nodes were asked, since they may differ. A watch that was accepted before keeps
+   * trying while the nodes are overloaded.
+   */
   #isRefusal(code: ErrorCode): boolean {
     return (
       code === 'unimplemented' || code === 'unauthenticated' || (code === 'overloaded' && !this.#wasAccepted)
@@ -156,7 +160,7 @@ class WatchLoop {
   }
 }
 
-/** Every node would say the same. */
+/** These errors end a watch at once, because every node would answer the same. */
 const finalCodes: ReadonlySet<ErrorCode> = new Set(['invalid-argument', 'permission-denied']);
 
 const none = Buffer.alloc(0);

@@ -7,7 +7,7 @@ import { listingSilenceMsMax, markSilenceMsMax } from '../limits.js';
 import { versionOf } from '../operations/entry.js';
 import type { TimePorts } from '../ports.js';
 
-/** One call of a watch at one node. It fails when the node says too little for too long (rule 44). */
+/** One call of a watch at one node. It fails when the node sends no page or mark for too long (rule 44). */
 export class WatchCall {
   readonly contact: Contact;
   marksReceived = 0;
@@ -16,7 +16,10 @@ export class WatchCall {
   readonly #answers: AsyncIterator<WatchResponse, unknown> | undefined;
   /** Rejects the wait for an answer. */
   #interrupt: ((reason: unknown) => void) | undefined;
-  /** Spent waiting since the last mark; undefined before the first. The time of a slow reader does not count against the node. */
+  /**
+   * The time spent waiting since the last mark, or `undefined` before the first. A slow reader's time does not count against the
+   * node.
+   */
   #waitedMs: number | undefined;
 
   constructor(contact: Contact, request: WatchRequest, ports: TimePorts) {
@@ -66,7 +69,7 @@ export class WatchCall {
     };
   }
 
-  /** What the call still brings is dropped, because a later call may already have told something newer. */
+  /** Ends the call. Pages that still arrive are dropped, because a later call may already have reported something newer. */
   end(reason?: unknown): void {
     this.#end.abort(reason);
     this.#interrupt?.(this.#end.signal.reason);
