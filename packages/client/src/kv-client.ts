@@ -126,7 +126,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
       // Ignoring these options would send in plain text what the caller wanted encrypted.
       throw new KvError(
         'invalid-argument',
-        'tls, token: with a transport of your own, give them to the transport',
+        'tls, token: these options do not apply to a custom transport; pass them to the transport instead',
       );
     }
     const { transport = grpcTransport(options) } = ports;
@@ -149,7 +149,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     this.#attempts = new Attempts(this.#options, { ...shared, ...parts });
     this.#ranges = new Ranges(
       this.#options,
-      (request, bounds) => this.#begin(new Call('the next answer of a range', request, bounds)),
+      (request, bounds) => this.#begin(new Call('the next page of a range', request, bounds)),
       timers,
     );
     const hedges = new Hedges({ isOn: hedging });
@@ -168,7 +168,8 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     checkNames(options, callerOptionNames);
     const send: Send<void> = async ({ connection, endpoint }, call) => {
       const { serving: isServing } = await connection.status({}, call);
-      if (!isServing) throw new KvError('unavailable', `${endpoint} answers, and does not serve yet`);
+      if (!isServing)
+        throw new KvError('unavailable', `${endpoint} answers, but is not ready for requests yet`);
     };
     await this.#call('ready', options, { send, needs: 'patience' }).catch((error: unknown) => {
       if (!isKvError(error) || error.code !== 'unavailable') throw error;
@@ -401,7 +402,11 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
       const bound = reverse ? { lt: after } : { gt: after };
       return this.#ranges.records({ prefix, ...bound, reverse, limit, consistency, signal, timeoutMs });
     }
-    if (reverse) throw new KvError('invalid-argument', 'reverse: only an ordered scan has a last key');
+    if (reverse)
+      throw new KvError(
+        'invalid-argument',
+        'reverse: only an ordered scan can be reversed; add ordered: true',
+      );
     return this.#scan(options, {
       prefix: prefixBytes(prefix),
       after: after === undefined ? Buffer.alloc(0) : keyBytes(this.#options.keys, after),
@@ -484,7 +489,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     checkNames(options, callerOptionNames);
     const first = this.#endpoints.member(checkedEndpoint(endpoint)).base;
     const send: Send<NodeVitals> = ({ connection }, call) =>
-      offered(connection.vitals?.({}, call), 'vitals needs a newer release of the node');
+      offered(connection.vitals?.({}, call), 'vitals needs a newer release of the node (0.2 or later)');
     return this.#call('vitals', options, { send, first, isRetried: false });
   }
 
@@ -493,7 +498,10 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     checkNames(options, callerOptionNames);
     const request = { key: keyBytes(this.#options.keys, key) };
     const send: Send<ExplainResponse> = ({ connection }, call) =>
-      offered(connection.explain?.(request, call), 'explain needs a newer release of the nodes');
+      offered(
+        connection.explain?.(request, call),
+        'explain needs a newer release of the nodes (0.2 or later)',
+      );
     return keyExplanationOf(await this.#call('explain', options, { send }));
   }
 
@@ -503,7 +511,10 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     checkNames(options, callerOptionNames);
     const request = changeRequestOf(change);
     const send: Send<ChangePlan> = ({ connection }, call) =>
-      offered(connection.change?.(request, call), 'members can change with a newer release of the nodes');
+      offered(
+        connection.change?.(request, call),
+        'a change of members needs a newer release of the nodes (0.2 or later)',
+      );
     return this.#call('changeMembers', options, { send, isRetried: false });
   }
 
@@ -556,7 +567,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     request: ScanRequest,
   ): AsyncGenerator<KeyValueEntry<Decoded<K>, Decoded<V>>, void, undefined> {
     const { signal, timeoutMs = scanTimeoutMsDefault } = options;
-    const runCall: RunCall = (call) => this.#call('the next answer of a scan', { signal, timeoutMs }, call);
+    const runCall: RunCall = (call) => this.#call('the next page of a scan', { signal, timeoutMs }, call);
     const { keys, values } = this.#options;
     for await (const entry of runScan(request, runCall)) {
       yield keyValueEntryOf(keys, values, entry);

@@ -211,7 +211,7 @@ describe('ready', () => {
     cluster.node('a:1').up = cluster.node('c:1').up = false;
     await expect(cluster.settle(clientOf(cluster).ready({ timeoutMs: 500 }))).rejects.toMatchObject({
       code: 'timeout',
-      message: expect.stringMatching('b:1 answers, and does not serve yet'),
+      message: expect.stringMatching('b:1 answers, but is not ready for requests yet'),
     });
   });
 });

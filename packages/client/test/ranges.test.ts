@@ -92,7 +92,7 @@ describe('keys in order', () => {
     cluster.faults.range.push(unimplemented, unimplemented, unimplemented);
     await expect(keysOf({})).rejects.toMatchObject({
       code: 'unimplemented',
-      message: expect.stringContaining('scan works with all'),
+      message: expect.stringContaining('scan works with every release'),
     });
   });
 
@@ -124,7 +124,7 @@ describe('keys in order', () => {
     cluster.stored.set('b', Buffer.from([0xff]));
     await expect(cluster.settle(all(client.values()))).rejects.toMatchObject({
       code: 'invalid-argument',
-      message: expect.stringMatching(/^"b": .*gt goes on behind this key/),
+      message: expect.stringMatching(/^"b": .*read again with it as the option gt/),
     });
   });
 
@@ -174,6 +174,6 @@ describe('touch', () => {
     await expect(client.touch('a', { ttl: 5 } as object)).rejects.toThrow(/did you mean ttlMs/);
     const unimplemented = { fail: new KvError('unimplemented', 'no such method') };
     cluster.faults.touch.push(unimplemented, unimplemented, unimplemented);
-    await expect(cluster.settle(client.touch('a'))).rejects.toThrow(/a put of the same value works with all/);
+    await expect(cluster.settle(client.touch('a'))).rejects.toThrow(/put the same value again/);
   });
 });

@@ -75,7 +75,8 @@ export function statusOfEnd({
   }
   const code = resetCode ?? 0;
   const status = statusOfReset[code] ?? internalStatus;
-  const details = cause?.message ?? (code === 0 ? 'no status was told' : `it was reset with code ${code}`);
+  const details =
+    cause?.message ?? (code === 0 ? 'the peer sent no status' : `it was reset with code ${code}`);
   return { status, details: `the stream ended: ${details}`, cause };
 }
 

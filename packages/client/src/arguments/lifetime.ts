@@ -28,7 +28,7 @@ export function checkedLifetimeMs({ ttlMs, expiresAtMs }: Lifetime, nowMs: () =>
     return ttlMs === undefined ? 0 : checkedWhole(ttlMs, { name: 'ttlMs', min: 0, max: ttlMsMax });
   }
   if (ttlMs !== undefined) {
-    throw new KvError('invalid-argument', 'ttlMs and expiresAtMs: only one of them can be meant');
+    throw new KvError('invalid-argument', 'ttlMs and expiresAtMs: give only one of them');
   }
   const leftMs = Math.ceil(checkedExpiresAtMs(expiresAtMs) - nowMs());
   return leftMs > 0 ? Math.min(leftMs, ttlMsMax) : undefined;

@@ -72,7 +72,7 @@ export function keyValueEntryOf<K extends AnyEncoding, V extends AnyEncoding>(
   try {
     return { key: keys.decode(entry.key, 'key'), ...valueEntryOf(values, entry) };
   } catch (error) {
-    throw unreadable(entry, error, 'a scan with after goes on behind this key');
+    throw unreadable(entry, error, 'to skip this key, scan again with it as the option after');
   }
 }
 
@@ -127,7 +127,11 @@ export function answered<R>(response: R | undefined): R {
 }
 
 export function noAnswer(outcome?: Outcome): KvError {
-  return new KvError('internal', 'the node answered something else than it was asked; is it a kv node?', {
-    outcome,
-  });
+  return new KvError(
+    'internal',
+    'the node sent an answer that does not match the request; is it a kv node?',
+    {
+      outcome,
+    },
+  );
 }

@@ -76,4 +76,5 @@ export class Touch extends BoundedWrite<boolean, TouchResponse> {
   }
 }
 
-const noTouch = 'touch needs a newer release of the nodes; a put of the same value works with all';
+const noTouch =
+  'touch needs a newer release of the nodes (0.2 or later); until then, put the same value again';

@@ -80,7 +80,10 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
     const max = Number.MAX_SAFE_INTEGER;
     const left = limit === Infinity ? limit : checkedWhole(limit, { name: 'limit', min: 0, max });
     if (consistency === 'linearizable') {
-      throw new KvError('unimplemented', 'a range is no linearizable read: read it at quorum or all');
+      throw new KvError(
+        'unimplemented',
+        'consistency: a range cannot be read at linearizable; use quorum or all',
+      );
     }
     const terms = {
       reverse: checkedBoolean(reverse, 'reverse'),
@@ -102,7 +105,11 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
         try {
           return decode(entry);
         } catch (error) {
-          throw unreadable(entry, error, `${reverse ? 'lt' : 'gt'} goes on behind this key`);
+          throw unreadable(
+            entry,
+            error,
+            `to skip this key, read again with it as the option ${reverse ? 'lt' : 'gt'}`,
+          );
         }
       },
     });
@@ -110,4 +117,4 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
 }
 
 const missing =
-  'keys in order need a newer release of the nodes, of which at least a majority must have it; scan works with all';
+  'ordered reads need a newer release (0.2 or later) on a majority of the nodes; an unordered scan works with every release';

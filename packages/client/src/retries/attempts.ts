@@ -203,7 +203,7 @@ export class Attempts {
     const { operationsMax, bytesMax } = this.#options;
     const { operations } = this.load;
     if (operations < operationsMax && (this.#bytes + bytes <= bytesMax || operations === 0)) return undefined;
-    const message = `${operations} operations of ${this.#bytes} bytes are under way in this client already`;
+    const message = `this client already has ${operations} operations with ${this.#bytes} bytes in flight; send fewer at once, or raise operationsMax or bytesMax`;
     return new KvError('overloaded', message, { outcome, retryAfterMs: overloadedRetryMs });
   }
 

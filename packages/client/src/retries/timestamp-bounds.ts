@@ -70,9 +70,13 @@ export class TimestampBounds {
     if (this.#serverTime !== undefined) {
       return plusMs(this.#serverTime, Math.max(0, Math.floor(nowMs - this.#toldAtMs)));
     }
-    throw new KvError('unavailable', 'no node serves yet; `kv status` shows what they wait for', {
-      outcome: 'not-applied',
-    });
+    throw new KvError(
+      'unavailable',
+      'no node is ready for requests yet; `kv status` shows what they wait for',
+      {
+        outcome: 'not-applied',
+      },
+    );
   }
 
   /** Whether this machine's wall clock shows the servers' time, closely enough to set an expiry. */

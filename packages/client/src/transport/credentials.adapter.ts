@@ -31,7 +31,7 @@ export function credentialsOf({ tls = false, token }: SecurityOptions): Credenti
 function checkedToken(token: string): string {
   const trimmed = checkedText(token, 'token').trim();
   if (/^[!-~]{1,1024}$/.test(trimmed)) return trimmed;
-  throw new KvError('invalid-argument', 'token: one word as `kv users add` printed it is needed');
+  throw new KvError('invalid-argument', 'token: expected a single word, as `kv users add` printed it');
 }
 
 function materialOf(options: TlsOptions): TlsMaterial {
@@ -44,7 +44,7 @@ function pemOf(options: TlsOptions, part: 'ca' | 'cert' | 'key'): Pem | undefine
   const content = options[part];
   const path = options[`${part}File`];
   if (content !== undefined && path !== undefined) {
-    throw new KvError('invalid-argument', `${name}: either this or ${name}File is needed, not both`);
+    throw new KvError('invalid-argument', `${name} and ${name}File: give only one of them`);
   }
   if (content !== undefined) return { name, text: savedText(Buffer.from(content), name) };
   return path === undefined ? undefined : readPem(checkedText(path, `${name}File`), `${name}File`);
