@@ -12,6 +12,7 @@ import {
 import { type KeyExplanation, keyExplanationOf, type NodeVitals } from './admin/diagnosis.js';
 import { type ChangePlan, changeRequestOf, type MemberChange } from './admin/member-change.js';
 import { keyBytes, prefixBytes } from './arguments/bounded-bytes.js';
+import { checkedBoolean } from './arguments/checks.js';
 import type { AnyEncoding, Decoded, Encodable } from './arguments/encoding.js';
 import {
   callerOptionNames,
@@ -43,7 +44,6 @@ import { defaultOptions, OperationFactory } from './operations/operation-factory
 import { Pace } from './operations/pace.js';
 import {
   type CallerOptions,
-  checkedBoolean,
   type ClearOptions,
   checkedScanLimit,
   checkedTimeoutMs,

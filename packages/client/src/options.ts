@@ -1,12 +1,12 @@
-import { checkNames, type CustomEncoding, nameOfType } from '@kv/arguments';
+import { checkNames, type CustomEncoding, nameOfType, namesOf } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 import type { Version } from '@kv/hlc';
 import { ConsistencyLevel as LevelMessage } from '@kv/proto';
 import type { WatchedKeys } from '@kv/watch';
 
+import { checkedBoolean, checkedWhole } from './arguments/checks.js';
 import { type AnyEncoding, codecOf, type Encodable } from './arguments/encoding.js';
 import type { Lifetime } from './arguments/lifetime.js';
-import { clientOptionNames } from './arguments/option-names.js';
 import {
   busyPollMsMax,
   bytesMaxDefault,
@@ -232,6 +232,21 @@ const levelMessages: ReadonlyMap<ConsistencyLevel, LevelMessage> = new Map([
 
 export const consistencyLevels: readonly ConsistencyLevel[] = [...levelMessages.keys()];
 
+const clientOptionNames = namesOf<KvClientOptions>({
+  keyEncoding: true,
+  valueEncoding: true,
+  consistency: true,
+  timeoutMs: true,
+  operationsMax: true,
+  bytesMax: true,
+  routing: true,
+  hedging: true,
+  coordinating: true,
+  busyPollMs: true,
+  tls: true,
+  token: true,
+});
+
 export type ResolvedOptions<K extends AnyEncoding, V extends AnyEncoding> = ReturnType<
   typeof resolveOptions<K, V>
 >;
@@ -276,24 +291,4 @@ export function checkedTimeoutMs(timeoutMs: number): number {
 /** Returns the limit in its wire form, where 0 means no limit. */
 export function checkedScanLimit(limit: number | undefined): number {
   return limit === undefined ? 0 : checkedWhole(limit, { name: 'limit', min: 1, max: scanLimitMax });
-}
-
-export function checkedBoolean(value: boolean, name: string): boolean {
-  if (typeof value === 'boolean') return value;
-  throw new TypeError(`${name}: true or false is needed, not ${nameOfType(value)}`);
-}
-
-interface WholeBounds {
-  readonly name: string;
-  readonly min: number;
-  readonly max: number;
-}
-
-export function checkedWhole(value: number, { name, min, max }: WholeBounds): number {
-  if (typeof value !== 'number') throw new TypeError(`${name}: a number is needed, not ${nameOfType(value)}`);
-  if (Number.isInteger(value) && value >= min && value <= max) return value;
-  throw new KvError(
-    'invalid-argument',
-    `${name}: a whole number from ${min} to ${max} is needed, not ${value}`,
-  );
 }

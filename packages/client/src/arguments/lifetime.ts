@@ -2,9 +2,9 @@ import { refuseSeconds } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
 import { ttlMsMax } from '../limits.js';
-import { checkedWhole } from '../options.js';
 import type { Clock } from '../ports.js';
 import { systemClock } from '../transport/system.adapter.js';
+import { checkedWhole } from './checks.js';
 
 /** A value with the longest time to live expires before this date, so its expiry can be read and given again. */
 const expiresAtMsMax = 2 * ttlMsMax;

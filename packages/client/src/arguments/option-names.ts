@@ -5,7 +5,6 @@ import type {
   ClearOptions,
   CallerOptions,
   DeleteIfOptions,
-  KvClientOptions,
   KvClientPorts,
   LockOptions,
   MirrorOptions,
@@ -19,21 +18,6 @@ import type {
 } from '../options.js';
 
 /** These sets list every option, so that a misspelt one is an error and is not silently ignored. */
-
-export const clientOptionNames = namesOf<KvClientOptions>({
-  keyEncoding: true,
-  valueEncoding: true,
-  consistency: true,
-  timeoutMs: true,
-  operationsMax: true,
-  bytesMax: true,
-  routing: true,
-  hedging: true,
-  coordinating: true,
-  busyPollMs: true,
-  tls: true,
-  token: true,
-});
 
 export const tlsOptionNames = namesOf<TlsOptions>({
   ca: true,

@@ -3,6 +3,7 @@ import { checkedSignal, checkNames } from '@kv/arguments';
 import { isKvError, KvError } from '@kv/errors';
 
 import { keyBytes } from '../arguments/bounded-bytes.js';
+import { checkedWhole } from '../arguments/checks.js';
 import type { AnyEncoding, Encodable } from '../arguments/encoding.js';
 import { lockOptionNames } from '../arguments/option-names.js';
 import {
@@ -16,7 +17,7 @@ import {
   lockWatchedPollMs,
   timeoutMsMax,
 } from '../limits.js';
-import { checkedTimeoutMs, checkedWhole, type LockOptions, type ResolvedOptions } from '../options.js';
+import { checkedTimeoutMs, type LockOptions, type ResolvedOptions } from '../options.js';
 import type { Timers } from '../ports.js';
 import { backoffMs } from '../retries/backoff.js';
 import { attemptsMax, beforeWrite, closedError } from '../retries/failure.js';

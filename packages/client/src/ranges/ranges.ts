@@ -2,6 +2,7 @@ import { checkedSignal, checkNames } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 import type { RangeResponse, ScanEntry } from '@kv/proto';
 
+import { checkedBoolean, checkedWhole } from '../arguments/checks.js';
 import type { AnyEncoding, Decoded } from '../arguments/encoding.js';
 import { rangeOptionNames } from '../arguments/option-names.js';
 import { scanTimeoutMsDefault } from '../limits.js';
@@ -9,14 +10,7 @@ import type { Bounds } from '../operations/base-operation.js';
 import type { CallRequest } from '../operations/call.js';
 import { type KeyValueEntry, unreadable, valueEntryOf } from '../operations/entry.js';
 import { offered } from '../operations/offered.js';
-import {
-  checkedBoolean,
-  checkedTimeoutMs,
-  checkedWhole,
-  levelMessageOf,
-  type RangeOptions,
-  type ResolvedOptions,
-} from '../options.js';
+import { checkedTimeoutMs, levelMessageOf, type RangeOptions, type ResolvedOptions } from '../options.js';
 import type { Timers } from '../ports.js';
 import { createEntries, limitOf } from './entries.js';
 import { keyBoundsOf } from './key-bounds.js';

@@ -12,10 +12,11 @@ import {
 } from '@kv/watch';
 
 import { keyBytes, prefixBytes } from '../arguments/bounded-bytes.js';
+import { checkedWhole } from '../arguments/checks.js';
 import { type AnyEncoding, asBuffer, type Decoded, type Encodable } from '../arguments/encoding.js';
 import { mirrorOptionNames } from '../arguments/option-names.js';
 import { mirrorBytesMaxDefault, mirrorTimeoutMsDefault } from '../limits.js';
-import { checkedTimeoutMs, checkedWhole, type MirrorOptions, type ResolvedOptions } from '../options.js';
+import { checkedTimeoutMs, type MirrorOptions, type ResolvedOptions } from '../options.js';
 import type { TimePorts } from '../ports.js';
 import { type Mirror, openMirror } from './mirror.js';
 import type { ResumingWatches } from './resuming-watches.js';
