@@ -398,20 +398,21 @@ describe('a client over gRPC', () => {
     }
   });
 
-  it('lets the process end once it is told so', async () => {
+  it('lets the process end after unref(), without waiting for a timer', async () => {
     const { endpoint } = await serve({ answer: () => found('v') });
+    // Timers of more than a second never fire here, so one that kept the process alive would prevent its exit.
     const script = `
-      import { KvClient } from ${JSON.stringify(new URL('../../dist/index.js', import.meta.url).href)};
+      const after = setTimeout;
+      globalThis.setTimeout = (callback, ms) => after(callback, ms > 1_000 ? 2 ** 31 - 1 : ms);
+      const { KvClient } = await import(${JSON.stringify(new URL('../../dist/index.js', import.meta.url).href)});
       const client = new KvClient([${JSON.stringify(endpoint)}]).unref();
       console.log(await client.get('k'));
     `;
     const child = spawn(process.execPath, ['--input-type=module', '-e', script], { timeout: 30_000 });
     let output = '';
     child.stdout.on('data', (chunk) => (output += String(chunk)));
-    const beganMs = performance.now();
-    expect(await once(child, 'exit')).toEqual([0, null]);
+    expect(await once(child, 'close')).toEqual([0, null]);
     expect(output).toBe('v\n');
-    expect(performance.now() - beganMs).toBeLessThan(4_000);
   }, 60_000);
 
   it('does not reconnect unawares to another cluster that took over an address', async () => {
