@@ -136,7 +136,7 @@ describe('keys in order', () => {
       [{ reverse: 'yes' }, /reverse/],
       [{ gt: 5 }, TypeError],
       [{ prefix: 5 }, TypeError],
-      [{ consistency: 'linearizable' }, /at quorum or all/],
+      [{ consistency: 'linearizable' }, /use quorum or all/],
     ];
     for (const [options, expected] of bad) expect(() => client.keys(options)).toThrow(expected);
   });
