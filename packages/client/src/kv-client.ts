@@ -1,87 +1,48 @@
-import { checkedSignal, checkNames, refuseConditions } from '@kv/arguments';
-import { isKvError, KvError } from '@kv/errors';
-import type { DescribeResponse, ExplainResponse, ScanRequest, StatusResponse } from '@kv/proto';
+import { checkNames, refuseConditions } from '@kv/arguments';
+import type { KvError } from '@kv/errors';
 import type { Watch, WatchOptions } from '@kv/watch';
 
-import {
-  type ClusterDescription,
-  clusterDescriptionOf,
-  type NodeStatus,
-  nodeStatusOf,
-} from './admin/cluster-description.js';
-import { type KeyExplanation, keyExplanationOf, type NodeVitals } from './admin/diagnosis.js';
-import { type ChangePlan, changeRequestOf, type MemberChange } from './admin/member-change.js';
-import { keyBytes, prefixBytes } from './arguments/bounded-bytes.js';
-import { checkedBoolean } from './arguments/checks.js';
+import type { ClusterDescription, NodeStatus } from './admin/cluster-description.js';
+import type { KeyExplanation, NodeVitals } from './admin/diagnosis.js';
+import type { ChangePlan, MemberChange } from './admin/member-change.js';
 import type { AnyEncoding, Decoded, Encodable } from './arguments/encoding.js';
-import {
-  callerOptionNames,
-  changeNames,
-  clearOptionNames,
-  portNames,
-  scanOptionNames,
-} from './arguments/option-names.js';
-import { BusyPoll } from './batching/busy-poll.js';
-import { EndpointPool } from './discovery/endpoint-pool.js';
-import { NodeChecks } from './discovery/node-checks.js';
-import { checkedEndpoint, parseEndpoints } from './discovery/parse-endpoints.js';
-import { scanTimeoutMsDefault } from './limits.js';
+import { clearOptionNames } from './arguments/option-names.js';
+import { assemble, type ClientParts } from './assemble.js';
 import type { Lock } from './locks/held-lock.js';
-import { Locks } from './locks/locks.js';
 import type { Operation } from './operations/base-operation.js';
-import { Call, type CallRequest } from './operations/call.js';
-import {
-  type ConditionalResult,
-  type KeyValueEntry,
-  type PutEntry,
-  type ValueEntry,
-  keyValueEntryOf,
-  type WriteResult,
+import type {
+  ConditionalResult,
+  KeyValueEntry,
+  PutEntry,
+  ValueEntry,
+  WriteResult,
 } from './operations/entry.js';
 import { type Many, runMany } from './operations/many.js';
-import { offered } from './operations/offered.js';
-import { defaultOptions, OperationFactory } from './operations/operation-factory.js';
-import { Pace } from './operations/pace.js';
-import {
-  type CallerOptions,
-  type ClearOptions,
-  checkedScanLimit,
-  checkedTimeoutMs,
-  type DeleteIfOptions,
-  type IncrementOptions,
-  type KvClientOptions,
-  type KvClientPorts,
-  levelMessageOf,
-  type LockOptions,
-  type MirrorOptions,
-  type PutIfOptions,
-  type PutOptions,
-  type RangeOptions,
-  type ReadOptions,
-  type ResolvedOptions,
-  resolveOptions,
-  type ScanOptions,
-  type TouchOptions,
-  type Unconditional,
-  type UpdateOptions,
-  type WriteOptions,
+import { defaultOptions, type OperationFactory } from './operations/operation-factory.js';
+import type {
+  CallerOptions,
+  ClearOptions,
+  DeleteIfOptions,
+  IncrementOptions,
+  KvClientOptions,
+  KvClientPorts,
+  LockOptions,
+  MirrorOptions,
+  PutIfOptions,
+  PutOptions,
+  RangeOptions,
+  ReadOptions,
+  ResolvedOptions,
+  ScanOptions,
+  TouchOptions,
+  Unconditional,
+  UpdateOptions,
+  WriteOptions,
 } from './options.js';
 import { clear } from './ranges/clear.js';
-import { Ranges } from './ranges/ranges.js';
-import { type RunCall, runScan } from './ranges/scan.js';
-import { Attempts } from './retries/attempts.js';
-import { Hedges } from './retries/hedges.js';
-import { TimestampBounds } from './retries/timestamp-bounds.js';
-import { Router } from './routing/router.js';
-import { TwoOwners } from './routing/two-owners.js';
-import { grpcTransport } from './transport/grpc-transport.adapter.js';
-import { backgroundTimers, systemClock, systemRandom, systemTimers } from './transport/system.adapter.js';
-import { StoredEntries } from './updates/stored-entries.js';
-import { type Change, Updater } from './updates/updater.js';
-import { Waits } from './updates/waits.js';
-import { EncodedWatches } from './watches/encoded-watches.js';
+import type { Attempts } from './retries/attempts.js';
+import type { Change } from './updates/updater.js';
 import type { Mirror } from './watches/mirror.js';
-import { ResumingWatches } from './watches/resuming-watches.js';
 
 /**
  * A client of one cluster. Create one, and share it for as long as the application runs. It connects on first use, and the
@@ -96,18 +57,10 @@ import { ResumingWatches } from './watches/resuming-watches.js';
  * await client.close();
  */
 export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'> {
+  readonly #parts: ClientParts<K, V>;
   readonly #options: ResolvedOptions<K, V>;
-  readonly #endpoints: EndpointPool;
   readonly #operations: OperationFactory<K, V>;
   readonly #attempts: Attempts;
-  readonly #pace: Pace;
-  readonly #ranges: Ranges<K, V>;
-  readonly #waits: Waits;
-  readonly #updater: Updater<K, V>;
-  readonly #locks: Locks<K>;
-  readonly #watches: ResumingWatches;
-  readonly #encodedWatches: EncodedWatches<K, V>;
-  readonly #backgroundTimers = backgroundTimers();
 
   /**
    * @param addresses The `host:port` of one or more nodes, as an array or separated by commas. Any node serves every key, and
@@ -118,63 +71,15 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     options: KvClientOptions<K, V> = {},
     ports: KvClientPorts = {},
   ) {
-    checkNames(ports, portNames);
-    const { clock = systemClock(), timers = systemTimers(), random = systemRandom() } = ports;
-    const parsed = parseEndpoints(addresses);
-    this.#options = resolveOptions(options);
-    if (ports.transport !== undefined && (Boolean(options.tls) || options.token !== undefined)) {
-      // Ignoring these options would send in plain text what the caller wanted encrypted.
-      throw new KvError(
-        'invalid-argument',
-        'tls, token: these options do not apply to a custom transport; pass them to the transport instead',
-      );
-    }
-    const { transport = grpcTransport(options) } = ports;
-    const { routing, hedging, coordinating, busyPollMs } = this.#options;
-    const shared = { clock, timers, random };
-    const timestamps = new TimestampBounds();
-    const endpoints = new EndpointPool(
-      { endpoints: parsed, usesMembers: routing },
-      { ...shared, transport, timestamps },
-    );
-    const router = new Router({ isOn: routing }, { ...shared, endpoints });
-    const background = { ...shared, timers: ports.timers ?? this.#backgroundTimers };
-    const checks = new NodeChecks({ ...background, endpoints, timestamps });
-    const twoOwners = new TwoOwners({ isOn: coordinating && hedging }, { router, checks });
-    const busyPoll = new BusyPoll({ pollMs: busyPollMs }, shared);
-    this.#endpoints = endpoints;
-    const { operationsMax: operations, bytesMax: bytes } = this.#options;
-    this.#pace = new Pace({ operations, bytes });
-    const parts = { endpoints, checks, router, twoOwners, busyPoll, pace: this.#pace };
-    this.#attempts = new Attempts(this.#options, { ...shared, ...parts });
-    this.#ranges = new Ranges(
-      this.#options,
-      (request, bounds) => this.#begin(new Call('the next page of a range', request, bounds)),
-      timers,
-    );
-    const hedges = new Hedges({ isOn: hedging });
-    this.#operations = new OperationFactory(this.#options, { ...shared, router, timestamps, hedges });
-    this.#waits = new Waits(this.#options, shared);
-    const entries = new StoredEntries(this.#attempts, { timestamps, hedges });
-    const loopPorts = { ...shared, entries, waits: this.#waits };
-    this.#updater = new Updater(this.#options, loopPorts);
-    this.#watches = new ResumingWatches({ ...background, attempts: this.#attempts, endpoints });
-    this.#encodedWatches = new EncodedWatches(this.#options, this.#watches, shared);
-    this.#locks = new Locks(this.#options, { ...loopPorts, ...background, watches: this.#watches });
+    this.#parts = assemble(addresses, options, ports);
+    this.#options = this.#parts.options;
+    this.#operations = this.#parts.operations;
+    this.#attempts = this.#parts.attempts;
   }
 
   /** Waits until a node is ready for requests. Rejects with `timeout` if none is ready in time. */
-  async ready(options: CallerOptions = {}): Promise<void> {
-    checkNames(options, callerOptionNames);
-    const send: Send<void> = async ({ connection, endpoint }, call) => {
-      const { serving: isServing } = await connection.status({}, call);
-      if (!isServing)
-        throw new KvError('unavailable', `${endpoint} answers, but is not ready for requests yet`);
-    };
-    await this.#call('ready', options, { send, needs: 'patience' }).catch((error: unknown) => {
-      if (!isKvError(error) || error.code !== 'unavailable') throw error;
-      throw new KvError('timeout', `the cluster is not ready: ${error.message}`, { cause: error });
-    });
+  ready(options: CallerOptions = {}): Promise<void> {
+    return this.#parts.admin.ready(options);
   }
 
   /**
@@ -299,7 +204,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
   ): Promise<Decoded<V>>;
   update(key: Encodable<K>, change: Change<V>, options?: UpdateOptions): Promise<Decoded<V> | undefined>;
   update(key: Encodable<K>, change: Change<V>, options: UpdateOptions = {}): Promise<Decoded<V> | undefined> {
-    return this.#updater.update(key, change, options);
+    return this.#parts.updater.update(key, change, options);
   }
 
   /**
@@ -310,12 +215,12 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    * await client.put('report', 'done', { signal: lock.signal });
    */
   lock(name: Encodable<K>, options: LockOptions = {}): Promise<Lock> {
-    return this.#locks.lock(name, options);
+    return this.#parts.locks.lock(name, options);
   }
 
   /** Acquires the lock like `lock`, but returns `undefined` instead of waiting if the lock is held. */
   tryLock(name: Encodable<K>, options: LockOptions = {}): Promise<Lock | undefined> {
-    return this.#locks.tryLock(name, options);
+    return this.#parts.locks.tryLock(name, options);
   }
 
   /**
@@ -375,7 +280,16 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     const { consistency = this.#options.consistency } = options;
     // The keys are listed by a range read, which cannot be linearizable.
     const level = consistency === 'linearizable' ? 'quorum' : consistency;
-    const keys = this.#ranges.storedKeys({ prefix, gt, gte, lt, lte, signal, timeoutMs, consistency: level });
+    const keys = this.#parts.ranges.storedKeys({
+      prefix,
+      gt,
+      gte,
+      lt,
+      lte,
+      signal,
+      timeoutMs,
+      consistency: level,
+    });
     const deletion = { consistency, signal, timeoutMs, previous: false };
     return clear(keys, (some) =>
       this.#runMany(some, deletion, (key) => this.#operations.deleteStored(key, deletion)),
@@ -391,28 +305,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    * for await (const { key, expiresAtMs } of client.scan({ prefix: 'session:' })) console.log(key, expiresAtMs);
    */
   scan(options: ScanOptions<K> = {}): AsyncGenerator<KeyValueEntry<Decoded<K>, Decoded<V>>, void, undefined> {
-    checkNames(options, scanOptionNames);
-    const { prefix = '', after, ordered = false, reverse = false, limit } = options;
-    const { consistency = this.#options.consistency } = options;
-    checkedSignal(options.signal);
-    if (options.timeoutMs !== undefined) checkedTimeoutMs(options.timeoutMs);
-    checkedScanLimit(limit);
-    if (checkedBoolean(ordered, 'ordered')) {
-      const { signal, timeoutMs } = options;
-      const bound = reverse ? { lt: after } : { gt: after };
-      return this.#ranges.records({ prefix, ...bound, reverse, limit, consistency, signal, timeoutMs });
-    }
-    if (reverse)
-      throw new KvError(
-        'invalid-argument',
-        'reverse: only an ordered scan can be reversed; add ordered: true',
-      );
-    return this.#scan(options, {
-      prefix: prefixBytes(prefix),
-      after: after === undefined ? Buffer.alloc(0) : keyBytes(this.#options.keys, after),
-      limit: checkedScanLimit(limit),
-      consistency: levelMessageOf(consistency),
-    });
+    return this.#parts.ranges.scan(options);
   }
 
   /**
@@ -423,17 +316,17 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    * for await (const [key, value] of client.entries({ prefix: 'color:', limit: 10 })) console.log(key, value);
    */
   entries(options: RangeOptions<K> = {}): AsyncIterable<[key: Decoded<K>, value: Decoded<V>]> {
-    return this.#ranges.entries(options);
+    return this.#parts.ranges.entries(options);
   }
 
   /** Iterates over the keys of a range in order, without fetching their values. */
   keys(options: RangeOptions<K> = {}): AsyncIterable<Decoded<K>> {
-    return this.#ranges.keys(options);
+    return this.#parts.ranges.keys(options);
   }
 
   /** Iterates over the values of a range, in the order of their keys. */
   values(options: RangeOptions<K> = {}): AsyncIterable<Decoded<V>> {
-    return this.#ranges.values(options);
+    return this.#parts.ranges.values(options);
   }
 
   /**
@@ -449,7 +342,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    * }
    */
   watch(options: WatchOptions<Encodable<K>>): Watch<Decoded<K>, Decoded<V>> {
-    return this.#encodedWatches.watch(options);
+    return this.#parts.encodedWatches.watch(options);
   }
 
   /**
@@ -460,62 +353,38 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    * const isEnabled = flags.get('flag:search') === 'on';
    */
   mirror(options: MirrorOptions<K>): Promise<Mirror<Encodable<K>, Decoded<K>, Decoded<V>>> {
-    return this.#encodedWatches.mirror(options);
+    return this.#parts.encodedWatches.mirror(options);
   }
 
   /**
    * Returns the members and the owners of each partition. If the endpoints belong to different clusters, it describes the
    * largest.
    */
-  async describe(options: CallerOptions = {}): Promise<ClusterDescription> {
-    checkNames(options, callerOptionNames);
-    const send: Send<DescribeResponse> = ({ connection }, call) => connection.describe({}, call);
-    return clusterDescriptionOf(await this.#call('describe', options, { send, needs: 'any-cluster' }));
+  describe(options: CallerOptions = {}): Promise<ClusterDescription> {
+    return this.#parts.admin.describe(options);
   }
 
   /**
    * Returns the state of the node at this endpoint, which need not be one of the client's. It asks no other node, and is not
    * retried.
    */
-  async status(endpoint: string, options: CallerOptions = {}): Promise<NodeStatus> {
-    checkNames(options, callerOptionNames);
-    const first = this.#endpoints.member(checkedEndpoint(endpoint)).base;
-    const send: Send<StatusResponse> = ({ connection }, call) => connection.status({}, call);
-    return nodeStatusOf(await this.#call('status', options, { send, first, isRetried: false }));
+  status(endpoint: string, options: CallerOptions = {}): Promise<NodeStatus> {
+    return this.#parts.admin.status(endpoint, options);
   }
 
   /** Returns the metrics and security settings of the node at this endpoint. It asks no other node, and is not retried. */
-  async vitals(endpoint: string, options: CallerOptions = {}): Promise<NodeVitals> {
-    checkNames(options, callerOptionNames);
-    const first = this.#endpoints.member(checkedEndpoint(endpoint)).base;
-    const send: Send<NodeVitals> = ({ connection }, call) =>
-      offered(connection.vitals?.({}, call), 'vitals needs a newer release of the node (0.2 or later)');
-    return this.#call('vitals', options, { send, first, isRetried: false });
+  vitals(endpoint: string, options: CallerOptions = {}): Promise<NodeVitals> {
+    return this.#parts.admin.vitals(endpoint, options);
   }
 
   /** Returns what each replica holds of a key, and which version wins. Unlike a read, it repairs nothing. */
-  async explain(key: Encodable<K>, options: CallerOptions = {}): Promise<KeyExplanation> {
-    checkNames(options, callerOptionNames);
-    const request = { key: keyBytes(this.#options.keys, key) };
-    const send: Send<ExplainResponse> = ({ connection }, call) =>
-      offered(
-        connection.explain?.(request, call),
-        'explain needs a newer release of the nodes (0.2 or later)',
-      );
-    return keyExplanationOf(await this.#call('explain', options, { send }));
+  explain(key: Encodable<K>, options: CallerOptions = {}): Promise<KeyExplanation> {
+    return this.#parts.admin.explain(key, options);
   }
 
   /** Starts or previews a change of members, whose progress `describe` shows. The call is not retried. */
-  async changeMembers(change: MemberChange, options: CallerOptions = {}): Promise<ChangePlan> {
-    checkNames(change, changeNames);
-    checkNames(options, callerOptionNames);
-    const request = changeRequestOf(change);
-    const send: Send<ChangePlan> = ({ connection }, call) =>
-      offered(
-        connection.change?.(request, call),
-        'a change of members needs a newer release of the nodes (0.2 or later)',
-      );
-    return this.#call('changeMembers', options, { send, isRetried: false });
+  changeMembers(change: MemberChange, options: CallerOptions = {}): Promise<ChangePlan> {
+    return this.#parts.admin.changeMembers(change, options);
   }
 
   /**
@@ -523,8 +392,8 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    * locks, watches and mirrors no longer do.
    */
   unref(): this {
-    this.#endpoints.unref();
-    this.#backgroundTimers.unref();
+    this.#parts.endpoints.unref();
+    this.#parts.backgroundTimers.unref();
     return this;
   }
 
@@ -533,11 +402,11 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
    * left to expire. Calling it again does nothing.
    */
   close(): Promise<void> {
-    this.#watches.close();
+    this.#parts.watches.close();
     this.#attempts.close();
-    this.#waits.close();
-    this.#endpoints.close();
-    this.#locks.close();
+    this.#parts.waits.close();
+    this.#parts.endpoints.close();
+    this.#parts.locks.close();
     return Promise.resolve();
   }
 
@@ -553,34 +422,13 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
     return runMany<Item, T>(items, {
       // `options` may be null here. It is checked with the first item.
       signal: (options as CallerOptions | null)?.signal,
-      hasRoomBeside: (own) => this.#pace.hasRoomBeside(own, this.#attempts.load),
+      hasRoomBeside: (own) => this.#parts.pace.hasRoomBeside(own, this.#attempts.load),
       begin: (item, waiter, place) => {
         const operation = operationOf(item);
         this.#attempts.begin(operation, waiter, place);
         return operation.bytes;
       },
     });
-  }
-
-  async *#scan(
-    options: ScanOptions<K>,
-    request: ScanRequest,
-  ): AsyncGenerator<KeyValueEntry<Decoded<K>, Decoded<V>>, void, undefined> {
-    const { signal, timeoutMs = scanTimeoutMsDefault } = options;
-    const runCall: RunCall = (call) => this.#call('the next page of a scan', { signal, timeoutMs }, call);
-    const { keys, values } = this.#options;
-    for await (const entry of runScan(request, runCall)) {
-      yield keyValueEntryOf(keys, values, entry);
-    }
-  }
-
-  #call<R>(
-    name: string,
-    { signal, timeoutMs = this.#options.timeoutMs }: CallerOptions,
-    request: CallRequest<R>,
-  ): Promise<R> {
-    const bounds = { timeoutMs: checkedTimeoutMs(timeoutMs), signal: checkedSignal(signal) };
-    return this.#begin(new Call(name, request, bounds));
   }
 
   #begin<R>(operation: Operation<R>): Promise<R> {
@@ -592,5 +440,3 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
 
 /** A write without a condition is always applied. */
 type PlainWrite<V extends AnyEncoding> = Operation<WriteResult<Decoded<V>>>;
-
-type Send<R> = CallRequest<R>['send'];

@@ -1,30 +1,38 @@
 import { checkedSignal, checkNames } from '@kv/arguments';
 import { KvError } from '@kv/errors';
-import type { RangeResponse, ScanEntry } from '@kv/proto';
+import type { ScanEntry, ScanRequest } from '@kv/proto';
 
+import { keyBytes, prefixBytes } from '../arguments/bounded-bytes.js';
 import { checkedBoolean, checkedWhole } from '../arguments/checks.js';
 import type { AnyEncoding, Decoded } from '../arguments/encoding.js';
-import { rangeOptionNames } from '../arguments/option-names.js';
+import { rangeOptionNames, scanOptionNames } from '../arguments/option-names.js';
 import { scanTimeoutMsDefault } from '../limits.js';
-import type { Bounds } from '../operations/base-operation.js';
-import type { CallRequest } from '../operations/call.js';
-import { type KeyValueEntry, unreadable, valueEntryOf } from '../operations/entry.js';
+import { Call } from '../operations/call.js';
+import { type KeyValueEntry, keyValueEntryOf, unreadable, valueEntryOf } from '../operations/entry.js';
 import { offered } from '../operations/offered.js';
-import { checkedTimeoutMs, levelMessageOf, type RangeOptions, type ResolvedOptions } from '../options.js';
+import {
+  checkedScanLimit,
+  checkedTimeoutMs,
+  levelMessageOf,
+  type RangeOptions,
+  type ResolvedOptions,
+  type ScanOptions,
+} from '../options.js';
 import type { Timers } from '../ports.js';
 import { createEntries, limitOf } from './entries.js';
 import { keyBoundsOf } from './key-bounds.js';
+import { type RunCall, runScan } from './scan.js';
 
 /** Runs a call, with retries. */
-export type RunCall = (request: CallRequest<RangeResponse>, bounds: Bounds) => Promise<RangeResponse>;
+type Run = <R>(call: Call<R>) => Promise<R>;
 
-/** Reads ranges of the whole cluster in key order. */
+/** Reads many keys of the whole cluster: ranges in key order, and scans. */
 export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
   readonly #options: ResolvedOptions<K, V>;
-  readonly #run: RunCall;
+  readonly #run: Run;
   readonly #timers: Timers;
 
-  constructor(options: ResolvedOptions<K, V>, run: RunCall, timers: Timers) {
+  constructor(options: ResolvedOptions<K, V>, run: Run, timers: Timers) {
     this.#options = options;
     this.#run = run;
     this.#timers = timers;
@@ -62,6 +70,44 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
     return this.#each(options, ({ value }) => values.decode(value, 'value'));
   }
 
+  scan(options: ScanOptions<K>): AsyncGenerator<KeyValueEntry<Decoded<K>, Decoded<V>>, void, undefined> {
+    checkNames(options, scanOptionNames);
+    const { prefix = '', after, ordered = false, reverse = false, limit } = options;
+    const { consistency = this.#options.consistency } = options;
+    checkedSignal(options.signal);
+    if (options.timeoutMs !== undefined) checkedTimeoutMs(options.timeoutMs);
+    checkedScanLimit(limit);
+    if (checkedBoolean(ordered, 'ordered')) {
+      const { signal, timeoutMs } = options;
+      const bound = reverse ? { lt: after } : { gt: after };
+      return this.records({ prefix, ...bound, reverse, limit, consistency, signal, timeoutMs });
+    }
+    if (reverse)
+      throw new KvError(
+        'invalid-argument',
+        'reverse: only an ordered scan can be reversed; add ordered: true',
+      );
+    return this.#scan(options, {
+      prefix: prefixBytes(prefix),
+      after: after === undefined ? Buffer.alloc(0) : keyBytes(this.#options.keys, after),
+      limit: checkedScanLimit(limit),
+      consistency: levelMessageOf(consistency),
+    });
+  }
+
+  async *#scan(
+    options: ScanOptions<K>,
+    request: ScanRequest,
+  ): AsyncGenerator<KeyValueEntry<Decoded<K>, Decoded<V>>, void, undefined> {
+    const { signal, timeoutMs = scanTimeoutMsDefault } = options;
+    const bounds = { timeoutMs: checkedTimeoutMs(timeoutMs), signal: checkedSignal(signal) };
+    const runCall: RunCall = (call) => this.#run(new Call('the next page of a scan', call, bounds));
+    const { keys, values } = this.#options;
+    for await (const entry of runScan(request, runCall)) {
+      yield keyValueEntryOf(keys, values, entry);
+    }
+  }
+
   #each<Item>(
     options: RangeOptions<K>,
     decode: (entry: ScanEntry) => Item,
@@ -92,8 +138,11 @@ export class Ranges<K extends AnyEncoding, V extends AnyEncoding> {
       timers: this.#timers,
       ask: (request) =>
         this.#run(
-          { send: ({ connection }, call) => offered(connection.range?.(request, call), missing) },
-          bounds,
+          new Call(
+            'the next page of a range',
+            { send: ({ connection }, call) => offered(connection.range?.(request, call), missing) },
+            bounds,
+          ),
         ),
       item: (entry) => {
         try {

@@ -1,0 +1,107 @@
+import { checkedSignal, checkNames } from '@kv/arguments';
+import { isKvError, KvError } from '@kv/errors';
+import type { DescribeResponse, ExplainResponse, StatusResponse } from '@kv/proto';
+
+import { keyBytes } from '../arguments/bounded-bytes.js';
+import type { AnyEncoding, Encodable } from '../arguments/encoding.js';
+import { callerOptionNames, changeNames } from '../arguments/option-names.js';
+import type { EndpointPool } from '../discovery/endpoint-pool.js';
+import { checkedEndpoint } from '../discovery/parse-endpoints.js';
+import { Call, type CallRequest } from '../operations/call.js';
+import { offered } from '../operations/offered.js';
+import { type CallerOptions, checkedTimeoutMs, type ResolvedOptions } from '../options.js';
+import type { Attempts } from '../retries/attempts.js';
+import {
+  type ClusterDescription,
+  clusterDescriptionOf,
+  type NodeStatus,
+  nodeStatusOf,
+} from './cluster-description.js';
+import { type KeyExplanation, keyExplanationOf, type NodeVitals } from './diagnosis.js';
+import { type ChangePlan, changeRequestOf, type MemberChange } from './member-change.js';
+
+export interface AdminPorts {
+  readonly endpoints: EndpointPool;
+  readonly attempts: Attempts;
+}
+
+/** The calls of `KvClient` that inspect or change the cluster itself. */
+export class AdminCalls<K extends AnyEncoding> {
+  readonly #options: Pick<ResolvedOptions<K, AnyEncoding>, 'keys' | 'timeoutMs'>;
+  readonly #ports: AdminPorts;
+
+  constructor(options: Pick<ResolvedOptions<K, AnyEncoding>, 'keys' | 'timeoutMs'>, ports: AdminPorts) {
+    this.#options = options;
+    this.#ports = ports;
+  }
+
+  async ready(options: CallerOptions): Promise<void> {
+    checkNames(options, callerOptionNames);
+    const send: Send<void> = async ({ connection, endpoint }, call) => {
+      const { serving: isServing } = await connection.status({}, call);
+      if (!isServing)
+        throw new KvError('unavailable', `${endpoint} answers, but is not ready for requests yet`);
+    };
+    await this.#call('ready', options, { send, needs: 'patience' }).catch((error: unknown) => {
+      if (!isKvError(error) || error.code !== 'unavailable') throw error;
+      throw new KvError('timeout', `the cluster is not ready: ${error.message}`, { cause: error });
+    });
+  }
+
+  async describe(options: CallerOptions): Promise<ClusterDescription> {
+    checkNames(options, callerOptionNames);
+    const send: Send<DescribeResponse> = ({ connection }, call) => connection.describe({}, call);
+    return clusterDescriptionOf(await this.#call('describe', options, { send, needs: 'any-cluster' }));
+  }
+
+  async status(endpoint: string, options: CallerOptions): Promise<NodeStatus> {
+    checkNames(options, callerOptionNames);
+    const first = this.#ports.endpoints.member(checkedEndpoint(endpoint)).base;
+    const send: Send<StatusResponse> = ({ connection }, call) => connection.status({}, call);
+    return nodeStatusOf(await this.#call('status', options, { send, first, isRetried: false }));
+  }
+
+  async vitals(endpoint: string, options: CallerOptions): Promise<NodeVitals> {
+    checkNames(options, callerOptionNames);
+    const first = this.#ports.endpoints.member(checkedEndpoint(endpoint)).base;
+    const send: Send<NodeVitals> = ({ connection }, call) =>
+      offered(connection.vitals?.({}, call), 'vitals needs a newer release of the node (0.2 or later)');
+    return this.#call('vitals', options, { send, first, isRetried: false });
+  }
+
+  async explain(key: Encodable<K>, options: CallerOptions): Promise<KeyExplanation> {
+    checkNames(options, callerOptionNames);
+    const request = { key: keyBytes(this.#options.keys, key) };
+    const send: Send<ExplainResponse> = ({ connection }, call) =>
+      offered(
+        connection.explain?.(request, call),
+        'explain needs a newer release of the nodes (0.2 or later)',
+      );
+    return keyExplanationOf(await this.#call('explain', options, { send }));
+  }
+
+  async changeMembers(change: MemberChange, options: CallerOptions): Promise<ChangePlan> {
+    checkNames(change, changeNames);
+    checkNames(options, callerOptionNames);
+    const request = changeRequestOf(change);
+    const send: Send<ChangePlan> = ({ connection }, call) =>
+      offered(
+        connection.change?.(request, call),
+        'a change of members needs a newer release of the nodes (0.2 or later)',
+      );
+    return this.#call('changeMembers', options, { send, isRetried: false });
+  }
+
+  #call<R>(
+    name: string,
+    { signal, timeoutMs = this.#options.timeoutMs }: CallerOptions,
+    request: CallRequest<R>,
+  ): Promise<R> {
+    const bounds = { timeoutMs: checkedTimeoutMs(timeoutMs), signal: checkedSignal(signal) };
+    return new Promise((resolve, reject) => {
+      this.#ports.attempts.begin(new Call(name, request, bounds), { resolve, reject });
+    });
+  }
+}
+
+type Send<R> = CallRequest<R>['send'];

@@ -1,0 +1,94 @@
+import { checkNames } from '@kv/arguments';
+import { KvError } from '@kv/errors';
+
+import { AdminCalls } from './admin/admin-calls.js';
+import type { AnyEncoding } from './arguments/encoding.js';
+import { portNames } from './arguments/option-names.js';
+import { BusyPoll } from './batching/busy-poll.js';
+import { EndpointPool } from './discovery/endpoint-pool.js';
+import { NodeChecks } from './discovery/node-checks.js';
+import { parseEndpoints } from './discovery/parse-endpoints.js';
+import { Locks } from './locks/locks.js';
+import { OperationFactory } from './operations/operation-factory.js';
+import { Pace } from './operations/pace.js';
+import { type KvClientOptions, type KvClientPorts, resolveOptions } from './options.js';
+import { Ranges } from './ranges/ranges.js';
+import { Attempts } from './retries/attempts.js';
+import { Hedges } from './retries/hedges.js';
+import { TimestampBounds } from './retries/timestamp-bounds.js';
+import { Router } from './routing/router.js';
+import { TwoOwners } from './routing/two-owners.js';
+import { grpcTransport } from './transport/grpc-transport.adapter.js';
+import { backgroundTimers, systemClock, systemRandom, systemTimers } from './transport/system.adapter.js';
+import { StoredEntries } from './updates/stored-entries.js';
+import { Updater } from './updates/updater.js';
+import { Waits } from './updates/waits.js';
+import { EncodedWatches } from './watches/encoded-watches.js';
+import { ResumingWatches } from './watches/resuming-watches.js';
+
+export type ClientParts<K extends AnyEncoding, V extends AnyEncoding> = ReturnType<typeof assemble<K, V>>;
+
+/** Checks the arguments of the `KvClient` constructor, then creates the client's parts and wires them together. */
+export function assemble<K extends AnyEncoding, V extends AnyEncoding>(
+  addresses: string | readonly string[],
+  options: KvClientOptions<K, V>,
+  ports: KvClientPorts,
+) {
+  checkNames(ports, portNames);
+  const { clock = systemClock(), timers = systemTimers(), random = systemRandom() } = ports;
+  const parsed = parseEndpoints(addresses);
+  const resolved = resolveOptions(options);
+  if (ports.transport !== undefined && (Boolean(options.tls) || options.token !== undefined)) {
+    // Ignoring these options would send in plain text what the caller wanted encrypted.
+    throw new KvError(
+      'invalid-argument',
+      'tls, token: these options do not apply to a custom transport; pass them to the transport instead',
+    );
+  }
+  const { transport = grpcTransport(options) } = ports;
+  const { routing, hedging, coordinating, busyPollMs } = resolved;
+  const shared = { clock, timers, random };
+  const timestamps = new TimestampBounds();
+  const endpoints = new EndpointPool(
+    { endpoints: parsed, usesMembers: routing },
+    { ...shared, transport, timestamps },
+  );
+  const router = new Router({ isOn: routing }, { ...shared, endpoints });
+  const unrefTimers = backgroundTimers();
+  const background = { ...shared, timers: ports.timers ?? unrefTimers };
+  const checks = new NodeChecks({ ...background, endpoints, timestamps });
+  const twoOwners = new TwoOwners({ isOn: coordinating && hedging }, { router, checks });
+  const busyPoll = new BusyPoll({ pollMs: busyPollMs }, shared);
+  const pace = new Pace({ operations: resolved.operationsMax, bytes: resolved.bytesMax });
+  const parts = { endpoints, checks, router, twoOwners, busyPoll, pace };
+  const attempts = new Attempts(resolved, { ...shared, ...parts });
+  const ranges = new Ranges(
+    resolved,
+    (call) => new Promise((resolve, reject) => attempts.begin(call, { resolve, reject })),
+    timers,
+  );
+  const hedges = new Hedges({ isOn: hedging });
+  const operations = new OperationFactory(resolved, { ...shared, router, timestamps, hedges });
+  const waits = new Waits(resolved, shared);
+  const entries = new StoredEntries(attempts, { timestamps, hedges });
+  const loopPorts = { ...shared, entries, waits };
+  const updater = new Updater(resolved, loopPorts);
+  const watches = new ResumingWatches({ ...background, attempts, endpoints });
+  const encodedWatches = new EncodedWatches(resolved, watches, shared);
+  const locks = new Locks(resolved, { ...loopPorts, ...background, watches });
+  return {
+    options: resolved,
+    backgroundTimers: unrefTimers,
+    endpoints,
+    pace,
+    attempts,
+    ranges,
+    operations,
+    waits,
+    updater,
+    watches,
+    encodedWatches,
+    locks,
+    admin: new AdminCalls(resolved, { endpoints, attempts }),
+  };
+}
