@@ -5,7 +5,6 @@ import type {
   ClearOptions,
   CallerOptions,
   DeleteIfOptions,
-  KvClientOptions,
   KvClientPorts,
   LockOptions,
   MirrorOptions,
@@ -18,22 +17,7 @@ import type {
   TouchOptions,
 } from '../options.js';
 
-/** Every option there is, so that a misspelt one is an error and not a default. */
-
-export const clientOptionNames = namesOf<KvClientOptions>({
-  keyEncoding: true,
-  valueEncoding: true,
-  consistency: true,
-  timeoutMs: true,
-  operationsMax: true,
-  bytesMax: true,
-  routing: true,
-  hedging: true,
-  coordinating: true,
-  busyPollMs: true,
-  tls: true,
-  token: true,
-});
+/** These sets list every option, so that a misspelt one is an error and is not silently ignored. */
 
 export const tlsOptionNames = namesOf<TlsOptions>({
   ca: true,
@@ -60,7 +44,7 @@ export const putOptionNames = namesOf<PutIfAbsentOptions & PutIfVersionOptions>(
   ...lifetime,
   ...{ ifAbsent: true, ifVersion: true, keepTtl: true },
 });
-/** Of touch, increment and update. */
+/** The options of `touch`, `increment` and `update`. */
 export const lifetimeOptionNames = namesOf<TouchOptions>({ ...caller, ...lifetime });
 export const lockOptionNames = namesOf<LockOptions>({ ...caller, ttlMs: true, minHoldMs: true });
 export const putEntryNames = new Set(['key', 'value', 'version', ...Object.keys(lifetime)]);
