@@ -46,6 +46,13 @@ describe('a sick node (rule 59)', () => {
     },
   );
 
+  it('is not assumed when all nodes are silent, so a slow update still succeeds', async () => {
+    const { cluster, client, freeze } = await timedCluster();
+    for (const endpoint of ['a:1', 'b:1', 'c:1']) freeze(endpoint);
+    cluster.faults.increment.push({ slowMs: 3_000 });
+    expect(await cluster.settle(client.increment('n'))).toBe(1);
+  });
+
   it('is still used when no other node answers', async () => {
     const { cluster, client } = await timedCluster();
     cluster.node('a:1').sick = true;

@@ -106,12 +106,13 @@ export class EndpointPool {
     if (member.contact === contact) this.#lose(member);
   }
 
-  /** Whether another node is known to answer, and is not sick. */
-  hasAlternativeTo({ queue }: Contact): boolean {
-    for (const member of this.#members.values())
-      if (member.base.queue !== queue && usable(member) !== undefined && member.health?.isSick !== true)
-        return true;
-    return false;
+  /** Returns another node that is known to answer and is not sick, if there is one. */
+  alternativeTo({ queue }: Contact): Contact | undefined {
+    for (const member of this.#members.values()) {
+      const contact = usable(member);
+      if (contact !== undefined && contact.queue !== queue && member.health?.isSick !== true) return contact;
+    }
+    return undefined;
   }
 
   /** Returns the member at this address, and creates it if needed. The address need not be listed or reachable. */
@@ -272,7 +273,7 @@ export class EndpointPool {
     member.wasOfCluster = true;
     this.outage.end();
     // A sick node is still the best one if all others are down: it serves level ONE, and its errors say what is missing.
-    const isAvoided = health.isSick && this.hasAlternativeTo(member.base);
+    const isAvoided = health.isSick && this.alternativeTo(member.base) !== undefined;
     // A node that does not serve may be waiting because its clock was far ahead. Its time must not be used for bounds.
     if (health.isServing && !isAvoided) {
       this.#ports.timestamps.observe(health.serverTime, health.toldAtMs);

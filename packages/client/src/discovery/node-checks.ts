@@ -41,9 +41,8 @@ export class NodeChecks {
   /** Whether the node has to be checked before it gets an operation. Without another node there is nothing to gain. */
   isDue(contact: Contact, nowMs: number): boolean {
     if (nowMs - contact.queue.heardAtMs <= heardMsMax) return false;
-    return (
-      this.#running.get(contact.queue)?.isAwaited !== false && this.#ports.endpoints.hasAlternativeTo(contact)
-    );
+    if (this.#running.get(contact.queue)?.isAwaited === false) return false;
+    return this.#ports.endpoints.alternativeTo(contact) !== undefined;
   }
 
   /**
@@ -65,6 +64,9 @@ export class NodeChecks {
           check.isAwaited = false;
           member.isOverdue = queue.heardAtMs < beganAtMs;
           resolve();
+          // If the others are silent too, the fault may be this client's own, and updates in flight had better go on waiting.
+          const other = member.isOverdue && probe ? endpoints.alternativeTo(contact) : undefined;
+          if (other !== undefined) void this.check(other, { probe });
         });
         void this.#ask(contact, { probe, beganAtMs }).then(() => {
           cancelTimer();
@@ -108,7 +110,7 @@ export class NodeChecks {
 
   #leave(contact: Contact, reason: string): void {
     const { endpoints } = this.#ports;
-    if (!endpoints.hasAlternativeTo(contact)) return;
+    if (endpoints.alternativeTo(contact) === undefined) return;
     endpoints.blame(contact);
     this.onSick(contact, reason);
   }
