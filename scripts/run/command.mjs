@@ -1,19 +1,20 @@
 import { endWithNpm } from './end-with-npm.mjs';
 import { runApp } from './run-app.mjs';
-import { build, install, SetUpFailed } from './set-up.mjs';
 import { runTests } from './run-tests.mjs';
+import { setUp, SetUpFailed } from './set-up.mjs';
 
 const commands = {
-  setup: async () => {
-    await install();
-    await build();
-  },
-  start: (words) => runApp({ folder: 'apps/local-cluster', entry: 'npm-start.js', words, build: 'always' }),
-  test: runTests,
-  kv: (words) => runApp({ folder: 'apps/cli', words, build: 'if-missing' }),
-  node: (words) => runApp({ folder: 'apps/node', words, build: 'if-missing' }),
-  sim: (words) => runApp({ folder: 'packages/simulator', words, build: 'always' }),
-  bench: (words) => runApp({ folder: 'benchmarks', words, build: 'always' }),
+  setup: setUp,
+  test: (words) => runTests('quick', words),
+  'test:long': (words) => runTests('long', words),
+  start: (words) => runApp('apps/local-cluster/dist/npm-start.js', words),
+  kv: (words) => runApp('apps/cli/dist/main.js', words),
+  node: (words) => runApp('apps/node/dist/main.js', words),
+  sim: (words) => runApp('packages/simulator/dist/main.js', words),
+  bench: (words) => runApp('benchmarks/dist/main.js', words),
+  crash: (words) => runApp('packages/storage/dist/crash/main.js', words),
+  fuzz: (words) => runApp('apps/fuzzer/dist/main.js', words),
+  checkers: (words) => runApp('packages/testing/proof/checkers.mjs', words),
 };
 
 /** Runs one of the root's scripts; its failures become one sentence and an exit code. */

@@ -1,40 +1,55 @@
-import { rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
+import { join, relative, resolve } from 'node:path';
 
 import { runChild } from './child.mjs';
-import { install } from './set-up.mjs';
-import { resultFileOf, sumResults } from './test-results.mjs';
-import { rootManifest, workspacePackages } from './workspace.mjs';
+import { setUpIfStale } from './set-up.mjs';
+import { testFilesOf } from './test-files.mjs';
+import { readResult, summarize } from './test-results.mjs';
+import { root } from './workspace.mjs';
 
-/** Real processes under real deadlines: beside other tests on two cores they would measure the neighbours. */
-const runsAlone = '@kv/local-cluster';
+/** Many quick tests wait for timers and sockets, so one more worker fills the cores. A long test starts processes of its own. */
+const workersOf = { quick: availableParallelism() + 1, long: availableParallelism() };
+/** A container with a CPU quota reports all the cores of its host. */
+const workersMax = 4;
 
-/** Builds, runs every package's tests, and ends with the line `N passed, N failed` for the whole workspace. */
-export async function runTests(words) {
-  if (words.length > 0) {
+/**
+ * Builds, runs the quick or the long tests of all packages in one pool of workers, and ends with the line `N passed, N failed`.
+ *
+ * @param paths limits the run to these files and folders
+ */
+export async function runTests(suite, paths) {
+  const all = testFilesOf(suite);
+  const below = (path) => all.filter((file) => `${file}/`.startsWith(`${relative(root, resolve(path))}/`));
+  const unknown = paths.find((path) => below(path).length === 0);
+  if (unknown !== undefined) {
     process.stderr.write(
-      `npm test takes no arguments; one package is tested by: npx ${rootManifest.packageManager} --filter NAME test\n`,
+      `There is no ${suite} test in "${unknown}". Name files or folders from the root, such as packages/storage.\n`,
     );
     process.exitCode = 2;
     return;
   }
-  await install();
-  const tested = workspacePackages().filter(({ manifest }) => manifest.scripts?.test !== undefined);
-  // A file of an earlier run would count for a suite that did not run; turbo brings back those of unchanged packages.
-  for (const { folder } of tested) rmSync(resultFileOf(folder), { force: true });
-  const together = await turboTest(`--filter=!${runsAlone}`);
-  const alone = together.interruptedBy === undefined ? await turboTest(`--filter=${runsAlone}`) : together;
-  const ranWell = together.exitCode === 0 && alone.exitCode === 0 && alone.interruptedBy === undefined;
-  process.exitCode = report(sumResults(tested)) && ranWell ? 0 : 1;
+  const files = paths.length === 0 ? all : [...new Set(paths.flatMap(below))];
+  await setUpIfStale();
+  const { result, exitCode } = await runJest(files, Math.min(workersOf[suite], workersMax));
+  const { lines, failed } = summarize(files, result);
+  process.stdout.write(`${lines.join('\n')}\n`);
+  process.exitCode = failed === 0 && exitCode === 0 ? 0 : 1;
 }
 
-/** `--continue=dependencies-successful`: what cannot be built is not tested with an older build. */
-function turboTest(filter) {
-  const flags = ['--continue=dependencies-successful', '--output-logs=new-only', '--concurrency=2'];
-  return runChild('turbo', ['run', 'test', filter, ...flags]);
-}
-
-function report({ passed, failed, skipped, skips, complaints }) {
-  const notRun = skipped > 0 ? [`${skipped} skipped`, ...skips.map((title) => `  ${title}`)] : [];
-  process.stdout.write([...notRun, ...complaints, `${passed} passed, ${failed} failed`, ''].join('\n'));
-  return failed === 0;
+async function runJest(files, workers) {
+  const scratch = mkdtempSync(join(tmpdir(), 'kv-test-'));
+  const resultFile = join(scratch, 'result.json');
+  // A test that starts `npm run kv` must not rebuild beside the other tests.
+  process.env.KV_SKIP_SETUP = '1';
+  try {
+    const { exitCode } = await runChild(process.execPath, [
+      ...['--experimental-vm-modules', '--disable-warning=ExperimentalWarning'],
+      ...['node_modules/jest/bin/jest.js', '--ci', `--maxWorkers=${workers}`],
+      ...['--json', `--outputFile=${resultFile}`, '--runTestsByPath', ...files],
+    ]);
+    return { result: readResult(resultFile), exitCode };
+  } finally {
+    rmSync(scratch, { recursive: true });
+  }
 }

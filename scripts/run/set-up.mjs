@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { buildStamp, isBuilt, noteBuilt } from './build-stamp.mjs';
 import { runChild } from './child.mjs';
 import { root, rootManifest, workspacePackages } from './workspace.mjs';
 
@@ -13,6 +14,19 @@ export class SetUpFailed extends Error {
 }
 
 const stampFile = join(root, 'node_modules', '.kv-setup');
+
+/**
+ * Installs and builds, unless the build is current. `KV_SKIP_SETUP=1` asks to use the build as it is: a rebuild would replace
+ * files that running processes may still load.
+ */
+export async function setUpIfStale() {
+  if (process.env.KV_SKIP_SETUP !== '1' && !(isInstalled(installStamp()) && isBuilt())) await setUp();
+}
+
+export async function setUp() {
+  await install();
+  await build();
+}
 
 /** Installs what the lock file names, unless that was done already. Its output goes to stderr. */
 export async function install() {
@@ -27,7 +41,11 @@ export async function install() {
 
 /** Builds every package; turbo skips those that did not change. Its output goes to stderr. */
 export async function build() {
+  // The stamp is taken first, so that a file that is saved during the build leads to another build.
+  const stamp = buildStamp();
+  process.stderr.write('building ...\n');
   await setUpStep('turbo', ['run', 'build', '--output-logs=errors-only'], 'the build failed');
+  noteBuilt(stamp);
 }
 
 async function setUpStep(command, args, failure) {

@@ -1,47 +1,62 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { relative } from 'node:path';
 
-export const resultFileOf = (folder) => join(folder, '.jest-result.json');
+import { root } from './workspace.mjs';
 
-/**
- * Adds up what jest wrote for each package. A package without a result did not run to its end (not built, or a test
- * called process.exit) and counts as one failure; so does a suite that could not even be loaded.
- */
-export function sumResults(packages) {
-  const total = { passed: 0, failed: 0, skipped: 0, skips: [], complaints: [] };
-  for (const { folder, manifest } of packages) {
-    const result = readResult(resultFileOf(folder));
-    if (result === undefined) {
-      total.failed += 1;
-      total.complaints.push(`no test result from ${manifest.name}`);
-      continue;
-    }
-    const failed = result.numFailedTests + result.numRuntimeErrorTestSuites;
-    total.passed += result.numPassedTests;
-    total.failed += failed;
-    total.skipped += result.numPendingTests + result.numTodoTests;
-    total.skips.push(...skipsOf(result));
-    if (failed > 0) total.complaints.push(`${failed} failed in ${manifest.name}`);
-  }
-  return total;
-}
+const slowestShown = 15;
 
-/** The titles of skipped tests. A title that says `(needs ...)` stands for all the tests below it. */
-function skipsOf({ testResults = [] }) {
-  const titles = testResults
-    .flatMap(({ assertionResults }) => assertionResults)
-    .filter(({ status }) => status === 'pending' || status === 'todo')
-    .map(
-      ({ ancestorTitles, fullName }) => ancestorTitles.find((title) => title.includes('(needs ')) ?? fullName,
-    );
-  return [...new Set(titles)];
-}
-
-function readResult(file) {
-  if (!existsSync(file)) return undefined;
+/** Returns what jest wrote, or undefined if jest ended before it had written all of it. */
+export function readResult(file) {
   try {
     return JSON.parse(readFileSync(file, 'utf8'));
   } catch {
-    return undefined; // cut short by whatever ended jest
+    return undefined;
   }
+}
+
+/**
+ * The lines that end a run: the slowest files, the skipped tests, the files that failed, and `N passed, N failed`.
+ * A file counts as one failure if it has no result, or if it failed outside its tests, for example while it was loaded.
+ */
+export function summarize(files, { testResults = [] } = {}) {
+  const results = new Map(testResults.map((result) => [relative(root, result.name), result]));
+  const tests = testResults.flatMap(({ assertionResults }) => assertionResults);
+  const failures = files
+    .map((file) => ({ file, count: failuresOf(results.get(file)) }))
+    .filter(({ count }) => count > 0);
+  const failed = failures.reduce((sum, { count }) => sum + count, 0);
+  const lines = [
+    ...slowestOf(results),
+    ...skipsOf(tests),
+    ...failures.map(({ file, count }) =>
+      results.has(file) ? `${count} failed in ${file}` : `no test result from ${file}`,
+    ),
+    `${withStatus(tests, 'passed').length} passed, ${failed} failed`,
+  ];
+  return { lines, failed };
+}
+
+const withStatus = (tests, ...statuses) => tests.filter(({ status }) => statuses.includes(status));
+
+function failuresOf(result) {
+  if (result === undefined) return 1;
+  return Math.max(withStatus(result.assertionResults, 'failed').length, result.status === 'failed' ? 1 : 0);
+}
+
+function slowestOf(results) {
+  const slowest = [...results]
+    .map(([file, { startTime, endTime }]) => ({ file, seconds: (endTime - startTime) / 1_000 }))
+    .sort((first, second) => second.seconds - first.seconds)
+    .slice(0, slowestShown);
+  return ['slowest files', ...slowest.map(({ file, seconds }) => `${seconds.toFixed(1).padStart(7)} s  ${file}`)];
+}
+
+/** The titles of skipped tests. A title that says `(needs ...)` stands for all the tests below it. */
+function skipsOf(tests) {
+  const skipped = withStatus(tests, 'pending', 'todo');
+  if (skipped.length === 0) return [];
+  const titles = skipped.map(
+    ({ ancestorTitles, fullName }) => ancestorTitles.find((title) => title.includes('(needs ')) ?? fullName,
+  );
+  return [`${skipped.length} skipped`, ...[...new Set(titles)].map((title) => `  ${title}`)];
 }

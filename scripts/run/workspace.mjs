@@ -13,6 +13,13 @@ export function workspacePackages() {
     .map((folder) => ({ folder, manifest: readManifest(folder) }));
 }
 
+/** The absolute paths of all files below a folder, except hidden, installed and built ones. */
+export function filesBelow(folder) {
+  return readdirSync(folder, { withFileTypes: true })
+    .filter(({ name }) => !/^(\..*|node_modules|dist|coverage)$/.test(name))
+    .flatMap((entry) => (entry.isDirectory() ? filesBelow(join(folder, entry.name)) : join(folder, entry.name)));
+}
+
 function readManifest(folder) {
   return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
 }

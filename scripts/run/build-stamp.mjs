@@ -1,0 +1,41 @@
+/** Tells whether the sources changed since the last build, in a few milliseconds. Asking turbo takes a second. */
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+
+import { filesBelow, root, workspacePackages } from './workspace.mjs';
+
+const stampFile = join(root, 'node_modules', '.kv-build');
+const rootInputs = ['pnpm-lock.yaml', 'turbo.json', 'tsconfig.base.json', 'tsconfig.cjs.json'];
+const notAnInput = /[\\/]test[\\/]|\.test\.\w+$|\.md$/;
+
+const builtFolders = () =>
+  workspacePackages()
+    .filter(({ manifest }) => manifest.scripts?.build !== undefined)
+    .map(({ folder }) => folder);
+
+/** Changes whenever a file that the build may read is written, added or removed. */
+export function buildStamp() {
+  const sources = builtFolders()
+    .flatMap(filesBelow)
+    .filter((file) => !notAnInput.test(file.slice(root.length)));
+  const hash = createHash('sha256');
+  for (const file of [...rootInputs.map((name) => join(root, name)), ...sources]) {
+    const { size, mtimeMs } = statSync(file, { throwIfNoEntry: false }) ?? {};
+    hash.update(`${file.slice(root.length)} ${size} ${mtimeMs}\n`);
+  }
+  return hash.digest('hex');
+}
+
+export function isBuilt() {
+  return (
+    existsSync(stampFile) &&
+    readFileSync(stampFile, 'utf8') === buildStamp() &&
+    builtFolders().every((folder) => existsSync(join(folder, 'dist')))
+  );
+}
+
+export function noteBuilt(stamp) {
+  mkdirSync(dirname(stampFile), { recursive: true });
+  writeFileSync(stampFile, stamp);
+}

@@ -1,0 +1,43 @@
+/**
+ * The test files of `npm run test:long`, each given by the start of its path. `npm test` runs all the others, so a new file is
+ * quick until it is listed here. A file belongs here if it takes more than about five seconds, and a quick test shows its feature.
+ */
+export const longTests = [
+  // These start real nodes: upgrades, deploy files, the browser, and faults.
+  'apps/local-cluster/test/',
+  'apps/node/test/kv-node.test.ts',
+  'benchmarks/test/',
+
+  // These install the packages, or run the examples of the documents in a process each.
+  'apps/workspace-checks/test/guide.test.ts',
+  'apps/workspace-checks/test/installed-packages.test.ts',
+
+  // These compare with other programs, or run their test suites.
+  'apps/redis/test/like-redis.test.ts',
+  'packages/level/test/abstract-level-suite.test.ts',
+
+  // These need large clusters, much data, or many crashes.
+  'apps/node/test/many-members.test.ts',
+  'apps/node/test/operating.test.ts',
+  'apps/redis/test/large-commands.test.ts',
+  'packages/storage/test/crash-evidence.test.ts',
+  'packages/storage/test/directory-lock.test.ts',
+  'packages/storage/test/large-checkpoint.test.ts',
+  'packages/storage/test/log-corruption.test.ts',
+
+  // These run many seeds of the simulator, or long ones.
+  'packages/simulator/src/runner/liveness.test.ts',
+  'packages/simulator/test/bug-paths.test.ts',
+  'packages/simulator/test/failing-seed.test.ts',
+  'packages/simulator/test/hard-days.test.ts',
+  'packages/simulator/test/large-clusters.test.ts',
+  'packages/simulator/test/same-modules.test.ts',
+  'packages/simulator/test/watchdog.test.ts',
+];
+
+/** These stay in `npm test` although their folder is long: two clusters of real processes, in one of which a node is killed, and TLS. */
+export const quickExceptions = [
+  'apps/local-cluster/test/basic-operations.test.ts',
+  'apps/local-cluster/test/read-repair.test.ts',
+  'apps/local-cluster/test/tls.test.ts',
+];

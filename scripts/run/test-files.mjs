@@ -1,0 +1,20 @@
+import { relative } from 'node:path';
+
+import { longTests, quickExceptions } from './long-tests.mjs';
+import { filesBelow, root, workspacePackages } from './workspace.mjs';
+
+/** Every test file of the workspace, as a path from the root. */
+export function testFiles() {
+  return workspacePackages()
+    .flatMap(({ folder }) => filesBelow(folder))
+    .filter((file) => /\.test\.[cm]?[jt]sx?$/.test(file))
+    .map((file) => relative(root, file));
+}
+
+/** The test files of the suite 'quick' or 'long'. Each file is in exactly one of them. */
+export const testFilesOf = (suite) => testFiles().filter((file) => suiteOf(file) === suite);
+
+function suiteOf(file) {
+  const isIn = (paths) => paths.some((path) => file.startsWith(path));
+  return isIn(longTests) && !isIn(quickExceptions) ? 'long' : 'quick';
+}
