@@ -74,7 +74,7 @@ const shown = {
     ],
     [
       'mirrorBytesMaxDefault',
-      'The keys and values that a mirror may hold. A mirror that grows beyond this ends with `memory-full`.',
+      'The keys and values that a mirror may hold. A mirror that stays beyond this ends with `memory-full`. While it catches up it may hold twice as much.',
       '`bytesMax` of `mirror`',
     ],
     [
@@ -182,10 +182,16 @@ const shown = {
     ],
     [
       'resetsPerConnectionMax',
-      'After this many calls that were cancelled, or still may be, a client is told to open a new connection. The HTTP/2 library would end the old one at 1,000.',
+      'After this many calls that were cancelled, or still may be, a client is told to open a new connection. The HTTP/2 library would end the old one at 1,000. Finished calls count too, except those of `@kv/client`, and 33 a second are forgiven.',
     ],
     ['drainMs', 'How long a stopping node lets requests in flight finish.'],
     ['stopMs', 'How long a stop may take in all. Then the process exits regardless.'],
+  ],
+  'packages/watch': [
+    [
+      'backlogBytesMax',
+      'The changes that a client keeps for the busy reader of one watch, with the last state of each key. Beyond this it stops receiving until the reader has taken some.',
+    ],
   ],
   'packages/replication': [
     ['pagesMax', 'The pages of scans and ranges that a node fetches at once. Further ones wait.'],
@@ -198,7 +204,10 @@ const shown = {
       'ballotLeaseMs',
       'How long the updates and strong reads of a key wait if a node dies in the midst of updating it.',
     ],
-    ['watchesMax', 'The watches that one node serves at a time. Further ones fail with `overloaded`.'],
+    [
+      'watchesMax',
+      'The watches that one node serves at a time. Further ones fail with `overloaded`. One user gets at most seven eighths of those that other users leave free.',
+    ],
     [
       'notedBytesMax',
       'The changed keys that one watch has yet to read. Beyond this it reports `stale`, and lists its keys again.',
@@ -221,7 +230,11 @@ const shown = {
     ],
   ],
   'apps/redis': [
-    ['answerWithinMs', 'The time that a command has. Then it is answered with `TRYAGAIN` or `UNKNOWN`.'],
+    [
+      'answerWithinMs',
+      'The time that a command has. Then it is answered with `TRYAGAIN` or `UNKNOWN`. A command with more than `pipelinedKeysMax` keys has it anew whenever a key succeeds.',
+    ],
+    ['outageMs', 'When no node has answered for this long, `PING` fails.'],
     [
       'connectionsMaxDefault',
       'The connections of one gateway. Further clients get an error.',
@@ -232,6 +245,11 @@ const shown = {
       'commandBytesMax',
       'The size of one command, and of one transaction. A larger command closes the connection.',
     ],
+    [
+      'unauthenticatedBytesMax',
+      'The size of a command or a transaction before AUTH, on a cluster with users. A larger one closes the connection.',
+    ],
+    ['wordOverheadBytes', 'What each word counts beside its length, in a transaction and before AUTH.'],
     ['lineBytesMax', 'The size of an inline command.'],
     ['queuedCommandsMax', 'The commands of one transaction, and the keys that one connection watches.'],
     [
@@ -248,13 +266,15 @@ const shown = {
       'The commands and replies of all connections together. Beyond this the connections that hold most are closed.',
     ],
     ['tokensMax', 'The different tokens that connections use at one time.'],
+    ['loginsAtOnceMax', 'The new passwords that are checked at one time. Further ones wait.'],
     ['scriptBytesMax', 'The size of one Lua script.'],
     ['cachedScriptsMax', 'The scripts in the cache. The one used longest ago is forgotten.'],
     ['cachedScriptBytesMax', 'The size of all scripts in the cache.'],
     [
       'scriptsPerTurnMs',
-      'When scripts have run for this long without a pause, the next ones get `TRYAGAIN`.',
+      'When the gateway has compiled and run scripts or matched patterns for this long without a pause, the next ones wait or get `TRYAGAIN`.',
     ],
+    ['scriptRepliesPerTurnBytes', 'Likewise, the size of the replies of these scripts.'],
     ['cursorsMax', 'The unused SCAN cursors that a gateway remembers.'],
     ['scannedKeysMax', 'The keys that one SCAN returns, whatever its COUNT.'],
     ['patternBytesMax', 'The size of a MATCH pattern.'],

@@ -55,6 +55,7 @@ const operations: Record<string, Need> = {
   ticket: 'write',
   replicaWrite: 'write',
   set: 'write',
+  fence: 'write',
   putIf: 'read and write',
   deleteIf: 'read and write',
   increment: 'read and write',
@@ -62,6 +63,7 @@ const operations: Record<string, Need> = {
 const routes: Record<string, Need> = {
   '/healthz': 'nothing',
   '/readyz': 'nothing',
+  '/rebuilt': 'nothing',
   '/safe-to-restart': 'nothing',
   '/': 'identity',
   '/metrics': 'identity',

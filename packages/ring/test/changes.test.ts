@@ -191,8 +191,9 @@ describe.each([
           }
         }
       }),
-      // The example once failed, because primaries were rounded too early. With some seeds too few zones are crowded.
-      { seed: 1, numRuns: 40, examples: [[2_147_483_644, 3]] },
+      // This example once failed, because primaries were rounded before it was known which
+      // rounding is feasible.
+      { numRuns: 40, examples: [[2_147_483_644, 3]] },
     );
     expect(crowdedZones).toBeGreaterThan(50);
   });

@@ -7,7 +7,8 @@ import {
 } from '@kv/testing';
 
 import { encodeRecord } from '../src/record/encode-record.js';
-import type { LogPosition, StorageEngine } from '../src/engine/engine.js';
+import type { StorageEngine } from '../src/engine/engine.js';
+import type { LogPosition } from '../src/log/log-position.js';
 import { openEngine } from '../src/engine/open-engine.js';
 import type { EngineOptions } from '../src/options.js';
 import { systemTimers } from '../src/system/system-ports.adapter.js';
@@ -23,9 +24,9 @@ export const stamp = (order: number): Timestamp => (timestampOf(epochMs) + order
 
 export interface Mutation {
   readonly key: string;
-  /** Undefined: a tombstone. */
+  /** The value is undefined for a tombstone. */
   readonly value?: string | undefined;
-  /** Of its stamp: later ones win. */
+  /** Determines the stamp. A higher order wins. */
   readonly order: number;
   /** The record is renewed, and has the version of this order. */
   readonly renews?: number;

@@ -8,6 +8,8 @@ import { isOverdue, type Job } from './job.js';
 export interface KeyQueuePorts extends Pick<GatewayPorts, 'clock' | 'report'> {
   readonly client: Client;
   readonly onEmpty: (name: string) => void;
+  readonly onSuccess: () => void;
+  readonly onFailure: (error: KvError) => void;
 }
 
 /**
@@ -37,6 +39,14 @@ export class KeyQueue {
     if (!this.#isRunning) void this.#run();
   }
 
+  /** Starts later, since a job that ends wakes the next one, and a long chain of overdue jobs would overflow the stack. */
+  wake(): void {
+    queueMicrotask(() => {
+      // A queue that has become empty may have been replaced by another one for its key.
+      if (this.#waiting.length > 0) this.start();
+    });
+  }
+
   failOverdue(monotonicMs: number): void {
     const isLate = ({ turn }: Job): boolean => isOverdue(turn, monotonicMs);
     if (this.#waiting.some(isLate)) for (const job of this.#take(isLate)) job.fail(overdue);
@@ -53,6 +63,7 @@ export class KeyQueue {
         this.#fail(jobs, error);
         continue;
       }
+      if (answers.jobs.length > 0) this.#ports.onSuccess();
       if (answers.jobs.length < jobs.length) {
         const answered = new Set(answers.jobs);
         this.#putBack(jobs.filter((job) => !answered.has(job)));
@@ -93,6 +104,7 @@ export class KeyQueue {
   #fail(jobs: readonly Job[], cause: unknown): void {
     if (!isKvError(cause)) this.#ports.report(cause);
     const error = isKvError(cause) ? cause : defect;
+    this.#ports.onFailure(error);
     if (jobs.length > 1 && error.outcome !== 'unknown' && !isPassing(error)) {
       this.#aloneCount = jobs.length;
       this.#putBack(jobs);

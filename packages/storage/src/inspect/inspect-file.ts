@@ -8,8 +8,7 @@ import { type LogEnd, unknownEnd } from '../recovery/log-end.js';
 import { inChain, type Manifest } from '../recovery/manifest.js';
 import { scratchMemory } from '../recovery/scratch-memory.js';
 import { unreadableReason, withFile } from '../recovery/with-file.js';
-import type { FileContent, FileInspection, FileRole } from './inspection.js';
-import type { InspectPorts } from './inspect-directory.js';
+import type { FileContent, FileInspection, FileRole, InspectPorts } from './inspection.js';
 
 /** Looks into every file of the directory. */
 export async function inspectFiles(
@@ -61,7 +60,7 @@ function roleOf(name: string, manifest: Manifest | undefined): FileRole {
   return counts ? file.kind : 'not counted';
 }
 
-/** @returns undefined if it is gone, or a directory */
+/** @returns undefined if the file has vanished or is a directory */
 async function inspectFile(
   path: string,
   {
@@ -93,7 +92,7 @@ async function inspectFile(
   }
 }
 
-/** Counts what a walk meets. */
+/** Counts the batches, records and damage that a walk finds. */
 class Look {
   readonly reasons: string[] = [];
   #batches = 0;

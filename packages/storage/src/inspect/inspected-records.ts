@@ -9,8 +9,7 @@ import { type LogEnd, unknownEnd } from '../recovery/log-end.js';
 import type { Manifest } from '../recovery/manifest.js';
 import { scratchMemory } from '../recovery/scratch-memory.js';
 import { unreadableReason, withFile } from '../recovery/with-file.js';
-import type { InspectedRecord } from './inspection.js';
-import type { InspectPorts } from './inspect-directory.js';
+import type { InspectedRecord, InspectPorts } from './inspection.js';
 
 const sliceBytes = 256 * 1024;
 
@@ -23,7 +22,7 @@ export function* liveRecords(memory: ReadableMemory): Generator<RecordView> {
   }
 }
 
-/** Of one file after the other; the records of a file are held while they are given out. */
+/** Yields the records of one file after the other. All records of the current file are held in memory. */
 export async function* loggedRecords(
   directory: string,
   { manifest }: { readonly manifest: Manifest | undefined },
