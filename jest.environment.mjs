@@ -8,6 +8,8 @@ import { TestEnvironment } from 'jest-environment-node';
  */
 export default class PlainGlobalsEnvironment extends TestEnvironment {
   constructor(config, context) {
+    // A test runs in the folder of its package, also when jest was started at the root.
+    process.chdir(config.projectConfig.rootDir);
     // Jest has no option for the kind of context that it creates.
     const { createContext } = vm;
     vm.createContext = () => createContext(vm.constants.DONT_CONTEXTIFY);

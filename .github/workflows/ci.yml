@@ -20,7 +20,11 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 22, 24]
+        # Lint and proofs run on the oldest version of Node, and the tests on each.
+        include:
+          - { node: 20, part: all }
+          - { node: 22, part: tests }
+          - { node: 24, part: tests }
     steps:
       - uses: actions/checkout@v4
         with:
@@ -37,4 +41,4 @@ jobs:
           sudo systemctl stop redis-server prometheus
           redis-server --version
           promtool --version
-      - run: bash .ci/run
+      - run: bash .ci/run ${{ matrix.part }}

@@ -19,7 +19,9 @@ export const longTests = [
   // These need large clusters, much data, or many crashes.
   'apps/node/test/many-members.test.ts',
   'apps/node/test/operating.test.ts',
+  'apps/node/test/ways-out.test.ts',
   'apps/redis/test/large-commands.test.ts',
+  'packages/ring/test/changes.test.ts',
   'packages/storage/test/crash-evidence.test.ts',
   'packages/storage/test/directory-lock.test.ts',
   'packages/storage/test/large-checkpoint.test.ts',

@@ -31,13 +31,16 @@ export async function runTests(suite, paths) {
   }
   const files = paths.length === 0 ? all : [...new Set(paths.flatMap(below))];
   await setUpIfStale();
-  const { result, exitCode } = await runJest(files, Math.min(workersOf[suite], workersMax));
+  const options = [`--maxWorkers=${Math.min(workersOf[suite], workersMax)}`];
+  // Unless it is silent, jest ends by repeating the hundreds of paths that it was given.
+  if (paths.length === 0) options.push('--silent');
+  const { result, exitCode } = await runJest(files, options);
   const { lines, failed } = summarize(files, result);
   process.stdout.write(`${lines.join('\n')}\n`);
   process.exitCode = failed === 0 && exitCode === 0 ? 0 : 1;
 }
 
-async function runJest(files, workers) {
+async function runJest(files, options) {
   const scratch = mkdtempSync(join(tmpdir(), 'kv-test-'));
   const resultFile = join(scratch, 'result.json');
   // A test that starts `npm run kv` must not rebuild beside the other tests.
@@ -45,7 +48,7 @@ async function runJest(files, workers) {
   try {
     const { exitCode } = await runChild(process.execPath, [
       ...['--experimental-vm-modules', '--disable-warning=ExperimentalWarning'],
-      ...['node_modules/jest/bin/jest.js', '--ci', `--maxWorkers=${workers}`],
+      ...['node_modules/jest/bin/jest.js', '--ci', ...options],
       ...['--json', `--outputFile=${resultFile}`, '--runTestsByPath', ...files],
     ]);
     return { result: readResult(resultFile), exitCode };

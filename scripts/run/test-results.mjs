@@ -48,7 +48,10 @@ function slowestOf(results) {
     .map(([file, { startTime, endTime }]) => ({ file, seconds: (endTime - startTime) / 1_000 }))
     .sort((first, second) => second.seconds - first.seconds)
     .slice(0, slowestShown);
-  return ['slowest files', ...slowest.map(({ file, seconds }) => `${seconds.toFixed(1).padStart(7)} s  ${file}`)];
+  return [
+    'slowest files',
+    ...slowest.map(({ file, seconds }) => `${seconds.toFixed(1).padStart(7)} s  ${file}`),
+  ];
 }
 
 /** The titles of skipped tests. A title that says `(needs ...)` stands for all the tests below it. */

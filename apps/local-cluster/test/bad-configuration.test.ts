@@ -1,3 +1,4 @@
+/** Refusals that need files, ports or a cluster. Wrong flags and variables are in apps/node/src/process/run-command.test.ts. */
 import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
@@ -30,39 +31,6 @@ async function flags(overrides: Readonly<Record<string, string>> = {}): Promise<
 }
 
 describe('bad input at the start of a node', () => {
-  it('an unknown flag', async () => {
-    expectRefusal(await runNode([...(await flags()), '--durabilty', 'os']), '--durabilty');
-  });
-
-  it.each([
-    ['no @', 'node1:127.0.0.1:50051'],
-    ['no host', 'node1@:50051'],
-    ['a port that is none', 'node1@127.0.0.1:grpc'],
-    ['an id twice', 'node1@127.0.0.1:50051,node1@127.0.0.1:50052'],
-  ])('unparsable peers: %s', async (_, peers) => {
-    expectRefusal(await runNode(await flags({ peers })), '--peers');
-  });
-
-  it.each([
-    ['port', '65536'],
-    ['replication-factor', '0'],
-    ['partitions', '1000'],
-    ['durability', 'sometimes'],
-    ['snapshot-interval', '-1'],
-    ['memory-limit', 'much'],
-    ['request-timeout-ms', '0'],
-    ['log-level', 'loud'],
-    ['join', '127.0.0.1:grpc'],
-    ['id', 'a/b'],
-  ])('--%s %s', async (name, value) => {
-    expectRefusal(await runNode(await flags({ [name]: value })), `--${name}`, value);
-  });
-
-  it('a bad value from the environment is named by its variable', async () => {
-    const outcome = await runNode(await flags(), { env: { KV_PARTITIONS: '1000' } });
-    expectRefusal(outcome, 'KV_PARTITIONS', '1000');
-  });
-
   it.each([
     ['--config', 'data-dir: "/dev/null/\\e[2J\\x9b\\u202e"', []],
     ['--config', 'data-dir: "\\x9b2J"', ['--print-config']],

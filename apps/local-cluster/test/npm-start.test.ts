@@ -72,7 +72,7 @@ describe('npm start', () => {
     expect(commands).toHaveLength(3);
     const outputs: string[] = [];
     for (const command of commands) {
-      const { exitCode, stdout } = await runCommand('sh', ['-c', command]);
+      const { exitCode, stdout } = await runCommand('sh', ['-c', command], { env });
       expect({ command, exitCode }).toEqual({ command, exitCode: 0 });
       outputs.push(stdout);
     }
@@ -88,7 +88,7 @@ describe('npm start', () => {
     expect(refused).toContain(directory);
     const again = start(...flags);
     await ready(again);
-    const kept = await runCommand('sh', ['-c', commands[1]!]);
+    const kept = await runCommand('sh', ['-c', commands[1]!], { env });
     expect(kept.stdout).toBe('hello\n');
     again.child.kill('SIGINT');
     expect(await again.outcome).toMatchObject({ exitCode: 0 });

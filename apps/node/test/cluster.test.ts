@@ -1,10 +1,9 @@
-import { setTimeout as delay } from 'node:timers/promises';
-
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { hasCode } from '@kv/errors';
 
 import type { Node } from '../src/index.js';
 import { createInMemoryCluster, type InMemoryCluster, startInMemoryCluster } from './in-memory-cluster.js';
+import { sleep } from './virtual-time.js';
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 const textOf = (value: Uint8Array) => new TextDecoder().decode(value);
@@ -86,7 +85,7 @@ describe('a cluster of three', () => {
     network.heal('c:1');
     expect(await get(cluster.node('c'), 'k')).toBe('new');
     // Whether the read waited for the repair depends on whose answers came first.
-    while ((await get(cluster.node('c'), 'k', 'one')) !== 'new') await delay(1);
+    while ((await get(cluster.node('c'), 'k', 'one')) !== 'new') await sleep(1);
   });
 
   it('says what it knows when two of three are gone', async () => {
@@ -120,7 +119,7 @@ describe('a cluster of three', () => {
   it('serves for the first time once all members have met, and later with a quorum', async () => {
     cluster = createInMemoryCluster(3);
     const [first, second] = await Promise.all([cluster.start('a'), cluster.start('b')]);
-    await new Promise((resolve) => setTimeout(resolve, 300));
+    await sleep(300);
     // Were c not new but away, it might hold what a wiped member acknowledged.
     expect(first.isServing() || second.isServing()).toBe(false);
     const third = await cluster.start('c');
@@ -164,8 +163,7 @@ describe('a cluster of five with factor three', () => {
       for (const reader of cluster.nodes) {
         expect(await get(reader, key)).toBe(`${key} e`);
         // A third copy may be behind for some milliseconds.
-        while ((await get(reader, key, 'one')) !== `${key} e`)
-          await new Promise((resolve) => setTimeout(resolve, 2));
+        while ((await get(reader, key, 'one')) !== `${key} e`) await sleep(2);
       }
     }
   });

@@ -1,5 +1,4 @@
 import type { StatusResponse } from '@kv/proto';
-import { systemClock, systemTimers } from '@kv/storage';
 import {
   createMemoryFileSystem,
   createRecordingLogger,
@@ -17,6 +16,7 @@ import {
   type NodeServices,
 } from '../src/index.js';
 import { createInMemoryNetwork, type InMemoryNetwork } from './in-memory-network.js';
+import { clock, sleep, timers } from './virtual-time.js';
 
 export interface InMemoryCluster {
   readonly network: InMemoryNetwork;
@@ -31,14 +31,14 @@ export interface InMemoryCluster {
   copyDisk(id: string): MemoryFileSystem;
   /** Before its next start; undefined = an empty one. */
   putDisk(id: string, disk?: MemoryFileSystem): void;
-  /** Sets its wall clock so far ahead of the real one. */
+  /** Sets its wall clock so far ahead of the virtual time. */
   setClock(id: string, aheadMs: number): void;
   /** What the nodes with this id logged, in all their lives. */
   logger(id: string): RecordingLogger;
   stop(): Promise<void>;
 }
 
-/** Nodes a, b, c ... within this process: the real clock, set wrong where a test wants it, memory for files and network. */
+/** Nodes a, b, c ... within this process: they run on virtual time, and their files and network are in memory. */
 export function createInMemoryCluster(count: number): InMemoryCluster {
   const network = createInMemoryNetwork();
   const peers = Array.from({ length: count }, (_, index) => ({
@@ -50,7 +50,6 @@ export function createInMemoryCluster(count: number): InMemoryCluster {
   const services = new Map<string, NodeServices>();
   const nodes: Node[] = [];
 
-  const clock = systemClock();
   const aheadMs = new Map<string, number>();
   let seed = 0;
 
@@ -59,7 +58,7 @@ export function createInMemoryCluster(count: number): InMemoryCluster {
     return {
       fileSystem: fileSystems.get(id)!,
       clock: { ...clock, nowMs: () => clock.nowMs() + (aheadMs.get(id) ?? 0) },
-      timers: systemTimers(),
+      timers,
       random: createSeededRandom((seed += 1)),
       logger: loggers.get(id)!,
       transport: {
@@ -107,10 +106,10 @@ export async function startInMemoryCluster(
   return cluster;
 }
 
-/** Fails after a minute: only against a test that hangs. */
+/** Fails after a minute of virtual time. */
 export async function until(isSo: () => boolean | Promise<boolean>): Promise<void> {
   for (let looks = 0; !(await isSo()); looks += 1) {
     if (looks === 6_000) throw new Error(`never: ${isSo.toString()}`);
-    await new Promise((resolve) => setTimeout(resolve, 10));
+    await sleep(10);
   }
 }

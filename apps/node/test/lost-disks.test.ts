@@ -7,6 +7,7 @@ import {
   startInMemoryCluster,
   until,
 } from './in-memory-cluster.js';
+import { sleep } from './virtual-time.js';
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 const ids = ['a', 'b', 'c'];
@@ -80,7 +81,7 @@ describe('rule 15: a member whose disk was lost', () => {
         .includes('everything here is rebuilt from the other members before it counts'),
     );
     // Its time has gone ahead with the clock, and does not come back with it.
-    await new Promise((resolve) => setTimeout(resolve, 100));
+    await sleep(100);
     cluster.setClock('c', 0);
     await until(isRebuilt('c'));
   });
@@ -94,7 +95,7 @@ describe('rule 15: a member whose disk was lost', () => {
     cluster.network.cutOff('c:1');
     for (const key of keys) await put(cluster.node('a'), key, key);
     // Long enough for a probe to tell b how long the log is now.
-    await new Promise((resolve) => setTimeout(resolve, 200));
+    await sleep(200);
     cluster.network.heal('c:1');
     await cluster.node('a').stop();
     cluster.putDisk('a', copy);
@@ -143,7 +144,7 @@ describe('rule 15: the first start of a member', () => {
   it('rule 15: does not count beside another new one while the third is away', async () => {
     cluster = createInMemoryCluster(3);
     const nodes = await Promise.all(['a', 'b'].map((id) => cluster.start(id, fast)));
-    await new Promise((resolve) => setTimeout(resolve, 200));
+    await sleep(200);
     await expect(put(nodes[0]!, 'k', 'v')).rejects.toMatchObject({
       code: 'unavailable',
       outcome: 'not-applied',

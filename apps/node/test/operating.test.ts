@@ -4,6 +4,7 @@ import { createMemoryFileSystem, type MemoryFileSystem } from '@kv/testing';
 
 import type { NodeOptions } from '../src/index.js';
 import { createInMemoryCluster, type InMemoryCluster, until } from './in-memory-cluster.js';
+import { clock } from './virtual-time.js';
 
 const ids = ['a', 'b', 'c'];
 const hourMs = 3_600_000;
@@ -79,7 +80,7 @@ it('clocks that were all ahead are put right: the status tells the lead, and a t
   await until(() => succeeds(put('long', 600_000)));
   const minutes = (ms: number): number => Math.round(ms / 600_000) * 10;
   expect(minutes((await cluster.status('a')).leadMs)).toBe(60);
-  expect(minutes(((await get('long')) as { expiresAtMs: number }).expiresAtMs - Date.now())).toBe(70);
+  expect(minutes(((await get('long')) as { expiresAtMs: number }).expiresAtMs - clock.nowMs())).toBe(70);
   await until(() => succeeds(put('short', 300)));
   await until(() => get('short').then(({ found }) => !found, () => false)); // prettier-ignore
   expect(await get('before')).toMatchObject({ found: true });

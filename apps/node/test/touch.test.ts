@@ -2,6 +2,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 
 import type { Node } from '../src/index.js';
 import { type InMemoryCluster, startInMemoryCluster } from './in-memory-cluster.js';
+import { clock } from './virtual-time.js';
 
 const key = new TextEncoder().encode('k');
 const consistency = 'quorum';
@@ -35,7 +36,7 @@ describe('touch', () => {
     await put(cluster.node('a'), 'v', 60_000);
     for (const [index, node] of cluster.nodes.entries()) {
       const ttlMs = 1_000_000 * (index + 1);
-      const beforeMs = Date.now();
+      const beforeMs = clock.nowMs();
       expect(await node.coordinator.touch({ key, ttlMs })).toBe(true);
       const entry = (await read(node))!;
       expect(entry.value).toBe('v');

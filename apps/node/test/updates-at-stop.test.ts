@@ -1,10 +1,9 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-
 import { afterEach, expect, it } from '@jest/globals';
 import { memberOf } from '@kv/hlc';
 import { createLocalReplica, type LocalReplicaPorts, type Replica } from '@kv/replication';
 
 import { createInMemoryCluster, type InMemoryCluster } from './in-memory-cluster.js';
+import { sleep } from './virtual-time.js';
 
 let cluster: InMemoryCluster;
 

@@ -54,7 +54,11 @@ describe('the end of a run', () => {
 
   it('names what was skipped, and a group that needs something once', () => {
     const group = 'upgrades (needs the git history)';
-    const skipped = [test('pending', group, 'a'), test('pending', group, 'b'), test('pending', 'a lock', 'holds')];
+    const skipped = [
+      test('pending', group, 'a'),
+      test('pending', group, 'b'),
+      test('pending', 'a lock', 'holds'),
+    ];
     expect(linesOf(['a'], file('a', [...skipped, passed])).slice(-4)).toEqual([
       ...['3 skipped', `  ${group}`, '  a lock holds'],
       '1 passed, 0 failed',
@@ -78,6 +82,10 @@ describe('the end of a run', () => {
 
   it('names the slowest files first', () => {
     const results = [file('a', [passed], { endTime: 900 }), file('b', [passed], { endTime: 12_000 })];
-    expect(linesOf(['a', 'b'], ...results).slice(0, 3)).toEqual(['slowest files', '   12.0 s  b', '    0.9 s  a']);
+    expect(linesOf(['a', 'b'], ...results).slice(0, 3)).toEqual([
+      'slowest files',
+      '   12.0 s  b',
+      '    0.9 s  a',
+    ]);
   });
 });

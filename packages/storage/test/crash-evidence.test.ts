@@ -37,17 +37,10 @@ function crash(folder: string, words: string): Promise<Outcome> {
 }
 
 describe('the crash loops', () => {
-  it.each([
-    'damage --job 0',
-    'damage --job 80',
-    'sectors --states 4000',
-    'faults --job 1',
-    'faults --job 4',
-    'kill --job 1',
-    'full-disk',
-  ])('find nothing in this engine: %s', async (words) => {
-    const { exitCode, text } = await crash(packageFolder, words);
-    expect(text).toMatch(/1 loops passed, 0 failed|0 loops passed, 0 failed, 1 skipped/);
+  // `npm run crash` runs all jobs of all loops, and continuous integration calls it.
+  it('find nothing in this engine', async () => {
+    const { exitCode, text } = await crash(packageFolder, 'damage --job 80');
+    expect(text).toContain('1 loops passed, 0 failed');
     expect(exitCode).toBe(0);
   });
 

@@ -1,4 +1,4 @@
-/** Each file for deployment, judged by the tool that is made for it. A tool that is not on the PATH is skipped, and `npm test` names it. */
+/** Each file for deployment, judged by the tool that is made for it. A tool that is not on the PATH is skipped, and `npm run test:long` names it. */
 import { spawnSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
