@@ -5,7 +5,11 @@ import { root } from './workspace.mjs';
 
 const slowestShown = 15;
 
-/** Returns what jest wrote, or undefined if jest ended before it had written all of it. */
+/**
+ * Returns what jest wrote, or undefined if jest ended before it had written all of it.
+ *
+ * @returns {{ testResults: object[] } | undefined}
+ */
 export function readResult(file) {
   try {
     return JSON.parse(readFileSync(file, 'utf8'));
@@ -17,8 +21,13 @@ export function readResult(file) {
 /**
  * The lines that end a run: the slowest files, the skipped tests, the files that failed, and `N passed, N failed`.
  * A file counts as one failure if it has no result, or if it failed outside its tests, for example while it was loaded.
+ *
+ * @param {string[]} files
+ * @param {ReturnType<typeof readResult>} report
+ * @returns {{ lines: string[], failed: number }}
  */
-export function summarize(files, { testResults = [] } = {}) {
+export function summarize(files, report) {
+  const testResults = report?.testResults ?? [];
   const results = new Map(testResults.map((result) => [relative(root, result.name), result]));
   const tests = testResults.flatMap(({ assertionResults }) => assertionResults);
   const failures = files
