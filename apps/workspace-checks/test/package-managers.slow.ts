@@ -1,5 +1,5 @@
 /**
- * The commands of docs/INSTALLING.md with every package manager, and with a registry. They take too long for `npm run test:long`, and
+ * The commands of docs/INSTALLING.md with every package manager, and with a registry. They take too long for `npm test`, and
  * are run by `npm run packages:test`.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
