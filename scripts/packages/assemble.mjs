@@ -7,7 +7,7 @@ import { install } from '../run/set-up.mjs';
 import { root, rootManifest } from '../run/workspace.mjs';
 import { publicPackages } from './public-packages.mjs';
 
-/** Below a node_modules of its own, so that the packages find each other wherever they are installed to. */
+/** The packages go into a node_modules folder of their own, so that they find each other wherever they are installed. */
 export const assembledFolder = 'dist/node_modules';
 
 /** Builds all public packages and puts them together as they are installed: what their `files` name, and no more. */
@@ -35,7 +35,10 @@ export async function assemble() {
 const hasTools = () =>
   Object.keys(rootManifest.devDependencies).every((name) => existsSync(join(root, 'node_modules', name)));
 
-/** One compiler for all, without the type check: whoever installs cannot mend the types. */
+/**
+ * Builds all packages in one compiler run. It skips the type check, because a user who installs them cannot
+ * fix type errors.
+ */
 function build(folders) {
   const compiler = createRequire(import.meta.url).resolve('typescript/lib/tsc.js');
   const projects = (name) => folders.map((folder) => join(folder, name)).filter((file) => existsSync(file));
@@ -66,7 +69,7 @@ async function packedFiles(folder, manifest) {
   return packlist({ path: folder, package: manifest, isProjectRoot: true, edgesOut: new Map() });
 }
 
-/** Without dependencies: the root names them all, and `workspace:` means nothing to npm. */
+/** Drops the scripts and dependencies. The root names all dependencies, and `workspace:` means nothing to npm. */
 function installedManifest({ scripts, dependencies, devDependencies, ...manifest }) {
   return manifest;
 }

@@ -32,7 +32,7 @@ const commands = {
   },
 };
 
-/** No names stand for all public packages. */
+/** Checks the given package names. Without any, it returns all public packages. */
 function packageNames(words) {
   const all = publicPackages().map(({ manifest }) => manifest.name);
   const unknown = words.find((word) => !all.includes(word));

@@ -1,4 +1,4 @@
-/** publint and "are the types wrong?" over each tarball that would be published. */
+/** Runs publint and "are the types wrong?" over each tarball that would be published. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';

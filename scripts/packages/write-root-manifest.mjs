@@ -1,4 +1,4 @@
-/** Writes what is derived in the manifests: what the root's package.json installs, and its version into those of all packages. */
+/** Writes the derived parts of the manifests: what the root's package.json installs, and the root's version in every package. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 

@@ -154,7 +154,7 @@ describe('kv import of gzip', () => {
 });
 
 describe('kv import of an archive or another compression', () => {
-  /** Such a file may hold the records as they are, behind a header. */
+  /** An archive may hold the records uncompressed, after its header. */
   const behind = (header: string): Buffer =>
     Buffer.concat([Buffer.from(header, 'hex'), Buffer.from(`\n${text}`)]);
   const tar = Buffer.from(`${`${'backup.ndjson'.padEnd(257, '\0')}ustar`.padEnd(512, '\0')}${text}`);
@@ -231,7 +231,10 @@ describe('kv import of a plain file', () => {
     });
     afterEach(() => rm(directory, { recursive: true }));
 
-    /** The report of an invalid last line comes at the end of the check, and waits for the change. */
+    /**
+     * Changes the file between the check and the import. The check ends by reporting an invalid last line,
+     * and that report waits for the change.
+     */
     async function importChanged(change: (path: string) => Promise<void>) {
       const [store, path] = [new FakeStore(), join(directory, 'in')];
       await writeFile(path, `${text}nonsense`);
@@ -301,7 +304,7 @@ describe('kv import --dry-run', () => {
 });
 
 describe('the writes that an import has in flight', () => {
-  /** Each write takes so long by the store's clock. */
+  /** Measures the most writes in flight at once. Each write takes `tookMs` by the store's clock. */
   async function mostInFlight({
     count,
     valueBytes = 1,

@@ -41,7 +41,7 @@ const noObstacles = { attemptsGivenUp: 0, shortages: [], filledUp: [] };
 
 type Symptom = Partial<NodeStatus & NodeVitals & NonNullable<NodeVitals['security']>>;
 
-/** node1 is well, and of a release without vitals. */
+/** Returns a cluster in which node2 has the symptom. node1 is healthy, and runs a release that reports no vitals. */
 function clusterWith(symptom: Symptom): FakeStore {
   const store = new FakeStore();
   store.statuses = { 'a:1': { ...status, id: 'node1' }, 'b:1': { ...status, id: 'node2', ...symptom } };

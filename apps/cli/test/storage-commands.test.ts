@@ -99,7 +99,7 @@ describe('kv storage verify', () => {
     expect(result.stdout).toMatch(/^log-\d+\.kv .* damaged: /m);
     expect(result.stdout).toMatch(/^opening marks \d+ partitions? that may have lost records: /m);
     expect(result.stdout).toMatch(/\ndamaged\n$/);
-    // As it says: the store opens, and refuses what may be lost.
+    // As the report says, the store opens, and refuses to read keys that may be lost.
     const store = await open(directory);
     expect(store.get('a')).toBe('two');
     expect(() => store.get('short')).toThrow(expect.objectContaining({ code: 'corrupt' }));

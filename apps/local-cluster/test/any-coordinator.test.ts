@@ -17,7 +17,7 @@ describe('five nodes, three replicas of each key', () => {
     const members = range(5).map((index) => ({ id: `node${index + 1}`, port: first + index }));
     const list = ['--peers', members.map(({ id, port }) => `${id}@127.0.0.1:${port}`).join(',')];
     const nodes = members.map(({ id, port }) => {
-      // The last one is told nothing but where to ask.
+      // The last node gets no list of members, only the address of a node to join.
       const introduction = id === 'node5' ? ['--join', `127.0.0.1:${first}`] : list;
       const dataDirectory = join(directory, id);
       return createLocalNode({ id, port, dataDirectory, arguments: introduction });
@@ -29,7 +29,7 @@ describe('five nodes, three replicas of each key', () => {
     }
     await Promise.all(nodes.map((node) => node.waitUntilServing()));
 
-    // 40 keys: that one of the five nodes holds a replica of all of them has a chance of 0.6 ^ 40.
+    // With 40 keys, the chance that a given node of the five holds a replica of all of them is 0.6 ^ 40.
     const keys = range(40).map((i) => `key ${i}`);
     const clients = nodes.map(({ address }) => stage.client([address]));
     for (const [writer, client] of clients.entries()) {

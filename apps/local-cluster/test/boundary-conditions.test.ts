@@ -17,7 +17,7 @@ beforeAll(async () => {
   pids = cluster.nodes.map(({ pid }) => pid);
 });
 
-/** What the client itself would refuse goes to the node all the same. */
+/** Connects without the client's checks, so that invalid requests reach the node. */
 function rawConnection() {
   const connection = grpcTransport().connect(cluster.endpoints[0]!);
   stage.atEnd(() => connection.close());

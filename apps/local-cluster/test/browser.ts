@@ -21,7 +21,7 @@ export function launchBrowser(): Promise<Browser> {
   return chromium.launch({ executablePath: chromiumPath!, args });
 }
 
-/** For people to look at, if they asked for it. */
+/** Saves a screenshot for people to look at, if a folder for screenshots is set. */
 export async function saveScreenshot(page: Page, name: string): Promise<void> {
   if (screenshots !== undefined)
     await page.screenshot({ path: join(screenshots, `${name}.png`), fullPage: true, caret: 'initial' });

@@ -6,7 +6,7 @@ import { range } from './in-flight.js';
 export interface Tally {
   readonly key: string;
   acknowledged: number;
-  /** Of increments that may have been applied. */
+  /** The errors of the increments that may have been applied. */
   readonly unknown: Error[];
   readonly notApplied: Error[];
 }

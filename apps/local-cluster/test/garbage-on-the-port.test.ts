@@ -56,7 +56,7 @@ describe('bad input: garbage bytes on the gRPC port', () => {
     ],
     ['an HTTP/2 greeting, then random bytes', () => Buffer.concat([http2Preface, randomBytes(4_096)])],
   ])('%s: that connection is closed, others go on', async (_, bytes) => {
-    // Through the very node that gets the garbage, on a connection that is open all the while.
+    // The client uses the node that gets the garbage, over a connection that stays open throughout.
     const client = stage.client([cluster.endpoints[0]!]);
     await client.put('before', 'value');
     const garbage = Promise.all(range(5).map(() => closedAfter(bytes())));

@@ -61,7 +61,7 @@ describe('bad input: NDJSON', () => {
     const to = ['--endpoints', other.endpoints.join(',')];
     expect((await runKv(['import', '-', ...to], { input: first.stdout })).exitCode).toBe(0);
     const second = await runKv(['export', '--timeout-ms', '30000', ...to]);
-    // An expiry travels as the time that is left, and so is moved by what the way takes.
+    // An expiry is sent as the remaining time, so the latency of the request shifts it.
     const expiries = [first, second].map(({ stdout }) => Number(/"expiresAtMs":(\d+)/.exec(stdout)?.[1]));
     for (const each of expiries) expect(Math.abs(each - expiresAtMs)).toBeLessThan(60_000);
     const sorted = (text: string): string[] =>

@@ -1,4 +1,4 @@
-/** Runs the work on every item, so many at a time, and gives the results in the order of the items. */
+/** Runs the work on every item, `width` at a time, and returns the results in the order of the items. */
 export async function inFlight<T, R>(
   width: number,
   items: readonly T[],
@@ -16,7 +16,7 @@ export async function inFlight<T, R>(
   return results;
 }
 
-/** 0, 1, ... */
+/** Returns the integers from 0 to `length - 1`. */
 export function range(length: number): number[] {
   return Array.from({ length }, (_, index) => index);
 }

@@ -20,7 +20,7 @@ interface Caller {
   readonly recorder: HistoryRecorder;
 }
 
-/** A write every other time, a delete among seven; each waits for the one before it. */
+/** Reads on even turns and writes on odd ones. Every seventh write is a delete. */
 async function operate({ number, client, recorder }: Caller, turn: number): Promise<void> {
   const key = keys[(number + turn) % keys.length]!;
   if (turn % 2 === 0) return read({ number, client, recorder }, key);
@@ -58,14 +58,15 @@ describe('level LINEARIZABLE', () => {
     const over = new AbortController();
     let done = 0;
     const callers = range(6).map(async (number) => {
-      // Two clients at each node first: a store is often repeated through another node than issued its ticket.
+      // Each node is the first endpoint of two clients, so a write is often retried through a node that did
+      // not reserve its version.
       const { endpoints } = cluster;
       const own = [...endpoints.slice(number % 3), ...endpoints.slice(0, number % 3)];
       const client = stage.client(own, { consistency: level, timeoutMs: 3_000 });
       for (let turn = 0; !over.signal.aborted; turn += 1) {
         await operate({ number, client, recorder }, turn);
         done += 1;
-        // Slow enough for a machine that does other things, too.
+        // The pause keeps the load low enough for a busy machine.
         await sleep(2);
       }
     });

@@ -42,7 +42,8 @@ describe('log recovery', () => {
     await truncate(log, size - 20);
     await startAgain([node], clients);
     await expectEveryValue();
-    // What was cut had been acknowledged, and the peers may know how long the log was: then it is given back first.
+    // The lost writes had been acknowledged. If the peers know how long the log was, the node first rebuilds
+    // its data from them.
     await eventually('everything is rebuilt', async () => {
       const { damagedPartitions } = await clients[1]!.status(node.address);
       return damagedPartitions.length === 0;
@@ -65,7 +66,7 @@ describe('log corruption', () => {
     await startAgain([node], clients);
 
     await expectEveryValue();
-    // Its own copy of that key is never shown before it is whole again; another replica may answer in its place.
+    // The node never serves its own copy of that key before it is rebuilt, but another replica may answer in its place.
     const own = await clients[2]!
       .get(keys[50]!, { consistency: 'one' })
       .catch((error: unknown) => (error as { code: string }).code);

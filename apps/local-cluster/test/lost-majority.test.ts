@@ -59,7 +59,7 @@ describe('two of three nodes down', () => {
   it('once one of them is back everything goes on, and what was told holds', async () => {
     const outcome = await expectHonestFailure(survivor.put('told', 'during'));
     await startAgain([cluster.nodes[1]!]);
-    // Its peer noticed that it is back; the survivor does so a moment later.
+    // The survivor may need a moment to notice that the restarted node is back.
     await eventually('the survivor finds it', () =>
       survivor.get('told').then(
         () => true,

@@ -4,7 +4,7 @@ import { generateKeyPairSync, type KeyObject, randomBytes, sign } from 'node:cry
 export const dayMs = 86_400_000;
 
 export interface Certificate {
-  /** In PEM form, like `key`. */
+  /** The certificate in PEM form. `key` is in PEM form too. */
   readonly cert: string;
   readonly key: string;
   readonly subject: Buffer;
@@ -23,7 +23,7 @@ export interface CertificateOptions {
   readonly purposes?: readonly ('server' | 'client')[];
   /** Default: the address 127.0.0.1. */
   readonly hostName?: string;
-  /** From now. */
+  /** The start of the validity, relative to now. */
   readonly beginsInMs?: number;
   readonly endsInMs?: number;
 }

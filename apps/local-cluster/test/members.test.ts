@@ -38,7 +38,10 @@ function hasMembers(client: KvClient, ...nodes: LocalNode[]) {
   );
 }
 
-/** A server alone with some keys; then a third that knows both others, before the second that knows the first. */
+/**
+ * Starts one server with some keys. `grow` then starts the third node, which lists both others, before the
+ * second, which lists the first.
+ */
 async function threeAsTyped() {
   const first = await stage.node('node1');
   await startAgain([first]);
@@ -108,7 +111,7 @@ it('a first server without its disk rejoins; what it took while out of reach is 
       await rm(join(first.dataDirectory, name), { recursive: true, force: true });
   };
   await grow();
-  // As long as only the first knows that the change has ended, its disk is the whole majority.
+  // Wait until the second node knows that the change has ended. Until then, wiping the first node would lose the whole majority.
   const ofSecond = new KvClient([second.address], { routing: false });
   stage.atEnd(() => ofSecond.close());
   await hasMembers(ofSecond, first, second, third);

@@ -18,7 +18,7 @@ export async function runScriptOf(
   const page = await readFile(join(root, 'docs/OPERATING.md'), 'utf8');
   const [, script] = new RegExp(`## ${heading}\n.*?\`\`\`sh\n(.*?)\`\`\``, 's').exec(page)!;
   const tens = Math.ceil((await findFreePorts(14)) / 10);
-  // The shell ends its nodes, also if it is kept waiting for ever.
+  // The shell stops its nodes when it exits, and gives up waiting after 90 seconds.
   const guard = `set -e; trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT; sleep() { command sleep "$1"; [ $SECONDS -lt 90 ]; }\n`;
   return runCommand('bash', ['-c', guard + script!.replaceAll(/500[56]/g, String(tens))], {
     cwd,

@@ -8,7 +8,7 @@ import { runKv } from './run-command.js';
 import { createStage } from './stage.js';
 import { startAgain } from './start-again.js';
 
-/** Enough that no chance comparison of a read at ONE could repair all of them instead. */
+/** There are so many keys that the occasional comparison after a read at ONE cannot repair them all by chance. */
 const keys = range(30).map((i) => `key ${i}`);
 
 const stage = createStage();
@@ -27,7 +27,7 @@ describe('read repair', () => {
     await inFlight(8, keys, (key) => through[0].put(key, 'old', { consistency: 'all' }));
     await sleeper.kill();
     await inFlight(8, keys, (key) => through[0].put(key, 'new'));
-    // Looked at on its disk: once it runs, anti-entropy may be faster than any read.
+    // Check the stopped node's disk, because once the node runs, anti-entropy may be faster than any read.
     expect((await runKv(['storage', 'dump', sleeper.dataDirectory])).stdout).toContain('"old"');
     await startAgain([sleeper], through);
 

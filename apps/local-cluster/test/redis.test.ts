@@ -53,7 +53,7 @@ function replyOf<T>(command: Promise<T>): Promise<T | string> {
   return command.catch((error: unknown) => (error as Error).message.split(' ')[0]!);
 }
 
-/** For commands that can be repeated. On a slow machine any of them may take the gateway's three seconds. */
+/** Retries a command that is safe to repeat. On a slow machine any command may exceed the gateway's three seconds. */
 async function settled<T>(command: () => Promise<T>): Promise<T | string> {
   let reply!: T | string;
   await eventually('the command is answered', async () => {
@@ -194,7 +194,7 @@ it('speaks TLS on both sides, and lets the cluster decide the rights', async () 
     ['price:tea', '3'],
     ['secret', 'x'],
   ]);
-  // As PowerShell saves it.
+  // PowerShell saves text as UTF-16 with a byte order mark.
   await writeFile(path('token'), `\ufeff${shop.stdout.trim()}\r\n`, 'utf16le');
   const [open, own] = await Promise.all([
     startGateway([node.address], ...identity('--tls', 'client'), ...identity('--listen-tls', 'node')),

@@ -87,7 +87,7 @@ function stripTypes(folder: string, path: string): void {
   writeFileSync(target, code);
 }
 
-/** What npm and turbo tell their children about this workspace would mislead those of the other. */
+/** Removes the variables that npm and turbo set for this workspace, which would mislead the release's build. */
 function withoutThisWorkspace(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return Object.fromEntries(
     Object.entries(environment).filter(([name]) => !/^(npm_|NODE_|TURBO_|INIT_CWD|PNPM_)/i.test(name)),

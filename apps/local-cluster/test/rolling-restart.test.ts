@@ -41,7 +41,7 @@ it('counters hold every acknowledged increment, and none twice, while every node
   await countDuring(counters, keysOf('killed'), () => restartInTurn((node) => node.kill()));
 });
 
-/** Enough that every node is likely to be the first owner of one. */
+/** Returns enough keys that every node is likely to be the first owner of one. */
 function keysOf(prefix: string): string[] {
   return range(8).map((index) => `${prefix}/${index}`);
 }

@@ -17,9 +17,9 @@ import { expectWatchesRefused } from './watching.js';
 export interface ReleasedCluster {
   readonly released: Released;
   readonly nodes: readonly LocalNode[];
-  /** Of every node, before and after the upgrade. */
+  /** Every node gets these flags, before and after the upgrade. */
   readonly flags: readonly string[];
-  /** Of every client. */
+  /** Every client uses these credentials. */
   readonly credentials: KvClientOptions;
   /** The release has updates and watches, so they work throughout the upgrade. */
   readonly hasUpdates?: boolean;
@@ -109,7 +109,7 @@ export async function upgradeUnderLoad(
   expect(await incarnationsOf(nodes)).toEqual(incarnations);
   const keys = [...load.acknowledged.keys()];
   expect(keys.length).toBeGreaterThan(100);
-  // The last session's life, and the drift that clocks may have.
+  // Wait for the last session's time to live, plus the allowed clock drift.
   await sleep(1_500);
   for (const client of clients) {
     expect(await client.getMany(keys)).toEqual([...load.acknowledged.values()]);
@@ -203,7 +203,7 @@ async function writeAndRead(
     expect(await client.get(key)).toBe(String(round));
     // Without a pause the writers would take the CPU time that a starting node needs.
     await sleep(10);
-    // What expires meanwhile is left in its old and its new form.
+    // These values expire during the upgrade, so expired records are left in both the old and the new form.
     if (round % 20 === 0) await client.put(`session/${key}`, 's'.repeat(1_000), { ttlMs: 500 });
   }
 }

@@ -29,7 +29,7 @@ export interface StartOptions {
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** A process that is killed if it lives too long, so that a story that waits for its end has one. */
+/** Starts a process and kills it after 110 seconds, so that no test waits for it for ever. */
 export function startCommand(command: string, args: readonly string[], options: StartOptions = {}): Started {
   const inherited = Object.entries(process.env).filter(([name]) => !/^(npm_|INIT_CWD$)/i.test(name));
   const child = spawn(command, args, {

@@ -28,7 +28,7 @@ describe('snapshots', () => {
       const snapshots = await Promise.all(cluster.nodes.map((node) => dataFiles(node, 'snapshot')));
       return snapshots.every(({ length }) => length > 0);
     });
-    // Overwritten, deleted, written again: what the later log has to put on top.
+    // Overwrite, delete and rewrite keys, so that recovery has to apply the later log on top of the snapshot.
     await inFlight(16, range(40), (i) => put(`key ${200 + i}`, `second ${i}`));
     await inFlight(16, range(40), (i) => remove(`key ${300 + i}`));
     await inFlight(16, range(20), (i) => put(`key ${i}`, `third ${i}`));
@@ -43,7 +43,7 @@ describe('snapshots', () => {
       );
       expect(new Map(read)).toEqual(values);
     }
-    // Each by itself too: at level one a node answers from its own files.
+    // Check each node alone too: at level one a node answers from its own files.
     for (const client of clients) {
       expect(await client.get('key 399', { consistency: 'one' })).toBe('first 399');
     }

@@ -16,7 +16,7 @@ import {
 
 const { env } = process;
 
-/** What a story needs, taken down after it whatever happened. */
+/** Creates directories, nodes and clients for a test, and cleans them up whether or not it passes. */
 export interface Stage {
   /** A new directory, deleted at the end unless KV_TEST_KEEP is set. */
   directory(): Promise<string>;
@@ -28,7 +28,7 @@ export interface Stage {
   client(endpoints: readonly string[], options?: KvClientOptions): KvClient;
   /** One client for each node of the cluster. */
   clientOfEach(cluster: LocalCluster, options?: KvClientOptions): readonly KvClient[];
-  /** Runs at the end, the last one first. */
+  /** Registers a clean-up step. The steps run in reverse order. */
   atEnd(act: () => unknown): void;
 }
 
@@ -60,7 +60,7 @@ export function createStage(): Stage {
       return node;
     },
     client(endpoints, options) {
-      // Who names one node means that one, and not whoever owns the key.
+      // A test that names one node wants to talk to that node, not to the key's owner.
       const routing = endpoints.length > 1;
       const client = new KvClient([...endpoints], { timeoutMs: 20_000, routing, ...options });
       acts.push(() => client.close());

@@ -24,7 +24,7 @@ describe('TTL', () => {
     expect(await second.get('session')).toBe('long');
     await first.put('session', 'short', { ttlMs: 500 });
     await eventually('the value expires', async () => (await third.get('session')) === undefined);
-    // Once seen expired it stays so, whatever the other clocks say.
+    // Once a key has been seen expired, it stays expired, whatever the other clocks say.
     for (const client of clients) expect(await client.get('session')).toBeUndefined();
     expect((await first.put('session', 'next')).previous).toBeUndefined();
   });

@@ -64,7 +64,7 @@ it('an intermediate is enough as the authority of members, clients and the kv co
   await stage.client([address], { tls }).put('k', 'v', { consistency: 'all' });
   const flags = ['--tls-ca', files.tlsCaFile, '--tls-cert', file(tls.cert), '--tls-key', file(tls.key)];
   expect(await runKv(['--endpoints', address, ...flags, 'get', 'k'])).toMatchObject({ exitCode: 0 });
-  // What its root has signed besides is not trusted.
+  // A certificate that the root signed directly is not trusted.
   const outsider = stage.client([address], { tls: { ...clientTls(root), ca: issuing.cert } });
   await expect(outsider.get('k')).rejects.toThrow('not trusted');
 });

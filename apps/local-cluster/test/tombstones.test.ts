@@ -22,7 +22,7 @@ describe('tombstones', () => {
     await clients[0].put('deleted', 'old', { consistency: 'all' });
     await sleeper.kill();
     expect((await clients[0].delete('deleted')).previous).toBe('old');
-    // Looked at on its disk: once it runs, repair may be faster than any read.
+    // Check the stopped node's disk, because once the node runs, repair may be faster than any read.
     expect((await runKv(['storage', 'dump', sleeper.dataDirectory])).stdout).toContain('"old"');
     await startAgain([sleeper], clients);
     for (const client of clients) expect(await client.get('deleted')).toBeUndefined();

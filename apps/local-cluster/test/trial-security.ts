@@ -17,7 +17,7 @@ export async function trialSecurity(stage: Stage) {
     directory,
     path,
     token,
-    /** Of a client. */
+    /** These are the TLS options for a client. */
     tls: { caFile: path('ca.crt'), certFile: path('client.crt'), keyFile: path('client.key') },
     nodeTls: { tlsCaFile: path('ca.crt'), tlsCertFile: path('node.crt'), tlsKeyFile: path('node.key') },
   };

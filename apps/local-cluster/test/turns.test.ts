@@ -12,7 +12,7 @@ interface Message {
   readonly operations: number;
 }
 
-/** The real transport, and what went through it. */
+/** Wraps the real transport, and records the messages that go through it. */
 function watched(transport: ClientTransport): { transport: ClientTransport; messages: Message[] } {
   const messages: Message[] = [];
   const connect = (endpoint: string): ReturnType<ClientTransport['connect']> => {

@@ -120,7 +120,7 @@ const entriesOf = (prefix: string) => keysOf(prefix).map((key) => [key, key] as 
   },
 );
 
-/** Touch becomes an update in the midst of the upgrade. */
+/** Touches a key until `work` ends. Partway through the upgrade, the nodes begin to run a touch as an update. */
 async function touchDuring(clients: readonly KvClient[], work: Promise<unknown>): Promise<void> {
   const load = { isOver: false };
   const end = (): boolean => (load.isOver = true);

@@ -41,7 +41,7 @@ const stage = createStage();
     it('clients of today use its nodes', async () => {
       const client = cluster.todaysClient;
       await useEverything(client, 'client of today');
-      // What those nodes do not know is refused by what it needs.
+      // The old nodes lack these operations, and the error says that a newer release is needed.
       const needed = { code: 'unimplemented', message: expect.stringContaining('newer release') };
       await expect(orderedKeys(client, '')).rejects.toMatchObject(needed);
       await expect(client.touch('key')).rejects.toMatchObject(needed);
@@ -57,7 +57,7 @@ const stage = createStage();
     it('its cluster is upgraded node by node under load, and grows: nothing is refused, lost or rebuilt', async () => {
       upgraded = await upgradeUnderLoad(stage, cluster, {
         afterEach: async ({ address }, count) => {
-          // Two nodes that know the order of keys are enough.
+          // Ordered scans work as soon as two nodes are upgraded.
           if (count >= 2) expect(await orderedKeys(stage.client([address]), orderedPrefix)).toEqual(ordered);
         },
       });

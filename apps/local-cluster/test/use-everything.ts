@@ -31,7 +31,7 @@ export async function scannedKeys(client: KvClient, prefix: string): Promise<str
   return keys.sort();
 }
 
-/** The first release cannot do this. */
+/** Lists keys in order, which the first release cannot do. */
 export async function orderedKeys(client: KvClient, prefix: string): Promise<string[]> {
   const keys = [];
   for await (const key of client.keys({ prefix })) keys.push(key);

@@ -71,7 +71,7 @@ it('when a right is taken away, its watches end, and a wider mirror drops those 
   ]);
   expect(wider.get('app/price/1')).toBe('1');
 
-  // By hand, because the kv command would give the user a new token.
+  // Edit the file by hand, because the kv command would give the user a new token.
   const users = await readFile(usersFile, 'utf8');
   await writeFile(`${usersFile}.new`, users.replace('app/price/', 'other/'));
   await rename(`${usersFile}.new`, usersFile);

@@ -17,7 +17,7 @@ jest.setTimeout(300_000);
 const stage = createStage();
 const prefix = 'live/';
 const missedDeletes = range(20).map((index) => `frozen/deleted/${index}`);
-/** All that the mirror has told. */
+/** The events that the mirror has emitted. */
 const told: TextEvent[] = [];
 let cluster: LocalCluster;
 let writer: KvClient;
@@ -34,12 +34,12 @@ beforeAll(async () => {
   mirror.onChange((event) => told.push(event));
 });
 
-/** It comes first, because a purge takes half a minute, which the other tests fill. */
+/** This step runs first, so that the other tests run during the half minute that a purge takes. */
 async function deleteBehindAFrozenMirror(): Promise<void> {
   const node = cluster.nodes[0]!;
   await writer.putMany([...missedDeletes, 'frozen/kept', 'frozen/changed'].map((key) => [key, 'old']));
   frozen = await freezeMirror(stage, node.address, 'frozen/');
-  // Otherwise the events would wait in the socket of the frozen process.
+  // Kill the node, or the events would wait in the socket of the frozen process.
   await node.kill();
   await writer.deleteMany(missedDeletes);
   await writer.putMany(['frozen/changed', 'frozen/added'].map((key) => [key, 'new']));

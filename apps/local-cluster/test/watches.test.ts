@@ -14,7 +14,7 @@ import { eventsUntil, isSynced } from './watching.js';
 const stage = createStage();
 const mebibyte = 2 ** 20;
 let cluster: LocalCluster;
-/** It serves every watch of this file. */
+/** This node serves every watch of this file. */
 let node: LocalNode;
 let client: KvClient;
 

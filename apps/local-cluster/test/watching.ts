@@ -6,7 +6,7 @@ import { eventually } from './eventually.js';
 export type TextMirror = Mirror<string, string, string>;
 export type TextEvent = WatchEvent<string, string>;
 
-/** What the cluster holds, by strong reads. */
+/** Returns the entries under the prefix, using strong reads. */
 export async function entriesUnder(client: KvClient, prefix: string): Promise<Record<string, string>> {
   const entries: Record<string, string> = {};
   for await (const { key, value } of client.scan({ prefix })) entries[key] = value;

@@ -19,7 +19,7 @@ import type { NodeServices } from '../src/index.js';
 import { servedMethods } from '../src/server/served-methods.js';
 import { as, clusterSecret, type Headers, rawClient, startSecuredNode } from './secured-node.js';
 
-/** Written down here once more, and not taken from the code under test. */
+/** The rights that a method needs are repeated here on purpose, and not taken from the code under test. */
 type Need =
   'nothing' | 'identity' | 'membership' | 'read' | 'write' | 'read and write' | 'admin' | 'admin of all';
 
@@ -76,7 +76,7 @@ const routes: Record<string, Need> = {
   '/api/explain': 'admin',
 };
 
-/** Which no key has. */
+/** No key has this version. */
 const ifVersion = { timestamp: 1, node: 1 };
 
 const inside = ['app:', 'app:\0', 'app:x', 'app:\u{10ffff}'];
@@ -108,7 +108,7 @@ beforeEach(() => {
 afterEach(() => client.close());
 afterAll(() => node.stop({ drainMs: 0 }));
 
-/** Before an increment: other operations leave values that are no counters. */
+/** Clears the keys before an increment, because other operations leave values that are not counters. */
 const clearKeys = () =>
   Promise.all(
     keys.map((key) =>

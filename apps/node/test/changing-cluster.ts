@@ -28,7 +28,7 @@ export const get = (id: string, key: Buffer) =>
 export const foundAt = async (id: string) =>
   (await Promise.all(keys.map((key) => get(id, key)))).filter(({ found }) => found).length;
 
-/** These are the members, and together they hold so many copies of each key. */
+/** Waits until `ids` are the members, and together hold `copies` copies of each key. */
 export function settled(ids: string[], copies: number) {
   return until(async () => {
     const statuses = await Promise.all(ids.map((id) => cluster.status(id)));

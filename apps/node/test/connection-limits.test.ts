@@ -39,7 +39,7 @@ async function setUp(options: Partial<NodeOptions> = {}) {
       StatusResponse.decode(await client.first('/kv.v1.Cluster/Status', Buffer.alloc(0), as('u'))).serving,
     metrics: async () =>
       (await fetch(`http://127.0.0.1:${node.httpPort!}/metrics`, { headers: as('u') })).text(),
-    /** How many of so many gets in one message end how. */
+    /** Sends `count` gets in one message, and counts them by outcome. */
     tally: async (count: number) => {
       const tally: Record<string, number> = {};
       for await (const answer of client.answers(

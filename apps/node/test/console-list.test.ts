@@ -132,7 +132,7 @@ it('does not hold up a stop', async () => {
   const { response, until } = await list({ prefix: '' }, as('all'), stopping);
   await until('live');
   const closed = new Promise((resolve) => response.once('close', resolve));
-  // Far longer than this test may take.
+  // The drain time is far longer than this test may take.
   await stopping.stop({ drainMs: 3_600_000 });
   await closed;
 });

@@ -8,7 +8,7 @@ const text = readFileSync(new URL('../../../docs/OPERATING.md', import.meta.url)
 const documented = new Map(
   [...text.matchAll(/^\| `--([a-z-]+).*?\|(.*?)\|/gm)].map(([, flag, byDefault]) => [flag, byDefault!]),
 );
-/** The others are described in words. */
+/** These settings have a literal default. The defaults of the others are described in words. */
 const plain = Object.values(settings).filter(({ byDefault }) => /^(?!false$)\S+$/.test(byDefault ?? ''));
 
 it.each(plain)('docs/OPERATING.md gives the default of --$flag', ({ flag, byDefault }) => {

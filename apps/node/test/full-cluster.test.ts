@@ -102,7 +102,7 @@ describe('a cluster whose owners filled their memory with different writes', () 
 describe('clients that keep trying', () => {
   const keys = Array.from({ length: 400 }, (_, index) => `k${index}`);
 
-  /** Until each has heard the others twice, so that one answer is newer than this call. */
+  /** Waits until each member has probed the others twice, so that one answer is newer than this call. */
   async function probed(): Promise<void> {
     const before = cluster.network.delivered.get('Ping') ?? 0;
     await until(() => cluster.network.delivered.get('Ping')! > before + 18);

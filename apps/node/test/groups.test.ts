@@ -31,7 +31,10 @@ async function serve(some: readonly string[], options?: Partial<NodeOptions>): P
   await Promise.all(cluster.nodes.map((node) => node.serving()));
 }
 
-/** As the first release leaves them: the owners follow from the list, and are stored nowhere. */
+/**
+ * Creates directories as the first release leaves them: the owners follow from the list of members, and are
+ * stored nowhere.
+ */
 async function withReleasedDirectories(released: readonly string[]): Promise<void> {
   cluster = createInMemoryCluster(7);
   for (const id of released) {
@@ -41,7 +44,7 @@ async function withReleasedDirectories(released: readonly string[]): Promise<voi
   }
 }
 
-/** Until the keys run out or the members are full. */
+/** Writes values until the keys run out or the members are full. */
 async function fill(valueBytes: number): Promise<void> {
   for (const key of keys) await put(key, Buffer.alloc(valueBytes)).catch(() => undefined);
 }

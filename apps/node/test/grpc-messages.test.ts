@@ -53,7 +53,7 @@ function framed(message: Uint8Array, isCompressed = 0): Buffer {
   return Buffer.concat([prefix, message]);
 }
 
-/** The ids of so many results. */
+/** Resolves with the ids of the next `count` results. */
 function resultsOf(stream: ClientHttp2Stream, count: number): Promise<number[]> {
   const ids: number[] = [];
   return new Promise((resolve) => {

@@ -23,12 +23,12 @@ export function clientsOf(channel: Channel) {
   return { kv: createClient(KVDefinition, channel), cluster: createClient(ClusterDefinition, channel) };
 }
 
-/** Its own connection, whatever other channels to the address there are. */
+/** Creates a channel with its own connection, which no other channel to the address shares. */
 export function channelTo({ address }: { readonly address: string }): Channel {
   return createChannel(address, undefined, { 'grpc.use_local_subchannel_pool': 1, 'grpc.enable_retries': 0 });
 }
 
-/** As another member reaches it. */
+/** Connects to the node as another member would. */
 export function peerOf({ address }: { readonly address: string }): PeerConnection {
   return systemPorts({ logger: createRecordingLogger() }).transport.connect(address);
 }
@@ -39,7 +39,7 @@ export interface Failure {
   readonly hasTrailer: boolean;
 }
 
-/** How a call fails: its status, and what the trailer says. */
+/** Returns the status and the decoded error trailer of a call that fails. */
 export async function failureOf(call: (options: CallOptions) => Promise<unknown>): Promise<Failure> {
   let trailer: Uint8Array | undefined;
   const options: CallOptions = { onTrailer: (metadata) => void (trailer = metadata.get(errorTrailerKey)) };

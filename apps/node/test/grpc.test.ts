@@ -178,7 +178,7 @@ describe('a node answers gRPC', () => {
 
   it('goes on answering a client that cancels thousands of its calls', async () => {
     channel.close();
-    channel = createChannel(started.node.address); // As it comes: with gRPC's transparent retries.
+    channel = createChannel(started.node.address); // By default, gRPC retries transparently.
     const { kv } = clientsOf(channel);
     const health = createClient(HealthDefinition, channel);
     const told: number[] = [];
@@ -196,7 +196,7 @@ describe('a node answers gRPC', () => {
     await kv.get({ key: bytes('k') });
     await started.node.stop({ drainMs: 100 });
     await watching;
-    // It heard of the stop on the connection on which it asked first.
+    // The health watch saw the stop, so its original connection has survived.
     expect(told).toEqual([1, 2]);
   });
 
@@ -337,7 +337,7 @@ describe('the standard services', () => {
         if (told.length === 1) void started.node.stop({ drainMs: 100 });
       }
     })();
-    await watching.catch(() => undefined); // Cut off in the end.
+    await watching.catch(() => undefined); // The stop cuts the watch off.
     expect(told).toEqual([1, 2]);
   });
 });

@@ -9,7 +9,7 @@ import type { CallContext, Listener, NodeServices, NodeTransport, PeerConnection
 
 /** A network within the process: every message is encoded and decoded, as on a real one. */
 export interface InMemoryNetwork {
-  /** Of one node; `from` is its address, for cutting it off. */
+  /** Returns one node's transport. `from` is the node's address, by which `cutOff` knows it. */
   transport(from: string): NodeTransport;
   /** Nobody reaches this address any more, nor does it reach anybody. */
   cutOff(address: string): void;

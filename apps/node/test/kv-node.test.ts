@@ -12,7 +12,7 @@ import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { exitCodes } from '../src/index.js';
 import { channelTo, clientsOf, startGrpcNode } from './grpc-node.js';
 
-/** The command, built. */
+/** The path of the built command. */
 const main = fileURLToPath(new URL('../dist/main.js', import.meta.url));
 
 jest.setTimeout(30_000); // Starting a process on a busy machine takes seconds.
@@ -33,7 +33,7 @@ async function newDirectory(): Promise<string> {
 
 interface Run {
   readonly child: ChildProcess;
-  /** Resolves at its end. */
+  /** Resolves when the process has ended. */
   readonly ended: Promise<{ exitCode: number | null; stdout: string; stderr: string }>;
   /** Resolves with the fields of the first log line with this message. */
   line(message: string): Promise<Record<string, unknown>>;
@@ -74,7 +74,7 @@ function run(argv: readonly string[], environment: Record<string, string> = {}):
   };
 }
 
-/** No more fits into it, and its reader never comes. */
+/** Opens a pipe that is full and that nobody reads. */
 function fullPipe(directory: string): number {
   const path = join(directory, 'pipe');
   execFileSync('mkfifo', [path]);

@@ -21,7 +21,7 @@ const services = new Map<string, NodeServices>();
 const disks = new Map(ids.map((id) => [id, createMemoryFileSystem()]));
 const aheadMs = new Map<string, number>();
 const context = { signal: new AbortController().signal, metadata: new Map<string, string>() };
-/** As `from>to`. */
+/** Each probe is recorded as `from>to`. */
 let probes: string[] = [];
 let starts = 0;
 

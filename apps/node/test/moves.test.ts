@@ -117,7 +117,7 @@ describe('a copy of all directories', () => {
   const peers = ['a', 'b', 'c'].map((id) => ({ id, address: `${id}:2` }));
   const moved = (id: string) => ({ peers, port: 2, advertise: `${id}:2` });
 
-  /** On a network where the old addresses are taken by servers that count their calls. */
+  /** Grows and stops a cluster, and puts servers at its old addresses that record every call. */
   async function copied() {
     await grown('b', 'c');
     await cluster.stop();

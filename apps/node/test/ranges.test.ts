@@ -27,7 +27,7 @@ interface Asked {
   readonly limit?: number;
 }
 
-/** All of a range, answer by answer. */
+/** Reads a whole range, page by page. */
 async function entriesOf(node: Node, { from = '', before = '', reverse = false, limit = 0 }: Asked = {}) {
   const entries: [string, string][] = [];
   let rest: KeyBounds | undefined = { from: bytes(from), before: bytes(before), reverse };
@@ -51,7 +51,7 @@ async function scanned(node: Node, prefix: string, after = '') {
 
 const numbered = Array.from({ length: 300 }, (_, index) => `key ${String(index).padStart(3, '0')}`);
 
-// With five, no two nodes hold the same keys.
+// With five nodes, no two hold the same keys.
 describe.each([3, 5])('keys in order over a cluster of %d', (size) => {
   it('come once, in both directions, whichever node is asked and however few at a time', async () => {
     cluster = await startInMemoryCluster(size);
@@ -96,7 +96,7 @@ describe.each([3, 5])('keys in order over a cluster of %d', (size) => {
 
   it('are scanned in the order in which they always were, few or many, also from a place within', async () => {
     cluster = await startInMemoryCluster(size);
-    // So much that all are too many to be sorted, and a third is not.
+    // The values are so large that all 300 entries are too much to sort, but a third of them is not.
     await Promise.all(numbered.map((key) => put(cluster!.node('a'), key, 'v'.repeat(20_000))));
     const few = await scanned(cluster.node('b'), 'key 1');
     const all = await scanned(cluster.node('b'), '');

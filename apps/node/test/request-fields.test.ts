@@ -36,7 +36,7 @@ function unary({ name, requestType }: Method, { service = 'KV', user = 'admin' }
   };
 }
 
-/** Behind an operation that is right, which must not fail with it. */
+/** Sends the fields in a session, after a valid operation that must not fail with them. */
 function inSession(name: string): Send {
   return async (fields) => {
     const operations = [

@@ -25,7 +25,7 @@ type Batch =
     ? Message
     : never;
 
-/** A session by a client that is not ours: what is pushed is sent, until it is ended. */
+/** Opens a session with a stock gRPC client, which sends each pushed batch until the session is ended. */
 function openSession() {
   const outgoing: Batch[] = [];
   let isEnded = false;
@@ -192,7 +192,7 @@ describe('a session over gRPC', () => {
         put: { key: bytes(`k${id}`), value: bytes('v') },
       })),
     });
-    // One has been answered: so the node has them all.
+    // Once one operation has been answered, the node has received them all.
     const first = await next(1);
     const answered = next(50 - first.length);
     const stopped = started.node.stop({ drainMs: 60_000 });

@@ -37,7 +37,7 @@ it('a member that cannot store a view pauses between its tries, says why, and fo
       .map(({ fields }) => (fields as { pauseMs: number }).pauseMs);
   await until(() => pausesMs().length >= 3 || opened > 100);
   expect(pausesMs().slice(0, 3)).toEqual([100, 200, 400]);
-  // Once at its start, and once for each try.
+  // The count is one for the start, and one for each attempt.
   expect(opened).toBe(1 + pausesMs().length);
 
   disk.capacityBytes = Infinity;

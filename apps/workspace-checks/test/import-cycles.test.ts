@@ -23,7 +23,7 @@ function importsOf(file: string): string[] {
   return [...imports].map(([, path]) => join(dirname(file), path!));
 }
 
-/** Files that lead back to themselves, in their order; each circle once. */
+/** Returns each import cycle once, as the chain of its files. */
 function cyclesAmong(all: readonly string[]): string[] {
   const cycles: string[] = [];
   const done = new Set<string>();

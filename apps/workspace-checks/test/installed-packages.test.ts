@@ -23,13 +23,13 @@ import {
 const workspace = join(import.meta.dirname, '../../..');
 const manifests = publicPackages();
 const parts = ['@kv/access', '@kv/console', '@kv/replication', '@kv/streams'];
-/** Applications have a use for them; the others are parts of nodes and clients, and show no example. */
+/** Applications use these packages directly. The others are parts of nodes and clients, and show no example. */
 const packages = manifests
   .map(({ folder, manifest }) => ({ name: manifest.name, folder }))
   .filter(({ name }) => !parts.includes(name));
 const requirable = manifests.flatMap(({ manifest }) => (manifest.main === undefined ? [] : [manifest.name]));
 
-/** What the applications in examples/ install beside the project; adapters bring none of it. */
+/** The applications in examples/ install these libraries themselves, because the adapters do not bring them. */
 const { dependencies } = JSON.parse(readFileSync(join(workspace, 'examples/package.json'), 'utf8')) as {
   dependencies: Record<string, string>;
 };

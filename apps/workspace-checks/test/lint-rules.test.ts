@@ -11,7 +11,7 @@ function complaints(code: string): string[] {
     .map(({ message }) => message);
 }
 
-/** What the rules for one file of one package say about an import. */
+/** Returns the lint messages for an import of `module` in `file`. */
 function directionComplaints(file: string, module: string): string[] {
   const config = importDirection as unknown as Linter.Config[];
   return linter.verify(`import '${module}';`, config, { filename: file }).map(({ message }) => message);

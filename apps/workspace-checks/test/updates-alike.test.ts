@@ -4,7 +4,7 @@ import type { ValueEntry } from '@kv/client';
 import { testCluster, type TestCluster } from '@kv/simulator';
 import { type KvStore, open } from '@kv/storage';
 
-/** Both have to fit this type. */
+/** Both the embedded store and the client have to fit this type. */
 type Store = Pick<KvStore<'utf8', 'json'>, 'increment' | 'update'> & {
   put(key: string, value: unknown, options?: object): Promise<unknown>;
   delete(key: string, options?: object): Promise<unknown>;

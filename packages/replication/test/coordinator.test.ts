@@ -7,7 +7,10 @@ import { bytes, type Cluster, createCluster, type Member, textOf } from './model
 import { epochMs } from './model/core-harness.js';
 
 const key = bytes('k');
-/** The coordinator's default: until then one timer watches over all operations, then only those that still run have one. */
+/**
+ * This is the coordinator's default. Operations share one timer until it passes, and only those still running
+ * then get their own.
+ */
 const softTimeoutMs = 50;
 
 function put(member: Member, value: string, more: Partial<PutRequest> = {}, call = {}) {
@@ -23,7 +26,7 @@ function shown(result: GetResult): string | undefined {
   return result.found ? textOf(result.value) : undefined;
 }
 
-/** Runs the clock until the operation is over: some wait for impatience or their deadline. */
+/** Advances the clock until the operation ends, because some operations wait for the soft timeout or their deadline. */
 async function over<Result>(cluster: Cluster, operation: Promise<Result>): Promise<Result> {
   const state = { ended: false };
   const end = () => (state.ended = true);
@@ -97,7 +100,7 @@ describe('basic operations through a coordinator', () => {
     const { members, timers } = await createCluster();
     const [a, b, c] = members as [Member, Member, Member];
     await put(a, 'x');
-    // Whichever was next in turn.
+    // The owner whose turn is next will hang.
     const hanging = b.arrived.read === c.arrived.read ? c : b;
     hanging.link = 'hangs';
     const reads = [get(a), get(a)];

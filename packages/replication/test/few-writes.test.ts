@@ -14,7 +14,7 @@ import {
 } from './model/batch-world.js';
 
 const askedBy = ({ writes }: World) => writes.map(({ to }) => to);
-/** A few keys, and whom a write of them asks beside the local replica. */
+/** Puts a few keys. `second` is the owner that was asked besides the local replica, and `third` is the other. */
 async function putFew(world: World) {
   world.writes.length = 0;
   const callers = await putAll(world, keys.slice(0, fewOperations));

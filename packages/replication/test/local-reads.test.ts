@@ -38,7 +38,7 @@ async function readAll(
 const codesOf = (asked: readonly Asked[]): unknown[] =>
   asked.flatMap(({ caller }) => caller.errors.map((error) => (error as { code?: string }).code));
 
-/** To the latest requests, one each. */
+/** Answers the latest read requests, with one answer each. */
 const answer = (world: World, ...answers: readonly ReadAnswer[]): void => {
   const sent = world.reads.slice(-answers.length);
   for (const [index, message] of sent.entries()) message.answer(readAnswersOf([answers[index]]));

@@ -60,7 +60,7 @@ const failuresOf = (asked: readonly Asked[]): unknown[] =>
 
 const resultOf = ({ caller }: Asked): ReplicaWriteResult => caller.results[0]!;
 
-/** To the latest requests, one each. */
+/** Answers the latest writes to the local replica, with one answer each. */
 const answer = (world: World, ...answers: readonly WriteAnswer[]): void => {
   const sent = world.writes.filter(({ to }) => to === 1).slice(-answers.length);
   for (const [index, message] of sent.entries()) message.answer(writeAnswersOf([answers[index]]));
@@ -210,7 +210,7 @@ describe('a write of one replica that leads', () => {
   it('is given to the other owners a moment later, in one message each', async () => {
     const world = setUp();
     world.coordinator.submit.reserveAhead();
-    await settle(); // The first needs a durable ceiling.
+    await settle(); // The first timestamp needs a durable ceiling.
     const asked = await writeAll(world, [
       requestOf('a', { leads: true, secondReplica: 2 }),
       requestOf('b', { leads: true, secondReplica: 3 }),
@@ -254,7 +254,7 @@ describe('a write of one replica that leads', () => {
     const world = setUp();
     const { submit } = world.coordinator;
     const first = submit.reserveAhead();
-    await settle(); // The first needs a durable ceiling.
+    await settle(); // The first timestamp needs a durable ceiling.
     const [second, third] = [submit.reserveAhead()!, submit.reserveAhead()!];
     expect(first).toBeUndefined();
     expect(second.timestamp).toBeGreaterThanOrEqual(at(0));

@@ -38,7 +38,7 @@ describe('reads that were submitted together', () => {
     ]);
     const answers = readAnswersOf(recordsOf(10).map(found));
     lastTo(other, world.reads).answer(answers);
-    // It has shown no value.
+    // The other owner has sent no values, so no read is answered yet.
     expect(callers.every(({ caller }) => caller.results.length === 0)).toBe(true);
     lastTo(1, world.reads).answer(answers);
     for (const [index, { caller }] of callers.entries()) {
@@ -93,7 +93,7 @@ describe('reads that were submitted together', () => {
     const prompt = 5 - late;
     const answers = readAnswersOf(recordsOf(10).map(found));
     await world.timers.advanceAsync(hedgeAfterMs);
-    // Both are asked now.
+    // Both other owners have been asked now.
     expect(world.reads.map(({ to }) => to)).toEqual([late, 1, prompt]);
     lastTo(late, world.reads).answer(answers);
     for (let index = 0; index < 3; index += 1) {
@@ -135,7 +135,7 @@ describe('reads that were submitted together', () => {
       keys.map((_, index) => (index === 3 ? 0 : 1)),
     );
     expect(world.repairs).toEqual([other]);
-    // Its core hears the third, too.
+    // The read of the key that differs asks the third owner too.
     expect(world.reads.map(({ to }) => to)).toEqual([other, 1, 5 - other]);
   });
 

@@ -6,7 +6,10 @@ import { bytes, createCluster, type Member, textOf } from './model/cluster.js';
 import { epochMs } from './model/core-harness.js';
 
 const key = bytes('k');
-/** The coordinator's default: until then one timer watches over all operations, then only those that still run have one. */
+/**
+ * This is the coordinator's default. Operations share one timer until it passes, and only those still running
+ * then get their own.
+ */
 const softTimeoutMs = 50;
 const base = { key, consistency: 'linearizable' as const, wantPrevious: true };
 
@@ -93,7 +96,7 @@ describe('rule 10: reserved versions', () => {
     expect(await get(b)).toBe('before');
     a.link = 'up';
     c.link = 'down';
-    expect(await get(b)).toBe('abandoned'); // Written back: from now on it is there for every reader.
+    expect(await get(b)).toBe('abandoned'); // After this write-back, every reader sees it.
     c.link = 'up';
     a.link = 'down';
     expect(await get(c)).toBe('abandoned');

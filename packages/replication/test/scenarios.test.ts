@@ -4,7 +4,10 @@ import { describe, expect, it } from '@jest/globals';
 
 import { playScenario } from './model/scenario.js';
 
-/** Decisions as prose, in testdata/*.txt. KV_TEST_REWRITE=1 writes what the cores decide now: then read the diff. */
+/**
+ * The scenarios are in testdata/*.txt. KV_TEST_REWRITE=1 rewrites them with what the cores decide now, so
+ * that you can review the diff.
+ */
 const folder = new URL('../testdata/', import.meta.url);
 
 describe('scenarios', () => {

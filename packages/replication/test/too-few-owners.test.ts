@@ -6,7 +6,7 @@ import { told, warmedUp } from './model/batch-world.js';
 import { bytes } from './model/cluster.js';
 import { epochMs } from './model/core-harness.js';
 
-/** What `kv recover` leaves of three copies, until the survivors have shared what they hold. */
+/** `kv recover` leaves these placements in place of three copies, until the survivors have shared what they hold. */
 const placements: Record<string, Partial<Placement>> = {
   'one owner': { owners: () => [1] },
   'no owner': { owners: () => [] },

@@ -41,7 +41,7 @@ async function get(member: Member, of = key) {
 
 const sumOf = ({ after }: UpdateResult) => Number(textOf(after!.value!));
 
-/** Lets time pass until it has settled. */
+/** Advances the clock until the promise has settled. */
 async function inTime<T>({ timers }: Cluster, promise: Promise<T>): Promise<T> {
   let isSettled = false;
   const settle = () => (isSettled = true);
@@ -50,7 +50,10 @@ async function inTime<T>({ timers }: Cluster, promise: Promise<T>): Promise<T> {
   return promise;
 }
 
-/** What a coordinator leaves that dies between its promises and its record. Its clock was ahead, so that puts lie below. */
+/**
+ * Acts as a coordinator that dies after collecting promises, before it writes its record. Its clock was
+ * ahead, so later puts have older timestamps.
+ */
 async function abandonBallot(members: readonly Member[], { keys = [key] } = {}) {
   const at = members[0]!.hlc.current();
   const ballot = { timestamp: plusMs(at, 100), node: versionNode({ member: 9, incarnation: 1 }) };

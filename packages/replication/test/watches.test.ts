@@ -15,7 +15,7 @@ import {
 import { bytes, type Member } from './model/cluster.js';
 import { createWatchingCluster, key, prefix } from './model/watching-cluster.js';
 
-/** As a repair would store it, at these members alone. */
+/** Stores a record at these members only, as a repair would. */
 function store(members: readonly Member[], name: string, value: string): void {
   const version = { timestamp: members[0]!.hlc.now(), node: 65_537 };
   for (const { engine } of members)

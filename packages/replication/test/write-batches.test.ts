@@ -33,7 +33,7 @@ describe('writes that were submitted together', () => {
   it('travel as one message to each owner, whatever the order of preference', async () => {
     const world = await warmedUp();
     await putAll(world, keys);
-    // The local replica last: the others have the longer way.
+    // The local replica is asked last, because the others take longer to reach.
     expect(world.writes.map(({ to, request }) => [to, request.count])).toEqual([
       [2, keys.length],
       [3, keys.length],
@@ -75,7 +75,7 @@ describe('writes that were submitted together', () => {
       keys.map((_, index) => (index === 5 ? 0 : 1)),
     );
     await settle();
-    // Rule 2: a second round, above what was met.
+    // Rule 2: a second round writes with a timestamp above the newer record.
     const again = world.writes.slice(3);
     expect(again.map(({ to, request }) => [to, request.count]).sort()).toEqual([
       [1, 1],
@@ -254,7 +254,7 @@ describe('writes that were submitted together', () => {
 describe('writes that were submitted together, and ask for what was there before', () => {
   const replace = (world: World, which = keys) => putAll(world, which, { wantPrevious: true });
   const heldBy = (records: readonly RecordView[]) => new Map(records.map((one) => [textOf(one.key), one]));
-  /** As a replica answers that replaced what it was told to expect. */
+  /** A replica gives this answer when it has replaced the version that it was told to expect. */
   const asExpected: WriteAnswers = {
     isNone: false,
     incarnations: [],

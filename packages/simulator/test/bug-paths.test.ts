@@ -13,7 +13,10 @@ import { createSimulatedCluster } from '../src/machines/simulated-cluster.js';
 import { startCluster, stopCluster } from '../src/runner/start-and-stop.js';
 import { World } from '../src/world/world.js';
 
-/** What an operation goes through from its coordinator to the engine of each owner, until its caller is told. */
+/**
+ * Matches the files that an operation passes through, from its coordinator to each owner's engine, until its
+ * caller is answered.
+ */
 const path = /\/(replication\/dist\/(?:coordinator|replica)\/.*|storage\/dist\/engine\/apply-records)\.js$/;
 const afterwards = /deferred-replication|comparisons|rate-limiter|onSpared/;
 
@@ -30,7 +33,7 @@ function quietPlan(): Plan {
   };
 }
 
-/** Functions of the path that run where puts and gets come alone, and many at once. */
+/** Returns the functions on that path that run for puts and gets, sent both singly and many at once. */
 async function functionsRun(bug?: DeliberateBug): Promise<ReadonlySet<string>> {
   const world = new World({ readable: false });
   const cluster = createSimulatedCluster(quietPlan(), { world, bug });
@@ -49,7 +52,7 @@ async function functionsRun(bug?: DeliberateBug): Promise<ReadonlySet<string>> {
           return { id, client: 0, sequence: index, kind, key: `k${index}`, ...what, ...waits };
         });
         await Promise.all(operations.map((operation) => client.run(operation)));
-        // Until all owners have it: what follows meets no difference.
+        // Wait until all owners have the writes, so that the next step finds the copies equal.
         await world.sleep(30);
       }
     }
@@ -66,7 +69,7 @@ const steps = [
   ['get', false],
 ] as const;
 
-/** Those that ran since it was called last. */
+/** Returns the functions that ran since the last call. */
 function takeCoverage(): ReadonlySet<string> {
   const names = new Set<string>();
   session.post('Profiler.takePreciseCoverage', (error, coverage) => {
@@ -90,7 +93,7 @@ describe('a deliberate bug', () => {
     session.connect();
     session.post('Profiler.enable');
     session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: false });
-    await functionsRun(); // What runs once in a process only, runs here.
+    await functionsRun(); // This warm-up runs the code that runs only once in a process.
     sound = await functionsRun();
   });
 

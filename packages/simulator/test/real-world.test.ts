@@ -8,7 +8,7 @@ import { World } from '../src/world/world.js';
 
 const execute = promisify(execFile);
 
-/** Each would make two runs of one seed differ. */
+/** Each of these calls would make two runs of one seed differ. */
 const leaks: readonly (readonly [string, () => unknown])[] = [
   ['Date.now', () => Date.now()],
   ['new Date', () => new Date()],
@@ -27,7 +27,7 @@ describe('the real world', () => {
       try {
         touch();
       } catch {
-        // Whoever swallows it is found all the same.
+        // The trap is reported even if the code swallows the exception.
       }
       return Promise.resolve();
     });
@@ -47,7 +47,7 @@ describe('the real world', () => {
   });
 
   it('does not let a rejection that nobody handles go unseen', async () => {
-    // In a process of its own: jest takes such rejections for itself.
+    // This runs in a separate process, because Jest intercepts unhandled rejections.
     const program = `
       import { simulate } from '@kv/simulator';
       await simulate({ seed: 1, scenario: async ({ sleep }) => { void Promise.reject(new Error('mine')); await sleep(1); } })

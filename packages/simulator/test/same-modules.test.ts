@@ -40,7 +40,7 @@ describe('the code that is simulated', () => {
     const added = [...simulated].filter((path) => !real.has(path));
     expect(new Set(added.map(packageOf))).toEqual(new Set(['simulator', 'testing']));
     expect([...real].filter((path) => !simulated.has(path))).toEqual([]);
-    // What decides is loaded by both: a list that is too short would show nothing.
+    // Check that the core packages are in the list, because a list that is too short would prove nothing.
     for (const name of ['hlc', 'storage', 'replication', 'client', 'node']) {
       expect([...real].filter((path) => packageOf(path) === name).length).toBeGreaterThan(5);
     }

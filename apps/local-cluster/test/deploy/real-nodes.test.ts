@@ -52,7 +52,7 @@ it('a pod that lost its volume is not ready until it is rebuilt, and all pods ge
   const pods = await Promise.all(nodes.map((node) => site.start(node)));
   for (const pod of pods) await pod.ready();
   const client = stage.client(reachable);
-  // So much data that the rebuild outlasts several probes.
+  // Write enough data that the rebuild outlasts several probes.
   const keys = range(300).map((index) => `key${index}`);
   await client.putMany(keys.map((key) => [key, 'v'.repeat(100_000)] as const));
   await Promise.all(pods.map((pod) => pod.stop()));

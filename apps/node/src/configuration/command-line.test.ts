@@ -103,7 +103,7 @@ describe('the command line', () => {
     for (const KV_PORT of ['tcp://10.0.0.7:50051', 'tcp://[fd00::7]:50051', 'udp://10.0.0.7:53']) {
       expect(configuration([], { ...ofService, KV_PORT })).toEqual(configuration([]));
     }
-    // Nobody but a person sets a flag.
+    // Kubernetes sets only environment variables, so the same value in a flag is a mistake.
     expect(read(['--port', 'tcp://10.0.0.7:50051'])).toMatchObject({ kind: 'refused' });
   });
 

@@ -60,7 +60,7 @@ describe('a connection to a peer', () => {
   it('says "not sent" while nobody listens, and is there again soon after somebody does', async () => {
     await connection.ping(ping, patient);
     await listener.close({ drainMs: 0 });
-    // Until the loss was noticed, what failed may have been sent.
+    // Until the connection notices that it is broken, a failed request may have been sent.
     let failure: { sent?: boolean } = { sent: true };
     while (failure.sent === true) failure = await connection.write(request, patient).then(() => ({}), asIs);
     expect(failure).toMatchObject({ name: 'ReplicaUnreachable', sent: false });
@@ -120,7 +120,7 @@ describe('a connection to a peer', () => {
   it('carries many calls at a time without a warning of the process, and ends them all when it is closed', async () => {
     const warnings: string[] = [];
     const note = ({ message }: Error) => void warnings.push(message);
-    // What the runtime warns of reaches its own process object, of which a test sees a copy.
+    // Node emits warnings on the real process object, and Jest gives a test only a copy.
     const runtime = runInThisContext('process') as NodeJS.Process;
     runtime.on('warning', note);
     let arrived = 0;

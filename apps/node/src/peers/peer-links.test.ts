@@ -132,12 +132,12 @@ describe('the links to a peer', () => {
     const end = await listen();
     const peer = connect(end.address);
     await peer.write(write(), patient);
-    end.streams[0]!.pause(); // Takes 64 KiB and no more.
+    end.streams[0]!.pause(); // The paused stream accepts 64 KiB and no more.
     end.onRequest = () => undefined;
     const calls = Array.from({ length: 20 }, () =>
       peer.write(write(100_000), patient).then(() => ({}), asIs),
     );
-    const held = peer.repair(repair(), patient); // A stream of its own.
+    const held = peer.repair(repair(), patient); // A repair uses its own stream.
     await until(() => end.streams.length === 2);
     held.catch(() => undefined);
     end.streams[0]!.close();

@@ -51,7 +51,7 @@ const membership = {
   allowUpdates: () => Promise.resolve(),
 };
 
-/** The way from a coordinator on member 1 to `replica` on member 2, without a network in between. */
+/** Connects a coordinator on member 1 to `replica` on member 2, without a network in between. */
 function remote(
   replica: Partial<Replica>,
   { self = asked, change }: { self?: number; change?: Partial<ReplicaService> } = {},
@@ -306,7 +306,7 @@ describe('a remote replica', () => {
   });
 });
 
-/** Records compare by their bytes, and what is absent alike with what is undefined. */
+/** Normalizes a reply, so that records compare by their bytes and an absent field equals an undefined one. */
 function simple(reply: object): unknown {
   return JSON.parse(
     JSON.stringify(reply, (_, value: unknown) =>

@@ -83,7 +83,7 @@ const submit = (
   });
 };
 const settle = () => new Promise((resolve) => setImmediate(resolve));
-/** An idle queue does not wait for it. */
+/** Runs one turn of the event loop. An idle queue sends without waiting for a turn. */
 const turn = async () => {
   await Promise.resolve();
   timers.runTurn();

@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import { logCharactersWaitingMax } from '../limits.js';
 import { LogOutput } from './log-output.adapter.js';
 
-/** Standard output that takes what it is told to, when it is told to. */
+/** Fakes a standard output that accepts bytes only when the test calls `take`. */
 function createSink() {
   const taken: string[] = [];
   let take: (bytesMax?: number) => void = () => undefined;

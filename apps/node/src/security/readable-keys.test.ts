@@ -88,7 +88,7 @@ it('a scan ends when the right is taken away', async () => {
 });
 
 describe('a watch', () => {
-  /** Its pages name the selectors that it was given, as keys that are gone. */
+  /** Starts a fake watch whose pages list the selectors that it was given as deleted keys. */
   function watch(wanted: string, isPrefix: boolean, identity: () => Identity) {
     const pages = watchReadable(
       { identity },

@@ -14,7 +14,7 @@ afterEach(() => {
   jest.restoreAllMocks();
 });
 
-/** Calls that are given up once they have all arrived; each handler then fails with what `failure` makes. */
+/** Aborts the calls once they have all arrived. Each handler then fails with the error that `failure` returns. */
 async function abortCalls(failure: () => Error) {
   const warnings = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
   const logger = createRecordingLogger();

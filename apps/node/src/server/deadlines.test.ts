@@ -30,7 +30,7 @@ it('the standard deadline of gRPC is the one to which a request is answered, and
   const failures = await Promise.all([call('Put'), call('Get')]);
   const outcomes = failures.map(({ code: status, details, metadata }) => {
     const [trailer] = metadata.get(errorTrailerKey);
-    // A client may see its own end of the call first.
+    // The client's own deadline may fire first, and then there is no trailer.
     return trailer === undefined
       ? undefined
       : kvErrorFromFailure({ status, details, trailer: trailer as Buffer });

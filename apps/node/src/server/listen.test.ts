@@ -25,7 +25,7 @@ describe('a host name with several addresses', () => {
     });
     other.close();
     await once(other, 'close');
-    // Of a network for documentation: no machine has it.
+    // This address is reserved for documentation, so no machine has it.
     await expect(listen('none', ['203.0.113.9'])).rejects.toMatchObject({
       message: expect.stringContaining('no address of this machine'),
     });

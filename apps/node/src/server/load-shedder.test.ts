@@ -67,7 +67,7 @@ describe('load shedding', () => {
         refused += 1;
       }
     }
-    // Sixteen at most come in before it looks.
+    // At most sixteen requests are admitted before the shedder checks the delay again.
     expect(refused).toBeGreaterThanOrEqual(84);
     delayMs = 0;
     shedder.take(1);

@@ -76,7 +76,7 @@ function openSession({ inFlightBytesMax = 2 ** 20 } = {}) {
     return { abandon };
   };
   const submitted: Submitted[] = [];
-  /** What the coordinator has to give. */
+  /** The versions that the fake coordinator's `reserveAhead` returns. */
   const reserved: Version[] = [];
   const submit = (request: Submitted['request'], _: CallOptions, caller: Caller<unknown>) => {
     submitted.push({ request, caller });
@@ -299,7 +299,7 @@ describe('a session', () => {
     expect(submitted.map(({ request }) => request)).toMatchObject([
       { ...write, value: Buffer.from('v'), wantPrevious: true, leads: true, secondReplica: 3 },
       { ...write, value: undefined, wantPrevious: false, leads: false, secondReplica: 0 },
-      // Which is refused.
+      // A missing version becomes zero, which the coordinator refuses.
       { version: { timestamp: 0, node: 0 } },
     ]);
     const told = { member: 1, serverTime, incarnations: [], reserved: undefined };
@@ -382,7 +382,7 @@ describe('a session', () => {
     };
     send(get(1), get(2), get(3));
     expect(await refused()).toEqual([3]);
-    // Given back when it is abandoned, and not once more when it is answered.
+    // An operation's bytes are released when it is cancelled, and not again when it is answered.
     session.receive(encoded({ operations: [], cancelled: [1] }));
     asked[0]!.fail(new KvError('timeout', 'given up'));
     send(get(4), get(5));
@@ -398,7 +398,7 @@ describe('a session', () => {
     const { session, send, asked, messages, turn } = openSession();
     send(get(1));
     let isDrained = false;
-    // The client ends its stream while the node stops: both are told.
+    // The client ends its stream while the node stops, so two callers wait for the drain. Both must be resolved.
     void Promise.all([session.drained(), session.drained()]).then(() => (isDrained = true));
     send(get(2));
     await turn();

@@ -11,7 +11,7 @@ interface Step {
 }
 
 const peers = [0, 1, 2];
-/** Whatever was ever sent may arrive at any time, again and again. */
+/** These are the relative frequencies of the steps. A message that was sent may arrive at any time, and repeatedly. */
 const often = { write: 4, show: 4, arrive: 8, tell: 6, restart: 1, restore: 1 };
 
 function storyOf(kinds: readonly (keyof typeof often)[]): fc.Arbitrary<Step[]> {
@@ -30,7 +30,7 @@ function play(
   const lengths = [0];
   const messages = [shown];
   const memories = new Map<number, Directory>();
-  // What a memory that forgets nothing would hold: the longest log of each opening.
+  // For reference, this records the longest log of each opening that each peer has heard of, and forgets nothing.
   const heard = peers.map(() => new Map<number, number>());
 
   function learn(at: number, told: Directory, lengthsTold: Iterable<readonly [number, number]>): void {

@@ -8,7 +8,7 @@ import { createLocalReplica } from '../replica/local-replica.js';
 import { createExpiredValues } from './expired-values.js';
 
 const key = new TextEncoder().encode('k');
-/** One that is worth dropping, and expires after ten seconds. */
+/** This value is large enough to be worth dropping, and expires after ten seconds. */
 const record = recordAt(0, { value: 'v'.repeat(1_000), expiresAtTick: 10_000 });
 
 /** A member that holds the record. */

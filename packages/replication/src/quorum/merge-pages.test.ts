@@ -28,7 +28,7 @@ function page(records: readonly RecordView[], { more = false, suspects = [] }: P
   return new PageOfBytes(Buffer.concat(records.map(({ bytes }) => bytes)), { more, suspects }, facts());
 }
 
-/** What a member holds of these. */
+/** Returns the records that the member owns. */
 const heldBy = (member: number, records = all) =>
   records.filter((record) => partitionOf(record) !== member - 1);
 

@@ -293,7 +293,7 @@ describe('one record, and heads of the others', () => {
     const core = asked();
     answer(core, 1, found(v9));
     const effects = [...answer(core, 2, head(clashing)), ...answer(core, 3, head(v9))];
-    // The larger bytes win: either they are here, or they are asked for.
+    // The record with the larger bytes wins. If the core has only its head, it asks for the value.
     expect(effects.map(({ kind }) => kind)).toEqual(
       Buffer.compare(clashing.bytes, v9.bytes) > 0 ? ['query'] : ['clash', 'write-back', 'answered'],
     );

@@ -38,7 +38,7 @@ function answer(core: WriteCore, from: number, what: WriteAnswer, round: WriteRo
   return core.step({ kind: 'answer', from, round, answer: what });
 }
 
-/** Round 2 after replicas 1 and 2 met `met`. */
+/** Returns a core in round 2, after replicas 1 and 2 have answered that they hold the newer record `met`. */
 function inSecondRound(met = recordAt(20), options: Partial<WriteCoreOptions> = {}): WriteCore {
   const core = started(options);
   answer(core, 1, newer(met));

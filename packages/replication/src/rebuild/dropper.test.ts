@@ -8,7 +8,7 @@ import { createPacer } from '../repair/pacer.js';
 import { Dropper } from './dropper.js';
 import { Rebuilder } from './rebuilder.js';
 
-/** Member 1, with these partitions suspect. It owns the last one alone, and none of the others. */
+/** Sets up member 1 with `count` suspect partitions. It owns the last one alone, and none of the others. */
 function setUp(count: number, { failingClears = 0 } = {}) {
   const clock = createManualClock();
   const timers = createManualTimers(clock);

@@ -24,7 +24,7 @@ interface Source {
 const now = timestampOf(epochMs);
 const [first, second] = [recordAt(5, { key: 'a' }), recordAt(6, { key: 'b' })];
 
-/** The copy of member 1, which has nothing, beside those of the others. Pages hold one record each. */
+/** Sets up member 1 with an empty copy, beside the copies of the other owners. Each page holds one record. */
 async function setUp(...sources: readonly Source[]) {
   const clock = createManualClock({ nowMs: epochMs });
   const engine = await openEngine(

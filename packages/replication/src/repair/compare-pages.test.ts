@@ -5,7 +5,7 @@ import * as fc from 'fast-check';
 import { recordAt } from '../../test/model/core-harness.js';
 import { comparePages, type CopyPage } from './compare-pages.js';
 
-/** Of each key, when it was written; absent keys are absent. */
+/** Maps each key that a copy holds to the tick at which it was written. */
 type Copy = ReadonlyMap<string, number>;
 
 const keys = ['a', 'b', 'ba', 'c', 'd', 'e', 'f'];

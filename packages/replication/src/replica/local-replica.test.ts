@@ -221,7 +221,7 @@ describe('what a replica refuses, before it appends', () => {
     const refused = { kind: 'refused', code: 'invalid-argument' };
     expect(await replica.scanPartition({ ...operation, ...bounds })).toMatchObject(refused);
     expect(hlc.current()).toBe(at(0));
-    // Not as one that another member owns: nobody does.
+    // The partition does not exist, so the refusal must not say that another member owns it.
     const stranger = await setUp({ owns: false });
     expect(await stranger.replica.scanPartition({ ...operation, ...bounds })).toMatchObject(refused);
   });
@@ -365,7 +365,8 @@ describe('a batch of writes', () => {
   it('says which of them replaced what was expected', async () => {
     const { replica } = await setUp();
     const expected = new Uint8Array(4 * versionBytes);
-    // Of the first nothing, of the second the first, of the third something else; the fourth meets something newer.
+    // The first write expects no record, and the second expects the first. The third expects the wrong one,
+    // and the fourth meets a newer one.
     writeVersion(expected, 1, recordAt(10).version);
     writeVersion(expected, 2, recordAt(10).version);
     const batch = { records: records(10, 20, 30, 25), wantPrevious: Uint8Array.of(0b1111), ...bounds };

@@ -4,7 +4,7 @@ import type { PlannedFault } from '../plan/plan.js';
 import { diskFaults } from './disk-faults.js';
 import type { FaultSurroundings } from './fault.js';
 
-/** A copy that was made at 1,000 ms, of a machine of which only what this fault does is there. */
+/** Runs the fault at `nowMs` on a stub machine whose backup was made at 1,000 ms, and returns what the fault did. */
 async function restoreAt(nowMs: number): Promise<string[]> {
   const done: string[] = [];
   const machine = {

@@ -11,7 +11,7 @@ const key = Buffer.from('k');
 const operationId = Buffer.alloc(16, 7);
 const version = { timestamp: 5_000 as Timestamp, node: 1 };
 
-/** One delete, of which a client sent a request. */
+/** Sets up the evidence for one delete that a client has requested. */
 function requested({ judgesDurability }: { readonly judgesDurability: boolean }) {
   const world = new World({});
   const recorder = createHistoryRecorder({ purges: false }, { clock: { nowMs: () => world.nowMs } });
@@ -22,7 +22,7 @@ function requested({ judgesDurability }: { readonly judgesDurability: boolean })
   return { evidence, recorder, write };
 }
 
-/** Stamped in an attempt that was answered with this outcome. */
+/** Returns the stamps recorded for a delete that was stamped in an attempt that ended with this outcome. */
 function collected(outcome: Outcome, { stampNotAfter = 6_000, isWritten = false } = {}) {
   const { evidence, recorder, write } = requested({ judgesDurability: false });
   evidence.sending({ key, operationId, version, round: 1 });

@@ -32,7 +32,7 @@ describe('answers of one call', () => {
     arrive(2);
     arrive(1);
     arrive(0);
-    // One that comes before those that waited had their events stands behind them.
+    // An answer that arrives while earlier ones still wait for their events is queued behind them.
     arrive(3);
     while (events.length > 0) nextEvent();
     expect(seen).toEqual(['answer 0', 'event', 'answer 1', 'event', 'answer 2', 'event', 'answer 3']);

@@ -41,7 +41,7 @@ describe('a burst', () => {
     expect(woken).toEqual(['first', 'second']);
     await time.pass(200);
     void bursts.pause(sequence, 503).then(() => woken.push('third'));
-    // Here ends what the first pause was to be: it is no concern of the third.
+    // The timer of an earlier pause, which the burst cut short, must not end the third pause.
     await time.pass(699);
     await time.pass(702);
     expect(woken).toEqual(['first', 'second']);

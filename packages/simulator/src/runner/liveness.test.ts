@@ -11,7 +11,10 @@ function planned([kind, atMs, durationMs, amount]: readonly [FaultKind, number, 
   return { id, kind, atMs, durationMs, amount, target, other: 0 } satisfies PlannedFault;
 }
 
-/** Started while its clock is ahead (0.787: by 87 s), a member hears from its peers that it is wrong; then it is started again. */
+/**
+ * A member starts with its clock ahead (by 87 s if `amount` is 0.787), learns from its peers that the clock
+ * is wrong, and is restarted.
+ */
 function planWith(amount: number): Plan {
   const drawn = drawPlan(1, { nodes: 3 });
   const faults = (

@@ -15,7 +15,7 @@ interface Judged {
   readonly sound?: RunCheckerName;
 }
 
-/** Runs nothing: which checker objects is given for each seed. */
+/** Fakes the runner: `bySeed` says which checker reports a violation for each seed. */
 function reporting(bySeed: Readonly<Record<number, Judged>>, tasks: SeedTask[] = []) {
   return (task: SeedTask): Promise<SeedReport> => {
     tasks.push(task);

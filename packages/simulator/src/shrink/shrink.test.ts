@@ -10,7 +10,7 @@ function idsOf(items: readonly { readonly id: number }[]): number[] {
   return items.map(({ id }) => id).sort((a, b) => a - b);
 }
 
-/** Fails with these faults and operations, whatever else there is. */
+/** Returns a fake run that fails whenever the plan contains these faults and operations. */
 function needing(faults: readonly number[], operations: readonly number[]) {
   return (candidate: Plan): Promise<boolean> => {
     const has = [idsOf(candidate.faults), idsOf(candidate.operations)] as const;

@@ -13,7 +13,7 @@ import { writeWholeFile } from '../../files/whole-file.js';
 import { openMemberMemory } from './member-memory.js';
 import { type JudgedAnswer, MembershipStatus } from './membership-status.js';
 
-/** What members of older versions tell of a log: no openings. */
+/** Describes a log as older releases do, without an opening id. */
 const logOf = (logSequence: number) => ({ openingId: 0, logSequence, openedSequence: logSequence });
 const view = firstView(
   ['a', 'b', 'c'].map((id) => ({ id, address: id })),
@@ -50,7 +50,7 @@ async function setUp(fileSystem = createMemoryFileSystem()) {
   return { engine, memory, membership, logger, events, hear, fileSystem };
 }
 
-/** As `setUp`, just upgraded: the older version had seen the log of member 2 at 9 batches. */
+/** Sets up a member that was just upgraded. The older release had seen the log of member 2 at 9 batches. */
 async function setUpUpgraded() {
   const fileSystem = createMemoryFileSystem();
   await fileSystem.makeDirectory('data');
@@ -123,7 +123,7 @@ describe('how a node stands with its peers', () => {
     await membership.judge(shown);
     await hear(2, { ...accepted, remembered: [{ ...shown, ...logOf(9) }] });
     expect(await membership.judge({ ...shown, ...logOf(8) })).toMatchObject({ verdict: 'accepted' });
-    // Nor does it hear one: it would take late news for a loss.
+    // The older peer is not sent any log length either, because it would mistake a stale report for data loss.
     const { remembered } = await membership.judge({ member: 2, incarnation: 1, id: 'bb', ...logOf(1) });
     expect(remembered.map(({ logSequence }) => logSequence)).toEqual([0, 0]);
   });

@@ -10,7 +10,7 @@ const floorAt = (tick: number) => facts({ purgeFloor: at(tick) });
 const found = (record: RecordView, more = facts()): ReadReply => ({ kind: 'found', record, ...more });
 const absent = (more = facts()): ReadReply => ({ kind: 'absent', ...more });
 
-/** Of a batch whose timestamps run from tick 50 to 60. */
+/** Chooses the base for a batch whose timestamps run from tick 50 to 60. */
 function baseOf(promises: readonly ReadReply[], own?: RecordView) {
   const evidence = { promises, ballot: { timestamp: at(60), node: 1 }, first: at(50), own: () => own };
   return chooseBase(evidence, soundDecisions);

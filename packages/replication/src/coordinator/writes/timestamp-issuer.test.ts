@@ -55,7 +55,7 @@ describe('rule 17: no timestamp leaves above the durable ceiling', () => {
     await issuer.issue();
     clock.advance(200);
     disk.slow = true;
-    // Within half a step of the ceiling: one write begins, and nobody waits for it.
+    // The clock is within half a step of the ceiling, so one write of the ceiling begins, and no caller waits for it.
     expect(await issuer.issue()).toMatchObject({ kind: 'issued' });
     expect(await issuer.issue()).toMatchObject({ kind: 'issued' });
     disk.slow = false;
