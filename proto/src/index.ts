@@ -70,7 +70,26 @@ export {
 export { encodeDirectly, encodeFramed, framed, MessageBuilder } from './direct-writer.js';
 export { decodeDirectly } from './direct-reader.js';
 export { partsOfSessionRequest } from './session-parts.js';
-export { type OperationFields, readSessionRequest } from './session-reader.js';
+export {
+  type OperationFields,
+  readSessionRequest,
+  type SessionOperationName,
+  sessionOperationNames,
+} from './gen/session-reader.js';
+
+// The table of operations.
+export {
+  callNames,
+  isReadOnly,
+  isSessionOperation,
+  type OperationFacts,
+  type OperationName,
+  operationNames,
+  operations,
+  type RequestOf,
+  type ResponseOf,
+  type UpdateName,
+} from './operations.js';
 
 // How failures travel.
 export {

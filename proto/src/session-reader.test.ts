@@ -6,6 +6,7 @@ import {
   type Operation,
   type OperationFields,
   readSessionRequest,
+  sessionOperationNames,
   SessionRequest,
 } from './index.js';
 
@@ -74,7 +75,8 @@ const unknownOf = (at: number): Wire =>
     ),
     group(at, concat(number(1), group(2, bytes(3)))),
   );
-const unknown = fc.integer({ min: 13, max: 5_000 }).chain(unknownOf);
+/** Lower field numbers are left to operations, also to future ones. */
+const unknown = fc.integer({ min: 100, max: 5_000 }).chain(unknownOf);
 
 /** Scalars in any order and number; each of the messages at most once. */
 function message(scalars: readonly Wire[], within: Wire = fc.constant([])): Wire {
@@ -118,7 +120,7 @@ const request = fc.oneof(
       version(4),
     ),
   ),
-  ...[9, 10, 11, 12].map((at) => delimited(at, message(updateFields, version(8)))),
+  ...[9, 10, 11, 12, 13].map((at) => delimited(at, message(updateFields, version(8)))),
 );
 const operation = delimited(1, message([number(1), number(2)], request));
 const packed = delimited(
@@ -191,21 +193,8 @@ const defaults = {
   by: none,
 };
 
-const kinds = [
-  'get',
-  'put',
-  'delete',
-  'ticket',
-  'replicaRead',
-  'replicaWrite',
-  'putIf',
-  'deleteIf',
-  'increment',
-  'set',
-] as const;
-
 function flat({ id, timeoutMs, ...requests }: Operation): OperationFields {
-  const request = kinds.find((name) => requests[name] !== undefined);
+  const request = sessionOperationNames.find((name) => requests[name] !== undefined);
   const asked = request === undefined ? {} : requests[request];
   // The version of a write to one replica is read as the ticket of others is.
   const ticket = requests.put?.ticket ?? requests.delete?.ticket ?? requests.replicaWrite?.version;
