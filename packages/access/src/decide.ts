@@ -1,4 +1,6 @@
 /** The one place that decides whether somebody may do something, by gRPC or by HTTP. */
+import { type OperationFacts, type OperationName, operationNames, operations } from '@kv/proto';
+
 import type { Grants, Right } from './grants.js';
 
 export type Identity =
@@ -11,6 +13,11 @@ export type Identity =
 /** The organizational unit (OU) in the subject of a member's certificate. */
 export const memberUnit = 'kv-member';
 
+const operationRights = Object.fromEntries(
+  operationNames.map((name) => [name, operations[name].right]),
+) as Record<OperationName, OperationFacts['right']>;
+const listings: readonly string[] = operationNames.filter((name) => operations[name].kind === 'listing');
+
 /** What each action needs: nothing, any proven identity, that of a member, a right on the key, or both `read` and `write`. */
 export const actions = {
   health: 'nothing',
@@ -22,24 +29,9 @@ export const actions = {
   console: 'identity',
   session: 'identity',
   link: 'membership',
-  get: 'read',
-  replicaRead: 'read',
-  scan: 'read',
-  range: 'read',
-  watch: 'read',
-  put: 'write',
-  delete: 'write',
-  touch: 'write',
-  ticket: 'write',
-  replicaWrite: 'write',
-  set: 'write',
-  fence: 'write',
-  // A conflict or a sum shows the value.
-  putIf: 'read-write',
-  deleteIf: 'read-write',
-  increment: 'read-write',
   explain: 'admin',
   change: 'admin',
+  ...operationRights,
 } as const satisfies Record<string, Right | 'read-write' | 'nothing' | 'identity' | 'membership'>;
 
 export type Action = keyof typeof actions;
@@ -69,7 +61,6 @@ export function refusalOf(who: Identity, action: Action, key?: Uint8Array): Refu
   if (need === 'read-write') return refusalOf(who, 'put', key) ?? refusalOf(who, 'get', key);
   if (key === undefined ? who.grants.prefixes(need).length > 0 : who.grants.covers(need, key))
     return undefined;
-  const keys =
-    key === undefined ? 'any key' : ['scan', 'range', 'watch'].includes(action) ? 'these keys' : 'this key';
+  const keys = key === undefined ? 'any key' : listings.includes(action) ? 'these keys' : 'this key';
   return { code: 'permission-denied', message: `user ${who.name} has no ${need} right on ${keys}` };
 }

@@ -7,6 +7,7 @@ import {
   framed,
   type OperationFields,
   readSessionRequest,
+  sessionOperationNames,
   SessionRequest,
   SessionResponse,
 } from '@kv/proto';
@@ -15,20 +16,6 @@ import type { SeededRandom } from '@kv/testing';
 
 import { cut, edges, mutate, some, someBytes } from '../mutate.js';
 import { type Target, unlessRefused } from '../target.js';
-
-const requests = [
-  'get',
-  'put',
-  'delete',
-  'ticket',
-  'replicaRead',
-  'replicaWrite',
-  'putIf',
-  'deleteIf',
-  'increment',
-  'set',
-  'fence',
-] as const;
 
 /** Numbers of 64 bits: none, one that needs the high word, and one that a changed bit takes beyond the safe integers. */
 export const times = [0, 2 ** 32, 0x1f_7f_ff_ff_7f_ff_ff];
@@ -50,7 +37,11 @@ function item(random: SeededRandom) {
     ifVersion: version,
     by: String(random.pick(edges)),
   };
-  return { id: random.pick(edges), timeoutMs: random.pick(edges), [random.pick(requests)]: fields };
+  return {
+    id: random.pick(edges),
+    timeoutMs: random.pick(edges),
+    [random.pick(sessionOperationNames)]: fields,
+  };
 }
 
 /** What it takes, the generated code reads alike. */
@@ -82,7 +73,7 @@ export const sessionRequest: Target = {
       deepEqual([fields.id, fields.timeoutMs], [operation.id, operation.timeoutMs]);
       equal(
         fields.request === undefined,
-        requests.every((name) => operation[name] === undefined),
+        sessionOperationNames.every((name) => operation[name] === undefined),
       );
       for (const [name, value] of Object.entries(
         fields.request === undefined ? {} : operation[fields.request]!,
@@ -90,7 +81,7 @@ export const sessionRequest: Target = {
         const own = fields[(name === 'version' ? 'ticket' : name) as keyof OperationFields];
         // The reader gives text as its bytes, and an absent time to live as 0.
         const asGenerated = own instanceof Uint8Array ? Buffer.from(own) : own;
-        const told = name === 'by' ? Buffer.from(fields.by).toString() : asGenerated;
+        const told = typeof value === 'string' ? Buffer.from(own as Uint8Array).toString() : asGenerated;
         equal(JSON.stringify(told), JSON.stringify(name === 'ttlMs' ? (value ?? 0) : value), name);
       }
     }

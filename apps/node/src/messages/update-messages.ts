@@ -1,6 +1,5 @@
 /** Updates between the coordinator's words and the wire's: as clients ask for them, and as members forward them. */
 import { parseCounter } from '@kv/arguments';
-import { KvError } from '@kv/errors';
 import type { OperationFields } from '@kv/proto';
 import {
   type KeyState as KeyStateMessage,
@@ -9,43 +8,35 @@ import {
   type UpdateRequest as UpdateMessage,
   type UpdateResponse,
 } from '@kv/proto/internal';
-import { isFence, type KeyState, type Update, type UpdateRequest, type UpdateResult } from '@kv/replication';
+import type { KeyState, Update, UpdateRequest, UpdateResult } from '@kv/replication';
 
 import { toVersion } from '../server/call-options.js';
+import { refused } from './invalid-request.js';
 import { asBuffer, noBytes } from './wire-bytes.js';
 
 type WriteFields = Pick<OperationFields, 'ttlMs' | 'keepTtl' | 'ifAbsent' | 'ifVersion'>;
 
-/** Of a conditional write or an increment. @throws KvError `invalid-argument`, not applied */
-export function updateOf(fields: OperationFields): Update {
-  const { request, value, ifAbsent, ifVersion } = fields;
-  if (request === 'increment') return toIncrement(fields.by, fields.ttlMs);
-  if (ifAbsent === (ifVersion !== undefined))
-    throw refused(request === 'putIf' ? 'give either if_absent or if_version' : 'if_version is missing');
-  return toWrite(request === 'putIf' ? value : undefined, fields);
-}
-
 export function fromUpdateRequest(request: UpdateRequest, header: RequestHeader): UpdateMessage {
   const { key, update, lowerBound = 0, upperBound = 0, omitPrevious = false, waitsForAll = false } = request;
-  const write = update.kind === 'write' ? update : undefined;
-  const ttlMs = update.kind === 'read' ? 0 : update.ttlMs;
-  return {
+  const message: UpdateMessage = {
     header,
-    kind: isFence(request) ? UpdateKind.FENCE : kinds[update.kind],
+    kind: UpdateKind.UNSPECIFIED,
     key: asBuffer(key),
-    value: write?.value && asBuffer(write.value),
-    ttlMs: ttlMs === 'keep' ? 0 : ttlMs,
-    keepTtl: ttlMs === 'keep',
-    ifAbsent: write?.condition === 'absent',
-    ifVersion: write?.condition === 'absent' ? undefined : write?.condition,
-    by: update.kind === 'increment' ? update.by.toString() : '',
-    operationId: asBuffer(write?.operationId ?? noBytes),
+    value: undefined,
+    ttlMs: 0,
+    keepTtl: false,
+    ifAbsent: false,
+    ifVersion: undefined,
+    by: '',
+    operationId: noBytes,
     stampAbove: lowerBound,
     stampNotAfter: upperBound,
     omitPrevious,
     waitsForAll,
     isRepeatable: request.isRepeatable === true,
   };
+  message.kind = fillUpdate(message, update);
+  return message;
 }
 
 /** @throws KvError `invalid-argument`, not applied */
@@ -62,7 +53,7 @@ export function fromUpdateResult(
 ): Omit<UpdateResponse, 'header'> {
   return {
     before: fromKeyState(before, { omitsValue: omitPrevious === true && after !== undefined }),
-    after: after && fromKeyState(after, { omitsValue: update.kind !== 'increment' }),
+    after: after && fromKeyState(after, { omitsValue: !needsNewValue[update.kind] }),
   };
 }
 
@@ -70,24 +61,64 @@ export function toUpdateResult({ before, after }: UpdateResponse): UpdateResult 
   return { before: toKeyState(before), after: after && toKeyState(after) };
 }
 
-const kinds: Readonly<Record<Update['kind'], UpdateKind>> = {
-  read: UpdateKind.READ,
-  write: UpdateKind.WRITE,
-  increment: UpdateKind.INCREMENT,
-  touch: UpdateKind.TOUCH,
+/** Whether the answer to the client is made from the value that the update has stored. */
+const needsNewValue: Readonly<Record<Update['kind'], boolean>> = {
+  read: false,
+  write: false,
+  increment: true,
+  touch: false,
 };
+
+/** Writes the arguments of the update into the message, and returns its kind. `toUpdate` is the reverse. */
+function fillUpdate(message: UpdateMessage, update: Update): UpdateKind {
+  switch (update.kind) {
+    case 'read':
+      return update.isFence === true ? UpdateKind.FENCE : UpdateKind.READ;
+    case 'write': {
+      const { value, ttlMs, condition, operationId = noBytes } = update;
+      message.value = value && asBuffer(value);
+      if (ttlMs === 'keep') message.keepTtl = true;
+      else message.ttlMs = ttlMs;
+      if (condition === 'absent') message.ifAbsent = true;
+      else message.ifVersion = condition;
+      message.operationId = asBuffer(operationId);
+      return UpdateKind.WRITE;
+    }
+    case 'increment':
+      message.by = update.by.toString();
+      message.ttlMs = update.ttlMs;
+      return UpdateKind.INCREMENT;
+    case 'touch':
+      message.ttlMs = update.ttlMs;
+      return UpdateKind.TOUCH;
+  }
+}
 
 function toUpdate(message: UpdateMessage): Update {
   const { kind, value, ttlMs, by, operationId } = message;
-  if (kind === UpdateKind.READ) return { kind: 'read' };
-  if (kind === UpdateKind.FENCE) return { kind: 'read', isFence: true };
-  if (kind === UpdateKind.TOUCH) return { kind: 'touch', ttlMs };
-  if (kind === UpdateKind.INCREMENT) return toIncrement(Buffer.from(by), ttlMs);
-  if (kind !== UpdateKind.WRITE) throw refused('the update is of no kind that this node knows');
-  return { ...toWrite(value, message), operationId: operationId.length === 0 ? undefined : operationId };
+  switch (kind) {
+    case UpdateKind.READ:
+      return { kind: 'read' };
+    case UpdateKind.FENCE:
+      return { kind: 'read', isFence: true };
+    case UpdateKind.WRITE:
+      return { ...toWrite(value, message), operationId: operationId.length === 0 ? undefined : operationId };
+    case UpdateKind.INCREMENT:
+      return toIncrement(Buffer.from(by), ttlMs);
+    case UpdateKind.TOUCH:
+      return { kind: 'touch', ttlMs };
+    default:
+      // This fails to compile if a kind has no case. At run time, a member of a newer release can send any number.
+      kind satisfies UpdateKind.UNSPECIFIED;
+      throw refused('the update is of no kind that this node knows');
+  }
 }
 
-function toWrite(value: Uint8Array | undefined, fields: WriteFields): Update & { readonly kind: 'write' } {
+/** @throws KvError `invalid-argument`, not applied */
+export function toWrite(
+  value: Uint8Array | undefined,
+  fields: WriteFields,
+): Update & { readonly kind: 'write' } {
   const { ttlMs, keepTtl, ifAbsent, ifVersion } = fields;
   if (keepTtl && (ttlMs !== 0 || ifVersion === undefined))
     throw refused('keep_ttl goes with if_version, and without ttl_ms');
@@ -95,7 +126,8 @@ function toWrite(value: Uint8Array | undefined, fields: WriteFields): Update & {
   return { kind: 'write', value, ttlMs: keepTtl ? 'keep' : ttlMs, condition };
 }
 
-function toIncrement(text: Uint8Array, ttlMs: number): Update {
+/** @throws KvError `invalid-argument`, not applied */
+export function toIncrement(text: Uint8Array, ttlMs: number): Update {
   const by = text.length === 0 ? 1n : parseCounter(text);
   if (by === undefined) throw refused('by: expected a decimal integer of 64 bits');
   return { kind: 'increment', by, ttlMs };
@@ -117,8 +149,4 @@ function toKeyState(message: KeyStateMessage | undefined): KeyState {
     expiresAtMs: message.expiresAtMs,
     operationId: message.operationId,
   };
-}
-
-function refused(reason: string): KvError {
-  return new KvError('invalid-argument', reason, { outcome: 'not-applied' });
 }

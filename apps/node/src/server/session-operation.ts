@@ -1,45 +1,29 @@
 import { refusalOf } from '@kv/access';
-import { KvError } from '@kv/errors';
-import { type Version, zeroTimestamp } from '@kv/hlc';
-import type { OperationFields, OperationResult, PutIfResponse } from '@kv/proto';
+import type { KvError } from '@kv/errors';
+import type { Version } from '@kv/hlc';
+import type { OperationFields, OperationResult, SessionOperationName } from '@kv/proto';
 import type {
   Caller,
   CallOptions,
   ConsistencyLevel,
-  GetResult,
   PutRequest,
-  ReplicaReadResult,
-  ReplicaWriteResult,
-  ReservationResult,
   RunningOperation,
   Submissions,
   Update,
-  UpdateResult,
-  WriteResult,
 } from '@kv/replication';
 
 import { requestOverheadBytes } from '../limits.js';
-import { updateOf } from '../messages/update-messages.js';
+import { refused } from '../messages/invalid-request.js';
 import type { MeteredCall } from '../monitoring/call-meter.js';
 import { authorize, type Principal } from '../security/principal.js';
 import { answerWithinMs, toConsistency, toVersion } from './call-options.js';
-import {
-  fromConditionalResult,
-  fromGetResult,
-  fromIncrementResult,
-  fromReplicaReadResult,
-  fromReplicaWriteResult,
-  fromWriteResult,
-} from './kv-messages.js';
 import type { LoadShedder } from './load-shedder.js';
 import type { ResultMessages } from './result-messages.js';
-
-export type OperationName = Exclude<OperationFields['request'], undefined>;
 
 export interface SessionOperation extends RunningOperation, MeteredCall {
   readonly id: number;
   /** Undefined: it asks for nothing that this node knows. */
-  readonly name: OperationName | undefined;
+  readonly name: SessionOperationName | undefined;
   /** Its failure says nothing of an outcome. */
   readonly isRead: boolean;
   /** @throws KvError if it is refused: nothing was begun then */
@@ -63,14 +47,30 @@ export interface OperationHost {
   noteRefusal(): void;
 }
 
-export function createOperation(fields: OperationFields, host: OperationHost): SessionOperation {
+/** What the coordinator is asked for, and what the client is told. */
+export interface OperationHandler<Result extends OperationResult = OperationResult> {
+  /** Makes `Submitted.update` while the fields are still valid. @throws KvError `invalid-argument`, not applied */
+  readonly updateOf?: ((fields: OperationFields) => Update) | undefined;
+  readonly submit: (operation: Submitted, submit: Submissions) => RunningOperation;
+  /** Returns the size of the value in the answer. If the node has no room to send it, the operation fails. */
+  readonly valueBytes?: ((result: never) => number) | undefined;
+  readonly result: (result: never, operation: Submitted) => Result;
+}
+
+export interface OperationKind extends OperationHandler {
+  readonly isRead: boolean;
+}
+
+/** @param kind undefined if the operation has no request that this node knows */
+export function createOperation(
+  fields: OperationFields,
+  kind: OperationKind | undefined,
+  host: OperationHost,
+): SessionOperation {
   const { id, request } = fields;
-  const kind = request === undefined ? undefined : kinds[request];
   try {
     if (kind !== undefined) return new Submitted(fields, kind, host);
-    throw new KvError('invalid-argument', 'the operation asks for nothing this node knows', {
-      outcome: 'not-applied',
-    });
+    throw refused('the operation asks for nothing this node knows');
   } catch (error) {
     host.noteRefusal();
     // Others of its message are carried out, so it is told when it would have begun.
@@ -88,157 +88,13 @@ export function createOperation(fields: OperationFields, host: OperationHost): S
   }
 }
 
-/** What the coordinator is asked for, and what the client is told. */
-interface Kind {
-  readonly isRead?: true;
-  /** Of the value that a read has found. */
-  valueBytes?(result: never): number;
-  submit(operation: Submitted, submit: Submissions): RunningOperation;
-  result(result: never, operation: Submitted): OperationResult;
-}
-
-/** A conflict answers with a value, as a read does. A write that was applied cannot be refused any more. */
-const conditional: Omit<Kind, 'result'> = {
-  valueBytes: ({ before, after }: UpdateResult) => (after === undefined ? (before.value?.length ?? 0) : 0),
-  submit: submitUpdate,
-};
-
-const kinds: Readonly<Record<OperationName, Kind>> = {
-  get: {
-    isRead: true,
-    valueBytes: (result: GetResult) => (result.found ? result.value.length : 0),
-    submit: (operation, submit) => submit.get(operation, operation, operation),
-    result: (result: GetResult, { id, omitsValue }) => ({ id, get: fromGetResult(result, omitsValue) }),
-  },
-  put: {
-    submit: (operation, submit) => submit.put(operation, operation, operation),
-    result: (result: WriteResult, operation) => ({
-      id: operation.id,
-      put: fromWriteResult(result, operation.reserveAhead()),
-    }),
-  },
-  delete: {
-    submit: (operation, submit) => submit.delete(operation, operation, operation),
-    result: (result: WriteResult, operation) => ({
-      id: operation.id,
-      delete: fromWriteResult(result, operation.reserveAhead()),
-    }),
-  },
-  ticket: {
-    submit: (operation, submit) => submit.reserve(operation, operation, operation),
-    result: ({ version, serverTime, isContended }: ReservationResult, { id }) => ({
-      id,
-      ticket: { ticket: version, serverTime, contended: isContended },
-    }),
-  },
-  putIf: {
-    ...conditional,
-    result: (result: UpdateResult, operation) => ({
-      id: operation.id,
-      putIf: conditionalResponse(result, operation),
-    }),
-  },
-  deleteIf: {
-    ...conditional,
-    result: (result: UpdateResult, operation) => ({
-      id: operation.id,
-      deleteIf: conditionalResponse(result, operation),
-    }),
-  },
-  increment: {
-    submit: submitUpdate,
-    result: (result: UpdateResult, operation) => ({
-      id: operation.id,
-      increment: fromIncrementResult(result, operation.serverTime()),
-    }),
-  },
-  set: {
-    submit: (operation, submit) => {
-      const { key, ttlMs, wantPrevious, operationId, lowerBound, upperBound } = operation;
-      const request = {
-        key,
-        value: valueOf(operation),
-        ttlMs,
-        wantPrevious,
-        operationId,
-        lowerBound,
-        upperBound,
-      };
-      return submit.set(request, operation, operation);
-    },
-    result: (result: WriteResult, { id }) => ({ id, set: fromWriteResult(result, undefined) }),
-  },
-  fence: {
-    submit: (operation, submit) => {
-      const { key, lowerBound, upperBound } = operation;
-      if (lowerBound === 0 || upperBound === 0)
-        throw new KvError('invalid-argument', 'a fence needs both bounds of its update', {
-          outcome: 'not-applied',
-        });
-      const request = { key, update: { kind: 'read', isFence: true }, lowerBound: upperBound } as const;
-      return submit.update(request, operation, operation);
-    },
-    result: ({ before }: UpdateResult, operation) => ({
-      id: operation.id,
-      fence: {
-        notApplied: before.version.timestamp <= operation.lowerBound,
-        serverTime: operation.serverTime(),
-      },
-    }),
-  },
-  replicaRead: {
-    isRead: true,
-    valueBytes: ({ record }: ReplicaReadResult) => record?.bytes.length ?? 0,
-    submit: (operation, submit) => submit.replicaRead(operation, operation, operation),
-    result: (result: ReplicaReadResult, { id, omitsValue }) => ({
-      id,
-      replicaRead: fromReplicaReadResult(result, omitsValue),
-    }),
-  },
-  replicaWrite: {
-    submit: (operation, submit) => {
-      const { key, reserved: version = noVersion, operationId } = operation;
-      const { ttlMs, wantPrevious, leads, secondReplica } = operation;
-      const value = valueOf(operation);
-      const request = { key, value, ttlMs, version, operationId, wantPrevious, leads, secondReplica };
-      return submit.replicaWrite(request, operation, operation);
-    },
-    result: (result: ReplicaWriteResult, { id }) => ({ id, replicaWrite: fromReplicaWriteResult(result) }),
-  },
-};
-
-function submitUpdate(operation: Submitted, submit: Submissions): RunningOperation {
-  const { key, update, lowerBound, upperBound, wantPrevious } = operation;
-  const request = { key, update: update!, lowerBound, upperBound, omitPrevious: !wantPrevious };
-  return submit.update(request, operation, operation);
-}
-
-function conditionalResponse(result: UpdateResult, operation: Submitted): PutIfResponse {
-  return fromConditionalResult(result, {
-    wantPrevious: operation.wantPrevious,
-    serverTime: operation.serverTime(),
-  });
-}
-
-/** Undefined = a tombstone. */
-function valueOf({ isTombstone, value }: Submitted): Uint8Array | undefined {
-  if (!isTombstone) return value;
-  if (value.length === 0) return undefined;
-  throw new KvError('invalid-argument', 'a tombstone has no value', { outcome: 'not-applied' });
-}
-
-export const operationNames = Object.keys(kinds) as readonly OperationName[];
-
-/** Which is refused. */
-const noVersion: Version = { timestamp: zeroTimestamp, node: 0 };
-
 /**
  * One object from an operation's bytes to its result: the request, its options, who is told, and what can be abandoned. An object for
  * each of these was most of the work of a small operation, and of the garbage.
  */
-class Submitted implements SessionOperation, PutRequest, CallOptions, Caller<unknown> {
+export class Submitted implements SessionOperation, PutRequest, CallOptions, Caller<unknown> {
   readonly id: number;
-  readonly name: OperationName;
+  readonly name: SessionOperationName;
   readonly beganAtMs: number;
   readonly isRead: boolean;
   readonly timeoutMs: number;
@@ -257,14 +113,14 @@ class Submitted implements SessionOperation, PutRequest, CallOptions, Caller<unk
   readonly secondReplica: number;
   readonly update: Update | undefined;
   readonly #reserves: boolean;
-  readonly #kind: Kind;
+  readonly #kind: OperationKind;
   readonly #host: OperationHost;
   /** What the load shedder counts for it: 0 before it was taken on, and once it was given back. */
   #takenBytes = 0;
   /** Undefined as long as it is being begun; it may be answered within that. */
   #running: RunningOperation | undefined;
 
-  constructor(fields: OperationFields, kind: Kind, host: OperationHost) {
+  constructor(fields: OperationFields, kind: OperationKind, host: OperationHost) {
     const { timeoutMs } = fields;
     const { requestTimeoutMs } = host;
     const who = host.principal.identity();
@@ -272,7 +128,7 @@ class Submitted implements SessionOperation, PutRequest, CallOptions, Caller<unk
     authorize(who, this.name, fields.key);
     this.id = fields.id;
     this.beganAtMs = host.receivedAtMs;
-    this.isRead = kind.isRead === true;
+    this.isRead = kind.isRead;
     this.timeoutMs =
       timeoutMs === 0 ? requestTimeoutMs : Math.min(requestTimeoutMs, answerWithinMs(timeoutMs));
     this.key = fields.key;
@@ -290,7 +146,7 @@ class Submitted implements SessionOperation, PutRequest, CallOptions, Caller<unk
     this.reserved = toVersion(fields.ticket, this.name === 'replicaWrite' ? 'version' : 'ticket');
     this.leads = fields.leads;
     this.secondReplica = fields.twin;
-    this.update = kind.submit === submitUpdate ? updateOf(fields) : undefined;
+    this.update = kind.updateOf?.(fields);
     this.#reserves = fields.reserve;
     this.#kind = kind;
     this.#host = host;

@@ -4,7 +4,7 @@
  * message of its own.
  */
 import { type ErrorCode, KvError } from '@kv/errors';
-import { KVDefinition, kvErrorToMessage, readSessionRequest } from '@kv/proto';
+import { KVDefinition, kvErrorToMessage, readSessionRequest, type SessionOperationName } from '@kv/proto';
 import type { Coordinator, Submissions } from '@kv/replication';
 import { UnderWay } from '@kv/streams';
 
@@ -16,14 +16,9 @@ import type { Session, SessionPorts } from '../transport.js';
 import { AnswerBudget } from './answer-budget.js';
 import { Drain } from './drain.js';
 import type { LoadShedder } from './load-shedder.js';
+import { operationKinds } from './operation-handlers.js';
 import { ResultMessages } from './result-messages.js';
-import {
-  createOperation,
-  type OperationHost,
-  type OperationName,
-  operationNames,
-  type SessionOperation,
-} from './session-operation.js';
+import { createOperation, type OperationHost, type SessionOperation } from './session-operation.js';
 import { readPath, toldError } from './told-error.js';
 
 export interface SessionServicePorts {
@@ -40,13 +35,14 @@ export function createSessionService(
   ports: SessionServicePorts,
 ): (session: SessionPorts) => Session {
   const answers = new AnswerBudget(ports);
-  const totals = new Map(operationNames.map((name) => [name, ports.meter?.totalsOf('kv', name)]));
+  const names = Object.keys(operationKinds) as SessionOperationName[];
+  const totals = new Map(names.map((name) => [name, ports.meter?.totalsOf('kv', name)]));
   return (session) => new CoordinatedSession({ requestTimeoutMs }, { ...ports, ...session, answers, totals });
 }
 
 interface CoordinatedSessionPorts extends SessionServicePorts, SessionPorts {
   readonly answers: AnswerBudget;
-  readonly totals: ReadonlyMap<OperationName | undefined, CallTotals | undefined>;
+  readonly totals: ReadonlyMap<SessionOperationName | undefined, CallTotals | undefined>;
 }
 
 export const sessionPath = pathOf(KVDefinition, KVDefinition.methods.session);
@@ -144,7 +140,9 @@ class CoordinatedSession implements Session, OperationHost {
   /** @returns the ids of those that nobody waits for any more */
   #read(message: Uint8Array, operations: SessionOperation[]): readonly number[] {
     try {
-      return readSessionRequest(message, (fields) => operations.push(createOperation(fields, this)));
+      return readSessionRequest(message, (fields) =>
+        operations.push(createOperation(fields, fields.request && operationKinds[fields.request], this)),
+      );
     } catch (error) {
       throw new KvError(
         'invalid-argument',

@@ -1,16 +1,17 @@
 /** Calls with one request each. */
-import { KvError } from '@kv/errors';
 import {
   encodeDirectly,
-  KVDefinition,
   kvErrorFromMessage,
   type Operation,
-  type OperationResult,
+  type RequestOf,
+  type ResponseOf,
+  type SessionOperationName,
   SessionRequest,
   SessionResponse,
 } from '@kv/proto';
 
 import { publicRequestBytesMax } from '../limits.js';
+import { refused } from '../messages/invalid-request.js';
 import type { CallContext, KvService } from '../transport.js';
 import { callerTimeoutMs } from './call-options.js';
 import type { NodeMethod } from './guarded-method.js';
@@ -23,22 +24,13 @@ interface Method {
   readonly responseType: object;
 }
 
-/** The operations of a session that are calls of their own, too. */
-export const singleOperations = ['get', 'put', 'delete', 'ticket', 'putIf', 'deleteIf', 'increment'] as const;
-
-type OperationName = (typeof singleOperations)[number];
-
-export function singleOperation(kv: Pick<KvService, 'session'>, name: OperationName): NodeMethod {
-  return method(KVDefinition.methods[name], (request, context) => runOperation(kv, name, request, context));
-}
-
 /** An operation of the public service: a session in which it is the only one. */
-export function runOperation<Name extends OperationName>(
+export function runOperation<Name extends SessionOperationName>(
   kv: Pick<KvService, 'session'>,
   name: Name,
-  request: Operation[Name],
+  request: RequestOf<Name>,
   context: CallContext,
-): Promise<NonNullable<OperationResult[Name]>> {
+): Promise<ResponseOf<Name>> {
   return new Promise((resolve, reject) => {
     const session = kv.session({
       principal: context.principal,
@@ -108,8 +100,4 @@ export function decoded<Request>(type: { decode(bytes: Buffer): Request }, bytes
   } catch (error) {
     throw refused(`the request cannot be decoded: ${(error as Error).message}`);
   }
-}
-
-function refused(reason: string): KvError {
-  return new KvError('invalid-argument', reason, { outcome: 'not-applied' });
 }

@@ -1,44 +1,49 @@
 import { KvError } from '@kv/errors';
-import type { DeleteIfRequest, IncrementRequest, OperationResult, PutIfRequest } from '@kv/proto';
+import type {
+  OperationResult,
+  RequestOf,
+  ResponseOf,
+  SessionOperationName,
+  UpdateName as AnyUpdateName,
+} from '@kv/proto';
 
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import type { Bounds } from './base-operation.js';
 import { BoundedWrite } from './bounded-write.js';
 import { answered } from './entry.js';
 
-/** By the names of their fields in a session's operation. */
-interface UpdateRequests {
-  putIf: PutIfRequest;
-  deleteIf: DeleteIfRequest;
-  increment: IncrementRequest;
-}
+/** The updates that travel in a session. `Write` sends `set`. */
+export type UpdateName = Exclude<AnyUpdateName & SessionOperationName, 'set'>;
 
-export type UpdateName = keyof UpdateRequests;
-type UpdateResponse<Name extends UpdateName> = NonNullable<OperationResult[Name]>;
+/** Every update has a field for each request, so that all updates have the same hidden class. */
+type UpdateFields = { [Name in UpdateName]: RequestOf<Name> | undefined };
 
 export interface UpdateContext<T, Name extends UpdateName> {
   readonly timestamps: TimestampBounds;
   /** What the caller gets. @throws KvError */
-  readonly decode: (response: UpdateResponse<Name>) => T;
+  readonly decode: (response: ResponseOf<Name>) => T;
 }
 
 /**
  * A conditional put or delete, or an increment. It is sent again only after `not-applied` or a fence (protocol rules 31 and 58): a second increment would
  * count twice, and a second conditional put would report a conflict with the first.
  */
-export class Update<T, Name extends UpdateName> extends BoundedWrite<T, UpdateResponse<Name>> {
+export class Update<T, Name extends UpdateName>
+  extends BoundedWrite<T, ResponseOf<Name>>
+  implements UpdateFields
+{
   readonly name: Name;
   readonly kind = 'write';
-  putIf: PutIfRequest | undefined = undefined;
-  deleteIf: DeleteIfRequest | undefined = undefined;
-  increment: IncrementRequest | undefined = undefined;
-  readonly #request: UpdateRequests[Name];
+  putIf: RequestOf<'putIf'> | undefined = undefined;
+  deleteIf: RequestOf<'deleteIf'> | undefined = undefined;
+  increment: RequestOf<'increment'> | undefined = undefined;
+  readonly #request: RequestOf<Name>;
   readonly #context: UpdateContext<T, Name>;
 
-  constructor(name: Name, request: UpdateRequests[Name], bounds: Bounds, context: UpdateContext<T, Name>) {
+  constructor(name: Name, request: RequestOf<Name>, bounds: Bounds, context: UpdateContext<T, Name>) {
     super(request.key, 'value' in request ? request.value.length : 0, bounds);
     this.name = name;
-    (this as Partial<UpdateRequests>)[name] = request;
+    (this as Record<UpdateName, unknown>)[name] = request;
     this.#request = request;
     this.#context = context;
   }
@@ -59,8 +64,8 @@ export class Update<T, Name extends UpdateName> extends BoundedWrite<T, UpdateRe
     return this.fillBounds(this.#request, nowMs);
   }
 
-  protected take(result: OperationResult, nowMs: number): UpdateResponse<Name> {
-    const response = answered(result[this.name]) as UpdateResponse<Name>;
+  protected take(result: OperationResult, nowMs: number): ResponseOf<Name> {
+    const response = answered(result[this.name]) as ResponseOf<Name>;
     const { serverTime, version } = response;
     this.timestamps.observe(serverTime, nowMs);
     if (version !== undefined) this.timestamps.acknowledge(this.key, version.timestamp);
@@ -71,7 +76,7 @@ export class Update<T, Name extends UpdateName> extends BoundedWrite<T, UpdateRe
     super.lost(isUnknownToNode(error) ? needsUpgrade(error) : error, nowMs);
   }
 
-  protected decode(response: UpdateResponse<Name>): T {
+  protected decode(response: ResponseOf<Name>): T {
     return this.#context.decode(response);
   }
 }

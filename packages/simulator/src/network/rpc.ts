@@ -1,5 +1,12 @@
 import { KvError, toKvError } from '@kv/errors';
-import { grpcStatusOf, kvErrorFromFailure, kvErrorToTrailer } from '@kv/proto';
+import {
+  grpcStatusOf,
+  kvErrorFromFailure,
+  kvErrorToTrailer,
+  type OperationName,
+  operationNames,
+  operations,
+} from '@kv/proto';
 
 /** What a generated service definition says of a method, as far as a transport needs it. */
 export interface Method {
@@ -58,6 +65,13 @@ export function kvErrorOf(answer: FailureAnswer): KvError {
   return kvErrorFromFailure(answer);
 }
 
+export type OperationPath<Name extends OperationName> = `kv.${Capitalize<Name>}`;
+
+/** Returns the name of the call that carries the operation alone, or would if the operation had one. */
+export function operationPath<Name extends OperationName>(name: Name): OperationPath<Name> {
+  return `kv.${name[0]!.toUpperCase()}${name.slice(1)}` as OperationPath<Name>;
+}
+
 /** Methods that may be delivered again after they were answered: they change nothing, or nothing that was not so before. */
 export function isRepeatable(method: string): boolean {
   const name = method.slice(method.indexOf('.') + 1);
@@ -73,11 +87,7 @@ export function isUpdateCall(method: string): boolean {
 export const watchPath = 'kv.Watch';
 
 const updateCalls: ReadonlySet<string> = new Set([
-  'kv.PutIf',
-  'kv.DeleteIf',
-  'kv.Increment',
-  'kv.Set',
-  'kv.Touch',
+  ...operationNames.filter((name) => operations[name].kind === 'update').map(operationPath),
   'replica.Update',
 ]);
 

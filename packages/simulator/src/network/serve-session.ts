@@ -3,30 +3,18 @@ import {
   kvErrorFromMessage,
   type Operation,
   type OperationResult,
+  sessionOperationNames,
   SessionRequest,
   SessionResponse,
 } from '@kv/proto';
 
 import { asBuffer } from './bytes.js';
-import { failureAnswerOf, type IncomingCall } from './rpc.js';
+import { failureAnswerOf, type IncomingCall, operationPath } from './rpc.js';
 import type { Answered } from './serve.js';
 
 export const sessionPath = 'kv.Session';
 
-/** What an operation asks for, and the call that asks for the same, or would. */
-const methods = [
-  ['get', 'kv.Get'],
-  ['put', 'kv.Put'],
-  ['delete', 'kv.Delete'],
-  ['putIf', 'kv.PutIf'],
-  ['deleteIf', 'kv.DeleteIf'],
-  ['increment', 'kv.Increment'],
-  ['set', 'kv.Set'],
-  ['fence', 'kv.Fence'],
-  ['ticket', 'kv.Ticket'],
-  ['replicaRead', 'kv.ReplicaRead'],
-  ['replicaWrite', 'kv.ReplicaWrite'],
-] as const;
+const methods = sessionOperationNames.map((name) => [name, operationPath(name)] as const);
 
 /** The operation's request, by the name of the call that would carry it alone. */
 export function requestOf(operation: Operation): { readonly method: string; readonly request: unknown } {

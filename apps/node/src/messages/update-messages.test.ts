@@ -1,0 +1,35 @@
+import { describe, expect, it } from '@jest/globals';
+import { RequestHeader, UpdateRequest } from '@kv/proto/internal';
+import type { Update } from '@kv/replication';
+
+import { fromUpdateRequest, toUpdateRequest } from './update-messages.js';
+
+const key = Buffer.from('key');
+const value = Buffer.from('value');
+const version = { timestamp: 2 ** 40, node: 7 };
+
+const updates: readonly Update[] = [
+  { kind: 'read' },
+  { kind: 'read', isFence: true },
+  { kind: 'write', value, ttlMs: 5, operationId: Buffer.alloc(16, 1) },
+  { kind: 'write', value: Buffer.alloc(0), ttlMs: 0, condition: 'absent' },
+  { kind: 'write', value, ttlMs: 'keep', condition: version },
+  { kind: 'write', value: undefined, ttlMs: 0, condition: version },
+  { kind: 'increment', by: -(2n ** 63n), ttlMs: 5 },
+  { kind: 'touch', ttlMs: 5 },
+];
+
+describe('an update that a member forwards', () => {
+  it.each(updates)('arrives as it was sent: $kind (%#)', (update) => {
+    const message = fromUpdateRequest({ key, update }, RequestHeader.create());
+    const arrived = UpdateRequest.decode(UpdateRequest.encode(message).finish());
+    expect(toUpdateRequest(arrived).update).toEqual(update);
+  });
+
+  it.each([0, 99])('is refused as not applied if its kind is %d', (kind: number) => {
+    const message = UpdateRequest.decode(Buffer.from([16, kind]));
+    expect(() => toUpdateRequest(message)).toThrow(
+      expect.objectContaining({ code: 'invalid-argument', outcome: 'not-applied' }),
+    );
+  });
+});

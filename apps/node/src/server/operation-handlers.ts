@@ -1,0 +1,183 @@
+/** How the node carries out each operation of a session. The compiler demands a handler for every request that `kv.proto` gives a session. */
+import { type Version, zeroTimestamp } from '@kv/hlc';
+import {
+  isReadOnly,
+  type OperationFields,
+  type OperationResult,
+  type PutIfResponse,
+  type ResponseOf,
+  type SessionOperationName,
+} from '@kv/proto';
+import type {
+  GetResult,
+  ReplicaReadResult,
+  ReplicaWriteResult,
+  ReservationResult,
+  RunningOperation,
+  Submissions,
+  Update,
+  UpdateResult,
+  WriteResult,
+} from '@kv/replication';
+
+import { refused } from '../messages/invalid-request.js';
+import { toIncrement, toWrite } from '../messages/update-messages.js';
+import {
+  fromConditionalResult,
+  fromGetResult,
+  fromIncrementResult,
+  fromReplicaReadResult,
+  fromReplicaWriteResult,
+  fromWriteResult,
+} from './kv-messages.js';
+import type { OperationHandler, OperationKind, Submitted } from './session-operation.js';
+
+type ResultOf<Name extends SessionOperationName> = Pick<OperationResult, 'id'> &
+  Record<Name, ResponseOf<Name>>;
+
+const handlers: { readonly [Name in SessionOperationName]: OperationHandler<ResultOf<Name>> } = {
+  get: {
+    valueBytes: (result: GetResult) => (result.found ? result.value.length : 0),
+    submit: (operation, submit) => submit.get(operation, operation, operation),
+    result: (result: GetResult, { id, omitsValue }) => ({ id, get: fromGetResult(result, omitsValue) }),
+  },
+  put: {
+    submit: (operation, submit) => submit.put(operation, operation, operation),
+    result: (result: WriteResult, operation) => ({
+      id: operation.id,
+      put: fromWriteResult(result, operation.reserveAhead()),
+    }),
+  },
+  delete: {
+    submit: (operation, submit) => submit.delete(operation, operation, operation),
+    result: (result: WriteResult, operation) => ({
+      id: operation.id,
+      delete: fromWriteResult(result, operation.reserveAhead()),
+    }),
+  },
+  ticket: {
+    submit: (operation, submit) => submit.reserve(operation, operation, operation),
+    result: ({ version, serverTime, isContended }: ReservationResult, { id }) => ({
+      id,
+      ticket: { ticket: version, serverTime, contended: isContended },
+    }),
+  },
+  putIf: updateHandler({
+    updateOf: (fields) => {
+      if (fields.ifAbsent === (fields.ifVersion !== undefined))
+        throw refused('give either if_absent or if_version');
+      return toWrite(fields.value, fields);
+    },
+    valueBytes: conflictBytes,
+    result: (result, operation) => ({ id: operation.id, putIf: conditionalResponse(result, operation) }),
+  }),
+  deleteIf: updateHandler({
+    updateOf: (fields) => {
+      if (fields.ifVersion === undefined) throw refused('if_version is missing');
+      return toWrite(undefined, fields);
+    },
+    valueBytes: conflictBytes,
+    result: (result, operation) => ({ id: operation.id, deleteIf: conditionalResponse(result, operation) }),
+  }),
+  increment: updateHandler({
+    updateOf: ({ by, ttlMs }) => toIncrement(by, ttlMs),
+    result: (result, operation) => ({
+      id: operation.id,
+      increment: fromIncrementResult(result, operation.serverTime()),
+    }),
+  }),
+  set: {
+    submit: (operation, submit) => {
+      const { key, ttlMs, wantPrevious, operationId, lowerBound, upperBound } = operation;
+      const request = {
+        key,
+        value: valueOf(operation),
+        ttlMs,
+        wantPrevious,
+        operationId,
+        lowerBound,
+        upperBound,
+      };
+      return submit.set(request, operation, operation);
+    },
+    result: (result: WriteResult, { id }) => ({ id, set: fromWriteResult(result, undefined) }),
+  },
+  fence: {
+    submit: (operation, submit) => {
+      const { key, lowerBound, upperBound } = operation;
+      if (lowerBound === 0 || upperBound === 0) throw refused('a fence needs both bounds of its update');
+      const request = { key, update: { kind: 'read', isFence: true }, lowerBound: upperBound } as const;
+      return submit.update(request, operation, operation);
+    },
+    result: ({ before }: UpdateResult, operation) => ({
+      id: operation.id,
+      fence: {
+        notApplied: before.version.timestamp <= operation.lowerBound,
+        serverTime: operation.serverTime(),
+      },
+    }),
+  },
+  replicaRead: {
+    valueBytes: ({ record }: ReplicaReadResult) => record?.bytes.length ?? 0,
+    submit: (operation, submit) => submit.replicaRead(operation, operation, operation),
+    result: (result: ReplicaReadResult, { id, omitsValue }) => ({
+      id,
+      replicaRead: fromReplicaReadResult(result, omitsValue),
+    }),
+  },
+  replicaWrite: {
+    submit: (operation, submit) => {
+      const { key, reserved: version = noVersion, operationId } = operation;
+      const { ttlMs, wantPrevious, leads, secondReplica } = operation;
+      const value = valueOf(operation);
+      const request = { key, value, ttlMs, version, operationId, wantPrevious, leads, secondReplica };
+      return submit.replicaWrite(request, operation, operation);
+    },
+    result: (result: ReplicaWriteResult, { id }) => ({ id, replicaWrite: fromReplicaWriteResult(result) }),
+  },
+};
+
+/** The same handlers with one hidden class for all, so that reading their properties stays monomorphic. */
+export const operationKinds = Object.fromEntries(
+  (Object.keys(handlers) as SessionOperationName[]).map((name) => {
+    const { updateOf, submit, valueBytes, result } = handlers[name];
+    return [name, { isRead: isReadOnly(name), updateOf, submit, valueBytes, result }];
+  }),
+) as Readonly<Record<SessionOperationName, OperationKind>>;
+
+/** Makes the handler of an operation that is one `Update` for the coordinator. */
+function updateHandler<Result extends OperationResult>(handler: {
+  readonly updateOf: (fields: OperationFields) => Update;
+  readonly valueBytes?: (result: UpdateResult) => number;
+  readonly result: (result: UpdateResult, operation: Submitted) => Result;
+}): OperationHandler<Result> {
+  return { ...handler, submit: submitUpdate };
+}
+
+function submitUpdate(operation: Submitted, submit: Submissions): RunningOperation {
+  const { key, update, lowerBound, upperBound, wantPrevious } = operation;
+  const request = { key, update: update!, lowerBound, upperBound, omitPrevious: !wantPrevious };
+  return submit.update(request, operation, operation);
+}
+
+/** A conflict answers with a value, as a read does. A write that was applied cannot be refused any more. */
+function conflictBytes({ before, after }: UpdateResult): number {
+  return after === undefined ? (before.value?.length ?? 0) : 0;
+}
+
+function conditionalResponse(result: UpdateResult, operation: Submitted): PutIfResponse {
+  return fromConditionalResult(result, {
+    wantPrevious: operation.wantPrevious,
+    serverTime: operation.serverTime(),
+  });
+}
+
+/** Returns undefined for a tombstone. */
+function valueOf({ isTombstone, value }: Submitted): Uint8Array | undefined {
+  if (!isTombstone) return value;
+  if (value.length === 0) return undefined;
+  throw refused('a tombstone has no value');
+}
+
+/** Stands in for a missing version, and the coordinator refuses it. */
+const noVersion: Version = { timestamp: zeroTimestamp, node: 0 };
