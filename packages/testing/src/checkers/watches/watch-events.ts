@@ -1,5 +1,5 @@
 import type { Findings } from '../findings.js';
-import type { Version } from '../history.js';
+import type { Version } from '../basic-types.js';
 import type { IndexedHistory } from '../indexed-history.js';
 import { hides, isStrong, type KeyHistory } from '../key-history.js';
 import { isRuledOut } from '../updates/effects.js';
@@ -36,7 +36,10 @@ export function checkWatchEvents(history: IndexedHistory, findings: Findings): v
 
 interface Told {
   readonly change: WatchedChange;
-  /** The version of a put. Of a `gone`: the lowest version that explains it; undefined if none does. */
+  /**
+   * The version of a put. For a `gone` it is the lowest version that explains the event, or
+   * undefined if none does.
+   */
   readonly reached: Version | undefined;
 }
 
