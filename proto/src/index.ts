@@ -86,6 +86,7 @@ export {
   type OperationName,
   operationNames,
   operations,
+  type OwnCallName,
   type RequestOf,
   type ResponseOf,
   type UpdateName,

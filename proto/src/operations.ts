@@ -37,6 +37,9 @@ export interface OperationFacts {
 export type OperationName = keyof typeof operations;
 type CallName = Exclude<keyof typeof KVDefinition.methods, 'session'>;
 
+/** The operations that do not travel in a session. */
+export type OwnCallName = Exclude<OperationName, SessionOperationName>;
+
 export type UpdateName = {
   [Name in OperationName]: (typeof operations)[Name]['kind'] extends 'update' ? Name : never;
 }[OperationName];
@@ -46,7 +49,7 @@ export type ResponseOf<Name extends SessionOperationName> = NonNullable<Operatio
 
 export const operationNames = Object.keys(operations) as readonly OperationName[];
 
-/** The operations that have a call of their own in the service KV. */
+/** The operations that the service KV offers as calls. */
 export const callNames = operationNames.filter((name): name is CallName => name in KVDefinition.methods);
 
 export function isSessionOperation(name: OperationName): name is SessionOperationName {
