@@ -12,7 +12,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 
 const generated = new URL('src/gen/', import.meta.url);
 
-/** A text of which at least one `part` is replaced: the generator may come to write it in another way. */
+/** Replaces every `part`, and throws if there is none, because the generator may change its output. */
 function replaced(text, part, by, what) {
   const after = text.replaceAll(part, by);
   if (after === text)
@@ -33,7 +33,7 @@ function shareEmptyBytes(text, name) {
   );
 }
 
-/** A class with the literal's fields, for all messages that have any. */
+/** Replaces the object literal of each message that has fields by a class. */
 function makeOfClasses(text, name) {
   if (!text.includes('function createBase')) return text;
   const literal = /function createBase(\w+)\(\): (\w+) \{\n {2}return \{ ?([^{}]+?),?\s*\};\n\}/g;

@@ -4,12 +4,12 @@ interface Decoder<Message> {
   decode(input: _m0.Reader | Uint8Array, length?: number): Message;
 }
 
-/** As `type.decode` does it, without an object for each number of 64 bits. */
+/** Decodes as `type.decode` does, but allocates no object for a `fixed64`. */
 export function decodeDirectly<Message>(type: Decoder<Message>, bytes: Buffer): Message {
   return type.decode(new DirectReader(bytes));
 }
 
-/** What the generated code asks of a Long before it takes it for a number. */
+/** Has the methods of a Long that the generated code calls to turn it into a number. */
 class WholeNumber {
   value = 0;
 
@@ -26,7 +26,7 @@ class WholeNumber {
   }
 }
 
-/** One for all: it is read before the next is made. */
+/** One instance is enough, because each number is read before the next is decoded. */
 const number = new WholeNumber();
 const asLong = number as unknown as ReturnType<_m0.Reader['fixed64']>;
 

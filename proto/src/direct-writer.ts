@@ -6,29 +6,29 @@
 import type _m0 from 'protobufjs/minimal.js';
 
 /**
- * Messages are cut from slabs of this size, one after the other. Larger ones are in use for so long that minor collections
- * make them old, and only a collection of everything gives their memory back: which the sum of such memory begins.
+ * Messages are cut from slabs of this size, one after the other. A larger slab would be in use long enough to reach the old generation.
+ * Only a full collection would free it, and the sum of such memory triggers full collections.
  */
 const slabBytes = 64 * 1024;
 
-/** With less left in a slab the next message begins a new one. */
+/** If a slab has less room left than this, the next message begins a new slab. */
 const slabRestMin = 4 * 1024;
 
-/** Before each message of a gRPC stream: u8 compressed (always 0 here) · u32 length, big-endian. */
+/** Each message of a gRPC stream has this prefix: u8 compressed (always 0 here) · u32 length, big-endian. */
 const prefixBytes = 5;
 
 interface Encoder<Message> {
   encode(message: Message, writer?: _m0.Writer): _m0.Writer;
 }
 
-/** The message's bytes, in memory that nothing else is written to. */
+/** Returns the message's bytes, in memory that is never overwritten. */
 export function encodeDirectly<Message>(type: Encoder<Message>, message: Message): Buffer {
   writer.begin();
   type.encode(message, writer as unknown as _m0.Writer);
   return writer.end();
 }
 
-/** The same behind the prefix that gRPC wants, in one piece, for those who speak HTTP/2 themselves. */
+/** Encodes the message behind gRPC's prefix, in one buffer, for callers that write to HTTP/2 themselves. */
 export function encodeFramed<Message>(type: Encoder<Message>, message: Message): Buffer {
   writer.begin();
   writer.skip(prefixBytes);
@@ -36,7 +36,7 @@ export function encodeFramed<Message>(type: Encoder<Message>, message: Message):
   return prefixed(writer.end());
 }
 
-/** A copy of a message's bytes, behind the same prefix. */
+/** Returns a copy of the message's bytes behind gRPC's prefix. */
 export function framed(message: Uint8Array): Buffer {
   const frame = Buffer.allocUnsafe(prefixBytes + message.length);
   frame.set(message, prefixBytes);
@@ -49,7 +49,7 @@ function prefixed(frame: Buffer): Buffer {
   return frame;
 }
 
-/** A message that grows element by element, beside others that do. */
+/** Builds a message element by element. Several builders can be in use at the same time. */
 export class MessageBuilder {
   readonly #writer = new DirectWriter();
 
@@ -61,14 +61,14 @@ export class MessageBuilder {
     return this.#writer.byteLength;
   }
 
-  /** One more element of a repeated field. */
+  /** Appends an element to a repeated field. */
   append<Element>(field: number, type: Encoder<Element>, element: Element): void {
     const writer = this.#writer.uint32((field << 3) | 2).fork();
     type.encode(element, writer as unknown as _m0.Writer);
     writer.ldelim();
   }
 
-  /** The message's bytes, in memory that nothing else is written to. A new one begins. */
+  /** Returns the message's bytes, in memory that is never overwritten, and begins a new message. */
   take(): Buffer {
     const bytes = this.#writer.end();
     this.#writer.begin();
@@ -80,14 +80,14 @@ class DirectWriter {
   #slab = Buffer.allocUnsafeSlow(slabBytes);
   #start = 0;
   #at = 0;
-  /** Where the lengths of open messages go, innermost last. */
+  /** The offsets at which the lengths of open messages will be written, innermost last. */
   readonly #lengthsAt: number[] = [];
-  /** By depth, how many bytes the last length took: the next is likely to take as many. */
+  /** For each depth, the number of bytes that the last length took. The next length probably takes as many. */
   readonly #lengthBytes: number[] = [];
 
   begin(): void {
     this.#lengthsAt.length = 0;
-    // After a message that could not be encoded as well: what it left is written over.
+    // A message that failed to encode leaves its bytes behind, and they are never read.
     if (this.#slab.length - this.#at < slabRestMin) {
       this.#slab = Buffer.allocUnsafeSlow(slabBytes);
       this.#at = 0;
@@ -126,7 +126,7 @@ class DirectWriter {
     return this;
   }
 
-  /** Negative numbers as two's complement of 64 bits. */
+  /** Writes a negative number as two's complement of 64 bits. */
   int64(value: number): this {
     this.#reserve(10);
     let low = value >>> 0;
@@ -192,7 +192,7 @@ class DirectWriter {
     return this;
   }
 
-  /** Begins a message within the message. */
+  /** Begins a nested message. */
   fork(): this {
     this.#reserve(5);
     const depth = this.#lengthsAt.length;
@@ -201,11 +201,11 @@ class DirectWriter {
     return this;
   }
 
-  /** Ends it: its length goes before it. */
+  /** Ends a nested message, and writes its length before it. */
   ldelim(): this {
     const depth = this.#lengthsAt.length - 1;
     const guessed = this.#lengthBytes[depth] ?? 1;
-    // First of all, as it may move the message, and where its lengths go.
+    // This comes first, because it may move the message and the offsets of its lengths.
     this.#reserve(5);
     const lengthAt = this.#lengthsAt.pop()!;
     const length = this.#at - lengthAt - guessed;
@@ -247,5 +247,5 @@ function varintBytes(value: number): number {
   return value < 0x80 ? 1 : value < 0x4000 ? 2 : value < 0x20_0000 ? 3 : value < 0x1000_0000 ? 4 : 5;
 }
 
-/** One for all: encoding is never interrupted. */
+/** One writer is enough, because encoding is never interrupted. */
 const writer = new DirectWriter();

@@ -11,7 +11,7 @@ import { Error as ErrorMessage, Outcome as OutcomeMessage } from './gen/kv/v1/er
 
 export const errorTrailerKey = 'kv-error-bin';
 
-/** Numbers of google.rpc.Code. */
+/** The statuses are numbers of google.rpc.Code. */
 const statusOf: Readonly<Record<ErrorCode, number>> = {
   'invalid-argument': 3, // INVALID_ARGUMENT
   unavailable: 14, // UNAVAILABLE
@@ -29,7 +29,7 @@ const statusOf: Readonly<Record<ErrorCode, number>> = {
   internal: 13, // INTERNAL
 };
 
-/** For calls that failed without the trailer: in transit, or in a server that is not ours. */
+/** These codes stand for calls that failed without the trailer, in transit or in another kind of server. */
 const codeOfBareStatus: Readonly<Record<number, ErrorCode>> = {
   3: 'invalid-argument',
   4: 'timeout',
@@ -51,7 +51,7 @@ export function kvErrorToTrailer(error: KvError): Uint8Array {
   return ErrorMessage.encode({ ...kvErrorToMessage(error), message: '' }).finish();
 }
 
-/** The result of an operation of a session that failed. */
+/** Turns an error into the result of a failed operation of a session. */
 export function kvErrorToMessage({
   code,
   outcome,
@@ -70,7 +70,7 @@ export function kvErrorToMessage({
   };
 }
 
-/** What such a result stands for. */
+/** Turns the result of a failed operation of a session back into an error. */
 export function kvErrorFromMessage(message: ErrorMessage): KvError {
   const { code, message: details } = message;
   if (isErrorCode(code)) return new KvError(code, details, factsOf(message));
@@ -86,8 +86,8 @@ export interface CallFailure {
 }
 
 /**
- * The KvError that a failed call stands for. Without a trailer there is no outcome: whoever sent the request knows
- * whether it may have arrived.
+ * Returns the KvError that a failed call stands for. Without a trailer it has no outcome, because only the sender knows whether the request
+ * may have arrived.
  */
 export function kvErrorFromFailure({ status, details, trailer, cause }: CallFailure): KvError {
   const message = trailer === undefined ? undefined : decodeTrailer(trailer);

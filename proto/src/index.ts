@@ -1,4 +1,4 @@
-// Package kv.v1: what clients speak.
+// These are the messages of the package kv.v1, which clients use.
 export {
   type ChangeObstacles,
   ClusterDefinition,
@@ -66,7 +66,7 @@ export {
   WatchResponse,
 } from './gen/kv/v1/kv.js';
 
-// The same bytes as the messages' own methods, for less.
+// These read and write the same bytes as the generated code, in less CPU time.
 export { encodeDirectly, encodeFramed, framed, MessageBuilder } from './direct-writer.js';
 export { decodeDirectly } from './direct-reader.js';
 export { partsOfSessionRequest } from './session-parts.js';
@@ -92,7 +92,7 @@ export {
   type UpdateName,
 } from './operations.js';
 
-// How failures travel.
+// These convert errors to and from the wire.
 export {
   type CallFailure,
   errorTrailerKey,

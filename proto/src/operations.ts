@@ -26,7 +26,7 @@ export const operations = {
 export interface OperationFacts {
   /**
    * - A `read` reads one key, and a `listing` reads many. Their errors have no outcome.
-   * - A `write` is a write or a step of one. It does no harm if the network delivers it twice.
+   * - A `write` is a plain put or delete, or a step that belongs to a write, such as a ticket or a fence.
    * - An `update` changes its key in a ballot, and relies on being delivered at most once (protocol rule 31).
    */
   readonly kind: 'read' | 'listing' | 'write' | 'update';

@@ -4,11 +4,11 @@ import { WireReader } from './wire-reader.js';
 
 export interface SessionPart {
   readonly message: Buffer;
-  /** Its operations, cancellations and unknown fields; at least 1. */
+  /** The number of the part's operations, cancellations and unknown fields, and at least 1. */
   readonly cost: number;
 }
 
-/** SessionRequest.cancelled, packed. */
+/** The tag of SessionRequest.cancelled in its packed form. */
 const cancelledTag = 18;
 
 /**
@@ -53,7 +53,7 @@ export function* partsOfSessionRequest(message: Buffer, fieldsMax: number): Gene
       } else fields += Math.max(1, cancelled.length);
     }
   } catch {
-    // The rest is damaged, which its reader will say.
+    // The rest is damaged, and the reader of the last part will report that.
   }
   if (start < message.length || start === 0) yield part(message.length);
 }

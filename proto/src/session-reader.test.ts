@@ -97,7 +97,7 @@ const bounds = (first: number): Wire[] => [
   timestamp(first + 3),
 ];
 
-/** Of all requests of updates together: each must skip those of the others. */
+/** These are the fields of all updates together, because each request must skip those of the others. */
 const updateFields = [
   ...[bytes(1), bytes(2), longNumber(3), boolean(4), timestamp(5), timestamp(6), boolean(7), boolean(9)],
   ...[delimited(10, fc.array(fc.nat(127), { maxLength: 20 })), boolean(11), bytes(12)],

@@ -1,14 +1,13 @@
 /**
- * The encoding of protobuf, read in place: a number of 64 bits takes no object, bytes are views. It accepts what the format
- * allows and nothing else; whatever it throws is a RangeError. A number beyond the safe integers is rounded, and is still no safe
- * integer, so the check of its field refuses it.
+ * Reads protobuf in place: a 64-bit number allocates no object, and bytes are views. It accepts only what the format allows, and throws
+ * only RangeError. A number beyond the safe integers is rounded to another unsafe integer, so the check of its field still refuses it.
  */
 export class WireReader {
   readonly #bytes: Uint8Array;
   readonly #memory: ArrayBufferLike;
   readonly #offset: number;
   #at = 0;
-  /** Of the innermost message that was entered. */
+  /** The offset at which the innermost open message ends. */
   #end: number;
 
   constructor(bytes: Uint8Array) {
@@ -18,7 +17,7 @@ export class WireReader {
     this.#end = bytes.length;
   }
 
-  /** Offset of the next byte. */
+  /** The offset of the next byte. */
   get at(): number {
     return this.#at;
   }
@@ -27,7 +26,7 @@ export class WireReader {
     return this.#at < this.#end;
   }
 
-  /** Begins a message within the message. `leave` takes what this returns, once it has no more. */
+  /** Enters a nested message. Pass the result to `leave` when that message has been read. */
   enter(): number {
     const outerEnd = this.#end;
     const length = this.uint32();
@@ -39,7 +38,7 @@ export class WireReader {
     this.#end = outerEnd;
   }
 
-  /** Of a longer number, as protobuf wants it, the lower 32 bits. */
+  /** Returns the lower 32 bits of a longer number, as protobuf demands. */
   uint32(): number {
     const first = this.#byte();
     return first < 0x80 ? first : this.#longer(first);
@@ -49,7 +48,7 @@ export class WireReader {
     return this.uint32() | 0;
   }
 
-  /** True if any bit of it is set, also one above the lower 32. */
+  /** Returns true if any bit is set, including those above the lower 32. */
   bool(): boolean {
     const begin = this.#at;
     this.uint32();
@@ -62,12 +61,12 @@ export class WireReader {
   int64(): number {
     const at = this.#at;
     const lower = this.uint32();
-    // Within 28 bits: nearly every number.
+    // Nearly every number fits into 28 bits.
     if (this.#at - at <= 4) return lower;
     const low = this.#sevens(at, 4);
     const middle = this.#sevens(at + 4, 4);
     const high = this.#sevens(at + 8, 2) & 0xff;
-    // A negative one is told apart by its uppermost bit, and is what its complement and one add up to.
+    // A negative number has its highest bit set, and is stored as two's complement.
     return (high & 0x80) === 0
       ? low + middle * 2 ** 28 + high * 2 ** 56
       : -((low ^ bits28) + (middle ^ bits28) * 2 ** 28 + (high ^ 0xff) * 2 ** 56 + 1);
@@ -90,7 +89,7 @@ export class WireReader {
     return new Uint8Array(this.#memory, this.#offset + at, length);
   }
 
-  /** What a newer version, or nobody, knows. */
+  /** Skips a field that this reader does not know. */
   skip(tag: number, depth = 0): void {
     if (tag >>> 3 === 0) throw new RangeError('there is no field 0');
     switch (tag & 7) {
@@ -135,7 +134,7 @@ export class WireReader {
     throw new RangeError('a number has more than ten bytes');
   }
 
-  /** So many bytes of a number at most, seven bits each. */
+  /** Joins up to `count` bytes of a varint, which hold seven bits each. */
   #sevens(begin: number, count: number): number {
     const end = Math.min(begin + count, this.#at);
     let value = 0;
@@ -160,5 +159,5 @@ export const noBytes: Uint8Array = new Uint8Array(0);
 
 const bits28 = 2 ** 28 - 1;
 
-/** As many as protobuf's own libraries accept. */
+/** Protobuf's own libraries accept the same depth. */
 const groupDepthMax = 100;

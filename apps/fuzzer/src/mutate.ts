@@ -1,12 +1,12 @@
 import type { SeededRandom } from '@kv/testing';
 
-/** Where lengths and counts overflow, or change their encoding. */
+/** At these numbers, lengths and counts overflow or change their encoding. */
 export const edges = [
   0, 1, 8, 32, 0x7f, 0x80, 0xff, 0xffff, 0x1f_ffff, 0x20_0000, 0x7fff_ffff, 0x8000_0000, 0xffff_fff8,
   0xffff_ffff,
 ];
 
-/** A copy with one to three changes. @param words of the format, which chance alone would never spell */
+/** Returns a copy with one to three changes. @param words keywords of the format, which random bytes would never spell */
 export function mutate(intact: Uint8Array, random: SeededRandom, words: readonly string[] = []): Buffer {
   let bytes = Buffer.from(intact);
   const splice = (at: number, removed: number, added: Uint8Array | readonly number[]): void => {
@@ -32,7 +32,7 @@ export function mutate(intact: Uint8Array, random: SeededRandom, words: readonly
   return bytes;
 }
 
-/** As a network or a pipe may cut them. */
+/** Cuts the bytes into chunks, as a network or a pipe may. */
 export function cut(bytes: Buffer, random: SeededRandom): readonly Buffer[] {
   const chunks: Buffer[] = [];
   for (let at = 0; at < bytes.length; at += chunks.at(-1)!.length) {
@@ -41,7 +41,7 @@ export function cut(bytes: Buffer, random: SeededRandom): readonly Buffer[] {
   return chunks;
 }
 
-/** One to three. */
+/** Makes one to three items. */
 export function some<T>(random: SeededRandom, make: () => T): T[] {
   return Array.from({ length: 1 + random.below(3) }, make);
 }

@@ -1,7 +1,7 @@
 import { createSeededRandom, type SeededRandom } from '@kv/testing';
 
 export interface Target {
-  /** Unless the command line says otherwise. */
+  /** The number of cases, unless `--cases` gives another. */
   readonly cases: number;
   /**
    * Makes an input, damages it and gives it to the decoder.
@@ -15,7 +15,7 @@ export interface Target {
 export interface Tally {
   taken: number;
   refused: number;
-  /** The first few. */
+  /** Only the first few failures are kept. */
   readonly failures: { readonly seed: number; readonly error: unknown }[];
 }
 
@@ -34,7 +34,7 @@ export async function fuzz(target: Target, first: number): Promise<Tally> {
   return tally;
 }
 
-/** Undefined if the decoder refuses in the way that it promises; any other error goes on. */
+/** Returns undefined if the decoder refuses the input as it promises to, and rethrows any other error. */
 export function unlessRefused<T>(decode: () => T, isRefusal: (error: unknown) => boolean): T | undefined {
   try {
     return decode();

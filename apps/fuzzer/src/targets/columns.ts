@@ -81,7 +81,7 @@ function withDamagedColumn<Columns extends object>(columns: Columns, random: See
   return Array.isArray(column) ? { ...columns, [name]: column.slice(1) } : columns;
 }
 
-/** An answer that cannot be read is none: it never throws, and never shows a damaged record. */
+/** An unreadable answer must count as `unreachable`. It must never throw, or show a damaged record. */
 function areAllRead(answers: readonly (ReadAnswer | WriteAnswer)[]): boolean {
   for (const answer of answers) {
     const shown = 'record' in answer ? answer.record : 'previous' in answer ? answer.previous : undefined;

@@ -1,4 +1,4 @@
-/** Logs and checkpoints, through recovery as a start runs it. */
+/** Damages logs and checkpoints, and recovers them as a starting node does. */
 import { equal, ok } from 'node:assert/strict';
 
 import { isKvError } from '@kv/errors';
@@ -35,7 +35,7 @@ const timers = systemTimers();
 const open = (fileSystem: MemoryFileSystem) =>
   openEngine(options, { fileSystem, timers, clock: createManualClock({ nowMs }) });
 
-/** Every record and promise that it would serve, verified. */
+/** Verifies and returns every record and promise that the engine would serve. */
 function contentOf(engine: StorageEngine): readonly string[] {
   const records = [0, 1].flatMap((partition) => [
     ...engine.scanPartition(partition),
@@ -44,7 +44,7 @@ function contentOf(engine: StorageEngine): readonly string[] {
   return records.map(({ record }) => Buffer.from(readRecord(record.bytes).bytes).toString('hex'));
 }
 
-/** A checkpoint and a log behind it, as a kill and as a stop leave them. */
+/** Writes a checkpoint and a log after it, and returns the files as a kill and as a clean stop leave them. */
 async function writeDirectory() {
   const [fileSystem, random] = [createMemoryFileSystem({ listOperations: false }), createSeededRandom(1)];
   const engine = await open(fileSystem);

@@ -32,7 +32,7 @@ const words = [
   '"value":null,',
 ];
 
-/** What it takes is exported as a line that means the same. */
+/** A line that the parser accepts must be exported as a line that means the same. */
 export const ndjsonLine: Target = {
   cases: 70_000,
   run(random) {

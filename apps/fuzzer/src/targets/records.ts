@@ -32,7 +32,7 @@ export function someRecordOrPromise(random: SeededRandom): Uint8Array {
   return encodePromise({ key: someBytes(random), ballot: someVersion(random) });
 }
 
-/** Makes the checksum of a record or a header right again; else it would stop nearly every case before the checks behind it. */
+/** Recomputes the checksum of a record or a header. A wrong checksum would stop nearly every case before the later checks. */
 export function reseal(bytes: Buffer): Buffer {
   if (bytes.length >= 4) bytes.writeUInt32LE(hashKey(bytes.subarray(4)));
   return bytes;
@@ -40,7 +40,7 @@ export function reseal(bytes: Buffer): Buffer {
 
 export const isCorrupt = (error: unknown): boolean => hasCode(error, 'corrupt');
 
-/** What it takes is exactly what the encoder makes of the same fields. */
+/** A record that the reader accepts must equal what the encoder makes of the same fields. */
 export const record: Target = {
   cases: 120_000,
   run(random) {

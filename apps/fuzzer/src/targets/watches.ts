@@ -54,7 +54,7 @@ export const noticesRequest: Target = {
   },
 };
 
-/** The keys that it takes are exactly those of the message: a notice that was skipped would leave a copy stale. */
+/** The reader must return exactly the keys of the message, because a skipped notice would leave a copy stale. */
 export const noticesResponse: Target = {
   cases: 10_000,
   run(random) {

@@ -17,10 +17,10 @@ import type { SeededRandom } from '@kv/testing';
 import { cut, edges, mutate, some, someBytes } from '../mutate.js';
 import { type Target, unlessRefused } from '../target.js';
 
-/** Numbers of 64 bits: none, one that needs the high word, and one that a changed bit takes beyond the safe integers. */
+/** These 64-bit numbers are zero, one that needs the high word, and one that a flipped bit takes beyond the safe integers. */
 export const times = [0, 2 ** 32, 0x1f_7f_ff_ff_7f_ff_ff];
 
-/** An operation or a result: each takes the fields that it has. */
+/** Makes an operation or a result. The encoder of each message picks the fields that it has. */
 function item(random: SeededRandom) {
   const time = random.pick(times);
   const version = { timestamp: time, node: random.pick(edges) };
@@ -44,7 +44,7 @@ function item(random: SeededRandom) {
   };
 }
 
-/** What it takes, the generated code reads alike. */
+/** The decoder of ts-proto must read the same fields from every message that the session reader accepts. */
 export const sessionRequest: Target = {
   cases: 120_000,
   run(random) {
@@ -100,7 +100,7 @@ export const sessionResponse: Target = {
   },
 };
 
-/** The message, if the direct reader and the generated one both take it; undefined if both refuse it. */
+/** Returns the message if the direct reader and the generated one both accept it, and undefined if both refuse it. */
 export function readAlike<Message>(
   type: Parameters<typeof decodeDirectly<Message>>[0],
   bytes: Buffer,

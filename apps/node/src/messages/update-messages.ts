@@ -1,4 +1,4 @@
-/** Updates between the coordinator's words and the wire's: as clients ask for them, and as members forward them. */
+/** Converts updates to and from the wire: the requests of clients, and the messages in which members forward them. */
 import { parseCounter } from '@kv/arguments';
 import type { OperationFields } from '@kv/proto';
 import {
@@ -46,7 +46,7 @@ export function toUpdateRequest(message: UpdateMessage): UpdateRequest {
   return { key, update: toUpdate(message), lowerBound, upperBound, omitPrevious, waitsForAll, isRepeatable };
 }
 
-/** Without the values that the sender of the request has no use for. */
+/** Leaves out the values that the sender of the request does not need. */
 export function fromUpdateResult(
   { before, after }: UpdateResult,
   { update, omitPrevious }: UpdateRequest,
@@ -139,7 +139,7 @@ function fromKeyState(state: KeyState, { omitsValue }: { readonly omitsValue: bo
   return { value: told, version, expiresAtMs, operationId: asBuffer(operationId) };
 }
 
-/** @throws Error if a member has sent none */
+/** @throws Error if the member's reply lacks the state */
 function toKeyState(message: KeyStateMessage | undefined): KeyState {
   const version = toVersion(message?.version);
   if (message === undefined || version === undefined) throw new Error('the reply to an update lacks a state');

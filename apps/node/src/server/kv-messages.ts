@@ -1,4 +1,4 @@
-/** Wire messages of single operations, to and from the coordinator's words. */
+/** Turns the coordinator's results into the responses of single operations. */
 import type { Version } from '@kv/hlc';
 import {
   type DeleteIfResponse,
@@ -37,7 +37,7 @@ export function fromGetResult(result: GetResult, omitsValue: boolean): GetRespon
     : { found: false, value: noBytes, version, expiresAtMs: 0, serverTime };
 }
 
-/** Of what is absent, and of a tombstone, the value is empty. */
+/** The value is empty for an absent key and for a tombstone. */
 export function fromReplicaReadResult(
   { record, identity, member, incarnations, serverTime }: ReplicaReadResult,
   omitsValue: boolean,
@@ -54,7 +54,7 @@ export function fromReplicaReadResult(
   };
 }
 
-/** @param reserved for another write, if one was wanted */
+/** @param reserved the version for the client's next write, if it asked for one */
 export function fromWriteResult(
   { version, previous, serverTime }: WriteResult,
   reserved: Version | undefined,
@@ -101,7 +101,7 @@ function fromIncarnations(incarnations: readonly Incarnation[]): MemberIncarnati
   return incarnations.length === 0 ? none : [...incarnations];
 }
 
-/** Nearly always, and never written to. */
+/** Nearly every response shares this empty list, which is never changed. */
 const none: MemberIncarnation[] = [];
 
 const previousStates: Readonly<Record<PreviousValue['kind'], PreviousState>> = {

@@ -22,11 +22,11 @@ import type { ResultMessages } from './result-messages.js';
 
 export interface SessionOperation extends RunningOperation, MeteredCall {
   readonly id: number;
-  /** Undefined: it asks for nothing that this node knows. */
+  /** The name is undefined if the operation has no request that this node knows. */
   readonly name: SessionOperationName | undefined;
-  /** Its failure says nothing of an outcome. */
+  /** The error of a failed read has no outcome. */
   readonly isRead: boolean;
-  /** @throws KvError if it is refused: nothing was begun then */
+  /** @throws KvError if the operation is refused, in which case nothing has begun */
   begin(): void;
 }
 
@@ -36,14 +36,14 @@ export interface OperationHost {
   readonly submit: Submissions;
   readonly shedder: LoadShedder;
   readonly principal: Principal;
-  /** When the message came that is being read. */
+  /** The time at which the message that is being read arrived. */
   readonly receivedAtMs: number;
-  /** Undefined: a value of so many bytes may be answered. */
+  /** Returns an error if the node has no room to send a value of this size. */
   refusalOfValue(bytes: number): KvError | undefined;
-  /** The operation is over. Its result goes to what is returned; undefined if nobody waits for it any more. */
+  /** Ends the operation, and returns where to add its result. Returns undefined if the session has been closed. */
   end(operation: SessionOperation): ResultMessages | undefined;
   fail(operation: SessionOperation, error: unknown): void;
-  /** An operation of the message that is being read will fail. */
+  /** Notes that an operation of the message that is being read will fail. */
   noteRefusal(): void;
 }
 
@@ -73,7 +73,7 @@ export function createOperation(
     throw refused('the operation asks for nothing this node knows');
   } catch (error) {
     host.noteRefusal();
-    // Others of its message are carried out, so it is told when it would have begun.
+    // The other operations of the message still run, so this one fails only when it would have begun.
     const begin = (): never => {
       throw error;
     };
@@ -89,8 +89,8 @@ export function createOperation(
 }
 
 /**
- * One object from an operation's bytes to its result: the request, its options, who is told, and what can be abandoned. An object for
- * each of these was most of the work of a small operation, and of the garbage.
+ * One object serves an operation from its bytes to its result: it is the request, its options, the caller and the handle that abandons it.
+ * Allocating an object for each of these would be most of the work of a small operation, and most of its garbage.
  */
 export class Submitted implements SessionOperation, PutRequest, CallOptions, Caller<unknown> {
   readonly id: number;
@@ -115,9 +115,9 @@ export class Submitted implements SessionOperation, PutRequest, CallOptions, Cal
   readonly #reserves: boolean;
   readonly #kind: OperationKind;
   readonly #host: OperationHost;
-  /** What the load shedder counts for it: 0 before it was taken on, and once it was given back. */
+  /** The bytes that the load shedder counts for this operation. They are 0 before it begins, and after it has ended. */
   #takenBytes = 0;
-  /** Undefined as long as it is being begun; it may be answered within that. */
+  /** This is undefined until `submit` returns, and the operation may be answered before that. */
   #running: RunningOperation | undefined;
 
   constructor(fields: OperationFields, kind: OperationKind, host: OperationHost) {
@@ -136,7 +136,7 @@ export class Submitted implements SessionOperation, PutRequest, CallOptions, Cal
     this.isTombstone = fields.tombstone;
     this.ttlMs = fields.ttlMs;
     this.consistency = toConsistency(fields.consistency);
-    // What a write replaced is told only to those who may read it.
+    // Only a user who may read the key learns the value that a write replaced.
     this.wantPrevious =
       !fields.omitPrevious && !this.isRead && refusalOf(who, 'get', fields.key) === undefined;
     this.omitsValue = fields.omitValue;
@@ -183,7 +183,7 @@ export class Submitted implements SessionOperation, PutRequest, CallOptions, Cal
     this.#host.fail(this, error);
   }
 
-  /** A version for another write of the client, if it wants to give that one to two owners. */
+  /** Reserves a version for the client's next write to two owners, if the client asked for one. */
   reserveAhead(): Version | undefined {
     return this.#reserves ? this.#host.submit.reserveAhead() : undefined;
   }

@@ -22,7 +22,7 @@ import { createOperation, type OperationHost, type SessionOperation } from './se
 import { readPath, toldError } from './told-error.js';
 
 export interface SessionServicePorts {
-  /** Takes what it is given: each operation asks `shedder` itself. */
+  /** The coordinator refuses nothing for load, because each operation asks `shedder` itself. */
   readonly coordinator: Pick<Coordinator, 'submit'>;
   readonly shedder: LoadShedder;
   readonly meter?: CallMeter | undefined;
@@ -64,7 +64,7 @@ class CoordinatedSession implements Session, OperationHost {
   #flushIsDue = false;
   readonly #drain = new Drain();
   #isClosed = false;
-  /** Of the message that is being received, before stack traces are turned off for its rest. */
+  /** How many more operations of the current message may fail before stack traces are turned off for the rest of it. */
   #refusalsLeft = 0;
 
   constructor({ requestTimeoutMs }: { readonly requestTimeoutMs: number }, ports: CoordinatedSessionPorts) {
@@ -81,7 +81,7 @@ class CoordinatedSession implements Session, OperationHost {
 
   receive(message: Uint8Array): void {
     this.receivedAtMs = this.#ports.meter?.nowMs() ?? 0;
-    // Read as a whole first: of a message that is damaged nothing is begun.
+    // The whole message is read first, so that no operation of a damaged message begins.
     const operations: SessionOperation[] = [];
     const { stackTraceLimit } = Error;
     this.#refusalsLeft = tracedRefusalsMax;
@@ -110,13 +110,13 @@ class CoordinatedSession implements Session, OperationHost {
   }
 
   end(operation: SessionOperation, code?: ErrorCode): ResultMessages | undefined {
-    // Not of this session's any more if it was closed meanwhile.
+    // The operation is gone if the session was closed meanwhile.
     if (!this.#underWay.delete(operation.id)) return undefined;
     const totals = this.#ports.totals.get(operation.name);
     // A cancelled operation has not failed, and would make a healthy node show errors.
     const wasCancelled = this.#cancelled.size > 0 && this.#cancelled.delete(operation.id);
     if (totals !== undefined && !wasCancelled) this.#ports.meter?.record(totals, operation, code);
-    // None under way: no other result can come to share the message.
+    // With nothing in flight, no other result can come to share the message.
     const isLast = this.#underWay.size === 0;
     if (isLast) void Promise.resolve().then(this.#flush);
     else if (!this.#flushIsDue) this.#ports.timers.nextTurn(this.#flush);
@@ -137,7 +137,7 @@ class CoordinatedSession implements Session, OperationHost {
     if (this.#refusalsLeft === 0) Error.stackTraceLimit = 0;
   }
 
-  /** @returns the ids of those that nobody waits for any more */
+  /** @returns the ids of the operations that the client has cancelled */
   #read(message: Uint8Array, operations: SessionOperation[]): readonly number[] {
     try {
       return readSessionRequest(message, (fields) =>

@@ -1,4 +1,4 @@
-/** Calls with one request each. */
+/** Serves the gRPC methods that take a single request. */
 import {
   encodeDirectly,
   kvErrorFromMessage,
@@ -18,13 +18,13 @@ import type { NodeMethod } from './guarded-method.js';
 
 type Encoder = Parameters<typeof encodeDirectly>[0];
 
-/** As generated code defines it. */
+/** The parts of a generated method definition that are needed here. */
 interface Method {
   readonly requestType: { decode(bytes: Uint8Array): unknown };
   readonly responseType: object;
 }
 
-/** An operation of the public service: a session in which it is the only one. */
+/** Runs one operation in a session of its own. */
 export function runOperation<Name extends SessionOperationName>(
   kv: Pick<KvService, 'session'>,
   name: Name,
@@ -49,7 +49,7 @@ export function runOperation<Name extends SessionOperationName>(
   });
 }
 
-/** A method whose handler takes a message, and gives one or several. */
+/** Makes a method whose handler takes one message, and returns one response or a stream of them. */
 export function method(
   { requestType, responseType }: Method,
   handler: (request: never, context: CallContext) => Promise<unknown> | AsyncIterable<unknown>,
@@ -78,7 +78,7 @@ export function method(
           if (request !== undefined) throw refused('the call has more than one request');
           request = message;
         },
-        // Only now: the caller has said everything.
+        // The handler runs only after the half-close, when no second request can follow.
         onEnd: () => {
           if (request === undefined) throw refused('the call has no request');
           answer(request).catch((error: unknown) => call.fail(error));

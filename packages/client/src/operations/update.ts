@@ -20,7 +20,7 @@ type UpdateFields = { [Name in UpdateName]: RequestOf<Name> | undefined };
 
 export interface UpdateContext<T, Name extends UpdateName> {
   readonly timestamps: TimestampBounds;
-  /** What the caller gets. @throws KvError */
+  /** Turns the response into the caller's result. @throws KvError */
   readonly decode: (response: ResponseOf<Name>) => T;
 }
 
@@ -81,7 +81,7 @@ export class Update<T, Name extends UpdateName>
   }
 }
 
-/** Released nodes have no code of its own for an operation that they do not know, so only the message tells. */
+/** Older nodes have no special error code for an operation that they do not know, so only the message identifies it. */
 function isUnknownToNode({ code, message }: KvError): boolean {
   return code === 'invalid-argument' && message.includes('asks for nothing this node knows');
 }

@@ -27,11 +27,11 @@ export interface IncomingCall {
   readonly request: Uint8Array;
   readonly signal: AbortSignal;
   readonly metadata: ReadonlyMap<string, string>;
-  /** Further messages of the caller, as long as the call lasts. At most one listener. */
+  /** Sets the one listener for the caller's further messages, which may come as long as the call lasts. */
   onFurther(listener: (message: Uint8Array) => void): void;
-  /** One message of the answer, and whether it is the last. */
+  /** Sends one message of the answer. */
   reply(response: Uint8Array, facts: { readonly isLast: boolean }): void;
-  /** The end of a stream. */
+  /** Ends a streamed answer. */
   end(): void;
   fail(answer: FailureAnswer): void;
 }
@@ -45,15 +45,15 @@ export interface FailureAnswer {
   readonly trailer: Uint8Array;
 }
 
-/** What becomes of a call: its answer, or why there is none. */
+/** Why a call has failed. */
 export type CallFailure =
-  /** It was handed to no transport, and never will be. */
+  /** The call was never handed to a transport, and never will be. */
   | { readonly kind: 'not-sent'; readonly reason: string }
-  /** It may have arrived. */
+  /** The call may have arrived. */
   | { readonly kind: 'lost'; readonly reason: string }
   | { readonly kind: 'answered'; readonly answer: FailureAnswer };
 
-/** What a defect says is logged at the node, and not told to its caller. */
+/** The message of an internal error goes to the node's log, and not to the caller. */
 export function failureAnswerOf(error: unknown): FailureAnswer {
   const { code, message, outcome, required, received, retryAfterMs } = toKvError(error);
   const details = code === 'internal' ? 'internal error, see the log of the node' : message;
@@ -72,7 +72,7 @@ export function operationPath<Name extends OperationName>(name: Name): Operation
   return `kv.${name[0]!.toUpperCase()}${name.slice(1)}` as OperationPath<Name>;
 }
 
-/** Methods that may be delivered again after they were answered: they change nothing, or nothing that was not so before. */
+/** Returns whether a call may be delivered again after it was answered, because repeating it changes nothing. */
 export function isRepeatable(method: string): boolean {
   const name = method.slice(method.indexOf('.') + 1);
   return !unrepeatable.has(name);

@@ -16,7 +16,7 @@ export const sessionPath = 'kv.Session';
 
 const methods = sessionOperationNames.map((name) => [name, operationPath(name)] as const);
 
-/** The operation's request, by the name of the call that would carry it alone. */
+/** Returns the operation's request, and the name of the call that would carry it alone. */
 export function requestOf(operation: Operation): { readonly method: string; readonly request: unknown } {
   for (const [name, method] of methods) {
     if (operation[name] !== undefined) return { method, request: operation[name] };
@@ -24,7 +24,7 @@ export function requestOf(operation: Operation): { readonly method: string; read
   throw new Error('an operation asks for nothing');
 }
 
-/** The response, likewise; undefined for a failure. */
+/** Returns the result's response and the name of its call, or undefined if the operation failed. */
 export function responseOf(
   result: OperationResult,
 ): { readonly method: string; readonly response: unknown } | undefined {

@@ -9,7 +9,7 @@ import { serveSession, sessionPath } from './serve-session.js';
 
 type Methods = Readonly<Record<string, Method>>;
 
-/** Every method of the generated definitions, by the name it travels under. */
+/** A method of a generated service definition, with its service and its key in that service. */
 interface Entry {
   readonly service: keyof NodeServices;
   readonly key: string;
@@ -41,12 +41,12 @@ type AnyHandler = (request: unknown, context: object) => unknown;
 export interface Answered {
   readonly method: string;
   readonly request: unknown;
-  /** Undefined: it failed. */
+  /** The response is undefined if the request failed. */
   readonly response: unknown;
   readonly error?: unknown;
 }
 
-/** A node's services on the simulated wire: messages are decoded and encoded as on a real one. */
+/** Serves a node's services on the simulated network. Messages are decoded and encoded as on a real one. */
 export function serve(services: NodeServices, onAnswered: (answered: Answered) => void): Handler {
   return (call) => {
     if (call.method === sessionPath) {
@@ -61,7 +61,7 @@ export function serve(services: NodeServices, onAnswered: (answered: Answered) =
   };
 }
 
-/** What a handler learns beside the request. A class: an object literal with a getter is slow to make. */
+/** What a handler learns beside the request. This is a class, because an object literal with a getter is slow to create. */
 class Context {
   readonly #call: IncomingCall;
 

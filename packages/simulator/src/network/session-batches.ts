@@ -14,7 +14,7 @@ export interface Ways {
   readonly onResponse: ClientTransportPorts['onResponse'];
 }
 
-/** Each batch is a call of its own, with as many answers as the node makes of it: what befalls the network befalls single batches. */
+/** Sends each batch as a call of its own, so that network faults hit single batches. The node may answer a call with several messages. */
 export function sessionBatches(ways: Ways): ClientConnection['exchange'] {
   return (operations, sink) => new SimulatedExchange(operations, sink, ways);
 }
@@ -25,7 +25,7 @@ class SimulatedExchange implements Exchange {
   readonly #sink: ExchangeSink;
   readonly #ways: Ways;
   readonly #call: OwnCall;
-  /** By place: nobody waits for these any more. */
+  /** The indexes of the operations that have been answered or cancelled. */
   readonly #settled = new Set<number>();
   readonly #requests: readonly unknown[];
 

@@ -5,11 +5,11 @@ import { isExpired, type RecordView } from '@kv/storage';
 
 /** An entry, or the tombstone in its place. */
 export interface KeyState {
-  /** Undefined: the key is absent, deleted or expired. */
+  /** The value is undefined if the key is absent, deleted or expired. */
   readonly value: Uint8Array | undefined;
-  /** Its node is 0 where no write of the key is known. */
+  /** The version's `node` is 0 if no write of the key is known. */
   readonly version: Version;
-  /** Unix milliseconds; 0 = never. */
+  /** The expiry in Unix milliseconds, or 0 if the entry never expires. */
   readonly expiresAtMs: number;
   readonly operationId?: Uint8Array | undefined;
 }
@@ -20,10 +20,10 @@ export type Update =
   | { readonly kind: 'read'; readonly isFence?: boolean }
   | {
       readonly kind: 'write';
-      /** Undefined = a delete. */
+      /** The value is undefined for a delete. */
       readonly value: Uint8Array | undefined;
       readonly ttlMs: number | 'keep';
-      /** Without one this is the `set` of the protocol's rules. */
+      /** A write without a condition is the `set` of the protocol's rules. */
       readonly condition?: 'absent' | Version | undefined;
       readonly operationId?: Uint8Array | undefined;
     }
@@ -32,28 +32,31 @@ export type Update =
   | { readonly kind: 'touch'; readonly ttlMs: number };
 
 export interface UpdateRequest {
-  /** 1 byte to 1 KiB. */
+  /** A key has 1 byte to 1 KiB. */
   readonly key: Uint8Array;
   readonly update: Update;
-  /** Of its version (rule 11); 0 or undefined = no bound. */
+  /** The bounds limit the timestamp of the update's version (rule 11). 0 or undefined means no bound. */
   readonly lowerBound?: number | undefined;
   readonly upperBound?: number | undefined;
   /** If the update changes the key, `before` may come with an empty value. Default false. */
   readonly omitPrevious?: boolean | undefined;
-  /** The result waits until all owners hold it. Default false. */
+  /** If this is true, the result waits until all owners hold it. Default false. */
   readonly waitsForAll?: boolean | undefined;
-  /** It may take effect twice, as a touch or a plain write may, so it begins again where others end `unknown`. Default false. */
+  /**
+   * The update may take effect twice, as a touch or a plain write may. So it starts over where other updates end as `unknown`. Default
+   * false.
+   */
   readonly isRepeatable?: boolean | undefined;
 }
 
 export interface UpdateResult {
   readonly before: KeyState;
-  /** Undefined: nothing has changed. Only after an increment is its value certain to be told. */
+  /** The new state, or undefined if nothing has changed. Its value may come back empty, except after an increment. */
   readonly after: KeyState | undefined;
 }
 
 /**
- * @param version of the new state, if there is one
+ * @param version the version that the new state gets
  * @returns undefined if the update changes nothing
  * @throws KvError `invalid-argument` if an increment meets no counter, or overflows
  */

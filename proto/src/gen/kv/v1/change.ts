@@ -9,19 +9,19 @@ import Long from "long";
 import _m0 from "protobufjs/minimal.js";
 
 /**
- * One of: `add`; `remove`; both, which replaces one member; `replication_factor`, a lower one also beside `remove`; `recover`;
- * `rebalance`.
+ * A request gives `add`, `remove`, `replication_factor`, `recover` or `rebalance`. `add` and `remove` together replace one
+ * member, and a lower `replication_factor` may go with `remove`.
  */
 export interface ChangeRequest {
   add:
     | Newcomer
     | undefined;
-  /** Ids. */
+  /** The ids of the members to remove. */
   remove: string[];
   replicationFactor: number;
   /** Goes on without a majority that is lost for good. `remove` has to name the members that a dry run called lost. */
   recover: boolean;
-  /** Changes nothing. */
+  /** A dry run reports what would move, and changes nothing. */
   dryRun: boolean;
   /** Moves scattered partitions into few replica sets. Nothing changes if the sets are few already. */
   rebalance: boolean;
@@ -33,37 +33,37 @@ export interface Newcomer {
   address: string;
   /** Empty = a zone of its own. */
   zone: string;
-  /** 0 = 1. */
+  /** A weight of 0 stands for the default, 1. */
   weight: number;
 }
 
 export interface ChangeResponse {
-  /** Of the view with which the change begins. */
+  /** The epoch of the view with which the change begins. */
   epoch: number;
   moves: Move[];
   /** Members that may fail meanwhile, beside those that are down, without an operation failing. */
   failuresTolerated: number;
-  /** Of a recovery: the members that are given up, */
+  /** The members that a recovery gives up. */
   lost: string[];
-  /** partitions of which no copy is left, */
+  /** The number of partitions of which a recovery finds no copy. */
   partitionsLost: number;
-  /** and those whose copies may all have missed an acknowledged write. */
+  /** The number of partitions whose remaining copies may all have missed an acknowledged write. */
   partitionsInDoubt: number;
   /** The numbers of the partitions behind these two counts. */
   lostPartitions: number[];
   doubtfulPartitions: number[];
-  /** Of a recovery whose survivors lack the memory for all copies: the replication factor afterwards. Else 0. */
+  /** The replication factor after a recovery whose survivors lack the memory for all copies, and otherwise 0. */
   loweredFactor: number;
-  /** Both are absent from older releases. */
+  /** Older releases leave out both spreads. */
   spreadBefore: Spread | undefined;
   spreadAfter: Spread | undefined;
 }
 
 /** How widely the partitions are scattered over the members. */
 export interface Spread {
-  /** Different sets of owners. Operations are batched for each. */
+  /** The number of different sets of owners. Operations are batched for each set. */
   replicaSets: number;
-  /** Of all pairs of members, 0 to 1: those whose loss costs some partition its quorum. */
+  /** The share of all pairs of members, from 0 to 1, whose loss costs some partition its quorum. */
   fatalPairShare: number;
 }
 

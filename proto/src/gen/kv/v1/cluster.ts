@@ -13,7 +13,7 @@ import { ExplainRequest, ExplainResponse, VitalsRequest, VitalsResponse } from "
 
 export enum MemberState {
   UNSPECIFIED = 0,
-  /** UP - Answered its last probe. */
+  /** UP - The member answered its last probe. */
   UP = 1,
   DOWN = 2,
 }
@@ -25,25 +25,28 @@ export interface Member {
   /** host:port */
   address: string;
   zone: string;
-  /** As the answering node sees it. */
+  /** The state is the one that the answering node sees. */
   state: MemberState;
   /**
    * Empty for an ordinary member. Else "joining", "leaving", "waiting" (for its turn, or to be started), or "standby" (a second
    * member, which copies until a third is there).
    */
   role: string;
-  /** That it has yet to merge in the change under way. */
+  /** The number of partitions that the member has yet to merge in the current change. */
   partitionsLeft: number;
-  /** It votes on changes of the members. */
+  /** The member votes on changes of the members. */
   isVoter: boolean;
 }
 
 export interface PartitionOwners {
   /** Member numbers, the preference list of the partition. */
   members: number[];
-  /** Those of them that give it up in the change under way. The others coordinate with fewer messages, also afterwards. */
+  /**
+   * The owners that give the partition up in the current change. The other owners coordinate with fewer messages, also
+   * afterwards.
+   */
   leaving: number[];
-  /** Members that get it in the change under way. */
+  /** The members that receive the partition in the current change. */
   joining: number[];
 }
 
@@ -63,7 +66,7 @@ export interface DescribeResponse {
   clusterId: string;
   replicationFactor: number;
   members: Member[];
-  /** Index = partition. */
+  /** The index in this list is the partition's number. */
   partitions: PartitionOwners[];
   keyHash:
     | KeyHash
@@ -83,7 +86,7 @@ export interface StatusRequest {
 
 export interface StatusResponse {
   id: string;
-  /** Of the software. */
+  /** The version of the node's software. */
   version: string;
   uptimeMs: number;
   serving: boolean;
@@ -98,7 +101,7 @@ export interface StatusResponse {
   /** Partitions whose stored data failed its checksum; not served. */
   damagedPartitions: number[];
   serverTime: number;
-  /** By how much server_time is ahead of the wall clock: clocks of most members were ahead, and were put right. */
+  /** How far server_time is ahead of the wall clock, after the clocks of most members were ahead and have been corrected. */
   leadMs: number;
   clusterId: string;
   standing: Standing | undefined;
@@ -114,13 +117,13 @@ export interface StatusResponse {
 
 /** What decides, beside `damaged_partitions`, whether the copies of a member count in quorums. */
 export interface Standing {
-  /** Its peers have accepted its data directory. */
+  /** The member's peers have accepted its data directory. */
   isAdmitted: boolean;
-  /** It has lost no data. Its damaged partitions only missed a transfer. */
+  /** The member has lost no data. Its damaged partitions only missed a transfer. */
   isIntact: boolean;
-  /** Its directory took the place of a lost one, and is not rebuilt yet. */
+  /** The member's directory replaced a lost one, and is not rebuilt yet. */
   hasLostDisk: boolean;
-  /** It has lost none of its votes, or has merged those of the other voters since. */
+  /** The member has lost none of its votes, or has merged those of the other voters since. */
   areVotesWhole: boolean;
 }
 
@@ -143,9 +146,9 @@ export interface MemoryShortage {
 
 /** How deleted and expired records are freed; `tombstones` counts those that wait for it. */
 export interface Purging {
-  /** Memory that they take. */
+  /** The memory taken by the records that wait to be purged. */
   remainderBytes: number;
-  /** Freed since the node started. */
+  /** The number of records that were freed since the node started. */
   purgedRecords: number;
   blockers: PurgeBlocker[];
 }
@@ -155,7 +158,7 @@ export interface PurgeBlocker {
   id: string;
   /** "away", "older-release", "no-report", or "left-out": it is rebuilt when it comes back. */
   reason: string;
-  /** For how long, as far as the answering node has seen it. */
+  /** How long this has lasted, as far as the answering node has seen it. */
   durationMs: number;
 }
 
@@ -1379,7 +1382,7 @@ export const ClusterDefinition = {
       responseStream: false,
       options: {},
     },
-    /** Figures of the node that answers. */
+    /** Returns the state and the sizes of the node that answers. */
     status: {
       name: "Status",
       requestType: StatusRequest,
@@ -1421,7 +1424,7 @@ export const ClusterDefinition = {
 export interface ClusterServiceImplementation<CallContextExt = {}> {
   /** Members, partitions and the key hash: enough to send each operation to a replica of its key. */
   describe(request: DescribeRequest, context: CallContext & CallContextExt): Promise<DeepPartial<DescribeResponse>>;
-  /** Figures of the node that answers. */
+  /** Returns the state and the sizes of the node that answers. */
   status(request: StatusRequest, context: CallContext & CallContextExt): Promise<DeepPartial<StatusResponse>>;
   /** What the node that answers has measured, and how it is secured. */
   vitals(request: VitalsRequest, context: CallContext & CallContextExt): Promise<DeepPartial<VitalsResponse>>;
@@ -1434,7 +1437,7 @@ export interface ClusterServiceImplementation<CallContextExt = {}> {
 export interface ClusterClient<CallOptionsExt = {}> {
   /** Members, partitions and the key hash: enough to send each operation to a replica of its key. */
   describe(request: DeepPartial<DescribeRequest>, options?: CallOptions & CallOptionsExt): Promise<DescribeResponse>;
-  /** Figures of the node that answers. */
+  /** Returns the state and the sizes of the node that answers. */
   status(request: DeepPartial<StatusRequest>, options?: CallOptions & CallOptionsExt): Promise<StatusResponse>;
   /** What the node that answers has measured, and how it is secured. */
   vitals(request: DeepPartial<VitalsRequest>, options?: CallOptions & CallOptionsExt): Promise<VitalsResponse>;

@@ -16,13 +16,13 @@ export interface VitalsRequest {
 
 /** Totals count from the start of the node. */
 export interface VitalsResponse {
-  /** "ok"; or "jumped" or "disagrees", and the node issues no versions. */
+  /** The state is "ok", "jumped" or "disagrees". In the last two the node issues no versions. */
   clock: string;
-  /** Mean, of late. */
+  /** The recent mean delay of the event loop. */
   eventLoopDelayMs: number;
   /** Ids of the members that do not answer this node's probes. */
   membersDown: string[];
-  /** Of the operations that clients have asked for. */
+  /** The totals of each kind of operation that clients have asked for. */
   operations: OperationTotals[];
   /** Upper bounds of the buckets of OperationTotals.latencies, which has one more bucket without a bound. */
   latencyBoundsMs: number[];
@@ -42,7 +42,7 @@ export interface VitalsResponse {
 export interface OperationTotals {
   name: string;
   errors: number;
-  /** How many took as long as each bucket says, failed ones included. */
+  /** The number of operations in each latency bucket, failed ones included. */
   latencies: number[];
 }
 
@@ -51,7 +51,7 @@ export interface SecurityVitals {
   exposed: boolean;
   /** Unix milliseconds; 0 = no TLS. */
   certificateExpiresAtMs: number;
-  /** Equal on nodes that have the same users; empty = no users. */
+  /** The digest is equal on nodes that have the same users; empty = no users. */
   usersDigest: string;
   transition: boolean;
   /** Open calls that would be refused without the transition. */
@@ -77,7 +77,7 @@ export interface ExplainedReplica {
   member: string;
   /** "value", "tombstone", "expired", "absent", "unreachable", or "refused: " and an error code. */
   state: string;
-  /** This and what follows: only where it holds a record. */
+  /** This field and the following ones are set only if the owner holds a record. */
   version:
     | Version
     | undefined;

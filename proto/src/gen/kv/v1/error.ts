@@ -9,11 +9,11 @@ import _m0 from "protobufjs/minimal.js";
 
 /** What may have happened to a write that failed. */
 export enum Outcome {
-  /** UNSPECIFIED - Not a write. */
+  /** UNSPECIFIED - The operation was not a write. */
   UNSPECIFIED = 0,
-  /** NOT_APPLIED - A promise: no attempt took effect, none will. */
+  /** NOT_APPLIED - No attempt took effect, and none will. */
   NOT_APPLIED = 1,
-  /** UNKNOWN - It may take effect now, later or never. */
+  /** UNKNOWN - The write may take effect now, later or never. */
   UNKNOWN = 2,
 }
 
@@ -25,12 +25,12 @@ export interface Error {
    */
   code: string;
   outcome: Outcome;
-  /** Replicas that the level asks for, and that acknowledged; 0 and 0 where replicas were not the matter. */
+  /** How many replicas the level requires, and how many acknowledged. Both are 0 if the error is not about replicas. */
   required: number;
   received: number;
   /** A hint: do not try again sooner; 0 = none. */
   retryAfterMs: number;
-  /** For people. Empty in a trailer: there the status has it. */
+  /** The message is for people. It is empty in a trailer, because the status carries it. */
   message: string;
 }
 

@@ -13,7 +13,7 @@ const noBytes = Buffer.alloc(0);
 import { Error } from "./error.js";
 
 export enum ConsistencyLevel {
-  /** UNSPECIFIED - QUORUM. */
+  /** UNSPECIFIED - The default is QUORUM. */
   UNSPECIFIED = 0,
   /** ONE - One replica: fast, and neither ordered nor visible to others until repair has spread it. */
   ONE = 1,
@@ -47,14 +47,14 @@ export interface Version {
 export interface GetRequest {
   key: Buffer;
   consistency: ConsistencyLevel;
-  /** Whether it is there, its version and expiry are enough. */
+  /** The response leaves out the value, and gives only `found`, the version and the expiry. */
   omitValue: boolean;
 }
 
 export interface GetResponse {
   found: boolean;
   value: Buffer;
-  /** Of the value, or of the tombstone that hides it; absent where no replica knows the key. */
+  /** The version of the value, or of the tombstone that hides it. It is absent if no replica knows the key. */
   version:
     | Version
     | undefined;
@@ -78,14 +78,15 @@ export interface PutRequest {
   /** No stamp after this timestamp; 0 = no bound. */
   stampNotAfter: number;
   /**
-   * Level LINEARIZABLE only: store as this version, obtained by Ticket for this operation, through any node, any number
-   * of times, with the same fields each time (a time to live counts from the ticket). Without one the node obtains it,
-   * and the request must not be repeated. Goes without stamp_above and stamp_not_after, which bind the ticket.
+   * At LINEARIZABLE, the write is stored as this version, which Ticket has issued for this operation. The request may then be
+   * sent to any node any number of times, with the same fields. A time to live counts from the ticket. Without a ticket the node
+   * obtains one, and the request must not be repeated. With a ticket, leave out stamp_above and stamp_not_after: they belong in
+   * the TicketRequest.
    */
   ticket:
     | Version
     | undefined;
-  /** In a session: a version is wanted for another write, see ReplicaWriteRequest. */
+  /** In a session, this asks for a version for a later ReplicaWriteRequest. */
   reserve: boolean;
 }
 
@@ -94,7 +95,7 @@ export interface PutResponse {
   previous: PreviousState;
   previousValue: Buffer;
   serverTime: number;
-  /** For another write. Absent if none was wanted, or could be issued at once. */
+  /** The version for a later write. It is absent if none was asked for, or none could be issued at once. */
   reserved: Version | undefined;
 }
 
@@ -131,7 +132,7 @@ export interface TicketRequest {
 }
 
 export interface TicketResponse {
-  /** For one operation: two with the same ticket would be taken for one. */
+  /** A ticket serves one operation. Two operations with the same ticket would be taken for one. */
   ticket: Version | undefined;
   serverTime: number;
   /** The key was updated within the last second, so the ticket would probably expire. A SetRequest does better. */
@@ -148,7 +149,6 @@ export interface Entry {
   expiresAtMs: number;
 }
 
-/** A field has the same number in all requests of updates, so that one reader serves them. */
 export interface PutIfRequest {
   key: Buffer;
   value: Buffer;
@@ -171,7 +171,7 @@ export interface PutIfRequest {
 export interface PutIfResponse {
   /** False: the condition did not hold, and nothing has changed. */
   applied: boolean;
-  /** Of the new value, if applied. */
+  /** The version of the new value, if the write was applied. */
   version:
     | Version
     | undefined;
@@ -257,9 +257,9 @@ export interface FenceResponse {
 }
 
 /**
- * What one owner's own copy shows: for clients that coordinate a read at QUORUM themselves. Where a majority is two, two
- * owners that show the same are one, and are asked side by side: one way there and back, where a node that coordinates
- * takes two. One alone says what a read at ONE says, and no more.
+ * Reads one owner's local replica, for clients that coordinate a read at QUORUM themselves. Where a majority is two, the client
+ * asks two owners at once, and equal answers are a quorum. That takes one round trip, where a coordinating node takes two. A
+ * single answer guarantees no more than a read at ONE.
  */
 export interface ReplicaReadRequest {
   key: Buffer;
@@ -268,7 +268,7 @@ export interface ReplicaReadRequest {
 }
 
 export interface ReplicaReadResponse {
-  /** Opaque; two records with the same one are the same. Empty = the copy has none of the key. */
+  /** Two records with the same identity are the same. It is opaque, and empty if the replica has no record of the key. */
   identity: Buffer;
   tombstone: boolean;
   value: Buffer;
@@ -276,25 +276,25 @@ export interface ReplicaReadResponse {
     | Version
     | undefined;
   /**
-   * Unix milliseconds; 0 = never. Whether it has passed is for the reader to say, who must not believe it alive if any owner's
-   * server_time says otherwise.
+   * Unix milliseconds; 0 = never. The reader decides whether the value has expired, and must take it for expired if any owner's
+   * server_time says so.
    */
   expiresAtMs: number;
   /** Number of the answering member. */
   member: number;
   /**
-   * As the member knows them, its own included, of those that ever lost data; the others' are 1. Answers of members that
-   * know different ones must not be compared.
+   * The incarnations that this member knows of all members that ever lost data, itself included. All others are 1. Answers with
+   * different incarnations must not be compared.
    */
   incarnations: MemberIncarnation[];
   serverTime: number;
 }
 
 /**
- * Stores a write in one owner's own copy: for clients that coordinate a write at QUORUM themselves. The version is one that a node
- * reserved for this client, which uses it for one write only. Where a majority is two, two owners that have stored it are one,
- * and are given it side by side: one way there and back, where a node that coordinates takes two. Whatever else they say, the
- * client begins again with Put or Delete, above this version. One alone says what a write at ONE says, and no more.
+ * Stores a write in one owner's local replica, for clients that coordinate a write at QUORUM themselves. A node has reserved the
+ * version for this client, which uses it for one write only. Where a majority is two, the client sends the write to two owners at
+ * once, and it is done if both have stored it. That takes one round trip, where a coordinating node takes two. After any other
+ * answers the client starts over with Put or Delete, above this version. A single answer guarantees no more than a write at ONE.
  */
 export interface ReplicaWriteRequest {
   key: Buffer;
@@ -304,9 +304,12 @@ export interface ReplicaWriteRequest {
   version: Version | undefined;
   omitPrevious: boolean;
   operationId: Buffer;
-  /** One of the two passes it on to the key's other owners, a moment later, and reserves the version of another write. */
+  /**
+   * This is set for one of the two owners. That owner passes the write on to the key's other owners a moment later, and reserves
+   * a version for the next write.
+   */
   leads: boolean;
-  /** Number of the other one of the two, which is given it by the client; 0 = not known. */
+  /** The member number of the other owner to which the client sends the write; 0 = not known. */
   twin: number;
   /**
    * Milliseconds from the version's time after which the value is gone; absent = never. Older nodes would ignore it, so it is sent only
@@ -316,9 +319,15 @@ export interface ReplicaWriteRequest {
 }
 
 export interface ReplicaWriteResponse {
-  /** False: it met a newer version or the promise to an update, or may have lost records of the key's partition. It may be stored nevertheless. */
+  /**
+   * This is false if the replica has a newer version or a promise to an update, or may have lost records of the key's partition.
+   * The write may be stored nevertheless.
+   */
   stored: boolean;
-  /** Of what was replaced in this copy, with the stamp that orders it among copies; that is absent where there was nothing, or the state is UNKNOWN. */
+  /**
+   * These three fields describe what the write replaced in this replica. previous_version is the stamp that orders it among the
+   * replicas, and is absent if there was nothing or the state is UNKNOWN.
+   */
   previous: PreviousState;
   previousValue: Buffer;
   previousVersion:
@@ -338,11 +347,11 @@ export interface MemberIncarnation {
 }
 
 export interface ScanRequest {
-  /** Only keys that begin with it; empty = all. */
+  /** Only keys that begin with this prefix are returned; empty = all. */
   prefix: Buffer;
   /** Continue behind this key (ScanResponse.next of an earlier answer); empty = from the start. */
   after: Buffer;
-  /** Entries in all; 0 = no limit. */
+  /** The most entries that the whole scan returns; 0 = no limit. */
   limit: number;
   consistency: ConsistencyLevel;
 }
@@ -378,7 +387,7 @@ export interface TouchRequest {
 export interface TouchResponse {
   /** The key has a value. */
   found: boolean;
-  /** Its new version. Absent from nodes that do not offer updates. */
+  /** The value's new version. Nodes that do not offer updates leave it out. */
   version?: Version | undefined;
   serverTime?: number | undefined;
 }
@@ -389,29 +398,29 @@ export interface RangeRequest {
    * next one of its length.
    */
   from: Buffer;
-  /** Behind the last key of the range; empty = no bound. */
+  /** The range ends before this key; empty = no bound. */
   before: Buffer;
-  /** From the last key to the first. */
+  /** Returns the keys in descending order. */
   reverse: boolean;
-  /** Entries at most; 0 = as many as fit. */
+  /** The most entries to return; 0 = as many as fit. */
   limit: number;
-  /** Only keys, versions and expiries. */
+  /** Returns only keys, versions and expiries. */
   omitValues: boolean;
   consistency: ConsistencyLevel;
 }
 
 export interface RangeResponse {
-  /** May be none though more follow. */
+  /** The list may be empty although more entries follow. */
   entries: ScanEntry[];
-  /** What `from` has to be for the next answer, or `before` in reverse. Empty: this was the last one. */
+  /** Pass this as `from` to get the next page, or as `before` in reverse. It is empty on the last page. */
   next: Buffer;
 }
 
-/** At most one of the two. Neither: all keys. */
+/** Give a prefix or a key, but not both. With neither, all keys are watched. */
 export interface WatchRequest {
-  /** The keys that begin with it. */
+  /** Watches the keys that begin with this prefix. */
   prefix: Buffer;
-  /** This key alone. */
+  /** Watches this key alone. */
   key: Buffer;
 }
 
@@ -429,7 +438,7 @@ export interface WatchResponse {
 
 /** One operation of a session. */
 export interface Operation {
-  /** The client's choice; no two operations of a stream that are not answered yet may have the same. */
+  /** The client chooses the id. It must be unique among the unanswered operations of the stream. */
   id: number;
   /** How long the client waits for the result: the node answers, or gives up, a little earlier. 0 = not told. */
   timeoutMs: number;
@@ -439,7 +448,7 @@ export interface Operation {
   ticket?:
     | TicketRequest
     | undefined;
-  /** Of an owner of the key; others refuse them. */
+  /** Only an owner of the key accepts these two requests. */
   replicaRead?: ReplicaReadRequest | undefined;
   replicaWrite?: ReplicaWriteRequest | undefined;
   putIf?: PutIfRequest | undefined;
@@ -460,7 +469,7 @@ export interface SessionRequest {
 }
 
 export interface OperationResult {
-  /** Of the operation; may be used again from now on. */
+  /** The id of the operation, which may be used again from now on. */
   id: number;
   get?: GetResponse | undefined;
   put?: PutResponse | undefined;
@@ -477,7 +486,7 @@ export interface OperationResult {
 }
 
 export interface SessionResponse {
-  /** Of any operations of the stream, in any order. */
+  /** The results may belong to any operations of the stream, and come in any order. */
   results: OperationResult[];
 }
 
@@ -4088,7 +4097,7 @@ export const KVDefinition = {
   name: "KV",
   fullName: "kv.v1.KV",
   methods: {
-    /** The newest value that a quorum knows; repairs replicas that were behind. */
+    /** Returns the newest value that a quorum knows, and repairs replicas that were behind. */
     get: {
       name: "Get",
       requestType: GetRequest,
@@ -4158,8 +4167,8 @@ export const KVDefinition = {
       options: {},
     },
     /**
-     * Every key that is present throughout, once, in order of partition, then key. Not a snapshot; not offered at
-     * LINEARIZABLE.
+     * Returns each key that exists throughout the scan exactly once, ordered by partition and then by key. A scan is no snapshot,
+     * and is not offered at LINEARIZABLE.
      */
     scan: {
       name: "Scan",
@@ -4179,8 +4188,8 @@ export const KVDefinition = {
       options: {},
     },
     /**
-     * Keys of a range in the order of their bytes, as many as fit into one answer, which tells where the next one begins. Every key
-     * that is present throughout comes once. Not a snapshot; not offered at LINEARIZABLE.
+     * Returns the keys of a range in byte order, as many as fit into one response, which says where the next one begins. Each key
+     * that exists throughout comes once. A range is no snapshot, and is not offered at LINEARIZABLE.
      */
     range: {
       name: "Range",
@@ -4204,9 +4213,9 @@ export const KVDefinition = {
       options: {},
     },
     /**
-     * The calls above but Scan, Range, Touch and Watch, and reads and writes of single replicas, many to a message and many messages at once over one long
-     * stream: a fraction of the cost of a call each. Operations are independent of each other, are answered in any order, and their failures are results:
-     * the stream itself ends only with the connection, or when a message is no SessionRequest.
+     * Carries many operations in each message of one long stream, which costs a fraction of a call for each. `Operation` lists
+     * them. Operations are independent of each other, and are answered in any order. A failure is a result: the stream itself ends
+     * only with the connection, or when a message is no SessionRequest.
      */
     session: {
       name: "Session",
@@ -4220,7 +4229,7 @@ export const KVDefinition = {
 } as const;
 
 export interface KVServiceImplementation<CallContextExt = {}> {
-  /** The newest value that a quorum knows; repairs replicas that were behind. */
+  /** Returns the newest value that a quorum knows, and repairs replicas that were behind. */
   get(request: GetRequest, context: CallContext & CallContextExt): Promise<DeepPartial<GetResponse>>;
   /** Replaces the value and reports the one before it. */
   put(request: PutRequest, context: CallContext & CallContextExt): Promise<DeepPartial<PutResponse>>;
@@ -4241,8 +4250,8 @@ export interface KVServiceImplementation<CallContextExt = {}> {
    */
   ticket(request: TicketRequest, context: CallContext & CallContextExt): Promise<DeepPartial<TicketResponse>>;
   /**
-   * Every key that is present throughout, once, in order of partition, then key. Not a snapshot; not offered at
-   * LINEARIZABLE.
+   * Returns each key that exists throughout the scan exactly once, ordered by partition and then by key. A scan is no snapshot,
+   * and is not offered at LINEARIZABLE.
    */
   scan(
     request: ScanRequest,
@@ -4251,8 +4260,8 @@ export interface KVServiceImplementation<CallContextExt = {}> {
   /** Sets a new expiry without resending the value, which gets a new version. It never undoes a put or a delete. */
   touch(request: TouchRequest, context: CallContext & CallContextExt): Promise<DeepPartial<TouchResponse>>;
   /**
-   * Keys of a range in the order of their bytes, as many as fit into one answer, which tells where the next one begins. Every key
-   * that is present throughout comes once. Not a snapshot; not offered at LINEARIZABLE.
+   * Returns the keys of a range in byte order, as many as fit into one response, which says where the next one begins. Each key
+   * that exists throughout comes once. A range is no snapshot, and is not offered at LINEARIZABLE.
    */
   range(request: RangeRequest, context: CallContext & CallContextExt): Promise<DeepPartial<RangeResponse>>;
   /**
@@ -4265,9 +4274,9 @@ export interface KVServiceImplementation<CallContextExt = {}> {
     context: CallContext & CallContextExt,
   ): ServerStreamingMethodResult<DeepPartial<WatchResponse>>;
   /**
-   * The calls above but Scan, Range, Touch and Watch, and reads and writes of single replicas, many to a message and many messages at once over one long
-   * stream: a fraction of the cost of a call each. Operations are independent of each other, are answered in any order, and their failures are results:
-   * the stream itself ends only with the connection, or when a message is no SessionRequest.
+   * Carries many operations in each message of one long stream, which costs a fraction of a call for each. `Operation` lists
+   * them. Operations are independent of each other, and are answered in any order. A failure is a result: the stream itself ends
+   * only with the connection, or when a message is no SessionRequest.
    */
   session(
     request: AsyncIterable<SessionRequest>,
@@ -4276,7 +4285,7 @@ export interface KVServiceImplementation<CallContextExt = {}> {
 }
 
 export interface KVClient<CallOptionsExt = {}> {
-  /** The newest value that a quorum knows; repairs replicas that were behind. */
+  /** Returns the newest value that a quorum knows, and repairs replicas that were behind. */
   get(request: DeepPartial<GetRequest>, options?: CallOptions & CallOptionsExt): Promise<GetResponse>;
   /** Replaces the value and reports the one before it. */
   put(request: DeepPartial<PutRequest>, options?: CallOptions & CallOptionsExt): Promise<PutResponse>;
@@ -4297,15 +4306,15 @@ export interface KVClient<CallOptionsExt = {}> {
    */
   ticket(request: DeepPartial<TicketRequest>, options?: CallOptions & CallOptionsExt): Promise<TicketResponse>;
   /**
-   * Every key that is present throughout, once, in order of partition, then key. Not a snapshot; not offered at
-   * LINEARIZABLE.
+   * Returns each key that exists throughout the scan exactly once, ordered by partition and then by key. A scan is no snapshot,
+   * and is not offered at LINEARIZABLE.
    */
   scan(request: DeepPartial<ScanRequest>, options?: CallOptions & CallOptionsExt): AsyncIterable<ScanResponse>;
   /** Sets a new expiry without resending the value, which gets a new version. It never undoes a put or a delete. */
   touch(request: DeepPartial<TouchRequest>, options?: CallOptions & CallOptionsExt): Promise<TouchResponse>;
   /**
-   * Keys of a range in the order of their bytes, as many as fit into one answer, which tells where the next one begins. Every key
-   * that is present throughout comes once. Not a snapshot; not offered at LINEARIZABLE.
+   * Returns the keys of a range in byte order, as many as fit into one response, which says where the next one begins. Each key
+   * that exists throughout comes once. A range is no snapshot, and is not offered at LINEARIZABLE.
    */
   range(request: DeepPartial<RangeRequest>, options?: CallOptions & CallOptionsExt): Promise<RangeResponse>;
   /**
@@ -4315,9 +4324,9 @@ export interface KVClient<CallOptionsExt = {}> {
    */
   watch(request: DeepPartial<WatchRequest>, options?: CallOptions & CallOptionsExt): AsyncIterable<WatchResponse>;
   /**
-   * The calls above but Scan, Range, Touch and Watch, and reads and writes of single replicas, many to a message and many messages at once over one long
-   * stream: a fraction of the cost of a call each. Operations are independent of each other, are answered in any order, and their failures are results:
-   * the stream itself ends only with the connection, or when a message is no SessionRequest.
+   * Carries many operations in each message of one long stream, which costs a fraction of a call for each. `Operation` lists
+   * them. Operations are independent of each other, and are answered in any order. A failure is a result: the stream itself ends
+   * only with the connection, or when a message is no SessionRequest.
    */
   session(
     request: AsyncIterable<DeepPartial<SessionRequest>>,

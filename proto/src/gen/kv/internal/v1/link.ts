@@ -36,7 +36,7 @@ import {
 import { UpdateRequest, UpdateResponse } from "./update.js";
 
 export interface LinkRequest {
-  /** The caller's choice; no two calls of a stream that are not answered yet may have the same. */
+  /** The caller chooses the number. It must be unique among the unanswered calls of the stream. */
   call: number;
   /** New versions from a coordinator; drift is checked, the clock merged. */
   write?:
@@ -54,7 +54,7 @@ export interface LinkRequest {
   scanPartition?:
     | ScanPartitionRequest
     | undefined;
-  /** Is this member of this cluster there? Beside the answer, members remember each other's data directories. */
+  /** Asks whether this member of this cluster is there. Members also use it to remember each other's data directories. */
   ping?:
     | PingRequest
     | undefined;
@@ -66,7 +66,7 @@ export interface LinkRequest {
   readRange?:
     | ReadRangeRequest
     | undefined;
-  /** Which records of a range of hashes differ from the sender's. */
+  /** Asks which records of a range of hashes differ from the sender's. */
   compare?:
     | CompareRequest
     | undefined;
@@ -86,19 +86,19 @@ export interface LinkRequest {
   update?:
     | UpdateRequest
     | undefined;
-  /** Which of the keys that the sender watches have changed at the receiver. */
+  /** Asks which of the keys that the sender watches have changed at the receiver. */
   notices?:
     | NoticesRequest
     | undefined;
   /**
-   * How long the caller still waits, in milliseconds: what cannot be done by then is not begun. 0 = no bound.
-   * Fixed in size, and the last field: a message that waited in line is told anew without being encoded anew.
+   * How long the caller still waits, in milliseconds; 0 = no bound. Work that cannot be done by then is not begun. The field is
+   * last and has a fixed size, so that a queued message can get a new deadline without being encoded again.
    */
   deadlineMs: number;
 }
 
 export interface LinkResponse {
-  /** Of the call; may be used again from now on. */
+  /** The number of the call, which may be used again from now on. */
   call: number;
   write?: WriteResponse | undefined;
   repair?: RepairResponse | undefined;

@@ -13,7 +13,7 @@ import { ReplyHeader, RequestHeader } from "./replica.js";
 
 export interface KeySelector {
   bytes: Buffer;
-  /** Else it selects just the key of these bytes. */
+  /** If this is false, the selector matches only the key with exactly these bytes. */
   isPrefix: boolean;
 }
 
@@ -25,7 +25,7 @@ export interface NoticesRequest {
   header:
     | RequestHeader
     | undefined;
-  /** As the owner named it; 0 opens a stream. One that the owner does not know is refused with UNAVAILABLE. */
+  /** The id that the owner gave the stream, or 0 to open one. An id that the owner does not know is refused with UNAVAILABLE. */
   stream: number;
   /** The largest `through` that the caller has received. */
   received: number;
@@ -33,7 +33,7 @@ export interface NoticesRequest {
   sequence: number;
   subscribe: KeySelector[];
   unsubscribe: KeySelector[];
-  /** If there is no notice, the answer waits up to so long for one. 0 = it does not wait, which makes the call a ping. */
+  /** If there is no notice, the answer waits this long for one. With 0 it does not wait, which makes the call a ping. */
   waitMs: number;
   /** The stream is not needed any more. */
   closes: boolean;

@@ -13,36 +13,36 @@ import { Heartbeat, MemberAddress, View, Votes } from "./view.js";
 
 export enum WriteStatus {
   UNSPECIFIED = 0,
-  /** STORED - Durable; nothing newer here. */
+  /** STORED - The record is durable, and the replica has nothing newer. */
   STORED = 1,
-  /** ALREADY - This very version was here; durable. */
+  /** ALREADY - The replica had this very version already, and it is durable. */
   ALREADY = 2,
-  /** NEWER - A newer version is here; durable. */
+  /** NEWER - The replica has a newer version, which is durable. */
   NEWER = 3,
   /** REFUSED - Refused before anything was appended, see `refusal`. */
   REFUSED = 4,
   /** BELOW_FLOOR - Not stored, and no ack: the record is below the purge floor. */
   BELOW_FLOOR = 5,
-  /** ABSTAINED - Taken in by a replica that may have lost records: counts for nothing. */
+  /** ABSTAINED - The replica took the record, but may have lost others, so it does not count in a quorum. */
   ABSTAINED = 6,
-  /** PROMISED - Taken in, but below the promise of its key: counts for nothing. */
+  /** PROMISED - The replica took the record, but it is below the promise of its key, so it does not count in a quorum. */
   PROMISED = 7,
 }
 
 export enum ReadStatus {
   UNSPECIFIED = 0,
-  /** FOUND - The next of `records`. */
+  /** FOUND - The key's record is the next one in `records`. */
   FOUND = 1,
-  /** HEAD - The next of `heads`. */
+  /** HEAD - The head of the key's record is the next one in `heads`. */
   HEAD = 2,
   ABSENT = 3,
-  /** REFUSED - The next of `refusals`. */
+  /** REFUSED - The error code is the next one in `refusals`. */
   REFUSED = 4,
 }
 
 export enum DirectoryVerdict {
   UNSPECIFIED = 0,
-  /** ACCEPTED - Remembered durably now; nothing that was remembered before contradicts it. */
+  /** ACCEPTED - The directory is now remembered durably, and nothing that was remembered before contradicts it. */
   ACCEPTED = 1,
   /** OUTDATED - A newer incarnation, another directory or a longer log is remembered: the sender lost data. */
   OUTDATED = 2,
@@ -73,9 +73,9 @@ export interface ReplyHeader {
   from: number;
   hlcTime: number;
   wallTimeMs: number;
-  /** Of the owners, as the sender knows them. */
+  /** The incarnations of the owners, as the sender knows them. */
   incarnations: Incarnation[];
-  /** Of the newest purge round that the sender had durably entered before it looked at its records. */
+  /** The floor of the newest purge round that the sender had durably entered before it looked at its records. */
   purgeFloor: number;
   /** As in RequestHeader. */
   rules?: number | undefined;
@@ -118,7 +118,7 @@ export interface WriteResponse {
 export interface RepairRequest {
   header: RequestHeader | undefined;
   records: Buffer;
-  /** Of the replies that showed the records: the lowest purge floor, and who gave them. */
+  /** The lowest purge floor among the replies that showed the records, and the members that gave those replies. */
   purgeFloor: number;
   sources: Incarnation[];
 }
@@ -149,7 +149,7 @@ export interface ReadResponse {
     | undefined;
   /** One ReadStatus byte for each key, in the same order. */
   statuses: Buffer;
-  /** End to end. */
+  /** The records lie end to end. */
   records: Buffer;
   /** The first 40 bytes of records, end to end: enough to tell whether two copies are the same. */
   heads: Buffer;
@@ -158,8 +158,8 @@ export interface ReadResponse {
   /** Always empty: see ReplyHeader. */
   purgeFloors: number[];
   /**
-   * One for each key, as in WriteResults.newer_versions; zeros: none. Told are promises that are above their record or younger than
-   * a second, and all where ballots were sent.
+   * One promise for each key, encoded as in WriteResults.newer_versions; zeros mean none. A promise is reported if it is above
+   * its record, if it is younger than a second, or if the request had ballots.
    */
   promises?: Buffer | undefined;
 }
@@ -172,7 +172,7 @@ export interface ScanPartitionRequest {
   /** Bounds of the page; at least one record is returned if there is one. */
   limit: number;
   bytesMax: number;
-  /** For merging into another copy: a suspect replica answers too. */
+  /** The page is for merging into another copy, so a suspect replica answers too. */
   rebuild: boolean;
   /** The page holds the partition's promises in place of its records. */
   ofPromises?: boolean | undefined;
@@ -183,7 +183,7 @@ export interface ScanPartitionResponse {
   records: Buffer;
   /** More records of this partition follow behind the last one. */
   more: boolean;
-  /** The partition is purged below it. */
+  /** The partition is purged below this timestamp. */
   purgeFloor: number;
   refusal: string;
   /** The sender may have lost records of this partition; told where `rebuild` was asked. */
@@ -210,22 +210,22 @@ export interface ReadRangeRequest {
   /** Bounds of the page; at least one record is returned if there is one. */
   limit: number;
   bytesMax: number;
-  /** Refuse rather than put all keys in order first, unless they are. */
+  /** If the receiver's keys are not sorted yet, it refuses the request instead of sorting them all. */
   isFew: boolean;
   /** Records may come with empty values, and must not be stored. Members of older releases send them whole. */
   omitValues: boolean;
 }
 
-/** Of all partitions that the sender owns. */
+/** The page covers all partitions that the sender owns. */
 export interface ReadRangeResponse {
   header:
     | ReplyHeader
     | undefined;
-  /** In the order of their keys, or the reverse. */
+  /** The records are in the order of their keys, or in reverse. */
   records: Buffer;
   /** More records follow behind the last one. */
   more: boolean;
-  /** The sender may have lost records of these: what it shows of them counts for nothing. */
+  /** The sender may have lost records of these partitions, so its records of them do not count in a quorum. */
   suspectPartitions: number[];
   refusal: string;
   openPromises?: OpenPromises | undefined;
@@ -235,9 +235,9 @@ export interface ReadRangeResponse {
 export interface Directory {
   member: number;
   incarnation: number;
-  /** Drawn when the directory was made. */
+  /** The id is drawn at random when the directory is made. */
   id: Buffer;
-  /** Of the newest durable batch in its log. */
+  /** The sequence number of the newest durable batch in the directory's log. */
   logSequence: number;
   /** Drawn whenever a process opens the directory. 0: not told. */
   openingId: number;
@@ -249,7 +249,7 @@ export interface PingRequest {
   header:
     | RequestHeader
     | undefined;
-  /** The sender's own. Absent: it only asks whether the other is there. */
+  /** The sender's own directory. Without it, the sender only asks whether the receiver is there. */
   directory:
     | Directory
     | undefined;
@@ -279,14 +279,14 @@ export interface PingResponse {
   rules: number;
   /** By how much the receiver's time is ahead of its wall clock, in milliseconds. */
   leadMs: number;
-  /** The receiver's, if the sender's epoch is older. */
+  /** The receiver's view, if the sender's epoch is older. */
   view: View | undefined;
   heartbeat:
     | Heartbeat
     | undefined;
-  /** Of the members that have moved. */
+  /** The addresses of the members that have moved. */
   addresses: MemberAddress[];
-  /** Of the process that answers, as in Directory. */
+  /** The opening id of the process that answers, as in Directory. */
   openingId: number;
   /** Another process answers as the sender's member at this address. The sender's directory was not judged, and it has to stop. */
   rivalAddress: string;
@@ -310,11 +310,11 @@ export interface DigestRequest {
 }
 
 export interface PartitionDigest {
-  /** Little-endian words. */
+  /** The digest consists of little-endian words. */
   words: Buffer;
   /** The sender may have lost records of the partition. */
   suspect: boolean;
-  /** The partition is purged below it. */
+  /** The partition is purged below this timestamp. */
   purgeFloor: number;
   /** Refused: an error code of kv.v1.Error; empty otherwise. */
   refusal: string;
@@ -337,7 +337,10 @@ export interface CompareRequest {
   /** Hashes of keys within one partition, both ends included. */
   first: number;
   last: number;
-  /** The sender's, as little-endian words: the sum of the checksums of each leaf. The leaf of a key is its hash modulo their number. */
+  /**
+   * For each leaf, the sum of the checksums of the sender's records, as little-endian words. The leaf of a key is its hash modulo
+   * the number of leaves.
+   */
   sums: Buffer;
 }
 
@@ -345,9 +348,9 @@ export interface CompareResponse {
   header:
     | ReplyHeader
     | undefined;
-  /** Those whose sums differ. */
+  /** The leaves whose sums differ. */
   leaves: number[];
-  /** Of all records in them, as in ReadRequest and ReadResponse. */
+  /** The keys and heads of all records in these leaves, encoded as in ReadRequest and ReadResponse. */
   keys: Buffer;
   heads: Buffer;
 }
@@ -356,7 +359,7 @@ export interface CompareResponse {
 export interface RoundRequest {
   header: RequestHeader | undefined;
   floor: number;
-  /** As the sender knows them. */
+  /** The incarnations of the members, as the sender knows them. */
   incarnations: Incarnation[];
 }
 
@@ -369,17 +372,17 @@ export interface RoundResponse {
   below: Buffer;
   /** One for each partition: the sum of the keys that have a newer record. */
   newerKeys: Buffer;
-  /** Of these the sums prove nothing. */
+  /** The sums prove nothing about these partitions. */
   suspectPartitions: number[];
-  /** Members that had not answered it for long. */
+  /** The members that had not answered this member for a long time. */
   absent: number[];
 }
 
-/** About the successor of the view of the header's epoch. */
+/** The vote is about the successor of the view that has the header's epoch. */
 export interface VoteRequest {
   header: RequestHeader | undefined;
   ballot: number;
-  /** Absent: it asks for a promise. */
+  /** Without a value, the request asks for a promise. */
   value: View | undefined;
 }
 
@@ -389,7 +392,7 @@ export interface VoteResponse {
   votes: Votes | undefined;
 }
 
-/** Of a node with an empty directory. Empty and 0 = not told. */
+/** A node with an empty directory asks to join. An empty string or 0 means that the setting was not given. */
 export interface JoinRequest {
   id: string;
   address: string;
@@ -403,11 +406,11 @@ export interface JoinRequest {
 
 export interface JoinResponse {
   clusterId: string;
-  /** It names the node. */
+  /** The view lists the new node as a member. */
   view:
     | View
     | undefined;
-  /** Another directory is remembered of it. */
+  /** The cluster remembers another directory of this member. */
   hasLostDisk: boolean;
 }
 

@@ -28,7 +28,7 @@ export interface UpdateRequest {
   header: RequestHeader | undefined;
   kind: UpdateKind;
   key: Buffer;
-  /** Absent: a write is a delete. */
+  /** A write without a value is a delete. */
   value?: Buffer | undefined;
   ttlMs: number;
   keepTtl: boolean;
@@ -42,7 +42,7 @@ export interface UpdateRequest {
   omitPrevious: boolean;
   /** The result waits until all owners hold it. */
   waitsForAll: boolean;
-  /** It may take effect twice. */
+  /** The update may take effect twice. */
   isRepeatable: boolean;
 }
 

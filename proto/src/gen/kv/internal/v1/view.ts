@@ -68,15 +68,15 @@ export interface Heartbeat {
   memoryBytes: number;
   memoryBytesMax: number;
   hasFilledUp: boolean;
-  /** Absent from older releases. */
+  /** Older releases leave this out. */
   headroom: Headroom | undefined;
 }
 
 /** How much more a member can take, in bytes of records. */
 export interface Headroom {
-  /** Until it refuses puts. */
+  /** The bytes that the member can take before it refuses puts. */
   putBytes: number;
-  /** That other owners may store, and that its memory reserve can still make up for. */
+  /** The bytes that other owners may store without this member, and that its memory reserve can still catch up on. */
   missedBytes: number;
   isDiskFull: boolean;
 }
