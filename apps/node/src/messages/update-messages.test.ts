@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { timestampOf } from '@kv/hlc';
 import { RequestHeader, UpdateRequest } from '@kv/proto/internal';
 import type { Update } from '@kv/replication';
 
@@ -6,7 +7,7 @@ import { fromUpdateRequest, toUpdateRequest } from './update-messages.js';
 
 const key = Buffer.from('key');
 const value = Buffer.from('value');
-const version = { timestamp: 2 ** 40, node: 7 };
+const version = { timestamp: timestampOf(1_800_000_000_000), node: 7 };
 
 const updates: readonly Update[] = [
   { kind: 'read' },
