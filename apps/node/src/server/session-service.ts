@@ -4,7 +4,7 @@
  * message of its own.
  */
 import { type ErrorCode, KvError } from '@kv/errors';
-import { KVDefinition, kvErrorToMessage, readSessionRequest } from '@kv/proto';
+import { KVDefinition, kvErrorToMessage, readSessionRequest, type SessionOperationName } from '@kv/proto';
 import type { Coordinator, Submissions } from '@kv/replication';
 import { UnderWay } from '@kv/streams';
 
@@ -16,18 +16,13 @@ import type { Session, SessionPorts } from '../transport.js';
 import { AnswerBudget } from './answer-budget.js';
 import { Drain } from './drain.js';
 import type { LoadShedder } from './load-shedder.js';
+import { operationKinds } from './operation-handlers.js';
 import { ResultMessages } from './result-messages.js';
-import {
-  createOperation,
-  type OperationHost,
-  type OperationName,
-  operationNames,
-  type SessionOperation,
-} from './session-operation.js';
+import { createOperation, type OperationHost, type SessionOperation } from './session-operation.js';
 import { readPath, toldError } from './told-error.js';
 
 export interface SessionServicePorts {
-  /** Takes what it is given: each operation asks `shedder` itself. */
+  /** The coordinator refuses nothing for load, because each operation asks `shedder` itself. */
   readonly coordinator: Pick<Coordinator, 'submit'>;
   readonly shedder: LoadShedder;
   readonly meter?: CallMeter | undefined;
@@ -40,13 +35,14 @@ export function createSessionService(
   ports: SessionServicePorts,
 ): (session: SessionPorts) => Session {
   const answers = new AnswerBudget(ports);
-  const totals = new Map(operationNames.map((name) => [name, ports.meter?.totalsOf('kv', name)]));
+  const names = Object.keys(operationKinds) as SessionOperationName[];
+  const totals = new Map(names.map((name) => [name, ports.meter?.totalsOf('kv', name)]));
   return (session) => new CoordinatedSession({ requestTimeoutMs }, { ...ports, ...session, answers, totals });
 }
 
 interface CoordinatedSessionPorts extends SessionServicePorts, SessionPorts {
   readonly answers: AnswerBudget;
-  readonly totals: ReadonlyMap<OperationName | undefined, CallTotals | undefined>;
+  readonly totals: ReadonlyMap<SessionOperationName | undefined, CallTotals | undefined>;
 }
 
 export const sessionPath = pathOf(KVDefinition, KVDefinition.methods.session);
@@ -68,7 +64,7 @@ class CoordinatedSession implements Session, OperationHost {
   #flushIsDue = false;
   readonly #drain = new Drain();
   #isClosed = false;
-  /** Of the message that is being received, before stack traces are turned off for its rest. */
+  /** How many more operations of the current message may fail before stack traces are turned off for the rest of it. */
   #refusalsLeft = 0;
 
   constructor({ requestTimeoutMs }: { readonly requestTimeoutMs: number }, ports: CoordinatedSessionPorts) {
@@ -85,7 +81,7 @@ class CoordinatedSession implements Session, OperationHost {
 
   receive(message: Uint8Array): void {
     this.receivedAtMs = this.#ports.meter?.nowMs() ?? 0;
-    // Read as a whole first: of a message that is damaged nothing is begun.
+    // The whole message is read first, so that no operation of a damaged message begins.
     const operations: SessionOperation[] = [];
     const { stackTraceLimit } = Error;
     this.#refusalsLeft = tracedRefusalsMax;
@@ -114,13 +110,13 @@ class CoordinatedSession implements Session, OperationHost {
   }
 
   end(operation: SessionOperation, code?: ErrorCode): ResultMessages | undefined {
-    // Not of this session's any more if it was closed meanwhile.
+    // The operation is gone if the session was closed meanwhile.
     if (!this.#underWay.delete(operation.id)) return undefined;
     const totals = this.#ports.totals.get(operation.name);
     // A cancelled operation has not failed, and would make a healthy node show errors.
     const wasCancelled = this.#cancelled.size > 0 && this.#cancelled.delete(operation.id);
     if (totals !== undefined && !wasCancelled) this.#ports.meter?.record(totals, operation, code);
-    // None under way: no other result can come to share the message.
+    // With nothing in flight, no other result can come to share the message.
     const isLast = this.#underWay.size === 0;
     if (isLast) void Promise.resolve().then(this.#flush);
     else if (!this.#flushIsDue) this.#ports.timers.nextTurn(this.#flush);
@@ -141,10 +137,12 @@ class CoordinatedSession implements Session, OperationHost {
     if (this.#refusalsLeft === 0) Error.stackTraceLimit = 0;
   }
 
-  /** @returns the ids of those that nobody waits for any more */
+  /** @returns the ids of the operations that the client has cancelled */
   #read(message: Uint8Array, operations: SessionOperation[]): readonly number[] {
     try {
-      return readSessionRequest(message, (fields) => operations.push(createOperation(fields, this)));
+      return readSessionRequest(message, (fields) =>
+        operations.push(createOperation(fields, fields.request && operationKinds[fields.request], this)),
+      );
     } catch (error) {
       throw new KvError(
         'invalid-argument',

@@ -1,44 +1,36 @@
-/** Calls with one request each. */
-import { KvError } from '@kv/errors';
+/** Serves the gRPC methods that take a single request. */
 import {
   encodeDirectly,
-  KVDefinition,
   kvErrorFromMessage,
   type Operation,
-  type OperationResult,
+  type RequestOf,
+  type ResponseOf,
+  type SessionOperationName,
   SessionRequest,
   SessionResponse,
 } from '@kv/proto';
 
 import { publicRequestBytesMax } from '../limits.js';
+import { refused } from '../messages/invalid-request.js';
 import type { CallContext, KvService } from '../transport.js';
 import { callerTimeoutMs } from './call-options.js';
 import type { NodeMethod } from './guarded-method.js';
 
 type Encoder = Parameters<typeof encodeDirectly>[0];
 
-/** As generated code defines it. */
+/** The parts of a generated method definition that are needed here. */
 interface Method {
   readonly requestType: { decode(bytes: Uint8Array): unknown };
   readonly responseType: object;
 }
 
-/** The operations of a session that are calls of their own, too. */
-export const singleOperations = ['get', 'put', 'delete', 'ticket', 'putIf', 'deleteIf', 'increment'] as const;
-
-type OperationName = (typeof singleOperations)[number];
-
-export function singleOperation(kv: Pick<KvService, 'session'>, name: OperationName): NodeMethod {
-  return method(KVDefinition.methods[name], (request, context) => runOperation(kv, name, request, context));
-}
-
-/** An operation of the public service: a session in which it is the only one. */
-export function runOperation<Name extends OperationName>(
+/** Runs one operation in a session of its own. */
+export function runOperation<Name extends SessionOperationName>(
   kv: Pick<KvService, 'session'>,
   name: Name,
-  request: Operation[Name],
+  request: RequestOf<Name>,
   context: CallContext,
-): Promise<NonNullable<OperationResult[Name]>> {
+): Promise<ResponseOf<Name>> {
   return new Promise((resolve, reject) => {
     const session = kv.session({
       principal: context.principal,
@@ -57,7 +49,7 @@ export function runOperation<Name extends OperationName>(
   });
 }
 
-/** A method whose handler takes a message, and gives one or several. */
+/** Makes a method whose handler takes one message, and returns one response or a stream of them. */
 export function method(
   { requestType, responseType }: Method,
   handler: (request: never, context: CallContext) => Promise<unknown> | AsyncIterable<unknown>,
@@ -86,7 +78,7 @@ export function method(
           if (request !== undefined) throw refused('the call has more than one request');
           request = message;
         },
-        // Only now: the caller has said everything.
+        // The handler runs only after the half-close, when no second request can follow.
         onEnd: () => {
           if (request === undefined) throw refused('the call has no request');
           answer(request).catch((error: unknown) => call.fail(error));
@@ -108,8 +100,4 @@ export function decoded<Request>(type: { decode(bytes: Buffer): Request }, bytes
   } catch (error) {
     throw refused(`the request cannot be decoded: ${(error as Error).message}`);
   }
-}
-
-function refused(reason: string): KvError {
-  return new KvError('invalid-argument', reason, { outcome: 'not-applied' });
 }
