@@ -593,6 +593,9 @@ importers:
       '@kv/errors':
         specifier: workspace:*
         version: link:../errors
+      '@kv/proto':
+        specifier: workspace:*
+        version: link:../../proto
       yaml:
         specifier: 'catalog:'
         version: 2.9.1

@@ -63,7 +63,7 @@ export const portsOnly = {
 const mayImport = {
   'packages/errors': [],
   'packages/arguments': ['errors'],
-  'packages/access': ['errors'],
+  'packages/access': ['errors', 'proto'],
   'packages/hlc': [],
   'packages/ring': [],
   'packages/testing': [],

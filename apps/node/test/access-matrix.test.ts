@@ -148,6 +148,7 @@ async function batch(name: string, batchKeys: readonly string[], headers: Header
   const fields = {
     version: { ...stored, timestamp: stored.timestamp + 1 },
     operationId: Buffer.alloc(16, String(stored.timestamp)),
+    ...(name === 'fence' ? { stampAbove: stored.timestamp, stampNotAfter: stored.timestamp + 1 } : {}),
   };
   const request = SessionRequest.create({
     operations: batchKeys.map((key, id) => ({ id, [name]: { key: Buffer.from(key), ifVersion, ...fields } })),

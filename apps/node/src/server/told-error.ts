@@ -1,5 +1,13 @@
 import { isKvError, KvError, toKvError } from '@kv/errors';
-import { type CallFailure, ClusterDefinition, grpcStatusOf, KVDefinition, kvErrorToTrailer } from '@kv/proto';
+import {
+  type CallFailure,
+  callNames,
+  ClusterDefinition,
+  grpcStatusOf,
+  isReadOnly,
+  KVDefinition,
+  kvErrorToTrailer,
+} from '@kv/proto';
 import { ServerError } from 'nice-grpc-common';
 
 import { pathOf } from '../messages/method-path.js';
@@ -34,17 +42,14 @@ export function failureOf(error: unknown, call: Parameters<typeof toldError>[1])
   return { status: grpcStatusOf(told.code), details: told.message, trailer: kvErrorToTrailer(told) };
 }
 
-const { get, scan, range, watch } = KVDefinition.methods;
+const { get } = KVDefinition.methods;
 const { describe, status, vitals, explain } = ClusterDefinition.methods;
 
 /** The reads of a session report their errors under this path, as if each were a call of its own. */
 export const readPath = pathOf(KVDefinition, get);
 
 const readPaths: ReadonlySet<string> = new Set([
-  readPath,
-  pathOf(KVDefinition, scan),
-  pathOf(KVDefinition, range),
-  pathOf(KVDefinition, watch),
+  ...callNames.filter(isReadOnly).map((name) => pathOf(KVDefinition, KVDefinition.methods[name])),
   pathOf(ClusterDefinition, vitals),
   pathOf(ClusterDefinition, explain),
   pathOf(ClusterDefinition, describe),

@@ -18,6 +18,7 @@ import {
   ExplainRequest,
   ExplainResponse,
   KVDefinition,
+  type OwnCallName,
   RangeRequest,
   RangeResponse,
   VitalsRequest,
@@ -77,7 +78,7 @@ const methods = {
   vitals: [`/${ClusterDefinition.fullName}/Vitals`, VitalsRequest, VitalsResponse],
   change: [`/${ClusterDefinition.fullName}/Change`, ChangeRequest, ChangeResponse],
   explain: [`/${ClusterDefinition.fullName}/Explain`, ExplainRequest, ExplainResponse],
-} as const;
+} as const satisfies Record<OwnCallName | keyof typeof ClusterDefinition.methods, unknown>;
 
 type Method<Request, Response> = readonly [
   path: string,

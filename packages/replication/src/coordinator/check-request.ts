@@ -69,7 +69,7 @@ export function checkTouch({ key, ttlMs }: TouchRequest): void {
 export function checkUpdate(request: UpdateRequest): UpdateRequest {
   const { update, omitPrevious, waitsForAll, isRepeatable } = request;
   const { key, lowerBound, upperBound } = checkReservation(request);
-  if (update.kind !== 'read' && update.ttlMs !== 'keep') checkTtl(update.ttlMs);
+  if ('ttlMs' in update && update.ttlMs !== 'keep') checkTtl(update.ttlMs);
   if (update.kind === 'write') {
     if (update.value !== undefined) checkValue(update.value);
     if (typeof update.condition === 'object') checkVersion(update.condition, 'expected version');

@@ -1,8 +1,9 @@
-import type { IncrementRequest, PutIfRequest } from '@kv/proto';
+import type { RequestOf, TouchRequest, UpdateName } from '@kv/proto';
 import type { KeyState as StoredState, TryingEvent, Update } from '@kv/replication';
 import type { KeyState, RecordedUpdate, Version } from '@kv/testing/checkers';
 
 import { hex, latin1 } from '../disk/record-scan.js';
+import type { OperationPath } from '../network/rpc.js';
 import { keyUseOf } from '../plan/plan.js';
 
 /**
@@ -78,17 +79,14 @@ function stateOf({ value, version: { timestamp, node }, expiresAtMs }: StoredSta
 
 /** Returns the mark of a client's update request, or undefined for any other request. */
 export function markOnWire(method: string, request: unknown): Mark | undefined {
-  const { value, ifVersion, by, ttlMs } = request as PutIfRequest & IncrementRequest;
-  switch (method) {
-    case 'kv.PutIf':
-      return `put ${latin1(value)}`;
-    case 'kv.DeleteIf':
-      return markOfDelete(ifVersion!);
-    case 'kv.Increment':
-      return `increment ${by}`;
-    case 'kv.Touch':
-      return `touch ${ttlMs}`;
-    default:
-      return undefined;
-  }
+  return marksOnWire[method]?.(request as never);
 }
+
+const marksOnWire: Readonly<Record<string, (request: never) => Mark | undefined>> = {
+  'kv.PutIf': ({ value }: RequestOf<'putIf'>): Mark => `put ${latin1(value)}`,
+  'kv.DeleteIf': ({ ifVersion }: RequestOf<'deleteIf'>) => markOfDelete(ifVersion!),
+  'kv.Increment': ({ by }: RequestOf<'increment'>): Mark => `increment ${by}`,
+  'kv.Touch': ({ ttlMs }: TouchRequest): Mark => `touch ${ttlMs}`,
+  // A set is traced by its operation id.
+  'kv.Set': () => undefined,
+} satisfies Record<OperationPath<UpdateName>, unknown>;

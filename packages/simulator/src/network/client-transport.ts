@@ -1,5 +1,6 @@
 import type { CallOptions, ClientConnection, ClientTransport } from '@kv/client';
 import { KvError } from '@kv/errors';
+import { callNames, isSessionOperation } from '@kv/proto';
 
 import type { SimulatedProcess } from '../world/simulated-process.js';
 import { asBuffer } from './bytes.js';
@@ -33,10 +34,7 @@ export function createClientTransport(host: string, ports: ClientTransportPorts)
         close: () => connection.close(),
       };
       for (const [service, key] of [
-        ['kv', 'touch'],
-        ['kv', 'range'],
-        ['kv', 'scan'],
-        ['kv', 'watch'],
+        ...callNames.filter((name) => !isSessionOperation(name)).map((name) => ['kv', name] as const),
         ['cluster', 'describe'],
         ['cluster', 'status'],
         ['cluster', 'vitals'],
