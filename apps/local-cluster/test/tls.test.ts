@@ -226,7 +226,7 @@ it.each<[string, KvClientOptions]>([
   ['tls.ca: expected whole certificates', { tls: { ca: tls.caFile } }],
   ['a path is needed, not PEM', { tls: { keyFile: readFileSync(tls.keyFile, 'utf8') } }],
   ['rejectUnauthorized', { tls: { rejectUnauthorized: false } as never }],
-  ['token: one word', { token: '' }],
+  ['token: expected a single word', { token: '' }],
 ])('a client is not made half secured: %s', (problem, options) => {
   expect(() => new KvClient(mutual.address, options)).toThrow(problem);
 });
