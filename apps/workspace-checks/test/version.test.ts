@@ -6,10 +6,11 @@ import { expect, it } from '@jest/globals';
 
 import { root, rootManifest, workspacePackages } from '../../../scripts/run/workspace.mjs';
 
-const { version } = rootManifest;
+const versionOf = (manifest: unknown) => (manifest as { version: string }).version;
+const version = versionOf(rootManifest);
 
 it('every package has the version of the root; if not, run: npm run gen', () => {
-  expect(new Set(workspacePackages().map(({ manifest }) => manifest.version))).toEqual(new Set([version]));
+  expect(new Set(workspacePackages().map(({ manifest }) => versionOf(manifest)))).toEqual(new Set([version]));
 });
 
 it.each(['cli', 'node', 'redis'])('the command of apps/%s prints it', (app) => {
