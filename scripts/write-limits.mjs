@@ -55,6 +55,7 @@ const shown = {
       'The total size of those operations. Further ones fail with `overloaded`.',
       '`bytesMax`',
     ],
+    ['heardMsMax', 'A node that has said nothing for this long is checked before it gets an operation.'],
     ['lockTtlMsDefault', 'How long a lock outlives a holder that has died.', '`ttlMs` of `lock`'],
     [
       'lockTtlMsMin',

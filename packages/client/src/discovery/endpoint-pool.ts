@@ -1,5 +1,5 @@
 /**
- * Which nodes there are, and which of them may be used: those that passed a health check (`health.ts`) and belong to the client's
+ * Tracks which nodes there are, and which of them may be used: those that passed a health check (`health.ts`) and belong to the client's
  * cluster (`choose-cluster.ts`). It stays with an endpoint that works, and moves to the next when that one fails. Where it begins is
  * random, so that many clients with the same list spread over the nodes.
  */

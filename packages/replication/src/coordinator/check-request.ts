@@ -163,7 +163,7 @@ export function checkLevel(level: ConsistencyLevel, outcome?: 'not-applied'): Co
 }
 
 /**
- * A scan reads its keys at different moments, so it is no linearizable read of its range.
+ * A scan reads its keys at different moments, so it cannot be linearizable.
  *
  * @throws KvError `unimplemented` for `linearizable`
  */

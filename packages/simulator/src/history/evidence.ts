@@ -8,7 +8,7 @@ import type { HistoryRecorder, RecordedWrite, Version } from '@kv/testing/checke
 
 import { hex, latin1, type FoundRecord } from '../disk/record-scan.js';
 import type { Machine } from '../machines/machine.js';
-import type { Answered } from '../network/serve.js';
+import type { Answered } from '../network/rpc.js';
 import { keyUseOf } from '../plan/plan.js';
 import type { RunCheckerName, RunViolation } from '../runner/run-violation.js';
 import { epochMs } from '../world/simulated-clock.js';

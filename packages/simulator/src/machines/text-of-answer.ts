@@ -1,4 +1,4 @@
-import type { Answered } from '../network/serve.js';
+import type { Answered } from '../network/rpc.js';
 
 /** Formats a node's answer for the readable trace, without its headers and without long byte strings. */
 export function textOfAnswer({ method, response, error }: Answered): string {

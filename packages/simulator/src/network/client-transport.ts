@@ -12,13 +12,9 @@ import type { Method } from './rpc.js';
 import { pathOf, serviceMethods } from './serve.js';
 import { sessionBatches, type Ways } from './session-batches.js';
 
-export interface ClientTransportPorts {
+export interface ClientTransportPorts extends Omit<Ways, 'connection'> {
   readonly network: Network;
   readonly process: SimulatedProcess;
-  /** Sees each request before it leaves. */
-  readonly onRequest?: ((method: string, request: unknown) => void) | undefined;
-  /** Sees each response, together with its request, before the client does. */
-  readonly onResponse?: ((method: string, response: unknown, request: unknown) => void) | undefined;
 }
 
 /** Fits the client's transport port. `host` is a name for the machine that the client runs on. */

@@ -7,8 +7,8 @@ import { asBuffer } from './bytes.js';
 import { Connection } from './connection.js';
 import type { Listening, Network } from './network.js';
 import { OpenCalls } from './open-calls.js';
-import { type CallFailure, kvErrorOf, type Method } from './rpc.js';
-import { type Answered, pathOf, serve, serviceMethods } from './serve.js';
+import { type Answered, type CallFailure, kvErrorOf, type Method } from './rpc.js';
+import { pathOf, serve, serviceMethods } from './serve.js';
 
 export type { Answered };
 

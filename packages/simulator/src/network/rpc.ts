@@ -92,3 +92,12 @@ const updateCalls: ReadonlySet<string> = new Set([
 ]);
 
 const unrepeatable: ReadonlySet<string> = new Set(['Write', 'Put', 'Delete', 'Session']);
+
+/** A request that a node answered, whether or not the answer arrives. */
+export interface Answered {
+  readonly method: string;
+  readonly request: unknown;
+  /** The response is undefined if the request failed. */
+  readonly response: unknown;
+  readonly error?: unknown;
+}

@@ -9,8 +9,7 @@ import {
 } from '@kv/proto';
 
 import { asBuffer } from './bytes.js';
-import { failureAnswerOf, type IncomingCall, operationPath } from './rpc.js';
-import type { Answered } from './serve.js';
+import { type Answered, failureAnswerOf, type IncomingCall, operationPath } from './rpc.js';
 
 export const sessionPath = 'kv.Session';
 

@@ -4,7 +4,7 @@ import type { NodeServices } from '@kv/node';
 
 import { asBuffer } from './bytes.js';
 import { SenderWindow } from './flow-control.js';
-import { failureAnswerOf, type Handler, type IncomingCall, type Method } from './rpc.js';
+import { type Answered, failureAnswerOf, type Handler, type IncomingCall, type Method } from './rpc.js';
 import { serveSession, sessionPath } from './serve-session.js';
 
 type Methods = Readonly<Record<string, Method>>;
@@ -36,15 +36,6 @@ const entries: ReadonlyMap<string, Entry> = new Map(
 );
 
 type AnyHandler = (request: unknown, context: object) => unknown;
-
-/** A request that a node answered, whether or not the answer arrives. */
-export interface Answered {
-  readonly method: string;
-  readonly request: unknown;
-  /** The response is undefined if the request failed. */
-  readonly response: unknown;
-  readonly error?: unknown;
-}
 
 /** Serves a node's services on the simulated network. Messages are decoded and encoded as on a real one. */
 export function serve(services: NodeServices, onAnswered: (answered: Answered) => void): Handler {

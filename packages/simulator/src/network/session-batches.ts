@@ -3,15 +3,16 @@ import { type Operation, type OperationResult, SessionRequest, SessionResponse }
 
 import { asBuffer } from './bytes.js';
 import { clientFailure } from './client-failure.js';
-import type { ClientTransportPorts } from './client-transport.js';
 import type { Connection, OwnCall } from './connection.js';
 import { isUpdateCall } from './rpc.js';
 import { requestOf, responseOf, sessionPath } from './serve-session.js';
 
 export interface Ways {
   readonly connection: Connection;
-  readonly onRequest: ClientTransportPorts['onRequest'];
-  readonly onResponse: ClientTransportPorts['onResponse'];
+  /** Sees each request before it leaves. */
+  readonly onRequest?: ((method: string, request: unknown) => void) | undefined;
+  /** Sees each response, together with its request, before the client does. */
+  readonly onResponse?: ((method: string, response: unknown, request: unknown) => void) | undefined;
 }
 
 /** Sends each batch as a call of its own, so that network faults hit single batches. The node may answer a call with several messages. */

@@ -1,5 +1,5 @@
 /**
- * Which rules every member knows (protocol rules 33, 36). Members of different releases run side by side during an upgrade, so a node
+ * Tracks which rules every member knows (protocol rules 33, 36). Members of different releases run side by side during an upgrade, so a node
  * stores and sends nothing new before every member has said in a probe that it knows it.
  *
  *     level  allows                                                       is durable in

@@ -1,5 +1,5 @@
 /**
- * Which peers are probed in every interval. Probing all of them would cost each node more with every member, so at rest a node watches
+ * Decides which peers are probed in every interval. Probing all of them would cost each node more with every member, so at rest a node watches
  * only a few, and `probe.ts` visits the others in rotation. Whatever needs a recent answer of a member puts that member on the list:
  *
  *     watched                                      needed for
