@@ -77,7 +77,7 @@ it('a node that has lost its peers refuses strong writes as not applied, serves 
       for (const node of peers) await node.powerLoss();
       await sleep(4_000);
       await kv.get('k', { consistency: 'one' });
-      const refusal = { code: 'unavailable', outcome: 'not-applied', required: 2, received: 1 };
+      const refusal = { code: 'unavailable', outcome: 'not-applied', required: 2, received: 0 };
       await expect(kv.put('k', 'w', { timeoutMs: 500 })).rejects.toMatchObject(refusal);
       expect(await kv.get('k', { consistency: 'one', timeoutMs: 500 })).toBe('v');
       for (const node of peers) node.start();

@@ -45,7 +45,8 @@ function checkOwners(context: Context, { level, key, isWrite }: Need): void {
   const tally = `${received} of the ${required} replicas needed answered the probes of this node`;
   throw new KvError('unavailable', isWrite ? `${tally}; nothing was written` : tally, {
     required,
-    received,
+    // For a write this counts the replicas that have acknowledged it.
+    received: isWrite ? 0 : received,
     outcome: isWrite ? 'not-applied' : undefined,
   });
 }
