@@ -17,12 +17,18 @@ export const longTests = [
   'packages/level/test/abstract-level-suite.test.ts',
 
   // These need large clusters, much data, or many crashes.
+  'apps/node/test/connection-limits.test.ts',
+  'apps/node/test/fairness.test.ts',
+  'apps/node/test/full-cluster.test.ts',
   'apps/node/test/many-members.test.ts',
   'apps/node/test/operating.test.ts',
   'apps/node/test/ways-out.test.ts',
   'apps/redis/test/large-commands.test.ts',
+  'packages/ring/src/claim-groups.test.ts',
   'packages/ring/test/changes.test.ts',
+  'packages/storage/src/memory/segmented-memory.test.ts',
   'packages/storage/test/crash-evidence.test.ts',
+  'packages/storage/test/crash.test.ts',
   'packages/storage/test/directory-lock.test.ts',
   'packages/storage/test/large-checkpoint.test.ts',
   'packages/storage/test/log-corruption.test.ts',
@@ -30,6 +36,7 @@ export const longTests = [
   // These run many seeds of the simulator, or long ones.
   'packages/simulator/src/runner/liveness.test.ts',
   'packages/simulator/test/bug-paths.test.ts',
+  'packages/simulator/test/determinism.test.ts',
   'packages/simulator/test/failing-seed.test.ts',
   'packages/simulator/test/hard-days.test.ts',
   'packages/simulator/test/large-clusters.test.ts',
