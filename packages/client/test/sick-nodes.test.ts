@@ -53,6 +53,22 @@ describe('a sick node (rule 59)', () => {
     expect(await cluster.settle(client.increment('n'))).toBe(1);
   });
 
+  it('does not hide by its refusals that it has stored an earlier attempt', async () => {
+    const { cluster, client, settle } = twoClients();
+    const stored = new KvError('unavailable', 'stored once', {
+      outcome: 'unknown',
+      required: 2,
+      received: 1,
+    });
+    const cutOff = new KvError('unavailable', 'cut off', {
+      outcome: 'not-applied',
+      required: 2,
+      received: 0,
+    });
+    cluster.faults.put.push({ fail: stored }, ...Array.from({ length: 50 }, () => ({ fail: cutOff })));
+    await expect(settle(client.put('k', 'v'))).rejects.toMatchObject({ outcome: 'unknown', received: 1 });
+  });
+
   it('is still used when no other node answers', async () => {
     const { cluster, client } = await timedCluster();
     cluster.node('a:1').sick = true;

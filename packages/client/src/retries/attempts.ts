@@ -138,14 +138,12 @@ export class Attempts {
     const { endpoints, router } = this.ports;
     this.#endAttempt(operation, error);
     const failure = contact === undefined ? error : failedAt(contact, error);
-    const { code, required } = failure;
+    const { code } = failure;
     // Updates need all nodes upgraded, so no other node would do better.
     const failuresMax = code === 'unimplemented' && !operation.isRepeatable ? 1 : attemptsMax(failure);
     operation.failures += 1;
-    // An error that counts replicas is more informative than a later refused connection, but less than one that no retry mends.
-    const saysMore =
-      operation.failure?.required === undefined || required !== undefined || failuresMax < Infinity;
-    if (saysMore && !wasFence) operation.failure = failure;
+    if (!wasFence && (failuresMax < Infinity || saysMore(failure, operation.failure)))
+      operation.failure = failure;
     if (contact !== undefined && failuresMax > 1) endpoints.blame(contact);
     if (code === 'unavailable' || code === 'wrong-epoch') router.doubt();
     const isInOutage = operation.needs !== 'patience' && endpoints.outage.covers(operation.beganAtMs);
@@ -302,4 +300,13 @@ export class Attempts {
     this.settle(operation, reason, this.ports.clock.monotonicMs());
     operation.reject(reason);
   }
+}
+
+/**
+ * Returns whether the caller should get the later of two transient errors. An answer that counts replicas says more than a refused
+ * connection. A refusal must not hide an earlier attempt that a replica has stored.
+ */
+function saysMore(later: KvError, earlier: KvError | undefined): boolean {
+  if (earlier?.required === undefined) return true;
+  return later.required !== undefined && !(earlier.outcome === 'unknown' && later.outcome === 'not-applied');
 }
