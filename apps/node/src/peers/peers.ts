@@ -309,7 +309,7 @@ export class Peers {
       areUpdatesAllowed: membership.areUpdatesAllowed(),
     };
     const response = await connection.ping(request, { timeoutMs }).catch((error: unknown) => {
-      health.missed(member, sentAtMonotonicMs);
+      health.missed(member, { sentAtMs: sentAtMonotonicMs, timeoutMs });
       throw error;
     });
     const { epoch, purgeFloor } = openReplyHeader(response.header, member, this.#options);

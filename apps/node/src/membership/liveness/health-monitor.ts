@@ -64,11 +64,17 @@ export class HealthMonitor implements Health {
     this.#judge();
   }
 
-  missed(member: number, sentAtMs: number): void {
+  missed(
+    member: number,
+    { sentAtMs, timeoutMs }: { readonly sentAtMs: number; readonly timeoutMs: number },
+  ): void {
     // A probe that was lost in an outage times out after a later one has been answered.
     if ((this.#answeredAtMs.get(member) ?? -Infinity) > sentAtMs) return;
     this.silent.add(member);
-    this.#avoid(member);
+    // A member that stops gracefully refuses probes at once, and still answers the calls that it has begun.
+    const isTimedOut = this.#ports.clock.monotonicMs() - sentAtMs >= 0.9 * timeoutMs;
+    if (isTimedOut) this.#avoid(member);
+    else this.avoided.add(member);
     this.#judge();
   }
 
@@ -89,7 +95,7 @@ export class HealthMonitor implements Health {
     if (peers.size > 0) this.#disk?.probe();
   }
 
-  /** Settles as the call does, but rejects with `ReplicaUnreachable` as soon as a probe shows that the member is silent or sick. */
+  /** Settles as the call does, but rejects with `ReplicaUnreachable` as soon as a probe times out, or shows that the member is sick. */
   unlessSick<Result>(member: number, call: Promise<Result>): Promise<Result> {
     const calls = this.#calls.get(member) ?? new Set();
     this.#calls.set(member, calls);

@@ -1,0 +1,21 @@
+import { expect, it } from '@jest/globals';
+import { createManualClock } from '@kv/testing';
+
+import { HealthMonitor, type HealthMonitorPorts } from './health-monitor.js';
+
+it.each([
+  ['a probe that is refused at once leaves a forwarded update waiting', 5, 'answered'],
+  ['a probe that times out gives a forwarded update up', 1_000, 'given up'],
+])('%s', async (_, probeMs, expected) => {
+  const clock = createManualClock();
+  const views = {
+    self: 1,
+    view: { layout: { copies: 3, owners: new Uint16Array([1, 2, 3]) } },
+    listen: () => undefined,
+  };
+  const health = new HealthMonitor(undefined, { clock, views } as unknown as HealthMonitorPorts);
+  const update = health.unlessSick(2, Promise.resolve('answered')).catch(() => 'given up');
+  health.missed(2, { sentAtMs: clock.monotonicMs() - probeMs, timeoutMs: 1_000 });
+  expect(await update).toBe(expected);
+  expect([...health.avoided]).toEqual([2]);
+});
