@@ -7,8 +7,6 @@ import { TestEnvironment } from 'jest-environment-node';
  * `Map` or `Infinity` leaves the optimized code, which slows down the engine and the simulator.
  */
 export default class PlainGlobalsEnvironment extends TestEnvironment {
-  #isOver = false;
-
   constructor(config, context) {
     // A test runs in the folder of its package, also when jest was started at the root.
     process.chdir(config.projectConfig.rootDir);
@@ -20,20 +18,5 @@ export default class PlainGlobalsEnvironment extends TestEnvironment {
     } finally {
       vm.createContext = createContext;
     }
-    for (const name of ['setTimeout', 'setInterval'])
-      this.global[name] = this.#untilTeardown(globalThis[name]);
-  }
-
-  teardown() {
-    this.#isOver = true;
-    return super.teardown();
-  }
-
-  /** A timer that outlives its test file would run during the worker's next file, and a simulation there would take it for a leak. */
-  #untilTeardown(setTimer) {
-    const isOver = () => this.#isOver;
-    return new Proxy(setTimer, {
-      apply: (target, _, [callback, ...rest]) => target((...args) => isOver() || callback(...args), ...rest),
-    });
   }
 }

@@ -13,6 +13,7 @@ const leaks: readonly (readonly [string, () => unknown])[] = [
   ['Date.now', () => Date.now()],
   ['new Date', () => new Date()],
   ['performance.now', () => performance.now()],
+  ['hrtime.bigint', () => process.hrtime.bigint()],
   ['setTimeout', () => setTimeout(() => undefined, 0)],
   ['setImmediate', () => setImmediate(() => undefined)],
   ['queueMicrotask', () => queueMicrotask(() => undefined)],
@@ -31,8 +32,27 @@ describe('the real world', () => {
       }
       return Promise.resolve();
     });
-    expect(world.defects).toMatchObject([{ kind: 'trap' }]);
+    expect(world.defects).toMatchObject([
+      { kind: 'trap', message: expect.stringContaining('real-world.test.ts') },
+    ]);
     expect(touch).not.toThrow();
+  });
+
+  it.each(leaks)('stays open to other code of the process, such as a test runner: %s', async (_, touch) => {
+    let touches = 0;
+    const timer = setInterval(() => {
+      touches += 1;
+      touch();
+    }, 1);
+    const world = new World();
+    try {
+      await world.run(async () => {
+        while (touches < 3) await world.sleep(0.001);
+      });
+    } finally {
+      clearInterval(timer);
+    }
+    expect(world.defects).toEqual([]);
   });
 
   it('does not let an exception go unseen', async () => {

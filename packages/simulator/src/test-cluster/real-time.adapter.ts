@@ -1,8 +1,7 @@
 import type { NetworkTime } from '../network/network-time.js';
 import { Trace } from '../world/trace.js';
 
-// These are saved before a simulation sets its traps, because a cluster that is stopping may still have
-// packets in flight.
+// The real functions are saved, because a test may replace the globals while packets are in flight.
 const { setTimeout, setImmediate, clearTimeout, clearImmediate, performance } = globalThis;
 const nowMs = performance.now.bind(performance);
 

@@ -14,6 +14,7 @@ const trapped: readonly Property[] = [
   [performance, 'now'],
   [AbortSignal, 'timeout'],
   [process, 'hrtime'],
+  [process.hrtime, 'bigint'],
   ...['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask', 'fetch'].map((name): Property => [
     globalThis,
     name,
@@ -26,14 +27,34 @@ const trapped: readonly Property[] = [
   ...['getRandomValues', 'randomUUID'].map((name): Property => [globalThis.crypto, name]),
 ];
 
+export interface TrapOwner {
+  /**
+   * Tells whether the simulation's code is running now. Some trapped objects are shared with the rest of the process, such as a test
+   * runner, whose timers and sockets must go on working.
+   */
+  readonly isSimulating: () => boolean;
+  /** Receives the name of the function that was used, and the stack of its caller. */
+  readonly onUse: (use: string) => void;
+}
+
+type Check = (what: string) => void;
+
 /**
  * Sets all traps, and returns a function that removes them. The traps are global, so only one simulation can
  * run in a process at a time.
  */
-export function setTraps(onUse: (what: string) => void): () => void {
-  const restore = trapped.map(([object, name]) => replace(object, name, onUse));
+export function setTraps({ isSimulating, onUse }: TrapOwner): () => void {
+  const check: Check = (what) => {
+    if (!isSimulating()) return;
+    const error = new Error(
+      `${what} is out of bounds in a simulation, because it would make runs differ: use the scenario's sleep, nowMs or random, or an injected port`,
+    );
+    onUse([what, ...(error.stack?.split('\n').slice(1) ?? [])].join('\n'));
+    throw error;
+  };
+  const restore = trapped.map(([object, name]) => replace(object, name, check));
   const RealDate = globalThis.Date;
-  globalThis.Date = trappedDate(RealDate, onUse);
+  globalThis.Date = trappedDate(RealDate, check);
   syncBuiltinESMExports();
   return () => {
     globalThis.Date = RealDate;
@@ -42,13 +63,21 @@ export function setTraps(onUse: (what: string) => void): () => void {
   };
 }
 
-function replace(object: object, name: string, onUse: (what: string) => void): () => void {
+function replace(object: object, name: string, check: Check): () => void {
   const before = Object.getOwnPropertyDescriptor(object, name);
+  const real = Reflect.get(object, name) as ((...args: unknown[]) => unknown) | undefined;
+  // Node can be started without `fetch`.
+  if (real === undefined) return () => undefined;
   Object.defineProperty(object, name, {
     configurable: true,
     writable: true,
     enumerable: before?.enumerable ?? true,
-    value: () => touched(name, onUse),
+    value: new Proxy(real, {
+      apply(target, self, args: unknown[]) {
+        check(name);
+        return target.apply(self, args);
+      },
+    }),
   });
   return () => {
     if (before === undefined) Reflect.deleteProperty(object, name);
@@ -57,17 +86,15 @@ function replace(object: object, name: string, onUse: (what: string) => void): (
 }
 
 /** `new Date()` and `Date()` read the clock; `new Date(value)` does not. */
-function trappedDate(RealDate: DateConstructor, onUse: (what: string) => void): DateConstructor {
+function trappedDate(RealDate: DateConstructor, check: Check): DateConstructor {
   return new Proxy(RealDate, {
-    construct: (target, args: unknown[]) =>
-      args.length === 0 ? touched('new Date()', onUse) : (Reflect.construct(target, args) as Date),
-    apply: () => touched('Date()', onUse),
+    construct(target, args: unknown[]) {
+      if (args.length === 0) check('new Date()');
+      return Reflect.construct(target, args) as Date;
+    },
+    apply(target) {
+      check('Date()');
+      return target();
+    },
   });
-}
-
-function touched(what: string, onUse: (what: string) => void): never {
-  onUse(what);
-  throw new Error(
-    `${what} is out of bounds in a simulation, because it would make runs differ: use the scenario's sleep, nowMs or random, or an injected port`,
-  );
 }

@@ -10,23 +10,33 @@ const { setImmediate: nextImmediate, process: ownProcess } = globalThis;
 
 const stepsPerTurn = 256;
 
+let isInBatch = false;
+
+/**
+ * Returns whether a step or one of its promise reactions is running. The immediates of a batch follow each other directly, so all other
+ * code of the process runs between two batches.
+ */
+export const isStepping = (): boolean => isInBatch;
+
 /** Calls `step` until it returns false or throws. */
 export function runSteps(step: () => boolean): Promise<void> {
   return new Promise((resolve, reject) => {
     let isOver = false;
     function once(): void {
       if (isOver) return;
+      isInBatch = true;
       try {
         if (step()) return;
-        isOver = true;
         resolve();
       } catch (error) {
-        isOver = true;
         reject(error instanceof Error ? error : new Error(String(error)));
       }
+      isOver = true;
+      isInBatch = false;
     }
     function turn(): void {
       if (isOver) return;
+      isInBatch = false;
       for (let count = 0; count < stepsPerTurn; count += 1) nextImmediate(once);
       nextImmediate(turn);
     }
