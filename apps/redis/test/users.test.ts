@@ -128,6 +128,21 @@ test.each([
   expect([reply, await client.reply()]).toEqual([expect.stringMatching(/^-NOAUTH .*before AUTH/), 'closed']);
 });
 
+test('before AUTH, a command of several keys is refused without an operation for each key', async () => {
+  const scene = await stage.scene({ allowNonAtomic: true }, onlyUsers('ada'));
+  const client = await scene.connect();
+  const keys = Array.from({ length: 200 }, (_, index) => `k${index}`);
+
+  const replies = await client.pipeline(['MGET', ...keys], 'MULTI', 'GET a', 'GET b', 'EXEC', [
+    'WATCH',
+    ...keys,
+  ]);
+
+  expect(replies.map(codeOf)).toEqual(['-NOAUTH', '+OK', '+QUEUED', '+QUEUED', '-NOAUTH', '-NOAUTH']);
+  expect(scene.calls.filter(({ method }) => method !== 'ready')).toEqual([]);
+  expect((await client.pipeline('AUTH ada', ['MGET', ...keys])).map(codeOf)).toEqual(['+OK', '*200']);
+});
+
 test('a large command may follow AUTH at once, or come before the gateway knows that there are no users', async () => {
   const withUsers = await sceneWithUsers('ada');
   const early = await stage.scene(

@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import { isKvError } from '@kv/client';
 
 import type { Words } from '../commands/arguments.js';
-import { answer } from '../commands/step.js';
+import { answer, type Plan } from '../commands/step.js';
 import { checkTimeoutMs, sliceMs, unauthenticatedBytesMax, unreadBytesMax } from '../limits.js';
 import { CommandError, ProtocolError } from '../resp/errors.js';
 import { Parser } from '../resp/parser.js';
@@ -200,14 +200,19 @@ export class Connection {
     const action = this.#actionOf(words);
     // EXEC takes over the memory of its transaction.
     const bytes = commandBytes + Math.max(0, queuedBytes - transaction.heldBytes);
-    if (typeof action === 'function') {
-      this.#alone = action;
+    if (typeof action === 'function' || this.#needsAdmission(action)) {
+      this.#alone = typeof action === 'function' ? action : () => Promise.resolve(action);
       this.#aloneBytes = bytes;
       return;
     }
     const slot = this.#pipeline.begin(this.#arrivedAtMs);
     this.#pipeline.hold(slot, bytes);
     runPlan(action, slot, store);
+  }
+
+  /** Each key in flight holds memory, so the cluster is asked about an unauthenticated client once, instead of refusing every key. */
+  #needsAdmission(plan: Plan): boolean {
+    return plan.steps.length > 1 && !this.isAuthenticated;
   }
 
   #actionOf(words: Words): Action {
@@ -223,7 +228,13 @@ export class Connection {
     const slot = this.#pipeline.begin(this.#arrivedAtMs);
     this.#pipeline.hold(slot, this.#aloneBytes);
     this.#aloneBytes = 0;
-    const plan = await action(slot).catch((error: unknown) => answer(this.#replyTo(error)));
+    let plan: Plan;
+    try {
+      plan = await action(slot);
+      if (this.#needsAdmission(plan)) await this.#session.admit(slot);
+    } catch (error) {
+      plan = answer(this.#replyTo(error));
+    }
     this.#alone = undefined;
     this.#schedule();
     runPlan(plan, slot, this.#session.store);

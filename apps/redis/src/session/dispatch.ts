@@ -98,7 +98,7 @@ function runOrQueue(command: Command, words: Words, session: Session): Action {
  */
 async function prepareForLua(session: Session, turn: Turn): Promise<void> {
   try {
-    if (!session.store.isAccepted) await session.store.authenticate(session.timeoutMsOf(turn));
+    await session.admit(turn);
     await session.shared.scripts.load();
   } catch (error) {
     session.transaction.spoil();

@@ -53,6 +53,15 @@ export class Session {
     return timeoutMsUntil(turn.deadlineMs, this.shared.ports.clock.monotonicMs());
   }
 
+  /**
+   * Asks the cluster about this connection's credentials, unless it is known to accept them.
+   *
+   * @throws KvError
+   */
+  async admit(turn: Turn): Promise<void> {
+    if (!this.store.isAccepted) await this.store.authenticate(this.timeoutMsOf(turn));
+  }
+
   /** Switches to another store. No command may be in flight, because the old store may close. */
   use(lease: Lease): void {
     this.#lease.release();

@@ -107,6 +107,7 @@ async function versionsOf(
   session: Session,
   turn: Turn,
 ): Promise<(Version | undefined)[]> {
+  await session.admit(turn);
   const versions = [];
   for (let at = 0; at < keys.length; at += pipelinedKeysMax) {
     const options = { timeoutMs: session.timeoutMsOf(turn) };
