@@ -2,9 +2,7 @@
 import { brotliDecompressSync, constants } from 'node:zlib';
 
 import { UnreadableInputError } from '../errors.js';
-import { peek } from './peek.js';
-
-type Chunks = AsyncIterable<Uint8Array>;
+import { type Chunks, peek } from './peek.js';
 
 /** The first bytes of each format, as a pattern over their hexadecimal digits. */
 const signatures = {

@@ -6,9 +6,7 @@ import { pipeline } from 'node:stream';
 import { createGunzip, createGzip } from 'node:zlib';
 
 import { UnreadableInputError } from '../errors.js';
-import { peek } from './peek.js';
-
-type Chunks = AsyncIterable<Uint8Array>;
+import { type Chunks, peek } from './peek.js';
 
 const magic = Buffer.from([0x1f, 0x8b]);
 

@@ -1,4 +1,4 @@
-type Chunks = AsyncIterable<Uint8Array>;
+export type Chunks = AsyncIterable<Uint8Array>;
 
 /**
  * Reads the first bytes of an input, until they are enough or the input ends. The returned `chunks` has the whole input, these bytes

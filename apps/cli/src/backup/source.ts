@@ -4,9 +4,8 @@ import type { OfflineContext } from '../command.js';
 import { UnreadableInputError } from '../errors.js';
 import { withInput } from '../input.js';
 import { detectGzip } from './gzip.js';
+import type { Chunks } from './peek.js';
 import { spool } from './spool.js';
-
-type Chunks = AsyncIterable<Uint8Array>;
 
 /** The raw input of an import. If it is gzip, it is still compressed. */
 export interface Source {

@@ -7,6 +7,7 @@ import {
   type PutIfResponse,
   type ResponseOf,
   type SessionOperationName,
+  sessionOperationNames,
 } from '@kv/proto';
 import type {
   GetResult,
@@ -139,7 +140,7 @@ const handlers: { readonly [Name in SessionOperationName]: OperationHandler<Resu
 
 /** The same handlers with one hidden class for all, so that reading their properties stays monomorphic. */
 export const operationKinds = Object.fromEntries(
-  (Object.keys(handlers) as SessionOperationName[]).map((name) => {
+  sessionOperationNames.map((name) => {
     const { updateOf, submit, valueBytes, result } = handlers[name];
     return [name, { isRead: isReadOnly(name), updateOf, submit, valueBytes, result }];
   }),

@@ -4,7 +4,13 @@
  * message of its own.
  */
 import { type ErrorCode, KvError } from '@kv/errors';
-import { KVDefinition, kvErrorToMessage, readSessionRequest, type SessionOperationName } from '@kv/proto';
+import {
+  KVDefinition,
+  kvErrorToMessage,
+  readSessionRequest,
+  type SessionOperationName,
+  sessionOperationNames,
+} from '@kv/proto';
 import type { Coordinator, Submissions } from '@kv/replication';
 import { UnderWay } from '@kv/streams';
 
@@ -35,8 +41,7 @@ export function createSessionService(
   ports: SessionServicePorts,
 ): (session: SessionPorts) => Session {
   const answers = new AnswerBudget(ports);
-  const names = Object.keys(operationKinds) as SessionOperationName[];
-  const totals = new Map(names.map((name) => [name, ports.meter?.totalsOf('kv', name)]));
+  const totals = new Map(sessionOperationNames.map((name) => [name, ports.meter?.totalsOf('kv', name)]));
   return (session) => new CoordinatedSession({ requestTimeoutMs }, { ...ports, ...session, answers, totals });
 }
 

@@ -7,7 +7,7 @@ import type { ApplyOptions } from '@kv/storage';
 import { latin1 } from '../disk/record-scan.js';
 import type { DeliberateBug } from './deliberate-bug.js';
 import { pingingAQuorum, pingingPastNotices, reconnectingQuietly, subscribingLate } from './notice-bugs.js';
-import { changed, storing } from './seams.js';
+import { changed, changingConnections, storing } from './seams.js';
 
 const common = { checker: 'watch-marks', profile: 'watch-races' } as const;
 
@@ -172,10 +172,5 @@ function keepingUnnamedKeys(transport: ClientTransport): ClientTransport {
         if (page.syncedAtMs !== 0) unnamed.clear();
       }
     };
-  return {
-    connect: (...given) => {
-      const connection = transport.connect(...given);
-      return { ...connection, watch: keeping(connection.watch!.bind(connection)) };
-    },
-  };
+  return changingConnections((sound) => ({ watch: keeping(sound.watch!.bind(sound)) }))(transport);
 }

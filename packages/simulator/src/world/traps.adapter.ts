@@ -6,6 +6,8 @@ import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import timers from 'node:timers';
 
+import { isStepping } from './turns.adapter.js';
+
 type Property = readonly [object: object, name: string];
 
 const trapped: readonly Property[] = [
@@ -27,25 +29,18 @@ const trapped: readonly Property[] = [
   ...['getRandomValues', 'randomUUID'].map((name): Property => [globalThis.crypto, name]),
 ];
 
-export interface TrapOwner {
-  /**
-   * Tells whether the simulation's code is running now. Some trapped objects are shared with the rest of the process, such as a test
-   * runner, whose timers and sockets must go on working.
-   */
-  readonly isSimulating: () => boolean;
-  /** Receives the name of the function that was used, and the stack of its caller. */
-  readonly onUse: (use: string) => void;
-}
-
 type Check = (what: string) => void;
 
 /**
  * Sets all traps, and returns a function that removes them. The traps are global, so only one simulation can
  * run in a process at a time.
+ *
+ * @param onUse Receives the name of the function that was used, and the stack of its caller.
  */
-export function setTraps({ isSimulating, onUse }: TrapOwner): () => void {
+export function setTraps(onUse: (use: string) => void): () => void {
   const check: Check = (what) => {
-    if (!isSimulating()) return;
+    // Some trapped objects are shared with the rest of the process, such as a test runner, whose timers and sockets must go on working.
+    if (!isStepping()) return;
     const error = new Error(
       `${what} is out of bounds in a simulation, because it would make runs differ: use the scenario's sleep, nowMs or random, or an injected port`,
     );

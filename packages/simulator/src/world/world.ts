@@ -9,7 +9,7 @@
 import { EventQueue, type ScheduledEvent } from './event-queue.js';
 import type { SimulatedProcess } from './simulated-process.js';
 import { Trace } from './trace.js';
-import { isStepping, onUnhandledRejection, runSteps } from './turns.adapter.js';
+import { onUnhandledRejection, runSteps } from './turns.adapter.js';
 import { setTraps } from './traps.adapter.js';
 import { EndlessRun, type RunBounds, Watchdog } from './watchdog.js';
 
@@ -91,7 +91,7 @@ export class World {
   /** Runs events until `main` settles. Rejects with the error of `main`, or with `EndlessRun`. */
   async run<Result>(main: () => Promise<Result>): Promise<Result> {
     let state: { readonly result: Result } | { readonly error: unknown } | undefined;
-    const removeTraps = setTraps({ isSimulating: isStepping, onUse: (use) => this.#defect('trap', use) });
+    const removeTraps = setTraps((use) => this.#defect('trap', use));
     const stopListening = onUnhandledRejection((reason) =>
       this.#defect('unhandled-rejection', describe(reason)),
     );

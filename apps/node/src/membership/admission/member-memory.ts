@@ -25,7 +25,7 @@ interface MemoryPorts {
   readonly timers: Timers;
 }
 
-const name = 'members.json';
+export const memberMemoryName = 'members.json';
 const format = 1;
 
 /** @param directory undefined for a node that forgets everything when it stops */
@@ -34,7 +34,9 @@ export async function openMemberMemory(
   ports: MemoryPorts,
 ): Promise<MemberMemory> {
   const bytes =
-    directory === undefined ? undefined : await readWholeFile({ directory, name }, ports.fileSystem);
+    directory === undefined
+      ? undefined
+      : await readWholeFile({ directory, name: memberMemoryName }, ports.fileSystem);
   return new MemberMemory(bytes === undefined ? undefined : decode(bytes), directory, ports);
 }
 
@@ -185,7 +187,7 @@ export class MemberMemory {
     if (directory !== undefined) {
       const rules = this.#rulesWanted === 0 ? {} : { rules: this.#rulesWanted };
       const fields = { format, admitted: this.#admitted, ...rules, remembered: this.all() };
-      await writeWholeFile({ directory, name }, sealJson(fields), this.#ports.fileSystem);
+      await writeWholeFile({ directory, name: memberMemoryName }, sealJson(fields), this.#ports.fileSystem);
     }
     this.#durableChanges = changes;
   }

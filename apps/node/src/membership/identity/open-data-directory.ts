@@ -4,6 +4,7 @@ import type { DirectoryLock, FileSystem } from '@kv/storage';
 
 import { isStartFailure, StartFailure } from '../../errors.js';
 import { memoryDirectory, type NodeOptions } from '../../options.js';
+import { memberMemoryName } from '../admission/member-memory.js';
 import { readViewFile, writeViewFile } from '../views/view-file.js';
 import { type NodeIdentity, readNodeFile, writeNodeFile } from './node-file.js';
 import {
@@ -17,7 +18,6 @@ import {
 const storeName = 'store';
 /** The storage engine's first file, which exists before any record does. */
 const storeManifestName = 'MANIFEST';
-const memberMemoryName = 'members.json';
 
 /** The data directory, locked for this process, with the identity of its member. */
 export interface DataDirectory extends Resolved {
