@@ -169,7 +169,8 @@ export class CallStream<Call extends StreamCall> {
     this.#stream?.finish();
     let isAnswered = false;
     try {
-      const options = { ...this.#options, headers: this.#connection.headersFor(session) };
+      const headers = this.#connection.headersFor(session);
+      const options = { ...this.#options, headers, frames: this.#connection.framesFor(session) };
       const stream = new MessageStream(session, options, {
         onMessage: (message) => {
           isAnswered = true;

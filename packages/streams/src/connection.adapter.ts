@@ -2,27 +2,25 @@
  * The HTTP/2 connection to one endpoint. It is opened on first use, and again after it was lost. While the endpoint cannot be
  * reached, callers get an error with `not-applied`.
  */
-import { type ClientHttp2Session, connect, type Http2Session } from 'node:http2';
+import { type ClientHttp2Session, connect } from 'node:http2';
 
 import { KvError } from '@kv/errors';
 
 import { type Credentials, dial, dialFailure, speaksNoTls } from './dial.adapter.js';
 import type { Endpoint } from './endpoint.js';
+import type { FrameSocketOptions } from './frame-socket.adapter.js';
+import { destroyNext, keepAlive, type KeepAliveLimits } from './keep-alive.adapter.js';
 import type { Timers } from './ports.js';
 import { refusesStrangers } from './refuses-strangers.adapter.js';
 
-/** The real function is captured here, so that fake timers which a test installs later do not stop connections. */
-const { setImmediate } = globalThis;
-
-export interface ConnectionLimits {
+export interface ConnectionLimits extends KeepAliveLimits {
   /** The receive window of each stream and of the whole connection. A small one would stall a busy stream once per round trip. */
   readonly windowBytes: number;
   /** Callers wait at most `softTimeoutMs` for an attempt to connect. The attempt itself is given up after `attemptMs`. */
   readonly softTimeoutMs: number;
   readonly attemptMs: number;
-  /** The endpoint is pinged every `keepAliveMs`, and must answer within `keepAliveTimeoutMs`. */
-  readonly keepAliveMs: number;
-  readonly keepAliveTimeoutMs: number;
+  /** Whether busy streams may move their messages to a socket of their own (`frame-socket.ts`). Default true. */
+  readonly tcpFrames?: boolean | undefined;
   /**
    * Pings only if something was sent since the last ping. This suits a process with many rarely used connections. Default false.
    */
@@ -133,6 +131,17 @@ export class Connection {
     return maySend ? headers?.() : undefined;
   }
 
+  /** Returns how a stream of this session gets a frame socket, or `undefined` if it may not have one. */
+  framesFor(session: ClientHttp2Session): FrameSocketOptions | undefined {
+    if (this.#limits.tcpFrames === false) return undefined;
+    const credentials = session.encrypted === true ? this.#credentials : {};
+    return {
+      dial: (onread) => dial(this.#endpoint, credentials, onread),
+      limits: this.#limits,
+      timers: this.#timers,
+    };
+  }
+
   /** Records that a message is sent, for `restsWhileUnused`. */
   noteUse(): void {
     this.#wasUsed = true;
@@ -216,7 +225,8 @@ export class Connection {
     this.#clearTimers();
     this.#state = 'open';
     session.setLocalWindowSize(this.#limits.windowBytes);
-    keepAlive(session, this.#limits, this.#timers, () => this.#takeUse());
+    const ping = session.ping.bind(session);
+    keepAlive(session, { limits: this.#limits, ping, isNeeded: () => this.#takeUse() }, this.#timers);
     const waiters = [...this.#waiters];
     this.#waiters.clear();
     for (const waiter of waiters) waiter.resolve(session);
@@ -288,42 +298,6 @@ export class Connection {
 
 /** This is half of the burst of resets that nghttp2, and so every node, allows. */
 const resetsMax = 500;
-
-/**
- * Destroys a session in the next turn. Node 20 aborts the process if a connection is destroyed in the turn in which a stream with
- * unsent messages was reset, and its peer resets that stream, too.
- */
-function destroyNext(session: Http2Session): void {
-  setImmediate(() => session.destroy());
-}
-
-/**
- * Pings the peer regularly, and destroys the session if it does not answer. A peer that hangs, or a network that drops
- * everything, would never close the connection.
- *
- * @param isNeeded Called before each ping, which is skipped if it returns false.
- */
-export function keepAlive(
-  session: Http2Session,
-  { keepAliveMs, keepAliveTimeoutMs }: Pick<ConnectionLimits, 'keepAliveMs' | 'keepAliveTimeoutMs'>,
-  timers: Timers,
-  isNeeded = (): boolean => true,
-): void {
-  let cancel = (): void => undefined;
-  const ask = (): void => {
-    if (session.destroyed) return;
-    cancel = timers.after(keepAliveTimeoutMs, () => destroyNext(session));
-    session.ping((error) => {
-      cancel();
-      if (error === null) wait();
-    });
-  };
-  const wait = (): void => {
-    cancel = timers.after(keepAliveMs, () => (isNeeded() ? ask() : wait()));
-  };
-  session.once('close', () => cancel());
-  wait();
-}
 
 /** Removes the zone of an IPv6 address. It has a meaning only on this machine, and a URL cannot hold it. */
 function withoutZone({ host, port }: Endpoint): Endpoint {

@@ -1,4 +1,4 @@
-import { connect as connectPlain, isIP, type Socket } from 'node:net';
+import { connect as connectPlain, isIP, type OnReadOpts, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 
 import type { Endpoint } from './endpoint.js';
@@ -18,13 +18,13 @@ export interface Credentials {
   readonly headers?: (() => Readonly<Record<string, string>>) | undefined;
 }
 
-export function dial({ host, port }: Endpoint, { tls, serverName }: Credentials): Socket {
-  if (tls === undefined) return connectPlain({ host, port, noDelay: true });
+export function dial({ host, port }: Endpoint, { tls, serverName }: Credentials, onread?: OnReadOpts): Socket {
+  const address = { host, port, onread };
+  if (tls === undefined) return connectPlain({ ...address, noDelay: true });
   const servername = serverName ?? serverNameOf(host);
   const secureContext = tls().context;
   return connectTls({
-    host,
-    port,
+    ...address,
     servername,
     secureContext,
     ALPNProtocols: ['h2'],

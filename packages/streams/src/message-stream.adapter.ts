@@ -5,11 +5,17 @@ import {
   constants,
   type IncomingHttpHeaders,
 } from 'node:http2';
+import type { Writable } from 'node:stream';
 
 import type { CallFailure } from '@kv/proto';
 
 import { FrameReader, UnreadableFrame } from './frame-reader.js';
+import { FrameSocket, type FrameSocketOptions } from './frame-socket.adapter.js';
+import { changeOverMessages, emptyFrame, framesHeader } from './frame-socket.js';
 import { internalStatus, refusalIn, statusIn, statusOfEnd } from './status.js';
+
+/** The real function is captured here, so that fake timers which a test installs later do not stop connections. */
+const { setImmediate } = globalThis;
 
 export interface MessageStreamHandler {
   /** Gets a view of each message, which is never overwritten. If it throws, the stream ends. */
@@ -27,27 +33,38 @@ export interface MessageStreamOptions {
   readonly messageBytesMax: number;
   /** The call's gRPC metadata. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
+  /** If set, a busy stream moves its messages to a frame socket, provided that the peer offers one. */
+  readonly frames?: FrameSocketOptions | undefined;
 }
 
 export class MessageStream {
   readonly #session: ClientHttp2Session;
   readonly #stream: ClientHttp2Stream;
+  readonly #options: MessageStreamOptions;
   readonly #handler: MessageStreamHandler;
+  /** Messages are sent on the HTTP/2 stream, until the peer has accepted the frame socket. */
+  #carrier: Writable;
+  #frameSocket: FrameSocket | undefined = undefined;
+  /** The token of the peer's offer of a frame socket. */
+  #offer: string | undefined = undefined;
+  #sentMessages = 0;
+  /** How many bytes the peer has sent on the frame socket, according to its trailers. */
+  #frameSocketBytes = 0;
+  #hasStreamEnded = false;
   #status: CallFailure | undefined;
   #cause: Error | undefined;
   #isOver = false;
 
   /** @throws Error if the connection was just lost. Nothing was sent in that case. */
-  constructor(
-    session: ClientHttp2Session,
-    { path, messageBytesMax, headers }: MessageStreamOptions,
-    handler: MessageStreamHandler,
-  ) {
+  constructor(session: ClientHttp2Session, options: MessageStreamOptions, handler: MessageStreamHandler) {
+    const { path, headers, frames } = options;
     this.#session = session;
+    this.#options = options;
     this.#handler = handler;
     this.#stream = session.request(
       {
         ...headers,
+        ...(frames && { [framesHeader]: '1' }),
         ':method': 'POST',
         ':path': path,
         te: 'trailers',
@@ -55,12 +72,13 @@ export class MessageStream {
       },
       { endStream: false },
     );
-    this.#listen(messageBytesMax);
+    this.#carrier = this.#stream;
+    this.#listen();
   }
 
   /** Whether the stream takes more messages. After a GOAWAY it takes none, though the peer may still answer earlier ones. */
   get isOpen(): boolean {
-    return !this.#isOver && this.#stream.writable && !this.#session.closed;
+    return !this.#isOver && !this.#hasStreamEnded && this.#carrier.writable && !this.#session.closed;
   }
 
   /** Whether the peer never began the stream, as when it crossed a GOAWAY (RFC 9113, section 8.7). */
@@ -70,17 +88,20 @@ export class MessageStream {
 
   /** The bytes of sent messages that the network has not taken yet. */
   get unsentBytes(): number {
-    return this.#stream.writableLength;
+    return this.#carrier.writableLength;
   }
 
   /** Sends one message with its length prefix, as `encodeFramed` makes it. */
   send(frame: Buffer): void {
-    this.#stream.write(frame);
+    this.#carrier.write(frame);
+    this.#sentMessages += 1;
+    if (this.#frameSocket !== undefined) this.#frameSocket.wasUsed = true;
+    else if (this.#offer !== undefined && this.#sentMessages >= changeOverMessages) this.#dial(this.#offer);
   }
 
   /** Ends the sending side. Messages that were sent are still answered. */
   finish(lastFrame?: Buffer): void {
-    this.#stream.end(lastFrame);
+    this.#carrier.end(lastFrame);
   }
 
   /** Stops reading. Messages that have arrived already may still be delivered. */
@@ -97,14 +118,42 @@ export class MessageStream {
     this.#stream.close(constants.NGHTTP2_CANCEL);
   }
 
-  #listen(messageBytesMax: number): void {
+  #listen(): void {
+    this.#stream.on('data', this.#newReader());
+    this.#stream.on('drain', this.#onDrain);
+    this.#stream.on('response', (headers) => {
+      this.#status = statusIn(headers);
+      if (this.#options.frames !== undefined) this.#offer = headers[framesHeader]?.toString();
+      const refusal = this.#status === undefined ? refusalIn(headers) : undefined;
+      if (refusal !== undefined) this.close(refusal);
+    });
+    this.#stream.on('trailers', (headers: IncomingHttpHeaders) => {
+      this.#status ??= statusIn(headers);
+      if (this.#carrier !== this.#stream) this.#frameSocketBytes = Number(headers[framesHeader] ?? Infinity);
+    });
+    this.#stream.on('error', (error: Error) => {
+      this.#cause = error; // `close` follows.
+    });
+    this.#stream.on('end', () => {
+      this.#hasStreamEnded = true;
+      this.#endIfComplete();
+    });
+    this.#stream.on('close', () => {
+      if (this.#isComplete) this.#end(this.#status ?? this.#withoutStatus());
+      else this.#lose(this.#cause);
+    });
+  }
+
+  /** Returns a function that takes the bytes of one carrier. */
+  #newReader(): (chunk: Buffer) => void {
     const reader = new FrameReader({
-      bytesMax: messageBytesMax,
+      bytesMax: this.#options.messageBytesMax,
       onMessage: (message) => {
-        if (!this.#isOver) this.#handler.onMessage(message);
+        const isPong = message.length === 0 && this.#carrier !== this.#stream;
+        if (!this.#isOver && !isPong) this.#handler.onMessage(message);
       },
     });
-    this.#stream.on('data', (chunk: Buffer) => {
+    return (chunk) => {
       if (this.#isOver) return;
       try {
         reader.push(chunk);
@@ -112,28 +161,48 @@ export class MessageStream {
         const status = cause instanceof UnreadableFrame ? cause.status : internalStatus;
         this.close({ status, details: `an answer cannot be read: ${String(cause)}`, cause });
       }
+      this.#endIfComplete();
+    };
+  }
+
+  readonly #onDrain = (): void => {
+    if (!this.#isOver) this.#handler.onDrain();
+  };
+
+  #dial(token: string): void {
+    this.#offer = undefined;
+    const onOpen = (): void => {
+      const { socket } = this.#frameSocket!;
+      if (!this.isOpen) return;
+      this.#stream.write(emptyFrame);
+      this.#carrier = socket.on('drain', this.#onDrain);
+    };
+    const onLost = (cause: Error | undefined): void => this.#lose(cause);
+    try {
+      this.#frameSocket = new FrameSocket(token, this.#options.frames!, { onOpen, onData: this.#newReader(), onLost });
+    } catch {
+      // The certificates could not be read again. The connection that exists still serves.
+    }
+  }
+
+  /** Whether all answers that the peer has sent on the frame socket have arrived. Until then its status says nothing about them. */
+  get #isComplete(): boolean {
+    return (this.#frameSocket?.receivedBytes ?? 0) >= this.#frameSocketBytes;
+  }
+
+  #endIfComplete(): void {
+    if (!this.#hasStreamEnded || this.#isOver || !this.#isComplete) return;
+    this.#end(this.#status ?? this.#withoutStatus());
+    // Peers count every reset against the connection, so the stream is reset only to take back unsent messages.
+    if (this.#stream.writableLength === 0) this.#stream.end();
+    else this.#stream.close(constants.NGHTTP2_CANCEL);
+  }
+
+  /** Ends the stream after one of its two connections was lost. What has arrived on the other one is read first. */
+  #lose(cause: Error | undefined): void {
+    setImmediate(() => {
+      if (!this.#isOver) this.close(statusOfEnd({ resetCode: undefined, connectionIsLost: true, cause }));
     });
-    this.#stream.on('drain', () => {
-      if (!this.#isOver) this.#handler.onDrain();
-    });
-    this.#stream.on('response', (headers) => {
-      this.#status = statusIn(headers);
-      const refusal = this.#status === undefined ? refusalIn(headers) : undefined;
-      if (refusal !== undefined) this.close(refusal);
-    });
-    this.#stream.on('trailers', (headers: IncomingHttpHeaders) => {
-      this.#status ??= statusIn(headers);
-    });
-    this.#stream.on('error', (error: Error) => {
-      this.#cause = error; // `close` follows.
-    });
-    this.#stream.on('end', () => {
-      this.#end(this.#status ?? this.#withoutStatus());
-      // Peers count every reset against the connection, so the stream is reset only to take back unsent messages.
-      if (this.unsentBytes === 0) this.#stream.end();
-      else this.#stream.close(constants.NGHTTP2_CANCEL);
-    });
-    this.#stream.on('close', () => this.#end(this.#status ?? this.#withoutStatus()));
   }
 
   #withoutStatus(): CallFailure {
@@ -147,6 +216,7 @@ export class MessageStream {
   #end(end: CallFailure): void {
     if (this.#isOver) return;
     this.#isOver = true;
+    this.#frameSocket?.socket.destroy();
     this.#handler.onEnd(end);
   }
 }

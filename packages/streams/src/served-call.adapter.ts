@@ -1,4 +1,6 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders, ServerHttp2Stream } from 'node:http2';
+import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { gunzipSync, inflateSync } from 'node:zlib';
 
 import { hasCode, KvError } from '@kv/errors';
@@ -6,8 +8,11 @@ import { type CallFailure, errorTrailerKey, framed } from '@kv/proto';
 
 import type { Accepted } from './acceptor.adapter.js';
 import type { FairTurns, Step } from './fair-turns.js';
+import type { FrameOffers, FrameTaker } from './frame-offers.adapter.js';
 import { UnreadableFrame } from './frame-reader.js';
+import { emptyFrame, framesHeader } from './frame-socket.js';
 import { bytesPerCost, Inbox } from './inbox.js';
+import { destroyNext } from './keep-alive.adapter.js';
 import type { CallHandler, ServedCall, ServedMethod } from './served-method.js';
 import { internalStatus } from './status.js';
 
@@ -29,24 +34,31 @@ export interface StreamedCallOptions {
   /** How many bytes may still arrive while the call is paused. */
   readonly windowBytes: number;
   readonly turns: FairTurns;
+  /** Without this no call gets a frame socket. */
+  readonly offers: FrameOffers | undefined;
   readonly method: ServedMethod;
   readonly headers: IncomingHttpHeaders;
   /** Converts an error into the status that the caller gets. */
   readonly failureOf: (error: unknown, path: string) => CallFailure;
 }
 
-/** The server's end of one call over HTTP/2: length-prefixed messages in both directions, and a status in the trailers. */
-export class StreamedCall implements ServedCall {
+/** The server's end of one call: length-prefixed messages in both directions, and a status in the HTTP/2 trailers. */
+export class StreamedCall implements ServedCall, FrameTaker {
   readonly metadata: ServedCall['metadata'];
   readonly remote: ServedCall['remote'];
   readonly handler: CallHandler = refusedHandler;
   readonly #stream: ServerHttp2Stream;
+  #frameSocket: Socket | undefined = undefined;
+  /** The messages travel on the stream, until the caller changes over to the frame socket. */
+  #carrier: Duplex;
+  #frameSocketSentBytes = 0;
   readonly #options: StreamedCallOptions;
   readonly #inbox: Inbox;
   readonly #headerBytes: number;
   #trailers: OutgoingHttpHeaders = { 'grpc-status': 0 };
   #isOver = false;
   #isPaused = false;
+  #isThrottled = false;
   /** Prevents re-entry, since a handler may resume the call while it handles a message. */
   #isHandling = false;
   /** The caller has ended its requests, and the handler was not told yet. */
@@ -61,6 +73,7 @@ export class StreamedCall implements ServedCall {
     this.remote = connection.remote;
     this.#headerBytes = Object.entries(headers).join().length;
     this.#stream = stream;
+    this.#carrier = stream;
     this.#options = options;
     this.metadata = { get: (key) => headers[key]?.toString() };
     this.#inbox = new Inbox({
@@ -69,20 +82,13 @@ export class StreamedCall implements ServedCall {
       partsOf: method.partsOf,
     });
     // Send the headers at once, so that the caller learns that the call is open before there is an answer.
-    stream.respond(answerHeaders, { waitForTrailers: true });
+    stream.respond(this.#headersWithOffer(), { waitForTrailers: true });
     stream.on('wantTrailers', () => stream.sendTrailers(this.#trailers));
-    stream.on('data', (chunk: Buffer) => {
-      if (this.#isOver) return;
-      this.#inbox.add(chunk);
-      this.#read();
-    });
-    stream.on('end', () => {
-      this.#isEndDue = true;
-      this.#read();
-    });
+    this.#listenTo(stream);
     stream.on('error', () => undefined); // `close` follows.
     stream.on('close', () => {
       this.#over();
+      this.#frameSocket?.destroy();
       this.#account();
     });
     connection.entry.callBegan();
@@ -96,12 +102,29 @@ export class StreamedCall implements ServedCall {
   }
 
   get unsentBytes(): number {
-    return this.#stream.writableLength;
+    return this.#carrier.writableLength;
+  }
+
+  get isMember(): boolean {
+    return this.#options.method.isSelfLimiting === true;
+  }
+
+  takeSocket(socket: Socket): void {
+    this.#frameSocket = socket;
+    // The caller ends its requests by closing its half, and then waits for the remaining answers.
+    socket.allowHalfOpen = true;
+    socket.write(emptyFrame);
+    this.#frameSocketSentBytes = emptyFrame.length;
+    socket.once('close', () => {
+      if (this.#carrier === socket) destroyNext(this.#stream);
+    });
   }
 
   send(message: Buffer): void {
     if (this.#isOver || !this.#options.connection.entry.isOpen) return;
-    this.#stream.write(framed(message), this.#onSent);
+    const frame = framed(message);
+    if (this.#carrier === this.#frameSocket) this.#frameSocketSentBytes += frame.length;
+    this.#carrier.write(frame, this.#onSent);
     this.#account();
   }
 
@@ -118,8 +141,10 @@ export class StreamedCall implements ServedCall {
   end(): void {
     if (this.#isOver) return;
     this.#over();
+    // The trailers may overtake the last answers on the frame socket, so they say how much the caller has to wait for.
+    if (this.#frameSocket !== undefined) this.#trailers[framesHeader] = this.#frameSocketSentBytes;
     this.#stream.end();
-    this.#stream.resume(); // Later requests are read and dropped.
+    this.#carrier.resume(); // Later requests are read and dropped.
   }
 
   fail(error: unknown): void {
@@ -133,6 +158,39 @@ export class StreamedCall implements ServedCall {
     if (hasCode(error, 'unauthenticated')) connection.entry.disproven();
   }
 
+  #headersWithOffer(): OutgoingHttpHeaders {
+    const { offers, method, headers } = this.#options;
+    if (offers === undefined || method.isStream !== true || headers[framesHeader] !== '1') return answerHeaders;
+    const token = offers.offer(this);
+    this.#stream.once('close', () => offers.withdraw(token));
+    return { ...answerHeaders, [framesHeader]: token };
+  }
+
+  #listenTo(carrier: Duplex): void {
+    carrier.on('data', (chunk: Buffer) => {
+      if (this.#isOver || carrier !== this.#carrier) return;
+      this.#inbox.add(chunk);
+      this.#read();
+    });
+    carrier.on('end', () => {
+      if (carrier !== this.#carrier) return;
+      this.#isEndDue = true;
+      this.#read();
+    });
+  }
+
+  /** The first empty message changes over to the frame socket, and the later ones are pings. */
+  #onEmptyMessage(socket: Socket, message: Buffer): void {
+    if (this.#carrier === socket) {
+      if (this.unsentBytes === 0) this.send(message);
+      return;
+    }
+    if (socket.destroyed) destroyNext(this.#stream);
+    this.#carrier = socket;
+    this.#stream.resume();
+    this.#listenTo(socket.resume());
+  }
+
   readonly #onSent = (): void => {
     if (!this.#isOver) this.handler.onSent?.();
     this.#account();
@@ -141,7 +199,7 @@ export class StreamedCall implements ServedCall {
   /** Tells the connection what memory this call holds. */
   #account(): void {
     const { method, connection, windowBytes } = this.#options;
-    const unread = this.#requestBytes + this.#inbox.heldBytes + (this.#stream.isPaused() ? windowBytes : 0);
+    const unread = this.#requestBytes + this.#inbox.heldBytes + (this.#isThrottled ? windowBytes : 0);
     const messages = method.isSelfLimiting === true ? 0 : unread + this.unsentBytes;
     const bytes = this.#stream.destroyed ? 0 : streamBytes + this.#headerBytes + messages;
     if (bytes !== this.#heldBytes) connection.entry.hold(bytes - this.#heldBytes);
@@ -185,7 +243,8 @@ export class StreamedCall implements ServedCall {
     const part = this.#inbox.next();
     if (part !== undefined) {
       if (this.#options.method.isStream !== true) this.#requestBytes = part.message.length;
-      this.handler.onMessage(part.message);
+      if (part.message.length > 0 || this.#frameSocket === undefined) this.handler.onMessage(part.message);
+      else this.#onEmptyMessage(this.#frameSocket, part.message);
       return part.cost;
     }
     if (!this.#isEndDue) return undefined;
@@ -201,8 +260,9 @@ export class StreamedCall implements ServedCall {
    */
   #throttle(): void {
     const isFull = !this.#isOver && this.#inbox.waitingBytes > this.#options.method.requestBytesMax;
-    if (isFull) this.#stream.pause();
-    else if (this.#stream.isPaused()) this.#stream.resume();
+    if (isFull) this.#carrier.pause();
+    else if (this.#isThrottled) this.#carrier.resume();
+    this.#isThrottled = isFull;
     this.#account();
   }
 

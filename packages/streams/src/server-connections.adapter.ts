@@ -11,8 +11,10 @@ import { performance } from 'node:perf_hooks';
 
 import { type Accepted, Acceptor, type ServerTls } from './acceptor.adapter.js';
 import type { ConnectionTable, ConnectionTableLimits } from './connection-table.js';
-import { type ConnectionLimits, keepAlive } from './connection.adapter.js';
+import type { ConnectionLimits } from './connection.adapter.js';
 import { FairTurns, type NextTurn } from './fair-turns.js';
+import { FrameOffers } from './frame-offers.adapter.js';
+import { keepAlive } from './keep-alive.adapter.js';
 import type { Timers } from './ports.js';
 import { countsResetsHeader, ResetBudget } from './reset-budget.js';
 import { StreamedCall, type StreamedCallOptions, trailersOf } from './served-call.adapter.js';
@@ -24,7 +26,7 @@ export interface ServerOptions extends Pick<StreamedCallOptions, 'failureOf'> {
   readonly methods: ReadonlyMap<string, ServedMethod>;
   readonly tls?: ServerTls | undefined;
   readonly limits: ConnectionTableLimits &
-    Pick<ConnectionLimits, 'windowBytes' | 'keepAliveMs' | 'keepAliveTimeoutMs'> & {
+    Pick<ConnectionLimits, 'windowBytes' | 'keepAliveMs' | 'keepAliveTimeoutMs' | 'tcpFrames'> & {
       /** The most calls in flight on one connection. */
       readonly callsMax: number;
       /** Once this many calls of a connection were cancelled, or still may be, its client is told to open another. */
@@ -40,6 +42,7 @@ export class ServerConnections {
   readonly #timers: Timers;
   readonly #acceptor: Acceptor;
   readonly #turns: FairTurns;
+  readonly #offers = new FrameOffers();
   /** This server does not listen. It is handed the connections that the acceptor has accepted. */
   readonly #http2: Http2Server;
   readonly #sessions = new Set<ServerHttp2Session>();
@@ -56,7 +59,8 @@ export class ServerConnections {
       maxSessionMemory: Number.MAX_SAFE_INTEGER, // The connection table limits the memory of all sessions together.
       settings: { maxConcurrentStreams: limits.callsMax, initialWindowSize: limits.windowBytes },
     });
-    const onAccepted = (connection: Accepted): void => this.#accepted(connection);
+    const onAccepted = (connection: Accepted): void =>
+      this.#offers.sort(connection, () => this.#accepted(connection));
     this.#acceptor = new Acceptor({ protocol: 'h2', limits, tls }, { timers, onAccepted });
   }
 
@@ -106,7 +110,7 @@ export class ServerConnections {
     session.once('close', () => this.#sessions.delete(session));
     const { limits } = this.#options;
     session.setLocalWindowSize(limits.windowBytes);
-    keepAlive(session, limits, this.#timers);
+    keepAlive(session, { limits, ping: session.ping.bind(session) }, this.#timers);
   }
 
   #called(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, connection: Accepted): void {
@@ -126,7 +130,8 @@ export class ServerConnections {
       return;
     }
     const { windowBytes } = limits;
-    const options = { method, headers, failureOf, connection, windowBytes, turns: this.#turns };
+    const offers = limits.tcpFrames === false ? undefined : this.#offers;
+    const options = { method, headers, failureOf, connection, windowBytes, turns: this.#turns, offers };
     const { handler } = new StreamedCall(stream, options);
     this.#calls.add(handler);
     stream.once('close', () => this.#calls.delete(handler));
