@@ -86,7 +86,8 @@ class DirectWriter {
   readonly #lengthBytes: number[] = [];
 
   begin(): void {
-    this.#lengthsAt.length = 0;
+    // Setting the length of an array is a call into V8's runtime, and only a message that failed to encode leaves any.
+    if (this.#lengthsAt.length > 0) this.#lengthsAt.length = 0;
     // A message that failed to encode leaves its bytes behind, and they are never read.
     if (this.#slab.length - this.#at < slabRestMin) {
       this.#slab = Buffer.allocUnsafeSlow(slabBytes);

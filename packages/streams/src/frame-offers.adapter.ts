@@ -10,7 +10,8 @@ export interface FrameTaker {
   readonly remote: RemoteEnd;
   /** Members limit their own calls, so one connection may have a socket for each. A client's connection gets only one. */
   readonly isMember: boolean;
-  takeSocket(socket: Socket): void;
+  /** Returns the socket that the call uses in place of the accepted one. */
+  takeSocket(accepted: Socket): Socket;
 }
 
 /** The node's side of setting up frame sockets (`frame-socket.ts`). A token is a secret that admits one socket to one call. */
@@ -53,9 +54,8 @@ export class FrameOffers {
       return;
     }
     if (!taker.isMember) this.#clientsWithSocket.add(taker.remote);
-    socket.once('close', () => this.#clientsWithSocket.delete(taker.remote));
     // From now on the socket counts as a part of its call's connection.
     entry.closed();
-    taker.takeSocket(socket);
+    taker.takeSocket(socket).once('close', () => this.#clientsWithSocket.delete(taker.remote));
   }
 }

@@ -1,12 +1,13 @@
-import type { Socket } from 'node:net';
+import type { OnReadOpts, Socket } from 'node:net';
 
+import { directReads } from './direct-reads.adapter.js';
 import { emptyFrame, helloPrefix } from './frame-socket.js';
 import { keepAlive, type KeepAliveLimits } from './keep-alive.adapter.js';
 import type { Timers } from './ports.js';
 
 export interface FrameSocketOptions {
   /** Connects to the node in the same way as the connection of the call. */
-  readonly dial: (onread: { buffer: Buffer; callback: (bytes: number) => boolean }) => Socket;
+  readonly dial: (onread: OnReadOpts) => Socket;
   readonly limits: KeepAliveLimits & { readonly attemptMs: number };
   readonly timers: Timers;
 }
@@ -18,9 +19,6 @@ export interface FrameSocketHandler {
   onData(chunk: Buffer): void;
   onLost(cause: Error | undefined): void;
 }
-
-/** All sockets read into this buffer. That spares each read a readable stream and an allocation of this size. */
-const readBuffer = Buffer.allocUnsafeSlow(64 * 1024);
 
 /** The caller's end of a frame socket (`frame-socket.ts`). */
 export class FrameSocket {
@@ -37,7 +35,7 @@ export class FrameSocket {
     const { dial, limits, timers } = options;
     this.#options = options;
     this.#handler = handler;
-    const socket = dial({ buffer: readBuffer, callback: (bytes) => this.#read(bytes) });
+    const socket = dial(directReads((chunk) => this.#read(chunk)));
     this.socket = socket;
     this.#cancelAttempt = timers.after(limits.attemptMs, () => socket.destroy());
     // The connection of the call decides whether the process stays alive.
@@ -52,17 +50,14 @@ export class FrameSocket {
     });
   }
 
-  #read(bytes: number): boolean {
-    const chunk = Buffer.allocUnsafe(bytes);
-    chunk.set(new Uint8Array(readBuffer.buffer, 0, bytes));
+  #read(chunk: Buffer): void {
     if (this.receivedBytes > 0) {
-      this.receivedBytes += bytes;
+      this.receivedBytes += chunk.length;
       this.#onPong?.(null);
       this.#onPong = undefined;
       this.#handler.onData(chunk);
     } else if (chunk.equals(emptyFrame)) this.#opened();
     else this.socket.destroy();
-    return true;
   }
 
   #opened(): void {

@@ -8,12 +8,15 @@ export interface RequestPart {
 }
 
 export interface InboxOptions extends Omit<FrameReaderOptions, 'onMessage'> {
-  /** Splits a message into parts. By default each message is one part. */
+  /** Splits a message into parts. By default, and if it is short, a message is one part. */
   readonly partsOf?: ((message: Buffer) => Iterator<RequestPart, void>) | undefined;
 }
 
 /** A call takes about as long as this many operations of a session. */
 const messageCost = 32;
+
+/** A message of up to this size cannot hold much more work than `messageCost`. */
+const shortBytesMax = 256;
 
 /** Decompressing and reading this many bytes takes as long as one operation. */
 export const bytesPerCost = 1024;
@@ -86,7 +89,7 @@ export class Inbox {
   #nextOfMessage(): RequestPart | undefined {
     const message = this.#message;
     if (message === undefined) return undefined;
-    this.#parts ??= this.#partsOf?.(message);
+    if (message.length > shortBytesMax) this.#parts ??= this.#partsOf?.(message);
     const next = this.#parts?.next();
     if (next !== undefined && next.done !== true) return next.value;
     this.#message = undefined;

@@ -7,6 +7,7 @@ import { hasCode, KvError } from '@kv/errors';
 import { type CallFailure, errorTrailerKey, framed } from '@kv/proto';
 
 import type { Accepted } from './acceptor.adapter.js';
+import { withDirectReads } from './direct-reads.adapter.js';
 import type { FairTurns, Step } from './fair-turns.js';
 import type { FrameOffers, FrameTaker } from './frame-offers.adapter.js';
 import { UnreadableFrame } from './frame-reader.js';
@@ -26,6 +27,8 @@ const answerHeaders = {
 const streamBytes = 16 * 1024;
 
 const noPlace = 'this node has as many connections of clients as --max-connections allows';
+
+const noBytes = Buffer.alloc(0);
 
 const refusedHandler: CallHandler = { onMessage: () => undefined, onEnd: () => undefined };
 
@@ -84,7 +87,8 @@ export class StreamedCall implements ServedCall, FrameTaker {
     // Send the headers at once, so that the caller learns that the call is open before there is an answer.
     stream.respond(this.#headersWithOffer(), { waitForTrailers: true });
     stream.on('wantTrailers', () => stream.sendTrailers(this.#trailers));
-    this.#listenTo(stream);
+    stream.on('data', (chunk: Buffer) => this.#received(stream, chunk));
+    stream.on('end', () => this.#received(stream, 'end'));
     stream.on('error', () => undefined); // `close` follows.
     stream.on('close', () => {
       this.#over();
@@ -109,13 +113,15 @@ export class StreamedCall implements ServedCall, FrameTaker {
     return this.#options.method.isSelfLimiting === true;
   }
 
-  takeSocket(socket: Socket): void {
+  takeSocket(accepted: Socket): Socket {
+    const socket: Socket = withDirectReads(accepted, (chunk) => this.#received(socket, chunk));
     this.#frameSocket = socket;
     // The caller ends its requests by closing its half, and then waits for the remaining answers.
     socket.allowHalfOpen = true;
     socket.write(emptyFrame);
     this.#frameSocketSentBytes = emptyFrame.length;
-    socket.once('close', () => {
+    socket.on('end', () => this.#received(socket, 'end'));
+    return socket.once('close', () => {
       if (this.#carrier === socket) destroyNext(this.#stream);
     });
   }
@@ -123,8 +129,14 @@ export class StreamedCall implements ServedCall, FrameTaker {
   send(message: Buffer): void {
     if (this.#isOver || !this.#options.connection.entry.isOpen) return;
     const frame = framed(message);
-    if (this.#carrier === this.#frameSocket) this.#frameSocketSentBytes += frame.length;
-    this.#carrier.write(frame, this.#onSent);
+    if (this.#carrier === this.#stream) this.#stream.write(frame, this.#onSent);
+    else {
+      this.#frameSocketSentBytes += frame.length;
+      // A socket nearly always takes a message at once, and a callback would cost a turn of Node's tick queue.
+      this.#carrier.write(frame);
+      if (this.#carrier.writableLength === 0) return;
+      this.#carrier.write(noBytes, this.#onSent);
+    }
     this.#account();
   }
 
@@ -166,17 +178,11 @@ export class StreamedCall implements ServedCall, FrameTaker {
     return { ...answerHeaders, [framesHeader]: token };
   }
 
-  #listenTo(carrier: Duplex): void {
-    carrier.on('data', (chunk: Buffer) => {
-      if (this.#isOver || carrier !== this.#carrier) return;
-      this.#inbox.add(chunk);
-      this.#read();
-    });
-    carrier.on('end', () => {
-      if (carrier !== this.#carrier) return;
-      this.#isEndDue = true;
-      this.#read();
-    });
+  #received(carrier: Duplex, chunk: Buffer | 'end'): void {
+    if (this.#isOver || carrier !== this.#carrier) return;
+    if (chunk === 'end') this.#isEndDue = true;
+    else this.#inbox.add(chunk);
+    this.#read();
   }
 
   /** The first empty message changes over to the frame socket, and the later ones are pings. */
@@ -188,7 +194,7 @@ export class StreamedCall implements ServedCall, FrameTaker {
     if (socket.destroyed) destroyNext(this.#stream);
     this.#carrier = socket;
     this.#stream.resume();
-    this.#listenTo(socket.resume());
+    socket.resume();
   }
 
   readonly #onSent = (): void => {

@@ -51,7 +51,7 @@ export interface CallHandler {
   onMessage(message: Buffer): void;
   /** Called when the caller has sent its last message, and waits for the remaining answers. */
   onEnd(): void;
-  /** Called when the network has taken a message. */
+  /** Called when the network has taken a message that `unsentBytes` counted. */
   onSent?(): void;
   /** Called when the call is over. Nothing is called after it. */
   onClosed?(): void;

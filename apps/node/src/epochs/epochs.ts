@@ -10,8 +10,7 @@ import {
 
 import { type FixedPlacement, placementOf } from '../membership/views/placement.js';
 import type { Timing } from '../options.js';
-import { createMemberChannel } from '../peers/member-channel.js';
-import type { NodePorts } from '../ports.js';
+import { type ChannelPorts, createMemberChannel } from '../peers/member-channel.js';
 import type { NodeComposition } from '../simulator-hooks.js';
 import { type BackgroundCounters, type BackgroundParts, createBackgroundWork } from './background-work.js';
 
@@ -26,7 +25,7 @@ export interface Epoch {
 }
 
 export type EpochsPorts = Omit<BackgroundParts, keyof CoordinatedView | 'isStandby' | 'traffic'> &
-  Pick<NodePorts, 'clock' | 'timers'>;
+  ChannelPorts;
 
 export class Epochs {
   current: Epoch;

@@ -25,6 +25,7 @@ import {
 
 import { backgroundBatchesMax, batchesInFlightMax, memberBytesMax } from '../limits.js';
 import type { Clock, Timers } from '../ports.js';
+import type { Flusher } from './flusher.js';
 import { joined } from './joined.js';
 import {
   ByteBudget,
@@ -45,6 +46,8 @@ export interface ChannelPorts {
   readonly hlc: HybridLogicalClock;
   readonly clock: Clock;
   readonly timers: Timers;
+  /** All channels of a node share it. */
+  readonly flusher: Flusher;
 }
 
 interface QueuedRepair extends WriteRequest {
@@ -56,28 +59,29 @@ export function createMemberChannel(
   replica: Replica,
   ports: ChannelPorts,
 ): ReplicaChannel {
-  const { hlc, clock, timers } = ports;
+  const { hlc, clock, timers, flusher } = ports;
   const failed = (error: unknown) => sameAnswer(answerFor(error, hlc));
   const shared = new ByteBudget(memberBytesMax);
   const queueOf = <Request extends QueuedRequest, Answers>(
     sizeOf: (request: Request, isLocal: boolean) => RequestSize,
-    send: (replica: Replica, batch: readonly Request[], deadlineMs: number) => Promise<Answers>,
-    { budget = shared, batchesMax = batchesInFlightMax } = {},
+    send: (replica: Replica, batch: readonly Request[], deadlineMs: number) => Answers | Promise<Answers>,
+    { budget = shared, batchesMax = batchesInFlightMax, isForReads = false } = {},
   ) =>
     new RequestQueue<Request, Answers | ReturnType<typeof sameAnswer>>(
       {
         member,
         isLocal,
+        isForReads,
         batchesMax,
         failed,
         notSent: sameAnswer(notSent),
         sizeOf: (request) => sizeOf(request, isLocal),
         send: (batch, deadlineMs) => send(replica, batch, deadlineMs),
       },
-      { budget, clock, timers },
+      { budget, clock, flusher },
     );
   const writes = queueOf(writeSize, sendWrites);
-  const reads = queueOf(readSize, sendReads);
+  const reads = queueOf(readSize, sendReads, { isForReads: true });
   // Promises wait for a sync, and reads must not wait with them.
   const ballots = queueOf(readSize, sendReads);
   const repairs = queueOf(writeSize, sendRepairs);
@@ -112,7 +116,7 @@ export function createMemberChannel(
 function sendWrites(replica: Replica, batch: readonly WriteRequest[], deadlineMs: number) {
   return replica.writeBatch({
     records: recordsOf(batch),
-    wantPrevious: bitsOf(batch.map(({ count, wantPrevious }) => ({ count, isSet: wantPrevious }))),
+    wantPrevious: bitsOf(batch, countOfWrites, wantsPrevious),
     expected: expectedOf(batch),
     deadlineMs,
   });
@@ -126,7 +130,7 @@ function sendRepairs(replica: Replica, batch: readonly QueuedRepair[], deadlineM
 function sendReads(replica: Replica, batch: readonly ReadRequest[], deadlineMs: number) {
   return replica.readBatch({
     keys: keysOf(batch),
-    wantValue: bitsOf(batch.map(({ keys, wantValues }) => ({ count: keys.length, isSet: wantValues }))),
+    wantValue: bitsOf(batch, countOfReads, wantsValues),
     at: latest(batch),
     ballots: batch[0]!.ballots && ballotsOf(batch),
     deadlineMs,
@@ -182,22 +186,32 @@ function readSize({ keys, wantValues }: ReadRequest, isLocal: boolean) {
   return { count: keys.length, bytes, returned: wantValues && !isLocal ? keys.length : 0 };
 }
 
-/** Returns a bit for each operation, which is set if its request has `isSet`. */
-function bitsOf(requests: readonly { readonly count: number; readonly isSet: boolean }[]): Bits {
-  if (requests.every(({ isSet }) => !isSet)) return noBits;
+/** Returns a bit for each operation, which is set if `isSet` holds for its request. */
+function bitsOf<Request>(
+  requests: readonly Request[],
+  countOf: (request: Request) => number,
+  isSet: (request: Request) => boolean,
+): Bits {
+  if (!requests.some(isSet)) return noBits;
   let count = 0;
-  for (const request of requests) count += request.count;
+  for (const request of requests) count += countOf(request);
+  if (count === 1) return oneBit;
   const bits = new Uint8Array((count + 7) >>> 3);
   if (requests.length === 1) return bits.fill(0xff);
   let index = 0;
   for (const request of requests) {
-    const end = index + request.count;
-    for (; index < end; index += 1) if (request.isSet) bits[index >>> 3]! |= 1 << (index & 7);
+    const end = index + countOf(request);
+    for (; index < end; index += 1) if (isSet(request)) bits[index >>> 3]! |= 1 << (index & 7);
   }
   return bits;
 }
 
 const noBits: Bits = new Uint8Array(0);
+const oneBit: Bits = Buffer.of(1);
+const countOfWrites = ({ count }: WriteRequest): number => count;
+const countOfReads = ({ keys }: ReadRequest): number => keys.length;
+const wantsPrevious = ({ wantPrevious }: WriteRequest): boolean => wantPrevious;
+const wantsValues = ({ wantValues }: ReadRequest): boolean => wantValues;
 
 /** Returns the version that each operation expects to replace, or undefined if none expects any. */
 function expectedOf(batch: readonly WriteRequest[]): VersionColumn | undefined {

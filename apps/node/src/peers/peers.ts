@@ -42,7 +42,7 @@ import { fromView, toHeartbeat, toView, toVotes } from '../messages/view-message
 import type { Clock, Logger, Timers } from '../ports.js';
 import { answerWithinMs } from '../server/call-options.js';
 import type { NodeTransport, PeerConnection } from '../transport.js';
-import { createMemberChannel } from './member-channel.js';
+import { type ChannelPorts, createMemberChannel } from './member-channel.js';
 import { createRemoteReplica } from './remote-replica.js';
 import { RivalWatch } from './rival-watch.js';
 
@@ -51,7 +51,7 @@ export interface PeersOptions extends HeaderOptions {
   readonly timeoutMs: number;
 }
 
-export interface PeersPorts extends HeaderPorts {
+export interface PeersPorts extends HeaderPorts, Pick<ChannelPorts, 'flusher'> {
   readonly transport: NodeTransport;
   readonly timers: Timers;
   readonly logger: Logger;

@@ -1,7 +1,6 @@
 /**
- * Gathers requests of one kind to one member into batches. An idle queue sends as soon as the running code has ended. While
- * batches are in flight, the requests of one turn of the event loop share a batch. At the limit of batches in flight,
- * requests wait for the next free one. So batches grow with the load, and an idle queue adds no delay.
+ * Gathers requests of one kind to one member into batches. The node's `Flusher` decides when they are sent. At the limit of
+ * batches in flight, requests wait for the next free one. So batches grow with the load, and an idle node adds no delay.
  */
 import { type AnswersReceiver, recordsReturnedMax } from '@kv/replication';
 
@@ -11,13 +10,14 @@ import {
   operationsPerMessageMax,
   recordBytesPerMessageMax,
 } from '../limits.js';
-import type { Clock, Timers } from '../ports.js';
+import type { Clock } from '../ports.js';
+import type { Flusher, FlushOrder } from './flusher.js';
 
 /** A request for several operations. It is never split over two batches. */
 export interface QueuedRequest {
   /** The deadline by the monotonic clock, or Infinity for none. */
   readonly deadlineAtMs: number;
-  /** If true, an idle queue sends the request without waiting for the next turn, even to the local replica. */
+  /** Whether no other owner gets the request. An idle queue for local reads then answers it from within `add`. */
   readonly isAlone: boolean;
 }
 
@@ -30,29 +30,24 @@ export interface RequestSize {
   readonly returned: number;
 }
 
-export interface RequestQueueOptions<Request, Answers> {
+export interface RequestQueueOptions<Request, Answers> extends FlushOrder {
   /** The number of the member that is asked. */
   readonly member: number;
   sizeOf(request: Request): RequestSize;
   /** Sends one batch, and returns the answers to its operations in order. A `deadlineMs` of 0 means no deadline. */
-  send(batch: readonly Request[], deadlineMs: number): Promise<Answers>;
+  send(batch: readonly Request[], deadlineMs: number): Answers | Promise<Answers>;
   /** Returns the answers for a batch that failed with this error. */
   failed(error: unknown): Answers;
   /** The answers for a request that was not sent, and never will be. */
   readonly notSent: Answers;
   /** The most batches in flight at a time. */
   readonly batchesMax?: number | undefined;
-  /**
-   * Whether the replica is in this process. An idle queue then waits a turn, so that messages to peers leave first. The
-   * default is false.
-   */
-  readonly isLocal?: boolean | undefined;
 }
 
 export interface RequestQueuePorts {
   readonly budget: ByteBudget;
   readonly clock: Clock;
-  readonly timers: Timers;
+  readonly flusher: Flusher;
 }
 
 /** Counts the bytes of the requests that wait or are in flight to one member, over all its queues. */
@@ -101,7 +96,7 @@ export class RequestQueue<Request extends QueuedRequest, Answers> {
     this.#batchesMax = options.batchesMax ?? batchesInFlightMax;
   }
 
-  /** Queues a request. The receiver is called once, in a later turn or microtask. */
+  /** Queues a request. The receiver is called once. */
   add(request: Request, receiver: AnswersReceiver<Answers>): void {
     const size = this.#options.sizeOf(request);
     const bytes = size.bytes + size.count * operationOverheadBytes;
@@ -110,22 +105,26 @@ export class RequestQueue<Request extends QueuedRequest, Answers> {
       void Promise.resolve().then(() => receiver.onAnswers(this.#options.member, full, 0));
       return;
     }
-    this.#waiting.push({ request, receiver, size, bytes });
-    if (!this.#flushIsDue && this.#inFlight < this.#batchesMax) this.#scheduleFlush(request);
+    const entry = { request, receiver, size, bytes };
+    const { isLocal, isForReads } = this.#options;
+    if (request.isAlone && isLocal === true && isForReads === true && this.#inFlight === 0) this.#send([entry]);
+    else {
+      this.#waiting.push(entry);
+      this.#scheduleFlush();
+    }
   }
 
-  #scheduleFlush({ isAlone }: QueuedRequest): void {
+  #scheduleFlush(): void {
+    if (this.#flushIsDue || this.#inFlight >= this.#batchesMax) return;
     this.#flushIsDue = true;
-    const waitsForOthers = this.#options.isLocal === true && !isAlone;
-    if (this.#inFlight === 0 && !waitsForOthers) void Promise.resolve().then(this.#flush);
-    else this.#ports.timers.nextTurn(this.#flush);
+    this.#ports.flusher.schedule(this.#flush, this.#options);
   }
 
   readonly #flush = (): void => {
     this.#flushIsDue = false;
     while (this.#inFlight < this.#batchesMax && this.#waiting.length > 0) {
       const batch = this.#nextBatch();
-      if (batch.length > 0) void this.#send(batch);
+      if (batch.length > 0) this.#send(batch);
     }
   };
 
@@ -159,32 +158,43 @@ export class RequestQueue<Request extends QueuedRequest, Answers> {
     return batch;
   }
 
-  async #send(batch: readonly Entry<Request, Answers>[]): Promise<void> {
-    const { budget, clock } = this.#ports;
+  #send(batch: readonly Entry<Request, Answers>[]): void {
+    const { clock, flusher } = this.#ports;
     const requests: Request[] = [];
     let deadlineAtMs = 0;
-    let bytes = 0;
-    for (const entry of batch) {
-      requests.push(entry.request);
-      bytes += entry.bytes;
-      if (entry.request.deadlineAtMs > deadlineAtMs) deadlineAtMs = entry.request.deadlineAtMs;
+    for (const { request } of batch) {
+      requests.push(request);
+      if (request.deadlineAtMs > deadlineAtMs) deadlineAtMs = request.deadlineAtMs;
     }
     this.#inFlight += 1;
-    let answers: Answers;
+    flusher.batchesInFlight += 1;
+    let answers: Answers | Promise<Answers>;
     try {
       // 0 means no deadline, so a batch that is past its deadline sends 1.
       const leftMs = Math.max(1, Math.ceil(deadlineAtMs - clock.monotonicMs()));
-      answers = await this.#options.send(requests, leftMs === Infinity ? 0 : leftMs);
+      answers = this.#options.send(requests, leftMs === Infinity ? 0 : leftMs);
     } catch (error) {
       answers = this.#options.failed(error);
     }
+    if (!(answers instanceof Promise)) this.#answered(batch, answers);
+    else {
+      answers.then(
+        (all) => this.#answered(batch, all),
+        (error: unknown) => this.#answered(batch, this.#options.failed(error)),
+      );
+    }
+  }
+
+  #answered(batch: readonly Entry<Request, Answers>[], answers: Answers): void {
+    const { budget, flusher } = this.#ports;
     this.#inFlight -= 1;
-    budget.give(bytes);
+    flusher.batchesInFlight -= 1;
+    for (const { bytes } of batch) budget.give(bytes);
     let first = 0;
     for (const { size, receiver } of batch) {
       receiver.onAnswers(this.#options.member, answers, first);
       first += size.count;
     }
-    if (this.#waiting.length > 0 && !this.#flushIsDue) this.#scheduleFlush(this.#waiting[0]!.request);
+    if (this.#waiting.length > 0) this.#scheduleFlush();
   }
 }

@@ -114,7 +114,7 @@ function stepsOf(options: HeaderOptions, ports: ReplicaServicePorts) {
   const reply = (purgeFloor = options.purgeFloor()) => replyHeader(options, ports, purgeFloor);
 
   /** A reply's header speaks for all of its results, so they must be of the incarnation that it names (rule 15). */
-  async function ofOneIncarnation<Result>(work: Promise<Result>): Promise<Result> {
+  async function ofOneIncarnation<Result>(work: Result | Promise<Result>): Promise<Result> {
     const self = options.self();
     const result = await work;
     if (options.self() === self) return result;

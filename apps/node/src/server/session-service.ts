@@ -67,6 +67,7 @@ class CoordinatedSession implements Session, OperationHost {
   readonly #cancelled = new Set<number>();
   readonly #results = new ResultMessages();
   #flushIsDue = false;
+  #isReceiving = false;
   readonly #drain = new Drain();
   #isClosed = false;
   /** How many more operations of the current message may fail before stack traces are turned off for the rest of it. */
@@ -90,12 +91,16 @@ class CoordinatedSession implements Session, OperationHost {
     const operations: SessionOperation[] = [];
     const { stackTraceLimit } = Error;
     this.#refusalsLeft = tracedRefusalsMax;
+    this.#isReceiving = true;
     try {
       for (const id of this.#read(message, operations)) this.#cancel(id);
       for (const operation of operations) this.#begin(operation);
     } finally {
       if (this.#refusalsLeft === 0) Error.stackTraceLimit = stackTraceLimit;
       this.#refusalsLeft = 0;
+      this.#isReceiving = false;
+      if (this.#underWay.size === 0) this.#flush();
+      else if (!this.#results.isEmpty) this.#scheduleFlush();
     }
   }
 
@@ -121,11 +126,7 @@ class CoordinatedSession implements Session, OperationHost {
     // A cancelled operation has not failed, and would make a healthy node show errors.
     const wasCancelled = this.#cancelled.size > 0 && this.#cancelled.delete(operation.id);
     if (totals !== undefined && !wasCancelled) this.#ports.meter?.record(totals, operation, code);
-    // With nothing in flight, no other result can come to share the message.
-    const isLast = this.#underWay.size === 0;
-    if (isLast) void Promise.resolve().then(this.#flush);
-    else if (!this.#flushIsDue) this.#ports.timers.nextTurn(this.#flush);
-    this.#flushIsDue = true;
+    if (!this.#isReceiving) this.#scheduleFlush();
     return this.#results;
   }
 
@@ -178,8 +179,14 @@ class CoordinatedSession implements Session, OperationHost {
     }
   }
 
+  #scheduleFlush(): void {
+    // With nothing in flight, no other result can come to share the message.
+    if (this.#underWay.size === 0) void Promise.resolve().then(this.#flush);
+    else if (!this.#flushIsDue) this.#ports.timers.nextTurn(this.#flush);
+    this.#flushIsDue = true;
+  }
+
   readonly #flush = (): void => {
-    if (!this.#flushIsDue) return;
     this.#flushIsDue = false;
     for (const message of this.#results.take()) this.#ports.emit(message);
     if (this.#isIdle()) this.#drain.finish();

@@ -22,6 +22,7 @@ import { type Member, membersOf } from '../membership/views/members.js';
 import type { HeaderOptions } from '../messages/message-header.js';
 import type { Node } from '../node.js';
 import { connectionLimitsOf, defaults, memoryDirectory, type NodeOptions, timingOf } from '../options.js';
+import { Flusher } from '../peers/flusher.js';
 import { Peers } from '../peers/peers.js';
 import type { NodePorts } from '../ports.js';
 import { warnIfOpen } from '../security/check-options.js';
@@ -88,7 +89,7 @@ async function openParts(
 
   // 3. The connections to the other members, and the verdict on who is sick.
   const header = headerOptionsOf(stores);
-  const shared = { ...ports, ...stores, ...clocks };
+  const shared = { ...ports, ...stores, ...clocks, flusher: new Flusher(ports) };
   const health = new HealthMonitor(
     options.dataDirectory === memoryDirectory ? undefined : options.dataDirectory,
     {

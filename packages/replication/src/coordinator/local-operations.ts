@@ -58,9 +58,9 @@ class LocalOperation<Result> implements RunningOperation, Waiting {
   ): this {
     const nowMs = context.clock.monotonicMs();
     const channel = context.replica(context.placement.self);
-    context.softTimeouts.watch(this, nowMs);
     if (channel === undefined) this.fail('no-quorum', notSent);
     else request(channel, nowMs + boundedTimeoutMs(context, options));
+    if (!this.isOver) context.softTimeouts.watch(this, nowMs);
     return this;
   }
 

@@ -10,8 +10,8 @@ import type { VersionColumn } from './version-column.js';
  * The connection from a coordinator to one owner, for hundreds of thousands of operations a second. Each request comes
  * with a receiver for its answers, and costs no promise. Requests of several batches may travel in one message.
  *
- * A channel gives the guarantees of a `Replica`. It also answers each request exactly once, whatever goes wrong, and
- * never before the call has returned.
+ * A channel gives the guarantees of a `Replica`. It also answers each request exactly once, whatever goes wrong. Only a
+ * read that `isAlone` may be answered before the call has returned.
  */
 export interface ReplicaChannel extends Pick<Replica, 'scanPartition' | 'readRange' | 'digest' | 'compare'> {
   write(request: WriteRequest, receiver: AnswersReceiver<WriteAnswers>): void;

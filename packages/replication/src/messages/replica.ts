@@ -32,8 +32,11 @@ export interface Replica {
    * their drift or merge their timestamps.
    */
   repairBatch(batch: RepairBatch): Promise<WriteAnswers>;
-  /** The newest durable record of each key, tombstones and expired ones included. */
-  readBatch(batch: ReadBatch): Promise<ReadAnswers>;
+  /**
+   * Returns the newest durable record of each key, tombstones and expired ones included. The local replica returns no promise
+   * unless it has to wait for the log, and may throw instead of rejecting.
+   */
+  readBatch(batch: ReadBatch): ReadAnswers | Promise<ReadAnswers>;
   /** One page of a partition, ordered by key. */
   scanPartition(operation: ScanOperation): Promise<ScanReply>;
   /** One page of all partitions that the replica owns, ordered by key. */

@@ -10,7 +10,7 @@ import { type Incarnation, perhapsSent, type ReadAnswer, type ReplyFacts } from 
 export class ReadResults {
   readonly keyHashes: Uint32Array;
   /** A record is undefined if the key is absent, or if its read was refused. */
-  readonly records: (RecordView | undefined)[];
+  readonly records: (RecordView | undefined)[] = [];
   /** The highest log position among the records and promises that were found. */
   last: LogPosition | undefined;
   #promises: (Version | undefined)[] | undefined;
@@ -18,7 +18,8 @@ export class ReadResults {
 
   constructor(keyHashes: Uint32Array) {
     this.keyHashes = keyHashes;
-    this.records = new Array<RecordView | undefined>(keyHashes.length).fill(undefined);
+    // `fill` would be a call into V8's runtime, which takes longer than the lookup of a key.
+    for (let left = keyHashes.length; left > 0; left -= 1) this.records.push(undefined);
   }
 
   see(index: number, { record, position }: StoredRecord): void {

@@ -35,7 +35,7 @@ export class LocalReads {
     this.#promises = new LocalPromises(ports, guard);
   }
 
-  async read(batch: ReadBatch): Promise<ReadAnswers> {
+  read(batch: ReadBatch): ReadAnswers | Promise<ReadAnswers> {
     startable(batch);
     const { at } = batch;
     const refusal = this.#guard.merge(at);
@@ -43,11 +43,9 @@ export class LocalReads {
     const { purgeFloor } = this.#guard;
     const results = this.#look(batch);
     // Only what was read before the wait is shown: a record that came in since may not be durable itself.
-    const failure = await this.#shown(at, results);
-    if (failure !== undefined) results.hideRecords(failure);
-    // Partitions may have become suspect during the wait.
-    if (!this.#guard.isCertain) this.#refuseSuspects(results);
-    return new LocalReadAnswers(results, batch.wantValue, this.#guard.facts(purgeFloor));
+    const wait = this.#shown(at, results);
+    if (wait === undefined) return this.#answers(batch, results, purgeFloor);
+    return wait.then(() => this.#answers(batch, results, purgeFloor));
   }
 
   async scanPartition(operation: ScanOperation): Promise<ScanReply> {
@@ -183,17 +181,24 @@ export class LocalReads {
     }
   }
 
-  /** Waits until the results are durable. Returns an error code if they must not be shown. */
-  async #shown(at: Timestamp, results: ReadResults): Promise<ErrorCode | undefined> {
+  /** Waits until the results are durable, and hides those that must not be shown. Returns undefined if there is nothing to wait for. */
+  #shown(at: Timestamp, results: ReadResults): Promise<void> | undefined {
     const { last } = results;
     if (last === undefined) return undefined;
+    const keepMerged = () => this.#keepMerged(at, () => results.records);
+    const hide = (error: unknown): void => results.hideRecords(codeOf(error));
     try {
-      await this.#guard.shown(last);
-      await this.#keepMerged(at, () => results.records);
-      return undefined;
+      return (this.#guard.shown(last)?.then(keepMerged) ?? keepMerged())?.catch(hide);
     } catch (error) {
-      return codeOf(error);
+      hide(error);
+      return undefined;
     }
+  }
+
+  #answers({ wantValue }: ReadBatch, results: ReadResults, purgeFloor: Timestamp): ReadAnswers {
+    // Partitions may have become suspect during a wait.
+    if (!this.#guard.isCertain) this.#refuseSuspects(results);
+    return new LocalReadAnswers(results, wantValue, this.#guard.facts(purgeFloor));
   }
 
   #refuseSuspects(results: ReadResults): void {
@@ -208,17 +213,17 @@ export class LocalReads {
    * again. That time is lost in a crash, unless the durable ceiling covers it, and the wall clock may be put back. It matters
    * for a record that expires in just that gap, so the ceiling is written then and only then.
    */
-  async #keepMerged(at: Timestamp, shown: () => readonly (RecordView | undefined)[]): Promise<void> {
+  #keepMerged(at: Timestamp, shown: () => readonly (RecordView | undefined)[]): Promise<void> | undefined {
     const { hlc, engine } = this.#ports;
     if (at !== zeroTimestamp && engine.passedMs > physicalMs(hlc.current())) this.#pass(shown());
     const keptMs = physicalMs(hlc.ceiling());
     const mergedMs = physicalMs(at);
-    if (mergedMs <= keptMs) return;
+    if (mergedMs <= keptMs) return undefined;
     const isInGap = shown().some((record) => {
       const expiresAtMs = record?.expiresAtMs ?? 0;
       return expiresAtMs > keptMs && expiresAtMs <= mergedMs;
     });
-    if (isInGap) await this.#guard.persist(plusMs(at, expiryAheadMs));
+    return isInGap ? this.#guard.persist(plusMs(at, expiryAheadMs)) : undefined;
   }
 
   /**

@@ -64,9 +64,13 @@ export class LocalWrites {
       ? this.#ports.engine.apply(records, options)
       : this.#applyWrites(records, options);
     this.#observe(records, results, isRepair);
-    const isDurable = await (isRepair
-      ? this.#isRepairDurable(batch as RepairBatch, results)
-      : this.#isDurable(results));
+    let isDurable = true;
+    try {
+      if (isRepair) await this.#keepExpired(batch as RepairBatch);
+      if (results.position !== 0) await this.#guard.shown(results.position);
+    } catch {
+      isDurable = false;
+    }
     // The facts and abstentions are taken together after the wait, so that the answer belongs to the incarnation that it names.
     const facts = this.#guard.facts();
     const abstentions = this.#guard.isCertain ? undefined : this.#abstentions(records);
@@ -102,35 +106,16 @@ export class LocalWrites {
   readonly #place = (facts: RecordFacts): ErrorCode | undefined =>
     outOfLimits(facts) ?? this.#guard.refusalOf(this.#guard.partitionOf(facts.keyHash));
 
-  async #isDurable({ position }: ApplyResults): Promise<boolean> {
-    if (position === 0) return true;
-    try {
-      await this.#guard.shown(position);
-      return true;
-    } catch {
-      return false;
-    }
-  }
-
   /**
    * Rule 16: a read that calls a record expired counts this copy once it has the record. This copy did not show it, so the
    * read's time is not durable here yet, and a crash would bring the record to life again.
    */
-  async #isRepairDurable(
-    { records, at = zeroTimestamp }: RepairBatch,
-    results: ApplyResults,
-  ): Promise<boolean> {
+  async #keepExpired({ records, at = zeroTimestamp }: RepairBatch): Promise<void> {
     const { hlc } = this.#ports;
-    try {
-      const expiry = latestExpiry(records, Math.max(at, hlc.current()) as Timestamp);
-      if (expiry > hlc.ceiling()) {
-        if (this.#guard.merge(expiry) !== undefined) return false;
-        await this.#guard.persist(expiry);
-      }
-    } catch {
-      return false;
-    }
-    return this.#isDurable(results);
+    const expiry = latestExpiry(records, Math.max(at, hlc.current()) as Timestamp);
+    if (expiry <= hlc.ceiling()) return;
+    hlc.receive(expiry);
+    await this.#guard.persist(expiry);
   }
 
   #observe(records: Uint8Array, results: ApplyResults, isRepair: boolean): void {
