@@ -33,6 +33,13 @@ export const sessionOperationsMax = 16_384;
 /** The operations of all clients that a node begins or refuses in one turn of the event loop. Beyond this, connections take turns. */
 export const operationsPerTurnMax = 2_048;
 
+/**
+ * The results of a message with at least `heldOperationsMin` operations wait this long for each other. A client follows each
+ * message of results with one of requests, so a batch that is answered in parts stays in parts.
+ */
+export const resultsHeldMs = 2;
+export const heldOperationsMin = 16;
+
 /** A session's message with more operations and cancellations than this is split. `@kv/client` sends no more in one. */
 export const sessionPartOperationsMax = 1_024;
 

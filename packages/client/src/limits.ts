@@ -116,7 +116,7 @@ export const quietPreferredOperations = 128;
 /** A member gets this many operations before another shares the load. Larger messages would hardly make an operation cheaper. */
 export const groupOperations = 128;
 
-/** A key with this many writes in flight is hot. With fewer, an occasional second timestamp costs less than extra messages. */
+/** A write is hot if this many writes of its key are in flight already. With fewer, an occasional second timestamp costs less than extra messages. */
 export const hotKeyWrites = 3;
 
 /** The size of the table of hot keys. It is a power of two, and equals the most operations in flight to one node. */
@@ -128,6 +128,9 @@ export const hotKeySlots = 16_384;
  */
 export const hotShareMax = 1 / 16;
 export const hotSampleOperations = 1_024;
+
+/** Operations go home until the share is below this. Each change of the coordinator splits a batch, so it should be rare. */
+export const hotShareMin = 1 / 64;
 
 /**
  * The client contacts two owners directly only while at most this many operations are in flight. With more, the nodes' messages

@@ -12,6 +12,10 @@ export class ResultMessages {
     return this.#builder === undefined;
   }
 
+  get hasFullMessage(): boolean {
+    return this.#full.length > 0;
+  }
+
   add(result: OperationResult): void {
     this.#builder ??= idleBuilders.pop() ?? new MessageBuilder();
     this.#builder.append(resultsField, OperationResult, result);

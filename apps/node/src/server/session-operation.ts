@@ -20,7 +20,15 @@ import { answerWithinMs, toConsistency, toVersion } from './call-options.js';
 import type { LoadShedder } from './load-shedder.js';
 import type { ResultMessages } from './result-messages.js';
 
+/** The operations of one message of a client. */
+export interface ReceivedBatch {
+  readonly receivedAtMs: number;
+  /** How many more results the batch waits for before they are sent. */
+  awaited: number;
+}
+
 export interface SessionOperation extends RunningOperation, MeteredCall {
+  readonly batch: ReceivedBatch;
   readonly id: number;
   /** The name is undefined if the operation has no request that this node knows. */
   readonly name: SessionOperationName | undefined;
@@ -36,8 +44,8 @@ export interface OperationHost {
   readonly submit: Submissions;
   readonly shedder: LoadShedder;
   readonly principal: Principal;
-  /** The time at which the message that is being read arrived. */
-  readonly receivedAtMs: number;
+  /** The batch that is being read. */
+  readonly batch: ReceivedBatch;
   /** Returns an error if the node has no room to send a value of this size. */
   refusalOfValue(bytes: number): KvError | undefined;
   /** Ends the operation, and returns where to add its result. Returns undefined if the session has been closed. */
@@ -80,7 +88,8 @@ export function createOperation(
     return {
       id,
       name: request,
-      beganAtMs: host.receivedAtMs,
+      batch: host.batch,
+      beganAtMs: host.batch.receivedAtMs,
       isRead: kind?.isRead === true,
       begin,
       abandon: () => undefined,
@@ -95,7 +104,7 @@ export function createOperation(
 export class Submitted implements SessionOperation, PutRequest, CallOptions, Caller<unknown> {
   readonly id: number;
   readonly name: SessionOperationName;
-  readonly beganAtMs: number;
+  readonly batch: ReceivedBatch;
   readonly isRead: boolean;
   readonly timeoutMs: number;
   readonly key: Uint8Array;
@@ -127,7 +136,7 @@ export class Submitted implements SessionOperation, PutRequest, CallOptions, Cal
     this.name = fields.request!;
     authorize(who, this.name, fields.key);
     this.id = fields.id;
-    this.beganAtMs = host.receivedAtMs;
+    this.batch = host.batch;
     this.isRead = kind.isRead;
     this.timeoutMs =
       timeoutMs === 0 ? requestTimeoutMs : Math.min(requestTimeoutMs, answerWithinMs(timeoutMs));
@@ -150,6 +159,10 @@ export class Submitted implements SessionOperation, PutRequest, CallOptions, Cal
     this.#reserves = fields.reserve;
     this.#kind = kind;
     this.#host = host;
+  }
+
+  get beganAtMs(): number {
+    return this.batch.receivedAtMs;
   }
 
   get principal(): Principal {

@@ -1,7 +1,7 @@
 /**
- * The node's side of a session: operations come in batches and are carried out side by side. Their results leave as they
- * come, those of one turn of the event loop together, so that a slow operation holds up no other and a fast one needs no
- * message of its own.
+ * The node's side of a session: operations come in batches and are carried out side by side. The results of one turn of
+ * the event loop leave together. Those of a large batch also wait for each other, but a slow operation holds them up for
+ * `resultsHeldMs` at most.
  */
 import { type ErrorCode, KvError } from '@kv/errors';
 import {
@@ -14,6 +14,7 @@ import {
 import type { Coordinator, Submissions } from '@kv/replication';
 import { UnderWay } from '@kv/streams';
 
+import { heldOperationsMin, resultsHeldMs } from '../limits.js';
 import { pathOf } from '../messages/method-path.js';
 import type { CallMeter, CallTotals } from '../monitoring/call-meter.js';
 import type { Logger, Timers } from '../ports.js';
@@ -24,7 +25,7 @@ import { Drain } from './drain.js';
 import type { LoadShedder } from './load-shedder.js';
 import { operationKinds } from './operation-handlers.js';
 import { ResultMessages } from './result-messages.js';
-import { createOperation, type OperationHost, type SessionOperation } from './session-operation.js';
+import { createOperation, type OperationHost, type ReceivedBatch, type SessionOperation } from './session-operation.js';
 import { readPath, toldError } from './told-error.js';
 
 export interface SessionServicePorts {
@@ -60,7 +61,7 @@ class CoordinatedSession implements Session, OperationHost {
   readonly submit: Submissions;
   readonly shedder: LoadShedder;
   readonly principal: Principal;
-  receivedAtMs = 0;
+  batch: ReceivedBatch = { receivedAtMs: 0, awaited: 0 };
   readonly #ports: CoordinatedSessionPorts;
   readonly #underWay = new UnderWay<SessionOperation>();
   /** The ids among those in flight that the client has cancelled, as it does with the slower of two hedged reads. */
@@ -68,6 +69,7 @@ class CoordinatedSession implements Session, OperationHost {
   readonly #results = new ResultMessages();
   #flushIsDue = false;
   #isReceiving = false;
+  #cancelHold: (() => void) | undefined = undefined;
   readonly #drain = new Drain();
   #isClosed = false;
   /** How many more operations of the current message may fail before stack traces are turned off for the rest of it. */
@@ -86,7 +88,7 @@ class CoordinatedSession implements Session, OperationHost {
   }
 
   receive(message: Uint8Array): void {
-    this.receivedAtMs = this.#ports.meter?.nowMs() ?? 0;
+    this.batch = { receivedAtMs: this.#ports.meter?.nowMs() ?? 0, awaited: 0 };
     // The whole message is read first, so that no operation of a damaged message begins.
     const operations: SessionOperation[] = [];
     const { stackTraceLimit } = Error;
@@ -94,6 +96,7 @@ class CoordinatedSession implements Session, OperationHost {
     this.#isReceiving = true;
     try {
       for (const id of this.#read(message, operations)) this.#cancel(id);
+      if (operations.length >= heldOperationsMin) this.batch.awaited = operations.length;
       for (const operation of operations) this.#begin(operation);
     } finally {
       if (this.#refusalsLeft === 0) Error.stackTraceLimit = stackTraceLimit;
@@ -110,6 +113,7 @@ class CoordinatedSession implements Session, OperationHost {
 
   close(): void {
     this.#isClosed = true;
+    this.#cancelHold?.();
     this.#results.take();
     for (const operation of this.#underWay.takeAll()) operation.abandon();
     this.#drain.finish();
@@ -126,7 +130,10 @@ class CoordinatedSession implements Session, OperationHost {
     // A cancelled operation has not failed, and would make a healthy node show errors.
     const wasCancelled = this.#cancelled.size > 0 && this.#cancelled.delete(operation.id);
     if (totals !== undefined && !wasCancelled) this.#ports.meter?.record(totals, operation, code);
-    if (!this.#isReceiving) this.#scheduleFlush();
+    operation.batch.awaited -= 1;
+    if (this.#isReceiving) return this.#results;
+    if (operation.batch.awaited <= 0 || this.#results.hasFullMessage) this.#scheduleFlush();
+    else this.#cancelHold ??= this.#ports.timers.after(resultsHeldMs, () => this.#scheduleFlush());
     return this.#results;
   }
 
@@ -188,6 +195,8 @@ class CoordinatedSession implements Session, OperationHost {
 
   readonly #flush = (): void => {
     this.#flushIsDue = false;
+    this.#cancelHold?.();
+    this.#cancelHold = undefined;
     for (const message of this.#results.take()) this.#ports.emit(message);
     if (this.#isIdle()) this.#drain.finish();
   };

@@ -1,65 +1,47 @@
 /**
- * Decides which operations go to their key's home, which is one owner that all clients agree on. Two coordinators that write one
- * key concurrently get `newer` from the replicas and need another timestamp, and concurrent reads find replicas that differ. A
- * single coordinator sends everything in order. So a key with several writes in flight is hot, and goes home until none is left.
+ * Decides whether operations go to their replica set's home, which is one owner that all clients agree on. Two coordinators that
+ * write one key concurrently get `newer` from the replicas and need another timestamp, and concurrent reads find replicas that
+ * differ. A single coordinator sends everything in order.
  *
- * If many operations are on hot keys, all operations go home. Batches are split anyway then, and warm keys avoid conflicts too.
+ * A read is hot if a write of its key is in flight, and a write is hot if several are. If many operations are hot, all operations
+ * go home. Otherwise none does, because splitting a batch costs more than a few conflicts.
  *
- * Keys are told apart by a few bits of their hashes. A collision only sends a key home needlessly.
+ * Keys are told apart by a few bits of their hashes. A collision only makes an operation seem hot.
  */
-import { hotKeySlots, hotKeyWrites, hotSampleOperations, hotShareMax } from '../limits.js';
+import { hotKeySlots, hotKeyWrites, hotSampleOperations, hotShareMax, hotShareMin } from '../limits.js';
 
 export class HotKeys {
-  /** Each slot holds twice its writes in flight, plus 1 while it is hot. One word for both saves a cache miss. */
-  readonly #states = new Uint32Array(hotKeySlots);
-  /** The number of operations in the current sample. */
-  #operations = 0;
-  #hotOperations = 0;
-  #areMany = false;
-  #hotWrites = hotKeyWrites;
+  readonly #writesInFlight = new Uint32Array(hotKeySlots);
+  #operationsInSample = 0;
+  #hotOperationsInSample = 0;
+  #goHome = false;
 
-  /**
-   * Raises the threshold for a hot key by one write for each doubling of the cluster. With more operations in flight more of them
-   * collide by chance, and each that leaves its batch costs messages of its own.
-   */
-  fitTo(members: number): void {
-    this.#hotWrites = hotKeyWrites + Math.max(0, Math.ceil(Math.log2(members / smallClusterMembers)));
-  }
-
-  /** Returns whether an operation goes to its key's home. Call it once per operation, since it counts them. */
-  goesHome(slot: number): boolean {
-    const isHot = (this.#states[slot]! & hot) !== 0;
-    this.#operations += 1;
-    if (isHot) this.#hotOperations += 1;
-    if (this.#operations === hotSampleOperations) {
-      this.#areMany = this.#hotOperations > hotShareMax * hotSampleOperations;
-      this.#operations = 0;
-      this.#hotOperations = 0;
+  /** Returns whether an operation goes home. Call it once per operation, since it counts them. */
+  goesHome(slot: number, isWrite: boolean): boolean {
+    this.#operationsInSample += 1;
+    if (this.#writesInFlight[slot]! >= (isWrite ? hotKeyWrites : 1)) this.#hotOperationsInSample += 1;
+    if (this.#operationsInSample === hotSampleOperations) {
+      const share = this.#hotOperationsInSample / hotSampleOperations;
+      this.#goHome = share > (this.#goHome ? hotShareMin : hotShareMax);
+      this.#operationsInSample = 0;
+      this.#hotOperationsInSample = 0;
     }
-    return isHot || this.#areMany;
+    return this.#goHome;
   }
 
   /** Returns whether the operation's slot has writes in flight other than the operation itself. */
   hasOtherWrites({ slot, isWrite }: { readonly slot: number; readonly isWrite: boolean }): boolean {
-    return this.#states[slot]! >= (isWrite ? 2 : 1) * oneWrite;
+    return this.#writesInFlight[slot]! > (isWrite ? 1 : 0);
   }
 
   beginWrite(slot: number): void {
-    const state = this.#states[slot]! + oneWrite;
-    this.#states[slot] = state >= this.#hotWrites * oneWrite ? state | hot : state;
+    this.#writesInFlight[slot]! += 1;
   }
 
   endWrite(slot: number): void {
-    const state = this.#states[slot]! - oneWrite;
-    this.#states[slot] = state === hot ? 0 : state;
+    this.#writesInFlight[slot]! -= 1;
   }
 }
-
-/** In a cluster of this size every member gets a message in every turn anyway. */
-const smallClusterMembers = 3;
-
-const hot = 1;
-const oneWrite = 2;
 
 /** Uses the low bits of a key's hash, because the high bits select the partition. */
 export function slotOf(hash: number): number {

@@ -1,6 +1,6 @@
 /**
  * Chooses the node for each operation. That is the owner which its replica set prefers in this turn, or the next one if that does
- * not answer. A hot key goes to its home. Routing only saves hops and messages and spreads the work, since any node serves any
+ * not answer. While keys are hot, it is the replica set's home. Routing only saves hops and messages and spreads the work, since any node serves any
  * key. If the ring is unknown or no owner answers, the operation goes to the current endpoint.
  */
 import { xxh32 } from '@kv/ring/xxh32';
@@ -82,8 +82,8 @@ export class Router {
     let contact: Contact | undefined;
     if (operation.isUpdate === true)
       contact = this.#ownerFrom(0, ring.preferenceListOf(hash), Infinity, failed);
-    else if (this.#hotKeys.goesHome(slot))
-      contact = this.#ownerFrom(homeOf(hash, owners), owners, Infinity, failed);
+    else if (this.#hotKeys.goesHome(slot, operation.isWrite))
+      contact = this.#ownerFrom(homeOf(owners), owners, Infinity, failed);
     else contact = this.#ownerFrom(preferred.next(owners, this.#underWay), owners, Infinity, failed);
     if (contact === undefined) return known;
     // The answers of other replica sets arrive in this turn too, and each brings a part of this batch.
@@ -211,12 +211,13 @@ export class Router {
     const rank = random.uint32() % members.length;
     const loadOf = (of: number): number => endpoints.reach(members[of]!)?.queue.load ?? Infinity;
     const preferred = new PreferredNode({ members: members.length, rank, loadOf }, timers);
-    this.#hotKeys.fitTo(members.length);
     this.#routes = { ring, members, preferred };
   }
 }
 
-/** Returns the key's home, which is the same owner for all clients. */
-function homeOf(hash: number, owners: readonly number[]): number {
-  return owners[hash % owners.length] ?? 0;
+/** Returns a replica set's home. It is the same owner for all clients, and the homes of all sets spread over the members. */
+function homeOf(owners: readonly number[]): number {
+  let sum = 0;
+  for (const place of owners) sum += place;
+  return owners[sum % owners.length] ?? 0;
 }

@@ -1,11 +1,12 @@
 import { zeroTimestamp } from '@kv/hlc';
+import { type RecordView, viewRecords } from '@kv/storage';
 
 import { fewBytes, fewOperations } from '../../limits.js';
 import { sameAnswer, type WriteAnswers } from '../../messages/answers.js';
 import type { ReplicaChannel, WriteRequest } from '../../messages/channel.js';
 import { notSent, type ReplyFacts, type WriteAnswer } from '../../messages/replies.js';
 import { type VersionColumn, versionBytes, writeVersion } from '../../messages/version-column.js';
-import { previousRecord } from '../../quorum/previous-record.js';
+import { previousRecord, sameBytes } from '../../quorum/previous-record.js';
 import { type Context, ownCopy, serverTime } from '../context.js';
 import type { PreviousValue, WriteResult } from '../requests.js';
 import { previousValue, recordOf, type Write } from '../writes/write.js';
@@ -34,11 +35,12 @@ export class WriteBatch extends Batch<Write, WriteAnswer, WriteAnswers> {
   protected prepare(deadlineAtMs: number): void {
     const { observer, records } = this.context;
     const { operations } = this;
+    const encoded = records.encodeAll(operations.map(({ request, version }) => recordOf(request, version!)));
     this.#request = {
-      records: records.encodeAll(operations.map(({ request, version }) => recordOf(request, version!))),
+      records: encoded,
       count: operations.length,
       wantPrevious: this.#wantPrevious,
-      expected: this.#wantPrevious && canExpect(this.context, this.replicaSet) ? this.#expect() : undefined,
+      expected: this.#wantPrevious && canExpect(this.context, this.replicaSet) ? this.#expect(encoded) : undefined,
       deadlineAtMs,
       isAlone: operations.length === 1 && this.askedAtFirst() === 1,
     };
@@ -129,12 +131,19 @@ export class WriteBatch extends Batch<Write, WriteAnswer, WriteAnswers> {
     return isNotShown ? { ...answer, previous: write.expected } : answer;
   }
 
-  #expect(): VersionColumn {
+  /** A write replaces the local replica's record, or an earlier write of its key in this batch. Each owner checks that guess. */
+  #expect(encoded: Uint8Array): VersionColumn {
     const { operations } = this;
+    const records = viewRecords(encoded);
+    const latestByHash = new Map<number, RecordView>();
     const column = new Uint8Array(operations.length * versionBytes);
     for (let index = 0; index < operations.length; index += 1) {
       const write = operations[index]!;
-      write.expected = ownCopy(this.context, write.request.key);
+      const { key } = write.request;
+      const hash = records[index]!.keyHash | 0;
+      const earlier = latestByHash.get(hash);
+      write.expected = earlier !== undefined && sameBytes(earlier.key, key) ? earlier : ownCopy(this.context, key);
+      latestByHash.set(hash, records[index]!);
       if (write.expected !== undefined) writeVersion(column, index, write.expected.stamp);
     }
     return column;
