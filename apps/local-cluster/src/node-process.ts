@@ -57,12 +57,6 @@ export const nodeMain = join(
 );
 
 /**
- * V8 counts the memory of all buffers against a limit that follows its few old objects. Without this flag it
- * would run a full collection several times a second in a busy node. V8 accepts the flag only at startup.
- */
-const heapGrowth = '--heap-growing-percent=300';
-
-/**
  * Nodes do not inherit these variables. Each gets its own flags, and one value would be wrong for all but
  * one.
  */
@@ -135,7 +129,7 @@ function spawnNode(options: LocalNodeOptions, logPath: string): Running {
   try {
     const start = fstatSync(log).size;
     const flags = ['--id', id, '--host', '127.0.0.1', '--port', String(port), '--data-dir', dataDirectory];
-    const words = [heapGrowth, ...(options.execArguments ?? []), nodeMain, ...flags, ...options.arguments];
+    const words = [...(options.execArguments ?? []), nodeMain, ...flags, ...options.arguments];
     const child = spawn(process.execPath, words, {
       detached: true,
       env: nodeEnvironment(),

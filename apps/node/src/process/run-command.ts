@@ -17,6 +17,7 @@ import { systemPorts } from '../system/system-ports.adapter.js';
 import { softwareVersion } from '../version.js';
 import { type ExitCode, exitCodes } from './exit-codes.js';
 import { LogOutput, standardOutputSink } from './log-output.adapter.js';
+import { setHeapGrowth } from './heap-growth.adapter.js';
 import { watchParent } from './parent-watch.adapter.js';
 
 const exitCodeOf: Readonly<Record<StartFailureReason, ExitCode>> = {
@@ -46,6 +47,7 @@ export function runCommand(process: NodeJS.Process): void {
       process.exitCode = line.kind === 'refused' ? exitCodes.usage : exitCodes.failed;
       return;
     case 'run':
+      setHeapGrowth(process);
       void runNode(process, line.configuration);
   }
 }
