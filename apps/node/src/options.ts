@@ -82,6 +82,8 @@ export interface NodeOptions extends SecurityOptions {
   readonly handshakeTimeoutMs?: number | undefined;
   /** A connection without calls is closed after this time. The default is 300,000. */
   readonly idleTimeoutMs?: number | undefined;
+  /** Whether busy streams of clients and members may move to a TCP or TLS connection of their own. The default is true. */
+  readonly tcpFrames?: boolean | undefined;
   /** The port for metrics, health checks and the console, or 0 for any free one. By default it is off. */
   readonly httpPort?: number | undefined;
   /** The address on which the HTTP port listens. The default is 127.0.0.1, whatever `host` is. */
@@ -128,6 +130,7 @@ export const defaults = {
   clientRequestsMax: clientRequestsMaxDefault,
   handshakeTimeoutMs: handshakeTimeoutMsDefault,
   idleTimeoutMs: idleTimeoutMsDefault,
+  tcpFrames: true,
   httpHost: '127.0.0.1',
   slowOperationMs: 1_000,
   antiEntropyIntervalMs: 10_000,

@@ -24,7 +24,7 @@ import type {
 } from '@kv/proto';
 import type { LinkRequest, LinkResponse, replicaMethods } from '@kv/proto/internal';
 import type { WatchScope } from '@kv/replication';
-import type { ConnectionTable, ConnectionTableLimits } from '@kv/streams';
+import type { ConnectionLimits, ConnectionTable, ConnectionTableLimits } from '@kv/streams';
 
 import type { Principal } from './security/principal.js';
 import type { Security } from './security/security.js';
@@ -54,7 +54,7 @@ export interface ConnectOptions {
 
 export interface Guards {
   readonly security: Pick<Security, 'gate' | 'tls' | 'credentials' | 'checkNames'>;
-  readonly limits: ConnectionTableLimits;
+  readonly limits: ConnectionTableLimits & Pick<ConnectionLimits, 'tcpFrames'>;
 }
 
 export interface Listener {

@@ -28,6 +28,8 @@ export function plainText(given: Uint8Array | string, subject: Subject): Uint8Ar
 /** @throws KvError `invalid-argument` for a text that UTF-8 cannot carry */
 export function bytesOf(plain: Uint8Array | string, subject: Subject): Uint8Array {
   if (typeof plain !== 'string') return plain;
+  const ascii = plain.length <= shortTextMax ? asciiBytesOf(plain) : undefined;
+  if (ascii !== undefined) return ascii;
   // Encoding would replace a lone surrogate with another character, and the key would never be found again.
   if (!isWellFormed(plain)) {
     throw new KvError(
@@ -37,6 +39,20 @@ export function bytesOf(plain: Uint8Array | string, subject: Subject): Uint8Arra
   }
   // Unlike TextEncoder, Buffer uses Node's pool, so short texts need no allocation of their own.
   return Buffer.from(plain, 'utf8');
+}
+
+/** For a text of up to this length, as most keys are, a loop is faster than the calls into Node's encoder. */
+const shortTextMax = 48;
+
+/** Returns undefined if the text is not ASCII. */
+function asciiBytesOf(text: string): Uint8Array | undefined {
+  const bytes = Buffer.allocUnsafe(text.length);
+  for (let index = 0; index < text.length; index += 1) {
+    const code = text.charCodeAt(index);
+    if (code > 0x7f) return undefined;
+    bytes[index] = code;
+  }
+  return bytes;
 }
 
 /** A byte order mark is part of the text. */

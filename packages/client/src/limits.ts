@@ -110,7 +110,10 @@ export const manyShareMin = 1 / 256;
  */
 export const preferredOperations = 32;
 
-/** Replaces `preferredOperations` under light load, so that operations find the member warm and the work still spreads. */
+/** After this many operations another owner is preferred, so that operations find their coordinator warm and the work still spreads. */
+export const busyPreferredOperations = 2_048;
+
+/** Replaces `busyPreferredOperations` under light load, where so many operations at a slow member would take long. */
 export const quietPreferredOperations = 128;
 
 /** A member gets this many operations before another shares the load. Larger messages would hardly make an operation cheaper. */

@@ -89,6 +89,11 @@ export interface KvClientOptions<
    * turns it off. At most 100.
    */
   readonly busyPollMs?: number;
+  /**
+   * Once a connection is busy, operations travel on a second TCP or TLS connection to the same port, where they cost less than over
+   * HTTP/2. With an older node or behind a gRPC proxy they stay on gRPC. With `false` they always do. Default true.
+   */
+  readonly tcpFrames?: boolean;
 }
 
 /** Replacements for the client's network, clock, timers and randomness, as in tests. Each defaults to the real one. */
@@ -243,6 +248,7 @@ const clientOptionNames = namesOf<KvClientOptions>({
   hedging: true,
   coordinating: true,
   busyPollMs: true,
+  tcpFrames: true,
   tls: true,
   token: true,
 });
@@ -256,7 +262,7 @@ export function resolveOptions<K extends AnyEncoding, V extends AnyEncoding>(opt
   const { keyEncoding = 'utf8', valueEncoding = 'utf8' } = options;
   const { consistency = 'quorum', timeoutMs = timeoutMsDefault } = options;
   const { operationsMax = operationsMaxDefault, bytesMax = bytesMaxDefault, routing = true } = options;
-  const { hedging = true, coordinating = true, busyPollMs = 0 } = options;
+  const { hedging = true, coordinating = true, busyPollMs = 0, tcpFrames = true } = options;
   const max = Number.MAX_SAFE_INTEGER;
   return {
     keys: codecOf('keyEncoding', keyEncoding as K),
@@ -267,6 +273,7 @@ export function resolveOptions<K extends AnyEncoding, V extends AnyEncoding>(opt
     routing: checkedBoolean(routing, 'routing'),
     hedging: checkedBoolean(hedging, 'hedging'),
     coordinating: checkedBoolean(coordinating, 'coordinating'),
+    tcpFrames: checkedBoolean(tcpFrames, 'tcpFrames'),
     busyPollMs: checkedWhole(busyPollMs, { name: 'busyPollMs', min: 0, max: busyPollMsMax }),
     bytesMax: checkedWhole(bytesMax, { name: 'bytesMax', min: 1, max }),
   };

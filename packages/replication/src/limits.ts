@@ -94,6 +94,10 @@ export const ownerTurnOperations = 128;
 /** A batch of at most this many writes asks only a quorum if nothing else is in flight, because further messages cost more than they carry. */
 export const fewOperations = 16;
 
+/** This replaces `fewOperations` once a coordinator has sent `unreadWritesMin` writes without a read that could miss a late copy. */
+export const fewUnreadOperations = 64;
+export const unreadWritesMin = 256;
+
 /** A batch with more bytes of keys and values than this asks all owners, however few its writes are. */
 export const fewBytes = 32 * 1024;
 
@@ -106,6 +110,9 @@ export const deferredSoonMs = 5;
  * but such reads are rare.
  */
 export const deferredLaterMs = 20;
+
+/** An owner that lacks a write younger than this is not stale, so a read that brings it the write does not count as a repair. */
+export const recentWriteMs = 100;
 
 /**
  * The most reads a second that are repeated at ALL, to compare the owners that they did not need. Under light load this repairs a replica that

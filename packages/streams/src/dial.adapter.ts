@@ -18,7 +18,11 @@ export interface Credentials {
   readonly headers?: (() => Readonly<Record<string, string>>) | undefined;
 }
 
-export function dial({ host, port }: Endpoint, { tls, serverName }: Credentials, onread?: OnReadOpts): Socket {
+export function dial(
+  { host, port }: Endpoint,
+  { tls, serverName }: Credentials,
+  onread?: OnReadOpts,
+): Socket {
   const address = { host, port, onread };
   if (tls === undefined) return connectPlain({ ...address, noDelay: true });
   const servername = serverName ?? serverNameOf(host);

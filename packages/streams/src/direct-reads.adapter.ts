@@ -24,7 +24,8 @@ export function directReads(onData: (chunk: Buffer) => void): OnReadOpts {
 export function withDirectReads(accepted: Socket, onData: (chunk: Buffer) => void): Socket {
   const owner = accepted as Socket & { _handle?: { useUserBuffer?: unknown } | null };
   const handle = owner._handle;
-  if ('encrypted' in accepted || handle?.useUserBuffer === undefined) return accepted.pause().on('data', onData);
+  if ('encrypted' in accepted || handle?.useUserBuffer === undefined)
+    return accepted.pause().on('data', onData);
   owner._handle = null;
   accepted.destroy();
   const socket = new Socket({ handle, onread: directReads(onData) } as SocketConstructorOpts);

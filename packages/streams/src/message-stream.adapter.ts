@@ -179,7 +179,11 @@ export class MessageStream {
     };
     const onLost = (cause: Error | undefined): void => this.#lose(cause);
     try {
-      this.#frameSocket = new FrameSocket(token, this.#options.frames!, { onOpen, onData: this.#newReader(), onLost });
+      this.#frameSocket = new FrameSocket(token, this.#options.frames!, {
+        onOpen,
+        onData: this.#newReader(),
+        onLost,
+      });
     } catch {
       // The certificates could not be read again. The connection that exists still serves.
     }

@@ -172,7 +172,8 @@ export class StreamedCall implements ServedCall, FrameTaker {
 
   #headersWithOffer(): OutgoingHttpHeaders {
     const { offers, method, headers } = this.#options;
-    if (offers === undefined || method.isStream !== true || headers[framesHeader] !== '1') return answerHeaders;
+    if (offers === undefined || method.isStream !== true || headers[framesHeader] !== '1')
+      return answerHeaders;
     const token = offers.offer(this);
     this.#stream.once('close', () => offers.withdraw(token));
     return { ...answerHeaders, [framesHeader]: token };

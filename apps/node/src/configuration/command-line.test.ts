@@ -42,6 +42,7 @@ const everything: readonly (readonly [flag: string, text: string, field: string,
   ['idle-timeout-ms', '6', 'idleTimeoutMs', 6],
   ['http-port', '8051', 'httpPort', 8051],
   ['http-host', '::', 'httpHost', '::'],
+  ['tcp-frames', 'false', 'tcpFrames', false],
   ['slow-operation-ms', '0', 'slowOperationMs', 0],
   ['join', 'there:50051', 'join', 'there:50051'],
 ];

@@ -132,6 +132,7 @@ export const settings = {
     whole(1, 86_400_000),
     defaults.idleTimeoutMs,
   ),
+  tcpFrames: setting('tcp-frames BOOLEAN', 'busy streams bypass HTTP/2', expectBoolean, defaults.tcpFrames),
   httpPort: setting('http-port PORT', 'metrics, health and console, 0 = any', whole(0, portMax)),
   httpHost: setting('http-host HOST', 'address of the HTTP port', expectHost, defaults.httpHost),
   slowOperationMs: setting(

@@ -127,7 +127,11 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
   ],
   kv_read_write_backs_total: [
     'Counts the reads that repaired a replica before they answered.',
-    (f) => f.coordinator.writeBacks,
+    (f) => f.coordinator.writeBacks - f.coordinator.earlyCopies,
+  ],
+  kv_read_early_copies_total: [
+    'Counts the reads that brought a replica a write of the last 100 ms. That is normal, and no repair.',
+    (f) => f.coordinator.earlyCopies,
   ],
   kv_ballots_total: [
     'Counts the ballots that this node began. Each decides the waiting updates of one key.',

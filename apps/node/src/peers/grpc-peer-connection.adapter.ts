@@ -33,9 +33,10 @@ const connectionLimits: ConnectionLimits = {
 export function connectGrpc(
   address: string,
   ports: { readonly clock: Clock; readonly timers: Timers; readonly credentials?: Credentials | undefined },
+  { tcpFrames }: Pick<ConnectionLimits, 'tcpFrames'> = {},
 ): PeerConnection {
   const endpoint = parseEndpoint(address) ?? { host: address, port: 0 };
-  const connection = new Connection(endpoint, connectionLimits, ports);
+  const connection = new Connection(endpoint, { ...connectionLimits, tcpFrames }, ports);
   const link = (): Link => new Link(connection, { address }, ports);
   const client = link();
   const repair = link();

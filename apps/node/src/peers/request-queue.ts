@@ -107,7 +107,8 @@ export class RequestQueue<Request extends QueuedRequest, Answers> {
     }
     const entry = { request, receiver, size, bytes };
     const { isLocal, isForReads } = this.#options;
-    if (request.isAlone && isLocal === true && isForReads === true && this.#inFlight === 0) this.#send([entry]);
+    if (request.isAlone && isLocal === true && isForReads === true && this.#inFlight === 0)
+      this.#send([entry]);
     else {
       this.#waiting.push(entry);
       this.#scheduleFlush();

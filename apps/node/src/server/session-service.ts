@@ -25,7 +25,12 @@ import { Drain } from './drain.js';
 import type { LoadShedder } from './load-shedder.js';
 import { operationKinds } from './operation-handlers.js';
 import { ResultMessages } from './result-messages.js';
-import { createOperation, type OperationHost, type ReceivedBatch, type SessionOperation } from './session-operation.js';
+import {
+  createOperation,
+  type OperationHost,
+  type ReceivedBatch,
+  type SessionOperation,
+} from './session-operation.js';
 import { readPath, toldError } from './told-error.js';
 
 export interface SessionServicePorts {
@@ -67,7 +72,9 @@ class CoordinatedSession implements Session, OperationHost {
   /** The ids among those in flight that the client has cancelled, as it does with the slower of two hedged reads. */
   readonly #cancelled = new Set<number>();
   readonly #results = new ResultMessages();
-  #flushIsDue = false;
+  /** Some of the results need not wait for the rest of their batch. */
+  #areResultsDue = false;
+  #isTurnDue = false;
   #isReceiving = false;
   #cancelHold: (() => void) | undefined = undefined;
   readonly #drain = new Drain();
@@ -131,9 +138,8 @@ class CoordinatedSession implements Session, OperationHost {
     const wasCancelled = this.#cancelled.size > 0 && this.#cancelled.delete(operation.id);
     if (totals !== undefined && !wasCancelled) this.#ports.meter?.record(totals, operation, code);
     operation.batch.awaited -= 1;
-    if (this.#isReceiving) return this.#results;
-    if (operation.batch.awaited <= 0 || this.#results.hasFullMessage) this.#scheduleFlush();
-    else this.#cancelHold ??= this.#ports.timers.after(resultsHeldMs, () => this.#scheduleFlush());
+    if (operation.batch.awaited <= 0 || this.#results.hasFullMessage) this.#areResultsDue = true;
+    if (!this.#isReceiving) this.#scheduleFlush();
     return this.#results;
   }
 
@@ -189,12 +195,21 @@ class CoordinatedSession implements Session, OperationHost {
   #scheduleFlush(): void {
     // With nothing in flight, no other result can come to share the message.
     if (this.#underWay.size === 0) void Promise.resolve().then(this.#flush);
-    else if (!this.#flushIsDue) this.#ports.timers.nextTurn(this.#flush);
-    this.#flushIsDue = true;
+    else if (!this.#isTurnDue) {
+      this.#isTurnDue = true;
+      this.#ports.timers.nextTurn(this.#onTurn);
+    }
   }
 
+  readonly #onTurn = (): void => {
+    this.#isTurnDue = false;
+    if (this.#areResultsDue) this.#flush();
+    else if (!this.#results.isEmpty)
+      this.#cancelHold ??= this.#ports.timers.after(resultsHeldMs, this.#flush);
+  };
+
   readonly #flush = (): void => {
-    this.#flushIsDue = false;
+    this.#areResultsDue = false;
     this.#cancelHold?.();
     this.#cancelHold = undefined;
     for (const message of this.#results.take()) this.#ports.emit(message);

@@ -267,7 +267,10 @@ function guardedTransport(
     return transport;
   }
   warnIfOpen(options, logger);
-  return transport.guarded({ security, limits: connectionLimitsOf(options) });
+  return transport.guarded({
+    security,
+    limits: { ...connectionLimitsOf(options), tcpFrames: options.tcpFrames },
+  });
 }
 
 function headerOptionsOf({ identity, engine, views, membership }: Stores): HeaderOptions {

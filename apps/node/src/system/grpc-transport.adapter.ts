@@ -11,7 +11,7 @@ export function grpcTransport(ports: Pick<NodePorts, 'clock' | 'timers' | 'logge
     listen: (endpoint, services) => listenGrpc(endpoint, { security, limits }, { ...ports, services }),
     connect(address, { withoutSecret = false } = {}) {
       const credentials = { ...security?.credentials, ...(withoutSecret && { headers: undefined }) };
-      const connection = connectGrpc(address, { ...ports, credentials });
+      const connection = connectGrpc(address, { ...ports, credentials }, limits);
       return { ...connection, ping: loggingRefusals(connection.ping, { address, logger: ports.logger }) };
     },
     checkCertificateNames: (address) => security?.checkNames(address),

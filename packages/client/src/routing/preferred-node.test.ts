@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { createManualClock, createManualTimers } from '@kv/testing';
 
-import { preferredOperations, quietPreferredOperations } from '../limits.js';
+import { busyPreferredOperations, quietPreferredOperations } from '../limits.js';
 import { PreferredNode, shareOf } from './preferred-node.js';
 
 function favour(members: number) {
@@ -44,13 +44,14 @@ describe('the preferred', () => {
   it('changes between turns, not within one, where there is room', () => {
     const { turn, answer } = favour(3);
     const asked: number[] = [];
-    for (let count = 0; count < 6; count += 1) {
-      const places = new Set(turn(preferredOperations + 1));
+    const turnsEach = busyPreferredOperations / 64;
+    for (let count = 0; count < 3 * turnsEach; count += 1) {
+      const places = new Set(turn(64));
       expect(places.size).toBe(1);
       asked.push(...places);
       answer(0, 1, 2);
     }
-    expect(asked).toEqual([0, 1, 2, 0, 1, 2]);
+    expect(asked).toEqual([0, 1, 2].flatMap((place) => Array<number>(turnsEach).fill(place)));
   });
 
   it('spreads a burst evenly within its turn', () => {
@@ -76,12 +77,12 @@ describe('the preferred', () => {
     const { turn, answer } = favour(12);
     const places: number[] = [];
     for (let round = 0; round < 3; round += 1) {
-      const ofTurn = turn(2_000, groups);
+      const ofTurn = turn(busyPreferredOperations, groups);
       expect(new Set(ofTurn).size).toBe(groups.length);
       places.push(...ofTurn);
       answer(...ofTurn);
     }
-    expect(counts(places, 12)).toEqual(Array<number>(12).fill(500));
+    expect(counts(places, 12)).toEqual(Array<number>(12).fill(busyPreferredOperations / 4));
   });
 
   it('shares among the owners what one message would not hold', () => {

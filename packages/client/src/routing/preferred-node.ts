@@ -5,14 +5,14 @@
  * All replica sets prefer the owner of the same rank, such as their second. So each owner coordinates an equal part of each of its
  * sets, and sets that overlap often choose the same node. The rank changes
  *
- * - between turns, after `preferredOperations`, so that work spreads. With few in flight it changes later, since those operations would
- *   find each node cold;
+ * - between turns, after `busyPreferredOperations` or `quietPreferredOperations`, so that work spreads;
  * - when a batch would begin at an owner that has more than its fair share in flight, so that a slow member gets no more than its part.
  *
  * Only a burst is split: when the coordinator has a full message already, or when the batch alone is more than one owner's share of
  * everything in flight, as in a cluster with a single replica set. Otherwise the client would wait idly for one node.
  */
 import {
+  busyPreferredOperations,
   groupOperations,
   operationsPerBatchMax,
   preferredOperations,
@@ -121,7 +121,7 @@ export class PreferredNode {
     this.#isTurn = false;
     this.#turn += 1;
     const isQuiet = this.#underWay < preferredOperations;
-    const enough = isQuiet ? quietPreferredOperations : preferredOperations;
+    const enough = isQuiet ? quietPreferredOperations : busyPreferredOperations;
     if (this.#given >= enough) this.#advance(1);
   };
 

@@ -44,7 +44,7 @@ import {
   messageBytesReceivedMax,
   sessionWindowBytes,
 } from '../limits.js';
-import type { SecurityOptions } from '../options.js';
+import type { KvClientOptions, SecurityOptions } from '../options.js';
 import { credentialsOf } from './credentials.adapter.js';
 import { GrpcSession } from './grpc-session.adapter.js';
 import { systemTimers } from './system.adapter.js';
@@ -62,9 +62,12 @@ const connectionLimits: ConnectionLimits = {
  * Creates the default transport. It makes a call only on an established connection, so a failure to connect has certainly sent
  * nothing, and is `not-applied`.
  */
-export function grpcTransport(security: SecurityOptions = {}): ClientTransport {
-  const credentials = credentialsOf(security);
-  return { connect: (endpoint) => new GrpcConnection(endpoint, credentials) };
+export function grpcTransport(
+  options: SecurityOptions & Pick<KvClientOptions, 'tcpFrames'> = {},
+): ClientTransport {
+  const credentials = credentialsOf(options);
+  const limits = { ...connectionLimits, tcpFrames: options.tcpFrames };
+  return { connect: (endpoint) => new GrpcConnection(endpoint, limits, credentials) };
 }
 
 /** Each method's path, request codec and response codec. */
@@ -99,9 +102,9 @@ class GrpcConnection implements ClientConnection {
   /** The HTTP/2 session of the latest call. */
   #latest: ClientHttp2Session | undefined;
 
-  constructor(endpoint: string, credentials: Credentials) {
+  constructor(endpoint: string, limits: ConnectionLimits, credentials: Credentials) {
     const timers = systemTimers({ keepAlive: false });
-    this.#connect = () => new Connection(hostAndPort(endpoint), connectionLimits, { timers, credentials });
+    this.#connect = () => new Connection(hostAndPort(endpoint), limits, { timers, credentials });
     this.#connection = this.#connect();
     this.#watches.set(this.#connection, 0);
     this.#session = new GrpcSession(this.#connection);

@@ -189,5 +189,6 @@ function createContext(
     },
     records: new RecordArena(),
     waiting: { operations: 0 },
+    unread: { writes: 0 },
   };
 }

@@ -9,6 +9,8 @@ const zeros = {
   driftRefusals: 0,
   /** Reads that waited for a write-back (rule 8). */
   writeBacks: 0,
+  /** The write-backs that only overtook the copy of a recent write. */
+  earlyCopies: 0,
   /**
    * Rounds of reads and scans that began again, as when a clock had passed an expiry (rule 16) or a purge floor refused a
    * write-back.

@@ -1,7 +1,7 @@
 import { zeroTimestamp } from '@kv/hlc';
 import { type RecordView, viewRecords } from '@kv/storage';
 
-import { fewBytes, fewOperations } from '../../limits.js';
+import { fewBytes, fewOperations, fewUnreadOperations, unreadWritesMin } from '../../limits.js';
 import { sameAnswer, type WriteAnswers } from '../../messages/answers.js';
 import type { ReplicaChannel, WriteRequest } from '../../messages/channel.js';
 import { notSent, type ReplyFacts, type WriteAnswer } from '../../messages/replies.js';
@@ -35,12 +35,14 @@ export class WriteBatch extends Batch<Write, WriteAnswer, WriteAnswers> {
   protected prepare(deadlineAtMs: number): void {
     const { observer, records } = this.context;
     const { operations } = this;
+    this.context.unread.writes += operations.length;
     const encoded = records.encodeAll(operations.map(({ request, version }) => recordOf(request, version!)));
     this.#request = {
       records: encoded,
       count: operations.length,
       wantPrevious: this.#wantPrevious,
-      expected: this.#wantPrevious && canExpect(this.context, this.replicaSet) ? this.#expect(encoded) : undefined,
+      expected:
+        this.#wantPrevious && canExpect(this.context, this.replicaSet) ? this.#expect(encoded) : undefined,
       deadlineAtMs,
       isAlone: operations.length === 1 && this.askedAtFirst() === 1,
     };
@@ -81,7 +83,9 @@ export class WriteBatch extends Batch<Write, WriteAnswer, WriteAnswers> {
    */
   #isQuiet(): boolean {
     const { length } = this.operations;
-    return length <= fewOperations && this.bytes <= fewBytes && length === this.context.waiting.operations;
+    const { unread, waiting } = this.context;
+    const isFew = length <= (unread.writes >= unreadWritesMin ? fewUnreadOperations : fewOperations);
+    return isFew && this.bytes <= fewBytes && length === waiting.operations;
   }
 
   protected override onSpared(members: readonly number[]): void {
@@ -142,7 +146,8 @@ export class WriteBatch extends Batch<Write, WriteAnswer, WriteAnswers> {
       const { key } = write.request;
       const hash = records[index]!.keyHash | 0;
       const earlier = latestByHash.get(hash);
-      write.expected = earlier !== undefined && sameBytes(earlier.key, key) ? earlier : ownCopy(this.context, key);
+      write.expected =
+        earlier !== undefined && sameBytes(earlier.key, key) ? earlier : ownCopy(this.context, key);
       latestByHash.set(hash, records[index]!);
       if (write.expected !== undefined) writeVersion(column, index, write.expected.stamp);
     }

@@ -8,9 +8,11 @@
  * 4. finish: the caller gets the result. Owners that were not needed are compared later (`comparisons.ts`)
  */
 import { KvError } from '@kv/errors';
-import type { Timestamp } from '@kv/hlc';
+import { physicalMs, type Timestamp } from '@kv/hlc';
+import type { RecordView } from '@kv/storage';
 
 import { quorumError } from '../../errors.js';
+import { recentWriteMs } from '../../limits.js';
 import { answerOf } from '../../messages/channel.js';
 import { isOfEndedEpoch, notSent, type ReadAnswer, type WriteAnswer } from '../../messages/replies.js';
 import type { ConsistencyLevel } from '../../quorum/consistency-level.js';
@@ -97,6 +99,7 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
         return;
       case 'write-back':
         counters.writeBacks += 1;
+        if (this.#isRecent(effect.record)) counters.earlyCopies += 1;
         this.#writeBack(effect);
         return;
       case 'repair':
@@ -129,6 +132,11 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
         });
       }
     }
+  }
+
+  /** Returns whether the record is so new that an owner may lack it only because its copy is deferred. */
+  #isRecent({ stamp }: RecordView): boolean {
+    return physicalMs(serverTime(this.context)) - physicalMs(stamp.timestamp) < recentWriteMs;
   }
 
   #writeBack({ round, record, evidence, to }: ReadEffect & { kind: 'write-back' }): void {
