@@ -4,6 +4,7 @@ import { inspect, parseArgs } from 'node:util';
 import { fuzz } from './target.js';
 import { keys, readAnswers, writeAnswers } from './targets/columns.js';
 import { checkpoint, intake, log } from './targets/files.js';
+import { frameSocket } from './targets/frame-socket.js';
 import { ndjsonFile, ndjsonLine } from './targets/ndjson.js';
 import { record } from './targets/records.js';
 import { resp } from './targets/resp.js';
@@ -12,6 +13,7 @@ import { frames, sessionRequest, sessionResponse } from './targets/wire.js';
 
 const targets = {
   frames,
+  frameSocket,
   sessionRequest,
   sessionResponse,
   watchRequest,

@@ -1,8 +1,10 @@
 import { once } from 'node:events';
 import { copyFileSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
+import { get as getPlain, type IncomingMessage } from 'node:http';
 import { connect, type IncomingHttpHeaders } from 'node:http2';
 import { get } from 'node:https';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import type { SecureContextOptions } from 'node:tls';
 
 import { describe, expect, it } from '@jest/globals';
@@ -119,6 +121,59 @@ async function statusOfMemberCall(address: string, own: SecureContextOptions, he
   session.destroy();
   return trailers['grpc-status'];
 }
+
+describe('a busy client', () => {
+  const frameSocketsOf = async ({ httpPort }: typeof mutual, secure: boolean): Promise<number> => {
+    const options = { ca: readFileSync(tls.caFile), headers: { authorization: `Bearer ${token.trim()}`, connection: 'close' } };
+    const request = (secure ? get : getPlain)(`${secure ? 'https' : 'http'}://127.0.0.1:${httpPort!}/metrics`, options);
+    const [response] = (await once(request, 'response')) as [IncomingMessage];
+    return Number(/^kv_frame_sockets (\d+)$/m.exec(await text(response))![1]);
+  };
+
+  it.each([
+    ['TLS', ours.nodeTls, { tls }],
+    ['TLS in a transition', { ...ours.nodeTls, transition: true }, { tls }],
+    ['plain text in a transition', { ...ours.nodeTls, transition: true }, {}],
+    ['plain text', {}, {}],
+  ])('moves to a frame socket over %s, and is shut out there when its user is removed', async (name, own, options) => {
+    const usersFile = join(await stage.directory(), 'users.yaml');
+    copyFileSync(path('users.yaml'), usersFile);
+    const node = await start({ ...own, usersFile, httpPort: 0 });
+    const sockets = () => frameSocketsOf(node, 'tlsCertFile' in own);
+    const staying = node.client({ ...options, token, tcpFrames: false });
+    for (let count = 0; count < 40; count += 1) await staying.put('a', '1');
+    expect(await sockets()).toBe(0);
+    const client = node.client({ ...options, token });
+    for (let count = 0; count < 40; count += 1) await client.put('a', String(count));
+    await eventually('the client has a frame socket', async () => (await sockets()) === 1);
+    const large = 'v'.repeat(2 ** 20);
+    expect([(await client.put('a', large)).previous, await client.get('a')]).toEqual(['39', large]);
+    // A transition lets everybody in.
+    if (name.includes('transition')) return;
+    await runKv(['users', 'remove', usersFile, 'ops']);
+    await eventually('the node has read it', () => node.log().includes('read again'));
+    await expect(client.put('a', '2')).rejects.toMatchObject({ code: 'unauthenticated' });
+  });
+
+  it('makes the members use frame sockets for each other', async () => {
+    const first = await start({ ...ours.nodeTls, httpPort: 0 });
+    const second = await start({ ...ours.nodeTls, id: 'b', join: first.address });
+    const client = second.client({ tls, tcpFrames: false, routing: false, consistency: 'all' });
+    await eventually('a member has a frame socket', async () => {
+      await client.put('a', '1');
+      return (await frameSocketsOf(first, true)) > 0;
+    });
+    await client.put('a', '2');
+    expect(await client.get('a')).toBe('2');
+  });
+
+  it('stays on gRPC with a node that has --tcp-frames=false', async () => {
+    const node = await start({ tcpFrames: false, httpPort: 0 });
+    const client = node.client({});
+    for (let count = 0; count < 100; count += 1) await client.put('a', '1');
+    expect(await frameSocketsOf(node, false)).toBe(0);
+  });
+});
 
 describe('files that change', () => {
   it('give new connections the new certificate when a link is swapped, and leave the old connections alone', async () => {

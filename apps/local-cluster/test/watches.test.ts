@@ -48,6 +48,21 @@ it('a loop that is left, an aborted signal, a closed mirror and a closed client 
   await other.close();
 });
 
+it('reads that overtake the third copy of a write are not reported as repairs', async () => {
+  const events = client.watch({ prefix: 'fresh/' })[Symbol.asyncIterator]();
+  await events.next();
+  const writes = 300;
+  for (const index of range(writes)) {
+    await client.put(`fresh/${index}`, 'v');
+    while ((await events.next()).value?.type !== 'put');
+  }
+  await events.return?.();
+  const earlyCopies = await metric('kv_read_early_copies_total');
+  expect(earlyCopies).toBeGreaterThan(0);
+  // On a busy machine a few reads come later than the copy should have.
+  expect(await metric('kv_read_write_backs_total')).toBeLessThan(earlyCopies / 2);
+});
+
 it('after unref() an open mirror lets its process end', async () => {
   await client.put('unref/key', 'read');
   const application = `

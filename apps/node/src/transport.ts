@@ -63,6 +63,8 @@ export interface Listener {
   /** The host at which others reach a listener on a wildcard address. It defaults to the host that was asked for. */
   readonly host?: string;
   readonly connections?: Pick<ConnectionTable, 'size' | 'heldBytes' | 'dropped'>;
+  /** Returns how many streams have moved to a TCP or TLS connection of their own. */
+  readonly frameSockets?: () => number;
   /** Sets what the health service answers. */
   setServing(serving: boolean): void;
   /** Refuses new calls, gives those in flight up to `drainMs` to finish, and then ends them. */

@@ -73,7 +73,8 @@ it('lets a user in when strangers hold every connection', async () => {
   const sockets: Socket[] = Array.from({ length: 20 }, () =>
     connect(node.port, '127.0.0.1').on('error', () => undefined),
   );
-  await Promise.all(sockets.map((socket) => once(socket, 'data')));
+  await Promise.all(sockets.map((socket) => once(socket, 'connect')));
+  while (!(await metrics()).includes('kv_connections 20\n')) await sleep(10);
   expect(await isServed()).toBe(true);
   expect(await metrics()).toContain('kv_connections 20\n');
 });

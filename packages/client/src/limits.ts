@@ -110,11 +110,8 @@ export const manyShareMin = 1 / 256;
  */
 export const preferredOperations = 32;
 
-/** After this many operations another owner is preferred, so that operations find their coordinator warm and the work still spreads. */
-export const busyPreferredOperations = 2_048;
-
-/** Replaces `busyPreferredOperations` under light load, where so many operations at a slow member would take long. */
-export const quietPreferredOperations = 128;
+/** While all operations in flight fit one batch, a member is preferred for this many turns, so that they find it warm. */
+export const quietPreferredTurns = 128;
 
 /** A member gets this many operations before another shares the load. Larger messages would hardly make an operation cheaper. */
 export const groupOperations = 128;

@@ -4,6 +4,7 @@ import { type DescribeResponse, MemberState } from '@kv/proto';
 import { xxh32 } from '@kv/ring/xxh32';
 
 import { KvClient, type KvClientOptions } from '../src/index.js';
+import { hotSampleOperations, quietPreferredTurns } from '../src/limits.js';
 import { createFakeCluster, type FakeCluster } from './fake-cluster.js';
 
 const members = ['a:1', 'b:1', 'c:1', 'd:1'];
@@ -140,7 +141,7 @@ describe('routing', () => {
   it('spreads turns over the nodes', async () => {
     const { cluster, client } = await routed();
     const from = cluster.calls.length;
-    for (let turn = 0; turn < 40; turn += 1) {
+    for (let turn = 0; turn < 3 * quietPreferredTurns; turn += 1) {
       await cluster.settle(client.getMany(keys.map((key) => `${key} of ${turn}`)));
     }
     expectEven(countsOf(cluster.calls.slice(from)));
@@ -168,35 +169,23 @@ describe('routing', () => {
     expect(first).toEqual(new Set(members));
   });
 
-  it('keeps a hot key to one node', async () => {
-    const { cluster, client } = await routed();
-    const writes: Promise<unknown>[] = [];
-    const write = (): void => {
-      cluster.faults.put.push({ slowMs: 40 });
-      writes.push(client.put('hot', 'v'));
-    };
-    // These writes exceed even the fair share of the key's node.
-    for (let count = 0; count < 100; count += 1) write();
-    await cluster.timers.advanceAsync(0);
-    const from = cluster.calls.length;
-    for (let turn = 0; turn < 20; turn += 1) {
-      await cluster.settle(client.getMany(keys));
-      write();
-      void client.get('hot');
-      await cluster.timers.advanceAsync(1);
+  it("sends everything to the replica set's home while keys are hot, whichever client it is", async () => {
+    const homes = new Set<string>();
+    for (const seed of [1, 2, 3]) {
+      const { cluster, client } = await routed({ describe: everythingEverywhere, seed });
+      const nodesOfBurst = async (keyOf: (index: number) => string): Promise<string[]> => {
+        const from = cluster.calls.length;
+        const puts = Array.from({ length: hotSampleOperations }, (_, index) => client.put(keyOf(index), 'v'));
+        await cluster.settle(Promise.all(puts));
+        return [...countsOf(sent(cluster, 'put', from)).keys()];
+      };
+      const hotKeyOf = (index: number): string => `key${index % 4 === 0 ? 0 : index}`;
+      await nodesOfBurst(hotKeyOf);
+      for (const node of await nodesOfBurst(hotKeyOf)) homes.add(node);
+      await nodesOfBurst(String);
+      expect((await nodesOfBurst(String)).length).toBeGreaterThan(1);
     }
-    for (const done of writes) await cluster.settle(done);
-    const calls = [...sent(cluster, 'put', from), ...sent(cluster, 'get', from)];
-    const hot = countsOf(calls.filter(({ key }) => key === 'hot'));
-    expect([...hot.values()]).toEqual([40]);
-    expect(countsOf(calls).size).toBeGreaterThan(1);
-    // Once the client has noticed that no write of the key is in flight, the key goes to any owner again.
-    const later = cluster.calls.length;
-    for (let turn = 0; turn < 60; turn += 1) {
-      await cluster.settle(client.getMany(keys));
-      await cluster.settle(client.put('hot', 'v', { consistency: 'all' }));
-    }
-    expect(askedFor(cluster, 'put', later).size).toBeGreaterThan(1);
+    expect(homes.size).toBe(1);
   });
 
   it('gives a slow node no more than its part', async () => {

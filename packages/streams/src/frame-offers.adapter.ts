@@ -16,6 +16,8 @@ export interface FrameTaker {
 
 /** The node's side of setting up frame sockets (`frame-socket.ts`). A token is a secret that admits one socket to one call. */
 export class FrameOffers {
+  /** The number of open frame sockets. */
+  sockets = 0;
   readonly #takers = new Map<string, FrameTaker>();
   readonly #clientsWithSocket = new WeakSet<RemoteEnd>();
 
@@ -56,6 +58,10 @@ export class FrameOffers {
     if (!taker.isMember) this.#clientsWithSocket.add(taker.remote);
     // From now on the socket counts as a part of its call's connection.
     entry.closed();
-    taker.takeSocket(socket).once('close', () => this.#clientsWithSocket.delete(taker.remote));
+    this.sockets += 1;
+    taker.takeSocket(socket).once('close', () => {
+      this.sockets -= 1;
+      this.#clientsWithSocket.delete(taker.remote);
+    });
   }
 }

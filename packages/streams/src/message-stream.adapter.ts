@@ -129,7 +129,7 @@ export class MessageStream {
     });
     this.#stream.on('trailers', (headers: IncomingHttpHeaders) => {
       this.#status ??= statusIn(headers);
-      if (this.#carrier !== this.#stream) this.#frameSocketBytes = Number(headers[framesHeader] ?? Infinity);
+      if (this.#carrier !== this.#stream) this.#frameSocketBytes = Number(headers[framesHeader] ?? 0);
     });
     this.#stream.on('error', (error: Error) => {
       this.#cause = error; // `close` follows.

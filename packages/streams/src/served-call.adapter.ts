@@ -13,7 +13,6 @@ import type { FrameOffers, FrameTaker } from './frame-offers.adapter.js';
 import { UnreadableFrame } from './frame-reader.js';
 import { emptyFrame, framesHeader } from './frame-socket.js';
 import { bytesPerCost, Inbox } from './inbox.js';
-import { destroyNext } from './keep-alive.adapter.js';
 import type { CallHandler, ServedCall, ServedMethod } from './served-method.js';
 import { internalStatus } from './status.js';
 
@@ -122,7 +121,7 @@ export class StreamedCall implements ServedCall, FrameTaker {
     this.#frameSocketSentBytes = emptyFrame.length;
     socket.on('end', () => this.#received(socket, 'end'));
     return socket.once('close', () => {
-      if (this.#carrier === socket) destroyNext(this.#stream);
+      if (this.#carrier === socket) this.#socketLost();
     });
   }
 
@@ -192,10 +191,14 @@ export class StreamedCall implements ServedCall, FrameTaker {
       if (this.unsentBytes === 0) this.send(message);
       return;
     }
-    if (socket.destroyed) destroyNext(this.#stream);
-    this.#carrier = socket;
     this.#stream.resume();
-    socket.resume();
+    this.#carrier = socket.resume();
+    this.#isEndDue = socket.readableEnded;
+    if (socket.destroyed) this.#socketLost();
+  }
+
+  #socketLost(): void {
+    if (!this.#isOver) this.fail(new KvError('unavailable', 'the connection was lost'));
   }
 
   readonly #onSent = (): void => {

@@ -68,6 +68,11 @@ export class ServerConnections {
     return this.#acceptor.table;
   }
 
+  /** The number of open frame sockets. The table does not count them, since each is a part of another connection. */
+  get frameSockets(): number {
+    return this.#offers.sockets;
+  }
+
   createServer(): Server {
     return this.#acceptor.createServer();
   }

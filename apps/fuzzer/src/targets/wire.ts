@@ -119,14 +119,14 @@ export function readAlike<Message>(
   return direct;
 }
 
-const bytesMax = 64;
+export const frameBytesMax = 64;
 
 export const frames: Target = {
   cases: 100_000,
   run(random) {
-    const bytes = mutate(Buffer.concat(some(random, () => framed(someBytes(random).subarray(1)))), random);
+    const bytes = damagedFrames(random);
     const messages: Buffer[] = [];
-    const reader = new FrameReader({ bytesMax, onMessage: (message) => messages.push(message) });
+    const reader = new FrameReader({ bytesMax: frameBytesMax, onMessage: (message) => messages.push(message) });
     const readAll = (): boolean => {
       for (const chunk of cut(bytes, random)) reader.push(chunk);
       return reader.isWithinMessage;
@@ -137,12 +137,16 @@ export const frames: Target = {
   },
 };
 
-function plainFrames(bytes: Buffer): { messages: Buffer[]; isCutShort: boolean | undefined } {
+export function damagedFrames(random: SeededRandom): Buffer {
+  return mutate(Buffer.concat(some(random, () => framed(someBytes(random).subarray(1)))), random);
+}
+
+export function plainFrames(bytes: Buffer): { messages: Buffer[]; isCutShort: boolean | undefined } {
   const messages: Buffer[] = [];
   let rest = bytes;
   while (rest.length >= 5) {
     const length = rest.readUInt32BE(1);
-    if (rest[0] !== 0 || length > bytesMax) return { messages, isCutShort: undefined };
+    if (rest[0] !== 0 || length > frameBytesMax) return { messages, isCutShort: undefined };
     if (rest.length < 5 + length) break;
     messages.push(rest.subarray(5, 5 + length));
     rest = rest.subarray(5 + length);

@@ -72,6 +72,7 @@ async function figuresOf(
     members: members(),
     inFlight: shedder.load(),
     connections: listener.connections,
+    frameSockets: listener.frameSockets?.(),
     refusedCalls: security.gate.refusedCalls,
     watches: parts.watches.size,
   };

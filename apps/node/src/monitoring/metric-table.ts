@@ -19,6 +19,7 @@ export interface Figures {
   readonly members: readonly Member[];
   readonly inFlight: { readonly requests: number; readonly bytes: number };
   readonly connections: Listener['connections'];
+  readonly frameSockets: number | undefined;
   readonly refusedCalls: number;
   readonly watches: number;
   readonly process: ReturnType<ProcessWatch['figures']>;
@@ -75,6 +76,7 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     (f) => f.engine.appended - f.engine.durable,
   ],
   kv_connections: ['The number of open connections to the gRPC port.', (f) => f.connections?.size],
+  kv_frame_sockets: ['The number of further connections, on which busy streams bypass HTTP/2.', (f) => f.frameSockets],
   kv_connection_bytes: [
     'The memory that connections hold for streams, unfinished requests and unread replies.',
     (f) => f.connections?.heldBytes,

@@ -24,6 +24,7 @@ import {
   systemTimers,
 } from '@kv/storage';
 
+import { Flusher } from './flusher.js';
 import { createMemberChannel } from './member-channel.js';
 import { createReplicaService } from '../server/replica-service.js';
 import type { PeerConnection, ReplicaService } from '../transport.js';
@@ -96,7 +97,7 @@ function remote(
   return createMemberChannel(
     { member: 2 },
     createRemoteReplica(options, { ...ports, catchUp: () => Promise.resolve() }),
-    ports,
+    { ...ports, flusher: new Flusher(ports) },
   );
 }
 

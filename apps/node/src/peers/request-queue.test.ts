@@ -3,6 +3,7 @@ import { recordsReturnedMax } from '@kv/replication';
 import { createManualClock, createManualTimers, type ManualClock, type ManualTimers } from '@kv/testing';
 
 import { batchesInFlightMax, operationOverheadBytes, operationsPerMessageMax } from '../limits.js';
+import { Flusher } from './flusher.js';
 import {
   ByteBudget,
   QueueFull,
@@ -24,6 +25,7 @@ interface Request extends QueuedRequest, RequestSize {
 
 let clock: ManualClock;
 let timers: ManualTimers;
+let flusher: Flusher;
 let messages: Message[];
 let queue: RequestQueue<Request, string>;
 const bytesMax = 100_000;
@@ -32,15 +34,15 @@ const member = 7;
 beforeEach(() => {
   clock = createManualClock({ nowMs: 1_000 });
   timers = createManualTimers(clock);
+  flusher = new Flusher({ timers });
   messages = [];
   queue = queueOf(bytesMax);
 });
 
-function queueOf(budgetBytes: number, { isLocal = false } = {}): RequestQueue<Request, string> {
+function queueOf(budgetBytes: number, options = {}): RequestQueue<Request, string> {
   return new RequestQueue<Request, string>(
     {
       member,
-      isLocal,
       notSent: 'not sent',
       failed: (error) => (error instanceof QueueFull ? 'full' : `failed: ${(error as Error).message}`),
       sizeOf: (request) => request,
@@ -48,8 +50,9 @@ function queueOf(budgetBytes: number, { isLocal = false } = {}): RequestQueue<Re
         new Promise((answer, fail) => {
           messages.push({ requests: batch.map(({ number }) => number), deadlineMs, answer, fail });
         }),
+      ...options,
     },
-    { clock, timers, budget: new ByteBudget(budgetBytes) },
+    { clock, flusher, budget: new ByteBudget(budgetBytes) },
   );
 }
 
@@ -111,21 +114,22 @@ describe('a queue of requests', () => {
     expect(messages.map(({ requests }) => requests)).toEqual([[1], [2, 3]]);
   });
 
-  it('lets others go first if it is near', async () => {
-    queue = queueOf(bytesMax, { isLocal: true });
-    void submit(1);
+  it('sends together with the other queues of its node: reads before writes, and peers before the local replica', async () => {
+    const orders = [{ isLocal: true }, { isLocal: true, isForReads: true }, {}, { isForReads: true }];
+    for (const [number, order] of orders.entries()) {
+      queue = queueOf(bytesMax, order);
+      void submit(number);
+    }
     await Promise.resolve();
-    expect(messages).toHaveLength(0);
-    await turn();
-    expect(messages).toHaveLength(1);
+    expect(messages.map(({ requests }) => requests)).toEqual([[3], [2], [1], [0]]);
   });
 
-  it('does not wait for the turn to end with one that is alone', async () => {
-    queue = queueOf(bytesMax, { isLocal: true });
-    void submit(1, { isAlone: true });
-    expect(messages).toHaveLength(0);
-    await Promise.resolve();
-    expect(messages).toHaveLength(1);
+  it('answers a lone local read from within the call, if the replica has the answer at hand', () => {
+    queue = queueOf(bytesMax, { isLocal: true, isForReads: true, send: () => 'at hand' });
+    const request = { number: 1, count: 1, bytes: bytesMax / 2, returned: 0, deadlineAtMs: Infinity, isAlone: true };
+    const told: string[] = [];
+    for (let count = 0; count < 3; count += 1) queue.add(request, { onAnswers: (_from, answers) => told.push(answers) });
+    expect(told).toEqual(['at hand', 'at hand', 'at hand']);
   });
 
   it('keeps few messages in flight, and gathers what comes meanwhile', async () => {

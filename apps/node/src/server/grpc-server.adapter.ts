@@ -54,5 +54,5 @@ export async function listenGrpc(
     for (const server of servers) server.close();
     await connections.close(drainMs);
   };
-  return { port, host: reachableHost(endpoint.host), connections: connections.table, setServing, close };
+  return { port, host: reachableHost(endpoint.host), connections: connections.table, frameSockets: () => connections.frameSockets, setServing, close };
 }

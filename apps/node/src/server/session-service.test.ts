@@ -25,7 +25,7 @@ import type {
 import { encodeRecord, readRecord } from '@kv/storage';
 import { createManualClock, createManualTimers, createRecordingLogger } from '@kv/testing';
 
-import { requestOverheadBytes } from '../limits.js';
+import { heldOperationsMin, requestOverheadBytes, resultsHeldMs } from '../limits.js';
 import { CallMeter } from '../monitoring/call-meter.js';
 import { createLoadShedder } from './load-shedder.js';
 import { createSessionService } from './session-service.js';
@@ -105,6 +105,7 @@ function openSession({ inFlightBytesMax = 2 ** 20 } = {}) {
     messages,
     logger,
     meter,
+    timers,
     turn: () => timers.advanceAsync(0),
   };
 }
@@ -146,6 +147,23 @@ describe('a session', () => {
     asked[1]!.found();
     await turn();
     expect(idsOf(messages)).toEqual([[4, 1], [3], [2]]);
+  });
+
+  it('answers a large batch with one message, unless an operation is slow', async () => {
+    const { send, asked, messages, turn, timers } = openSession();
+    const ids = Array.from({ length: heldOperationsMin }, (_, id) => id);
+    send(...ids.map((id) => get(id)));
+    send(...ids.map((id) => get(100 + id)));
+    for (const { found } of asked.slice(0, heldOperationsMin)) {
+      found();
+      await turn();
+    }
+    expect(idsOf(messages)).toEqual([ids]);
+    asked.at(-1)!.found();
+    await timers.advanceAsync(resultsHeldMs / 2);
+    expect(messages).toHaveLength(1);
+    await timers.advanceAsync(resultsHeldMs / 2);
+    expect(idsOf(messages)).toEqual([ids, [100 + heldOperationsMin - 1]]);
   });
 
   it('cuts messages by bytes', async () => {

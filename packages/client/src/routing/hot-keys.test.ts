@@ -3,52 +3,36 @@ import { describe, expect, it } from '@jest/globals';
 import { hotKeyWrites, hotSampleOperations } from '../limits.js';
 import { HotKeys, slotOf } from './hot-keys.js';
 
-const hot = slotOf(0xffff_ffff);
+const written = slotOf(0xffff_ffff);
 const other = slotOf(1);
 
-function withHotKey(): HotKeys {
+function withWritesInFlight(writes: number) {
   const keys = new HotKeys();
-  for (let count = 0; count < hotKeyWrites; count += 1) {
-    expect(keys.goesHome(hot)).toBe(false);
-    keys.beginWrite(hot);
-  }
-  return keys;
+  for (let count = 0; count < writes; count += 1) keys.beginWrite(written);
+  /** Issues one sample, in which one of `every` operations is of the written key. Returns whether operations go home after it. */
+  const sample = (every: number, { isWrite = false } = {}): boolean => {
+    const slots = Array.from({ length: hotSampleOperations }, (_, index) => (index % every === 0 ? written : other));
+    return slots.map((slot) => keys.goesHome(slot, isWrite)).at(-1)!;
+  };
+  return { keys, sample };
 }
 
-describe('hot keys', () => {
-  it('are those with several writes under way, until none is left', () => {
-    const keys = withHotKey();
-    expect(keys.goesHome(hot)).toBe(true);
-    expect(keys.goesHome(other)).toBe(false);
-    for (let count = 1; count < hotKeyWrites; count += 1) keys.endWrite(hot);
-    expect(keys.goesHome(hot)).toBe(true);
-    keys.endWrite(hot);
-    expect(keys.goesHome(hot)).toBe(false);
+describe('operations go home', () => {
+  it('once many reads meet a write of their key, and no longer once it has ended', () => {
+    const { keys, sample } = withWritesInFlight(1);
+    expect(sample(100)).toBe(false);
+    expect(sample(5)).toBe(true);
+    keys.endWrite(written);
+    expect(sample(5)).toBe(false);
   });
 
-  it('need more writes in a large cluster, where more of them meet by chance', () => {
-    const keys = new HotKeys();
-    keys.fitTo(12);
-    for (let count = 0; count < hotKeyWrites + 2; count += 1) {
-      expect(keys.goesHome(hot)).toBe(false);
-      keys.beginWrite(hot);
-    }
-    expect(keys.goesHome(hot)).toBe(true);
+  it('once many writes meet several writes of their key', () => {
+    expect(withWritesInFlight(hotKeyWrites - 1).sample(5, { isWrite: true })).toBe(false);
+    expect(withWritesInFlight(hotKeyWrites).sample(5, { isWrite: true })).toBe(true);
   });
 
-  it('take all others with them where many operations are of them, and as long', () => {
-    const keys = withHotKey();
-    const sample = (every: number): void => {
-      for (let count = 0; count < hotSampleOperations; count += 1) {
-        keys.goesHome(count % every === 0 ? hot : other);
-      }
-    };
-    sample(100);
-    expect(keys.goesHome(other)).toBe(false);
-    sample(5);
-    expect(keys.goesHome(other)).toBe(true);
-    sample(100);
-    sample(100);
-    expect(keys.goesHome(other)).toBe(false);
+  it('until conflicts are much rarer than when they began to', () => {
+    const { sample } = withWritesInFlight(1);
+    expect([30, 5, 30, 100, 30].map((every) => sample(every))).toEqual([false, true, true, false, false]);
   });
 });

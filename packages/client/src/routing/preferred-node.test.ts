@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { createManualClock, createManualTimers } from '@kv/testing';
 
-import { busyPreferredOperations, quietPreferredOperations } from '../limits.js';
+import { quietPreferredTurns } from '../limits.js';
 import { PreferredNode, shareOf } from './preferred-node.js';
 
 function favour(members: number) {
@@ -31,27 +31,14 @@ const counts = (places: readonly number[], members: number): number[] =>
   Array.from({ length: members }, (_, member) => places.filter((place) => place === member).length);
 
 describe('the preferred', () => {
-  it('stays for a while where operations come one by one', () => {
-    const { turn, answer } = favour(3);
-    const places: number[] = [];
-    for (let count = 0; count < 3 * quietPreferredOperations; count += 1) {
-      places.push(...turn(1));
-      answer(places.at(-1)!);
-    }
-    expect(places).toEqual([0, 1, 2].flatMap((place) => Array<number>(quietPreferredOperations).fill(place)));
-  });
-
-  it('changes between turns, not within one, where there is room', () => {
+  it.each([1, 64])('stays for many turns while all %d operations in flight are one batch', (operations) => {
     const { turn, answer } = favour(3);
     const asked: number[] = [];
-    const turnsEach = busyPreferredOperations / 64;
-    for (let count = 0; count < 3 * turnsEach; count += 1) {
-      const places = new Set(turn(64));
-      expect(places.size).toBe(1);
-      asked.push(...places);
-      answer(0, 1, 2);
+    for (let count = 0; count < 3 * quietPreferredTurns; count += 1) {
+      asked.push(...new Set(turn(operations)));
+      answer(asked.at(-1)!);
     }
-    expect(asked).toEqual([0, 1, 2].flatMap((place) => Array<number>(turnsEach).fill(place)));
+    expect(asked).toEqual([0, 1, 2].flatMap((place) => Array<number>(quietPreferredTurns).fill(place)));
   });
 
   it('spreads a burst evenly within its turn', () => {
@@ -77,12 +64,12 @@ describe('the preferred', () => {
     const { turn, answer } = favour(12);
     const places: number[] = [];
     for (let round = 0; round < 3; round += 1) {
-      const ofTurn = turn(busyPreferredOperations, groups);
+      const ofTurn = turn(2_000, groups);
       expect(new Set(ofTurn).size).toBe(groups.length);
       places.push(...ofTurn);
       answer(...ofTurn);
     }
-    expect(counts(places, 12)).toEqual(Array<number>(12).fill(busyPreferredOperations / 4));
+    expect(counts(places, 12)).toEqual(Array<number>(12).fill(500));
   });
 
   it('shares among the owners what one message would not hold', () => {

@@ -5,18 +5,18 @@
  * All replica sets prefer the owner of the same rank, such as their second. So each owner coordinates an equal part of each of its
  * sets, and sets that overlap often choose the same node. The rank changes
  *
- * - between turns, after `busyPreferredOperations` or `quietPreferredOperations`, so that work spreads;
+ * - between turns, after `preferredOperations`, so that work spreads. While all operations in flight fit one batch it changes
+ *   later, since each batch would find its node cold;
  * - when a batch would begin at an owner that has more than its fair share in flight, so that a slow member gets no more than its part.
  *
  * Only a burst is split: when the coordinator has a full message already, or when the batch alone is more than one owner's share of
  * everything in flight, as in a cluster with a single replica set. Otherwise the client would wait idly for one node.
  */
 import {
-  busyPreferredOperations,
   groupOperations,
   operationsPerBatchMax,
   preferredOperations,
-  quietPreferredOperations,
+  quietPreferredTurns,
 } from '../limits.js';
 import type { Timers } from '../ports.js';
 
@@ -44,6 +44,7 @@ export class PreferredNode {
   #rank: number;
   /** The number of operations since the rank last changed. */
   #given = 0;
+  #turnsAtRank = 0;
   /** How many operations were in flight when the latest one was issued. */
   #underWay = 0;
   #turn = 0;
@@ -120,14 +121,15 @@ export class PreferredNode {
   readonly #endTurn = (): void => {
     this.#isTurn = false;
     this.#turn += 1;
-    const isQuiet = this.#underWay < preferredOperations;
-    const enough = isQuiet ? quietPreferredOperations : busyPreferredOperations;
-    if (this.#given >= enough) this.#advance(1);
+    this.#turnsAtRank += 1;
+    const isQuiet = this.#underWay < shareOf(this.#underWay, this.#options.members) + preferredOperations;
+    if (isQuiet ? this.#turnsAtRank >= quietPreferredTurns : this.#given >= preferredOperations) this.#advance(1);
   };
 
   #advance(steps: number): void {
     this.#rank += steps;
     this.#given = 0;
+    this.#turnsAtRank = 0;
   }
 }
 
