@@ -124,8 +124,14 @@ async function statusOfMemberCall(address: string, own: SecureContextOptions, he
 
 describe('a busy client', () => {
   const frameSocketsOf = async ({ httpPort }: typeof mutual, secure: boolean): Promise<number> => {
-    const options = { ca: readFileSync(tls.caFile), headers: { authorization: `Bearer ${token.trim()}`, connection: 'close' } };
-    const request = (secure ? get : getPlain)(`${secure ? 'https' : 'http'}://127.0.0.1:${httpPort!}/metrics`, options);
+    const options = {
+      ca: readFileSync(tls.caFile),
+      headers: { authorization: `Bearer ${token.trim()}`, connection: 'close' },
+    };
+    const request = (secure ? get : getPlain)(
+      `${secure ? 'https' : 'http'}://127.0.0.1:${httpPort!}/metrics`,
+      options,
+    );
     const [response] = (await once(request, 'response')) as [IncomingMessage];
     return Number(/^kv_frame_sockets (\d+)$/m.exec(await text(response))![1]);
   };
@@ -135,25 +141,28 @@ describe('a busy client', () => {
     ['TLS in a transition', { ...ours.nodeTls, transition: true }, { tls }],
     ['plain text in a transition', { ...ours.nodeTls, transition: true }, {}],
     ['plain text', {}, {}],
-  ])('moves to a frame socket over %s, and is shut out there when its user is removed', async (name, own, options) => {
-    const usersFile = join(await stage.directory(), 'users.yaml');
-    copyFileSync(path('users.yaml'), usersFile);
-    const node = await start({ ...own, usersFile, httpPort: 0 });
-    const sockets = () => frameSocketsOf(node, 'tlsCertFile' in own);
-    const staying = node.client({ ...options, token, tcpFrames: false });
-    for (let count = 0; count < 40; count += 1) await staying.put('a', '1');
-    expect(await sockets()).toBe(0);
-    const client = node.client({ ...options, token });
-    for (let count = 0; count < 40; count += 1) await client.put('a', String(count));
-    await eventually('the client has a frame socket', async () => (await sockets()) === 1);
-    const large = 'v'.repeat(2 ** 20);
-    expect([(await client.put('a', large)).previous, await client.get('a')]).toEqual(['39', large]);
-    // A transition lets everybody in.
-    if (name.includes('transition')) return;
-    await runKv(['users', 'remove', usersFile, 'ops']);
-    await eventually('the node has read it', () => node.log().includes('read again'));
-    await expect(client.put('a', '2')).rejects.toMatchObject({ code: 'unauthenticated' });
-  });
+  ])(
+    'moves to a frame socket over %s, and is shut out there when its user is removed',
+    async (name, own, options) => {
+      const usersFile = join(await stage.directory(), 'users.yaml');
+      copyFileSync(path('users.yaml'), usersFile);
+      const node = await start({ ...own, usersFile, httpPort: 0 });
+      const sockets = () => frameSocketsOf(node, 'tlsCertFile' in own);
+      const staying = node.client({ ...options, token, tcpFrames: false });
+      for (let count = 0; count < 40; count += 1) await staying.put('a', '1');
+      expect(await sockets()).toBe(0);
+      const client = node.client({ ...options, token });
+      for (let count = 0; count < 40; count += 1) await client.put('a', String(count));
+      await eventually('the client has a frame socket', async () => (await sockets()) === 1);
+      const large = 'v'.repeat(2 ** 20);
+      expect([(await client.put('a', large)).previous, await client.get('a')]).toEqual(['39', large]);
+      // A transition lets everybody in.
+      if (name.includes('transition')) return;
+      await runKv(['users', 'remove', usersFile, 'ops']);
+      await eventually('the node has read it', () => node.log().includes('read again'));
+      await expect(client.put('a', '2')).rejects.toMatchObject({ code: 'unauthenticated' });
+    },
+  );
 
   it('makes the members use frame sockets for each other', async () => {
     const first = await start({ ...ours.nodeTls, httpPort: 0 });

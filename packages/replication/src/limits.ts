@@ -94,10 +94,6 @@ export const ownerTurnOperations = 128;
 /** A batch of at most this many writes asks only a quorum if nothing else is in flight, because further messages cost more than they carry. */
 export const fewOperations = 16;
 
-/** This replaces `fewOperations` once a coordinator has sent `unreadWritesMin` writes without a read that could miss a late copy. */
-export const fewUnreadOperations = 64;
-export const unreadWritesMin = 256;
-
 /** A batch with more bytes of keys and values than this asks all owners, however few its writes are. */
 export const fewBytes = 32 * 1024;
 

@@ -267,14 +267,23 @@ describe('writes that were submitted together, and ask for what was there before
     const world = await warmedUp(new Map());
     const callers = ['first', 'second', 'third'].map((value) => {
       const caller = told<WriteResult>();
-      const request = { key: bytes('k'), value: bytes(value), consistency: 'quorum', wantPrevious: true } as const;
+      const request = {
+        key: bytes('k'),
+        value: bytes(value),
+        consistency: 'quorum',
+        wantPrevious: true,
+      } as const;
       world.coordinator.submit.put(request, {}, caller);
       return caller;
     });
     await settle();
     for (const message of [...world.writes]) message.answer(asExpected);
     const previous = callers.map(({ results }) => results[0]!.previous);
-    expect(previous.map((one) => (one.kind === 'value' ? textOf(one.value) : one.kind))).toEqual(['none', 'first', 'second']);
+    expect(previous.map((one) => (one.kind === 'value' ? textOf(one.value) : one.kind))).toEqual([
+      'none',
+      'first',
+      'second',
+    ]);
   });
 
   it('say what they expect to replace, and tell it once a quorum did', async () => {

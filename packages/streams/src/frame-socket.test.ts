@@ -58,7 +58,11 @@ async function startServer(limits = {}) {
     {
       methods: new Map([[path, { requestBytesMax, isStream: true, open }]]),
       limits: { ...shared, ...table, callsMax: 8, resetsMax: 900, costPerTurnMax: 64, ...limits },
-      failureOf: (error) => ({ status: 2, details: String(error), trailer: kvErrorToTrailer(error as KvError) }),
+      failureOf: (error) => ({
+        status: 2,
+        details: String(error),
+        trailer: kvErrorToTrailer(error as KvError),
+      }),
     },
     { timers },
   );
@@ -93,11 +97,16 @@ function startClient(port: number, limits = {}) {
     const pauses = { firstMs: 0, lastMs: 0 };
     const sizes = { messageBytesMax: 2 ** 21, ids: 2 ** 32, unsentBytesMax: Infinity };
     const options = { ...sizes, path, connectTimeoutMs: longMs, pauses };
-    const calls = new CallStream<StreamCall & { end(text: string): void }>(connection, options, { clock, timers }, (message) => {
-      const call = calls.get(message.readUInt32BE(0))!;
-      calls.forget(call);
-      call.end(message.toString('latin1', 4));
-    });
+    const calls = new CallStream<StreamCall & { end(text: string): void }>(
+      connection,
+      options,
+      { clock, timers },
+      (message) => {
+        const call = calls.get(message.readUInt32BE(0))!;
+        calls.forget(call);
+        call.end(message.toString('latin1', 4));
+      },
+    );
     return (text: string) =>
       new Promise<string>((end) => {
         const leave = () => {
@@ -115,7 +124,8 @@ function startClient(port: number, limits = {}) {
 }
 
 async function makeBusy(call: (text: string) => Promise<string>): Promise<void> {
-  for (let count = 0; count < 2 * changeOverMessages; count += 1) expect(await call(`${count}`)).toBe(`${count}`);
+  for (let count = 0; count < 2 * changeOverMessages; count += 1)
+    expect(await call(`${count}`)).toBe(`${count}`);
 }
 
 /** Returns a client whose stream is busy, and has changed over if `tcpFrames` is on. */
@@ -134,9 +144,13 @@ describe.each([
 ])('a stream on %s', (_, tcpFrames) => {
   it('carries small and large messages in order, and counts as one connection', async () => {
     const { call, received, server, pairs } = await setUp({ tcpFrames });
-    const texts = Array.from({ length: 300 }, (_, index) => `${index}`.padEnd(index % 50 === 0 ? 700_000 : 9));
+    const texts = Array.from({ length: 300 }, (_, index) =>
+      `${index}`.padEnd(index % 50 === 0 ? 700_000 : 9),
+    );
     expect(await Promise.all(texts.map(call))).toEqual(texts);
-    expect(received.slice(-300).map((message) => parseInt(message.toString('latin1', 4, 9)))).toEqual([...texts.keys()]);
+    expect(received.slice(-300).map((message) => parseInt(message.toString('latin1', 4, 9)))).toEqual([
+      ...texts.keys(),
+    ]);
     expect([server.table.size, server.frameSockets]).toEqual([1, Number(tcpFrames)]);
     expect(pairs[0]!.outer.bytesRead < 100_000).toBe(tcpFrames);
   });
@@ -151,7 +165,10 @@ describe.each([
     const closed = server.close(longMs);
     await sleep(30);
     pairs[1]?.outer.resume();
-    expect((await Promise.all(results)).map((text) => text.trimEnd())).toEqual(['keep', 'closed, not-applied']);
+    expect((await Promise.all(results)).map((text) => text.trimEnd())).toEqual([
+      'keep',
+      'closed, not-applied',
+    ]);
     await closed;
   });
 
@@ -171,7 +188,10 @@ describe.each([
   });
 
   it('keeps a slow call alive while pings are answered', async () => {
-    const { call, calls, received } = await setUp({ tcpFrames, client: { keepAliveMs: 5, keepAliveTimeoutMs: 500 } });
+    const { call, calls, received } = await setUp({
+      tcpFrames,
+      client: { keepAliveMs: 5, keepAliveTimeoutMs: 500 },
+    });
     const result = call('keep');
     await sleep(600);
     calls[0]!.send(received.at(-1)!);
@@ -233,7 +253,11 @@ describe('a stream stays on gRPC, and loses no call', () => {
   });
 
   it('with a node that makes no offer', async () => {
-    const { call, pairs } = await setUp({ tcpFrames: false, client: { tcpFrames: true }, server: { tcpFrames: false } });
+    const { call, pairs } = await setUp({
+      tcpFrames: false,
+      client: { tcpFrames: true },
+      server: { tcpFrames: false },
+    });
     await makeBusy(call);
     expect(pairs).toHaveLength(1);
   });

@@ -31,10 +31,14 @@ export const frameSocket: Target = {
 
 async function changeOver(session: ClientHttp2Session, port: number, random: SeededRandom): Promise<boolean> {
   const headers = { ':method': 'POST', ':path': path, 'content-type': 'application/grpc', 'kv-frames': '1' };
-  const stream = session.request(headers).on('error', () => undefined).resume();
+  const stream = session
+    .request(headers)
+    .on('error', () => undefined)
+    .resume();
   const [offer] = (await once(stream, 'response')) as [IncomingHttpHeaders];
   const hello = Buffer.from(`KVF1${String(offer['kv-frames'])}`);
-  const given = random.float() < 0.25 ? Buffer.concat([hello.subarray(0, 1), mutate(hello.subarray(1), random)]) : hello;
+  const given =
+    random.float() < 0.25 ? Buffer.concat([hello.subarray(0, 1), mutate(hello.subarray(1), random)]) : hello;
   const socket = connect({ port, host: '127.0.0.1', noDelay: true }).on('error', () => undefined);
   const chunks: Buffer[] = [];
   const isAccepted = await new Promise((resolve) => {
@@ -58,7 +62,10 @@ async function changeOver(session: ClientHttp2Session, port: number, random: See
 }
 
 async function startServer(): Promise<{ port: number; stop: () => Promise<void> }> {
-  const open = (call: ServedCall) => ({ onMessage: (message: Buffer) => call.send(message), onEnd: () => call.end() });
+  const open = (call: ServedCall) => ({
+    onMessage: (message: Buffer) => call.send(message),
+    onEnd: () => call.end(),
+  });
   const times = { handshakeMs: 10_000, idleMs: 10_000, keepAliveMs: 10_000, keepAliveTimeoutMs: 10_000 };
   const counts = { connectionsMax: 2, callsMax: 2, resetsMax: 9, costPerTurnMax: 64 };
   const connections = new ServerConnections(

@@ -126,7 +126,10 @@ export const frames: Target = {
   run(random) {
     const bytes = damagedFrames(random);
     const messages: Buffer[] = [];
-    const reader = new FrameReader({ bytesMax: frameBytesMax, onMessage: (message) => messages.push(message) });
+    const reader = new FrameReader({
+      bytesMax: frameBytesMax,
+      onMessage: (message) => messages.push(message),
+    });
     const readAll = (): boolean => {
       for (const chunk of cut(bytes, random)) reader.push(chunk);
       return reader.isWithinMessage;

@@ -76,7 +76,10 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     (f) => f.engine.appended - f.engine.durable,
   ],
   kv_connections: ['The number of open connections to the gRPC port.', (f) => f.connections?.size],
-  kv_frame_sockets: ['The number of further connections, on which busy streams bypass HTTP/2.', (f) => f.frameSockets],
+  kv_frame_sockets: [
+    'The number of further connections, on which busy streams bypass HTTP/2.',
+    (f) => f.frameSockets,
+  ],
   kv_connection_bytes: [
     'The memory that connections hold for streams, unfinished requests and unread replies.',
     (f) => f.connections?.heldBytes,

@@ -126,9 +126,17 @@ describe('a queue of requests', () => {
 
   it('answers a lone local read from within the call, if the replica has the answer at hand', () => {
     queue = queueOf(bytesMax, { isLocal: true, isForReads: true, send: () => 'at hand' });
-    const request = { number: 1, count: 1, bytes: bytesMax / 2, returned: 0, deadlineAtMs: Infinity, isAlone: true };
+    const request = {
+      number: 1,
+      count: 1,
+      bytes: bytesMax / 2,
+      returned: 0,
+      deadlineAtMs: Infinity,
+      isAlone: true,
+    };
     const told: string[] = [];
-    for (let count = 0; count < 3; count += 1) queue.add(request, { onAnswers: (_from, answers) => told.push(answers) });
+    for (let count = 0; count < 3; count += 1)
+      queue.add(request, { onAnswers: (_from, answers) => told.push(answers) });
     expect(told).toEqual(['at hand', 'at hand', 'at hand']);
   });
 

@@ -54,5 +54,12 @@ export async function listenGrpc(
     for (const server of servers) server.close();
     await connections.close(drainMs);
   };
-  return { port, host: reachableHost(endpoint.host), connections: connections.table, frameSockets: () => connections.frameSockets, setServing, close };
+  return {
+    port,
+    host: reachableHost(endpoint.host),
+    connections: connections.table,
+    frameSockets: () => connections.frameSockets,
+    setServing,
+    close,
+  };
 }

@@ -11,7 +11,9 @@ function withWritesInFlight(writes: number) {
   for (let count = 0; count < writes; count += 1) keys.beginWrite(written);
   /** Issues one sample, in which one of `every` operations is of the written key. Returns whether operations go home after it. */
   const sample = (every: number, { isWrite = false } = {}): boolean => {
-    const slots = Array.from({ length: hotSampleOperations }, (_, index) => (index % every === 0 ? written : other));
+    const slots = Array.from({ length: hotSampleOperations }, (_, index) =>
+      index % every === 0 ? written : other,
+    );
     return slots.map((slot) => keys.goesHome(slot, isWrite)).at(-1)!;
   };
   return { keys, sample };

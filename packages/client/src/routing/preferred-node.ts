@@ -123,7 +123,8 @@ export class PreferredNode {
     this.#turn += 1;
     this.#turnsAtRank += 1;
     const isQuiet = this.#underWay < shareOf(this.#underWay, this.#options.members) + preferredOperations;
-    if (isQuiet ? this.#turnsAtRank >= quietPreferredTurns : this.#given >= preferredOperations) this.#advance(1);
+    if (isQuiet ? this.#turnsAtRank >= quietPreferredTurns : this.#given >= preferredOperations)
+      this.#advance(1);
   };
 
   #advance(steps: number): void {

@@ -83,8 +83,6 @@ export interface Context extends CoordinatorPorts, Lasting {
   readonly records: RecordArena;
   /** Counts the operations that batches in flight still have to decide. */
   readonly waiting: { operations: number };
-  /** Counts the writes that were sent since the last read. */
-  readonly unread: { writes: number };
 }
 
 export function partitionOfKey({ options }: Pick<Context, 'options'>, key: Uint8Array): number {

@@ -189,6 +189,5 @@ function createContext(
     },
     records: new RecordArena(),
     waiting: { operations: 0 },
-    unread: { writes: 0 },
   };
 }

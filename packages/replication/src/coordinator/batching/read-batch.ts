@@ -37,7 +37,6 @@ export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
 
   protected prepare(deadlineAtMs: number): void {
     const keys = this.operations.map(({ key }) => key);
-    this.context.unread.writes = 0;
     const isAlone = keys.length === 1 && this.required === 1;
     this.#request = { keys, at: readTime(this.context), wantValues: false, deadlineAtMs, isAlone };
   }

@@ -1,7 +1,7 @@
 import { zeroTimestamp } from '@kv/hlc';
 import { type RecordView, viewRecords } from '@kv/storage';
 
-import { fewBytes, fewOperations, fewUnreadOperations, unreadWritesMin } from '../../limits.js';
+import { fewBytes, fewOperations } from '../../limits.js';
 import { sameAnswer, type WriteAnswers } from '../../messages/answers.js';
 import type { ReplicaChannel, WriteRequest } from '../../messages/channel.js';
 import { notSent, type ReplyFacts, type WriteAnswer } from '../../messages/replies.js';
@@ -35,7 +35,6 @@ export class WriteBatch extends Batch<Write, WriteAnswer, WriteAnswers> {
   protected prepare(deadlineAtMs: number): void {
     const { observer, records } = this.context;
     const { operations } = this;
-    this.context.unread.writes += operations.length;
     const encoded = records.encodeAll(operations.map(({ request, version }) => recordOf(request, version!)));
     this.#request = {
       records: encoded,
@@ -83,9 +82,7 @@ export class WriteBatch extends Batch<Write, WriteAnswer, WriteAnswers> {
    */
   #isQuiet(): boolean {
     const { length } = this.operations;
-    const { unread, waiting } = this.context;
-    const isFew = length <= (unread.writes >= unreadWritesMin ? fewUnreadOperations : fewOperations);
-    return isFew && this.bytes <= fewBytes && length === waiting.operations;
+    return length <= fewOperations && this.bytes <= fewBytes && length === this.context.waiting.operations;
   }
 
   protected override onSpared(members: readonly number[]): void {
