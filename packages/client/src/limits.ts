@@ -123,7 +123,7 @@ export const hotKeyWrites = 3;
 export const hotKeySlots = 16_384;
 
 /**
- * If more than this share of a sample of operations is on hot keys, all operations go to their key's home. Conflicts between
+ * If more than this share of a sample of operations is hot, all operations go to their replica set's home. Conflicts between
  * coordinators then cost more than batching saves.
  */
 export const hotShareMax = 1 / 16;

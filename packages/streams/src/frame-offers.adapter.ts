@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import type { Socket } from 'node:net';
 
 import type { Accepted } from './acceptor.adapter.js';
 import { helloPrefix } from './frame-socket.js';
+import { ServedFrameSocket } from './served-frame-socket.adapter.js';
 import type { RemoteEnd } from './served-method.js';
 
 /** A call that may get a frame socket. */
@@ -10,8 +10,7 @@ export interface FrameTaker {
   readonly remote: RemoteEnd;
   /** Members limit their own calls, so one connection may have a socket for each. A client's connection gets only one. */
   readonly isMember: boolean;
-  /** Returns the socket that the call uses in place of the accepted one. */
-  takeSocket(accepted: Socket): Socket;
+  takeFrameSocket(frameSocket: ServedFrameSocket): void;
 }
 
 /** The node's side of setting up frame sockets (`frame-socket.ts`). A token is a secret that admits one socket to one call. */
@@ -59,7 +58,9 @@ export class FrameOffers {
     // From now on the socket counts as a part of its call's connection.
     entry.closed();
     this.sockets += 1;
-    taker.takeSocket(socket).once('close', () => {
+    const frameSocket = new ServedFrameSocket(socket);
+    taker.takeFrameSocket(frameSocket);
+    frameSocket.socket.once('close', () => {
       this.sockets -= 1;
       this.#clientsWithSocket.delete(taker.remote);
     });

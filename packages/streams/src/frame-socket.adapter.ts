@@ -17,6 +17,7 @@ export interface FrameSocketHandler {
   onOpen(): void;
   /** Gets bytes that are never overwritten. */
   onData(chunk: Buffer): void;
+  onPing(): void;
   onLost(cause: Error | undefined): void;
 }
 
@@ -65,7 +66,9 @@ export class FrameSocket {
     this.receivedBytes = emptyFrame.length;
     const ping = (onPong: (error: null) => void): void => {
       this.#onPong = onPong;
-      if (this.socket.writable) this.socket.write(emptyFrame);
+      if (!this.socket.writable) return;
+      this.socket.write(emptyFrame);
+      this.#handler.onPing();
     };
     const isNeeded = (): boolean => {
       const { wasUsed } = this;

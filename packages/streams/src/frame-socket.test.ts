@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { connect as connectHttp2 } from 'node:http2';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -8,7 +9,7 @@ import { framed, kvErrorToTrailer } from '@kv/proto';
 
 import { CallStream, type StreamCall } from './call-stream.adapter.js';
 import { Connection } from './connection.adapter.js';
-import { changeOverMessages, helloPrefix } from './frame-socket.js';
+import { changeOverMessages, framesHeader, helloPrefix } from './frame-socket.js';
 import type { ServedCall } from './served-method.js';
 import { ServerConnections } from './server-connections.adapter.js';
 
@@ -280,4 +281,39 @@ it('does not report "not applied" if answers were lost with the frame socket bef
   await sleep(30);
   pairs[1]!.inner.end();
   expect(await result).toBe('unavailable, unknown');
+});
+
+it.each([
+  ['of an open call admits one socket, and no second', false, 1],
+  ['of a call that was refused admits no socket', true, 0],
+])('the token %s', async (_, isRefused, admitted) => {
+  const { port, calls, server } = await startServer();
+  const session = connectHttp2(`http://127.0.0.1:${port}`).on('error', () => undefined);
+  const headers = {
+    ':method': 'POST',
+    ':path': path,
+    'content-type': 'application/grpc',
+    [framesHeader]: '1',
+  };
+  const [offer] = await once(
+    session.request(headers).on('error', () => undefined),
+    'response',
+  );
+  if (isRefused) calls[0]!.fail(new KvError('unauthenticated', 'no token'));
+  for (let count = 0; count < 2; count += 1) {
+    const socket = connect(port, '127.0.0.1').on('error', () => undefined);
+    undo.push(() => socket.destroy());
+    socket.write(helloPrefix + offer[framesHeader]);
+    await new Promise((resolve) => socket.on('data', resolve).on('close', resolve));
+  }
+  expect(server.frameSockets).toBe(admitted);
+});
+
+it('sends data on the gRPC call of a busy frame socket now and then, so that a proxy does not end it as idle', async () => {
+  const { call, pairs } = await setUp({ client: { keepAliveMs: 5 } });
+  // This is an HTTP/2 DATA frame of the first stream, with an empty message.
+  const data = Buffer.from('0000050000000000010000000000', 'hex');
+  let count = 0;
+  pairs[0]!.inner.on('data', (chunk) => (count += Number(chunk.includes(data))));
+  while (count < 2) expect(await call('busy')).toBe('busy');
 });

@@ -177,10 +177,15 @@ export class MessageStream {
       this.#stream.write(emptyFrame);
       this.#carrier = socket.on('drain', this.#onDrain);
     };
+    // A service mesh may pass the socket on, and end a gRPC call that seems idle. The node ignores these bytes.
+    const onPing = (): void => {
+      if (this.#carrier !== this.#stream && this.#stream.writable) this.#stream.write(emptyFrame);
+    };
     const onLost = (cause: Error | undefined): void => this.#lose(cause);
     try {
       this.#frameSocket = new FrameSocket(token, this.#options.frames!, {
         onOpen,
+        onPing,
         onData: this.#newReader(),
         onLost,
       });

@@ -1,5 +1,4 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders, ServerHttp2Stream } from 'node:http2';
-import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { gunzipSync, inflateSync } from 'node:zlib';
 
@@ -7,12 +6,12 @@ import { hasCode, KvError } from '@kv/errors';
 import { type CallFailure, errorTrailerKey, framed } from '@kv/proto';
 
 import type { Accepted } from './acceptor.adapter.js';
-import { withDirectReads } from './direct-reads.adapter.js';
 import type { FairTurns, Step } from './fair-turns.js';
 import type { FrameOffers, FrameTaker } from './frame-offers.adapter.js';
 import { UnreadableFrame } from './frame-reader.js';
-import { emptyFrame, framesHeader } from './frame-socket.js';
+import { framesHeader } from './frame-socket.js';
 import { bytesPerCost, Inbox } from './inbox.js';
+import type { ServedFrameSocket } from './served-frame-socket.adapter.js';
 import type { CallHandler, ServedCall, ServedMethod } from './served-method.js';
 import { internalStatus } from './status.js';
 
@@ -26,8 +25,6 @@ const answerHeaders = {
 const streamBytes = 16 * 1024;
 
 const noPlace = 'this node has as many connections of clients as --max-connections allows';
-
-const noBytes = Buffer.alloc(0);
 
 const refusedHandler: CallHandler = { onMessage: () => undefined, onEnd: () => undefined };
 
@@ -50,10 +47,11 @@ export class StreamedCall implements ServedCall, FrameTaker {
   readonly remote: ServedCall['remote'];
   readonly handler: CallHandler = refusedHandler;
   readonly #stream: ServerHttp2Stream;
-  #frameSocket: Socket | undefined = undefined;
+  /** The token that admits a frame socket to this call, until the call is over. */
+  readonly #offer: string | undefined;
+  #frameSocket: ServedFrameSocket | undefined = undefined;
   /** The messages travel on the stream, until the caller changes over to the frame socket. */
   #carrier: Duplex;
-  #frameSocketSentBytes = 0;
   readonly #options: StreamedCallOptions;
   readonly #inbox: Inbox;
   readonly #headerBytes: number;
@@ -83,15 +81,19 @@ export class StreamedCall implements ServedCall, FrameTaker {
       decompress: decompressor(headers['grpc-encoding'], method),
       partsOf: method.partsOf,
     });
+    const wantsOffer = method.isStream === true && headers[framesHeader] === '1';
+    this.#offer = wantsOffer ? options.offers?.offer(this) : undefined;
     // Send the headers at once, so that the caller learns that the call is open before there is an answer.
-    stream.respond(this.#headersWithOffer(), { waitForTrailers: true });
+    stream.respond({ ...answerHeaders, [framesHeader]: this.#offer }, { waitForTrailers: true });
     stream.on('wantTrailers', () => stream.sendTrailers(this.#trailers));
-    stream.on('data', (chunk: Buffer) => this.#received(stream, chunk));
-    stream.on('end', () => this.#received(stream, 'end'));
+    const onInput = (input: Buffer | 'end' = 'end'): void => {
+      if (this.#carrier === stream) this.#onInput(input);
+    };
+    stream.on('data', onInput).on('end', onInput);
     stream.on('error', () => undefined); // `close` follows.
     stream.on('close', () => {
       this.#over();
-      this.#frameSocket?.destroy();
+      this.#frameSocket?.socket.destroy();
       this.#account();
     });
     connection.entry.callBegan();
@@ -112,31 +114,15 @@ export class StreamedCall implements ServedCall, FrameTaker {
     return this.#options.method.isSelfLimiting === true;
   }
 
-  takeSocket(accepted: Socket): Socket {
-    const socket: Socket = withDirectReads(accepted, (chunk) => this.#received(socket, chunk));
-    this.#frameSocket = socket;
-    // The caller ends its requests by closing its half, and then waits for the remaining answers.
-    socket.allowHalfOpen = true;
-    socket.write(emptyFrame);
-    this.#frameSocketSentBytes = emptyFrame.length;
-    socket.on('end', () => this.#received(socket, 'end'));
-    return socket.once('close', () => {
-      if (this.#carrier === socket) this.#socketLost();
-    });
+  takeFrameSocket(frameSocket: ServedFrameSocket): void {
+    this.#frameSocket = frameSocket;
   }
 
   send(message: Buffer): void {
     if (this.#isOver || !this.#options.connection.entry.isOpen) return;
-    const frame = framed(message);
-    if (this.#carrier === this.#stream) this.#stream.write(frame, this.#onSent);
-    else {
-      this.#frameSocketSentBytes += frame.length;
-      // A socket nearly always takes a message at once, and a callback would cost a turn of Node's tick queue.
-      this.#carrier.write(frame);
-      if (this.#carrier.writableLength === 0) return;
-      this.#carrier.write(noBytes, this.#onSent);
-    }
-    this.#account();
+    if (this.#carrier === this.#stream) this.#stream.write(framed(message), this.#onSent);
+    else this.#frameSocket!.send(framed(message), this.#onSent);
+    if (this.unsentBytes > 0) this.#account();
   }
 
   pause(): void {
@@ -153,7 +139,7 @@ export class StreamedCall implements ServedCall, FrameTaker {
     if (this.#isOver) return;
     this.#over();
     // The trailers may overtake the last answers on the frame socket, so they say how much the caller has to wait for.
-    if (this.#frameSocket !== undefined) this.#trailers[framesHeader] = this.#frameSocketSentBytes;
+    if (this.#frameSocket !== undefined) this.#trailers[framesHeader] = this.#frameSocket.sentBytes;
     this.#stream.end();
     this.#carrier.resume(); // Later requests are read and dropped.
   }
@@ -169,36 +155,23 @@ export class StreamedCall implements ServedCall, FrameTaker {
     if (hasCode(error, 'unauthenticated')) connection.entry.disproven();
   }
 
-  #headersWithOffer(): OutgoingHttpHeaders {
-    const { offers, method, headers } = this.#options;
-    if (offers === undefined || method.isStream !== true || headers[framesHeader] !== '1')
-      return answerHeaders;
-    const token = offers.offer(this);
-    this.#stream.once('close', () => offers.withdraw(token));
-    return { ...answerHeaders, [framesHeader]: token };
-  }
-
-  #received(carrier: Duplex, chunk: Buffer | 'end'): void {
-    if (this.#isOver || carrier !== this.#carrier) return;
-    if (chunk === 'end') this.#isEndDue = true;
-    else this.#inbox.add(chunk);
+  readonly #onInput = (input: Buffer | 'end'): void => {
+    if (this.#isOver) return;
+    if (input === 'end') this.#isEndDue = true;
+    else this.#inbox.add(input);
     this.#read();
-  }
+  };
 
   /** The first empty message changes over to the frame socket, and the later ones are pings. */
-  #onEmptyMessage(socket: Socket, message: Buffer): void {
-    if (this.#carrier === socket) {
-      if (this.unsentBytes === 0) this.send(message);
-      return;
-    }
-    this.#stream.resume();
-    this.#carrier = socket.resume();
-    this.#isEndDue = socket.readableEnded;
-    if (socket.destroyed) this.#socketLost();
-  }
-
-  #socketLost(): void {
-    if (!this.#isOver) this.fail(new KvError('unavailable', 'the connection was lost'));
+  #onEmptyMessage(frameSocket: ServedFrameSocket, message: Buffer): void {
+    if (this.#carrier === this.#stream) {
+      this.#carrier = frameSocket.socket;
+      this.#stream.resume();
+      const onLost = (): void => {
+        if (!this.#isOver) this.fail(new KvError('unavailable', 'the connection was lost'));
+      };
+      frameSocket.changeOver({ onInput: this.#onInput, onLost });
+    } else if (this.unsentBytes === 0) this.send(message);
   }
 
   readonly #onSent = (): void => {
@@ -284,6 +257,7 @@ export class StreamedCall implements ServedCall, FrameTaker {
   #over(): void {
     if (this.#isOver) return;
     this.#isOver = true;
+    if (this.#offer !== undefined) this.#options.offers?.withdraw(this.#offer);
     this.#options.connection.entry.callEnded();
     this.handler.onClosed?.();
   }

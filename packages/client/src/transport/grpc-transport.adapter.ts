@@ -2,7 +2,8 @@
  * The gRPC transport, with one connection to each node. Batches of operations share one stream, and everything else is a call of
  * its own.
  *
- * It speaks HTTP/2 directly. An operation takes a few microseconds, so a gRPC library would be most of the cost.
+ * It speaks HTTP/2 directly. An operation takes a few microseconds, so a gRPC library would be most of the cost. For the
+ * same reason a busy stream moves to a TCP or TLS connection of its own, unless `tcpFrames` is off.
  */
 import type { ClientHttp2Session } from 'node:http2';
 
