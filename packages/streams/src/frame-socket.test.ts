@@ -52,7 +52,11 @@ async function startServer(limits = {}) {
       received.push(message);
       if (!message.includes('keep')) call.send(message);
     };
-    return { onMessage, onEnd: () => call.end(), drain: () => Promise.resolve(call.fail(stopping)) };
+    return {
+      onMessage,
+      onEnd: () => call.end(),
+      drain: () => Promise.resolve(stopping).then((error) => call.fail(error)),
+    };
   };
   const table = { connectionsMax: 2, handshakeMs: longMs, idleMs: longMs, heldBytesMax: 2 ** 30 };
   const server = new ServerConnections(
@@ -295,15 +299,15 @@ it.each([
     'content-type': 'application/grpc',
     [framesHeader]: '1',
   };
-  const [offer] = await once(
+  const [offer] = (await once(
     session.request(headers).on('error', () => undefined),
     'response',
-  );
+  )) as [Record<string, string>];
   if (isRefused) calls[0]!.fail(new KvError('unauthenticated', 'no token'));
   for (let count = 0; count < 2; count += 1) {
     const socket = connect(port, '127.0.0.1').on('error', () => undefined);
     undo.push(() => socket.destroy());
-    socket.write(helloPrefix + offer[framesHeader]);
+    socket.write(`${helloPrefix}${offer[framesHeader]!}`);
     await new Promise((resolve) => socket.on('data', resolve).on('close', resolve));
   }
   expect(server.frameSockets).toBe(admitted);
