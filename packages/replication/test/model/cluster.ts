@@ -146,7 +146,7 @@ function linkTo(member: Member): Replica {
   return {
     writeBatch: (batch) => pass('write', () => replica.writeBatch(batch)),
     repairBatch: (batch) => pass('repair', () => replica.repairBatch(batch)),
-    readBatch: (batch) => pass('read', () => replica.readBatch(batch)),
+    readBatch: (batch) => pass('read', () => Promise.resolve(replica.readBatch(batch))),
     readRange: (operation) => pass('readRange', () => replica.readRange(operation)),
     scanPartition: (operation) => pass('scanPartition', () => replica.scanPartition(operation)),
     digest: (operation) => replica.digest(operation),

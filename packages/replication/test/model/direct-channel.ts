@@ -21,7 +21,11 @@ export function channelTo(
     },
     read: ({ keys, at, ballots, wantValues, deadlineAtMs }, receiver) => {
       const batch = { keys, at, ballots, wantValue: ofAll(wantValues, keys.length) };
-      tell(member, replica.readBatch({ ...batch, deadlineMs: leftMs(deadlineAtMs) }), receiver);
+      tell(
+        member,
+        Promise.resolve(replica.readBatch({ ...batch, deadlineMs: leftMs(deadlineAtMs) })),
+        receiver,
+      );
     },
     repair: async ({ record, evidence, timeoutMs }) => {
       const answers = await replica.repairBatch({ records: record, evidence, deadlineMs: timeoutMs });
