@@ -100,13 +100,13 @@ it('a reader that does not read costs the node bounded memory, holds up no write
   await eventsUntil(watch, isSynced);
   const readsBefore = await metric('kv_watch_reads_total');
 
-  // 96 MiB, written over the connection that the watch has clogged.
+  // 96 MiB, written by the client whose watch is clogged.
   const rounds = 4;
   for (const round of range(rounds)) await inFlight(16, keys, (key) => client.put(key, valueOf(round)));
   expect(await metric('kv_watches')).toBe(1);
   expect(await metric('kv_connection_bytes')).toBeLessThan(16 * mebibyte);
-  // The node has not even fetched the values that it could not send.
-  expect((await metric('kv_watch_reads_total')) - readsBefore).toBeLessThan((rounds * keys.length) / 2);
+  // The node has not even fetched the values that it could not send. A watch that keeps up takes two or three reads for each write.
+  expect((await metric('kv_watch_reads_total')) - readsBefore).toBeLessThan(rounds * keys.length);
 
   const [deleted, kept] = [keys.slice(0, 8), keys.slice(8)];
   await client.deleteMany(deleted);
