@@ -38,10 +38,8 @@ describe('operations issued in one turn of the event loop', () => {
     const client = new KvClient([...endpoints], { timeoutMs: 20_000, hedging: false }, { transport });
     stage.atEnd(() => client.close());
 
-    const entries = (turn: number) => range(40).map((index) => [`${turn} ${index}`, 'v'] as const);
-    const putTurn = async (turn: number): Promise<void> => {
-      for (const result of await client.putMany(entries(turn))) expect(result).toHaveProperty('version');
-    };
+    const putTurn = (turn: number, count = 40) =>
+      Promise.all(range(count).map((index) => client.put(`${turn} ${index}`, 'v')));
     await client.ready();
     await eventually('every node was met', async () => {
       for (const turn of range(32)) await putTurn(turn);
@@ -54,7 +52,7 @@ describe('operations issued in one turn of the event loop', () => {
     expect(messages.map(({ operations }) => operations)).toEqual(turns.map(() => 40));
 
     messages.length = 0;
-    await client.putMany(range(1_200).map((index) => [`burst ${index}`, 'v'] as const));
+    await putTurn(0, 1_200);
     expect(messages).toHaveLength(endpoints.length);
     for (const { operations } of messages) expect(Math.abs(operations - 400)).toBeLessThan(80);
   });
