@@ -49,7 +49,7 @@ export {
   type ScanOperation,
 } from './messages/replica.js';
 export { PageOfBytes } from './messages/page-of-bytes.js';
-export { bitAt, type Bits, countBits } from './messages/bits.js';
+export { bitAt, type Bits, countBits, noBits } from './messages/bits.js';
 export {
   type CompareReply,
   type DigestReply,

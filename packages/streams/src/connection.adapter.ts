@@ -63,7 +63,7 @@ export class Connection {
   #resets = 0;
   #keepsProcessAlive = true;
   /** Whether anything was sent since the last keep-alive ping. */
-  #wasUsed = false;
+  readonly #use = { wasUsed: false };
 
   constructor(
     endpoint: Endpoint,
@@ -144,7 +144,7 @@ export class Connection {
 
   /** Records that a message is sent, for `restsWhileUnused`. */
   noteUse(): void {
-    this.#wasUsed = true;
+    this.#use.wasUsed = true;
   }
 
   /**
@@ -226,7 +226,8 @@ export class Connection {
     this.#state = 'open';
     session.setLocalWindowSize(this.#limits.windowBytes);
     const ping = session.ping.bind(session);
-    keepAlive(session, { limits: this.#limits, ping, isNeeded: () => this.#takeUse() }, this.#timers);
+    const use = this.#limits.restsWhileUnused === true ? this.#use : undefined;
+    keepAlive(session, { limits: this.#limits, ping, use }, this.#timers);
     const waiters = [...this.#waiters];
     this.#waiters.clear();
     for (const waiter of waiters) waiter.resolve(session);
@@ -237,12 +238,6 @@ export class Connection {
     this.#after('steady', redialPauses.lastMs, () => {
       this.#failures = 0;
     });
-  }
-
-  #takeUse(): boolean {
-    const wasUsed = this.#wasUsed;
-    this.#wasUsed = false;
-    return wasUsed || this.#limits.restsWhileUnused !== true;
   }
 
   #lost(session: ClientHttp2Session): void {

@@ -70,12 +70,7 @@ export class FrameSocket {
       this.socket.write(emptyFrame);
       this.#handler.onPing();
     };
-    const isNeeded = (): boolean => {
-      const { wasUsed } = this;
-      this.wasUsed = false;
-      return wasUsed;
-    };
-    keepAlive(this.socket, { ping, isNeeded, limits: this.#options.limits }, this.#options.timers);
+    keepAlive(this.socket, { ping, use: this, limits: this.#options.limits }, this.#options.timers);
     this.#handler.onOpen();
   }
 }

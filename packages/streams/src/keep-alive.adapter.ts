@@ -19,8 +19,8 @@ interface Destroyable {
 interface KeepAliveOptions {
   readonly limits: KeepAliveLimits;
   readonly ping: (onAnswer: (error: Error | null) => void) => void;
-  /** Called before each ping, which is skipped if it returns false. */
-  readonly isNeeded?: () => boolean;
+  /** If this is given, the peer is pinged only after `wasUsed` has been set. Each ping clears it. */
+  readonly use?: { wasUsed: boolean } | undefined;
 }
 
 /**
@@ -29,12 +29,13 @@ interface KeepAliveOptions {
  */
 export function keepAlive(
   connection: Destroyable,
-  { limits, ping, isNeeded = () => true }: KeepAliveOptions,
+  { limits, ping, use }: KeepAliveOptions,
   timers: Timers,
 ): void {
   let cancel = (): void => undefined;
   const ask = (): void => {
     if (connection.destroyed) return;
+    if (use !== undefined) use.wasUsed = false;
     cancel = timers.after(limits.keepAliveTimeoutMs, () => destroyNext(connection));
     ping((error) => {
       cancel();
@@ -42,7 +43,7 @@ export function keepAlive(
     });
   };
   const wait = (): void => {
-    cancel = timers.after(limits.keepAliveMs, () => (isNeeded() ? ask() : wait()));
+    cancel = timers.after(limits.keepAliveMs, () => (use?.wasUsed === false ? wait() : ask()));
   };
   connection.once('close', () => cancel());
   wait();

@@ -132,7 +132,7 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
   ],
   kv_read_write_backs_total: [
     'Counts the reads that repaired a replica before they answered.',
-    (f) => f.coordinator.writeBacks - f.coordinator.earlyCopies,
+    (f) => f.coordinator.writeBacks,
   ],
   kv_read_early_copies_total: [
     'Counts the reads that brought a replica a write of the last 100 ms. That is normal, and no repair.',

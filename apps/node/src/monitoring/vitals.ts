@@ -15,7 +15,7 @@ export interface VitalsSources {
 }
 
 export function vitalsOf({ parts, members, security, meter, loopDelay }: VitalsSources): VitalsResponse {
-  const { repairsDone, writeBacks, earlyCopies, versionClashes } = parts.coordinator.counters();
+  const { repairsDone, writeBacks, versionClashes } = parts.coordinator.counters();
   const { passes, kept, sent } = parts.epochs.counters.antiEntropy;
   const ofClients = meter?.all().filter(({ service }) => service === 'kv') ?? [];
   return {
@@ -29,7 +29,7 @@ export function vitalsOf({ parts, members, security, meter, loopDelay }: VitalsS
     })),
     latencyBoundsMs: [...latencyBoundsMs],
     repairPasses: passes,
-    repairedRecords: repairsDone + writeBacks - earlyCopies + kept + sent,
+    repairedRecords: repairsDone + writeBacks + kept + sent,
     versionClashes,
     security: security.vitals(),
     updatesRefusal: parts.membership.updatesRefusal()?.message,

@@ -14,6 +14,9 @@ export interface FlushOrder {
   readonly isForReads?: boolean | undefined;
 }
 
+/** Other members come before the local replica, and for each of the two, reads come before writes. */
+const ranks = 4;
+
 export class Flusher {
   /** The number of batches that the queues have in flight. They keep it up to date. */
   batchesInFlight = 0;
@@ -25,12 +28,8 @@ export class Flusher {
   }
 
   schedule(flush: () => void, { isLocal, isForReads }: FlushOrder): void {
-    const due = this.#due;
-    const entry = { flush, rank: (isLocal === true ? 2 : 0) + (isForReads === true ? 0 : 1) };
-    let place = due.length;
-    for (; place > 0 && due[place - 1]!.rank > entry.rank; place -= 1) due[place] = due[place - 1]!;
-    due[place] = entry;
-    if (due.length > 1) return;
+    const rank = (isLocal === true ? 2 : 0) + (isForReads === true ? 0 : 1);
+    if (this.#due.push({ flush, rank }) > 1) return;
     if (this.batchesInFlight === 0) void Promise.resolve().then(this.#flushAll);
     else this.#timers.nextTurn(this.#flushAll);
   }
@@ -38,6 +37,7 @@ export class Flusher {
   readonly #flushAll = (): void => {
     const due = this.#due;
     this.#due = [];
-    for (const { flush } of due) flush();
+    for (let rank = 0; rank < ranks; rank += 1)
+      for (const entry of due) if (entry.rank === rank) entry.flush();
   };
 }

@@ -9,6 +9,7 @@ import {
   type ReadRequest,
   type Refusal,
   type Replica,
+  noBits,
   type ReplicaChannel,
   ReplicaUnreachable,
   type ReplyFacts,
@@ -206,7 +207,6 @@ function bitsOf<Request>(
   return bits;
 }
 
-const noBits: Bits = new Uint8Array(0);
 const oneBit: Bits = Buffer.of(1);
 const countOfWrites = ({ count }: WriteRequest): number => count;
 const countOfReads = ({ keys }: ReadRequest): number => keys.length;

@@ -7,7 +7,7 @@ const zeros = {
   reservations: 0,
   /** Timestamps that the drift bound or the clock fence refused (rules 5, 17). */
   driftRefusals: 0,
-  /** Reads that waited for a write-back (rule 8). */
+  /** Reads that waited for a write-back (rule 8), apart from those below. */
   writeBacks: 0,
   /** The write-backs that only overtook the copy of a recent write. */
   earlyCopies: 0,

@@ -98,8 +98,7 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
         this.#query(effect);
         return;
       case 'write-back':
-        counters.writeBacks += 1;
-        if (this.#isRecent(effect.record)) counters.earlyCopies += 1;
+        counters[this.#isRecent(effect.record) ? 'earlyCopies' : 'writeBacks'] += 1;
         this.#writeBack(effect);
         return;
       case 'repair':
