@@ -23,3 +23,18 @@ export {
   type VersionFields,
 } from './conditions.js';
 export { checkedSignal, listenToMany } from './signals.js';
+export { beforeWrite, notApplied } from './not-applied.js';
+export { lateError, type WaitBounds, Waits } from './waits.js';
+export { KeyQueues } from './key-queues.js';
+export {
+  type Commit,
+  type CommitCheck,
+  commitKeysMax,
+  type CommitResult,
+  type CommitWrite,
+  type EncodedCommit,
+  type EncodedWrite,
+  type WriteLifetime,
+} from './transactions/commit.js';
+export type { Transaction, TransactionEntry } from './transactions/transaction.js';
+export { type StepBounds, type TransactionOptions, Transactions } from './transactions/transactions.js';

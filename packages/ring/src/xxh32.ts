@@ -98,3 +98,26 @@ function merge(a: number, b: number, c: number, d: number): number {
     ((a << 1) | (a >>> 31)) + ((b << 7) | (b >>> 25)) + ((c << 12) | (c >>> 20)) + ((d << 18) | (d >>> 14));
   return rotated | 0;
 }
+
+/**
+ * Returns the last word that changes the hash of some bytes from `hash` to `wanted`, where that word was 0. The length of the bytes
+ * must be a multiple of 4, but not of 16. All steps after that word can be undone, so there is no search.
+ */
+export function lastWordFor(wanted: number, hash: number): number {
+  return imul(sumBefore(wanted) - sumBefore(hash), inverseOf(prime3)) >>> 0;
+}
+
+/** Undoes the end of `xxh32`, back to the addition of the last word. */
+function sumBefore(result: number): number {
+  let hash = imul(result ^ (result >>> 16), inverseOf(prime3));
+  hash = imul(hash ^ (hash >>> 13) ^ (hash >>> 26), inverseOf(prime2));
+  hash = imul(hash ^ (hash >>> 15) ^ (hash >>> 30), inverseOf(prime4));
+  return (hash >>> 17) | (hash << 15);
+}
+
+/** Returns the inverse of an odd number modulo 2^32. Each step of Newton's method doubles the correct bits. */
+function inverseOf(odd: number): number {
+  let inverse = odd;
+  for (let bits = 3; bits < 32; bits *= 2) inverse = imul(inverse, 2 - imul(odd, inverse));
+  return inverse;
+}

@@ -24,7 +24,14 @@ export type {
   EncodableBy,
   Encoding,
 } from './embedded/encodings.js';
-export type { CustomEncoding } from '@kv/arguments';
+export type { Commit, CommitResult, Transaction } from './embedded/embedded-transactions.js';
+export type {
+  CommitCheck,
+  CommitWrite,
+  CustomEncoding,
+  TransactionEntry,
+  TransactionOptions,
+} from '@kv/arguments';
 export type { Version } from '@kv/hlc';
 export type { Watch, WatchEvent, WatchOptions } from '@kv/watch';
 
@@ -53,7 +60,7 @@ export { hashesOfPartition, type HashRange } from './memory/hash-range.js';
 export { DiskReserve, type DiskReserveOptions } from './reserve/disk-reserve.js';
 export { drawingOnReserve } from './reserve/drawing-on-reserve.js';
 export type { Promises, StoredPromise } from './promises/promises.js';
-export type { Purging, RoundDigests } from './purge/purging.js';
+export type { Purging, RoundDigests, RoundLeftovers } from './purge/purging.js';
 export { nextIncarnation } from './recovery/suspect-marks.js';
 export type {
   Clock,
@@ -86,6 +93,23 @@ export {
   type RecordView,
   viewRecords,
 } from './record/record.js';
+export {
+  type EntryState,
+  encodeIntent,
+  type Intent,
+  readIntent,
+  resolveIntent,
+  type TransactionId,
+} from './record/intent.js';
+export { intentHeaderBytes } from './record/record-layout.js';
+export {
+  isStatusKey,
+  statusesBegin,
+  statusKeyBytes,
+  statusKeyOf,
+  transactionIdNear,
+  transactionOfStatus,
+} from './record/status-key.js';
 export { recordHeadBytes } from './record/remainder.js';
 
 // A data directory, read offline.

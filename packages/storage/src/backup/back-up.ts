@@ -8,7 +8,7 @@ import { joinPath, logName, checkpointName } from '../recovery/file-names.js';
 import { createManifestFile, firstManifest } from '../recovery/manifest.js';
 import type { SuspectMarks } from '../recovery/suspect-marks.js';
 import { naming } from '../recovery/take-directory.js';
-import type { UpdatesMark } from '../recovery/updates-mark.js';
+import type { FormatLevel } from '../recovery/format-level.js';
 import { writeCheckpoint } from '../checkpoint/checkpoint-writer.js';
 
 export interface BackupTask {
@@ -19,7 +19,7 @@ export interface BackupTask {
   readonly memory: RecordMemory;
   readonly log: WriteAheadLog;
   readonly suspects: Pick<SuspectMarks, 'partitions' | 'incarnation'>;
-  readonly updates: Pick<UpdatesMark, 'areAllowed'>;
+  readonly level: Pick<FormatLevel, 'features'>;
   readonly retainTombstones: boolean;
   /** Is called before each slice, and throws to abort the backup. */
   readonly beforeSlice: () => void;
@@ -105,7 +105,7 @@ async function writeManifest(
     lastBatch,
   }: { readonly place: FilePlace; readonly lastBatch: number },
 ): Promise<void> {
-  const { memory, log, suspects, updates, retainTombstones } = task;
+  const { memory, log, suspects, level, retainTombstones } = task;
   const manifest = createManifestFile(fileSystem, directory, firstManifest({ partitions, retainTombstones }));
   await manifest.update({
     snapshot: sequence,
@@ -116,6 +116,6 @@ async function writeManifest(
     newestTimestamp: memory.newestTimestamp,
     incarnation: suspects.incarnation,
     suspect: [...suspects.partitions].sort((a, b) => a - b),
-    updates: updates.areAllowed ? true : undefined,
+    ...level.features,
   });
 }

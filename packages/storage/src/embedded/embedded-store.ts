@@ -1,17 +1,15 @@
-import { conditionOf } from '@kv/arguments';
+import { conditionOf, type TransactionOptions } from '@kv/arguments';
 import { KvError } from '@kv/errors';
-import { maxTimestamp, physicalMs, type Timestamp, timestampOf, zeroTimestamp } from '@kv/hlc';
 import type { Watch, WatchOptions } from '@kv/watch';
 
-import { refuseTooLong } from '../engine/apply-records.js';
 import type { EngineStats } from '../engine/engine.js';
 import type { LocalEngine } from '../engine/local-engine.js';
-import { stampsPerReading } from '../limits.js';
 import { fetchedAhead } from '../memory/fetch-ahead.js';
 import { KeyList } from '../memory/key-list.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { Clock, Timers } from '../ports.js';
-import { batchContinuesFlag, expiryFlag, recordBytes, tombstoneFlag } from '../record/record-layout.js';
+import { tombstoneFlag } from '../record/record-layout.js';
+import { Appender, deletion, type Mutation } from './appender.js';
 import {
   checkOperation,
   conditionOfDelete,
@@ -23,12 +21,18 @@ import {
   listOf,
   nothing,
 } from './call-options.js';
+import {
+  type Commit,
+  type CommitResult,
+  EmbeddedTransactions,
+  type Transaction,
+} from './embedded-transactions.js';
 import { EmbeddedUpdates } from './embedded-updates.js';
 import { EmbeddedView } from './embedded-view.js';
 import { EmbeddedWatches, type WatchPorts } from './embedded-watches.js';
 import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
 import { RangeReader } from './range-reader.js';
-import { quiet, quietly, quietRejection, refusalOf } from './refusals.js';
+import { quiet, quietly, quietRejection } from './refusals.js';
 import type {
   BatchOperation,
   Change,
@@ -48,20 +52,9 @@ import type { ResolvedStoreOptions } from './store-options.js';
 import { entryAt, valueBytesAt } from './stored-entry.js';
 import { Updater } from './updater.js';
 
-/** A checked mutation. Its key is in a separate list, at the same index. */
-interface Mutation {
-  readonly value: Uint8Array;
-  /** The expiry in Unix milliseconds, or 0 for never. */
-  readonly expiresAtMs: number;
-  readonly flags: number;
-}
-
 type Conditional<ValueEncoding extends AnyEncoding> = Promise<ConditionalResult<DecodedBy<ValueEncoding>>>;
 
-/**
- * Adds encodings and a clock to the engine. It is the only writer, so versions grow in the
- * order of the calls.
- */
+/** Adds encodings and a clock to the engine. */
 export class EmbeddedStore<
   KeyEncoding extends AnyEncoding,
   ValueEncoding extends AnyEncoding,
@@ -72,13 +65,13 @@ export class EmbeddedStore<
   readonly #ranges: RangeReader<KeyEncoding, ValueEncoding>;
   readonly #updates: EmbeddedUpdates<ValueEncoding>;
   readonly #updater: Updater<ValueEncoding>;
+  readonly #appender: Appender;
+  readonly #transactions: EmbeddedTransactions<KeyEncoding, ValueEncoding>;
   readonly #watches: EmbeddedWatches<KeyEncoding, ValueEncoding>;
   readonly #ports: { readonly clock: Clock; readonly timers: Timers };
   readonly #clock: Clock;
   /** The reusable list, which is undefined while it is in use. */
   #keyList: KeyList | undefined = new KeyList();
-  #newest: number;
-  #stampsLeft = 0;
 
   constructor(
     engine: LocalEngine,
@@ -88,6 +81,7 @@ export class EmbeddedStore<
     this.#engine = engine;
     this.#memory = engine.memory;
     this.#codecs = new StoreCodecs(options);
+    this.#appender = new Appender(engine, ports.clock);
     this.#ranges = new RangeReader({
       codecs: this.#codecs,
       ...ports,
@@ -100,16 +94,18 @@ export class EmbeddedStore<
       },
       append: (key, value, expiresAtMs) => {
         this.#memory.key.load(key);
-        this.#putLoaded(value, expiresAtMs);
-        return { timestamp: this.#newest as Timestamp, node: 0 };
+        this.#appender.putLoaded(value, expiresAtMs);
+        return this.#appender.newest;
       },
     });
     // A caller awaits the time-out of an update, so the process must live to see it.
-    this.#updater = new Updater(this.#updates, this.#codecs, { ...ports, timers: ports.keepAliveTimers });
+    const awaited = { ...ports, timers: ports.keepAliveTimers };
+    this.#updater = new Updater(this.#updates, this.#codecs, awaited);
+    const parts = { engine, codecs: this.#codecs, updates: this.#updates, appender: this.#appender };
+    this.#transactions = new EmbeddedTransactions(parts, awaited);
     this.#watches = new EmbeddedWatches(engine, this.#codecs, ports);
     this.#ports = ports;
     this.#clock = ports.clock;
-    this.#newest = engine.newestTimestamp;
   }
 
   get(key: EncodableBy<KeyEncoding>): DecodedBy<ValueEncoding> | undefined {
@@ -132,7 +128,7 @@ export class EmbeddedStore<
         list.clear();
         for (let index = 0; index < count; index += 1) this.#memory.ahead.text(keys[start + index]);
         for (let index = 0; index < count; index += 1) this.#list(keys[start + index]!, list);
-        this.#fetchAhead(list, 0, count);
+        this.#appender.fetchAhead(list, 0, count);
         for (let index = 0; index < count; index += 1) {
           list.restore(index, this.#memory.key);
           values.push(this.#valueOfLoaded());
@@ -172,7 +168,7 @@ export class EmbeddedStore<
         return quiet(this.#updates.writeIf(write, condition));
       }
       this.#codecs.loadKey(key, this.#memory);
-      this.#putLoaded(bytes, expiresAtMs);
+      this.#appender.putLoaded(bytes, expiresAtMs);
     } catch (error) {
       return quietRejection(error);
     }
@@ -189,7 +185,7 @@ export class EmbeddedStore<
         return quiet(this.#updates.writeIf(write, condition));
       }
       this.#codecs.loadKey(key, this.#memory);
-      this.#appendLoaded(nothing, 0, tombstoneFlag);
+      this.#appender.appendLoaded(nothing, 0, tombstoneFlag);
     } catch (error) {
       return quietRejection(error);
     }
@@ -227,7 +223,7 @@ export class EmbeddedStore<
       this.#codecs.loadKey(key, this.#memory);
       const location = this.#findLoaded();
       if (location === 0) return Promise.resolve(false);
-      this.#putLoaded(new Uint8Array(valueBytesAt(this.#memory, location)), expiresAtMs);
+      this.#appender.putLoaded(new Uint8Array(valueBytesAt(this.#memory, location)), expiresAtMs);
     } catch (error) {
       return quietRejection(error);
     }
@@ -249,13 +245,26 @@ export class EmbeddedStore<
           }
           return this.#checked(operation, keys);
         });
-        this.#checkMutations(mutations, keys);
-        this.#appendAll(mutations, keys);
+        this.#appender.appendAll(mutations, keys);
       });
     } catch (error) {
       return quietRejection(error);
     }
     return this.#engine.written();
+  }
+
+  transaction<Result>(
+    act: (tx: Transaction<KeyEncoding, ValueEncoding>) => Result | PromiseLike<Result>,
+    options: TransactionOptions = {},
+  ): Promise<Result> {
+    return quiet(this.#transactions.run(act, options));
+  }
+
+  commit(
+    commit: Commit<KeyEncoding, ValueEncoding>,
+    options: TransactionOptions = {},
+  ): Promise<CommitResult<KeyEncoding>> {
+    return quiet(this.#transactions.commit(commit, options));
   }
 
   clear(range: RangeOptions<EncodableBy<KeyEncoding>> = {}): Promise<number> {
@@ -305,6 +314,7 @@ export class EmbeddedStore<
 
   close(): Promise<void> {
     this.#watches.close();
+    this.#transactions.close();
     return this.#engine.close();
   }
 
@@ -326,88 +336,20 @@ export class EmbeddedStore<
   }
 
   async #clear(range: RangeOptions<EncodableBy<KeyEncoding>>): Promise<number> {
-    const newest = this.#newest;
+    const newest = this.#appender.newest.timestamp;
     let cleared = 0;
     for await (const key of this.#ranges.storedKeys(range)) {
       this.#memory.key.load(key);
       const location = this.#engine.findLoaded();
       // Keep what was written after the call began.
       if (location === 0 || this.#memory.viewAt(location).version.timestamp > newest) continue;
-      this.#appendLoaded(nothing, 0, tombstoneFlag);
+      this.#appender.appendLoaded(nothing, 0, tombstoneFlag);
       // Do not wait: the log writes whatever accumulates meanwhile.
       void this.#engine.written();
       cleared += 1;
     }
     await this.#engine.written();
     return cleared;
-  }
-
-  #putLoaded(value: Uint8Array, expiresAtMs: number): void {
-    if (expiresAtMs === gone) this.#appendLoaded(nothing, 0, tombstoneFlag);
-    else this.#appendLoaded(value, expiresAtMs, 0);
-  }
-
-  #appendLoaded(value: Uint8Array, expiresAtMs: number, flags: number): void {
-    const { key } = this.#memory;
-    const refusal = this.#engine.refusalOf(key.hash);
-    if (refusal !== undefined) throw refusalOf(refusal);
-    if (flags === 0) {
-      const bytes = recordBytesOf(value, expiresAtMs, key.bytes);
-      if (!this.#engine.isRoomyFor(bytes)) this.#makeRoom(bytes, this.#presentBytes());
-    }
-    this.#stamp(value, expiresAtMs, flags);
-  }
-
-  /** Appends the mutations as one atomic batch. */
-  #appendAll(mutations: readonly Mutation[], keys: KeyList): void {
-    const last = mutations.length - 1;
-    for (let index = 0; index <= last; index += 1) {
-      if (index % fetchedAhead === 0) {
-        this.#fetchAhead(keys, index, Math.min(index + fetchedAhead, last + 1));
-      }
-      keys.restore(index, this.#memory.key);
-      const { value, expiresAtMs, flags } = mutations[index]!;
-      this.#stamp(value, expiresAtMs, index < last ? flags | batchContinuesFlag : flags);
-    }
-  }
-
-  /** Appends a record for the loaded key. */
-  #stamp(value: Uint8Array, expiresAtMs: number, flags: number): void {
-    this.#memory.putLoaded(value, this.#nextVersion(), expiresAtMs, flags);
-    if (expiresAtMs !== 0) this.#engine.expiryNoted();
-  }
-
-  /** @throws KvError if any of the mutations must be refused */
-  #checkMutations(mutations: readonly Mutation[], keys: KeyList): void {
-    let bytes = 0;
-    for (let index = 0; index < mutations.length; index += 1) {
-      const { value, expiresAtMs } = mutations[index]!;
-      bytes += recordBytesOf(value, expiresAtMs, keys.bytesOf(index));
-    }
-    refuseTooLong(bytes);
-    for (let index = 0; index < mutations.length; index += 1) {
-      const refusal = this.#engine.refusalOf(keys.hashOf(index));
-      if (refusal !== undefined) throw refusalOf(refusal);
-    }
-    // Deletes must get through: they are how memory is freed.
-    if (mutations.every(({ flags }) => flags === tombstoneFlag)) return;
-    if (this.#engine.isRoomyFor(bytes)) return;
-    let replaced = 0;
-    for (let index = 0; index < mutations.length; index += 1) {
-      keys.restore(index, this.#memory.key);
-      replaced += this.#presentBytes();
-    }
-    this.#makeRoom(bytes, replaced);
-  }
-
-  #makeRoom(bytes: number, replaced: number): void {
-    if (!this.#engine.fits(bytes, bytes - replaced)) throw refusalOf('memory-full');
-  }
-
-  /** Returns the size of the loaded key's record, or 0 if it has none. */
-  #presentBytes(): number {
-    const present = this.#memory.findLoaded();
-    return present === 0 ? 0 : this.#memory.lengthAt(present);
   }
 
   #checked(
@@ -435,13 +377,6 @@ export class EmbeddedStore<
     keys.add(this.#memory.key);
   }
 
-  /** Prefetches the index entries and records of at most `fetchedAhead` keys. */
-  #fetchAhead(keys: KeyList, start: number, end: number): void {
-    const { ahead } = this.#memory;
-    for (let index = start; index < end; index += 1) ahead.add(keys.hashOf(index));
-    ahead.fetch();
-  }
-
   /** An encoding may call the application, which may call the store, so each call needs its own list. */
   #withKeyList(use: (keys: KeyList) => void): void {
     const keys = this.#keyList ?? new KeyList();
@@ -453,27 +388,4 @@ export class EmbeddedStore<
       this.#keyList = keys;
     }
   }
-
-  /**
-   * Returns a version above all earlier ones, even if the clock was set back. Only the order matters here, so
-   * the clock is read only now and then.
-   */
-  #nextVersion(): number {
-    if (this.#newest >= maxTimestamp) throw new KvError('internal', 'there is no later version left');
-    this.#newest += 1;
-    if (this.#stampsLeft > 0 && this.#memory.untakenBytes > 0) {
-      this.#stampsLeft -= 1;
-      return this.#newest;
-    }
-    this.#stampsLeft = stampsPerReading;
-    const now: Timestamp = timestampOf(Math.max(this.#clock.nowMs(), physicalMs(zeroTimestamp)));
-    if (now > this.#newest) this.#newest = now;
-    return this.#newest;
-  }
-}
-
-const deletion: Mutation = { value: nothing, expiresAtMs: 0, flags: tombstoneFlag };
-
-function recordBytesOf(value: Uint8Array, expiresAtMs: number, keyBytes: number): number {
-  return recordBytes(expiresAtMs === 0 ? 0 : expiryFlag, keyBytes, value.length);
 }

@@ -47,6 +47,15 @@ export class EmbeddedUpdates<ValueEncoding extends AnyEncoding> {
     return location === 0 ? undefined : entryAt(this.#engine.memory, location, this.#codecs);
   }
 
+  /** Works like `read`, but returns a copy of the value's bytes, and an expiry of 0 for never. */
+  readStored(key: Uint8Array): { value: Uint8Array; version: Version; expiresAtMs: number } | undefined {
+    const { memory } = this.#engine;
+    const location = this.#keys.find(key);
+    if (location === 0) return undefined;
+    const value = new Uint8Array(valueBytesAt(memory, location));
+    return { value, version: versionAt(memory, location), expiresAtMs: memory.expiryAt(location) };
+  }
+
   /** Whether the key has this version; `undefined` stands for an absent key. */
   has(key: Uint8Array, version: VersionFields | undefined): boolean {
     const location = this.#keys.find(key);
@@ -67,7 +76,7 @@ export class EmbeddedUpdates<ValueEncoding extends AnyEncoding> {
   ): Promise<ConditionalResult<DecodedBy<ValueEncoding>>> {
     const current = this.read(key);
     if (condition !== undefined && !isSame(current?.version, condition.ifVersion)) {
-      await this.#settled(key);
+      await this.settled(key);
       return { applied: false, current };
     }
     const version = await this.write(key, value, expiresAtMs ?? current?.expiresAtMs ?? 0);
@@ -94,7 +103,7 @@ export class EmbeddedUpdates<ValueEncoding extends AnyEncoding> {
    * Resolves when the key's current state is durable. A caller whose condition failed acts on that state, for
    * example by answering that a request was already carried out, and a crash must not undo it.
    */
-  async #settled(key: Uint8Array): Promise<void> {
+  async settled(key: Uint8Array): Promise<void> {
     const location = this.#keys.find(key);
     // A delete leaves no record, so an absent key waits for all that was written.
     const position = location === 0 ? this.#engine.appended : this.#engine.memory.positionAt(location);

@@ -1,7 +1,9 @@
+import type { TransactionOptions } from '@kv/arguments';
 import type { Version } from '@kv/hlc';
 import type { Watch, WatchOptions } from '@kv/watch';
 
 import type { EngineStats } from '../engine/engine.js';
+import type { Commit, CommitResult, Transaction } from './embedded-transactions.js';
 import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
 import type { Entries } from './store-entries.js';
 
@@ -253,6 +255,38 @@ export interface KvStore<
   batch(
     operations: Iterable<BatchOperation<EncodableBy<KeyEncoding>, EncodableBy<ValueEncoding>>>,
   ): Promise<void>;
+  /**
+   * Runs a function that reads and writes up to 128 keys, and applies all its writes or none. The function runs again if another write
+   * has changed a key that it read. Returns what the function returns. If it throws, nothing is written.
+   *
+   * @example
+   * await store.transaction(async (tx) => {
+   *   const job = await tx.get('todo:7');
+   *   if (job === undefined) return;
+   *   tx.delete('todo:7');
+   *   tx.put('done:7', job);
+   * });
+   */
+  transaction<Result>(
+    act: (tx: Transaction<KeyEncoding, ValueEncoding>) => Result | PromiseLike<Result>,
+    options?: TransactionOptions,
+  ): Promise<Result>;
+  /**
+   * Applies all writes as one batch if all checks hold, and otherwise none. A failed check is not an error: check `applied`.
+   *
+   * @example
+   * const { applied } = await store.commit({
+   *   checks: [{ key: 'email:ada@example.com', ifAbsent: true }],
+   *   writes: [
+   *     { type: 'put', key: 'email:ada@example.com', value: 'user:7' },
+   *     { type: 'put', key: 'user:7', value: 'Ada' },
+   *   ],
+   * });
+   */
+  commit(
+    commit: Commit<KeyEncoding, ValueEncoding>,
+    options?: TransactionOptions,
+  ): Promise<CommitResult<KeyEncoding>>;
   /**
    * Sets a new expiry without passing the value again. Without options the key never expires. Returns `false`
    * if the key does not exist.

@@ -6,8 +6,8 @@ import { type Segment, wordOf } from '../memory/segment.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { Logger } from '../ports.js';
 import { compareRecords, partitionOfHash, readRecords, type RecordView } from '../record/record.js';
-import { promiseFlag, renewedFlag } from '../record/record-layout.js';
-import type { UpdatesMark } from '../recovery/updates-mark.js';
+import { flagsOffset, promiseFlag } from '../record/record-layout.js';
+import type { FormatLevel } from '../recovery/format-level.js';
 import { ResultColumns } from './apply-results.js';
 import type { CapacityCheck, Needs } from './capacity-check.js';
 import type { ApplyOptions, ApplyResults } from './engine.js';
@@ -17,7 +17,7 @@ export interface ApplyParts {
   readonly memory: SegmentedMemory;
   readonly capacity: CapacityCheck;
   readonly refused: ReadonlySet<number>;
-  readonly updates: Pick<UpdatesMark, 'areAllowed'>;
+  readonly level: Pick<FormatLevel, 'refusedFlags'>;
   readonly logger: Logger | undefined;
 }
 
@@ -54,14 +54,14 @@ export class RecordApplier {
   }
 
   #applyBytes(input: Uint8Array, options: ApplyOptions): ApplyResults {
-    const { memory, capacity, updates } = this.#parts;
+    const { memory, capacity, level } = this.#parts;
     // If some records may be refused, apply them as views, so that the others still get through.
     const isOpen = this.#parts.refused.size === 0 && capacity.stateRefusal() === undefined;
     if (!isOpen || !this.#isRoomyFor(input.length, options))
       return this.apply(readRecords(input.slice()), options);
     const { segment, start, end, records, flags } = memory.stage(input);
-    const refusedFlags = updates.areAllowed ? promiseFlag : promiseFlag | renewedFlag;
-    if ((flags & refusedFlags) !== 0) return this.apply(readRecords(input.slice()), options);
+    if ((flags & (promiseFlag | level.refusedFlags)) !== 0)
+      return this.apply(readRecords(input.slice()), options);
     const results = new ResultColumns(records, options);
     const { gate } = options;
     let fetched = start;
@@ -117,12 +117,12 @@ export class RecordApplier {
 
   /** Decides for a whole atomic batch before any of it is applied. */
   #refusalOf(group: readonly RecordView[], options: ApplyOptions): ErrorCode | undefined {
-    const { memory, capacity, refused, updates } = this.#parts;
+    const { memory, capacity, refused, level } = this.#parts;
     const state = capacity.stateRefusal();
     if (state === 'closed' || state === 'internal') return state;
-    for (const { keyHash, isPromise, isRenewed } of group) {
+    for (const { keyHash, isPromise, bytes } of group) {
       if (isPromise) return 'invalid-argument';
-      if (isRenewed && !updates.areAllowed) return 'unavailable';
+      if ((bytes[flagsOffset]! & level.refusedFlags) !== 0) return 'unavailable';
       if (refused.has(partitionOfHash(keyHash, memory.partitions))) return 'corrupt';
     }
     if (state !== undefined) return state;

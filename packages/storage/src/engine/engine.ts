@@ -76,6 +76,7 @@ export interface RecordFacts {
   readonly keyHash: number;
   readonly keyBytes: number;
   readonly valueBytes: number;
+  readonly hasIntent: boolean;
 }
 
 /**
@@ -144,8 +145,8 @@ export interface StorageEngine {
    * and survive a crash together; the end of the input ends a batch.
    *
    * Deletes and renewed records are exempt from the memory limit, a full disk and the `growthGate`. Before
-   * `allowUpdates` a renewed record is refused with `unavailable`. A promise is refused with
-   * `invalid-argument`: it goes to `promises.keep`.
+   * `allowUpdates` a renewed record is refused with `unavailable`, and so is an intent before `allowTransactions`.
+   * A promise is refused with `invalid-argument`: it goes to `promises.keep`.
    *
    * The bytes are copied. Views must come from `readRecord` and be unchanged since.
    *
@@ -224,6 +225,10 @@ export interface StorageEngine {
    * @throws KvError `invalid-argument` without `retainTombstones`; `disk-full`; `closed`
    */
   allowUpdates(): Promise<void>;
+  /** Whether intents are accepted. Once true, it stays true like `areUpdatesAllowed`. */
+  readonly areTransactionsAllowed: boolean;
+  /** Works like `allowUpdates`, which it includes, and keeps releases without transactions away (protocol rule 57). */
+  allowTransactions(): Promise<void>;
   /**
    * A lower bound on the next expiry of a record that still has its value, in Unix milliseconds, or Infinity.
    */
@@ -323,6 +328,8 @@ export interface EngineStats {
   readonly tombstones: number;
   /** The number of keys that have a promise. Promises count neither as keys nor as tombstones. */
   readonly promises: number;
+  /** The number of intents and committed statuses of transactions. A status does not count as a key. */
+  readonly unsettled: number;
   /** The number of partitions that may have lost records. */
   readonly suspectPartitions: number;
   /**

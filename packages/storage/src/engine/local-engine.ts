@@ -90,7 +90,7 @@ export class LocalEngine implements StorageEngine {
 
   constructor(options: LocalEngineOptions, { memory, files }: LocalEngineParts, ports: LocalEnginePorts) {
     const { memoryBytesMax, snapshotIntervalMs, damage } = options;
-    const { log, checkpoints, suspects, updates } = files;
+    const { log, checkpoints, suspects, level } = files;
     this.partitions = memory.partitions;
     this.memory = memory;
     this.#files = files;
@@ -126,11 +126,11 @@ export class LocalEngine implements StorageEngine {
       memory,
       capacity: this.#capacity,
       refused: this.#refused,
-      updates,
+      level,
       logger,
     });
     this.promises = new EnginePromises({
-      ...{ memory, updates, purging: this.purging },
+      ...{ memory, level, purging: this.purging },
       refusalOf: (keyHash) => this.refusalOf(keyHash),
       throwUnlessServed: (partition) => this.#check(partition),
       onAppended: (bytes) => {
@@ -211,10 +211,22 @@ export class LocalEngine implements StorageEngine {
   }
 
   get areUpdatesAllowed(): boolean {
-    return this.#files.updates.areAllowed;
+    return this.#files.level.features.updates === true;
   }
 
-  async allowUpdates(): Promise<void> {
+  get areTransactionsAllowed(): boolean {
+    return this.#files.level.features.transactions === true;
+  }
+
+  allowUpdates(): Promise<void> {
+    return this.#allow('updates');
+  }
+
+  allowTransactions(): Promise<void> {
+    return this.#allow('transactions');
+  }
+
+  async #allow(feature: 'updates' | 'transactions'): Promise<void> {
     this.throwIfClosed();
     if (!this.memory.retainTombstones) {
       throw new KvError(
@@ -222,7 +234,7 @@ export class LocalEngine implements StorageEngine {
         'promises and renewed records are kept with retainTombstones only',
       );
     }
-    await this.#files.updates.allow();
+    await this.#files.level.allow(feature);
   }
 
   // --- reading
@@ -389,6 +401,7 @@ export class LocalEngine implements StorageEngine {
       keys: memory.keys,
       tombstones: memory.tombstones,
       promises: memory.promises.size,
+      unsettled: memory.unsettled,
       suspectPartitions: this.suspectPartitions.size,
       memoryBytes: memory.bytes + this.#orders.bytes + memory.promises.orders.bytes + this.#snapshots.bytes,
       ...this.#capacity.stats(),
@@ -428,7 +441,7 @@ export class LocalEngine implements StorageEngine {
       await this.#log.close();
       synced = this.#log.state.kind === 'closed';
     } finally {
-      await Promise.all([this.purging.idle(), this.#files.updates.idle()]);
+      await Promise.all([this.purging.idle(), this.#files.level.idle()]);
       await this.#files.release({ synced });
     }
   }

@@ -13,7 +13,7 @@ import type { EnginePorts } from '../ports.js';
 import { viewRecord } from '../record/record.js';
 import { type EngineFiles, openFiles } from '../recovery/open-files.js';
 import { createSuspectMarks } from '../recovery/suspect-marks.js';
-import { UpdatesMark } from '../recovery/updates-mark.js';
+import { FormatLevel } from '../recovery/format-level.js';
 import { createNoCheckpoints } from '../checkpoint/checkpoints.js';
 import { memoryBytesMaxDefault } from '../system/machine-memory.adapter.js';
 
@@ -86,13 +86,13 @@ function noFiles(
 ): Omit<EngineFiles, 'manifest'> {
   const log = createVolatileLog(memory);
   const suspects = createSuspectMarks(options);
-  const updates = new UpdatesMark();
+  const level = new FormatLevel();
   const { retainTombstones } = options;
   return {
     log,
     checkpoints: createNoCheckpoints(),
     suspects,
-    updates,
+    level,
     floors: { store: () => Promise.resolve() },
     backup: (directory, beforeSlice) =>
       backUp({
@@ -102,7 +102,7 @@ function noFiles(
         memory,
         log,
         suspects,
-        updates,
+        level,
         retainTombstones,
         beforeSlice,
       }),

@@ -5,7 +5,7 @@ import { KeyList } from '../memory/key-list.js';
 import type { KeyOrders } from '../memory/key-orders.js';
 import type { KeyRange } from '../memory/key-range.js';
 import { KeySearch } from '../memory/key-search.js';
-import { lengthAt } from '../memory/record-words.js';
+import { hasIntentAt, lengthAt } from '../memory/record-words.js';
 import { wordOf } from '../memory/segment.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { Timers } from '../ports.js';
@@ -122,7 +122,7 @@ class PageBuilder {
   /** @returns false if the record does not fit; the first one always fits */
   add(location: number): boolean {
     if (location === 0) return true;
-    const isEmptied = this.#omitValues && this.#memory.valueBytesAt(location) > keptValueBytesMax;
+    const isEmptied = this.#omitValues && this.#isWorthEmptying(location);
     const length = isEmptied ? this.#empty(location) : this.#memory.lengthAt(location);
     if (this.#bytes + length > this.#bytesMax && this.count > 0) return false;
     this.#bytes += length;
@@ -142,6 +142,15 @@ class PageBuilder {
     }
     const records = new Uint8Array(words.buffer);
     return { records, count: this.count, more, position: this.#position as LogPosition };
+  }
+
+  /** An intent stays whole, because only its value tells whether the key exists. */
+  #isWorthEmptying(location: number): boolean {
+    const memory = this.#memory;
+    return (
+      memory.valueBytesAt(location) > keptValueBytesMax &&
+      !hasIntentAt(memory.wordsAt(location), wordOf(location))
+    );
   }
 
   /** @returns the length of the record without its value */

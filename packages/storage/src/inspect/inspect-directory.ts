@@ -14,7 +14,7 @@ import type {
   ManifestInspection,
   RecoveryForecast,
 } from './inspection.js';
-import { liveRecords, loggedRecords } from './inspected-records.js';
+import { liveEntries, liveRecords, loggedRecords } from './inspected-records.js';
 
 /**
  * Reads a data directory offline: every checksum, and what opening it would do. It changes nothing and
@@ -35,7 +35,7 @@ export async function inspectDirectory(directory: string, ports: InspectPorts): 
       lockedBy: names.includes('LOCK') ? await ownerOf(directory, ports) : undefined,
       files,
       recovery: forecast?.recovery,
-      entries: () => (forecast?.memory === undefined ? [] : liveRecords(forecast.memory)),
+      entries: () => (forecast?.memory === undefined ? [] : liveEntries(forecast.memory)),
       promises: () => (forecast?.memory === undefined ? [] : liveRecords(forecast.memory.promises)),
       records: () => loggedRecords(directory, { manifest }, ports),
     };

@@ -1,6 +1,9 @@
 import { HashOrderCursor } from '../memory/hash-order-cursor.js';
 import type { ReadableMemory } from '../memory/readable-memory.js';
+import type { SegmentedMemory } from '../memory/segmented-memory.js';
+import { readIntent, resolveIntent } from '../record/intent.js';
 import { readRecord, readRecords, type RecordView } from '../record/record.js';
+import { isStatusKey, statusKeyOf } from '../record/status-key.js';
 import { joinPath, logName, checkpointName } from '../recovery/file-names.js';
 import type { FileVisitor } from '../recovery/file-visitor.js';
 import { FileWalk } from '../recovery/file-walk.js';
@@ -22,6 +25,21 @@ export function* liveRecords(memory: ReadableMemory): Generator<RecordView> {
   }
 }
 
+/** Yields the records of the users' keys. An intent counts as committed only if this directory has a status that says so. */
+export function* liveEntries(memory: SegmentedMemory): Generator<RecordView> {
+  for (const record of liveRecords(memory)) {
+    if (record.hasIntent) {
+      const status = memory.find(statusKeyOf(readIntent(record).id));
+      yield resolveIntent(record, status === 0 || memory.viewAt(status).tombstone ? 'before' : 'after');
+    } else if (!isStatus(record, memory)) yield record;
+  }
+}
+
+/** An embedded store has no statuses, and may have keys of any length. */
+function isStatus({ key }: RecordView, { retainTombstones }: Pick<Manifest, 'retainTombstones'>): boolean {
+  return retainTombstones && isStatusKey(key);
+}
+
 /** Yields the records of one file after the other. All records of the current file are held in memory. */
 export async function* loggedRecords(
   directory: string,
@@ -30,8 +48,13 @@ export async function* loggedRecords(
 ): AsyncGenerator<InspectedRecord> {
   if (manifest === undefined) return;
   const { partitions, snapshot, logFirst, logLast } = manifest;
-  const recordsOf = (name: string, logEnd: LogEnd): Promise<InspectedRecord[]> =>
-    readRecordsOf({ directory, name }, { partitions, logEnd }, ports);
+  // An intent shows its old entry here, because a later record has the new one if the transaction is committed.
+  const recordsOf = async (name: string, logEnd: LogEnd): Promise<InspectedRecord[]> =>
+    (await readRecordsOf({ directory, name }, { partitions, logEnd }, ports))
+      .filter(({ record }) => !isStatus(record, manifest))
+      .map((each) =>
+        each.record.hasIntent ? { ...each, record: resolveIntent(each.record, 'before') } : each,
+      );
   if (snapshot !== 0) yield* await recordsOf(checkpointName(snapshot), unknownEnd);
   for (let sequence = logFirst; sequence <= logLast; sequence += 1) {
     yield* await recordsOf(logName(sequence), await logEndOf({ ...ports, directory, manifest }, sequence));

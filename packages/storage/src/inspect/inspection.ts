@@ -21,7 +21,10 @@ export interface DirectoryInspection {
   readonly files: readonly FileInspection[];
   /** What opening would find; undefined if it would be refused. */
   readonly recovery: RecoveryForecast | undefined;
-  /** The newest record of each key, tombstones and expired ones included, in no particular order. Iterate as often as you like. */
+  /**
+   * The newest record of each key, tombstones and expired ones included, in no particular order. Iterate as often as you like. An intent
+   * is resolved by this directory's status of its transaction, and statuses are left out.
+   */
   entries(): Iterable<RecordView>;
   /** The highest promise of each key, in no particular order. `stamp` is its ballot. */
   promises(): Iterable<RecordView>;

@@ -1,6 +1,13 @@
 import { remainderFlag, tombstoneFlag } from '../record/record-layout.js';
 import type { Digests } from './digests.js';
-import { expiryAt, flagsAt, isRemainderAt, lengthAt } from './record-words.js';
+import {
+  expiryAt,
+  flagsAt,
+  hasIntentAt,
+  isCommittedStatusAt,
+  isRemainderAt,
+  lengthAt,
+} from './record-words.js';
 import type { Segment } from './segment.js';
 
 /** Counts the live records, per segment and in total, and maintains the digests if there are any. */
@@ -11,6 +18,7 @@ export class LiveTally {
   #tombstoneBytes = 0;
   #bytes = 0;
   #passedMs = 0;
+  #unsettled = 0;
 
   constructor(digests: Digests | undefined) {
     this.digests = digests;
@@ -28,6 +36,11 @@ export class LiveTally {
 
   get tombstoneBytes(): number {
     return this.#tombstoneBytes;
+  }
+
+  /** The number of intents and committed statuses. */
+  get unsettled(): number {
+    return this.#unsettled;
   }
 
   get bytes(): number {
@@ -49,7 +62,7 @@ export class LiveTally {
       this.#tombstones += 1;
       this.#tombstoneBytes += length;
       if (isRemainderAt(words, record)) this.#passedMs = Math.max(this.#passedMs, expiryAt(words, record));
-    } else this.#keys += 1;
+    } else this.#count(words, record, 1);
     this.digests?.add(words, record, 1);
   }
 
@@ -64,8 +77,14 @@ export class LiveTally {
     if ((flagsAt(words, record) & withoutValue) !== 0) {
       this.#tombstones -= 1;
       this.#tombstoneBytes -= length;
-    } else this.#keys -= 1;
+    } else this.#count(words, record, -1);
     this.digests?.add(words, record, -1);
+  }
+
+  #count(words: Int32Array, record: number, sign: 1 | -1): void {
+    const isStatus = isCommittedStatusAt(words, record);
+    if (!isStatus) this.#keys += sign;
+    if (isStatus || hasIntentAt(words, record)) this.#unsettled += sign;
   }
 }
 

@@ -3,7 +3,8 @@ import type { Timestamp, Version } from '@kv/hlc';
 import {
   expiryFlag,
   fixedBytes,
-  knownFlags,
+  intentFlag,
+  intentHeaderBytes,
   operationIdFlag,
   promiseFlag,
   recordFormatVersion,
@@ -11,6 +12,7 @@ import {
   renewedFlag,
   tombstoneFlag,
 } from '../record/record-layout.js';
+import { isStatusKey, statusKeyBytes } from '../record/status-key.js';
 import { PiecewiseXxh32, xxh32Words } from './xxh32-words.js';
 
 /**
@@ -80,6 +82,16 @@ export function isPromiseAt(words: Int32Array, record: number): boolean {
   return (flagsAt(words, record) & promiseFlag) !== 0;
 }
 
+export function hasIntentAt(words: Int32Array, record: number): boolean {
+  return (flagsAt(words, record) & intentFlag) !== 0;
+}
+
+/** Returns whether the record is the status of a transaction that is committed. A closed status is a tombstone. */
+export function isCommittedStatusAt(words: Int32Array, record: number): boolean {
+  if (keyBytesAt(words, record) !== statusKeyBytes) return false;
+  return (flagsAt(words, record) & tombstoneFlag) === 0 && isStatusKey(keyAt(words, record));
+}
+
 /** The checksum that the record had before its value was dropped, if it was. */
 export function wholeChecksumAt(words: Int32Array, record: number): number {
   return words[record + (isRemainderAt(words, record) ? wholeChecksumWord : checksumWord)]!;
@@ -143,9 +155,7 @@ function consistentLengthAt(words: Int32Array, record: number, endBytes: number)
   if (room < fixedBytes) return 0;
   const length = words[record + lengthWord]!;
   if (length < fixedBytes || length > room || (length & 7) !== 0) return 0;
-  const shape = words[record + shapeWord]!;
-  const flags = (shape >>> 8) & 0xff;
-  if ((shape & 0xff) !== recordFormatVersion || (flags & ~knownFlags) !== 0) return 0;
+  if ((words[record + shapeWord]! & 0xff) !== recordFormatVersion) return 0;
   const used = usedBytesAt(words, record);
   return ((used + 7) & ~7) === length && used <= length ? length : 0;
 }
@@ -175,6 +185,11 @@ function fieldsAreRight(words: Int32Array, record: number): boolean {
     return false;
   }
   if ((flags & promiseFlag) !== 0 && (words[record + valueLengthWord] !== 0 || flags !== promiseFlag))
+    return false;
+  if (
+    (flags & intentFlag) !== 0 &&
+    (words[record + valueLengthWord]! < intentHeaderBytes || (flags & expiryFlag) !== 0)
+  )
     return false;
   if ((flags & renewedFlag) !== 0 && !versionIsRight(words, record)) return false;
   if ((flags & expiryFlag) !== 0) {

@@ -98,6 +98,10 @@ export class SegmentedMemory extends ReadableMemory implements RecordMemory {
     return this.#live.tombstones;
   }
 
+  get unsettled(): number {
+    return this.#live.unsettled;
+  }
+
   get tombstoneBytes(): number {
     return this.#live.tombstoneBytes;
   }

@@ -12,7 +12,7 @@ import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { PurgeFloors } from '../recovery/manifest.js';
 import type { Checkpoints } from '../checkpoint/checkpoints.js';
 import { isPurgedAt } from './is-purged.js';
-import type { Purging, RoundDigests } from './purging.js';
+import type { Purging, RoundDigests, RoundLeftovers } from './purging.js';
 import { takeRoundDigests } from './round-digest.js';
 
 /** The floors that opening found, and a function that stores newer ones. */
@@ -63,12 +63,16 @@ export class LocalPurging implements Purging {
     return memory.tombstoneBytes + memory.promises.liveBytes;
   }
 
+  get unsettled(): number {
+    return this.#parts.memory.unsettled;
+  }
+
   /** Frees the purged records that recovery has read from the files again. */
   recover(): Promise<void> {
     return this.#free((partition) => this.#flushed[partition] !== zeroTimestamp);
   }
 
-  async enter(floor: Timestamp): Promise<RoundDigests> {
+  async enter(floor: Timestamp): Promise<RoundDigests & RoundLeftovers> {
     const { memory, betweenSlices } = this.#parts;
     if (floor > this.floor) this.floor = floor;
     const [digests] = await Promise.all([

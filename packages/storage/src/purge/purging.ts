@@ -13,7 +13,7 @@ export interface Purging {
    * Raises the floor, and computes the digests of this moment in the background. Resolves once floor and
    * records are on stable storage.
    */
-  enter(floor: Timestamp): Promise<RoundDigests>;
+  enter(floor: Timestamp): Promise<RoundDigests & RoundLeftovers>;
   /** What was deleted, or had expired, before this time may be missing from the partition. */
   purgedBelow(partition: number): Timestamp;
   /** Raises `purgedBelow` at once; `flush` carries it out. The promises below that time go too. */
@@ -26,8 +26,15 @@ export interface Purging {
   flush(): Promise<void>;
   /** Bytes of tombstones, of the remainders of expired records, and of promises. */
   readonly remainderBytes: number;
+  /** The number of intents and committed statuses. No purge frees them, so their transactions must be finished. */
+  readonly unsettled: number;
   /** The number of records that were freed since opening. */
   readonly purgedRecords: number;
+}
+
+export interface RoundLeftovers {
+  /** The keys of the intents and committed statuses below the floor (protocol rule 56). */
+  readonly leftovers: readonly Uint8Array[];
 }
 
 /** What all partitions held when a round was entered. */

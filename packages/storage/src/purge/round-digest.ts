@@ -5,12 +5,19 @@ import { secondHashAt } from '../memory/digests.js';
 import { allHashes } from '../memory/hash-range.js';
 import { locationsIn } from '../memory/locations-in.js';
 import type { KeyObserver } from '../memory/key-observers.js';
-import { keyHashWord, timestampAt, wholeChecksumAt } from '../memory/record-words.js';
+import {
+  hasIntentAt,
+  isCommittedStatusAt,
+  keyAt,
+  keyHashWord,
+  timestampAt,
+  wholeChecksumAt,
+} from '../memory/record-words.js';
 import { wordOf } from '../memory/segment.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import { partitionOfHash } from '../record/record.js';
 import { isPurgedAt } from './is-purged.js';
-import type { RoundDigests } from './purging.js';
+import type { RoundDigests, RoundLeftovers } from './purging.js';
 
 interface Floors {
   readonly floor: Timestamp;
@@ -26,12 +33,12 @@ export async function takeRoundDigests(
   memory: SegmentedMemory,
   floors: Floors,
   betweenSlices: () => Promise<void>,
-): Promise<RoundDigests> {
+): Promise<RoundDigests & RoundLeftovers> {
   const walk = new DigestWalk(memory, floors);
   memory.observers.add(walk);
   try {
     while (walk.step()) await betweenSlices();
-    return walk.digests;
+    return { ...walk.digests, leftovers: walk.leftovers };
   } finally {
     memory.observers.remove(walk);
   }
@@ -39,6 +46,7 @@ export async function takeRoundDigests(
 
 class DigestWalk implements KeyObserver {
   readonly digests: RoundDigests;
+  readonly leftovers: Uint8Array[] = [];
   readonly #memory: SegmentedMemory;
   readonly #floors: Floors;
   #ahead = allHashes;
@@ -75,6 +83,8 @@ class DigestWalk implements KeyObserver {
     const { below, newerKeys } = this.digests;
     if (timestampAt(words, record) >= this.#floors.floor) newerKeys[partition]! += sign * spread(keyHash);
     else if (!isPurgedAt(words, record, this.#floors.purgedBelow[partition]!)) {
+      if (sign === 1 && (hasIntentAt(words, record) || isCommittedStatusAt(words, record)))
+        this.leftovers.push(keyAt(words, record).slice());
       const checksum = wholeChecksumAt(words, record);
       below[2 * partition]! += sign * checksum;
       below[2 * partition + 1]! += sign * secondHashAt(words, record, checksum);

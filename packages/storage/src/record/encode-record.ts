@@ -10,6 +10,7 @@ import {
   fixedBytes,
   flagsOffset,
   formatOffset,
+  intentFlag,
   keyHashOffset,
   keyLengthOffset,
   keyOffset,
@@ -48,6 +49,8 @@ export interface RecordFields {
   readonly operationId?: Uint8Array | undefined;
   /** If this is true, the next record belongs to the same atomic batch. */
   readonly batchContinues?: boolean | undefined;
+  /** If this is true, the value comes from `encodeIntent`. */
+  readonly hasIntent?: boolean | undefined;
 }
 
 /**
@@ -132,6 +135,7 @@ function flagsOf(fields: RecordFields): number {
     (expiresAtMs === 0 ? 0 : expiryFlag) |
     (fields.operationId === undefined ? 0 : operationIdFlag) |
     (fields.batchContinues === true ? batchContinuesFlag : 0) |
+    (fields.hasIntent === true ? intentFlag : 0) |
     (stamp === undefined || compareVersions(stamp, version) === 0 ? 0 : renewedFlag)
   );
 }

@@ -12,7 +12,7 @@
  *         16      4  node            of the stamp: 16 bits of member number, 16 bits of incarnation
  *         20      1  format version  1
  *         21      1  flags           1 tombstone, 2 expiry, 4 operation id, 8 batch continues, 16 remainder,
- *                                    32 renewed, 64 promise
+ *                                    32 renewed, 64 promise, 128 intent
  *         22      2  key length      0 to 65,535
  *         24      4  value length    0 for a tombstone, a remainder and a promise
  *         28      4  key hash        XXH32, seed 0, of the key; its top bits are the partition
@@ -29,10 +29,12 @@
  *
  * A *promise* is a key and a stamp, the ballot, and has no other flag. It lies among the records, but is no copy of its key.
  *
+ * An *intent* holds two entries of its key in its value (`intent.ts`).
+ *
  * A *remainder* is what stays of a record that expired, once its value was dropped. It tells the first 40 bytes of the whole
  * record, by which copies are compared: so one that dropped the value and one that did not yet are equal.
  *
- * A record with an unknown flag or format version is refused, so that an older program never half-understands a newer
+ * A record of an unknown format version is refused, so that an older program never half-understands a newer
  * one. Every length can be told in two ways (total; sum of the parts), and the key in two ways (bytes; hash): when a
  * checksum fails, agreement of these still says where the next record begins and which partition lost one.
  */
@@ -66,14 +68,10 @@ export const batchContinuesFlag = 8;
 export const remainderFlag = 16;
 export const renewedFlag = 32;
 export const promiseFlag = 64;
-export const knownFlags =
-  tombstoneFlag |
-  expiryFlag |
-  operationIdFlag |
-  batchContinuesFlag |
-  remainderFlag |
-  renewedFlag |
-  promiseFlag;
+export const intentFlag = 128;
+
+/** The value of an intent has this many bytes before the values of its two entries. */
+export const intentHeaderBytes = 52;
 
 /** Length of a record of these parts, padding included. */
 export function recordBytes(flags: number, keyBytes: number, valueBytes: number): number {

@@ -10,10 +10,11 @@ import {
   fixedBytes,
   flagsOffset,
   formatOffset,
+  intentFlag,
+  intentHeaderBytes,
   keyHashOffset,
   keyLengthOffset,
   keyOffset,
-  knownFlags,
   operationIdBytes,
   operationIdFlag,
   promiseFlag,
@@ -43,6 +44,8 @@ export interface RecordHead {
   readonly version: Version;
   /** Is true if the record was written again under a newer stamp, and has kept its version. */
   readonly isRenewed: boolean;
+  /** Is true if a transaction has prepared a write of the key. `readIntent` then reads the two entries from the value. */
+  readonly hasIntent: boolean;
   readonly tombstone: boolean;
   /** The expiry in Unix milliseconds, or 0 for never. */
   readonly expiresAtMs: number;
@@ -115,6 +118,10 @@ class LazyRecord implements RecordView {
 
   get isRenewed(): boolean {
     return (this.#flags & renewedFlag) !== 0;
+  }
+
+  get hasIntent(): boolean {
+    return (this.#flags & intentFlag) !== 0;
   }
 
   get isPromise(): boolean {
@@ -345,7 +352,6 @@ function faultOf(bytes: Uint8Array, start: number, length: number): string | und
   const format = bytes[start + formatOffset]!;
   if (format !== recordFormatVersion) return `format version ${format} is not known`;
   const flags = bytes[start + flagsOffset]!;
-  if ((flags & ~knownFlags) !== 0) return `flags ${flags} are not all known`;
   if (!isTimestamp(readU64(bytes, start + timestampOffset))) return 'its timestamp is out of range';
   if ((flags & expiryFlag) !== 0) {
     const expiry = readU64(bytes, start + fixedBytes);
@@ -360,6 +366,9 @@ function faultOf(bytes: Uint8Array, start: number, length: number): string | und
   }
   if ((flags & promiseFlag) !== 0 && (valueLength !== 0 || flags !== promiseFlag)) {
     return 'a promise has neither a value nor other flags';
+  }
+  if ((flags & intentFlag) !== 0 && (valueLength < intentHeaderBytes || (flags & expiryFlag) !== 0)) {
+    return 'an intent has two entries, and no expiry';
   }
   if ((flags & renewedFlag) !== 0) {
     const { version, stamp } = new LazyRecord(bytes, start, length);

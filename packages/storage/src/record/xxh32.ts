@@ -1,2 +1,2 @@
 /** The project's one hash function, for keys and for the checksums of records and frames. */
-export { xxh32 } from '@kv/ring/xxh32';
+export { lastWordFor, xxh32 } from '@kv/ring/xxh32';

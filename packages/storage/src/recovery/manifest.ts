@@ -19,7 +19,7 @@ import { xxh32 } from '../record/xxh32.js';
  *
  * It is replaced as a whole, and always before anything depends on what it says.
  */
-export interface Manifest extends PurgeFloors {
+export interface Manifest extends PurgeFloors, Features {
   readonly partitions: number;
   /** Is true if tombstones were kept. A directory that has dropped some must never replicate. */
   readonly retainTombstones: boolean;
@@ -48,8 +48,14 @@ export interface Manifest extends PurgeFloors {
   readonly running: Run | null;
   /** The end of the newest log when a run closed cleanly. It is ignored unless it is about `logLast`. */
   readonly closed?: ClosedLog | undefined;
-  /** The files may hold promises and renewed records. It raises the format version, so that older programs stay away. */
+}
+
+/** What the files may hold beside plain records. Each raises the format version, so that older programs stay away. */
+export interface Features {
+  /** The files may hold promises and renewed records. */
   readonly updates?: true | undefined;
+  /** The files may hold intents and statuses too. */
+  readonly transactions?: true | undefined;
 }
 
 /** The purge floors of a replica (protocol rule 18). An absent floor is 0. */
@@ -76,7 +82,7 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
 const formatName = 'kv-storage';
-const formatVersions = { plain: 3, withUpdates: 4 };
+const formatVersions = { plain: 3, withUpdates: 4, withTransactions: 5 };
 const manifestBytesMax = 16 * 1024 * 1024;
 
 export function firstManifest({
@@ -137,7 +143,7 @@ export function parseManifest(text: string, path: string): Manifest {
   if (!known.includes(Number(version))) {
     throw new KvError(
       'corrupt',
-      `${path} has format version ${version}, this program knows ${known.join(' and ')}: use the program that wrote it`,
+      `${path} has format version ${version}, this program knows ${known[0]} to ${known.at(-1)}: use the program that wrote it`,
     );
   }
   if (checksumOf(second) !== checksum || rest.join('') !== '') {
@@ -156,7 +162,8 @@ export function formatManifest(manifest: Manifest): string {
   return `${formatName} ${formatVersionOf(manifest)} ${checksumOf(json)}\n${json}\n`;
 }
 
-function formatVersionOf({ updates }: Manifest): number {
+function formatVersionOf({ updates, transactions }: Manifest): number {
+  if (transactions === true) return formatVersions.withTransactions;
   return updates === true ? formatVersions.withUpdates : formatVersions.plain;
 }
 
@@ -268,6 +275,7 @@ function isManifest(value: unknown): value is Manifest {
     Array.isArray(manifest.quarantine) &&
     manifest.quarantine.every((name) => typeof name === 'string' && dataFileOf(name) !== undefined) &&
     (manifest.updates === undefined || manifest.updates === true) &&
+    (manifest.transactions === undefined || (manifest.transactions === true && manifest.updates === true)) &&
     (running === null || isRun(running)) &&
     (closed === undefined || isClosedLog(closed))
   );

@@ -19,9 +19,9 @@ import { inChain, type ManifestFile, type PurgeFloors } from './manifest.js';
 import { releaseOldFiles } from './old-files.js';
 import type { Tidy } from './record-walk.js';
 import { replay, type Replayed } from './replay.js';
+import { FormatLevel } from './format-level.js';
 import { createSuspectMarks, nextIncarnation, type SuspectMarks } from './suspect-marks.js';
 import { naming, takeDirectory, unlessFull } from './take-directory.js';
-import { UpdatesMark } from './updates-mark.js';
 
 /** The part of an engine that is on the disk. */
 export interface EngineFiles {
@@ -29,7 +29,7 @@ export interface EngineFiles {
   readonly checkpoints: Checkpoints;
   readonly suspects: SuspectMarks;
   readonly floors: StoredFloors;
-  readonly updates: UpdatesMark;
+  readonly level: FormatLevel;
   readonly recovery: RecoveryReport;
   /** Is true while the next opening would still read damaged files. A checkpoint replaces them. */
   readonly damaged: boolean;
@@ -91,10 +91,10 @@ export async function openFiles(
       opened = true;
       return { ...files, floors: { ...floors, store: (change: PurgeFloors) => manifest.update(change) } };
     });
-    const updates = new UpdatesMark(manifest);
+    const level = new FormatLevel(manifest);
     return {
       ...files,
-      updates,
+      level,
       get damaged() {
         return manifest.current.quarantine.some((name) => inChain(manifest.current, name));
       },
@@ -105,7 +105,7 @@ export async function openFiles(
           ...{
             log: files.log,
             suspects: files.suspects,
-            updates,
+            level,
             retainTombstones: options.retainTombstones,
           },
         }),

@@ -1,0 +1,144 @@
+/** The argument and the result of `commit`. The client and the embedded store read them alike. */
+import { KvError } from '@kv/errors';
+
+import { nameOfType } from '../bytes.js';
+import { conditionOf, type VersionFields } from '../conditions.js';
+import { checkNames, namesOf } from '../option-names.js';
+
+/** The most keys that one commit checks or writes. They are all blocked while it is in flight. */
+export const commitKeysMax = 128;
+
+/** The key must have this version, or be absent, deleted or expired. */
+export type CommitCheck<Key> = { readonly key: Key } & (
+  { readonly ifVersion: VersionFields } | { readonly ifAbsent: true }
+);
+
+/** Without any of these options the value never expires. */
+export interface WriteLifetime {
+  readonly ttlMs?: number | undefined;
+  /** The expiry in Unix milliseconds. A time in the past deletes the key. */
+  readonly expiresAtMs?: number | undefined;
+  /** The new value expires when the replaced one would have. Default false. */
+  readonly keepTtl?: boolean | undefined;
+}
+
+export type CommitWrite<Key, Value> =
+  | ({ readonly type: 'put'; readonly key: Key; readonly value: Value } & WriteLifetime)
+  | { readonly type: 'delete'; readonly key: Key };
+
+/** A commit has up to 128 keys, each with at most one check and one write. */
+export interface Commit<Key, Value> {
+  readonly checks?: Iterable<CommitCheck<Key>> | undefined;
+  readonly writes?: Iterable<CommitWrite<Key, Value>> | undefined;
+}
+
+export type CommitResult<Key, Version> =
+  /** `versions` has the new version of each write, in their order. */
+  | { readonly applied: true; readonly versions: Version[] }
+  /** Nothing has changed. `failedKeys` has at least one of the keys whose check does not hold. */
+  | { readonly applied: false; readonly failedKeys: Key[] };
+
+/** A key's bytes as a string, for maps. */
+export type KeyName = string;
+
+export interface EncodedCheck {
+  readonly key: Buffer;
+  /** The version is undefined if the key must be absent. */
+  readonly ifVersion: VersionFields | undefined;
+}
+
+export interface EncodedWrite extends WriteLifetime {
+  readonly key: Buffer;
+  /** The value is undefined for a delete. */
+  readonly value: Buffer | undefined;
+}
+
+export interface EncodedCommit {
+  readonly checks: ReadonlyMap<KeyName, EncodedCheck>;
+  readonly writes: ReadonlyMap<KeyName, EncodedWrite>;
+}
+
+export interface Encoders<Key, Value> {
+  /** Both return bytes of their own, and throw if a limit is exceeded. */
+  encodeKey(key: Key): Buffer;
+  encodeValue(value: Value): Buffer;
+  /** Checks the lifetime, and returns the expiry in Unix milliseconds, 0 for never, or undefined if it has passed. */
+  expiryOf(lifetime: WriteLifetime): number | undefined;
+}
+
+const commitNames = namesOf<Commit<unknown, unknown>>({ checks: true, writes: true });
+const checkFields = new Set(['key', 'ifVersion', 'ifAbsent']);
+export const lifetimeNames = namesOf<WriteLifetime>({ ttlMs: true, expiresAtMs: true, keepTtl: true });
+const writeFields = new Set(['type', 'key', 'value', ...lifetimeNames]);
+
+/** Checks and encodes a commit. `given` has the caller's form of each checked key. */
+export function encodeCommit<Key, Value>(
+  commit: Commit<Key, Value>,
+  encoders: Encoders<Key, Value>,
+): EncodedCommit & { readonly given: ReadonlyMap<KeyName, Key> } {
+  checkNames(commit, commitNames);
+  const keys = new CommitKeys();
+  const [checks, writes, given] = [
+    new Map<KeyName, EncodedCheck>(),
+    new Map<KeyName, EncodedWrite>(),
+    new Map<KeyName, Key>(),
+  ];
+  for (const check of itemsOf(commit.checks, 'checks')) {
+    const condition = conditionOf(checkNames(check, checkFields));
+    if (condition === undefined) throw refused('checks: each needs ifVersion or ifAbsent: true');
+    const key = encoders.encodeKey(check.key);
+    const name = keys.add(key);
+    if (checks.has(name)) throw refused('checks: a commit has at most one check of each key');
+    checks.set(name, { key, ifVersion: condition.ifVersion });
+    given.set(name, check.key);
+  }
+  for (const each of itemsOf(commit.writes, 'writes')) {
+    const write = encodeWrite(checkNames(each, writeFields), encoders);
+    const name = keys.add(write.key);
+    if (writes.has(name)) throw refused('writes: a commit has at most one write of each key');
+    writes.set(name, write);
+  }
+  return { checks, writes, given };
+}
+
+export function encodeWrite<Key, Value>(
+  write: CommitWrite<Key, Value>,
+  encoders: Encoders<Key, Value>,
+): EncodedWrite {
+  const key = encoders.encodeKey(write.key);
+  if (write.type === 'delete') return { key, value: undefined };
+  if ((write.type as string) !== 'put') throw refused("type: a write of a commit is 'put' or 'delete'");
+  const { ttlMs, expiresAtMs, keepTtl = false } = write;
+  if (typeof keepTtl !== 'boolean')
+    throw new TypeError(`keepTtl: true or false is needed, not ${nameOfType(keepTtl)}`);
+  if (keepTtl && (ttlMs ?? expiresAtMs) !== undefined)
+    throw refused('keepTtl, ttlMs and expiresAtMs: give only one of them');
+  const value = encoders.encodeValue(write.value);
+  return encoders.expiryOf(write) === undefined
+    ? { key, value: undefined }
+    : { key, value, ttlMs, expiresAtMs, keepTtl };
+}
+
+/** Counts the different keys of a commit. */
+export class CommitKeys {
+  readonly #names = new Set<KeyName>();
+
+  /** Returns the key's name. @throws KvError `invalid-argument` if the key is one too many */
+  add(key: Buffer): KeyName {
+    const name = key.toString('latin1');
+    if (this.#names.size === commitKeysMax && !this.#names.has(name))
+      throw refused(`a transaction reads and writes at most ${commitKeysMax} keys`);
+    this.#names.add(name);
+    return name;
+  }
+}
+
+function itemsOf<Item>(items: Iterable<Item> | undefined = [], name: string): Iterable<Item> {
+  if (typeof items === 'object' && (items as object | null) !== null && Symbol.iterator in items)
+    return items;
+  throw new TypeError(`${name}: an array is needed, not ${nameOfType(items)}`);
+}
+
+function refused(message: string): KvError {
+  return new KvError('invalid-argument', message, { outcome: 'not-applied' });
+}

@@ -1,0 +1,181 @@
+/** `commit` and `transaction`, for any store that can read a key and apply checks and writes atomically (protocol rule 57). */
+import { isKvError } from '@kv/errors';
+
+import { nameOfType } from '../bytes.js';
+import type { VersionFields } from '../conditions.js';
+import { KeyQueues } from '../key-queues.js';
+import { beforeWrite, notApplied } from '../not-applied.js';
+import { lateError, type TimePorts, type WaitBounds, type Waits } from '../waits.js';
+import { type Commit, type CommitResult, type EncodedCommit, encodeCommit, type KeyName } from './commit.js';
+import { Attempt, type Codecs, type StoredEntry, type Transaction } from './transaction.js';
+
+export interface TransactionOptions {
+  /** How long the call may take, with all its attempts. */
+  readonly timeoutMs?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The limits of one read or commit. */
+export interface StepBounds {
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal | undefined;
+}
+
+export interface TransactionPorts<Key, Value, Decoded, Version>
+  extends Codecs<Key, Value, Decoded>, Pick<TimePorts, 'clock'> {
+  readonly waits: Waits;
+  /** Without this port, pauses have their full length. */
+  readonly random?: { float(): number };
+  readonly timeoutMsDefault: number;
+  /** Returns a copy of the options. @throws if they are wrong */
+  checkOptions(options: TransactionOptions): TransactionOptions;
+  /** Makes a strong read. */
+  read(key: Buffer, bounds: StepBounds): Promise<StoredEntry<Version> | undefined>;
+  /** A commit that is not applied and names no key has met another operation, and may be sent again. */
+  commit(commit: EncodedCommit, bounds: StepBounds): Promise<CommitResult<KeyName, Version>>;
+}
+
+/** One call of `commit` or `transaction`. */
+interface Call extends WaitBounds {
+  readonly timeoutMs: number;
+  conflicts: number;
+  /** The key on which the call has its turn, or waits for it. */
+  turn: KeyName | undefined;
+}
+
+/** No commit is sent in this last share of a call's time, because one that the deadline cuts off would end `unknown`. */
+const reserveShare = 0.1;
+
+/** The longest pause after a commit that was disturbed, as a multiple of the time that this commit took. */
+const pauseFactorMax = 3;
+
+export class Transactions<Key, Value, Decoded, Version extends VersionFields> {
+  readonly #ports: TransactionPorts<Key, Value, Decoded, Version>;
+  readonly #queues: KeyQueues;
+
+  constructor(ports: TransactionPorts<Key, Value, Decoded, Version>) {
+    this.#ports = ports;
+    this.#queues = new KeyQueues(ports);
+  }
+
+  async commit(commit: Commit<Key, Value>, options: TransactionOptions): Promise<CommitResult<Key, Version>> {
+    const call = beforeWrite(() => this.#callOf(options));
+    const { given, ...encoded } = beforeWrite(() => encodeCommit(commit, this.#ports));
+    const result = await this.#commit(encoded, call);
+    return result.applied
+      ? result
+      : { applied: false, failedKeys: result.failedKeys.map((name) => given.get(name)!) };
+  }
+
+  /**
+   * Runs the function until its commit is applied. After a conflict, calls take turns on the key that has failed. Otherwise a hundred
+   * calls on one key would spoil each other's attempts a hundred times.
+   */
+  async run<Result>(
+    act: (transaction: Transaction<Key, Value, Decoded, Version>) => Result | PromiseLike<Result>,
+    options: TransactionOptions,
+  ): Promise<Result> {
+    if (typeof act !== 'function')
+      throw new TypeError(`transaction: a function is needed, not ${nameOfType(act)}`);
+    const call = beforeWrite(() => this.#callOf(options));
+    let attempt = await this.#attempt(act, call);
+    while ('failedKey' in attempt) {
+      const { failedKey } = attempt;
+      call.conflicts += 1;
+      call.turn = failedKey;
+      await this.#queues.enter(failedKey, call);
+      let hasFailed = false;
+      try {
+        attempt = await this.#attempt(act, call);
+        // The turn is kept, so that a call which has waited for it does not begin at the end again.
+        while ('failedKey' in attempt && attempt.failedKey === failedKey) {
+          call.conflicts += 1;
+          attempt = await this.#attempt(act, call);
+        }
+      } catch (error) {
+        hasFailed = isKvError(error);
+        throw error;
+      } finally {
+        this.#queues.leave(failedKey, { hasFailed });
+      }
+    }
+    return attempt.result;
+  }
+
+  async #attempt<Result>(
+    act: (transaction: Transaction<Key, Value, Decoded, Version>) => Result | PromiseLike<Result>,
+    call: Call,
+  ): Promise<{ readonly result: Result } | { readonly failedKey: KeyName }> {
+    const { waits } = this.#ports;
+    waits.checkNewCall(call.signal);
+    const attempt = new Attempt(this.#ports, (key) => this.#read(key, call));
+    const run = async (): Promise<{ readonly result: Result } | { readonly error: unknown }> => {
+      try {
+        return { result: await act(attempt.transaction) };
+      } catch (error) {
+        return { error };
+      } finally {
+        attempt.end();
+      }
+    };
+    const ended = await waits.forResult(run(), call).finally(() => attempt.end());
+    // An error may come from reads that never held together, so it counts only once its checks have passed.
+    const { checks, writes } = 'error' in ended ? { ...attempt.end(), writes: new Map() } : attempt.end();
+    // A single strong read needs no check.
+    if (writes.size > 0 || checks.size > 1) {
+      const committed = await this.#commit({ checks, writes }, call);
+      if (!committed.applied) return { failedKey: committed.failedKeys.toSorted()[0]! };
+    }
+    if ('error' in ended) throw ended.error;
+    return ended;
+  }
+
+  async #read(key: Buffer, call: Call): Promise<StoredEntry<Version> | undefined> {
+    try {
+      return await this.#ports.read(key, this.#boundsOf(call));
+    } catch (error) {
+      throw error === call.signal?.reason ? error : notApplied(error);
+    }
+  }
+
+  async #commit(commit: EncodedCommit, call: Call): Promise<CommitResult<KeyName, Version>> {
+    this.#ports.waits.checkNewCall(call.signal);
+    if (commit.checks.size + commit.writes.size === 0) return { applied: true, versions: [] };
+    const { clock, random, waits } = this.#ports;
+    for (;;) {
+      const beganAtMs = clock.monotonicMs();
+      const result = await this.#ports.commit(commit, this.#boundsOf(call));
+      if (result.applied || result.failedKeys.length > 0) return result;
+      call.conflicts += 1;
+      // Commits that wait for each other grow old, and are then closed. Without a pause they could do that to each other for ever.
+      const pauseMsMax = (clock.monotonicMs() - beganAtMs) * Math.min(call.conflicts, pauseFactorMax);
+      await waits.pause(pauseMsMax * (random?.float() ?? 1), call);
+    }
+  }
+
+  #callOf(options: TransactionOptions): Call {
+    const { clock, timeoutMsDefault } = this.#ports;
+    const { timeoutMs: ownMs, signal } = this.#ports.checkOptions(options);
+    const timeoutMs = ownMs ?? timeoutMsDefault;
+    let fromMs = clock.monotonicMs();
+    const call: Call = {
+      ...{ timeoutMs, signal, conflicts: 0, turn: undefined },
+      endsAtMs: () => {
+        if (ownMs === undefined && call.turn !== undefined)
+          fromMs = Math.max(fromMs, this.#queues.advancedAtMs(call.turn));
+        return fromMs + timeoutMs;
+      },
+      lateness: () => {
+        const cause = call.conflicts === 0 ? '' : `: other writes came in between ${call.conflicts} times`;
+        return `the transaction did not succeed within ${timeoutMs} ms${cause}`;
+      },
+    };
+    return call;
+  }
+
+  #boundsOf({ endsAtMs, lateness, timeoutMs, signal }: Call): StepBounds {
+    const leftMs = endsAtMs() - this.#ports.clock.monotonicMs();
+    if (leftMs > timeoutMs * reserveShare) return { timeoutMs: Math.ceil(leftMs), signal };
+    throw lateError(lateness());
+  }
+}

@@ -1,0 +1,124 @@
+/** The waiting that `update`, `transaction` and `lock` do between their operations. A caller's signal, a deadline or `close()` ends it. */
+import { KvError } from '@kv/errors';
+
+import { listenToMany } from './signals.js';
+
+export interface WaitsOptions {
+  /** Makes the error of a wait that `close()` has ended. */
+  readonly closedError: () => KvError;
+  /** Returns the error for a new call while this many are waiting, if there is one. */
+  readonly refusalAt?: (waits: number) => KvError | undefined;
+}
+
+export interface TimePorts {
+  readonly clock: { monotonicMs(): number };
+  readonly timers: { after(delayMs: number, callback: () => void): () => void };
+}
+
+export interface WaitBounds {
+  readonly signal: AbortSignal | undefined;
+  /**
+   * Returns the deadline by the monotonic clock, or `Infinity` for none. It is called again at that time, so the deadline may
+   * move.
+   */
+  readonly endsAtMs: () => number;
+  /** Returns the message of the `timeout` error. */
+  readonly lateness: () => string;
+}
+
+/** Starts to wait, and calls `done` or `fail` later. Returns a function that cancels the wait. */
+export type Waitable<T> = (done: (value: T) => void, fail: (reason: unknown) => void) => () => void;
+
+export class Waits {
+  readonly #options: WaitsOptions;
+  readonly #ports: TimePorts;
+  /** The functions that fail each pending wait. */
+  readonly #open = new Set<(reason: unknown) => void>();
+  #isClosed = false;
+
+  constructor(options: WaitsOptions, ports: TimePorts) {
+    this.#options = options;
+    this.#ports = ports;
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** Rejects with the signal's reason, or with a KvError that is `not-applied`. */
+  until<T>(waitable: Waitable<T>, { signal, endsAtMs, lateness }: WaitBounds): Promise<T> {
+    const { clock, timers } = this.#ports;
+    return new Promise((resolve, reject) => {
+      this.#refuse(signal);
+      let cancelTimer: (() => void) | undefined;
+      const end = (): void => {
+        this.#open.delete(fail);
+        signal?.removeEventListener('abort', onAbort);
+        cancelTimer?.();
+      };
+      const fail = (reason: unknown): void => {
+        end();
+        takeBack();
+        // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- A signal's reason may be anything.
+        reject(reason);
+      };
+      const onAbort = (): void => fail(signal!.reason);
+      const watchDeadline = (): void => {
+        const leftMs = endsAtMs() - clock.monotonicMs();
+        if (leftMs <= 0) fail(lateError(lateness()));
+        else if (leftMs < Infinity) cancelTimer = timers.after(leftMs, watchDeadline);
+      };
+      const takeBack = waitable((value) => {
+        end();
+        resolve(value);
+      }, fail);
+      this.#open.add(fail);
+      if (signal !== undefined) listenToMany(signal, onAbort);
+      watchDeadline();
+    });
+  }
+
+  /** Waits for what a function of the application has returned. That may reject after the wait has ended, which is not reported. */
+  forResult<T>(returned: T | PromiseLike<T>, bounds: WaitBounds): Promise<T> {
+    const pending = Promise.resolve(returned);
+    pending.catch(() => undefined);
+    return this.until<T>((done, fail) => {
+      pending.then(done, fail);
+      return () => undefined;
+    }, bounds);
+  }
+
+  /** @param alarm Its `wake` is set to a function that ends the pause early. */
+  pause(pauseMs: number, bounds: WaitBounds, alarm?: { wake: (() => void) | undefined }): Promise<void> {
+    return this.until((done) => {
+      const cancel = this.#ports.timers.after(pauseMs, done);
+      if (alarm !== undefined)
+        alarm.wake = () => {
+          cancel();
+          done();
+        };
+      return cancel;
+    }, bounds);
+  }
+
+  /** Refuses a new call if it was aborted, after `close()`, or if too many calls are waiting already. */
+  checkNewCall(signal: AbortSignal | undefined): void {
+    this.#refuse(signal);
+    const refusal = this.#options.refusalAt?.(this.#open.size);
+    if (refusal !== undefined) throw refusal;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const fail of this.#open) fail(this.#options.closedError());
+  }
+
+  #refuse(signal: AbortSignal | undefined): void {
+    if (this.#isClosed) throw this.#options.closedError();
+    if (signal?.aborted === true) throw signal.reason;
+  }
+}
+
+export function lateError(message: string): KvError {
+  return new KvError('timeout', message, { outcome: 'not-applied' });
+}

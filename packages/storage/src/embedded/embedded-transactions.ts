@@ -1,0 +1,113 @@
+import { Buffer } from 'node:buffer';
+
+import {
+  checkedSignal,
+  checkNames,
+  type Commit as AnyCommit,
+  type CommitResult as AnyCommitResult,
+  type EncodedCommit,
+  type EncodedWrite,
+  namesOf,
+  type Transaction as AnyTransaction,
+  type TransactionOptions,
+  Transactions,
+  Waits,
+} from '@kv/arguments';
+import type { Version } from '@kv/hlc';
+
+import type { LocalEngine } from '../engine/local-engine.js';
+import { updateTimeoutMsDefault, updateTimeoutMsMax } from '../limits.js';
+import { KeyList } from '../memory/key-list.js';
+import { integer } from '../options.js';
+import type { Clock, Timers } from '../ports.js';
+import { type Appender, deletion, type Mutation } from './appender.js';
+import { changedExpiryOf, gone } from './call-options.js';
+import type { EmbeddedUpdates } from './embedded-updates.js';
+import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
+import { refusalOf } from './refusals.js';
+import type { StoreCodecs } from './store-codecs.js';
+
+/** What the function of `transaction` reads and writes with. */
+export type Transaction<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'> = AnyTransaction<
+  EncodableBy<K>,
+  EncodableBy<V>,
+  DecodedBy<V>,
+  Version
+>;
+export type Commit<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'> = AnyCommit<
+  EncodableBy<K>,
+  EncodableBy<V>
+>;
+export type CommitResult<K extends AnyEncoding = 'utf8'> = AnyCommitResult<EncodableBy<K>, Version>;
+
+interface Parts<K extends AnyEncoding, V extends AnyEncoding> {
+  readonly engine: LocalEngine;
+  readonly codecs: StoreCodecs<K, V>;
+  readonly updates: EmbeddedUpdates<V>;
+  readonly appender: Appender;
+}
+
+const optionNames = namesOf<TransactionOptions>({ timeoutMs: true, signal: true });
+
+/** A commit tests its checks and appends its writes as one atomic batch, without a pause in between. */
+export class EmbeddedTransactions<K extends AnyEncoding, V extends AnyEncoding> extends Transactions<
+  EncodableBy<K>,
+  EncodableBy<V>,
+  DecodedBy<V>,
+  Version
+> {
+  readonly close: () => void;
+
+  constructor(parts: Parts<K, V>, ports: { readonly clock: Clock; readonly timers: Timers }) {
+    const { codecs, updates } = parts;
+    const { clock } = ports;
+    const waits = new Waits({ closedError: () => refusalOf('closed') }, ports);
+    const keys = new KeyList();
+    super({
+      ...{ waits, clock, timeoutMsDefault: updateTimeoutMsDefault },
+      encodeKey: (key) => codecs.encodeKey(key),
+      encodeValue: (value) => Buffer.from(codecs.encodeValue(value)),
+      // The encoding `view` would otherwise share its bytes with later reads of the key, and with the commit.
+      decodeValue: (bytes) => codecs.decodeValue(new Uint8Array(bytes)),
+      expiryOf: (lifetime) => {
+        const expiresAtMs = changedExpiryOf(lifetime, clock) ?? 0;
+        return expiresAtMs === gone ? undefined : expiresAtMs;
+      },
+      checkOptions: (options) => {
+        const { timeoutMs, signal } = checkNames(options, optionNames);
+        if (timeoutMs !== undefined) integer('timeoutMs', timeoutMs, { min: 1, max: updateTimeoutMsMax });
+        return { timeoutMs, signal: checkedSignal(signal) };
+      },
+      read: (key) => Promise.resolve(updates.readStored(key)),
+      commit: (commit) => apply(commit, { ...parts, clock, keys }),
+    });
+    this.close = () => waits.close();
+  }
+}
+
+async function apply<K extends AnyEncoding, V extends AnyEncoding>(
+  { checks, writes }: EncodedCommit,
+  { engine, updates, appender, clock, keys }: Parts<K, V> & { readonly clock: Clock; readonly keys: KeyList },
+): Promise<AnyCommitResult<string, Version>> {
+  const failedKeys = [...checks]
+    .filter(([, { key, ifVersion }]) => !updates.has(key, ifVersion))
+    .map(([name]) => name);
+  const versions: Version[] = [];
+  if (failedKeys.length > 0 || writes.size === 0) {
+    // The caller acts on what the checks have found, so a crash must not undo that.
+    await Promise.all([...checks.values()].map(({ key }) => updates.settled(key)));
+    return failedKeys.length > 0 ? { applied: false, failedKeys } : { applied: true, versions };
+  }
+  const mutationOf = (write: EncodedWrite): Mutation => {
+    const { key, value, keepTtl } = write;
+    const expiresAtMs =
+      (keepTtl === true ? updates.readStored(key)?.expiresAtMs : changedExpiryOf(write, clock)) ?? 0;
+    engine.memory.key.load(key);
+    keys.add(engine.memory.key);
+    return value === undefined || expiresAtMs === gone ? deletion : { value, expiresAtMs, flags: 0 };
+  };
+  keys.clear();
+  appender.appendAll([...writes.values()].map(mutationOf), keys, (version) => versions.push(version));
+  await engine.written();
+  return { applied: true, versions };
+}
