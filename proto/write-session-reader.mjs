@@ -2,7 +2,8 @@
  * A step of `npm run gen`: writes `src/gen/session-reader.ts` from the message `Operation` of `kv.proto`.
  *
  * The decoder of ts-proto makes an object for each operation and for each request. This reader fills one flat object again and again, which
- * has the fields of all requests. Fields of the same name share a property, so they must have the same type.
+ * has the fields of all requests. Fields of the same name share a property, so they must have the same type. A request with lists
+ * is left encoded, in the property `value`.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -47,9 +48,9 @@ const requests = operation.oneofs.request.fieldsArray.map(({ name, id, type }) =
   name,
   tag: tagOf(id, 2),
   method: `#read${name[0].toUpperCase()}${name.slice(1)}Request`,
-  fields: root.lookupType(`kv.v1.${type}`).fieldsArray.map(describeField),
+  fields: flatFieldsOf(root.lookupType(`kv.v1.${type}`)),
 }));
-const shared = sharedProperties(requests.flatMap(({ fields }) => fields));
+const shared = sharedProperties(requests.flatMap(({ fields = [] }) => fields));
 const version = root.lookupType('kv.v1.Version').fieldsArray.map(describeField);
 const versionNames = version.map(({ name }) => name).join(', ');
 const batch = root.lookupType('kv.v1.SessionRequest').fields;
@@ -71,6 +72,7 @@ export type SessionOperationName = (typeof sessionOperationNames)[number];
 /**
  * The fields of one operation and of its request, named as in kv.proto. Fields that the request lacks have their defaults.
  * Bytes are views into the message, and so are strings. An enum holds whatever number the message has.
+ * A request with lists is left encoded, in \`value\`.
  */
 export interface OperationFields {
   readonly request: SessionOperationName | undefined;
@@ -147,9 +149,12 @@ const noVersion = { ${version.map(({ name, empty }) => `${name}: ${empty}`).join
 `,
 );
 
-function describeField({ name, id, type, repeated, map, parent }) {
+function flatFieldsOf({ fieldsArray: fields }) {
+  return fields.some(({ repeated, map }) => repeated || map) ? undefined : fields.map(describeField);
+}
+
+function describeField({ name, id, type, parent }) {
   const path = `${parent.name}.${name}`;
-  if (repeated || map) throw new Error(`${path}: the session reader cannot read lists or maps`);
   const known = types[type];
   if (known === undefined) throw new Error(`${path}: add the type ${type} to write-session-reader.mjs`);
   return { ...known, path, protoType: type, name: aliases[path] ?? name, tag: tagOf(id, known.wireType) };
@@ -167,6 +172,12 @@ function sharedProperties(fields) {
 }
 
 function requestMethod({ name, method, fields }) {
+  if (fields === undefined)
+    return `  ${method}(): void {
+    if (this.request === '${name}') throw new RangeError('an operation has the request ${name} twice');
+    this.#begin('${name}');
+    this.value = this.#wire.bytes();
+  }`;
   return `  ${method}(): void {
     const wire = this.#wire;
     const end = wire.enter();

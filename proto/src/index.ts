@@ -24,6 +24,10 @@ export {
 export { Error as ErrorMessage, Outcome as OutcomeMessage } from './gen/kv/v1/error.js';
 export {
   ConsistencyLevel,
+  CommitCheck,
+  CommitRequest,
+  CommitResponse,
+  CommitWrite,
   DeleteIfRequest,
   DeleteIfResponse,
   DeleteRequest,

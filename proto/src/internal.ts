@@ -38,7 +38,13 @@ export {
   WriteResults,
   WriteStatus,
 } from './gen/kv/internal/v1/replica.js';
-export { KeyState, UpdateKind, UpdateRequest, UpdateResponse } from './gen/kv/internal/v1/update.js';
+export {
+  KeyState,
+  TransactionId,
+  UpdateKind,
+  UpdateRequest,
+  UpdateResponse,
+} from './gen/kv/internal/v1/update.js';
 
 export { replicaMethods } from './replica-methods.js';
 export type { Heartbeat, View, Votes } from './gen/kv/internal/v1/view.js';

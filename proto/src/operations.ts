@@ -21,17 +21,21 @@ export const operations = {
   putIf: { kind: 'update', right: 'read-write' },
   deleteIf: { kind: 'update', right: 'read-write' },
   increment: { kind: 'update', right: 'read-write' },
+  commit: { kind: 'update', right: 'by-key' },
 } as const satisfies Record<CallName | SessionOperationName, OperationFacts>;
 
 export interface OperationFacts {
   /**
    * - A `read` reads one key, and a `listing` reads many. Their errors have no outcome.
    * - A `write` is a plain put or delete, or a step that belongs to a write, such as a ticket or a fence.
-   * - An `update` changes its key in a ballot, and relies on being delivered at most once (protocol rule 31).
+   * - An `update` changes its keys in ballots, and relies on being delivered at most once (protocol rule 31).
    */
   readonly kind: 'read' | 'listing' | 'write' | 'update';
-  /** The right that a user needs on the key. A write needs `read-write` if its answer always shows the value, as a conflict or a sum does. */
-  readonly right: 'read' | 'write' | 'read-write';
+  /**
+   * The right that a user needs on the key. A write needs `read-write` if its answer always shows the value, as a conflict or a sum does.
+   * With `by-key`, the operation's handler asks for the right on each of its keys.
+   */
+  readonly right: 'read' | 'write' | 'read-write' | 'by-key';
 }
 
 export type OperationName = keyof typeof operations;

@@ -1,6 +1,7 @@
 import type { Readable } from 'node:stream';
 
 import type { OfflineContext } from './command.js';
+import { UsageError } from './errors.js';
 
 export interface Input {
   readonly stream: Readable;
@@ -29,4 +30,22 @@ export async function withInput<T>(
     signal.removeEventListener('abort', onAbort);
     input.stream.destroy();
   }
+}
+
+/** Reads the whole input. @throws UsageError as soon as it exceeds `bytesMax`; the message calls the input `name` */
+export function readInput(
+  context: Pick<OfflineContext, 'io' | 'signal'>,
+  path: string | undefined,
+  { name, bytesMax }: { readonly name: string; readonly bytesMax: number },
+): Promise<Buffer> {
+  return withInput(context, path, async ({ stream }) => {
+    const chunks: Uint8Array[] = [];
+    let length = 0;
+    for await (const chunk of stream as AsyncIterable<Uint8Array>) {
+      chunks.push(chunk);
+      length += chunk.length;
+      if (length > bytesMax) throw new UsageError(`${name}: at most ${bytesMax} bytes are allowed`);
+    }
+    return Buffer.concat(chunks);
+  });
 }

@@ -11,6 +11,7 @@ export type CliClient = Pick<
   | 'getEntry'
   | 'delete'
   | 'increment'
+  | 'commit'
   | 'lock'
   | 'tryLock'
   | 'scan'

@@ -54,7 +54,7 @@ function parseObject(text: string): Record<string, unknown> {
   return parsed as Record<string, unknown>;
 }
 
-function parseBytes(name: 'key' | 'value', fields: Record<string, unknown>): Uint8Array {
+export function parseBytes(name: 'key' | 'value', fields: Record<string, unknown>): Uint8Array {
   const text = fields[name];
   const base64 = fields[`${name}Base64`];
   if (text !== undefined && base64 !== undefined) throw invalid(`has both ${name} and ${name}Base64`);

@@ -1,6 +1,7 @@
 import { Command, CommanderError } from 'commander';
 
 import { type Act, type ActOffline, addGlobalOptions, globalOptionsOf } from './command.js';
+import { addCommitCommand } from './keys/commit-command.js';
 import { addDeleteCommand } from './keys/delete-command.js';
 import { addDoctorCommand } from './doctor/doctor-command.js';
 import { errorObjectOf, exitCodeOf, sentenceOf } from './errors.js';
@@ -31,6 +32,7 @@ const commands = [
   addGetCommand,
   addDeleteCommand,
   addIncrementCommand,
+  addCommitCommand,
   addLockCommand,
   addScanCommand,
   addWatchCommand,

@@ -61,8 +61,8 @@ export const recordBytesPerMessageMax = 2 * mebibyte;
 /** The largest message that a node accepts from a peer or a client. */
 export const requestBytesMax = 8 * mebibyte;
 
-/** The largest reply that a node accepts from a peer. It fits `recordsReturnedMax` records of the largest size. */
-export const replyBytesMax = 72 * mebibyte;
+/** The largest reply that a node accepts from a peer. It fits `recordsReturnedMax` intents, each with two values of the largest size. */
+export const replyBytesMax = 136 * mebibyte;
 
 /** The messages of one kind in flight to one member. Meanwhile later operations gather for the next message. */
 export const batchesInFlightMax = 8;
@@ -197,6 +197,12 @@ export const linkUnsentBytesMax = 256 * kibibyte;
 /** The calls of one link in flight at the answering node. At this number the node stops reading the link. */
 export const linkCallsMax = 256;
 
+/**
+ * A forwarded update counts as the share of a call that its bytes are of these. A sender keeps within `linkBytesMax`, so its updates never
+ * stop the link. Those that wait for an intent would otherwise hold up the settle that they wait for.
+ */
+export const updateBytesPerCall = 256 * kibibyte;
+
 /** A member that waits for its clock checks it at least this often, to notice when the clock has been corrected. */
 export const lookAgainMsMax = 60_000;
 
@@ -247,6 +253,9 @@ export const remainderShareMax = 0.1;
 
 /** How long a stopping node lets running requests finish. */
 export const drainMs = 5_000;
+
+/** How long a stopping node then waits for its commits to settle their keys. */
+export const settlingMs = 1_000;
 
 /** How long a stop may take in all before the process ends regardless. */
 export const stopMs = 9_000;

@@ -32,7 +32,7 @@ export const actions = {
   explain: 'admin',
   change: 'admin',
   ...operationRights,
-} as const satisfies Record<string, Right | 'read-write' | 'nothing' | 'identity' | 'membership'>;
+} as const satisfies Record<string, Right | OperationFacts['right'] | 'nothing' | 'identity' | 'membership'>;
 
 export type Action = keyof typeof actions;
 
@@ -53,7 +53,7 @@ export function refusalOf(who: Identity, action: Action, key?: Uint8Array): Refu
   const need = actions[action];
   if (need === 'nothing') return undefined;
   if (who.kind === 'stranger') return { code: 'unauthenticated', message: who.reason };
-  if (need === 'identity') return undefined;
+  if (need === 'identity' || need === 'by-key') return undefined;
   if (need === 'membership') {
     const message = `only members make this call: it needs the cluster secret, or a certificate with OU=${memberUnit}`;
     return { code: 'permission-denied', message };

@@ -1,4 +1,4 @@
-import { checkNames } from '@kv/arguments';
+import { checkNames, Waits } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
 import { AdminCalls } from './admin/admin-calls.js';
@@ -8,12 +8,14 @@ import { BusyPoll } from './batching/busy-poll.js';
 import { EndpointPool } from './discovery/endpoint-pool.js';
 import { NodeChecks } from './discovery/node-checks.js';
 import { parseEndpoints } from './discovery/parse-endpoints.js';
+import { overloadedRetryMs } from './limits.js';
 import { Locks } from './locks/locks.js';
 import { OperationFactory } from './operations/operation-factory.js';
 import { Pace } from './operations/pace.js';
 import { type KvClientOptions, type KvClientPorts, resolveOptions } from './options.js';
 import { Ranges } from './ranges/ranges.js';
 import { Attempts } from './retries/attempts.js';
+import { closedError } from './retries/failure.js';
 import { Hedges } from './retries/hedges.js';
 import { TimestampBounds } from './retries/timestamp-bounds.js';
 import { Router } from './routing/router.js';
@@ -21,8 +23,8 @@ import { TwoOwners } from './routing/two-owners.js';
 import { grpcTransport } from './transport/grpc-transport.adapter.js';
 import { backgroundTimers, systemClock, systemRandom, systemTimers } from './transport/system.adapter.js';
 import { StoredEntries } from './updates/stored-entries.js';
+import { createTransactions } from './updates/transactions.js';
 import { Updater } from './updates/updater.js';
-import { Waits } from './updates/waits.js';
 import { EncodedWatches } from './watches/encoded-watches.js';
 import { ResumingWatches } from './watches/resuming-watches.js';
 
@@ -69,7 +71,7 @@ export function assemble<K extends AnyEncoding, V extends AnyEncoding>(
   );
   const hedges = new Hedges({ isOn: hedging });
   const operations = new OperationFactory(resolved, { ...shared, router, timestamps, hedges });
-  const waits = new Waits(resolved, shared);
+  const waits = new Waits(waitsOptionsOf(resolved), shared);
   const entries = new StoredEntries(attempts, { timestamps, hedges });
   const loopPorts = { ...shared, entries, waits };
   const updater = new Updater(resolved, loopPorts);
@@ -86,9 +88,25 @@ export function assemble<K extends AnyEncoding, V extends AnyEncoding>(
     operations,
     waits,
     updater,
+    transactions: createTransactions(resolved, loopPorts),
     watches,
     encodedWatches,
     locks,
     admin: new AdminCalls(resolved, { endpoints, attempts }),
+  };
+}
+
+function waitsOptionsOf({
+  operationsMax,
+}: {
+  readonly operationsMax: number;
+}): ConstructorParameters<typeof Waits>[0] {
+  return {
+    closedError: () => closedError('not-applied'),
+    refusalAt: (waits) => {
+      if (waits < operationsMax) return undefined;
+      const message = `${waits} calls of update, transaction or lock are waiting in this client already`;
+      return new KvError('overloaded', message, { outcome: 'not-applied', retryAfterMs: overloadedRetryMs });
+    },
   };
 }

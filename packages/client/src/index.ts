@@ -34,6 +34,8 @@ export {
 export { type Lock } from './locks/held-lock.js';
 export { type Mirror } from './watches/mirror.js';
 export type { Watch, WatchEvent, WatchOptions } from '@kv/watch';
+export type { Commit, CommitResult, Transaction } from './updates/transactions.js';
+export { type CommitCheck, commitKeysMax, type CommitWrite, type TransactionEntry } from '@kv/arguments';
 export { type Change } from './updates/updater.js';
 export { type AnyEncoding, type Decoded, type Encodable, type Encoding } from './arguments/encoding.js';
 export { type CustomEncoding, type DecodedTypes, type EncodableTypes } from '@kv/arguments';
@@ -62,7 +64,7 @@ export { type KeyExplanation, type NodeVitals, type ReplicaExplanation } from '.
 export { checkedLifetimeMs, type Lifetime } from './arguments/lifetime.js';
 export { isLockEntry } from './locks/lock-value.js';
 export { checkedServerTls, type ServerPems } from './transport/server-tls.adapter.js';
-export { keyBytesMax, timeoutMsDefault, valueBytesMax } from './limits.js';
+export { commitBytesMax, keyBytesMax, timeoutMsDefault, valueBytesMax } from './limits.js';
 
 // Tests and custom transports use these.
 export { type Clock, type Random, type Timers } from './ports.js';

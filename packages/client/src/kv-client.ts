@@ -41,6 +41,7 @@ import type {
 } from './options.js';
 import { clear } from './ranges/clear.js';
 import type { Attempts } from './retries/attempts.js';
+import type { Commit, CommitResult, Transaction } from './updates/transactions.js';
 import type { Change } from './updates/updater.js';
 import type { Mirror } from './watches/mirror.js';
 
@@ -208,6 +209,41 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
   }
 
   /**
+   * Runs a function that reads and writes up to 128 keys, and applies all its writes or none. The function runs again if another client
+   * has changed a key that it read, so it should have no other effects. Returns what the function returns. If it throws, nothing is written.
+   *
+   * @example
+   * await client.transaction(async (tx) => {
+   *   const job = await tx.get('todo:7');
+   *   if (job === undefined) return;
+   *   tx.delete('todo:7');
+   *   tx.put('done:7', job);
+   * });
+   */
+  transaction<Result>(
+    act: (tx: Transaction<K, V>) => Result | PromiseLike<Result>,
+    options: CallerOptions = {},
+  ): Promise<Result> {
+    return this.#parts.transactions.run(act, options);
+  }
+
+  /**
+   * Applies all writes together if all checks hold, and otherwise none. A failed check is not an error, so check `applied`.
+   *
+   * @example
+   * const { applied } = await client.commit({
+   *   checks: [{ key: 'email:ada@example.com', ifAbsent: true }],
+   *   writes: [
+   *     { type: 'put', key: 'email:ada@example.com', value: 'user:7' },
+   *     { type: 'put', key: 'user:7', value: 'Ada' },
+   *   ],
+   * });
+   */
+  commit(commit: Commit<K, V>, options: CallerOptions = {}): Promise<CommitResult<K>> {
+    return this.#parts.transactions.commit(commit, options);
+  }
+
+  /**
    * Waits for the lock, and keeps extending it until it is released. The name is an ordinary key. Locks are not re-entrant.
    *
    * @example
@@ -239,7 +275,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
 
   /**
    * Stores many entries. Returns one result per entry, in their order: the result of `put`, or a `KvError`. The writes are
-   * independent, and not a transaction.
+   * independent: `commit` applies them together.
    *
    * @example
    * const results = await client.putMany([['color:1', 'red'], ['color:2', 'green']]);

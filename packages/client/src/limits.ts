@@ -6,6 +6,9 @@ export const keyBytesMax = 1024;
 /** A value has at most 1 MiB, because it is copied several times on its way. Larger data belongs in an object store. */
 export const valueBytesMax = 1024 * 1024;
 
+/** The keys and values of a commit have at most this many bytes, so that it fits into a request of 2 MiB. */
+export const commitBytesMax = 2_000_000;
+
 /** The longest time to live is 2^43 ms, or 278 years, so that the absolute expiry time stays exact. */
 export const ttlMsMax = 2 ** 43;
 

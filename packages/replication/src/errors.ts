@@ -78,11 +78,16 @@ export function uncertainError(thrown: unknown): KvError {
   return thrownError(thrown, 'unknown', (message) => message.replace(fates['not-applied'], fates.unknown));
 }
 
-/** Gives an update's error this outcome, in place of any that it had. The error of a read has no outcome. */
+/** Gives an update's error this outcome. The error of a read has none. */
 export function updateError(thrown: unknown, { update }: UpdateRequest, outcome: Outcome): KvError {
+  return errorWithOutcome(thrown, update.kind === 'read' ? undefined : outcome);
+}
+
+/** Gives an error this outcome, in place of any that it had. */
+export function errorWithOutcome(thrown: unknown, outcome: Outcome | undefined): KvError {
   const { code, message, required, received, retryAfterMs, cause } = toKvError(thrown);
   const reason = message.replace(`; ${fates['not-applied']}`, '').replace(`; ${fates.unknown}`, '');
   const facts = { required, received, retryAfterMs, cause };
-  if (update.kind === 'read') return new KvError(code, reason, facts);
+  if (outcome === undefined) return new KvError(code, reason, facts);
   return new KvError(code, `${reason}; ${fates[outcome]}`, { ...facts, outcome });
 }

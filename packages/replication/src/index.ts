@@ -3,6 +3,8 @@ export { createCoordinator, type CoordinatedView, type Coordinator } from './coo
 export type { Caller, RunningOperation } from './coordinator/caller.js';
 export type { Submissions } from './coordinator/submissions.js';
 export type { CoordinatorObserver, SendingEvent, TryingEvent } from './coordinator/observer.js';
+export type { Feature } from './coordinator/context.js';
+export type { CommitRequest, CommitResult } from './coordinator/transactions/commit-request.js';
 export type { CoordinatorOptions } from './options.js';
 export type { Forwarder, Health, JointOwners, Placement } from './ports.js';
 export type {
@@ -28,8 +30,10 @@ export type {
   WriteResult,
 } from './coordinator/requests.js';
 export {
+  type Change,
   isFence,
   type KeyState,
+  type TransactionStep,
   type Update,
   type UpdateRequest,
   type UpdateResult,

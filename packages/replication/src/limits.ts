@@ -185,6 +185,21 @@ export const ticketGapTimestamps = 512;
 /** A read waits this long for the queue of another owner before it asks the next one. */
 export const forwardedReadMs = 250;
 
+/**
+ * The most keys in the commits that a node coordinates at a time. Each costs two ballots, so more would use up the time that
+ * clients allow for timestamps (rule 11).
+ */
+export const commitKeysInFlightMax = 1_024;
+
+/** A client whose commit is refused for that reason is told to wait this long. */
+export const commitRetryMs = 50;
+
+/** A transaction that is this old is closed by an operation that waits for it (rule 54). */
+export const intentPatienceMs = 500;
+
+/** The leftovers of transactions that a member finishes at a time. */
+export const leftoversAtOnce = 32;
+
 /** The most keys with open promises that one page names. If there are more, the page ends at the last one named. */
 export const pagePromisesMax = 256;
 

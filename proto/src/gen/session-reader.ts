@@ -16,6 +16,7 @@ export const sessionOperationNames = [
   'increment',
   'set',
   'fence',
+  'commit',
 ] as const;
 
 export type SessionOperationName = (typeof sessionOperationNames)[number];
@@ -23,6 +24,7 @@ export type SessionOperationName = (typeof sessionOperationNames)[number];
 /**
  * The fields of one operation and of its request, named as in kv.proto. Fields that the request lacks have their defaults.
  * Bytes are views into the message, and so are strings. An enum holds whatever number the message has.
+ * A request with lists is left encoded, in `value`.
  */
 export interface OperationFields {
   readonly request: SessionOperationName | undefined;
@@ -153,6 +155,9 @@ class OperationReader implements OperationFields {
           break;
         case 106:
           this.#readFenceRequest();
+          break;
+        case 114:
+          this.#readCommitRequest();
           break;
         default:
           wire.skip(tag);
@@ -532,6 +537,12 @@ class OperationReader implements OperationFields {
       }
     }
     wire.leave(end);
+  }
+
+  #readCommitRequest(): void {
+    if (this.request === 'commit') throw new RangeError('an operation has the request commit twice');
+    this.#begin('commit');
+    this.value = this.#wire.bytes();
   }
 
   /** @param before the version that an earlier part of the message gave */

@@ -13,7 +13,7 @@ export function ifVersionOption(): Option {
 }
 
 /** Reads both forms in which versions are printed: that of `formatVersion`, and the object in the output of `--json`. */
-function parseVersion(text: string): Version {
+export function parseVersion(text: string): Version {
   const [, timestamp, node] = /^(\d+)-(\d+)$/.exec(text) ?? [];
   const version =
     timestamp === undefined ? jsonOf(text) : { timestamp: Number(timestamp), node: Number(node) };

@@ -5,7 +5,7 @@ import { bytesOfArgument } from '../bytes.js';
 import { type Act, base64Option, type CommandContext, wholeNumber } from '../command.js';
 import { UsageError } from '../errors.js';
 import type { ExitCode } from '../exit-code.js';
-import { withInput } from '../input.js';
+import { readInput } from '../input.js';
 import { ifVersionOption } from './key-version.js';
 import { reportWrite, wantsPrevious, type WriteResultOptions } from './write-result.js';
 
@@ -73,14 +73,5 @@ async function valueOf(
     );
   }
   if (value !== undefined && value !== '-') return bytesOfArgument(value, { name: 'VALUE', base64 });
-  return withInput(context, file, async ({ stream }) => {
-    const chunks: Uint8Array[] = [];
-    let length = 0;
-    for await (const chunk of stream as AsyncIterable<Uint8Array>) {
-      chunks.push(chunk);
-      length += chunk.length;
-      if (length > valueBytesMax) throw new UsageError(`VALUE: at most ${valueBytesMax} bytes are allowed`);
-    }
-    return Buffer.concat(chunks);
-  });
+  return readInput(context, file, { name: 'VALUE', bytesMax: valueBytesMax });
 }

@@ -34,6 +34,7 @@ export interface BackgroundParts extends Omit<Background, 'pacer' | 'timeoutMs'>
   readonly peers: Peers;
   readonly traffic: Traffic;
   readonly remainderBytesMax?: number | undefined;
+  readonly onLeftovers: (keys: readonly Uint8Array[]) => void;
 }
 
 /** Running totals over all views. */

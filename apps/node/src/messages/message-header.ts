@@ -3,7 +3,7 @@ import { type HybridLogicalClock, isTimestamp, memberOf, type Timestamp } from '
 import type { ReplyHeader, RequestHeader } from '@kv/proto/internal';
 import { type Incarnation, type ReplyFacts, ReplicaUnreachable } from '@kv/replication';
 
-import { knowsUpdates, rulesKnown } from '../membership/admission/shared-rules.js';
+import { type Release, rulesKnown } from '../membership/admission/shared-rules.js';
 import type { Clock } from '../ports.js';
 
 export interface HeaderOptions {
@@ -15,8 +15,10 @@ export interface HeaderOptions {
   incarnations(): readonly Incarnation[];
   /** Returns the floor of the newest purge round that this member has entered durably. */
   purgeFloor(): Timestamp;
-  /** Returns the error, if any, for a member whose release knows no updates. By default such members are accepted. */
-  readonly olderMemberRefusal?: ((member: number) => KvError | undefined) | undefined;
+  /** Returns the error, if any, for a member of an older release. By default such members are accepted. */
+  readonly olderMemberRefusal?: ((member: number, release: Release) => KvError | undefined) | undefined;
+  /** Every request tells this, so that no owner refuses an intent only because no probe has told it yet (rule 57). */
+  readonly areTransactionsAllowed?: (() => boolean) | undefined;
 }
 
 export interface HeaderPorts {
@@ -29,7 +31,7 @@ export interface HeaderPorts {
  *   defaults to the time of this node's clock.
  */
 export function requestHeader(
-  options: Pick<HeaderOptions, 'clusterId' | 'epoch' | 'self'>,
+  options: Pick<HeaderOptions, 'clusterId' | 'epoch' | 'self' | 'areTransactionsAllowed'>,
   { hlc, clock }: HeaderPorts,
   { deadlineMs, at }: { readonly deadlineMs: number; readonly at?: number },
 ): RequestHeader {
@@ -41,6 +43,7 @@ export function requestHeader(
     wallTimeMs: Math.floor(clock.nowMs()),
     deadlineMs: Math.min(Math.ceil(deadlineMs), 0xffff_ffff),
     rules: rulesKnown,
+    areTransactionsAllowed: options.areTransactionsAllowed?.(),
   };
 }
 
@@ -69,7 +72,7 @@ export function checkedHeader(
     );
   }
   const { epoch, from, deadlineMs, hlcTime: at } = header;
-  const refusal = knowsUpdates(header) ? undefined : olderMemberRefusal?.(memberOf(from));
+  const refusal = header.rules === rulesKnown ? undefined : olderMemberRefusal?.(memberOf(from), header);
   if (refusal !== undefined) throw refusal;
   return { epoch, from, deadlineMs, at };
 }
@@ -105,7 +108,7 @@ export function openReplyHeader(
     const who = header === undefined ? 'nobody known' : `member ${memberOf(header.from)}`;
     throw new ReplicaUnreachable(`${who} replied in the place of member ${member}`, { sent: true });
   }
-  const refusal = knowsUpdates(header) ? undefined : olderMemberRefusal?.(member);
+  const refusal = header.rules === rulesKnown ? undefined : olderMemberRefusal?.(member, header);
   if (refusal !== undefined) throw new ReplicaUnreachable(refusal.message, { sent: true });
   const { epoch, hlcTime, incarnations } = header;
   return { epoch, hlcTime, incarnations, purgeFloor: checkedTimestamp(header.purgeFloor) };

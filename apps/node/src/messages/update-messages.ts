@@ -1,14 +1,17 @@
 /** Converts updates to and from the wire: the requests of clients, and the messages in which members forward them. */
 import { parseCounter } from '@kv/arguments';
+import { isTimestamp } from '@kv/hlc';
 import type { OperationFields } from '@kv/proto';
 import {
   type KeyState as KeyStateMessage,
   type RequestHeader,
+  type TransactionId as TransactionIdMessage,
   UpdateKind,
   type UpdateRequest as UpdateMessage,
   type UpdateResponse,
 } from '@kv/proto/internal';
-import type { KeyState, Update, UpdateRequest, UpdateResult } from '@kv/replication';
+import type { Change, KeyState, Update, UpdateRequest, UpdateResult } from '@kv/replication';
+import type { TransactionId } from '@kv/storage';
 
 import { toVersion } from '../server/call-options.js';
 import { refused } from './invalid-request.js';
@@ -34,6 +37,8 @@ export function fromUpdateRequest(request: UpdateRequest, header: RequestHeader)
     omitPrevious,
     waitsForAll,
     isRepeatable: request.isRepeatable === true,
+    transaction: 'id' in update ? update.id : undefined,
+    isCommitted: update.kind === 'settle' && update.isCommitted,
   };
   message.kind = fillUpdate(message, update);
   return message;
@@ -51,9 +56,11 @@ export function fromUpdateResult(
   { before, after }: UpdateResult,
   { update, omitPrevious }: UpdateRequest,
 ): Omit<UpdateResponse, 'header'> {
+  // A conflict shows the value that is in the way, and an increment the sum.
+  const isConflict = update.kind === 'write' && after === undefined;
   return {
-    before: fromKeyState(before, { omitsValue: omitPrevious === true && after !== undefined }),
-    after: after && fromKeyState(after, { omitsValue: !needsNewValue[update.kind] }),
+    before: fromKeyState(before, { omitsValue: omitPrevious === true && !isConflict }),
+    after: after && fromKeyState(after, { omitsValue: update.kind !== 'increment' }),
   };
 }
 
@@ -61,29 +68,15 @@ export function toUpdateResult({ before, after }: UpdateResponse): UpdateResult 
   return { before: toKeyState(before), after: after && toKeyState(after) };
 }
 
-/** Whether the answer to the client is made from the value that the update has stored. */
-const needsNewValue: Readonly<Record<Update['kind'], boolean>> = {
-  read: false,
-  write: false,
-  increment: true,
-  touch: false,
-};
-
 /** Writes the arguments of the update into the message, and returns its kind. `toUpdate` is the reverse. */
 function fillUpdate(message: UpdateMessage, update: Update): UpdateKind {
   switch (update.kind) {
     case 'read':
       return update.isFence === true ? UpdateKind.FENCE : UpdateKind.READ;
-    case 'write': {
-      const { value, ttlMs, condition, operationId = noBytes } = update;
-      message.value = value && asBuffer(value);
-      if (ttlMs === 'keep') message.keepTtl = true;
-      else message.ttlMs = ttlMs;
-      if (condition === 'absent') message.ifAbsent = true;
-      else message.ifVersion = condition;
-      message.operationId = asBuffer(operationId);
+    case 'write':
+      fillChange(message, update);
+      message.operationId = asBuffer(update.operationId ?? noBytes);
       return UpdateKind.WRITE;
-    }
     case 'increment':
       message.by = update.by.toString();
       message.ttlMs = update.ttlMs;
@@ -91,22 +84,61 @@ function fillUpdate(message: UpdateMessage, update: Update): UpdateKind {
     case 'touch':
       message.ttlMs = update.ttlMs;
       return UpdateKind.TOUCH;
+    case 'prepare':
+      fillChange(message, update);
+      return UpdateKind.PREPARE;
+    case 'look':
+      return UpdateKind.LOOK;
+    case 'confirm':
+      return UpdateKind.CONFIRM;
+    case 'decide':
+      message.value = asBuffer(update.value);
+      return UpdateKind.DECIDE;
+    case 'close':
+      return UpdateKind.CLOSE;
+    case 'settle':
+      return UpdateKind.SETTLE;
   }
 }
 
+function fillChange(message: UpdateMessage, { value, ttlMs, condition }: Change): void {
+  message.value = value && asBuffer(value);
+  if (ttlMs === 'keep') message.keepTtl = true;
+  else message.ttlMs = ttlMs;
+  if (condition === 'absent') message.ifAbsent = true;
+  else message.ifVersion = condition;
+}
+
 function toUpdate(message: UpdateMessage): Update {
-  const { kind, value, ttlMs, by, operationId } = message;
+  const { kind, value, ttlMs, by, operationId, isCommitted } = message;
+  const id = (): TransactionId => toTransactionId(message.transaction);
   switch (kind) {
     case UpdateKind.READ:
       return { kind: 'read' };
     case UpdateKind.FENCE:
       return { kind: 'read', isFence: true };
     case UpdateKind.WRITE:
-      return { ...toWrite(value, message), operationId: operationId.length === 0 ? undefined : operationId };
+      return {
+        kind: 'write',
+        ...toChange(value, message),
+        operationId: operationId.length === 0 ? undefined : operationId,
+      };
     case UpdateKind.INCREMENT:
       return toIncrement(Buffer.from(by), ttlMs);
     case UpdateKind.TOUCH:
       return { kind: 'touch', ttlMs };
+    case UpdateKind.PREPARE:
+      return { kind: 'prepare', id: id(), ...toChange(value, message) };
+    case UpdateKind.LOOK:
+      return { kind: 'look', id: id() };
+    case UpdateKind.CONFIRM:
+      return { kind: 'confirm', id: id() };
+    case UpdateKind.DECIDE:
+      return { kind: 'decide', id: id(), value: value ?? noBytes };
+    case UpdateKind.CLOSE:
+      return { kind: 'close', id: id() };
+    case UpdateKind.SETTLE:
+      return { kind: 'settle', id: id(), isCommitted };
     default:
       // This fails to compile if a kind has no case. At run time, a member of a newer release can send any number.
       kind satisfies UpdateKind.UNSPECIFIED;
@@ -119,11 +151,25 @@ export function toWrite(
   value: Uint8Array | undefined,
   fields: WriteFields,
 ): Update & { readonly kind: 'write' } {
-  const { ttlMs, keepTtl, ifAbsent, ifVersion } = fields;
+  const { ttlMs, keepTtl, ifVersion } = fields;
   if (keepTtl && (ttlMs !== 0 || ifVersion === undefined))
     throw refused('keep_ttl goes with if_version, and without ttl_ms');
+  return { kind: 'write', ...toChange(value, fields) };
+}
+
+function toChange(
+  value: Uint8Array | undefined,
+  { ttlMs, keepTtl, ifAbsent, ifVersion }: WriteFields,
+): Change {
   const condition = ifAbsent ? 'absent' : toVersion(ifVersion, 'if_version');
-  return { kind: 'write', value, ttlMs: keepTtl ? 'keep' : ttlMs, condition };
+  return { value, ttlMs: keepTtl ? 'keep' : ttlMs, condition };
+}
+
+/** @throws KvError `invalid-argument`, not applied */
+function toTransactionId(message: TransactionIdMessage | undefined): TransactionId {
+  if (message === undefined || !isTimestamp(message.timestamp))
+    throw refused('the transaction has no valid id');
+  return { timestamp: message.timestamp, node: message.node, salt: message.salt };
 }
 
 /** @throws KvError `invalid-argument`, not applied */
@@ -134,9 +180,17 @@ export function toIncrement(text: Uint8Array, ttlMs: number): Update {
 }
 
 function fromKeyState(state: KeyState, { omitsValue }: { readonly omitsValue: boolean }): KeyStateMessage {
-  const { value, version, expiresAtMs, operationId = noBytes } = state;
+  const { value, version, expiresAtMs, operationId = noBytes, intent } = state;
   const told = value && (omitsValue ? noBytes : asBuffer(value));
-  return { value: told, version, expiresAtMs, operationId: asBuffer(operationId) };
+  const intended = intent && fromKeyState(intent.after, { omitsValue: true });
+  return {
+    value: told,
+    version,
+    expiresAtMs,
+    operationId: asBuffer(operationId),
+    intentOf: intent?.id,
+    intended,
+  };
 }
 
 /** @throws Error if the member's reply lacks the state */
@@ -148,5 +202,9 @@ function toKeyState(message: KeyStateMessage | undefined): KeyState {
     version,
     expiresAtMs: message.expiresAtMs,
     operationId: message.operationId,
+    intent: message.intentOf && {
+      id: toTransactionId(message.intentOf),
+      after: toKeyState(message.intended),
+    },
   };
 }

@@ -30,11 +30,11 @@ export function createExplainer(
       });
     });
 
-  /** The head of a renewed record does not tell its version. */
+  /** The head of a renewed record does not tell its version, nor does that of an intent tell its entries. */
   const copyOf = async (member: number, key: Uint8Array): Promise<Copy> => {
     const answer = await ask(member, key, false);
-    const isRenewed = answer.kind === 'head' && answer.head.isRenewed;
-    return { member, answer: isRenewed ? await ask(member, key, true) : answer };
+    const needsWhole = answer.kind === 'head' && (answer.head.isRenewed || answer.head.hasIntent);
+    return { member, answer: needsWhole ? await ask(member, key, true) : answer };
   };
 
   return async (key) => {

@@ -152,6 +152,23 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     ({ coordinator: c }) => ({ read: c.queuedReads, write: c.queuedWrites }),
     'kind',
   ],
+  kv_commits_refused_total: [
+    'Counts the commits that were not applied, because a check failed or because another operation came in between.',
+    ({ coordinator: c }) => ({ check: c.failedChecks, disturbed: c.disturbedCommits }),
+    'reason',
+  ],
+  kv_intent_waits_total: [
+    'Counts how often a read or an update had to wait for a transaction on its key.',
+    (f) => f.coordinator.intentWaits,
+  ],
+  kv_transactions_closed_total: [
+    'Counts the transactions that this node ended because others waited for them.',
+    (f) => f.coordinator.closedTransactions,
+  ],
+  kv_unsettled_records: [
+    'The number of intents and committed statuses that this node holds. It is 0 while no commit is in flight.',
+    (f) => f.engine.unsettled,
+  ],
   kv_watches: ['The number of watches that this node serves.', (f) => f.watches],
   kv_watch_reads_total: [
     'Counts the reads of changed keys. All watches of a key share one read.',

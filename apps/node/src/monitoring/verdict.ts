@@ -2,7 +2,7 @@
 import { physicalMs } from '@kv/hlc';
 import { ExplainedReplica, type ExplainResponse } from '@kv/proto';
 import { isAbove, newestRecord, promiseOf, quorumOf, type ReadAnswer } from '@kv/replication';
-import { compareRecords, headOf, isExpired, type RecordHead } from '@kv/storage';
+import { compareRecords, headOf, isExpired, type RecordHead, resolveIntent } from '@kv/storage';
 
 export interface Copy {
   readonly member: number;
@@ -29,14 +29,17 @@ export function judgeCopies(
       const state = answer.kind === 'refused' ? `refused: ${answer.code}` : answer.kind;
       return ExplainedReplica.create({ member: idOf(member), state });
     }
-    const { expiresAtMs } = record;
+    // An intent is shown with the size and the expiry of the entry that it would write.
+    const entry =
+      answer.kind === 'found' && record.hasIntent ? resolveIntent(answer.record, 'after') : record;
+    const { expiresAtMs } = entry;
     const version = answer.kind === 'found' ? answer.record.version : record.stamp;
     return {
       member: idOf(member),
       state: stateOf(record, nowMs),
       version,
       issuedBy: idOf(version.node >>> 16),
-      valueBytes: valueBytesOf(record),
+      valueBytes: valueBytesOf(entry),
       expiresAtMs,
       wins: wins(record),
     };
@@ -52,6 +55,10 @@ export function judgeCopies(
     sentences.push(
       `The ${nouns[stateOf(winner, nowMs)]} on ${holders} of ${copies.length} owners wins: ${reasonOf(winner, runnerUp)}.`,
     );
+    if (winner.hasIntent)
+      sentences.push(
+        'A transaction has prepared this write and is not settled; the next read waits for it, or ends it.',
+      );
     if (holders < shown.length) sentences.push('The copies will become equal by themselves.');
   }
   if (copies.some(({ answer }) => hasPromiseAbove(answer, winner)))
@@ -77,9 +84,10 @@ function valueBytesOf({ bytes }: RecordHead): number {
   return new DataView(bytes.buffer, bytes.byteOffset).getUint32(24, true);
 }
 
-const nouns = { value: 'value', tombstone: 'delete', expired: 'expired value' } as const;
+const nouns = { value: 'value', tombstone: 'delete', expired: 'expired value', intent: 'intent' } as const;
 
 function stateOf(record: RecordHead, nowMs: number): keyof typeof nouns {
+  if (record.hasIntent) return 'intent';
   if (record.tombstone) return 'tombstone';
   return isExpired(record, nowMs) ? 'expired' : 'value';
 }

@@ -15,6 +15,7 @@ export interface VitalsSources {
 }
 
 export function vitalsOf({ parts, members, security, meter, loopDelay }: VitalsSources): VitalsResponse {
+  const { rules } = parts.membership;
   const { repairsDone, writeBacks, versionClashes } = parts.coordinator.counters();
   const { passes, kept, sent } = parts.epochs.counters.antiEntropy;
   const ofClients = meter?.all().filter(({ service }) => service === 'kv') ?? [];
@@ -32,6 +33,6 @@ export function vitalsOf({ parts, members, security, meter, loopDelay }: VitalsS
     repairedRecords: repairsDone + writeBacks + kept + sent,
     versionClashes,
     security: security.vitals(),
-    updatesRefusal: parts.membership.updatesRefusal()?.message,
+    updatesRefusal: (rules.refusalOf('updates') ?? rules.refusalOf('transactions'))?.message,
   };
 }

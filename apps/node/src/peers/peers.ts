@@ -145,12 +145,12 @@ export class Peers {
   channels(epoch: number): Map<number, ReplicaChannel> {
     const ports = this.#ports;
     const { hlc, clock } = ports;
-    const { clusterId, self, olderMemberRefusal } = this.#options;
+    const { clusterId, self, olderMemberRefusal, areTransactionsAllowed } = this.#options;
     const channels = new Map<number, ReplicaChannel>();
     for (const [member, { connection }] of this.#connections) {
       const catchUp = (): Promise<void> => this.catchUp(member, epoch + 1);
       const replica = createRemoteReplica(
-        { clusterId, self, olderMemberRefusal, epoch: () => epoch, member },
+        { clusterId, self, olderMemberRefusal, areTransactionsAllowed, epoch: () => epoch, member },
         { hlc, clock, connection, catchUp },
       );
       channels.set(member, createMemberChannel({ member }, replica, ports));
@@ -327,8 +327,8 @@ export class Peers {
       fence.observePeer({ ...peer, sentAtMonotonicMs, receivedAtMonotonicMs: clock.monotonicMs() });
     }
     // This comes before admission, so that this member takes updates as soon as it serves.
-    const { rules, areUpdatesAllowed } = response;
-    await membership.rules.hear(member, { epoch, rules, areUpdatesAllowed });
+    const { rules, areUpdatesAllowed, areTransactionsAllowed } = response;
+    await membership.rules.hear(member, { epoch, rules, areUpdatesAllowed, areTransactionsAllowed });
     const answer = toJudgedAnswer(response);
     await membership.judged(member, shown, answer);
     if (response.view !== undefined) await this.#learner.learnView(toView(response.view));

@@ -4,6 +4,7 @@ import { KvError } from '@kv/errors';
 import { decodeDirectly, encodeDirectly, kvErrorToMessage } from '@kv/proto';
 import { LinkRequest, LinkResponse, ReplicaDefinition, replicaMethods } from '@kv/proto/internal';
 
+import { updateBytesPerCall } from '../limits.js';
 import type { Logger } from '../ports.js';
 import { toldError } from './told-error.js';
 import { pathOf } from '../messages/method-path.js';
@@ -51,7 +52,7 @@ export class LinkSession implements Session {
     } catch (error) {
       throw new KvError('invalid-argument', `the call cannot be decoded: ${(error as Error).message}`);
     }
-    void this.#answer(request);
+    void this.#answer(request, request.update === undefined ? 1 : message.length / updateBytesPerCall);
   }
 
   drained(): Promise<void> {
@@ -63,9 +64,10 @@ export class LinkSession implements Session {
     this.#drain.finish();
   }
 
-  async #answer(request: LinkRequest): Promise<void> {
+  /** @param calls how many calls the request counts as. A power of two divides it, so the sums are exact. */
+  async #answer(request: LinkRequest, calls: number): Promise<void> {
     const { replica, logger, emit } = this.#ports;
-    this.#underWay += 1;
+    this.#underWay += calls;
     // The answer has all its fields from the start, so that all answers share one hidden class.
     const answer = LinkResponse.create({ call: request.call });
     try {
@@ -75,7 +77,7 @@ export class LinkSession implements Session {
     } catch (error) {
       answer.error = kvErrorToMessage(toldError(error, { path: linkPath, logger }));
     }
-    this.#underWay -= 1;
+    this.#underWay -= calls;
     emit(encodeDirectly(LinkResponse, answer));
     if (this.#underWay === 0) this.#drain.finish();
   }

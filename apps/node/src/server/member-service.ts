@@ -5,7 +5,6 @@ import { movedAddresses } from '@kv/membership';
 import type { PingRequest, ReplyHeader } from '@kv/proto/internal';
 
 import type { Judgement } from '../membership/admission/membership-status.js';
-import { knowsUpdates } from '../membership/admission/shared-rules.js';
 import type { ChangeRequests } from '../membership/changes/change-requests.js';
 import { clusterIdOf } from '../membership/identity/cluster-identity.js';
 import { dismissalToJoin, mayBePremature } from '../membership/identity/premature-founder.js';
@@ -41,8 +40,9 @@ export function createMemberService(
     const rivalAddress = await peers.calledBy(shown, told);
     if (rivalAddress !== undefined) return { rivalAddress };
     if (header.epoch > views.epoch) void peers.catchUp(shown.member, header.epoch, told.address);
-    const { epoch, rules } = header;
-    await membership.rules.hear(shown.member, { epoch, rules, areUpdatesAllowed: told.areUpdatesAllowed });
+    const { epoch, rules, areTransactionsAllowed } = header;
+    const { areUpdatesAllowed } = told;
+    await membership.rules.hear(shown.member, { epoch, rules, areUpdatesAllowed, areTransactionsAllowed });
     return { judgement: await membership.judge(shown) };
   }
 
@@ -67,6 +67,7 @@ export function createMemberService(
         silent: peers.silent(),
         ...report,
         areUpdatesAllowed: membership.areUpdatesAllowed(),
+        areTransactionsAllowed: parts.engine.areTransactionsAllowed,
       };
     },
     round: async ({ header, floor, incarnations }) => {
@@ -85,7 +86,7 @@ export function createMemberService(
       return { header: reply(), isGranted, votes: fromVotes(votes) };
     },
     join: async (request) => {
-      const refusal = knowsUpdates(request) ? undefined : membership.rules.olderNodeRefusal(request.id);
+      const refusal = membership.rules.olderNodeRefusal(request.id, request);
       if (refusal !== undefined) throw refusal;
       const { view, hasLostDisk } = await changes.join(request);
       return { clusterId: identity.clusterId, view: fromView(view), hasLostDisk };

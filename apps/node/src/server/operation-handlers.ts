@@ -10,6 +10,7 @@ import {
   sessionOperationNames,
 } from '@kv/proto';
 import type {
+  CommitResult,
   GetResult,
   ReplicaReadResult,
   ReplicaWriteResult,
@@ -23,6 +24,7 @@ import type {
 
 import { refused } from '../messages/invalid-request.js';
 import { toIncrement, toWrite } from '../messages/update-messages.js';
+import { fromCommitResult, toCommitRequest } from './commit-messages.js';
 import {
   fromConditionalResult,
   fromGetResult,
@@ -102,6 +104,11 @@ const handlers: { readonly [Name in SessionOperationName]: OperationHandler<Resu
       return submit.set(request, operation, operation);
     },
     result: (result: WriteResult, { id }) => ({ id, set: fromWriteResult(result, undefined) }),
+  },
+  commit: {
+    submit: (operation, submit) =>
+      submit.commit(toCommitRequest(operation.value, operation.principal), operation, operation),
+    result: (result: CommitResult, { id }) => ({ id, commit: fromCommitResult(result) }),
   },
   fence: {
     submit: (operation, submit) => {

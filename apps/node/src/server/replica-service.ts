@@ -6,7 +6,7 @@ import { KvError, toKvError } from '@kv/errors';
 import { incarnationOf, memberOf } from '@kv/hlc';
 import type { RequestHeader } from '@kv/proto/internal';
 import { type Bits, countBits, type Replica, type WriteAnswers, recordsReturnedMax } from '@kv/replication';
-import { countRecords } from '@kv/storage';
+import { countRecords, type StorageEngine } from '@kv/storage';
 
 import { digestsPerMessageMax, operationsPerMessageMax, scanPageBytesMax } from '../limits.js';
 import type { MembershipStatus } from '../membership/admission/membership-status.js';
@@ -37,6 +37,7 @@ export interface ReplicaServicePorts extends HeaderPorts {
   readonly epochs: { replicaOf(epoch: number): Replica };
   readonly peers: Pick<Peers, 'catchUp'>;
   readonly membership: Pick<MembershipStatus, 'note' | 'areUpdatesAllowed' | 'allowUpdates'>;
+  readonly engine: Pick<StorageEngine, 'areTransactionsAllowed' | 'allowTransactions'>;
 }
 
 export function createReplicaService(
@@ -110,7 +111,7 @@ export function createReplicaService(
 
 /** Returns the steps that all calls take before and after their work. */
 function stepsOf(options: HeaderOptions, ports: ReplicaServicePorts) {
-  const { epochs, peers, membership } = ports;
+  const { epochs, peers, membership, engine } = ports;
   const reply = (purgeFloor = options.purgeFloor()) => replyHeader(options, ports, purgeFloor);
 
   /** A reply's header speaks for all of its results, so they must be of the incarnation that it names (rule 15). */
@@ -128,6 +129,9 @@ function stepsOf(options: HeaderOptions, ports: ReplicaServicePorts) {
   ): Promise<CheckedHeader & { readonly replica: Replica }> {
     const { epoch, from, at, deadlineMs } = checkedHeader(header, options);
     if (epoch > options.epoch()) await peers.catchUp(memberOf(from), epoch);
+    // If the level cannot be stored, the engine refuses intents, and everything else goes on.
+    if (header?.areTransactionsAllowed === true && !engine.areTransactionsAllowed)
+      await engine.allowTransactions().catch(() => undefined);
     // A member sends ballots only once it knows that all members are upgraded (rule 33).
     if (hasBallots && !membership.areUpdatesAllowed()) await membership.allowUpdates();
     return { epoch, from, at, deadlineMs, replica: epochs.replicaOf(epoch) };

@@ -9,7 +9,7 @@ import type { NodeParts } from '../start/parts.js';
 import type { ReplicaService } from '../transport.js';
 
 export function createUpdateService(
-  { header: options, hlc, membership, peers, coordinator }: NodeParts,
+  { header: options, hlc, engine, membership, peers, coordinator }: NodeParts,
   { clock }: { readonly clock: Clock },
 ): Pick<ReplicaService, 'update'> {
   return {
@@ -19,6 +19,8 @@ export function createUpdateService(
       if (epoch > options.epoch()) await peers.catchUp(memberOf(from), epoch);
       // A forwarded update proves that all members know updates. If that cannot be stored, the other owners form the quorum.
       if (!membership.areUpdatesAllowed()) await membership.allowUpdates().catch(() => undefined);
+      if (message.header?.areTransactionsAllowed === true && !engine.areTransactionsAllowed)
+        await engine.allowTransactions().catch(() => undefined);
       const call = { timeoutMs: deadlineMs === 0 ? undefined : deadlineMs };
       const result = await new Promise<UpdateResult>((resolve, reject) => {
         coordinator.submit.forwarded(request, call, { resolve, reject });

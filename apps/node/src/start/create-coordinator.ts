@@ -25,7 +25,7 @@ export function createNodeCoordinator(
       ...{ ...coordinated, clock, timers, random, hlc, decisions, observer },
       forwarder: parts.peers,
       health: parts.health,
-      updatesRefusal: () => membership.updatesRefusal(),
+      featureRefusal: (feature) => membership.rules.refusalOf(feature),
       peek: (key) => engine.peek(key),
       purgeFloor: () => engine.purging.floor,
       timestamps: createTimestampIssuer({

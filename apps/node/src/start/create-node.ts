@@ -12,7 +12,7 @@ import { formatEndpoint, parseEndpoint } from '@kv/streams';
 
 import { Epochs } from '../epochs/epochs.js';
 import { StartFailure } from '../errors.js';
-import { drainMs } from '../limits.js';
+import { drainMs, settlingMs } from '../limits.js';
 import { FillWatch } from '../membership/changes/fill-watch.js';
 import { ViewChanger } from '../membership/changes/view-changer.js';
 import { HealthMonitor } from '../membership/liveness/health-monitor.js';
@@ -114,7 +114,8 @@ async function openParts(
   teardown.defer(() => peers.close());
 
   // 4. The local replica, and the channels and background work of the current view.
-  const epochs = new Epochs(timing, { ...shared, peers, decisions, observer }, composition);
+  const onLeftovers = (keys: readonly Uint8Array[]): void => void coordinator.transactions.sweep(keys);
+  const epochs = new Epochs(timing, { ...shared, peers, decisions, observer, onLeftovers }, composition);
   observer?.opened?.({ engine, hlc: clocks.hlc, placement: epochs.current.placement });
   observer?.adopted?.(views.view);
   views.listen({ onView: (view) => observer?.adopted?.(view) });
@@ -182,6 +183,7 @@ async function bringOnline(
   const served = createServices(options, ports, sources);
   const listener = await ports.transport.listen({ host, port }, served.services);
   let stopDrainMs = 0;
+  teardown.defer(() => coordinator.transactions.drain(Math.min(stopDrainMs, settlingMs)));
   teardown.defer(() => listener.close({ drainMs: stopDrainMs }));
   if (listed === '' && options.advertise === undefined)
     address = formatEndpoint({ host: listener.host ?? host, port: listener.port });
@@ -280,7 +282,8 @@ function headerOptionsOf({ identity, engine, views, membership }: Stores): Heade
     self: () => membership.node(),
     incarnations: () => membership.incarnations(),
     purgeFloor: () => engine.purging.durableFloor,
-    olderMemberRefusal: (member) => membership.rules.olderMemberRefusal(member),
+    olderMemberRefusal: (member, release) => membership.rules.olderMemberRefusal(member, release),
+    areTransactionsAllowed: () => engine.areTransactionsAllowed,
   };
 }
 

@@ -24,7 +24,7 @@ export function createWatches(
         : peers.askForNotices(member, request, timeoutMs),
     silentMembers: () => peers.silent(),
     epoch: () => views.epoch,
-    refusal: () => membership.updatesRefusal() ?? clockRefusal(parts) ?? cutOffRefusal(parts),
+    refusal: () => membership.rules.refusalOf('updates') ?? clockRefusal(parts) ?? cutOffRefusal(parts),
   };
   const watches = new Watches(watchesPorts?.(ports) ?? ports);
   views.listen({ onView: () => watches.onView() });

@@ -1,5 +1,13 @@
 /** `lock` and `tryLock`: how a lock is waited for and acquired. `held-lock.ts` keeps it from then on. */
-import { checkedSignal, checkNames } from '@kv/arguments';
+import {
+  beforeWrite,
+  checkedSignal,
+  checkNames,
+  KeyQueues,
+  lateError,
+  type WaitBounds,
+  type Waits,
+} from '@kv/arguments';
 import { isKvError, KvError } from '@kv/errors';
 
 import { keyBytes } from '../arguments/bounded-bytes.js';
@@ -20,9 +28,7 @@ import {
 import { checkedTimeoutMs, type LockOptions, type ResolvedOptions } from '../options.js';
 import type { Timers } from '../ports.js';
 import { backoffMs } from '../retries/backoff.js';
-import { attemptsMax, beforeWrite, closedError } from '../retries/failure.js';
-import { KeyQueues } from '../updates/key-queues.js';
-import { lateError, type WaitBounds, type Waits } from '../updates/waits.js';
+import { attemptsMax, closedError } from '../retries/failure.js';
 import type { ResumingWatches } from '../watches/resuming-watches.js';
 import { Claim, type ClaimPorts, type Holder, mayHaveApplied } from './claim.js';
 import { HeldLock, type Lock } from './held-lock.js';
@@ -45,7 +51,7 @@ export class Locks<K extends AnyEncoding> {
   constructor(options: Pick<ResolvedOptions<K, AnyEncoding>, 'keys' | 'timeoutMs'>, ports: LocksPorts) {
     this.#options = options;
     this.#ports = ports;
-    this.#queues = new KeyQueues(ports.waits);
+    this.#queues = new KeyQueues(ports);
   }
 
   /** Only the first of this client's callers asks the cluster. The others wait here until it has released the lock. */

@@ -37,6 +37,11 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> implements Divi
 
   protected abstract get timestamps(): TimestampBounds;
 
+  /** The keys that the bounds protect, if they are not just `key`. */
+  protected get writtenKeys(): readonly Buffer[] | undefined {
+    return undefined;
+  }
+
   override get isWrite(): boolean {
     return true;
   }
@@ -96,9 +101,12 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> implements Divi
   protected fillTtl(request: object): boolean {
     const expiresAtMs = this.#expiresAtMs;
     if (expiresAtMs === undefined || !('ttlMs' in request)) return false;
-    request.ttlMs =
-      checkedLifetimeMs({ expiresAtMs }, wallClockOf(this.attempts!.ports.clock)) ?? expiredTtlMs;
+    request.ttlMs = this.ttlMsUntil(expiresAtMs);
     return true;
+  }
+
+  protected ttlMsUntil(expiresAtMs: number): number {
+    return checkedLifetimeMs({ expiresAtMs }, wallClockOf(this.attempts!.ports.clock)) ?? expiredTtlMs;
   }
 
   /**
@@ -108,7 +116,10 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> implements Divi
    */
   protected fillBounds(request: BoundedRequest, nowMs: number): number {
     const { timestamps } = this;
-    const lower = Math.max(this.#lower, timestamps.lower(this.key, nowMs));
+    const { writtenKeys } = this;
+    let lower = Math.max(this.#lower, timestamps.lower(this.key, nowMs));
+    if (writtenKeys !== undefined)
+      for (const key of writtenKeys) lower = Math.max(lower, timestamps.lower(key, nowMs));
     const upper = timestamps.upper(this.endsAtMs - nowMs, nowMs);
     const waitMs = roomInMs(lower, upper);
     if (waitMs > 0) return waitMs;
@@ -127,6 +138,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> implements Divi
       this.#fence = { key: this.key, stampAbove: this.#above, stampNotAfter: this.upper };
     this.mayHaveEffect = true;
     this.#lower = Math.max(this.#lower, this.upper);
-    this.timestamps.abandon(this.key, this.upper, this.attempts!.ports.clock.monotonicMs());
+    const nowMs = this.attempts!.ports.clock.monotonicMs();
+    for (const key of this.writtenKeys ?? [this.key]) this.timestamps.abandon(key, this.upper, nowMs);
   }
 }

@@ -1,10 +1,12 @@
 import {
-  checkedSignal,
+  beforeWrite,
   checkedBy,
+  checkedSignal,
   checkNames,
   type Condition,
   conditionOf,
   nameOfType,
+  notApplied,
   parseCounter,
   sumAsNumber,
 } from '@kv/arguments';
@@ -40,7 +42,6 @@ import {
   type WriteOptions,
 } from '../options.js';
 import type { Clock, Random } from '../ports.js';
-import { beforeWrite, notApplied } from '../retries/failure.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import type { Bounds, Operation } from './base-operation.js';
 import { type ConditionalWrite, conditionalWrite } from './conditional-write.js';

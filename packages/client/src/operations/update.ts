@@ -12,8 +12,8 @@ import type { Bounds } from './base-operation.js';
 import { BoundedWrite } from './bounded-write.js';
 import { answered } from './entry.js';
 
-/** The updates that travel in a session. `Write` sends `set`. */
-export type UpdateName = Exclude<AnyUpdateName & SessionOperationName, 'set'>;
+/** The updates of one key that travel in a session. `Write` sends `set`. */
+export type UpdateName = Exclude<AnyUpdateName & SessionOperationName, 'set' | 'commit'>;
 
 /** Every update has a field for each request, so that all updates have the same hidden class. */
 type UpdateFields = { [Name in UpdateName]: RequestOf<Name> | undefined };
@@ -73,7 +73,7 @@ export class Update<T, Name extends UpdateName>
   }
 
   override lost(error: KvError, nowMs: number): void {
-    super.lost(isUnknownToNode(error) ? needsUpgrade(error) : error, nowMs);
+    super.lost(orNeedsUpgrade(error, 'conditional writes, counters or locks'), nowMs);
   }
 
   protected decode(response: ResponseOf<Name>): T {
@@ -82,12 +82,9 @@ export class Update<T, Name extends UpdateName>
 }
 
 /** Older nodes have no special error code for an operation that they do not know, so only the message identifies it. */
-function isUnknownToNode({ code, message }: KvError): boolean {
-  return code === 'invalid-argument' && message.includes('asks for nothing this node knows');
-}
-
-function needsUpgrade(cause: KvError): KvError {
-  const message =
-    'this node runs an older release; upgrade all nodes before you use conditional writes, counters or locks';
+export function orNeedsUpgrade(cause: KvError, feature: string): KvError {
+  if (cause.code !== 'invalid-argument' || !cause.message.includes('asks for nothing this node knows'))
+    return cause;
+  const message = `this node runs an older release; upgrade all nodes before you use ${feature}`;
   return new KvError('unimplemented', message, { outcome: 'not-applied', cause });
 }

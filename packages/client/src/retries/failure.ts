@@ -1,4 +1,4 @@
-import { type ErrorCode, isKvError, KvError, type Outcome, toKvError } from '@kv/errors';
+import { type ErrorCode, KvError, type Outcome, toKvError } from '@kv/errors';
 
 import { fewAttempts } from '../limits.js';
 
@@ -28,22 +28,6 @@ const attemptsMaxOf: Readonly<Record<ErrorCode, number>> = {
   'permission-denied': 1,
   internal: fewAttempts,
 };
-
-/** Marks a KvError as `not-applied`. Use it for failures before a write is sent. */
-export function notApplied(error: unknown): unknown {
-  if (!isKvError(error)) return error;
-  const { code, message, cause } = error;
-  return new KvError(code, message, { outcome: 'not-applied', cause });
-}
-
-/** Runs a step that precedes a write, so that its errors say `not-applied`. */
-export function beforeWrite<T>(step: () => T): T {
-  try {
-    return step();
-  } catch (error) {
-    throw notApplied(error);
-  }
-}
 
 export function closedError(outcome?: Outcome): KvError {
   return new KvError('closed', 'the client was closed', { outcome });

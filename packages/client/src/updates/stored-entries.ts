@@ -1,7 +1,9 @@
+import type { CommitResult, EncodedCommit } from '@kv/arguments';
 import type { Version } from '@kv/hlc';
 import { ConsistencyLevel, type Entry, type GetResponse, type PutIfResponse } from '@kv/proto';
 
 import type { Bounds, Operation } from '../operations/base-operation.js';
+import { Commit } from '../operations/commit.js';
 import {
   type ConditionalContext,
   type ConditionalWrite,
@@ -24,7 +26,7 @@ export type StoredResult =
   | { readonly applied: true; readonly version: Version }
   | { readonly applied: false; readonly current: StoredEntry | undefined; readonly serverTime: number };
 
-/** Strong reads and conditional writes of plain bytes, whatever the client's encodings and level. `update` and locks are made of these. */
+/** Strong reads and conditional writes of plain bytes, whatever the client's encodings and level. `update`, transactions and locks are made of these. */
 export class StoredEntries {
   readonly #attempts: Attempts;
   readonly #readContext: ReadContext<StoredEntry | undefined>;
@@ -43,6 +45,11 @@ export class StoredEntries {
 
   write(write: Omit<ConditionalWrite, 'omitPrevious'>, bounds: Bounds): Promise<StoredResult> {
     return this.#run(conditionalWrite({ ...write, omitPrevious: true }, bounds, this.#writeContext));
+  }
+
+  /** The result names keys by their bytes as strings. @throws KvError `invalid-argument` if the commit is too large */
+  commit(commit: EncodedCommit, bounds: Bounds): Promise<CommitResult<string, Version>> {
+    return this.#run(new Commit(commit, bounds, this.#writeContext.timestamps));
   }
 
   #run<T>(operation: Operation<T>): Promise<T> {

@@ -1,5 +1,15 @@
 /** `update`: reads a key, calls the application's function, and writes its result on condition that the key has not changed. */
-import { checkedSignal, checkNames, nameOfType } from '@kv/arguments';
+import {
+  beforeWrite,
+  checkedSignal,
+  checkNames,
+  KeyQueues,
+  lateError,
+  nameOfType,
+  notApplied,
+  type WaitBounds,
+  type Waits,
+} from '@kv/arguments';
 import { isKvError, KvError } from '@kv/errors';
 
 import { keyBytes, valueBytes } from '../arguments/bounded-bytes.js';
@@ -10,10 +20,7 @@ import { updateReserveShare } from '../limits.js';
 import type { Bounds } from '../operations/base-operation.js';
 import { checkedTimeoutMs, type ResolvedOptions, type UpdateOptions } from '../options.js';
 import type { Clock } from '../ports.js';
-import { beforeWrite, notApplied } from '../retries/failure.js';
-import { KeyQueues } from './key-queues.js';
 import type { StoredEntries, StoredEntry } from './stored-entries.js';
-import { lateError, type WaitBounds, type Waits } from './waits.js';
 
 /**
  * Computes a key's next value. It gets `undefined` for an absent key, and returns `undefined` to delete the key. It may be called
@@ -46,15 +53,13 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
   readonly #options: ResolvedOptions<K, V>;
   readonly #ports: UpdaterPorts;
   readonly #queues: KeyQueues;
-  /** When a call last ended without a failure of the store, for the keys that have a queue. */
-  readonly #advancedAtMs = new Map<string, number>();
   /** The key whose function is on the stack. */
   #changing: string | undefined;
 
   constructor(options: ResolvedOptions<K, V>, ports: UpdaterPorts) {
     this.#options = options;
     this.#ports = ports;
-    this.#queues = new KeyQueues(ports.waits);
+    this.#queues = new KeyQueues(ports);
   }
 
   async update(
@@ -72,13 +77,10 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
     try {
       return await this.#loop(call);
     } catch (error) {
-      // A function that throws has had its turn, like one that returns.
       hasFailed = isKvError(error);
       throw error;
     } finally {
-      if (!hasFailed) this.#advancedAtMs.set(name, this.#ports.clock.monotonicMs());
-      this.#queues.leave(name);
-      if (!this.#queues.has(name)) this.#advancedAtMs.delete(name);
+      this.#queues.leave(name, { hasFailed });
     }
   }
 
@@ -94,11 +96,9 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
     if (name === this.#changing) throw new KvError('invalid-argument', `update: ${nested}`);
     const timeoutMs = ownTimeoutMs === undefined ? this.#options.timeoutMs : checkedTimeoutMs(ownTimeoutMs);
     const calledAtMs = this.#ports.clock.monotonicMs();
-    // The default time-out does not run while the queue advances, or the last of a thousand calls at once would fail on a healthy cluster.
-    const endsAtMs = (): number => {
-      const advancedAtMs = ownTimeoutMs === undefined ? this.#advancedAtMs.get(name) : undefined;
-      return Math.max(calledAtMs, advancedAtMs ?? calledAtMs) + timeoutMs;
-    };
+    const endsAtMs = (): number =>
+      Math.max(calledAtMs, ownTimeoutMs === undefined ? this.#queues.advancedAtMs(name) : calledAtMs) +
+      timeoutMs;
     return { key, name, change, lifetime, timeoutMs, signal: checkedSignal(signal), endsAtMs };
   }
 
@@ -141,14 +141,8 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
       this.#changing = undefined;
     }
     if (typeof (next as Partial<PromiseLike<unknown>> | null | undefined)?.then !== 'function') return next;
-    const pending = Promise.resolve(next);
-    // The function's promise may reject after the call has ended, which must not be an unhandled rejection.
-    pending.catch(() => undefined);
-    return this.#ports.waits.until<Encodable<V> | undefined>(
-      (done, fail) => {
-        pending.then(done, fail);
-        return () => undefined;
-      },
+    return this.#ports.waits.forResult<Encodable<V> | undefined>(
+      next,
       waitBoundsOf(call, `waited for its function to return; note that ${nested}`),
     );
   }

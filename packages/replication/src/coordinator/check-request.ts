@@ -1,5 +1,6 @@
 import { KvError } from '@kv/errors';
 import { isTimestamp, type Timestamp, type Version } from '@kv/hlc';
+import { isStatusKey } from '@kv/storage';
 
 import { keyBytesMax, operationIdBytes, ttlMsMax, valueBytesMax } from '../limits.js';
 import type { KeyBounds } from '../messages/replica.js';
@@ -14,7 +15,7 @@ import type {
   ScanRequest,
   TouchRequest,
 } from './requests.js';
-import type { UpdateRequest } from './updates/update.js';
+import type { Change, UpdateRequest } from './updates/update.js';
 
 /** A write that has passed its checks. If a check throws, nothing has been sent to any replica. */
 export interface CheckedWrite extends CheckedReservation {
@@ -65,17 +66,22 @@ export function checkTouch({ key, ttlMs }: TouchRequest): void {
   checkTtl(ttlMs);
 }
 
-/** @throws as `checkPut` */
-export function checkUpdate(request: UpdateRequest): UpdateRequest {
-  const { update, omitPrevious, waitsForAll, isRepeatable } = request;
-  const { key, lowerBound, upperBound } = checkReservation(request);
-  if ('ttlMs' in update && update.ttlMs !== 'keep') checkTtl(update.ttlMs);
-  if (update.kind === 'write') {
-    if (update.value !== undefined) checkValue(update.value);
-    if (typeof update.condition === 'object') checkVersion(update.condition, 'expected version');
-    checkedOperationId(update.operationId);
-  }
+/** Only a member may name the status of a transaction (rule 52). @throws as `checkPut` */
+export function checkUpdate(request: UpdateRequest, from: 'client' | 'member'): UpdateRequest {
+  const { key, update, omitPrevious, waitsForAll, isRepeatable } = request;
+  if (from === 'client' || !isStatusKey(key)) checkKey(key, 'not-applied');
+  const { lowerBound, upperBound } = checkedBounds(request);
+  if (update.kind === 'write' || update.kind === 'prepare') checkChange(update);
+  else if ('ttlMs' in update) checkTtl(update.ttlMs);
+  if (update.kind === 'write') checkedOperationId(update.operationId);
   return { key, update, lowerBound, upperBound, omitPrevious, waitsForAll, isRepeatable };
+}
+
+/** @throws as `checkPut` */
+export function checkChange({ value, ttlMs, condition }: Change): void {
+  if (ttlMs !== 'keep') checkTtl(ttlMs);
+  if (value !== undefined) checkValue(value);
+  if (typeof condition === 'object') checkVersion(condition, 'expected version');
 }
 
 /** @throws KvError `invalid-argument`, and `unimplemented` for the level `linearizable` */
@@ -135,6 +141,14 @@ export function checkReservation({ key, lowerBound, upperBound }: ReservationReq
   checkKey(key, 'not-applied');
   return {
     key,
+    lowerBound: checkedTimestamp(lowerBound, 'lower bound'),
+    upperBound: checkedTimestamp(upperBound, 'upper bound'),
+  };
+}
+
+/** @throws as `checkPut` */
+export function checkedBounds({ lowerBound, upperBound }: Omit<ReservationRequest, 'key'>): TimestampRange {
+  return {
     lowerBound: checkedTimestamp(lowerBound, 'lower bound'),
     upperBound: checkedTimestamp(upperBound, 'upper bound'),
   };
@@ -223,7 +237,7 @@ function checkedReserved(
   return reserved;
 }
 
-function checkVersion({ timestamp, node }: Version, name: string): void {
+export function checkVersion({ timestamp, node }: Version, name: string): void {
   if (!isTimestamp(timestamp) || timestamp === 0) throw refused(`the ${name}'s timestamp is ${timestamp}`);
   if (!Number.isInteger(node) || node < 1 || node > nodeMax) throw refused(`the ${name}'s node is ${node}`);
 }
@@ -244,6 +258,6 @@ function checkBytes(bytes: unknown, name: string): void {
   if (!(bytes instanceof Uint8Array)) throw new TypeError(`the ${name} must be a Uint8Array`);
 }
 
-function refused(message: string, outcome: 'not-applied' | undefined = 'not-applied'): KvError {
+export function refused(message: string, outcome: 'not-applied' | undefined = 'not-applied'): KvError {
   return new KvError('invalid-argument', message, { outcome });
 }

@@ -21,6 +21,9 @@ import type { DeferredReplication } from './writes/deferred-replication.js';
 import type { RecordArena } from './writes/record-arena.js';
 import type { TimestampIssuer, TimestampResult } from './writes/timestamp-issuer.js';
 
+/** What a cluster offers only once all its members know it (rules 33 and 57). */
+export type Feature = 'updates' | 'transactions';
+
 export interface CoordinatorPorts {
   readonly placement: Placement;
   /** Returns the channel to a member. If there is none now, the request counts as unreachable and not sent. */
@@ -33,10 +36,10 @@ export interface CoordinatorPorts {
   /** Returns the floor of the newest purge round that this member entered. By default there was no round. */
   readonly purgeFloor?: (() => Timestamp) | undefined;
   /**
-   * Returns the error that says why updates are not offered yet, or undefined if they are (rule 33). Without this port they are
-   * never offered.
+   * Returns the error that says why the feature is not offered yet, or undefined if it is. Without this port none is ever
+   * offered.
    */
-  readonly updatesRefusal?: (() => KvError | undefined) | undefined;
+  readonly featureRefusal?: ((feature: Feature) => KvError | undefined) | undefined;
   /** Without a forwarder, this member queues all its updates itself. */
   readonly forwarder?: Forwarder | undefined;
   /** Without this port, every member counts as healthy. */
@@ -106,8 +109,8 @@ export function ownCopy({ peek }: Context, key: Uint8Array): RecordView | undefi
 }
 
 /** Returns whether updates are offered, which they are once every member knows promises (rule 33). */
-export function offersUpdates({ updatesRefusal }: Context): boolean {
-  return updatesRefusal !== undefined && updatesRefusal() === undefined;
+export function offersUpdates({ featureRefusal }: Context): boolean {
+  return featureRefusal !== undefined && featureRefusal('updates') === undefined;
 }
 
 export function requiredFor({ options }: Pick<Context, 'options'>, level: ConsistencyLevel): number {

@@ -26,6 +26,7 @@ import { rangeAcrossEpochs, scanAcrossEpochs } from './scans/across-epochs.js';
 import { PageQueue } from './scans/page-queue.js';
 import { SoftTimeouts } from './soft-timeouts.js';
 import { createSubmissions, type Promises, promisesOf, type Submissions } from './submissions.js';
+import { Transactions } from './transactions/transactions.js';
 import { createTouch, type Touch } from './updates/touch.js';
 import { Updates } from './updates/updates.js';
 import { DeferredReplication } from './writes/deferred-replication.js';
@@ -41,6 +42,7 @@ export interface Coordinator extends Promises {
    * have many operations in flight.
    */
   readonly submit: Submissions;
+  readonly transactions: Pick<Transactions, 'sweep' | 'drain'>;
   /** The checks that operations begin with, for callers that narrow a request or answer it themselves. They throw as the operations do. */
   readonly check: {
     readonly key: (key: Uint8Array) => void;
@@ -81,7 +83,8 @@ export type CoordinatedView = Pick<CoordinatorPorts, 'placement' | 'replica'> &
 /** @throws KvError `invalid-argument` for options out of range */
 export function createCoordinator(options: CoordinatorOptions, ports: CoordinatorPorts): Coordinator {
   const counters = createCounters();
-  const submit = createSubmissions(() => current.batcher);
+  const transactions = new Transactions(() => newest());
+  const submit = createSubmissions(() => current.batcher, transactions);
   const promises = promisesOf(submit);
   const lasting: Lasting = {
     ...{ counters, pages: new PageQueue(ports), readAhead: { bytes: 0 } },
@@ -93,6 +96,7 @@ export function createCoordinator(options: CoordinatorOptions, ports: Coordinato
   const touchEntry = createTouch(newest(), promises);
   return {
     submit,
+    transactions,
     check: { key: checkKey, scan: checkScan, range: checkRange },
     ...promises,
     touch: async (request, call) => (await touchEntry(request, call)).found,
@@ -172,7 +176,7 @@ function createContext(
     hlc: ports.hlc,
     timestamps: ports.timestamps,
     purgeFloor: ports.purgeFloor,
-    updatesRefusal: ports.updatesRefusal,
+    featureRefusal: ports.featureRefusal,
     forwarder: ports.forwarder,
     health: ports.health,
     random: ports.random,

@@ -36,6 +36,12 @@ const zeros = {
   /** Reads and plain writes that joined the queue of their key (rules 29, 30). */
   queuedReads: 0,
   queuedWrites: 0,
+  /** Commits that were refused because a check failed, and because another operation came in between (rules 50 to 52). */
+  failedChecks: 0,
+  disturbedCommits: 0,
+  /** Reads and updates that had to wait for an intent, and the transactions that were closed for them (rule 54). */
+  intentWaits: 0,
+  closedTransactions: 0,
   /** Reads of single keys for watches, each of which may serve many (rule 45). */
   watchReads: 0,
 };

@@ -107,8 +107,8 @@ export function readLocally(
             return;
           }
           const promise = answers.promiseAt?.(first);
-          if (promise !== undefined && isAbove(promise, record)) {
-            // Rule 29: a client cannot join the queue by itself. It asks a coordinator.
+          if (record?.hasIntent === true || (promise !== undefined && isAbove(promise, record))) {
+            // Rules 29 and 55: a client cannot join the queue by itself. It asks a coordinator.
             operation.fail('no-quorum');
             return;
           }

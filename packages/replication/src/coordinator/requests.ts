@@ -34,6 +34,8 @@ export type GetResult = { readonly serverTime: Timestamp } & (
       readonly version: Version;
       /** The expiry in Unix milliseconds, or 0 if the value never expires. */
       readonly expiresAtMs: number;
+      /** The value and the version are those of an intent's record. Only the read of a key's queue sets it. */
+      readonly hasIntent?: boolean | undefined;
     }
   /** `version` is that of the key's tombstone or expired record. It is undefined if no replica that was asked has one. */
   | {
@@ -41,6 +43,8 @@ export type GetResult = { readonly serverTime: Timestamp } & (
       readonly version: Version | undefined;
       /** Whether the key is being updated (rule 30). Only the query of a reservation sets it. */
       readonly isContended?: true | undefined;
+      /** The purge floor of owners that have no record, if they all have the same. Only the read of a key's queue sets it. */
+      readonly purgeFloor?: Timestamp | undefined;
     }
 );
 

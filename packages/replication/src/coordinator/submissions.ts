@@ -12,7 +12,7 @@ import {
   checkUpdate,
   checkWrite,
 } from './check-request.js';
-import { type Context, reserveAhead, serverTime } from './context.js';
+import { type Context, type Feature, reserveAhead, serverTime } from './context.js';
 import { checkCanRead, checkCanWrite } from './health.js';
 import { readLocally, writeLocally } from './local-operations.js';
 import { Read } from './reads/read.js';
@@ -31,6 +31,8 @@ import type {
   SetRequest,
   WriteResult,
 } from './requests.js';
+import { checkCommit, type CommitRequest, type CommitResult } from './transactions/commit-request.js';
+import type { Transactions } from './transactions/transactions.js';
 import { queueWrite } from './updates/plain-operations.js';
 import type { UpdateRequest, UpdateResult } from './updates/update.js';
 import { Reservation } from './writes/reservation.js';
@@ -47,6 +49,8 @@ export interface Submissions {
    * Runs a put, or a delete if there is no value, as an update. It takes effect at most once, and must not be repeated (rule 30).
    */
   readonly set: Submit<SetRequest, WriteResult>;
+  /** Runs checks and writes on several keys as one transaction. It may be repeated only after the outcome `not-applied`. */
+  readonly commit: Submit<CommitRequest, CommitResult>;
   /** Adds an update that another member has forwarded to this member's queue, whether or not it owns the key. */
   readonly forwarded: Submit<UpdateRequest, UpdateResult>;
   /** Reads the local replica alone. Rejects as `get` at ONE would if there were no other owner. */
@@ -60,7 +64,7 @@ export interface Submissions {
 }
 
 /** @param current returns the batcher of the newest view */
-export function createSubmissions(current: () => Batcher): Submissions {
+export function createSubmissions(current: () => Batcher, transactions: Transactions): Submissions {
   const write = (checked: CheckedWrite, options: CallOptions, caller: Caller<WriteResult>) => {
     const batcher = current();
     checkCanWrite(batcher.context, checked.consistency, checked.key);
@@ -68,7 +72,7 @@ export function createSubmissions(current: () => Batcher): Submissions {
   };
   /** @throws KvError unless this node can take an update of the key now */
   const updating = (key: Uint8Array): Context => {
-    const context = offering(current().context);
+    const context = offering(current().context, 'updates');
     checkCanWrite(context, 'quorum', key);
     return context;
   };
@@ -88,7 +92,7 @@ export function createSubmissions(current: () => Batcher): Submissions {
       return started(new Reservation(current(), checked, options, caller));
     }),
     update: checked((request, options, caller) => {
-      const checked = checkUpdate(request);
+      const checked = checkUpdate(request, 'client');
       return updating(checked.key).updates.submit(checked, options, caller);
     }),
     set: checked(({ value, ...rest }, options, caller) => {
@@ -96,9 +100,15 @@ export function createSubmissions(current: () => Batcher): Submissions {
       const checked = value === undefined ? checkWrite(request) : checkPut({ ...request, value });
       return queueWrite(updating(checked.key), { write: checked, sent: [] }, options, caller);
     }),
+    commit: checked((request, options, caller) => {
+      const checked = checkCommit(request);
+      const context = offering(current().context, 'transactions');
+      for (const { key } of checked.keys) checkCanWrite(context, 'quorum', key);
+      return transactions.commit(checked, options, caller);
+    }),
     forwarded: checked((request, options, caller) => {
       const { context } = current();
-      const checked = checkUpdate(request);
+      const checked = checkUpdate(request, 'member');
       checkCanWrite(context, 'quorum', checked.key);
       return context.updates.queue(checked, options, caller);
     }),
@@ -113,11 +123,11 @@ export function createSubmissions(current: () => Batcher): Submissions {
   };
 }
 
-/** @throws KvError, not applied, unless all members know updates (rule 33) */
-function offering(context: Context): Context {
-  if (context.updatesRefusal === undefined)
-    throw new KvError('unimplemented', 'this coordinator offers no updates', { outcome: 'not-applied' });
-  const refusal = context.updatesRefusal();
+/** @throws KvError, not applied, unless all members know the feature (rules 33 and 57) */
+function offering(context: Context, feature: Feature): Context {
+  if (context.featureRefusal === undefined)
+    throw new KvError('unimplemented', `this coordinator offers no ${feature}`, { outcome: 'not-applied' });
+  const refusal = context.featureRefusal(feature);
   if (refusal !== undefined) throw refusal;
   return context;
 }

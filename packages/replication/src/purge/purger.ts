@@ -47,6 +47,8 @@ export interface PurgerPorts extends Background {
     leaveOut(member: number): Promise<void>;
     isLeftOut(member: number): boolean;
   };
+  /** Is told the keys of the intents and committed statuses that lie below a round's floor (rule 56). */
+  onLeftovers?(keys: readonly Uint8Array[]): void;
   /** Calls `report` of another member. */
   askForReport(member: number, request: ReportRequest, timeoutMs: number): Promise<Report>;
 }
@@ -127,7 +129,8 @@ export class Purger {
   #beginIfDue(): void {
     const { engine, fence, membership } = this.#ports;
     const { intervalMs, delayMs } = this.#options;
-    if (engine.purging.remainderBytes === 0 || this.#roundsRunning > 0) return;
+    const { remainderBytes, unsettled } = engine.purging;
+    if (remainderBytes + unsettled === 0 || this.#roundsRunning > 0) return;
     if (!membership.isAdmitted() || !membership.areRulesShared() || fence.verdict() !== 'ok') return;
     const floorMs = this.#nowMs() - delayMs;
     const restMs = this.#isUrgent() ? intervalMs : this.#periodMs();
@@ -193,7 +196,8 @@ export class Purger {
     const suspects = new Set(engine.suspectPartitions);
     const absent = this.#options.peers.filter((member) => this.#attendance.isAway(member));
     observer?.entering?.(floor);
-    const digests = await engine.purging.enter(floor);
+    const { leftovers, ...digests } = await engine.purging.enter(floor);
+    if (counts && !this.#isStopped) this.#ports.onLeftovers?.(leftovers);
     return counts ? { floor, incarnations, suspects, absent, ...digests } : undefined;
   }
 

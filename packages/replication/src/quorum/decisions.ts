@@ -5,6 +5,12 @@
 import type { Timestamp, Version } from '@kv/hlc';
 import { headOf, type RecordView } from '@kv/storage';
 
+import {
+  applyUpdate,
+  type UpdateRequest,
+  type UpdateResult,
+  waitsForIntent,
+} from '../coordinator/updates/update.js';
 import { heldNothing, isClean, type WriteAnswer } from '../messages/replies.js';
 
 /** The counts of the answers in one round of a write. */
@@ -96,6 +102,16 @@ export interface Decisions {
   readonly runsAgain: (facts: { readonly isInDoubt: boolean }) => boolean;
   /** Rule 31: whether an update that failed at one owner may be forwarded to the next. */
   readonly forwardsAgain: (facts: { readonly isTraceless: boolean }) => boolean;
+
+  /** Rules 27 and 49 to 53: what an update makes of a key. */
+  readonly applyUpdate: typeof applyUpdate;
+  /** Rule 54: whether an update waits for the intent of its key. */
+  readonly waitsForIntent: typeof waitsForIntent;
+  /** Rules 50 to 53: each step of a transaction is submitted as it is, once. */
+  readonly runStep: (
+    step: UpdateRequest,
+    submit: (step: UpdateRequest) => Promise<UpdateResult>,
+  ) => Promise<UpdateResult>;
 }
 
 /** Counts the owners from which a suspect replica has merged a whole partition. */
@@ -161,4 +177,8 @@ export const soundDecisions: Decisions = {
   readsFirst: ({ hasTried, hasFence }) => !hasTried && !hasFence,
   runsAgain: ({ isInDoubt }) => !isInDoubt,
   forwardsAgain: ({ isTraceless }) => isTraceless,
+
+  applyUpdate,
+  waitsForIntent,
+  runStep: (step, submit) => submit(step),
 };

@@ -84,6 +84,8 @@ class Search {
     if (blind !== undefined && (newest === undefined || compareVersions(newest.stamp, blind) < 0)) {
       return { kind: 'unknown' };
     }
+    // The transaction may or may not be committed, so either of its entries may be the previous one (rule 55).
+    if (newest?.hasIntent === true) return { kind: 'unknown' };
     if (newest === undefined || newest.tombstone) return { kind: 'none' };
     if (isExpired(newest, physicalMs(this.#evidence.version.timestamp))) return { kind: 'none' };
     return { kind: 'value', record: newest };

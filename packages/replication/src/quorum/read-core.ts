@@ -17,7 +17,7 @@ import { compareVersions, physicalMs, type Timestamp, type Version, zeroTimestam
 import { isExpired, type RecordHead, type RecordView } from '@kv/storage';
 
 import { readRoundsMax } from '../limits.js';
-import { heldBy, promiseOf, type ReadAnswer, type WriteAnswer } from '../messages/replies.js';
+import { heldBy, isShown, promiseOf, type ReadAnswer, type WriteAnswer } from '../messages/replies.js';
 import type { JointOwners } from '../ports.js';
 import { type Evidence, evidenceOf } from './evidence.js';
 import { countOwners } from './consistency-level.js';
@@ -31,7 +31,12 @@ import { holds, isSilent, type ReadOwner, replied, silentOwner } from './read-ow
 /** With `not-found`, `version` is that of the key's tombstone or expired record. It is undefined if no replica has one. */
 export type ReadResult =
   | { readonly kind: 'found'; readonly record: RecordView }
-  | { readonly kind: 'not-found'; readonly version: Version | undefined }
+  /** Without a record, `purgeFloor` is that of the replies if they all name the same. */
+  | {
+      readonly kind: 'not-found';
+      readonly version: Version | undefined;
+      readonly purgeFloor?: Timestamp | undefined;
+    }
   /**
    * The result of `wantsVersion`. The version is not below any stamp, promise or purge floor of the quorum. `isContended` says
    * that a reply named a promise.
@@ -231,7 +236,8 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
     if (wantsVersion === true) return this.#answerVersion();
     const held = this.#newest();
     if (this.#isBelowPromise(held)) return this.#yield();
-    if (held === undefined) return this.#answer({ kind: 'not-found', version: undefined });
+    if (held === undefined)
+      return this.#answer({ kind: 'not-found', version: undefined, purgeFloor: this.#commonFloor() });
     if (this.#expiredElsewhere(held)) return this.#ask();
     const newest = this.#shownWhole(held);
     if (newest === undefined) return this.#mayYetBeShown() ? nothing : this.#askForValues();
@@ -250,6 +256,11 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
   #isBelowPromise(held: RecordHead | undefined): boolean {
     if (this.#options.heedsPromises !== true) return false;
     return this.#promises().some((promise) => isAbove(promise, held));
+  }
+
+  #commonFloor(): Timestamp | undefined {
+    const floors = this.#owners.flatMap(({ answer }) => (isShown(answer) ? answer.purgeFloor : []));
+    return floors.every((floor) => floor === floors[0]) ? floors[0] : undefined;
   }
 
   #promises(): readonly Version[] {

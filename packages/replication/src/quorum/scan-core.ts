@@ -7,8 +7,8 @@
  * silent: that is the next page, which begins behind the horizon, so a key present throughout comes once.
  *
  * A page waits for no write-back: each entry is as new as every write acknowledged before the page, but one on which the owners
- * differ, or that lies below a promise, may never take effect. These keys are reported as doubtful, to be read one by one (rule
- * 29).
+ * differ, that lies below a promise or that has an intent may never take effect. These keys are reported as doubtful, to be
+ * read one by one (rules 29 and 55).
  */
 import { physicalMs, type Timestamp } from '@kv/hlc';
 import { isExpired, type RecordView } from '@kv/storage';
@@ -192,7 +192,8 @@ class PageScan implements Core<ScanInput, ScanEffect> {
     const live = records.filter((record) => !record.tombstone && !isExpired(record, atMs));
     const differing = repairs.map(({ record }) => record.key);
     const promised = [...pages.values()].flatMap(({ openPromises }) => openPromises?.keys ?? []);
-    const doubtful = inOrder([...differing, ...promised], { through: next, isReverse });
+    const prepared = live.filter(({ hasIntent }) => hasIntent).map(({ key }) => key);
+    const doubtful = inOrder([...differing, ...promised, ...prepared], { through: next, isReverse });
     return [
       { kind: 'page', records: live, next, doubtful },
       ...repairs.map((repair) => ({ kind: 'repair', ...repair }) as const),

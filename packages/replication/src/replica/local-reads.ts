@@ -1,6 +1,6 @@
 import { type ErrorCode, isKvError, KvError } from '@kv/errors';
 import { physicalMs, plusMs, type Timestamp, timestampOf, zeroTimestamp } from '@kv/hlc';
-import { hashKey, type RecordView, type StoredRecord, viewRecords } from '@kv/storage';
+import { hashKey, type RecordView, statusesBegin, type StoredRecord, viewRecords } from '@kv/storage';
 
 import { comparedRecordsMax, expiryAheadMs } from '../limits.js';
 import { type ReadAnswers, sameAnswer } from '../messages/answers.js';
@@ -13,6 +13,7 @@ import type {
   ScanOperation,
 } from '../messages/replica.js';
 import type { CompareReply, DigestReply, PartitionDigest, ScanReply } from '../messages/replies.js';
+import { anyTime } from '../repair/background.js';
 import { differencesFrom } from '../repair/leaves.js';
 import { type LocalGuard, startable } from './local-guard.js';
 import type { LocalReplicaPorts } from './local-ports.js';
@@ -81,7 +82,7 @@ export class LocalReads {
     try {
       const { purgeFloor } = guard;
       const suspects = new Set(engine.suspectPartitions);
-      const range = { from: boundOf(from), before: boundOf(before), reverse };
+      const range = { from: boundOf(from), before: boundOf(before), through: statusesBegin, reverse };
       const bounds = { recordsMax: limit, bytesMax, isFew, omitValues };
       const promisesOf = openPromisesOfRange(engine, operation);
       const found = await engine.readRange(range, bounds);
@@ -244,7 +245,9 @@ export class LocalReads {
     const { partition, prefix, after, limit, bytesMax } = operation;
     const page: StoredRecord[] = [];
     let bytes = 0;
-    const from = { prefix, after: after.length === 0 ? undefined : after };
+    // Only repairs and merges are shown the statuses of transactions.
+    const through = operation.at === anyTime ? undefined : statusesBegin;
+    const from = { prefix, after: boundOf(after), through };
     const { engine } = this.#ports;
     const source = operation.ofPromises === true ? engine.promises : engine;
     for (const stored of source.scanPartition(partition, from)) {

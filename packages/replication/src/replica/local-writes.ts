@@ -3,10 +3,12 @@ import { physicalMs, type Timestamp, timestampOf, zeroTimestamp } from '@kv/hlc'
 import {
   type ApplyOptions,
   type ApplyResults,
+  intentHeaderBytes,
   isExpired,
   type RecordFacts,
   type RecordGate,
   readRecords,
+  statusKeyBytes,
   viewRecords,
 } from '@kv/storage';
 
@@ -144,7 +146,9 @@ function latestExpiry(records: Uint8Array, time: Timestamp): Timestamp {
  * Coordinators check what they write, but a faulty one must not plant a record that no client can name or delete, or that is too
  * large for replies. Repairs would carry such a record to every owner.
  */
-function outOfLimits({ keyBytes, valueBytes }: RecordFacts): ErrorCode | undefined {
-  const isWithin = keyBytes > 0 && keyBytes <= keyBytesMax && valueBytes <= valueBytesMax;
+function outOfLimits({ keyBytes, valueBytes, hasIntent }: RecordFacts): ErrorCode | undefined {
+  const isWithin =
+    ((keyBytes > 0 && keyBytes <= keyBytesMax) || keyBytes === statusKeyBytes) &&
+    valueBytes <= (hasIntent ? intentHeaderBytes + 2 * valueBytesMax : valueBytesMax);
   return isWithin ? undefined : 'invalid-argument';
 }

@@ -1,5 +1,5 @@
 /** The keys of a page whose promise is above their record: what the page shows of them may never take effect (rule 29). */
-import { type RangePage, type RecordView, type StorageEngine, viewRecords } from '@kv/storage';
+import { isStatusKey, type RangePage, type RecordView, type StorageEngine, viewRecords } from '@kv/storage';
 
 import { pagePromisesMax } from '../limits.js';
 import type { RangeOperation, ScanOperation } from '../messages/replica.js';
@@ -55,7 +55,8 @@ function named(
   { records, more }: Page,
   isReverse: boolean,
 ): OpenPromises | undefined {
-  const sorted = inOrder(keys, { through: more ? records.at(-1)?.key : undefined, isReverse });
+  const ofClients = keys.filter((key) => !isStatusKey(key));
+  const sorted = inOrder(ofClients, { through: more ? records.at(-1)?.key : undefined, isReverse });
   if (sorted.length === 0) return undefined;
   return { keys: sorted.slice(0, pagePromisesMax), more: sorted.length > pagePromisesMax };
 }

@@ -3,7 +3,7 @@ import { KvError } from '@kv/errors';
 import type { StorageEngine } from '@kv/storage';
 import { type KeyName, selectorName } from '@kv/watch';
 
-import { noticesWaitMs, noticeStreamIdleMs, unsentNoticeBytesMax } from '../limits.js';
+import { keyBytesMax, noticesWaitMs, noticeStreamIdleMs, unsentNoticeBytesMax } from '../limits.js';
 import type { Random, Timers } from '../ports.js';
 import { noticeBytes, type Notices, type NoticesRequest } from './notices.js';
 
@@ -97,7 +97,8 @@ class NoticeStream {
   }
 
   readonly #onChange = (key: KeyName): void => {
-    if (this.#failure !== undefined) return;
+    // Only the statuses of transactions have longer keys.
+    if (this.#failure !== undefined || key.length > keyBytesMax) return;
     if (!this.#unreceived.delete(key)) this.#bytes += noticeBytes(key);
     this.#through += 1;
     this.#unreceived.set(key, this.#through);

@@ -108,7 +108,7 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
         hlc,
         clock,
         timers,
-        ...(options.updates && { updatesRefusal: () => undefined, peek: (key) => engine.peek(key), random }),
+        ...(options.updates && { featureRefusal: () => undefined, peek: (key) => engine.peek(key), random }),
         forwarder: options.updates === 'forwarded' ? forwarderTo(members) : undefined,
       },
     );

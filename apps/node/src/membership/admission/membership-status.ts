@@ -1,4 +1,3 @@
-import type { KvError } from '@kv/errors';
 import { versionNode } from '@kv/hlc';
 import type { View } from '@kv/membership';
 import {
@@ -132,11 +131,6 @@ export class MembershipStatus {
   /** Returns whether the second level of rule 36 is reached: every member knows updates, and no older release can return. */
   areUpdatesAllowed(): boolean {
     return this.#ports.engine.areUpdatesAllowed;
-  }
-
-  /** Returns why updates are refused, or undefined if they are allowed. */
-  updatesRefusal(): KvError | undefined {
-    return this.rules.updatesRefusal();
   }
 
   /** A peer's ballot or forwarded update proves that the second level was reached. Resolves once that is durable here. */

@@ -56,19 +56,19 @@ describe('what a node allows during an upgrade', () => {
     expect(rules.areViewsAllowed()).toBe(true);
     const again = await setUp(fileSystem.crash());
     expect(again.rules.areViewsAllowed()).toBe(true);
-    expect(again.rules.updatesRefusal()).toBeDefined();
+    expect(again.rules.refusalOf('updates')).toBeDefined();
   });
 
   it('rule 33: updates wait for every member, also after a change of members, and the refusal names who is missing', async () => {
     const { rules, state } = await setUp();
     state.view = viewOf(['a', 'b', 'c'], 3);
-    expect(rules.updatesRefusal()).toMatchObject(refused('unavailable', 'start or remove b, c'));
+    expect(rules.refusalOf('updates')).toMatchObject(refused('unavailable', 'start or remove b, c'));
     await rules.hear(2, withoutUpdates);
-    expect(rules.updatesRefusal()).toMatchObject(refused('unimplemented', 'an older release runs on b'));
+    expect(rules.refusalOf('updates')).toMatchObject(refused('unimplemented', 'an older release runs on b'));
     await rules.hear(2, current);
-    expect(rules.updatesRefusal()).toMatchObject(refused('unavailable', 'start or remove c'));
+    expect(rules.refusalOf('updates')).toMatchObject(refused('unavailable', 'start or remove c'));
     await rules.hear(3, current);
-    expect(rules.updatesRefusal()).toBeUndefined();
+    expect(rules.refusalOf('updates')).toBeUndefined();
   });
 
   it('a member that was rolled back holds updates up again', async () => {
@@ -76,7 +76,7 @@ describe('what a node allows during an upgrade', () => {
     await rules.hear(2, current);
     await rules.hear(2, { epoch: 1 });
     await rules.hear(3, current);
-    expect(rules.updatesRefusal()).toMatchObject(refused('unimplemented', 'runs on b'));
+    expect(rules.refusalOf('updates')).toMatchObject(refused('unimplemented', 'runs on b'));
     expect(rules.olderMemberRefusal(2)).toBeUndefined();
   });
 
@@ -85,7 +85,7 @@ describe('what a node allows during an upgrade', () => {
     for (const member of [2, 3]) await rules.hear(member, { ...current, epoch: 3 });
     state.view = viewOf(['a', 'b', 'c', 'd'], 3);
     await rules.hear(4, withoutUpdates);
-    expect(rules.updatesRefusal()).toMatchObject(refused('unimplemented', 'runs on d'));
+    expect(rules.refusalOf('updates')).toMatchObject(refused('unimplemented', 'runs on d'));
   });
 
   it('removing the last older member allows updates', async () => {
@@ -94,13 +94,13 @@ describe('what a node allows during an upgrade', () => {
     await rules.hear(3, withoutUpdates);
     state.view = viewOf(['a', 'b'], 3);
     await rules.agree();
-    expect(rules.updatesRefusal()).toBeUndefined();
+    expect(rules.refusalOf('updates')).toBeUndefined();
   });
 
   it('a member that lost its disk takes the word of one peer, and refuses older members from then on', async () => {
     const { rules } = await setUp();
     await rules.hear(2, { ...current, areUpdatesAllowed: true });
-    expect(rules.updatesRefusal()).toBeUndefined();
+    expect(rules.refusalOf('updates')).toBeUndefined();
     expect(rules.olderMemberRefusal(3)).toMatchObject(refused('unavailable', 'upgrade c'));
     expect(rules.olderNodeRefusal('d')).toMatchObject(refused('unimplemented', 'upgrade d'));
   });
@@ -109,10 +109,10 @@ describe('what a node allows during an upgrade', () => {
     const { rules, state } = await setUp();
     state.isDiskFull = true;
     for (const member of [2, 3]) await rules.hear(member, current);
-    expect(rules.updatesRefusal()).toMatchObject(refused('unavailable', 'format of its data directory'));
+    expect(rules.refusalOf('updates')).toMatchObject(refused('unavailable', 'format of its data directory'));
     state.isDiskFull = false;
-    rules.updatesRefusal();
+    rules.refusalOf('updates');
     await Promise.resolve();
-    expect(rules.updatesRefusal()).toBeUndefined();
+    expect(rules.refusalOf('updates')).toBeUndefined();
   });
 });

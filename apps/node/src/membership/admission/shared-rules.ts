@@ -1,24 +1,30 @@
 /**
- * Tracks which rules every member knows (protocol rules 33, 36). Members of different releases run side by side during an upgrade, so a node
+ * Tracks which rules every member knows (protocol rules 33, 36 and 57). Members of different releases run side by side during an upgrade, so a node
  * stores and sends nothing new before every member has said in a probe that it knows it.
  *
  *     level  allows                                                       is durable in
  *     1      remainders, purging, comparisons by leaves, views, leads     members.json, or an epoch above 1
  *     2      updates, watches                                             the format of the store, which older releases refuse to open
+ *     3      transactions                                                 likewise
  *
- * A member of an older release would ignore promises. So from the second level on its requests are refused and its replies ignored.
+ * A member of an older release would ignore promises, or serve an intent as a value. So from the second level on its requests are refused and its replies ignored.
  */
 import { type ErrorCode, KvError } from '@kv/errors';
 import { memberNumbered, type View, type ViewMember } from '@kv/membership';
+import type { Feature } from '@kv/replication';
 import type { StorageEngine } from '@kv/storage';
 
 import type { Logger } from '../../ports.js';
 import type { MemberMemory } from './member-memory.js';
 
 const viewsLevel = 1;
-const updatesLevel = 2;
+const features = {
+  updates: { level: 2, name: 'conditional writes, counters, locks and watches' },
+  transactions: { level: 3, name: 'transactions' },
+} as const satisfies Record<Feature, object>;
+
 /** The level of this release. */
-export const rulesKnown = updatesLevel;
+export const rulesKnown = features.transactions.level;
 
 /** What a peer says of itself, in a probe or in the answer to one. */
 export interface RulesStatement {
@@ -26,7 +32,10 @@ export interface RulesStatement {
   /** The level of the peer's release. Releases without updates tell it only in answers. */
   readonly rules?: number | undefined;
   readonly areUpdatesAllowed?: boolean | undefined;
+  readonly areTransactionsAllowed?: boolean | undefined;
 }
+
+export type Release = Pick<RulesStatement, 'rules'>;
 
 export interface SharedRulesOptions {
   readonly self: number;
@@ -34,13 +43,12 @@ export interface SharedRulesOptions {
 }
 
 export interface SharedRulesPorts {
-  readonly engine: Pick<StorageEngine, 'areUpdatesAllowed' | 'allowUpdates'>;
+  readonly engine: Pick<
+    StorageEngine,
+    'areUpdatesAllowed' | 'allowUpdates' | 'areTransactionsAllowed' | 'allowTransactions'
+  >;
   readonly memory: Pick<MemberMemory, 'rules' | 'agreeOn'>;
   readonly logger: Logger;
-}
-
-export function knowsUpdates({ rules = 0 }: Pick<RulesStatement, 'rules'>): boolean {
-  return rules >= updatesLevel;
 }
 
 export class SharedRules {
@@ -76,46 +84,49 @@ export class SharedRules {
   /** Makes the level durable that the peers' statements prove. Never rejects: the next probe or update tries again. */
   async agree(): Promise<void> {
     const { engine, memory } = this.#ports;
-    if (engine.areUpdatesAllowed) return;
-    if (this.#areUpdatesProven()) await engine.allowUpdates().catch(() => undefined);
+    if (engine.areTransactionsAllowed) return;
+    if (this.#isProven('transactions')) await engine.allowTransactions().catch(() => undefined);
+    else if (!engine.areUpdatesAllowed && this.#isProven('updates'))
+      await engine.allowUpdates().catch(() => undefined);
     if (!this.areViewsAllowed() && this.#peers().every(({ number }) => this.knowsViews(number)))
       await memory.agreeOn(viewsLevel).catch(() => undefined);
   }
 
-  updatesRefusal(): KvError | undefined {
-    if (this.#ports.engine.areUpdatesAllowed) return undefined;
+  /** Returns why the feature is refused, or undefined if it is allowed. */
+  refusalOf(feature: Feature): KvError | undefined {
+    if (allows(this.#ports.engine, feature)) return undefined;
     const refusal = (code: ErrorCode, reason: string): KvError =>
-      new KvError(code, `conditional writes, counters, locks and watches ${reason}`, {
+      new KvError(code, `${features[feature].name} ${reason}`, {
         outcome: 'not-applied',
       });
-    if (this.#areUpdatesProven()) {
+    if (this.#isProven(feature)) {
       void this.agree();
       return refusal('unavailable', 'wait until this node has raised the format of its data directory');
     }
-    const older = this.olderMembers();
+    const older = this.olderMembers(feature);
     if (older.length > 0)
       return refusal(
         'unimplemented',
         `wait until every member is upgraded: an older release runs on ${idsOf(older)}`,
       );
-    const unheard = this.#peers().filter(({ number }) => !this.#hasConfirmed(number));
+    const unheard = this.#peers().filter(({ number }) => !this.#hasConfirmed(number, feature));
     return refusal(
       'unavailable',
       `wait until every member has told its release: start or remove ${idsOf(unheard)}`,
     );
   }
 
-  /** Returns the members that ran a release without updates when they were last heard. */
-  olderMembers(): ViewMember[] {
+  /** Returns the members that ran a release without the feature when they were last heard. */
+  olderMembers(feature: Feature): ViewMember[] {
     return this.#peers().filter(({ number }) => {
       const statement = this.#statements.get(number);
-      return statement !== undefined && !knowsUpdates(statement);
+      return statement !== undefined && !knows(statement, feature);
     });
   }
 
-  /** Returns the error for a member whose release knows no updates, or undefined if that member may still take part. */
-  olderMemberRefusal(member: number): KvError | undefined {
-    if (!this.#ports.engine.areUpdatesAllowed) return undefined;
+  /** Returns the error for a member whose release lacks a feature that is allowed, or undefined if that member may take part. */
+  olderMemberRefusal(member: number, release: Release): KvError | undefined {
+    if (!this.#isTooOld(release)) return undefined;
     const id = memberNumbered(this.#options.view(), member)?.id ?? `member ${member}`;
     // The older node passes the code on to its clients, and `unavailable` sends them to another node.
     const refusal = olderReleaseError('unavailable', id);
@@ -124,23 +135,29 @@ export class SharedRules {
     return refusal;
   }
 
-  /** Returns the error, if any, for a node that asks to join and whose release knows no updates. The error's code ends its start. */
-  olderNodeRefusal(id: string): KvError | undefined {
-    return this.#ports.engine.areUpdatesAllowed ? olderReleaseError('unimplemented', id) : undefined;
+  /** Works like `olderMemberRefusal` for a node that asks to join. The error's code ends its start. */
+  olderNodeRefusal(id: string, release: Release): KvError | undefined {
+    return this.#isTooOld(release) ? olderReleaseError('unimplemented', id) : undefined;
   }
 
-  #areUpdatesProven(): boolean {
+  #isTooOld(release: Release): boolean {
+    const lacks = (feature: Feature): boolean =>
+      !knows(release, feature) && allows(this.#ports.engine, feature);
+    return lacks('transactions') || lacks('updates');
+  }
+
+  #isProven(feature: Feature): boolean {
     return (
-      [...this.#statements.values()].some(({ areUpdatesAllowed }) => areUpdatesAllowed === true) ||
-      this.#peers().every(({ number }) => this.#hasConfirmed(number))
+      [...this.#statements.values()].some((statement) => allows(statement, feature)) ||
+      this.#peers().every(({ number }) => this.#hasConfirmed(number, feature))
     );
   }
 
   /** A peer in a newer view may know of members that this node has not asked, so its word counts only once that view is here. */
-  #hasConfirmed(member: number): boolean {
+  #hasConfirmed(member: number, feature: Feature): boolean {
     const statement = this.#statements.get(member);
     return (
-      statement !== undefined && knowsUpdates(statement) && statement.epoch <= this.#options.view().epoch
+      statement !== undefined && knows(statement, feature) && statement.epoch <= this.#options.view().epoch
     );
   }
 
@@ -148,6 +165,14 @@ export class SharedRules {
     const { self, view } = this.#options;
     return view().members.filter(({ number }) => number !== self);
   }
+}
+
+function knows({ rules = 0 }: Release, feature: Feature): boolean {
+  return rules >= features[feature].level;
+}
+
+function allows(member: Omit<RulesStatement, 'epoch'>, feature: Feature): boolean {
+  return (feature === 'updates' ? member.areUpdatesAllowed : member.areTransactionsAllowed) === true;
 }
 
 function olderReleaseError(code: ErrorCode, id: string): KvError {

@@ -97,7 +97,7 @@ export class ChangeRequests {
     if (successor === view)
       return ChangeResponse.create({ epoch: view.epoch, ...forecast(view, view, heartbeats) });
     // A member of an older release would not begin a change that was postponed.
-    const mayPostpone = membership.rules.olderMembers().length === 0;
+    const mayPostpone = membership.rules.olderMembers('updates').length === 0;
     const first = beginning(view, successor, { heartbeats, mayPostpone });
     this.#refuseShortage(successor);
     if (!request.dryRun) {

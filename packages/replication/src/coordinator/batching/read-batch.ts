@@ -13,8 +13,8 @@ import type { ReplicaSet } from './replica-set.js';
 
 /**
  * A batch of reads. A read is done once enough owners show the same live record, or all show none. One owner sends the whole
- * record, and the others only its head. A record that is deleted, has expired by any clock, or lies below a promise is left to
- * the read's core.
+ * record, and the others only its head. A record that is deleted, has expired by any clock, has an intent or lies below a
+ * promise is left to the read's core.
  */
 export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
   readonly #comparisons: Comparisons;
@@ -87,7 +87,7 @@ export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
    * Returns whether the record is alive by the read's time, this member's wall clock and the time of every reply (rules 16, 38).
    */
   #isAlive(record: RecordView): boolean {
-    if (record.tombstone) return false;
+    if (record.tombstone || record.hasIntent) return false;
     if (record.expiresAtMs === 0) return true;
     let latest = (this.#time ??= serverTime(this.context));
     if (this.#request!.at > latest) latest = this.#request!.at;
@@ -99,7 +99,7 @@ export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
     this.#time ??= serverTime(this.context);
     const record = this.#whole!.answers.recordAt(this.#whole!.first + index);
     // A purged record has a version too, and only the core looks for that.
-    if (record === undefined && read.wantsVersion) return false;
+    if (record === undefined && (read.wantsVersion || read.isOfQueue)) return false;
     if (record === undefined) read.resolve({ serverTime: this.#time, found: false, version: undefined });
     else {
       const { value, expiresAtMs } = record;

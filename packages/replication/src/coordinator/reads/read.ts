@@ -9,14 +9,14 @@
  */
 import { KvError } from '@kv/errors';
 import { physicalMs, type Timestamp } from '@kv/hlc';
-import type { RecordView } from '@kv/storage';
+import { isExpired, type RecordView, resolveIntent } from '@kv/storage';
 
 import { quorumError } from '../../errors.js';
 import { recentWriteMs } from '../../limits.js';
 import { answerOf } from '../../messages/channel.js';
 import { isOfEndedEpoch, notSent, type ReadAnswer, type WriteAnswer } from '../../messages/replies.js';
 import type { ConsistencyLevel } from '../../quorum/consistency-level.js';
-import { createReadCore, type ReadEffect, type ReadInput } from '../../quorum/read-core.js';
+import { createReadCore, type ReadEffect, type ReadInput, type ReadResult } from '../../quorum/read-core.js';
 import type { Batcher } from '../batching/batcher.js';
 import { type Caller, started } from '../caller.js';
 import { holdersFor, ownersOf, partitionOfKey, requiredFor, serverTime } from '../context.js';
@@ -30,7 +30,10 @@ export interface CheckedRead {
   readonly level: ConsistencyLevel;
   /** Asks only for the newest version, without fetching the value or writing it back. Default false. */
   readonly wantsVersion?: boolean;
-  /** What a strong read does if a promise is in its way (rule 29). Default: it joins the queue of its key. */
+  /**
+   * What a strong read does if a promise is in its way (rule 29). By default it joins the queue of its key, as it does at an intent.
+   * `fail` is for that queue's own read, which also gets intents and purge floors.
+   */
   readonly onPromise?: 'ignore' | 'fail';
   /** Called when the read joins the queue of its key. */
   readonly onQueued?: (key: Uint8Array) => void;
@@ -41,6 +44,7 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
   /** The number of owners that must answer. */
   readonly required: number;
   readonly wantsVersion: boolean;
+  readonly isOfQueue: boolean;
   readonly #batcher: Batcher;
   readonly #read: CheckedRead;
 
@@ -50,6 +54,7 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
     this.#read = read;
     this.key = read.key;
     this.wantsVersion = read.wantsVersion ?? false;
+    this.isOfQueue = read.onPromise === 'fail';
     this.required = this.context.decisions.readReplies(requiredFor(this.context, read.level));
   }
 
@@ -73,10 +78,14 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
       at,
       valueFrom,
       wantsVersion: this.wantsVersion,
-      heedsPromises: this.#read.level !== 'one' && this.#read.onPromise !== 'ignore',
+      heedsPromises: this.#isStrong,
       decisions: context.decisions,
     });
     this.runBy(core, { kind: 'start' });
+  }
+
+  get #isStrong(): boolean {
+    return this.#read.level !== 'one' && this.#read.onPromise !== 'ignore';
   }
 
   onAnswer(from: number, round: number, answer: ReadAnswer): void {
@@ -108,7 +117,7 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
         counters.versionClashes += 1;
         return;
       case 'answered':
-        this.#answer(effect);
+        this.#answer(effect.result);
         return;
       case 'promised':
         this.#joinQueue();
@@ -149,13 +158,13 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
 
   #joinQueue(): void {
     this.#read.onQueued?.(this.key);
-    if (this.#read.onPromise === 'fail') this.reject(new KvError('unavailable', 'the key is being updated'));
+    if (this.isOfQueue) this.reject(new KvError('unavailable', 'the key is being updated'));
     else this.handOver((options, caller) => queueRead(this.context, this.key, options, caller));
   }
 
   // Finish
 
-  #answer({ result }: ReadEffect & { kind: 'answered' }): void {
+  #answer(result: ReadResult): void {
     const time = serverTime(this.context);
     if (result.kind === 'version') {
       this.resolve({
@@ -167,15 +176,28 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
       return;
     }
     if (result.kind === 'not-found') {
-      this.resolve({
-        serverTime: time,
-        found: false,
-        version: result.version && versionShown(result.version),
-      });
+      const { version, purgeFloor } = result;
+      if (this.isOfQueue) this.resolve({ serverTime: time, found: false, version, purgeFloor });
+      else this.resolve({ serverTime: time, found: false, version: version && versionShown(version) });
       return;
     }
-    const { value, version, expiresAtMs } = result.record;
-    if (isOutlived(this.context, [result.record], this.elapsedMs())) this.reject(staleTimeError());
+    const { record } = result;
+    const { value, version, expiresAtMs } = record;
+    if (record.hasIntent) this.#meetIntent(record, time);
+    else if (isOutlived(this.context, [record], this.elapsedMs())) this.reject(staleTimeError());
     else this.resolve({ serverTime: time, found: true, value, version, expiresAtMs });
+  }
+
+  /** A strong read waits for the transaction, and a read at ONE shows the old entry (rules 54 and 55). */
+  #meetIntent(record: RecordView, time: Timestamp): void {
+    if (this.isOfQueue) {
+      const { value, version } = record;
+      this.resolve({ serverTime: time, found: true, value, version, expiresAtMs: 0, hasIntent: true });
+    } else if (this.#isStrong) this.#joinQueue();
+    else {
+      const old = resolveIntent(record, 'before');
+      const isGone = old.tombstone || isExpired(old, physicalMs(time));
+      this.#answer(isGone ? { kind: 'not-found', version: old.version } : { kind: 'found', record: old });
+    }
   }
 }

@@ -1,12 +1,20 @@
 import { KvError } from '@kv/errors';
-import type { RecordView } from '@kv/storage';
+import { physicalMs } from '@kv/hlc';
+import { isExpired, type RecordView, resolveIntent } from '@kv/storage';
 
 import { quorumError } from '../../errors.js';
 import { answerOf } from '../../messages/channel.js';
 import type { ScanReply } from '../../messages/replies.js';
 import { createScanCore, type ScanAnswer, type ScanEffect, type ScanInput } from '../../quorum/scan-core.js';
 import { type Caller, promised } from '../caller.js';
-import { boundedTimeoutMs, type Context, offersUpdates, readTime, requiredFor } from '../context.js';
+import {
+  boundedTimeoutMs,
+  type Context,
+  offersUpdates,
+  readTime,
+  requiredFor,
+  serverTime,
+} from '../context.js';
 import { wellFirst } from '../health.js';
 import { Operation } from '../operation.js';
 import { isOutlived, staleTimeError } from '../reads/stale-time.js';
@@ -24,11 +32,23 @@ export function fetchPage(context: Context, request: PageRequest, options: CallO
       (caller) => new PageScan(context, request, left(), caller).start(),
       signal,
     );
+    if (page.doubtful.length === 0) return page;
+    if (request.level === 'one') return withOldEntries(page, physicalMs(serverTime(context)));
     // Members of older releases show the same records differently, so every key would be doubtful and would be read
     // again.
-    const confirms = page.doubtful.length > 0 && request.level !== 'one' && offersUpdates(context);
+    const confirms = offersUpdates(context) || page.records.some(({ hasIntent }) => hasIntent);
     return confirms ? confirmPage(context, page, request, left) : page;
   });
+}
+
+/** At ONE a key with an intent shows its old entry (rule 55). */
+function withOldEntries({ records, next }: MergedPage, atMs: number): MergedPage {
+  const entries = records.flatMap((record) => {
+    if (!record.hasIntent) return record;
+    const old = resolveIntent(record, 'before');
+    return old.tombstone || isExpired(old, atMs) ? [] : old;
+  });
+  return { records: entries, next };
 }
 
 export function entryOf({ key, value, version, expiresAtMs }: RecordView): ScanEntry {

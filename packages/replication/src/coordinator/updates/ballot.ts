@@ -1,5 +1,6 @@
 /** The messages of one ballot (rules 26 and 27). They travel in the batches of reads and writes, with those of other keys. */
 import { compareVersions, type Timestamp, type Version, zeroTimestamp } from '@kv/hlc';
+import { encodeIntent, type RecordFields } from '@kv/storage';
 
 import { ballotLeaseMs } from '../../limits.js';
 import type { ReadRequest } from '../../messages/channel.js';
@@ -63,11 +64,7 @@ export function askToAccept(
   { first, state }: Asking & { readonly state: KeyState },
 ): Round<WriteAnswer> {
   const { key, stamp, deadlineAtMs } = ballot;
-  const { value, version, expiresAtMs, operationId } = state;
-  const tombstone = value === undefined;
-  const records = context.records.encodeAll([
-    { key, value: value ?? noBytes, version, stamp, tombstone, expiresAtMs, operationId },
-  ]);
+  const records = context.records.encodeAll([recordOf(state, { key, stamp })]);
   const request = {
     records,
     count: 1,
@@ -108,6 +105,23 @@ export function highestTold(answer: ReadAnswer | WriteAnswer): Timestamp {
     ? [heldBy(answer)?.stamp, answer.promise]
     : [answer.kind === 'newer' || answer.kind === 'promised' ? answer.version : undefined];
   return Math.max(answer.purgeFloor, ...told.map((stamp) => stamp?.timestamp ?? 0)) as Timestamp;
+}
+
+function recordOf(state: KeyState, { key, stamp }: Pick<Ballot, 'key' | 'stamp'>): RecordFields {
+  const { value, version, expiresAtMs, operationId, intent } = state;
+  if (intent === undefined)
+    return {
+      key,
+      value: value ?? noBytes,
+      version,
+      stamp,
+      tombstone: value === undefined,
+      expiresAtMs,
+      operationId,
+    };
+  const { id, after } = intent;
+  const both = encodeIntent({ id, before: state, after });
+  return { key, value: both, version: after.version, stamp, operationId, hasIntent: true };
 }
 
 function promiseRequest(context: Context, ballot: Ballot, wantValues: boolean): ReadRequest {

@@ -8,8 +8,7 @@ import type { Caller, RunningOperation } from '../caller.js';
 import { type Context, partitionOfKey } from '../context.js';
 import { Operation } from '../operation.js';
 import type { CallOptions } from '../requests.js';
-import type { UpdateRequest, UpdateResult } from './update.js';
-import type { UpdateQueues } from './update-queues.js';
+import { isRead, type UpdateRequest, type UpdateResult } from './update.js';
 
 /** The owners that may keep the key's queue, the best first. If none of them takes an update, this member runs it by itself. */
 export function queueOwnersOf(context: Context, key: Uint8Array): readonly number[] {
@@ -24,8 +23,6 @@ export function queueOwnersOf(context: Context, key: Uint8Array): readonly numbe
 export interface Route {
   readonly request: UpdateRequest;
   readonly owners: readonly number[];
-  /** The queues of this member. */
-  readonly queues: UpdateQueues;
 }
 
 export class ForwardedUpdate extends Operation<never, never, UpdateResult> {
@@ -48,16 +45,20 @@ export class ForwardedUpdate extends Operation<never, never, UpdateResult> {
   protected execute(): void {}
 
   #ask(place: number): void {
-    const { request, owners, queues } = this.#route;
+    const { request, owners } = this.#route;
     const member = owners[place]!;
     const resolve = (result: UpdateResult): void => this.resolve(result);
     if (member === this.context.placement.self) {
       const reject = (error: unknown): void => this.reject(error);
-      this.#queued = queues.add(request, { timeoutMs: this.timeLeftMs() }, { resolve, reject });
+      this.#queued = this.context.updates.queue(
+        request,
+        { timeoutMs: this.timeLeftMs() },
+        { resolve, reject },
+      );
       return;
     }
-    // A read may be repeated, so it need not wait for an owner that hangs.
-    const isHurried = request.update.kind === 'read';
+    // A read or a close may be repeated, so it need not wait for an owner that hangs.
+    const isHurried = isRead(request.update) || request.update.kind === 'close';
     const timeoutMs = Math.min(this.timeLeftMs(), isHurried ? forwardedReadMs : Infinity);
     this.context
       .forwarder!.forward(member, request, timeoutMs)
@@ -72,7 +73,8 @@ export class ForwardedUpdate extends Operation<never, never, UpdateResult> {
       ? thrown
       : new KvError('unavailable', 'the owner of the key did not answer', { cause: thrown });
     const isResent = this.context.decisions.forwardsAgain({ isTraceless }) && isOfThatMember(error);
-    const mayGoOn = request.update.kind === 'read' || isResent;
+    const { update } = request;
+    const mayGoOn = isRead(update) || update.kind === 'close' || update.kind === 'settle' || isResent;
     if (mayGoOn && !this.isOver && !this.isLate()) this.#ask(place + 1);
     else this.#fail(error, isTraceless ? 'not-applied' : 'unknown');
   }

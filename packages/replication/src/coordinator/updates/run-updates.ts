@@ -2,7 +2,8 @@
 import { type KvError, toKvError } from '@kv/errors';
 import type { Version } from '@kv/hlc';
 
-import { applyUpdate, type KeyState, type UpdateRequest, type UpdateResult } from './update.js';
+import type { Decisions } from '../../quorum/decisions.js';
+import type { KeyState, UpdateRequest, UpdateResult } from './update.js';
 
 export interface Step<Caller> {
   readonly caller: Caller;
@@ -13,22 +14,30 @@ export interface Step<Caller> {
 export interface Run<Caller> {
   /** The state after the last update. */
   readonly state: KeyState;
-  /** An update that fails has changed nothing. */
-  readonly results: ReadonlyMap<Caller, UpdateResult | KvError>;
+  /** An update that fails has changed nothing. One that `waits` has met the intent of `state` (rule 54). */
+  readonly results: ReadonlyMap<Caller, UpdateResult | KvError | 'waits'>;
   /** The steps that changed the state, in order. */
   readonly changes: readonly (Step<Caller> & { readonly after: KeyState })[];
 }
 
+type Functions = Pick<Decisions, 'applyUpdate' | 'waitsForIntent'>;
+
 export function runUpdates<Caller extends { readonly request: UpdateRequest }>(
   base: KeyState,
   steps: readonly Step<Caller>[],
+  { applyUpdate, waitsForIntent }: Functions,
 ): Run<Caller> {
-  const results = new Map<Caller, UpdateResult | KvError>();
+  const results = new Map<Caller, UpdateResult | KvError | 'waits'>();
   const changes = [];
   let state = base;
   for (const { caller, version } of steps) {
+    const { update } = caller.request;
+    if (waitsForIntent(update, state)) {
+      results.set(caller, 'waits');
+      continue;
+    }
     try {
-      const after = applyUpdate(caller.request.update, state, version);
+      const after = applyUpdate(update, state, version);
       results.set(caller, { before: state, after });
       if (after === undefined) continue;
       changes.push({ caller, version, after });
@@ -48,10 +57,11 @@ export function runUpdatesUpTo<Caller extends { readonly request: UpdateRequest 
   ballot: Version,
   base: KeyState,
   steps: readonly Step<Caller>[],
+  functions: Functions,
 ): Run<Caller> {
-  const run = runUpdates(base, steps);
+  const run = runUpdates(base, steps, functions);
   const last = run.changes.at(-1);
   if (last === undefined || last.version === ballot) return run;
   const raised = steps.map((step) => (step.caller === last.caller ? { ...step, version: ballot } : step));
-  return runUpdates(base, raised);
+  return runUpdates(base, raised, functions);
 }

@@ -15,14 +15,15 @@ export class Tries {
   }
 
   add(sent: Try): void {
-    this.#tries.push(sent);
-    for (const { caller } of sent.changes) caller.tries += 1;
+    const callers = callersOf(sent);
+    if (callers.length > 0) this.#tries.push(sent);
+    for (const caller of callers) caller.tries += 1;
   }
 
   /** Forgets a try that every owner refused, as if it had never been sent. */
   remove(refused: Try): void {
     this.#tries = this.#tries.filter((each) => each !== refused);
-    for (const { caller } of refused.changes) caller.tries -= 1;
+    for (const caller of callersOf(refused)) caller.tries -= 1;
   }
 
   /** Forgets all tries, once no update waits to learn what became of them. */
@@ -39,4 +40,11 @@ export class Tries {
     if (first === undefined || compareVersions(base, first.state.version) < 0) return 'none';
     return this.#tries.find(({ state }) => compareVersions(base, state.version) === 0) ?? 'in-doubt';
   }
+}
+
+/** Prepares and settles are no tries. They give the entry no new version, and can simply run again (rule 49). */
+function callersOf({ changes }: Try): QueuedUpdate[] {
+  return changes
+    .map(({ caller }) => caller)
+    .filter(({ request: { update } }) => update.kind !== 'prepare' && update.kind !== 'settle');
 }

@@ -15,7 +15,7 @@
  */
 import { isKvError, KvError } from '@kv/errors';
 import { physicalMs, type Timestamp, zeroTimestamp } from '@kv/hlc';
-import type { RecordView } from '@kv/storage';
+import type { RecordView, TransactionId } from '@kv/storage';
 
 import { quorumError } from '../../errors.js';
 import { ballotLeaseMs, ballotPauseMsMax } from '../../limits.js';
@@ -37,12 +37,12 @@ import type { Round } from './round.js';
 import { runUpdates, runUpdatesUpTo } from './run-updates.js';
 import { type Timestamps, timestampUpdates } from './timestamps.js';
 import { Tries, type Try } from './tries.js';
-import { isFence, type KeyState, stateOf, tombstoneOf } from './update.js';
+import { isFence, type KeyState, stateOf, stateOfIntent, tombstoneOf } from './update.js';
 
 export interface BatchPorts {
   /** Returns the context of the newest view. */
   newest(): Context;
-  /** A strong read that fails where it would have to join the queue. */
+  /** A strong read that shows intents, and fails where it would have to join the queue. */
   read(key: Uint8Array, timeoutMs: number): Promise<GetResult>;
   /** Returns whether an owner that answers comes before this member for the key's queue. */
   hasBetterOwner(key: Uint8Array): boolean;
@@ -51,6 +51,9 @@ export interface BatchPorts {
 }
 
 export class UpdateBatch {
+  /** The updates that have met another transaction's intent, in order. The id is undefined if that intent is gone by now. */
+  waiting: { readonly id: TransactionId | undefined; readonly updates: QueuedUpdate[] } | undefined =
+    undefined;
   readonly #key: Uint8Array;
   readonly #ports: BatchPorts;
   readonly #beganAtMs: number;
@@ -103,16 +106,24 @@ export class UpdateBatch {
   async #answerByRead(): Promise<boolean> {
     const timeoutMs = this.#deadlineAtMs - this.#ports.newest().clock.monotonicMs();
     const read = await this.#ports.read(this.#key, timeoutMs).catch(() => undefined);
-    if (read === undefined) return false;
-    const run = this.#dryRun(read.found ? read : tombstoneOf(read.version ?? nothingKnown.version));
-    if (run.changes.length > 0) return false;
+    const state = read && this.#stateShownBy(read);
+    const run = state && this.#dryRun(state);
+    if (run === undefined || run.changes.length > 0) return false;
     for (const update of this.#updates) this.#answer(update, run);
     return true;
   }
 
+  /** A look needs the version of an absence. Without a record that is the purge floor, and a ballot decides if the floors differ (rule 51). */
+  #stateShownBy(read: GetResult): KeyState | undefined {
+    if (read.found) return read.hasIntent ? stateOfIntent(read, physicalMs(read.serverTime)) : read;
+    if (read.version !== undefined) return tombstoneOf(read.version);
+    if (!this.#updates.some(({ request }) => request.update.kind === 'look')) return nothingKnown;
+    return read.purgeFloor === undefined ? undefined : tombstoneOf({ timestamp: read.purgeFloor, node: 0 });
+  }
+
   #dryRun(state: KeyState): Try {
     const steps = this.#updates.map((caller) => ({ caller, version: nothingKnown.version }));
-    return runUpdates(state, steps);
+    return runUpdates(state, steps, this.#ports.newest().decisions);
   }
 
   // Timestamp, promise
@@ -191,6 +202,7 @@ export class UpdateBatch {
       steps
         .filter(({ caller }) => caller.isAwaited())
         .map(({ caller, version }) => ({ caller, version: decisions.updateVersion({ version, ballot }) })),
+      decisions,
     );
     if (run.changes.length === 0) return run;
     this.#tries.add(run);
@@ -242,17 +254,23 @@ export class UpdateBatch {
     }
   }
 
-  /** Updates that write a value leave if the owners have no room for it. Reads and deletes go on. */
+  /** Updates that write a value or an intent leave if the owners have no room for it. Reads, deletes and settles go on. */
   #dropRefused({ changes }: Try, round: Round<WriteAnswer>): void {
     const failure = round.failure();
     if (failure?.code !== 'memory-full' && failure?.code !== 'disk-full') return;
     const error = quorumError(failure, undefined);
-    for (const { caller, after } of changes) if (after.value !== undefined) caller.leave(error);
+    for (const { caller, after } of changes) {
+      const addsData = after.value !== undefined || after.intent !== undefined;
+      if (addsData && caller.request.update.kind !== 'settle') caller.leave(error);
+    }
   }
 
   #release(run: Try, round: Round<WriteAnswer>, { options }: Context): void {
-    const forAll = this.#updates.filter(waitsForAll);
-    for (const update of this.#updates) if (!waitsForAll(update)) this.#answer(update, run);
+    const forAll: QueuedUpdate[] = [];
+    for (const update of this.#updates) {
+      if (waitsForAll(update) && run.results.get(update) !== 'waits') forAll.push(update);
+      else this.#answer(update, run);
+    }
     if (forAll.length === 0) return;
     // The next batch does not wait for the remaining owners. An owner that has promised a later ballot meanwhile still holds the
     // record.
@@ -266,9 +284,10 @@ export class UpdateBatch {
     });
   }
 
-  #answer(update: QueuedUpdate, { results }: Try): void {
+  #answer(update: QueuedUpdate, { results, state }: Try): void {
     const result = results.get(update) ?? update.obstacle;
-    if (result === undefined || isKvError(result)) update.fail(result);
+    if (result === 'waits') (this.waiting ??= { id: state.intent?.id, updates: [] }).updates.push(update);
+    else if (result === undefined || isKvError(result)) update.fail(result);
     else update.resolve(result);
   }
 

@@ -1,35 +1,46 @@
 /** The updates that are built into a node: pure functions from the state of a key to its next one (rule 27). */
 import { addToCounter } from '@kv/arguments';
 import { compareVersions, physicalMs, type Version } from '@kv/hlc';
-import { isExpired, type RecordView } from '@kv/storage';
+import { type EntryState, isExpired, readIntent, type RecordView, type TransactionId } from '@kv/storage';
 
-/** An entry, or the tombstone in its place. */
-export interface KeyState {
-  /** The value is undefined if the key is absent, deleted or expired. */
-  readonly value: Uint8Array | undefined;
-  /** The version's `node` is 0 if no write of the key is known. */
-  readonly version: Version;
-  /** The expiry in Unix milliseconds, or 0 if the entry never expires. */
-  readonly expiresAtMs: number;
+export interface KeyState extends EntryState {
   readonly operationId?: Uint8Array | undefined;
+  /** The entry that replaces this one if its transaction commits (rule 49). */
+  readonly intent?: { readonly id: TransactionId; readonly after: EntryState } | undefined;
+}
+
+/** A key passes this condition if it is absent, or if it has a value of this version. */
+export type Condition = 'absent' | Version;
+
+/** A put or a delete. */
+export interface Change {
+  /** The value is undefined for a delete. */
+  readonly value: Uint8Array | undefined;
+  readonly ttlMs: number | 'keep';
+  /** A write without a condition is the `set` of the protocol's rules. */
+  readonly condition?: Condition | undefined;
 }
 
 /** A `ttlMs` of 0 means that the entry never expires. */
 export type Update =
   /** A fence always takes a ballot, so no update below its lower bound can take effect afterwards (rule 58). */
   | { readonly kind: 'read'; readonly isFence?: boolean }
-  | {
-      readonly kind: 'write';
-      /** The value is undefined for a delete. */
-      readonly value: Uint8Array | undefined;
-      readonly ttlMs: number | 'keep';
-      /** A write without a condition is the `set` of the protocol's rules. */
-      readonly condition?: 'absent' | Version | undefined;
-      readonly operationId?: Uint8Array | undefined;
-    }
+  | (Change & { readonly kind: 'write'; readonly operationId?: Uint8Array | undefined })
   /** The time to live applies only if the key is created. */
   | { readonly kind: 'increment'; readonly by: bigint; readonly ttlMs: number }
-  | { readonly kind: 'touch'; readonly ttlMs: number };
+  | { readonly kind: 'touch'; readonly ttlMs: number }
+  | TransactionStep;
+
+/** The updates that a commit is made of (rules 50 to 53). The key of `decide` and `close` is that of the transaction's status. */
+export type TransactionStep = { readonly id: TransactionId } & (
+  | (Change & { readonly kind: 'prepare' })
+  /** `look` reads a key that is only checked, and `confirm` one that was prepared. */
+  | { readonly kind: 'look' | 'confirm' }
+  /** The value lists the written keys. */
+  | { readonly kind: 'decide'; readonly value: Uint8Array }
+  | { readonly kind: 'close' }
+  | { readonly kind: 'settle'; readonly isCommitted: boolean }
+);
 
 export interface UpdateRequest {
   /** A key has 1 byte to 1 KiB. */
@@ -61,24 +72,45 @@ export interface UpdateResult {
  * @throws KvError `invalid-argument` if an increment meets no counter, or overflows
  */
 export function applyUpdate(update: Update, state: KeyState, version: Version): KeyState | undefined {
-  const expiryIn = (ttlMs: number): number => (ttlMs === 0 ? 0 : physicalMs(version.timestamp) + ttlMs);
   switch (update.kind) {
     case 'read':
+    case 'look':
+    case 'confirm':
       return undefined;
-    case 'write': {
-      const { value, ttlMs, condition, operationId } = update;
-      if (!holds(condition, state)) return undefined;
-      if (value === undefined) return tombstoneOf(version, operationId);
-      const expiresAtMs = ttlMs === 'keep' ? state.expiresAtMs : expiryIn(ttlMs);
-      return { value, version, expiresAtMs, operationId };
-    }
+    case 'write':
+      return holds(update.condition, state) ? changed(state, update, version) : undefined;
     case 'increment': {
-      const expiresAtMs = state.value === undefined ? expiryIn(update.ttlMs) : state.expiresAtMs;
+      const expiresAtMs = state.value === undefined ? expiryOf(update.ttlMs, version) : state.expiresAtMs;
       return { value: addToCounter(state.value, update.by), version, expiresAtMs };
     }
     case 'touch':
-      return state.value && { value: state.value, version, expiresAtMs: expiryIn(update.ttlMs) };
+      return state.value && { value: state.value, version, expiresAtMs: expiryOf(update.ttlMs, version) };
+    case 'prepare':
+      if (hasIntentOf(update.id, state) || !holds(update.condition, state)) return undefined;
+      return withIntent(state, { id: update.id, after: changed(state, update, version) });
+    case 'decide':
+      return isOpen(update.id, state) ? { value: update.value, version, expiresAtMs: 0 } : undefined;
+    case 'close':
+      return isOpen(update.id, state) ? tombstoneOf(version) : undefined;
+    case 'settle':
+      if (!hasIntentOf(update.id, state)) return undefined;
+      return update.isCommitted ? state.intent!.after : withIntent(state, undefined);
   }
+}
+
+/** Returns whether the update has to wait for the transaction whose intent the key has (rule 54). */
+export function waitsForIntent(update: Update, state: KeyState): boolean {
+  if (state.intent === undefined || update.kind === 'settle' || update.kind === 'confirm') return false;
+  return update.kind !== 'prepare' || !hasIntentOf(update.id, state);
+}
+
+export function hasIntentOf(id: TransactionId, { intent }: KeyState): boolean {
+  return intent !== undefined && compareVersions(intent.id, id) === 0;
+}
+
+/** Returns whether the update changes no key, whatever it finds. */
+export function isRead({ kind }: Update): boolean {
+  return kind === 'read' || kind === 'look' || kind === 'confirm';
 }
 
 export function isFence({ update }: UpdateRequest): boolean {
@@ -87,17 +119,62 @@ export function isFence({ update }: UpdateRequest): boolean {
 
 /** An expired record becomes a tombstone of the same version, so that no renewal brings it back to life. */
 export function stateOf(record: RecordView, atMs: number): KeyState {
+  if (record.hasIntent) return stateOfIntent(record, atMs);
   const { version, expiresAtMs, operationId } = record;
   if (record.tombstone || isExpired(record, atMs)) return tombstoneOf(version, operationId);
   return { value: record.value, version, expiresAtMs, operationId };
+}
+
+/** Both entries are judged for expiry, so a settle never leaves one that has expired (rule 53). */
+export function stateOfIntent(
+  record: Pick<RecordView, 'value' | 'version'> & Pick<KeyState, 'operationId'>,
+  atMs: number,
+): KeyState {
+  const { id, before, after } = readIntent(record);
+  const judged = (entry: EntryState): EntryState =>
+    entry.expiresAtMs !== 0 && entry.expiresAtMs <= atMs ? tombstoneOf(entry.version) : entry;
+  const { value, version, expiresAtMs } = judged(before);
+  return {
+    value,
+    version,
+    expiresAtMs,
+    operationId: record.operationId,
+    intent: { id, after: judged(after) },
+  };
 }
 
 export function tombstoneOf(version: Version, operationId?: Uint8Array): KeyState {
   return { value: undefined, version, expiresAtMs: 0, operationId };
 }
 
-function holds(condition: 'absent' | Version | undefined, { value, version }: KeyState): boolean {
+export function holds(condition: Condition | undefined, { value, version }: EntryState): boolean {
   if (condition === undefined) return true;
   if (condition === 'absent') return value === undefined;
   return value !== undefined && compareVersions(version, condition) === 0;
+}
+
+function changed(
+  state: KeyState,
+  { value, ttlMs, operationId }: Change & Pick<KeyState, 'operationId'>,
+  version: Version,
+): KeyState {
+  if (value === undefined) return tombstoneOf(version, operationId);
+  const expiresAtMs = ttlMs === 'keep' ? state.expiresAtMs : expiryOf(ttlMs, version);
+  return { value, version, expiresAtMs, operationId };
+}
+
+function expiryOf(ttlMs: number, { timestamp }: Version): number {
+  return ttlMs === 0 ? 0 : physicalMs(timestamp) + ttlMs;
+}
+
+function withIntent(
+  { value, version, expiresAtMs, operationId }: KeyState,
+  intent: KeyState['intent'],
+): KeyState {
+  return { value, version, expiresAtMs, operationId, intent };
+}
+
+/** A status is open until something above the transaction's id is written, or the purge floor passes that id (rule 52). */
+function isOpen(id: TransactionId, { value, version }: KeyState): boolean {
+  return value === undefined && compareVersions(version, id) < 0;
 }

@@ -1,20 +1,25 @@
 /** Where updates enter a coordinator. It outlasts the epochs, so that a change of members never gives a key two queues here. */
+import { nameOf } from '@kv/watch';
+
 import type { Batcher } from '../batching/batcher.js';
 import { type Caller, promised, type RunningOperation, started } from '../caller.js';
 import { Read } from '../reads/read.js';
 import type { CallOptions, GetResult } from '../requests.js';
+import { closeStatus } from '../transactions/status.js';
 import { ForwardedUpdate, queueOwnersOf } from './forwarding.js';
+import { KeyQueue, type QueuePorts } from './key-queue.js';
 import type { UpdateRequest, UpdateResult } from './update.js';
-import { UpdateQueues } from './update-queues.js';
 
 export class Updates {
   readonly #current: () => Batcher;
-  readonly #queues: UpdateQueues;
+  readonly #ports: QueuePorts;
+  /** A queue for each key that has updates in flight, by the key's bytes as a string. */
+  readonly #queues = new Map<string, KeyQueue>();
 
   /** @param current returns the batcher of the newest view */
   constructor(current: () => Batcher) {
     this.#current = current;
-    this.#queues = new UpdateQueues({
+    this.#ports = {
       newest: () => current().context,
       read: (key, timeoutMs) =>
         promised<GetResult>(
@@ -27,20 +32,27 @@ export class Updates {
         return queueOwnersOf(context, key)[0] !== context.placement.self;
       },
       random: () => current().context.random?.float() ?? 1,
-    });
+      close: (id) => closeStatus(current().context, id),
+    };
   }
 
   /** Sends the update to the queue of its key, on whichever owner keeps that queue. */
   submit(request: UpdateRequest, options: CallOptions, caller: Caller<UpdateResult>): RunningOperation {
     const { context } = this.#current();
     const owners = queueOwnersOf(context, request.key);
-    if (owners[0] === context.placement.self) return this.#queues.add(request, options, caller);
+    if (owners[0] === context.placement.self) return this.queue(request, options, caller);
     context.counters.forwardedUpdates += 1;
-    return new ForwardedUpdate(context, { request, owners, queues: this.#queues }, options, caller);
+    return new ForwardedUpdate(context, { request, owners }, options, caller);
   }
 
-  /** Adds an update that another member has forwarded to this member's own queue. */
+  /** Adds an update to this member's own queue. */
   queue(request: UpdateRequest, options: CallOptions, caller: Caller<UpdateResult>): RunningOperation {
-    return this.#queues.add(request, options, caller);
+    const name = nameOf(request.key);
+    let queue = this.#queues.get(name);
+    if (queue === undefined) {
+      queue = new KeyQueue(request.key, this.#ports, () => this.#queues.delete(name));
+      this.#queues.set(name, queue);
+    }
+    return queue.add(request, options, caller);
   }
 }

@@ -239,6 +239,43 @@ export interface SetRequest {
   operationId: Buffer;
 }
 
+/** A commit has 1 to 128 keys. Each has at most one check and one write. */
+export interface CommitRequest {
+  checks: CommitCheck[];
+  writes: CommitWrite[];
+  /** As in PutRequest. The bounds hold for every write. */
+  stampAbove: number;
+  stampNotAfter: number;
+}
+
+export interface CommitCheck {
+  key: Buffer;
+  /** As in PutIfRequest: exactly one of these two. */
+  ifAbsent: boolean;
+  ifVersion: Version | undefined;
+}
+
+export interface CommitWrite {
+  key: Buffer;
+  value: Buffer;
+  /** Milliseconds from now after which the value is gone; 0 = never. */
+  ttlMs: number;
+  /** The new value expires when the replaced one would have. Goes without ttl_ms. */
+  keepTtl: boolean;
+  /** A delete; the value is empty. */
+  tombstone: boolean;
+}
+
+export interface CommitResponse {
+  /** False: nothing has changed. */
+  applied: boolean;
+  /** The new versions, in the order of the writes, if the commit was applied. */
+  versions: Version[];
+  /** The keys whose check failed. If the commit was not applied and this is empty, another operation came in between: send it again. */
+  failedKeys: Buffer[];
+  serverTime: number;
+}
+
 /**
  * Finds out what became of an update whose outcome is unknown. From the answer on, that update can take effect no more (protocol rule 58).
  * A fence changes no entry, and may be repeated.
@@ -456,6 +493,7 @@ export interface Operation {
   increment?: IncrementRequest | undefined;
   set?: SetRequest | undefined;
   fence?: FenceRequest | undefined;
+  commit?: CommitRequest | undefined;
 }
 
 /** A node takes a message of more than 1,024 operations and cancellations as several, in the order of its bytes. */
@@ -483,6 +521,7 @@ export interface OperationResult {
   increment?: IncrementResponse | undefined;
   set?: PutResponse | undefined;
   fence?: FenceResponse | undefined;
+  commit?: CommitResponse | undefined;
 }
 
 export interface SessionResponse {
@@ -2179,6 +2218,348 @@ export const SetRequest = {
   },
 };
 
+class CommitRequestFields implements CommitRequest {
+  checks: CommitRequest["checks"] = [];
+  writes: CommitRequest["writes"] = [];
+  stampAbove: CommitRequest["stampAbove"] = 0;
+  stampNotAfter: CommitRequest["stampNotAfter"] = 0;
+}
+
+function createBaseCommitRequest(): CommitRequest {
+  return new CommitRequestFields();
+}
+
+export const CommitRequest = {
+  encode(message: CommitRequest, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    for (const v of message.checks) {
+      CommitCheck.encode(v!, writer.uint32(10).fork()).ldelim();
+    }
+    for (const v of message.writes) {
+      CommitWrite.encode(v!, writer.uint32(18).fork()).ldelim();
+    }
+    if (message.stampAbove !== 0) {
+      writer.uint32(41).fixed64(message.stampAbove);
+    }
+    if (message.stampNotAfter !== 0) {
+      writer.uint32(49).fixed64(message.stampNotAfter);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): CommitRequest {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseCommitRequest();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.checks.push(CommitCheck.decode(reader, reader.uint32()));
+          continue;
+        case 2:
+          if (tag !== 18) {
+            break;
+          }
+
+          message.writes.push(CommitWrite.decode(reader, reader.uint32()));
+          continue;
+        case 5:
+          if (tag !== 41) {
+            break;
+          }
+
+          message.stampAbove = longToNumber(reader.fixed64() as Long);
+          continue;
+        case 6:
+          if (tag !== 49) {
+            break;
+          }
+
+          message.stampNotAfter = longToNumber(reader.fixed64() as Long);
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<CommitRequest>): CommitRequest {
+    return CommitRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<CommitRequest>): CommitRequest {
+    const message = createBaseCommitRequest();
+    message.checks = object.checks?.map((e) => CommitCheck.fromPartial(e)) || [];
+    message.writes = object.writes?.map((e) => CommitWrite.fromPartial(e)) || [];
+    message.stampAbove = object.stampAbove ?? 0;
+    message.stampNotAfter = object.stampNotAfter ?? 0;
+    return message;
+  },
+};
+
+class CommitCheckFields implements CommitCheck {
+  key: CommitCheck["key"] = noBytes;
+  ifAbsent: CommitCheck["ifAbsent"] = false;
+  ifVersion: CommitCheck["ifVersion"] = undefined;
+}
+
+function createBaseCommitCheck(): CommitCheck {
+  return new CommitCheckFields();
+}
+
+export const CommitCheck = {
+  encode(message: CommitCheck, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.key.length !== 0) {
+      writer.uint32(10).bytes(message.key);
+    }
+    if (message.ifAbsent !== false) {
+      writer.uint32(56).bool(message.ifAbsent);
+    }
+    if (message.ifVersion !== undefined) {
+      Version.encode(message.ifVersion, writer.uint32(66).fork()).ldelim();
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): CommitCheck {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseCommitCheck();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.key = reader.bytes() as Buffer;
+          continue;
+        case 7:
+          if (tag !== 56) {
+            break;
+          }
+
+          message.ifAbsent = reader.bool();
+          continue;
+        case 8:
+          if (tag !== 66) {
+            break;
+          }
+
+          message.ifVersion = Version.decode(reader, reader.uint32());
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<CommitCheck>): CommitCheck {
+    return CommitCheck.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<CommitCheck>): CommitCheck {
+    const message = createBaseCommitCheck();
+    message.key = object.key ?? noBytes;
+    message.ifAbsent = object.ifAbsent ?? false;
+    message.ifVersion = (object.ifVersion !== undefined && object.ifVersion !== null)
+      ? Version.fromPartial(object.ifVersion)
+      : undefined;
+    return message;
+  },
+};
+
+class CommitWriteFields implements CommitWrite {
+  key: CommitWrite["key"] = noBytes;
+  value: CommitWrite["value"] = noBytes;
+  ttlMs: CommitWrite["ttlMs"] = 0;
+  keepTtl: CommitWrite["keepTtl"] = false;
+  tombstone: CommitWrite["tombstone"] = false;
+}
+
+function createBaseCommitWrite(): CommitWrite {
+  return new CommitWriteFields();
+}
+
+export const CommitWrite = {
+  encode(message: CommitWrite, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.key.length !== 0) {
+      writer.uint32(10).bytes(message.key);
+    }
+    if (message.value.length !== 0) {
+      writer.uint32(18).bytes(message.value);
+    }
+    if (message.ttlMs !== 0) {
+      writer.uint32(24).int64(message.ttlMs);
+    }
+    if (message.keepTtl !== false) {
+      writer.uint32(72).bool(message.keepTtl);
+    }
+    if (message.tombstone !== false) {
+      writer.uint32(88).bool(message.tombstone);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): CommitWrite {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseCommitWrite();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.key = reader.bytes() as Buffer;
+          continue;
+        case 2:
+          if (tag !== 18) {
+            break;
+          }
+
+          message.value = reader.bytes() as Buffer;
+          continue;
+        case 3:
+          if (tag !== 24) {
+            break;
+          }
+
+          message.ttlMs = longToNumber(reader.int64() as Long);
+          continue;
+        case 9:
+          if (tag !== 72) {
+            break;
+          }
+
+          message.keepTtl = reader.bool();
+          continue;
+        case 11:
+          if (tag !== 88) {
+            break;
+          }
+
+          message.tombstone = reader.bool();
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<CommitWrite>): CommitWrite {
+    return CommitWrite.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<CommitWrite>): CommitWrite {
+    const message = createBaseCommitWrite();
+    message.key = object.key ?? noBytes;
+    message.value = object.value ?? noBytes;
+    message.ttlMs = object.ttlMs ?? 0;
+    message.keepTtl = object.keepTtl ?? false;
+    message.tombstone = object.tombstone ?? false;
+    return message;
+  },
+};
+
+class CommitResponseFields implements CommitResponse {
+  applied: CommitResponse["applied"] = false;
+  versions: CommitResponse["versions"] = [];
+  failedKeys: CommitResponse["failedKeys"] = [];
+  serverTime: CommitResponse["serverTime"] = 0;
+}
+
+function createBaseCommitResponse(): CommitResponse {
+  return new CommitResponseFields();
+}
+
+export const CommitResponse = {
+  encode(message: CommitResponse, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.applied !== false) {
+      writer.uint32(8).bool(message.applied);
+    }
+    for (const v of message.versions) {
+      Version.encode(v!, writer.uint32(18).fork()).ldelim();
+    }
+    for (const v of message.failedKeys) {
+      writer.uint32(26).bytes(v!);
+    }
+    if (message.serverTime !== 0) {
+      writer.uint32(33).fixed64(message.serverTime);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): CommitResponse {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseCommitResponse();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 8) {
+            break;
+          }
+
+          message.applied = reader.bool();
+          continue;
+        case 2:
+          if (tag !== 18) {
+            break;
+          }
+
+          message.versions.push(Version.decode(reader, reader.uint32()));
+          continue;
+        case 3:
+          if (tag !== 26) {
+            break;
+          }
+
+          message.failedKeys.push(reader.bytes() as Buffer);
+          continue;
+        case 4:
+          if (tag !== 33) {
+            break;
+          }
+
+          message.serverTime = longToNumber(reader.fixed64() as Long);
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<CommitResponse>): CommitResponse {
+    return CommitResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<CommitResponse>): CommitResponse {
+    const message = createBaseCommitResponse();
+    message.applied = object.applied ?? false;
+    message.versions = object.versions?.map((e) => Version.fromPartial(e)) || [];
+    message.failedKeys = object.failedKeys?.map((e) => e) || [];
+    message.serverTime = object.serverTime ?? 0;
+    return message;
+  },
+};
+
 class FenceRequestFields implements FenceRequest {
   key: FenceRequest["key"] = noBytes;
   stampAbove: FenceRequest["stampAbove"] = 0;
@@ -3565,6 +3946,7 @@ class OperationFields implements Operation {
   increment: Operation["increment"] = undefined;
   set: Operation["set"] = undefined;
   fence: Operation["fence"] = undefined;
+  commit: Operation["commit"] = undefined;
 }
 
 function createBaseOperation(): Operation {
@@ -3611,6 +3993,9 @@ export const Operation = {
     }
     if (message.fence !== undefined) {
       FenceRequest.encode(message.fence, writer.uint32(106).fork()).ldelim();
+    }
+    if (message.commit !== undefined) {
+      CommitRequest.encode(message.commit, writer.uint32(114).fork()).ldelim();
     }
     return writer;
   },
@@ -3713,6 +4098,13 @@ export const Operation = {
 
           message.fence = FenceRequest.decode(reader, reader.uint32());
           continue;
+        case 14:
+          if (tag !== 114) {
+            break;
+          }
+
+          message.commit = CommitRequest.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -3755,6 +4147,9 @@ export const Operation = {
     message.set = (object.set !== undefined && object.set !== null) ? SetRequest.fromPartial(object.set) : undefined;
     message.fence = (object.fence !== undefined && object.fence !== null)
       ? FenceRequest.fromPartial(object.fence)
+      : undefined;
+    message.commit = (object.commit !== undefined && object.commit !== null)
+      ? CommitRequest.fromPartial(object.commit)
       : undefined;
     return message;
   },
@@ -3847,6 +4242,7 @@ class OperationResultFields implements OperationResult {
   increment: OperationResult["increment"] = undefined;
   set: OperationResult["set"] = undefined;
   fence: OperationResult["fence"] = undefined;
+  commit: OperationResult["commit"] = undefined;
 }
 
 function createBaseOperationResult(): OperationResult {
@@ -3893,6 +4289,9 @@ export const OperationResult = {
     }
     if (message.fence !== undefined) {
       FenceResponse.encode(message.fence, writer.uint32(106).fork()).ldelim();
+    }
+    if (message.commit !== undefined) {
+      CommitResponse.encode(message.commit, writer.uint32(114).fork()).ldelim();
     }
     return writer;
   },
@@ -3995,6 +4394,13 @@ export const OperationResult = {
 
           message.fence = FenceResponse.decode(reader, reader.uint32());
           continue;
+        case 14:
+          if (tag !== 114) {
+            break;
+          }
+
+          message.commit = CommitResponse.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -4037,6 +4443,9 @@ export const OperationResult = {
     message.set = (object.set !== undefined && object.set !== null) ? PutResponse.fromPartial(object.set) : undefined;
     message.fence = (object.fence !== undefined && object.fence !== null)
       ? FenceResponse.fromPartial(object.fence)
+      : undefined;
+    message.commit = (object.commit !== undefined && object.commit !== null)
+      ? CommitResponse.fromPartial(object.commit)
       : undefined;
     return message;
   },
@@ -4155,6 +4564,19 @@ export const KVDefinition = {
       options: {},
     },
     /**
+     * A transaction: if all checks hold, all writes are applied together, and otherwise none is. Commits are strictly serializable with each
+     * other, with updates and with strong reads. A check needs the right to read its key, and a write the right to write it. A commit may
+     * be sent again only if it was not applied, or failed with the outcome NOT_APPLIED.
+     */
+    commit: {
+      name: "Commit",
+      requestType: CommitRequest,
+      requestStream: false,
+      responseType: CommitResponse,
+      responseStream: false,
+      options: {},
+    },
+    /**
      * The first round of a write at LINEARIZABLE: asks a quorum for the key and answers with a version above all it met.
      * Writes nothing, so it can be repeated, and a ticket that is not used does no harm.
      */
@@ -4245,6 +4667,12 @@ export interface KVServiceImplementation<CallContextExt = {}> {
   /** Adds to a counter, and reports the sum. An absent key counts as 0. */
   increment(request: IncrementRequest, context: CallContext & CallContextExt): Promise<DeepPartial<IncrementResponse>>;
   /**
+   * A transaction: if all checks hold, all writes are applied together, and otherwise none is. Commits are strictly serializable with each
+   * other, with updates and with strong reads. A check needs the right to read its key, and a write the right to write it. A commit may
+   * be sent again only if it was not applied, or failed with the outcome NOT_APPLIED.
+   */
+  commit(request: CommitRequest, context: CallContext & CallContextExt): Promise<DeepPartial<CommitResponse>>;
+  /**
    * The first round of a write at LINEARIZABLE: asks a quorum for the key and answers with a version above all it met.
    * Writes nothing, so it can be repeated, and a ticket that is not used does no harm.
    */
@@ -4300,6 +4728,12 @@ export interface KVClient<CallOptionsExt = {}> {
   deleteIf(request: DeepPartial<DeleteIfRequest>, options?: CallOptions & CallOptionsExt): Promise<DeleteIfResponse>;
   /** Adds to a counter, and reports the sum. An absent key counts as 0. */
   increment(request: DeepPartial<IncrementRequest>, options?: CallOptions & CallOptionsExt): Promise<IncrementResponse>;
+  /**
+   * A transaction: if all checks hold, all writes are applied together, and otherwise none is. Commits are strictly serializable with each
+   * other, with updates and with strong reads. A check needs the right to read its key, and a write the right to write it. A commit may
+   * be sent again only if it was not applied, or failed with the outcome NOT_APPLIED.
+   */
+  commit(request: DeepPartial<CommitRequest>, options?: CallOptions & CallOptionsExt): Promise<CommitResponse>;
   /**
    * The first round of a write at LINEARIZABLE: asks a quorum for the key and answers with a version above all it met.
    * Writes nothing, so it can be repeated, and a ticket that is not used does no harm.

@@ -60,7 +60,11 @@ export interface RequestHeader {
   /** Time left for the work, in milliseconds; 0 = no bound. */
   deadlineMs: number;
   /** As in PingResponse. Absent from releases that know no updates. */
-  rules?: number | undefined;
+  rules?:
+    | number
+    | undefined;
+  /** As in PingResponse. */
+  areTransactionsAllowed?: boolean | undefined;
 }
 
 export interface Incarnation {
@@ -274,7 +278,7 @@ export interface PingResponse {
   confirmed: boolean;
   /**
    * What the receiver knows beyond the first release. 1: remainders of expired records, purging, comparisons, views and leads.
-   * 2: updates. Nothing of it is stored or sent before all members have said that they know it.
+   * 2: updates. 3: transactions. Nothing of it is stored or sent before all members have said that they know it.
    */
   rules: number;
   /** By how much the receiver's time is ahead of its wall clock, in milliseconds. */
@@ -301,7 +305,11 @@ export interface PingResponse {
     | boolean
     | undefined;
   /** The receiver has been waiting for its disk for a while, so it could not stand in for a member whose disk hangs. */
-  isDiskSlow?: boolean | undefined;
+  isDiskSlow?:
+    | boolean
+    | undefined;
+  /** Every member has said that it knows transactions. Members of older releases are refused from then on. */
+  areTransactionsAllowed?: boolean | undefined;
 }
 
 export interface DigestRequest {
@@ -422,6 +430,7 @@ class RequestHeaderFields implements RequestHeader {
   wallTimeMs: RequestHeader["wallTimeMs"] = 0;
   deadlineMs: RequestHeader["deadlineMs"] = 0;
   rules: RequestHeader["rules"] = undefined;
+  areTransactionsAllowed: RequestHeader["areTransactionsAllowed"] = undefined;
 }
 
 function createBaseRequestHeader(): RequestHeader {
@@ -450,6 +459,9 @@ export const RequestHeader = {
     }
     if (message.rules !== undefined) {
       writer.uint32(56).uint32(message.rules);
+    }
+    if (message.areTransactionsAllowed !== undefined) {
+      writer.uint32(64).bool(message.areTransactionsAllowed);
     }
     return writer;
   },
@@ -510,6 +522,13 @@ export const RequestHeader = {
 
           message.rules = reader.uint32();
           continue;
+        case 8:
+          if (tag !== 64) {
+            break;
+          }
+
+          message.areTransactionsAllowed = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -531,6 +550,7 @@ export const RequestHeader = {
     message.wallTimeMs = object.wallTimeMs ?? 0;
     message.deadlineMs = object.deadlineMs ?? 0;
     message.rules = object.rules ?? undefined;
+    message.areTransactionsAllowed = object.areTransactionsAllowed ?? undefined;
     return message;
   },
 };
@@ -2183,6 +2203,7 @@ class PingResponseFields implements PingResponse {
   areUpdatesAllowed: PingResponse["areUpdatesAllowed"] = undefined;
   isSick: PingResponse["isSick"] = undefined;
   isDiskSlow: PingResponse["isDiskSlow"] = undefined;
+  areTransactionsAllowed: PingResponse["areTransactionsAllowed"] = undefined;
 }
 
 function createBasePingResponse(): PingResponse {
@@ -2237,6 +2258,9 @@ export const PingResponse = {
     }
     if (message.isDiskSlow !== undefined) {
       writer.uint32(120).bool(message.isDiskSlow);
+    }
+    if (message.areTransactionsAllowed !== undefined) {
+      writer.uint32(128).bool(message.areTransactionsAllowed);
     }
     return writer;
   },
@@ -2363,6 +2387,13 @@ export const PingResponse = {
 
           message.isDiskSlow = reader.bool();
           continue;
+        case 16:
+          if (tag !== 128) {
+            break;
+          }
+
+          message.areTransactionsAllowed = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2396,6 +2427,7 @@ export const PingResponse = {
     message.areUpdatesAllowed = object.areUpdatesAllowed ?? undefined;
     message.isSick = object.isSick ?? undefined;
     message.isDiskSlow = object.isDiskSlow ?? undefined;
+    message.areTransactionsAllowed = object.areTransactionsAllowed ?? undefined;
     return message;
   },
 };

@@ -21,6 +21,13 @@ export enum UpdateKind {
   TOUCH = 4,
   /** FENCE - A read that always takes a ballot, above `stamp_above`. */
   FENCE = 5,
+  /** PREPARE - The steps of a transaction. A prepare has the fields of a write, and a decision has a value. */
+  PREPARE = 6,
+  LOOK = 7,
+  CONFIRM = 8,
+  DECIDE = 9,
+  CLOSE = 10,
+  SETTLE = 11,
 }
 
 /** The fields are as in the requests of kv.v1. */
@@ -44,6 +51,18 @@ export interface UpdateRequest {
   waitsForAll: boolean;
   /** The update may take effect twice. */
   isRepeatable: boolean;
+  /** The transaction of which this update is a step. */
+  transaction:
+    | TransactionId
+    | undefined;
+  /** A settle applies the intent, and does not drop it. */
+  isCommitted: boolean;
+}
+
+export interface TransactionId {
+  timestamp: number;
+  node: number;
+  salt: number;
 }
 
 /** An entry, or the tombstone in its place. */
@@ -53,6 +72,9 @@ export interface KeyState {
   version: Version | undefined;
   expiresAtMs: number;
   operationId: Buffer;
+  /** The transaction whose intent the key has, and the entry that it would write. */
+  intentOf: TransactionId | undefined;
+  intended: KeyState | undefined;
 }
 
 export interface UpdateResponse {
@@ -80,6 +102,8 @@ class UpdateRequestFields implements UpdateRequest {
   omitPrevious: UpdateRequest["omitPrevious"] = false;
   waitsForAll: UpdateRequest["waitsForAll"] = false;
   isRepeatable: UpdateRequest["isRepeatable"] = false;
+  transaction: UpdateRequest["transaction"] = undefined;
+  isCommitted: UpdateRequest["isCommitted"] = false;
 }
 
 function createBaseUpdateRequest(): UpdateRequest {
@@ -132,6 +156,12 @@ export const UpdateRequest = {
     }
     if (message.isRepeatable !== false) {
       writer.uint32(120).bool(message.isRepeatable);
+    }
+    if (message.transaction !== undefined) {
+      TransactionId.encode(message.transaction, writer.uint32(130).fork()).ldelim();
+    }
+    if (message.isCommitted !== false) {
+      writer.uint32(136).bool(message.isCommitted);
     }
     return writer;
   },
@@ -248,6 +278,20 @@ export const UpdateRequest = {
 
           message.isRepeatable = reader.bool();
           continue;
+        case 16:
+          if (tag !== 130) {
+            break;
+          }
+
+          message.transaction = TransactionId.decode(reader, reader.uint32());
+          continue;
+        case 17:
+          if (tag !== 136) {
+            break;
+          }
+
+          message.isCommitted = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -281,6 +325,83 @@ export const UpdateRequest = {
     message.omitPrevious = object.omitPrevious ?? false;
     message.waitsForAll = object.waitsForAll ?? false;
     message.isRepeatable = object.isRepeatable ?? false;
+    message.transaction = (object.transaction !== undefined && object.transaction !== null)
+      ? TransactionId.fromPartial(object.transaction)
+      : undefined;
+    message.isCommitted = object.isCommitted ?? false;
+    return message;
+  },
+};
+
+class TransactionIdFields implements TransactionId {
+  timestamp: TransactionId["timestamp"] = 0;
+  node: TransactionId["node"] = 0;
+  salt: TransactionId["salt"] = 0;
+}
+
+function createBaseTransactionId(): TransactionId {
+  return new TransactionIdFields();
+}
+
+export const TransactionId = {
+  encode(message: TransactionId, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.timestamp !== 0) {
+      writer.uint32(9).fixed64(message.timestamp);
+    }
+    if (message.node !== 0) {
+      writer.uint32(16).uint32(message.node);
+    }
+    if (message.salt !== 0) {
+      writer.uint32(24).uint32(message.salt);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): TransactionId {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseTransactionId();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 9) {
+            break;
+          }
+
+          message.timestamp = longToNumber(reader.fixed64() as Long);
+          continue;
+        case 2:
+          if (tag !== 16) {
+            break;
+          }
+
+          message.node = reader.uint32();
+          continue;
+        case 3:
+          if (tag !== 24) {
+            break;
+          }
+
+          message.salt = reader.uint32();
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<TransactionId>): TransactionId {
+    return TransactionId.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<TransactionId>): TransactionId {
+    const message = createBaseTransactionId();
+    message.timestamp = object.timestamp ?? 0;
+    message.node = object.node ?? 0;
+    message.salt = object.salt ?? 0;
     return message;
   },
 };
@@ -290,6 +411,8 @@ class KeyStateFields implements KeyState {
   version: KeyState["version"] = undefined;
   expiresAtMs: KeyState["expiresAtMs"] = 0;
   operationId: KeyState["operationId"] = noBytes;
+  intentOf: KeyState["intentOf"] = undefined;
+  intended: KeyState["intended"] = undefined;
 }
 
 function createBaseKeyState(): KeyState {
@@ -309,6 +432,12 @@ export const KeyState = {
     }
     if (message.operationId.length !== 0) {
       writer.uint32(34).bytes(message.operationId);
+    }
+    if (message.intentOf !== undefined) {
+      TransactionId.encode(message.intentOf, writer.uint32(42).fork()).ldelim();
+    }
+    if (message.intended !== undefined) {
+      KeyState.encode(message.intended, writer.uint32(50).fork()).ldelim();
     }
     return writer;
   },
@@ -348,6 +477,20 @@ export const KeyState = {
 
           message.operationId = reader.bytes() as Buffer;
           continue;
+        case 5:
+          if (tag !== 42) {
+            break;
+          }
+
+          message.intentOf = TransactionId.decode(reader, reader.uint32());
+          continue;
+        case 6:
+          if (tag !== 50) {
+            break;
+          }
+
+          message.intended = KeyState.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -368,6 +511,12 @@ export const KeyState = {
       : undefined;
     message.expiresAtMs = object.expiresAtMs ?? 0;
     message.operationId = object.operationId ?? noBytes;
+    message.intentOf = (object.intentOf !== undefined && object.intentOf !== null)
+      ? TransactionId.fromPartial(object.intentOf)
+      : undefined;
+    message.intended = (object.intended !== undefined && object.intended !== null)
+      ? KeyState.fromPartial(object.intended)
+      : undefined;
     return message;
   },
 };

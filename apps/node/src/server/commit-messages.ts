@@ -1,0 +1,56 @@
+/** Converts a client's commit and its result from and to the wire. */
+import { commitKeysMax } from '@kv/arguments';
+import {
+  type CommitCheck,
+  CommitRequest as CommitMessage,
+  type CommitResponse,
+  type CommitWrite,
+  decodeDirectly,
+} from '@kv/proto';
+import type { CommitRequest, CommitResult } from '@kv/replication';
+
+import { refused } from '../messages/invalid-request.js';
+import { asBuffer } from '../messages/wire-bytes.js';
+import { authorize, type Principal } from '../security/principal.js';
+import { toVersion } from './call-options.js';
+import { decoded } from './single-call.js';
+
+/** @throws KvError `invalid-argument` or `permission-denied`, not applied */
+export function toCommitRequest(bytes: Uint8Array, principal: Principal): CommitRequest {
+  const type = { decode: (message: Buffer) => decodeDirectly(CommitMessage, message) };
+  const { checks, writes, stampAbove, stampNotAfter } = decoded(type, asBuffer(bytes));
+  if (Math.max(checks.length, writes.length) > commitKeysMax)
+    throw refused(`a commit has at most ${commitKeysMax} keys`);
+  const who = principal.identity();
+  // A check needs the right to read, because its failure says something about the key (rule 57).
+  for (const { key } of checks) authorize(who, 'get', key);
+  for (const { key } of writes) authorize(who, 'put', key);
+  return {
+    checks: checks.map(toCheck),
+    writes: writes.map(toWrite),
+    lowerBound: stampAbove,
+    upperBound: stampNotAfter,
+  };
+}
+
+export function fromCommitResult({
+  applied,
+  versions,
+  failedKeys,
+  serverTime,
+}: CommitResult): CommitResponse {
+  return { applied, versions: [...versions], failedKeys: failedKeys.map(asBuffer), serverTime };
+}
+
+function toCheck({ key, ifAbsent, ifVersion }: CommitCheck): CommitRequest['checks'][number] {
+  const version = toVersion(ifVersion, 'if_version');
+  if (ifAbsent === (version !== undefined)) throw refused('a check has either if_absent or if_version');
+  return { key, condition: version ?? 'absent' };
+}
+
+function toWrite({ key, value, tombstone, ttlMs, keepTtl }: CommitWrite): CommitRequest['writes'][number] {
+  if (tombstone && (value.length > 0 || ttlMs !== 0 || keepTtl))
+    throw refused('a tombstone has neither a value nor a time to live');
+  if (keepTtl && ttlMs !== 0) throw refused('keep_ttl goes without ttl_ms');
+  return { key, value: tombstone ? undefined : value, ttlMs: keepTtl ? 'keep' : ttlMs };
+}

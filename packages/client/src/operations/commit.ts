@@ -1,0 +1,100 @@
+import type { CommitResult, EncodedCommit, EncodedWrite } from '@kv/arguments';
+import { KvError } from '@kv/errors';
+import type { Version } from '@kv/hlc';
+import type { CommitRequest, CommitResponse, CommitWrite, OperationResult } from '@kv/proto';
+
+import { commitBytesMax } from '../limits.js';
+import type { TimestampBounds } from '../retries/timestamp-bounds.js';
+import type { Bounds } from './base-operation.js';
+import { BoundedWrite } from './bounded-write.js';
+import { answered, noAnswer, versionOf } from './entry.js';
+import { orNeedsUpgrade } from './update.js';
+
+/**
+ * Checks and writes on several keys. It is not sent again after an unknown outcome (protocol rule 57), unless it writes nothing. A commit
+ * on one key is an ordinary update, so a fence can find out what became of it.
+ */
+export class Commit extends BoundedWrite<CommitResult<string, Version>, CommitResponse> {
+  readonly name = 'commit';
+  readonly kind = 'write';
+  readonly commit: CommitRequest;
+  protected readonly timestamps: TimestampBounds;
+  readonly #writes: readonly EncodedWrite[];
+  readonly #isOnOneKey: boolean;
+
+  /** The commit goes to the first owner of its first written key. @throws KvError `invalid-argument` if it is too large */
+  constructor(commit: EncodedCommit, bounds: Bounds, timestamps: TimestampBounds) {
+    const [writes, checks] = [[...commit.writes.values()], [...commit.checks.values()]];
+    super((writes[0] ?? checks[0])!.key, checkedBytes([...writes, ...checks]), bounds);
+    this.timestamps = timestamps;
+    this.#writes = writes;
+    this.#isOnOneKey = [...writes, ...checks].every(({ key }) => key.equals(this.key));
+    this.commit = {
+      checks: checks.map(({ key, ifVersion }) => ({ key, ifAbsent: ifVersion === undefined, ifVersion })),
+      writes: writes.map(messageOf),
+      stampAbove: 0,
+      stampNotAfter: 0,
+    };
+  }
+
+  override get isUpdate(): boolean {
+    return true;
+  }
+
+  override get isRepeatable(): boolean {
+    return this.#writes.length === 0;
+  }
+
+  override get isRetried(): boolean {
+    return this.#isOnOneKey || !this.mayHaveEffect;
+  }
+
+  protected override get writtenKeys(): readonly Buffer[] {
+    return this.#writes.map(({ key }) => key);
+  }
+
+  protected prepare(nowMs: number): number {
+    for (const [index, { expiresAtMs }] of this.#writes.entries()) {
+      if (expiresAtMs !== undefined) this.commit.writes[index]!.ttlMs = this.ttlMsUntil(expiresAtMs);
+    }
+    return this.fillBounds(this.commit, nowMs);
+  }
+
+  protected take({ commit }: OperationResult, nowMs: number): CommitResponse {
+    const response = answered(commit);
+    const { applied, versions, serverTime } = response;
+    if (applied && versions.length !== this.#writes.length) throw noAnswer();
+    this.timestamps.observe(serverTime, nowMs);
+    if (applied)
+      this.#writes.forEach(({ key }, index) => this.timestamps.acknowledge(key, versions[index]!.timestamp));
+    return response;
+  }
+
+  override lost(error: KvError, nowMs: number): void {
+    super.lost(orNeedsUpgrade(error, 'transactions'), nowMs);
+  }
+
+  protected override abandon(): void {
+    if (this.#writes.length > 0) super.abandon();
+  }
+
+  protected decode({ applied, versions, failedKeys }: CommitResponse): CommitResult<string, Version> {
+    if (applied) return { applied, versions: versions.map((version) => versionOf(version, 'unknown')) };
+    return { applied, failedKeys: failedKeys.map((key) => key.toString('latin1')) };
+  }
+}
+
+function checkedBytes(
+  parts: readonly { readonly key: Buffer; readonly value?: Buffer | undefined }[],
+): number {
+  const bytes = parts.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0);
+  if (bytes <= commitBytesMax) return bytes;
+  const message = `the keys and values of the commit have ${bytes} bytes, ${commitBytesMax} are allowed`;
+  throw new KvError('invalid-argument', message, { outcome: 'not-applied' });
+}
+
+function messageOf({ key, value, ttlMs = 0, keepTtl = false }: EncodedWrite): CommitWrite {
+  return { key, value: value ?? noBytes, tombstone: value === undefined, ttlMs, keepTtl };
+}
+
+const noBytes = Buffer.alloc(0);

@@ -1,0 +1,59 @@
+/** Gives `commit` and `transaction` the client's encodings, reads and commits. */
+import {
+  checkedSignal,
+  checkNames,
+  type Commit as AnyCommit,
+  type CommitResult as AnyCommitResult,
+  type Transaction as AnyTransaction,
+  Transactions,
+} from '@kv/arguments';
+import type { Version } from '@kv/hlc';
+
+import { keyBytes, valueBytes } from '../arguments/bounded-bytes.js';
+import type { AnyEncoding, Decoded, Encodable } from '../arguments/encoding.js';
+import { checkedLifetimeMs, wallClockOf } from '../arguments/lifetime.js';
+import { callerOptionNames } from '../arguments/option-names.js';
+import { checkedTimeoutMs, type ResolvedOptions } from '../options.js';
+import type { Random } from '../ports.js';
+import type { UpdaterPorts } from './updater.js';
+
+/** What the function of `transaction` reads and writes with. */
+export type Transaction<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'> = AnyTransaction<
+  Encodable<K>,
+  Encodable<V>,
+  Decoded<V>,
+  Version
+>;
+export type Commit<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'> = AnyCommit<
+  Encodable<K>,
+  Encodable<V>
+>;
+export type CommitResult<K extends AnyEncoding = 'utf8'> = AnyCommitResult<Encodable<K>, Version>;
+
+export function createTransactions<K extends AnyEncoding, V extends AnyEncoding>(
+  { keys, values, timeoutMs: timeoutMsDefault }: ResolvedOptions<K, V>,
+  { entries, waits, clock, random }: UpdaterPorts & { readonly random: Random },
+): Transactions<Encodable<K>, Encodable<V>, Decoded<V>, Version> {
+  const nowMs = wallClockOf(clock);
+  return new Transactions({
+    ...{ waits, clock, random, timeoutMsDefault },
+    encodeKey: (key) => keyBytes(keys, key),
+    encodeValue: (value) => valueBytes(values, value),
+    decodeValue: (bytes) => values.decode(bytes, 'value'),
+    expiryOf: (lifetime) => {
+      const ttlMs = checkedLifetimeMs(lifetime, nowMs);
+      return ttlMs === undefined || ttlMs === 0
+        ? ttlMs
+        : (lifetime.expiresAtMs ?? Math.floor(nowMs()) + ttlMs);
+    },
+    checkOptions: (options) => {
+      const { timeoutMs, signal } = checkNames(options, callerOptionNames);
+      return {
+        timeoutMs: timeoutMs === undefined ? undefined : checkedTimeoutMs(timeoutMs),
+        signal: checkedSignal(signal),
+      };
+    },
+    read: (key, bounds) => entries.read(key, bounds),
+    commit: (commit, bounds) => entries.commit(commit, bounds),
+  });
+}

@@ -1,0 +1,61 @@
+import { commitKeysMax } from '@kv/arguments';
+import type { Timestamp, Version } from '@kv/hlc';
+import { nameOf } from '@kv/watch';
+
+import { checkChange, checkedBounds, checkKey, checkVersion, refused } from '../check-request.js';
+import type { TimestampRange } from '../context.js';
+import type { Change, Condition } from '../updates/update.js';
+
+export interface CommitRequest {
+  readonly checks: readonly { readonly key: Uint8Array; readonly condition: Condition }[];
+  readonly writes: readonly ({ readonly key: Uint8Array } & CommitWrite)[];
+  /** The bounds limit the timestamps of the new versions (rule 11). 0 or undefined means no bound. */
+  readonly lowerBound?: number | undefined;
+  readonly upperBound?: number | undefined;
+}
+
+type CommitWrite = Pick<Change, 'value' | 'ttlMs'>;
+
+export interface CommitResult {
+  readonly applied: boolean;
+  /** The new versions, in the order of the writes. */
+  readonly versions: readonly Version[];
+  /** The keys whose check has failed. A commit that is not applied and names none was disturbed, and may be sent again. */
+  readonly failedKeys: readonly Uint8Array[];
+  readonly serverTime: Timestamp;
+}
+
+export interface CommitKey {
+  readonly key: Uint8Array;
+  readonly condition: Condition | undefined;
+  readonly write: CommitWrite | undefined;
+}
+
+export interface CheckedCommit extends TimestampRange {
+  /** The written keys come first, in the order of the request. */
+  readonly keys: readonly CommitKey[];
+}
+
+/** @throws KvError `invalid-argument`, not applied */
+export function checkCommit(request: CommitRequest): CheckedCommit {
+  const keys = new Map<string, CommitKey>();
+  const add = (key: Uint8Array, part: Partial<CommitKey>, twice: 'write' | 'condition'): void => {
+    checkKey(key, 'not-applied');
+    const name = nameOf(key);
+    const known = keys.get(name) ?? { key, condition: undefined, write: undefined };
+    if (known[twice] !== undefined)
+      throw refused(`a commit has at most one ${twice === 'write' ? 'write' : 'check'} of each key`);
+    keys.set(name, { ...known, ...part });
+    if (keys.size > commitKeysMax) throw refused(`a commit has at most ${commitKeysMax} keys`);
+  };
+  for (const { key, value, ttlMs } of request.writes) {
+    checkChange({ value, ttlMs });
+    add(key, { write: { value, ttlMs } }, 'write');
+  }
+  for (const { key, condition } of request.checks) {
+    if (condition !== 'absent') checkVersion(condition, 'expected version');
+    add(key, { condition }, 'condition');
+  }
+  if (keys.size === 0) throw refused('a commit needs a check or a write');
+  return { keys: [...keys.values()], ...checkedBounds(request) };
+}

@@ -1,0 +1,196 @@
+/**
+ * A commit of checks and writes on several keys, step by step (rules 50 to 53). Each step is an update in the queue of its key.
+ *
+ * 1. prepare: each written key gets an intent if its check holds. Keys that are only checked are looked at
+ * 2. confirm: every key is read again. The intents must still be there, and the other keys must be unchanged
+ * 3. decide: one conditional write of the transaction's status commits it, and the caller is answered
+ * 4. settle: the intents become entries, and the status is deleted (`status.ts`)
+ *
+ * The promise: commits are strictly serializable with each other, with updates and with strong reads, whatever the clocks say.
+ *
+ * The simple version decides as soon as all keys are prepared. It breaks because an intent keeps no plain write out: a reader could see
+ * a put that has replaced one intent, and then the old entry of a key that was not prepared yet. Step 2 proves that all intents stood at
+ * one moment. The transaction takes effect at that moment, and a plain write that replaces an intent later is ordered after it.
+ */
+import { isKvError, KvError } from '@kv/errors';
+import { compareVersions, type Version } from '@kv/hlc';
+import { type TransactionId, transactionIdNear } from '@kv/storage';
+
+import { errorWithOutcome, untimedError } from '../../errors.js';
+import type { Caller } from '../caller.js';
+import { type Context, issueTimestamp, serverTime, versionOf } from '../context.js';
+import { Operation } from '../operation.js';
+import type { CallOptions } from '../requests.js';
+import { queueOwnersOf } from '../updates/forwarding.js';
+import { hasIntentOf, holds, type KeyState, type Update } from '../updates/update.js';
+import type { CheckedCommit, CommitKey, CommitResult } from './commit-request.js';
+import { decide, finish, runStep, settle } from './status.js';
+
+/** What a step has shown of one key. A key that is `disturbed` passes its check, but another operation has come in between. */
+type Finding = Version | 'check-failed' | 'disturbed' | KvError;
+
+export class Commit extends Operation<never, never, CommitResult> {
+  readonly #request: CheckedCommit;
+  readonly #written: readonly CommitKey[];
+  #isDeciding = false;
+
+  constructor(context: Context, request: CheckedCommit, options: CallOptions, caller: Caller<CommitResult>) {
+    super(context, options, caller);
+    this.#request = request;
+    this.#written = request.keys.filter(({ write }) => write !== undefined);
+    this.watchTime();
+  }
+
+  /** Resolves when nothing is left to do, which is after the caller has been answered. Never rejects. */
+  async run(): Promise<void> {
+    try {
+      await (this.#request.keys.length === 1 ? this.#runAlone() : this.#runSteps(await this.#issueId()));
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  override onDeadline(): void {
+    this.#fail(new KvError('timeout', 'the deadline passed before the commit was decided'));
+  }
+
+  override abandon(cause?: unknown): void {
+    this.#fail(new KvError('timeout', 'the caller gave up', { cause }));
+  }
+
+  /** The steps are written out in `run`, so there is no core and there are no effects. */
+  protected execute(): void {}
+
+  /** A commit on one key is an ordinary update. */
+  async #runAlone(): Promise<void> {
+    const { key, condition, write } = this.#request.keys[0]!;
+    this.#isDeciding = write !== undefined;
+    const update: Update = write === undefined ? { kind: 'read' } : { kind: 'write', ...write, condition };
+    const { before, after } = await this.#deciding(this.#step(key, update));
+    if (holds(condition, before)) this.#answer(after === undefined ? [] : [after.version]);
+    else this.#refuse(['check-failed']);
+  }
+
+  async #runSteps(id: TransactionId): Promise<void> {
+    const { context } = this;
+    const { keys } = this.#request;
+    const prepares = keys.map((key) => this.#prepare(id, key));
+    const prepared = await this.#unlessRefused(prepares);
+    const confirmed =
+      prepared &&
+      (await this.#unlessRefused(keys.map((key, index) => this.#confirm(id, key, prepared[index]!))));
+    if (confirmed !== undefined && this.#written.length === 0) this.#answer([]);
+    else if (confirmed !== undefined && (await this.#decide(id, confirmed))) return;
+    await Promise.all(
+      keys.map(async ({ key, write }, index) => {
+        if (write !== undefined && (await prepares[index]) !== 'check-failed')
+          await settle(context, key, { kind: 'settle', id, isCommitted: false });
+      }),
+    );
+  }
+
+  /** The status goes where this node keeps the queue, if it does so for any written key. */
+  async #issueId(): Promise<TransactionId> {
+    const { context } = this;
+    const issued = await issueTimestamp(context, { lowerBound: undefined, upperBound: undefined }, undefined);
+    if (issued.kind === 'refused') throw untimedError(issued.reason, context.hlc);
+    const isLocal = ({ key }: CommitKey): boolean =>
+      queueOwnersOf(context, key)[0] === context.placement.self;
+    const { key } = this.#written.find(isLocal) ?? this.#request.keys[0]!;
+    return transactionIdNear(key, versionOf(context, issued.timestamp), context.options.partitions);
+  }
+
+  #prepare(id: TransactionId, { key, condition, write }: CommitKey): Promise<Finding> {
+    if (write === undefined) return this.#look(id, { key, condition, write });
+    return this.#find(key, { kind: 'prepare', id, ...write, condition }, (state) =>
+      hasIntentOf(id, state) ? state.intent!.after.version : 'check-failed',
+    );
+  }
+
+  async #confirm(id: TransactionId, key: CommitKey, version: Version): Promise<Finding> {
+    if (key.write !== undefined)
+      return this.#find(key.key, { kind: 'confirm', id }, (state) =>
+        hasIntentOf(id, state) ? version : 'disturbed',
+      );
+    const found = await this.#look(id, key);
+    return isVersion(found) && compareVersions(found, version) !== 0 ? 'disturbed' : found;
+  }
+
+  #look(id: TransactionId, { key, condition }: CommitKey): Promise<Finding> {
+    return this.#find(key, { kind: 'look', id }, (state) =>
+      holds(condition, state) ? state.version : 'check-failed',
+    );
+  }
+
+  /** Returns false if the transaction has certainly not been committed. */
+  async #decide(id: TransactionId, versions: readonly Version[]): Promise<boolean> {
+    const keys = this.#written.map(({ key }) => key);
+    this.#isDeciding = true;
+    try {
+      const status = await this.#deciding(decide(this.context, id, keys));
+      if (status === undefined) {
+        this.#refuse([]);
+        return false;
+      }
+      this.#answer(versions.slice(0, keys.length));
+      await finish(this.context, id, { keys, status });
+      return true;
+    } catch (error) {
+      this.#fail(error);
+      return this.#isDeciding;
+    }
+  }
+
+  /** Waits for the update that decides. If that is not applied, neither is the commit. */
+  #deciding<Result>(update: Promise<Result>): Promise<Result> {
+    return update.catch((error: unknown) => {
+      if (isKvError(error) && error.outcome === 'not-applied') this.#isDeciding = false;
+      throw error;
+    });
+  }
+
+  #find(key: Uint8Array, update: Update, judge: (state: KeyState) => Finding): Promise<Finding> {
+    return this.#step(key, update).then(
+      ({ before, after }) => judge(after ?? before),
+      (error: unknown) => errorWithOutcome(error, 'not-applied'),
+    );
+  }
+
+  /** The client's bounds limit every step that makes a version (rule 11). */
+  #step(key: Uint8Array, update: Update): ReturnType<typeof runStep> {
+    const { lowerBound, upperBound } = 'value' in update ? this.#request : unbound;
+    return runStep(this.context, { key, update, lowerBound, upperBound }, { timeoutMs: this.timeLeftMs() });
+  }
+
+  /** Returns the versions that a step has found, or undefined if the commit has ended. */
+  async #unlessRefused(step: readonly Promise<Finding>[]): Promise<Version[] | undefined> {
+    const findings = await Promise.all(step);
+    if (findings.every(isVersion)) return this.isOver ? undefined : findings;
+    const error = findings.find((finding) => isKvError(finding));
+    if (error === undefined || findings.includes('check-failed')) this.#refuse(findings);
+    else this.#fail(error);
+    return undefined;
+  }
+
+  #answer(versions: readonly Version[]): void {
+    this.resolve({ applied: true, versions, failedKeys: [], serverTime: serverTime(this.context) });
+  }
+
+  #refuse(findings: readonly Finding[]): void {
+    const failedKeys = this.#request.keys
+      .filter((_, index) => findings[index] === 'check-failed')
+      .map(({ key }) => key);
+    this.context.counters[failedKeys.length > 0 ? 'failedChecks' : 'disturbedCommits'] += 1;
+    this.resolve({ applied: false, versions: [], failedKeys, serverTime: serverTime(this.context) });
+  }
+
+  #fail(error: unknown): void {
+    this.reject(errorWithOutcome(error, this.#isDeciding ? 'unknown' : 'not-applied'));
+  }
+}
+
+function isVersion(finding: Finding): finding is Version {
+  return typeof finding !== 'string' && !isKvError(finding);
+}
+
+const unbound = { lowerBound: undefined, upperBound: undefined };

@@ -1,0 +1,88 @@
+/** The status of a transaction, and the steps that end a transaction once its status is known (rules 52, 53 and 56). */
+import { statusKeyOf, type TransactionId, transactionOfStatus } from '@kv/storage';
+
+import { promised } from '../caller.js';
+import type { Context } from '../context.js';
+import type { CallOptions } from '../requests.js';
+import type { KeyState, TransactionStep, Update, UpdateRequest, UpdateResult } from '../updates/update.js';
+
+/** Runs one step of a transaction in the queue of its key. No step needs the values that it meets. */
+export function runStep(
+  context: Context,
+  request: UpdateRequest,
+  options: CallOptions = {},
+): Promise<UpdateResult> {
+  return context.decisions.runStep({ omitPrevious: true, ...request }, (step) =>
+    promised((caller) => context.updates.submit(step, options, caller), undefined),
+  );
+}
+
+/** Commits the transaction unless it has been closed. Returns the status if it is committed. It must not be repeated. */
+export async function decide(
+  context: Context,
+  id: TransactionId,
+  keys: readonly Uint8Array[],
+): Promise<KeyState | undefined> {
+  const { after } = await runStep(context, ofStatus({ kind: 'decide', id, value: listOf(keys) }));
+  return after;
+}
+
+/** Closes the status if it is open, and returns whether the transaction is committed. */
+export async function closeStatus(context: Context, id: TransactionId): Promise<boolean> {
+  const { before, after } = await runStep(context, {
+    ...ofStatus({ kind: 'close', id }),
+    isRepeatable: true,
+  });
+  if (after !== undefined) context.counters.closedTransactions += 1;
+  return before.value !== undefined;
+}
+
+/** Applies or drops the transaction's intent on this key, and returns whether it is certainly gone. Never rejects. */
+export function settle(
+  context: Context,
+  key: Uint8Array,
+  update: TransactionStep & { kind: 'settle' },
+): Promise<boolean> {
+  return runStep(context, { key, update }).then(
+    () => true,
+    () => false,
+  );
+}
+
+/** Settles all keys of a committed transaction, and then deletes its status. Never rejects: a purge round finds what is left. */
+export async function finish(
+  context: Context,
+  id: TransactionId,
+  { keys, status }: { readonly keys: readonly Uint8Array[]; readonly status: KeyState },
+): Promise<void> {
+  const settled = await Promise.all(
+    keys.map((key) => settle(context, key, { kind: 'settle', id, isCommitted: true })),
+  );
+  if (settled.includes(false)) return;
+  const update: Update = { kind: 'write', value: undefined, ttlMs: 0, condition: status.version };
+  await runStep(context, { key: statusKeyOf(id), update, isRepeatable: true }).catch(() => undefined);
+}
+
+/** Finishes a transaction whose status an owner has found. That owner's copy may never have taken effect, so the status is read first. */
+export async function finishFound(context: Context, key: Uint8Array): Promise<void> {
+  const { before: status } = await runStep(context, { key, update: { kind: 'read' }, omitPrevious: false });
+  if (status.value !== undefined)
+    await finish(context, transactionOfStatus(key), { keys: keysIn(status.value), status });
+}
+
+/** Every update of a status lies above the id. Otherwise a slow clock would leave it open. */
+function ofStatus(update: TransactionStep): UpdateRequest {
+  return { key: statusKeyOf(update.id), update, lowerBound: update.id.timestamp };
+}
+
+/** Each key follows its length, which has two bytes in little-endian order. */
+function listOf(keys: readonly Uint8Array[]): Uint8Array {
+  return Buffer.concat(keys.flatMap((key) => [Uint8Array.of(key.length & 0xff, key.length >>> 8), key]));
+}
+
+function keysIn(list: Uint8Array): Uint8Array[] {
+  const keys = [];
+  for (let start = 2; start < list.length; start += keys.at(-1)!.length + 2)
+    keys.push(list.slice(start, start + list[start - 2]! + (list[start - 1]! << 8)));
+  return keys;
+}

@@ -1,0 +1,136 @@
+/**
+ * The updates of one key. One batch runs at a time, and what comes meanwhile is the next batch (rule 26).
+ *
+ * Updates that meet another transaction's intent wait here until a settle comes, and then run again ahead of those that came later. If
+ * that transaction is too old, or a waiting one is older, the queue closes it and makes the settle itself (rule 54).
+ */
+import { compareVersions, physicalMs } from '@kv/hlc';
+import type { TransactionId } from '@kv/storage';
+
+import { ballotPauseMsMax, batchOperationsMax, intentPatienceMs } from '../../limits.js';
+import type { Caller, RunningOperation } from '../caller.js';
+import { serverTime } from '../context.js';
+import type { CallOptions } from '../requests.js';
+import { QueuedUpdate } from './queued-update.js';
+import type { UpdateRequest, UpdateResult } from './update.js';
+import { type BatchPorts, UpdateBatch } from './update-batch.js';
+
+export interface QueuePorts extends BatchPorts {
+  /** Closes the transaction's status if it is open, and returns whether the transaction is committed. */
+  close(id: TransactionId): Promise<boolean>;
+}
+
+/** The transaction that updates wait for. */
+interface Awaited {
+  readonly id: TransactionId;
+  isClosing: boolean;
+  cancelTimer: () => void;
+}
+
+export class KeyQueue {
+  readonly #key: Uint8Array;
+  readonly #ports: QueuePorts;
+  readonly #onEmpty: () => void;
+  readonly #settles = new Set<QueuedUpdate>();
+  readonly #arrived = new Set<QueuedUpdate>();
+  #waiting: QueuedUpdate[] = [];
+  /** The updates that have waited, and may run again. */
+  #woken: QueuedUpdate[] = [];
+  #awaited: Awaited | undefined = undefined;
+  #isServing = false;
+
+  constructor(key: Uint8Array, ports: QueuePorts, onEmpty: () => void) {
+    this.#key = key;
+    this.#ports = ports;
+    this.#onEmpty = onEmpty;
+  }
+
+  add(request: UpdateRequest, options: CallOptions, caller: Caller<UpdateResult>): RunningOperation {
+    const queue = request.update.kind === 'settle' ? this.#settles : this.#arrived;
+    void this.#serve();
+    return new QueuedUpdate(this.#ports.newest(), { request, queue }, options, caller);
+  }
+
+  async #serve(): Promise<void> {
+    if (this.#isServing) return;
+    this.#isServing = true;
+    // A session submits all operations of a message in one turn. Waiting here puts them all into the first batch.
+    await Promise.resolve();
+    for (let updates = this.#takeBatch(); updates.length > 0; updates = this.#takeBatch()) {
+      const batch = new UpdateBatch(updates, this.#ports);
+      await batch.run();
+      if (batch.waiting !== undefined) this.#wait(batch.waiting.updates, batch.waiting.id);
+    }
+    this.#isServing = false;
+    if (this.#awaited === undefined) this.#onEmpty();
+  }
+
+  #takeBatch(): QueuedUpdate[] {
+    const batch: QueuedUpdate[] = [];
+    if (this.#settles.size > 0) this.#wake();
+    take(this.#settles, batch);
+    if (this.#woken.length > 0) batch.push(...this.#woken.splice(0, batchOperationsMax - batch.length));
+    take(this.#arrived, batch);
+    return batch;
+  }
+
+  #wake(): void {
+    this.#awaited?.cancelTimer();
+    this.#awaited = undefined;
+    this.#woken = [...this.#waiting, ...this.#woken];
+    this.#waiting = [];
+  }
+
+  #wait(updates: readonly QueuedUpdate[], id: TransactionId | undefined): void {
+    const { counters, timers, hlc } = this.#ports.newest();
+    counters.intentWaits += updates.length;
+    this.#waiting.push(...updates);
+    if (id === undefined) {
+      this.#wake();
+      return;
+    }
+    if (this.#awaited === undefined || compareVersions(this.#awaited.id, id) !== 0) {
+      const ageMs = Math.max(0, physicalMs(serverTime({ hlc })) - physicalMs(id.timestamp));
+      const cancelTimer = timers.after(Math.max(0, intentPatienceMs - ageMs), () => this.#close());
+      this.#awaited?.cancelTimer();
+      this.#awaited = { id, isClosing: false, cancelTimer };
+    }
+    if (updates.some(({ request: { update } }) => 'id' in update && compareVersions(update.id, id) < 0))
+      this.#close();
+  }
+
+  #close(): void {
+    const awaited = this.#awaited;
+    if (awaited === undefined || awaited.isClosing) return;
+    awaited.cancelTimer();
+    if (this.#waiting.every(({ isOver }) => isOver)) {
+      this.#wake();
+      void this.#serve();
+      return;
+    }
+    awaited.isClosing = true;
+    const { id } = awaited;
+    // Another settle may come meanwhile, and this queue may then be gone.
+    this.#ports.close(id).then(
+      (isCommitted) => {
+        const update = { kind: 'settle', id, isCommitted } as const;
+        if (awaited === this.#awaited) this.add({ key: this.#key, update }, {}, nobody);
+      },
+      () => {
+        if (awaited !== this.#awaited) return;
+        awaited.isClosing = false;
+        awaited.cancelTimer = this.#ports.newest().timers.after(ballotPauseMsMax, () => this.#close());
+      },
+    );
+  }
+}
+
+function take(updates: Set<QueuedUpdate>, batch: QueuedUpdate[]): void {
+  for (const update of updates) {
+    if (batch.length === batchOperationsMax) return;
+    batch.push(update);
+    updates.delete(update);
+  }
+}
+
+const nobody = { resolve: () => undefined, reject: () => undefined };
