@@ -8,6 +8,7 @@ import { purgeBugs } from './purge-bugs.js';
 import { readBugs } from './read-bugs.js';
 import { rebuildBugs } from './rebuild-bugs.js';
 import { retryBugs } from './retry-bugs.js';
+import { transactionBugs } from './transaction-bugs.js';
 import { updateBugs } from './update-bugs.js';
 import { watchBugs } from './watch-bugs.js';
 import { wayOutBugs } from './way-out-bugs.js';
@@ -30,6 +31,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...updateBugs,
   ...promiseBugs,
   ...watchBugs,
+  ...transactionBugs,
 ];
 
 export function bugNamed(name: string): DeliberateBug | undefined {

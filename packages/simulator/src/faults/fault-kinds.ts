@@ -92,6 +92,10 @@ export const faultKinds = {
   'staged-stop-amid-ballot': { weight: 0, durationMsMax: 0 },
   // This starts its own watch.
   'staged-watch-race': { weight: 0, durationMsMax: 0 },
+  // These need clients that run transactions.
+  'staged-slow-steps': { weight: 0, durationMsMax: 0 },
+  'staged-moving-token': { weight: 0, durationMsMax: 0 },
+  'staged-lost-coordinator': { weight: 0, durationMsMax: 0 },
 } as const satisfies Record<string, { readonly weight: number; readonly durationMsMax: number }>;
 
 export type FaultKind = keyof typeof faultKinds;

@@ -3,9 +3,11 @@ import type { SimulatedCluster } from '../machines/simulated-cluster.js';
 import type { PlannedFault } from '../plan/plan.js';
 import type { BurstCall } from '../runner/bursts.js';
 import type { World } from '../world/world.js';
+import type { StepDelays } from './step-delays.js';
 
 /** The parts of a simulation that a fault can act on. */
 export interface FaultSurroundings extends SimulatedCluster {
+  readonly stepDelays: StepDelays;
   readonly world: World;
   /**
    * Returns whether this machine's disk may lose data now. The guarantees cover the loss of N - W disks of a

@@ -1,15 +1,19 @@
 /** Runs a watch of a simulated client with the planned habits of its reader, and records its events. */
 import type { WatchEvent } from '@kv/client';
 import type { Version } from '@kv/hlc';
-import type { RecordedWatch } from '@kv/testing/checkers';
+import type { RecordedWatch, SerialRead } from '@kv/testing/checkers';
 
-import { keyUseOf, type PlannedWatcher } from '../plan/plan.js';
+import { accounts, serialKeys } from '../plan/draw-transactions.js';
+import { isOfTransactions, keyUseOf, type PlannedWatcher } from '../plan/plan.js';
 import type { ClientUpdatesPorts } from './client-updates.js';
 
 export type Watching = Pick<PlannedWatcher, 'keys'> &
   Partial<Pick<PlannedWatcher, 'readMs' | 'marksPerVisit' | 'awayMs'>>;
 
 type Options = Watching & { readonly client: number; readonly host: string };
+
+/** A watch may report an expiry this much later. */
+const expiryLateMs = 3_000;
 
 export class ClientWatcher {
   /** The true time up to which the watch's marks vouch for its copy. */
@@ -18,6 +22,8 @@ export class ClientWatcher {
   readonly #ports: ClientUpdatesPorts;
   readonly #recorded: RecordedWatch;
   readonly #copy = new Map<string, Version>();
+  /** The copy of the keys that transactions use. */
+  readonly #serial = new Map<string, SerialRead['entry']>();
   readonly #end = new AbortController();
   #isHurried = false;
 
@@ -73,8 +79,9 @@ export class ClientWatcher {
       if (event.type === 'put') this.#copy.set(event.key, event.version);
       else this.#copy.delete(event.key);
       const entry = event.type === 'put' ? { value: event.value!, version: event.version } : undefined;
+      if (isOfTransactions(event.key)) this.#serial.set(event.key, entry);
       // The history lacks the writes of locks.
-      if (keyUseOf(event.key) !== 'lock') this.#recorded.changed(event.key, entry);
+      else if (keyUseOf(event.key) !== 'lock') this.#recorded.changed(event.key, entry);
     }
   }
 
@@ -86,6 +93,21 @@ export class ClientWatcher {
     if (aheadMs !== undefined) this.#object('drift', `has a mark ${aheadMs} ms ahead of true time`);
     this.vouchedMs = Math.max(this.vouchedMs, trueMs);
     this.#recorded.synced(this.vouchedMs);
+    // At a mark, each entry of the copy is as good as a strong read that began at the time of the mark.
+    const { keys } = this.#options;
+    const reads = [...serialKeys, ...accounts]
+      .filter(
+        (key) =>
+          ('key' in keys ? key === keys.key : key.startsWith(keys.prefix)) && evidence.serial.length > 0,
+      )
+      .map((key) => ({ key, entry: this.#serial.get(key) }));
+    evidence.readApart({
+      name: `a mark of the ${this.#name}`,
+      kind: 'atomic',
+      beganMs: trueMs,
+      reads,
+      lateMs: expiryLateMs,
+    });
   }
 
   #object(checker: 'liveness' | 'drift', what: string): void {

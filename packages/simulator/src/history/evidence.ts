@@ -3,13 +3,13 @@ import { physicalMs, type Version as StoredVersion } from '@kv/hlc';
 import type { DeleteRequest, PutRequest, PutResponse, ReplicaWriteRequest } from '@kv/proto';
 import { ConsistencyLevel } from '@kv/proto';
 import type { SendingEvent } from '@kv/replication';
-import { hashKey, partitionOfHash } from '@kv/storage';
-import type { HistoryRecorder, RecordedWrite, Version } from '@kv/testing/checkers';
+import { hashKey, partitionOfHash, statusKeyBytes } from '@kv/storage';
+import type { HistoryRecorder, RecordedWrite, SerialOperation, Version } from '@kv/testing/checkers';
 
 import { hex, latin1, type FoundRecord } from '../disk/record-scan.js';
 import type { Machine } from '../machines/machine.js';
 import type { Answered } from '../network/rpc.js';
-import { keyUseOf } from '../plan/plan.js';
+import { isOfTransactions, keyUseOf } from '../plan/plan.js';
 import type { RunCheckerName, RunViolation } from '../runner/run-violation.js';
 import { epochMs } from '../world/simulated-clock.js';
 import type { World } from '../world/world.js';
@@ -84,6 +84,8 @@ export class EvidenceCollector {
   readonly purges: PurgeWatch;
   readonly views: ViewWatch;
   readonly marks: MarkTimes;
+  /** The history of the keys that transactions use. */
+  readonly serial: SerialOperation[] = [];
   readonly updates = new UpdateWatch((operationId, version) =>
     this.#writes.get(operationId)?.write.stamped(version, { isTry: true }),
   );
@@ -121,6 +123,15 @@ export class EvidenceCollector {
   tooFarAheadMs(unixMs: number, trueMs: number): number | undefined {
     const aheadMs = unixMs - (epochMs + trueMs);
     return aheadMs > this.#aheadMsMax ? Math.round(aheadMs) : undefined;
+  }
+
+  /** Notes reads of a scan or a watch that have ended now. They are no snapshot, so each is an operation of its own. */
+  readApart({
+    reads,
+    ...facts
+  }: Pick<SerialOperation, 'name' | 'kind' | 'beganMs' | 'reads' | 'lateMs'>): void {
+    for (const read of reads)
+      this.serial.push({ ...facts, endedMs: this.#world.nowMs, outcome: 'ok', reads: [read], writes: [] });
   }
 
   /** Notes that a client sent a request for this write. */
@@ -254,9 +265,14 @@ export class EvidenceCollector {
   }
 }
 
-/** The history leaves out the writes of locks, and the tombstones that stand for no record. */
+/** The history leaves out locks, all that belongs to transactions, and the tombstones that stand for no record. */
 export function isOfHistory({ key, version }: { readonly key: string; readonly version: Version }): boolean {
-  return keyUseOf(key) !== 'lock' && !standsForNothing(version);
+  return (
+    keyUseOf(key) !== 'lock' &&
+    !isOfTransactions(key) &&
+    key.length !== statusKeyBytes &&
+    !standsForNothing(version)
+  );
 }
 
 function nameOf(key: string, { timestamp, node }: Version): string {

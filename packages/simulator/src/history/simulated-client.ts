@@ -15,15 +15,24 @@ import type {
   ReadAnswer,
   RecordedWrite,
   ScannedRange,
+  SerialRead,
 } from '@kv/testing/checkers';
 
 import { createClientTransport } from '../network/client-transport.js';
 import type { Network } from '../network/network.js';
-import { type ClientPlan, isUpdate, keyUseOf, type PlannedOperation } from '../plan/plan.js';
+import { accounts, serialKeys } from '../plan/draw-transactions.js';
+import {
+  type ClientPlan,
+  isOfTransactions,
+  isUpdate,
+  keyUseOf,
+  type PlannedOperation,
+} from '../plan/plan.js';
 import { SimulatedClock } from '../world/simulated-clock.js';
 import { createSimulatedProcess, type SimulatedProcess } from '../world/simulated-process.js';
 import { createSimulatedTimers, type SimulatedTimers } from '../world/simulated-timers.js';
 import type { World } from '../world/world.js';
+import { ClientTransactions } from './client-transactions.js';
 import { ClientUpdates, type Limits } from './client-updates.js';
 import { ClientWatcher, type Watching } from './client-watcher.js';
 import type { EvidenceCollector } from './evidence.js';
@@ -60,6 +69,7 @@ export class SimulatedClient {
   readonly #timers: SimulatedTimers;
   readonly #client: KvClient;
   readonly #updates: ClientUpdates;
+  readonly #transactions: ClientTransactions;
   /** Counts writes as the client does, to recognise them on the wire. */
   #writes = 0;
   readonly #bySequence = new Map<number, RecordedWrite>();
@@ -93,6 +103,7 @@ export class SimulatedClient {
     this.#client = new KvClient(endpoints, options, clientPorts);
     const sleep = (delayMs: number): Promise<void> => this.sleep(delayMs);
     this.#updates = new ClientUpdates(number, { ...ports, client: this.#client, sleep });
+    this.#transactions = new ClientTransactions(this.host, { ...ports, client: this.#client });
   }
 
   sleep(delayMs: number): Promise<void> {
@@ -108,8 +119,9 @@ export class SimulatedClient {
     const options = { consistency: operation.level, ...limits };
     try {
       const { kind } = operation;
-      if (kind === 'get') return await this.#get(operation, options);
       if (kind === 'scan') return await this.#scan(operation, options);
+      if (isOfTransactions(operation.key)) return await this.#amongTransactions(operation, limits);
+      if (kind === 'get') return await this.#get(operation, options);
       if (isUpdate(kind)) return await this.#update(operation, limits);
       return await this.#write(operation, options);
     } finally {
@@ -154,13 +166,25 @@ export class SimulatedClient {
     const recorded = this.#ports.recorder.scan({ client: this.#number, level, range });
     this.#note(id, () => `scan at ${level} begins: ${JSON.stringify(range ?? 'all')}`);
     const asked = range === undefined ? {} : { ...range, after: range.after || undefined, ordered: true };
+    const beganMs = this.#ports.world.nowMs;
+    const serial = new Map<string, SerialRead['entry']>();
     let entries = 0;
     try {
       for await (const { key, value, version } of this.#client.scan({ ...options, ...asked })) {
-        if (keyUseOf(key) !== 'lock') recorded.entry({ key, value, version });
+        if (isOfTransactions(key)) serial.set(key, { value, version });
+        else if (keyUseOf(key) !== 'lock') recorded.entry({ key, value, version });
         entries += 1;
       }
       recorded.ended({ complete: true });
+      const isWhole = range === undefined || (range.prefix === '' && range.after === '');
+      const keys = new Set([...serial.keys(), ...(isWhole ? [...serialKeys, ...accounts] : [])]);
+      const reads = [...keys].map((key) => ({ key, entry: serial.get(key) }));
+      this.#ports.evidence.readApart({
+        name: `scan ${id}`,
+        kind: level === 'one' ? 'weak' : 'atomic',
+        beganMs,
+        reads,
+      });
       this.#note(id, () => `scan: ${entries} entries`);
       return undefined;
     } catch (error) {
@@ -212,9 +236,20 @@ export class SimulatedClient {
     }
   }
 
+  async #amongTransactions(operation: PlannedOperation, limits: Limits): Promise<Failure | undefined> {
+    const { id, kind, key } = operation;
+    this.#note(id, () => `${kind} ${key} begins`);
+    if (kind === 'put' || kind === 'delete') this.#writes += 1;
+    return this.#transactions.run(operation, limits).then(
+      () => undefined,
+      (error: unknown) => this.#failed(id, error, []),
+    );
+  }
+
   #onRequest(method: string, request: unknown): void {
     if (!writes.has(method)) return;
     const { operationId, key } = request as PutRequest | DeleteRequest | ReplicaWriteRequest;
+    if (isOfTransactions(key.toString())) return;
     const sequence = operationId.readUInt32BE(12);
     if (method === 'kv.ReplicaWrite') this.#replicaWrites.set(sequence, request as ReplicaWriteRequest);
     const write = this.#bySequence.get(sequence);

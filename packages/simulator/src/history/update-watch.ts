@@ -1,10 +1,11 @@
 import type { RequestOf, TouchRequest, UpdateName } from '@kv/proto';
 import type { KeyState as StoredState, TryingEvent, Update } from '@kv/replication';
+import { isStatusKey } from '@kv/storage';
 import type { KeyState, RecordedUpdate, Version } from '@kv/testing/checkers';
 
 import { hex, latin1 } from '../disk/record-scan.js';
 import type { OperationPath } from '../network/rpc.js';
-import { keyUseOf } from '../plan/plan.js';
+import { isOfTransactions, keyUseOf } from '../plan/plan.js';
 
 /**
  * Updates carry no operation id. So simulated clients give each one an argument that no other update of its key has: the value of a
@@ -41,7 +42,7 @@ export class UpdateWatch {
 
   trying({ key: bytes, base, changes }: TryingEvent): void {
     const key = latin1(bytes);
-    if (keyUseOf(key) === 'lock') return;
+    if (keyUseOf(key) === 'lock' || isOfTransactions(key) || isStatusKey(bytes)) return;
     let before = standsForNothing(base.version) ? undefined : stateOf(base);
     for (const { request, after: stored } of changes) {
       const { update } = request;
@@ -69,7 +70,13 @@ function markOf(update: Update): Mark {
     case 'touch':
       return `touch ${update.ttlMs}`;
     case 'read':
-      throw new Error('a read has changed its key');
+    case 'look':
+    case 'confirm':
+    case 'prepare':
+    case 'decide':
+    case 'close':
+    case 'settle':
+      throw new Error(`a ${update.kind} has changed a key that no transaction uses`);
   }
 }
 
@@ -89,4 +96,6 @@ const marksOnWire: Readonly<Record<string, (request: never) => Mark | undefined>
   'kv.Touch': ({ ttlMs }: TouchRequest): Mark => `touch ${ttlMs}`,
   // A set is traced by its operation id.
   'kv.Set': () => undefined,
+  // The history of transactions needs no tries.
+  'kv.Commit': () => undefined,
 } satisfies Record<OperationPath<UpdateName>, unknown>;

@@ -3,6 +3,7 @@ import { createSeededRandom, type SeededRandom } from '@kv/testing';
 import { createHistoryRecorder, type HistoryRecorder } from '@kv/testing/checkers';
 
 import type { DeliberateBug } from '../bugs/deliberate-bug.js';
+import { StepDelays } from '../faults/step-delays.js';
 import { EvidenceCollector } from '../history/evidence.js';
 import { Probes } from '../history/probes.js';
 import { SimulatedClient } from '../history/simulated-client.js';
@@ -35,6 +36,7 @@ export interface SimulatedCluster {
   readonly operator: Operator;
   readonly recorder: HistoryRecorder;
   readonly evidence: EvidenceCollector;
+  readonly stepDelays: StepDelays;
   /** The generator that faults draw from. */
   readonly random: SeededRandom;
 }
@@ -59,7 +61,8 @@ export function createSimulatedCluster(
     },
     { recorder, world },
   );
-  const machines = createMachines(plan, { world, network, evidence, bug, randomOf });
+  const stepDelays = new StepDelays({ world, random: randomOf(4) });
+  const machines = createMachines(plan, { world, network, evidence, stepDelays, bug, randomOf });
   evidence.machines = machines;
   let clientCount = 0;
   const createClient = (
@@ -99,6 +102,7 @@ export function createSimulatedCluster(
     operator,
     recorder,
     evidence,
+    stepDelays,
     random: randomOf(2),
   };
 }
@@ -107,13 +111,16 @@ function plainClient(endpoints: readonly string[]): ClientPlan {
   return { skewMs: 0, rate: 1, sequences: 1, endpoint: endpoints.length === 1 ? 0 : undefined };
 }
 
-interface MachinesPorts extends Pick<SimulatedCluster, 'network' | 'evidence'> {
+interface MachinesPorts extends Pick<SimulatedCluster, 'network' | 'evidence' | 'stepDelays'> {
   readonly world: World;
   readonly bug: DeliberateBug | undefined;
   readonly randomOf: (stream: number) => SeededRandom;
 }
 
-function createMachines(plan: Plan, { world, network, evidence, bug, randomOf }: MachinesPorts): Machine[] {
+function createMachines(
+  plan: Plan,
+  { world, network, evidence, stepDelays, bug, randomOf }: MachinesPorts,
+): Machine[] {
   const { cluster } = plan;
   const ids = Array.from(
     { length: cluster.nodes },
@@ -142,7 +149,7 @@ function createMachines(plan: Plan, { world, network, evidence, bug, randomOf }:
           onAppended: evidence.appended,
           onAnswered: evidence.answered,
           composition: (machine): NodeComposition => ({
-            ...evidence.marks.observed(bug?.composition() ?? {}),
+            ...evidence.marks.observed(stepDelays.delaying(bug?.composition() ?? {}, machine)),
             remainderBytesMax: cluster.purging === 'without-absent' ? 0 : undefined,
             diskReserveBytesMax: cluster.lacksDiskReserve === true ? 0 : undefined,
             observer: {

@@ -1,6 +1,7 @@
 import type { SeededRandom } from '@kv/testing';
 import type { Level } from '@kv/testing/checkers';
 
+import { withTransactions } from './draw-transactions.js';
 import { withUpdates } from './draw-updates.js';
 import type { ClientPlan, PlannedOperation } from './plan.js';
 import type { Profile } from './profile.js';
@@ -54,6 +55,7 @@ export function drawOperations(random: SeededRandom, facts: OperationsFacts): Pl
       operations.push({ id: operations.length, ...sequence, ...drawOperation(random, mix) });
     }
   }
+  if (profile.hasTransactions === true) return operations.map((each) => withTransactions(random, each));
   return profile.hasUpdates === true ? operations.map((each) => withUpdates(random, each)) : operations;
 }
 

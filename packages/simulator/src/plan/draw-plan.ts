@@ -6,6 +6,7 @@ import { drawWatchers, hasWatchers, hasWatchRaces } from './draw-watchers.js';
 import type { ClientPlan, ClusterPlan, Plan } from './plan.js';
 import type { Profile } from './profile.js';
 import { profileNames, type ProfileName, profiles } from './profiles.js';
+import { transactionProfiles } from './transaction-profiles.js';
 import { updateProfiles } from './update-profiles.js';
 
 /** Overrides choices that the seed would otherwise make. */
@@ -16,6 +17,8 @@ export interface DrawOptions {
 
 const safetyMs = 64_000;
 const operationsPerRun = 1_300;
+/** A commit takes as many messages as ten other operations. */
+const operationsWithTransactions = 800;
 
 /** Returns the profile that a seed selects. */
 export function profileOf(seed: number): ProfileName {
@@ -46,12 +49,20 @@ const fixedProfiles: Readonly<Partial<Record<number, ProfileName>>> = {
 /** The seeds with these remainders take the profiles of updates in turn. */
 const updateRemainders = [5, 7, 14];
 const updateProfileNames = Object.keys(updateProfiles) as readonly ProfileName[];
+/** From the first seed on, those with these remainders take the profiles of transactions in turn. The races get two turns more. */
+const [firstTransactionSeed, transactionRemainders] = [64, [3, 11, 25]];
+const transactionProfileNames = [
+  ...Object.keys(transactionProfiles),
+  'transactions-races',
+  'transactions-races',
+] as readonly ProfileName[];
 /** Large clusters take up to three times as long to run, so each of their profiles has one of 64 seeds only. */
 const largeEvery = 64;
 const largeProfiles: Readonly<Partial<Record<number, ProfileName>>> = { 31: 'rebalance', 63: 'large' };
 const drawnProfiles = profileNames.filter(
   (name) =>
     name !== 'watch-races' &&
+    !transactionProfileNames.includes(name) &&
     ![...Object.values(fixedProfiles), ...Object.values(largeProfiles), ...updateProfileNames].includes(name),
 );
 
@@ -61,10 +72,25 @@ function drawProfile(random: SeededRandom, seed: number): ProfileName {
   const large = largeProfiles[seed % largeEvery];
   if (large !== undefined) return large;
   if (hasWatchRaces(seed)) return 'watch-races';
-  const place = updateRemainders.indexOf(seed % fixedEvery);
-  if (place < 0) return fixedProfiles[seed % fixedEvery] ?? drawn;
-  const turn = Math.floor(seed / fixedEvery) * updateRemainders.length + place;
-  return updateProfileNames[turn % updateProfileNames.length]!;
+  return (
+    (seed >= firstTransactionSeed
+      ? inTurn(seed, transactionRemainders, transactionProfileNames)
+      : undefined) ??
+    inTurn(seed, updateRemainders, updateProfileNames) ??
+    fixedProfiles[seed % fixedEvery] ??
+    drawn
+  );
+}
+
+function inTurn(
+  seed: number,
+  remainders: readonly number[],
+  names: readonly ProfileName[],
+): ProfileName | undefined {
+  const place = remainders.indexOf(seed % fixedEvery);
+  return place < 0
+    ? undefined
+    : names[(Math.floor(seed / fixedEvery) * remainders.length + place) % names.length];
 }
 
 /** Draws the whole plan of a run from a seed: the cluster, clients, operations, watches and faults. */
@@ -75,7 +101,8 @@ export function drawPlan(seed: number, options: DrawOptions = {}): Plan {
   const profile: Profile = profiles[profileName];
   const cluster = { ...drawCluster(random, profile, options), purging: profile.purging ?? purgingOf(seed) };
   const clients = drawClients(random, profile, cluster);
-  const operations = drawOperations(random, { clients, safetyMs, count: operationsPerRun, profile });
+  const count = profile.hasTransactions === true ? operationsWithTransactions : operationsPerRun;
+  const operations = drawOperations(random, { clients, safetyMs, count, profile });
   const faults = drawFaults(random, { safetyMs, profile });
   const watchers = hasWatchers(seed)
     ? drawWatchers(random, { profile: profileName, clients, operations })

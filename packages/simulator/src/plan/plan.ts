@@ -62,7 +62,7 @@ export interface PlannedOperation {
   readonly client: number;
   /** Operations with the same client and sequence run one after the other. */
   readonly sequence: number;
-  readonly kind: 'put' | 'delete' | 'get' | 'scan' | UpdateKind | 'lock';
+  readonly kind: 'put' | 'delete' | 'get' | 'scan' | UpdateKind | 'lock' | TransactionKind;
   /** A scan derives its range from this key. */
   readonly key: string;
   readonly level: Level;
@@ -95,22 +95,36 @@ export interface PlannedWatcher {
 /** The kinds of updates. A conditional one expects the version that its client saw last. */
 export type UpdateKind = 'put-if-absent' | 'put-if-version' | 'delete-if-version' | 'increment' | 'touch';
 
+/**
+ * A `commit` has checks and writes that follow from its id, and `check-absent` demands that two keys are absent. A `transfer` moves an
+ * amount between two accounts, and an `audit` sums them all.
+ */
+export type TransactionKind = 'commit' | 'check-absent' | 'transfer' | 'audit';
+
 export function isUpdate(kind: PlannedOperation['kind']): boolean {
   return kind !== 'put' && kind !== 'delete' && kind !== 'get' && kind !== 'scan';
 }
 
 /**
  * Says what may change a key: plain writes (`plain`), plain writes and updates (`mixed`), only updates
- * (`alone`), only increments (`counter`), or only locks (`lock`). The key's name gives its use.
+ * (`alone`), only increments (`counter`), only locks (`lock`), commits and all of these writes (`serial`), or
+ * only transfers (`account`). The key's name gives its use.
  */
-export type KeyUse = 'plain' | 'mixed' | 'alone' | 'counter' | 'lock';
+export type KeyUse = 'plain' | (typeof namedUses)[number];
+
+const namedUses = ['mixed', 'alone', 'counter', 'lock', 'serial', 'account'] as const;
 
 export function keyUseOf(key: string): KeyUse {
-  return (['mixed', 'alone', 'counter', 'lock'] as const).find((use) => key.startsWith(use)) ?? 'plain';
+  return namedUses.find((use) => key.startsWith(use)) ?? 'plain';
 }
 
 export function hasUpdatesAlone(key: string): boolean {
-  return keyUseOf(key) !== 'plain' && keyUseOf(key) !== 'mixed';
+  return !['plain', 'mixed', 'serial'].includes(keyUseOf(key));
+}
+
+/** The keys that transactions use have a history of their own, which is judged over all keys together. */
+export function isOfTransactions(key: string): boolean {
+  return keyUseOf(key) === 'serial' || keyUseOf(key) === 'account';
 }
 
 /**

@@ -65,4 +65,6 @@ export interface Profile {
   readonly waitsLong?: boolean;
   /** Clients also use conditions, counters, touches and locks, on a few hot keys. */
   readonly hasUpdates?: boolean;
+  /** Clients also commit on a few hot keys, and make transfers between accounts. */
+  readonly hasTransactions?: boolean;
 }

@@ -1,5 +1,6 @@
 import type { FaultKind } from '../faults/fault-kinds.js';
 import type { Profile } from './profile.js';
+import { transactionProfiles } from './transaction-profiles.js';
 import { updateProfiles } from './update-profiles.js';
 
 const changes = [
@@ -253,6 +254,7 @@ export const profiles = {
     staged: ['staged-factor-down-and-up', 'staged-move', 'staged-removed-first'],
   },
   ...updateProfiles,
+  ...transactionProfiles,
   /** Most other faults would spoil the staged races, so they mostly hit clients. */
   'watch-races': {
     faults: { clock: 0, 'machine-sleep': 0, 'client-pause': 100, 'network-client-cut-off': 100 },

@@ -49,7 +49,8 @@ export async function runLiveness(plan: Plan, run: LivenessRun): Promise<RunViol
     plan.cluster.purging === 'never' ||
     inUse(machines).every(
       ({ engine, isOwner }) =>
-        !isOwner || (engine?.purging.remainderBytes === 0 && engine.promises.size === 0),
+        !isOwner ||
+        (engine?.purging.remainderBytes === 0 && engine.promises.size + engine.purging.unsettled === 0),
     );
   const withinMs = healedMs + convergenceMs - world.nowMs;
   await waitUntil(() => isSettled(run) && isPurged() && areEqual(), { withinMs, world });
@@ -57,7 +58,7 @@ export async function runLiveness(plan: Plan, run: LivenessRun): Promise<RunViol
   for (const state of states?.states ?? []) recorder.final(state);
   if (!areEqual()) problems.push(notConverged(run, states?.differing ?? []));
   else if (!isSettled(run) || !isPurged()) {
-    const message = `${isSettled(run) ? 'tombstones or promises are left' : 'a change is under way'} ${convergenceMs} ms after the last fault`;
+    const message = `${isSettled(run) ? 'tombstones, promises, intents or statuses are left' : 'a change is under way'} ${convergenceMs} ms after the last fault`;
     problems.push({ checker: 'liveness', message, key: undefined, operations: [] });
   }
   run.evidence.purges.judgeEnd();
@@ -89,7 +90,7 @@ function livenessOperations(
   return [
     { ...common, ...rest, id, kind: 'get', level },
     { ...common, ...rest, id: id + 1, kind: hasUpdatesAlone(key) ? 'increment' : 'put', level },
-    { ...common, ...rest, id: id + 2, kind: 'get', level: 'all' },
+    { ...common, ...rest, id: id + 2, kind: keyUseOf(key) === 'account' ? 'audit' : 'get', level: 'all' },
   ];
 }
 

@@ -3,6 +3,7 @@ import {
   type HistoryFigures,
   measureHistory,
   check,
+  checkSerialOrder,
   erasOf,
   type Verdict,
 } from '@kv/testing/checkers';
@@ -37,6 +38,8 @@ export interface RunResult {
   readonly verdict: Verdict;
   readonly history: History;
   readonly figures: HistoryFigures;
+  /** The number of commits on several keys that were applied. */
+  readonly commits: number;
   /** The number of deletes and expired puts that were purged. */
   readonly purged: number;
   /** The number of changes of the members or the replication factor that moved partitions. */
@@ -62,12 +65,19 @@ const bounds: RunBounds = { eventsMax: 3_000_000, timeMsMax: 600_000, eventsAtOn
 export async function runPlan(plan: Plan, options: RunOptions = {}): Promise<RunResult> {
   const { world, cluster, problems, faultsByKind, history, wasScattered } = await perform(plan, options);
   const verdicts = erasOf(history, cluster.evidence.losses.losses).map((era) => check(era));
+  const { serial, expiryToleranceMs: toleranceMs } = cluster.evidence;
+  problems.push(
+    ...checkSerialOrder(serial, { toleranceMs }).map((message) => violationOf('serial-order', message)),
+  );
   return {
     seed: plan.seed,
     violations: violationsOf(world.defects, [...problems, ...cluster.evidence.problems], verdicts),
     verdict: verdicts.at(-1)!,
     history,
     figures: measureHistory(history),
+    commits: serial.filter(
+      ({ outcome, reads, writes }) => outcome === 'ok' && (reads.length > 1 || writes.length > 1),
+    ).length,
     purged: cluster.evidence.purges.purged,
     changes: cluster.evidence.views.changes,
     recoveries: cluster.evidence.losses.recoveries,

@@ -23,6 +23,8 @@ export interface SeedReport {
   /** The number of updates that were answered. */
   readonly updates: number;
   readonly locks: number;
+  /** The number of commits on several keys that were applied. */
+  readonly commits: number;
   /** The number of `put` and `gone` events. `watchMarks` counts `synced`, and `watchGaps` counts `stale`. */
   readonly watchEvents: number;
   readonly watchMarks: number;
@@ -75,6 +77,7 @@ export async function runSeed(seed: number, options: SeedOptions): Promise<SeedR
       result.history.purges === true
         ? result.history.operations.filter(({ kind }) => kind === 'delete').length
         : 0,
+    commits: result.commits,
     purged: result.purged,
     changes: result.changes,
     recoveries: result.recoveries,
@@ -98,7 +101,7 @@ export function reportOfLostSeed(seed: number, options: DrawOptions, message: st
     ...{ seed, profile, nodes: cluster.nodes },
     ...{ operations: 0, checkedReads: 0, concurrentPairs: 0, scannedEntries: 0, updates: 0, locks: 0 },
     ...{ watchEvents: 0, watchMarks: 0, watchGaps: 0 },
-    ...{ deletes: 0, purged: 0, changes: 0, recoveries: 0, rebalances: 0 },
+    ...{ commits: 0, deletes: 0, purged: 0, changes: 0, recoveries: 0, rebalances: 0 },
     ...{ faultsByKind: {}, traceHash: '', events: 0, simulatedMs: 0 },
     ...{ linearizableClusters: 0, quorumClusters: 0, quorumClustersViolating: 0 },
     violationsByChecker: { watchdog: 1 },

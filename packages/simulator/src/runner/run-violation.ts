@@ -23,10 +23,21 @@ export type RunCheckerName =
  * - `views`: one view for each epoch, one change at a time, no number twice, no member back in an older epoch
  * - `transfer`: after a change no majority of a key's owners lacks an acknowledged write
  * - `full`: at the memory limit reads, deletes and growing work, and no newcomer is given more than it can hold
+ * - `serial-order`: one order of all operations on the keys of transactions explains what clients saw
+ * - `accounts`: transfers never change the sum of the accounts
  * - `way-out`: the advice of `kv doctor` leads back to full service, and loses only what `kv recover` announced
  */
 export type EvidenceCheckerName =
-  'rounds' | 'drift' | 'purge-proof' | 'resurrection' | 'views' | 'transfer' | 'full' | 'way-out';
+  | 'rounds'
+  | 'drift'
+  | 'purge-proof'
+  | 'resurrection'
+  | 'views'
+  | 'transfer'
+  | 'full'
+  | 'serial-order'
+  | 'accounts'
+  | 'way-out';
 
 export interface RunViolation {
   readonly checker: RunCheckerName;

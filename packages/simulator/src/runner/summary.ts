@@ -17,6 +17,8 @@ export interface Summary {
   /** The number of updates that were answered. `locks` counts the locks that were granted. */
   readonly updates: number;
   readonly locks: number;
+  /** The number of commits on several keys that were applied. */
+  readonly commits: number;
   /** The number of `put` and `gone` events. `watchMarks` counts `synced`, and `watchGaps` counts `stale`. */
   readonly watchEvents: number;
   readonly watchMarks: number;
@@ -85,6 +87,7 @@ export function summarise(
     scannedEntries: sum(({ scannedEntries }) => scannedEntries),
     updates: sum(({ updates }) => updates),
     locks: sum(({ locks }) => locks),
+    commits: sum(({ commits }) => commits),
     watchEvents: sum(({ watchEvents }) => watchEvents),
     watchMarks: sum(({ watchMarks }) => watchMarks),
     watchGaps: sum(({ watchGaps }) => watchGaps),
@@ -114,11 +117,12 @@ export function summarise(
 function whyNothing(figures: Omit<Summary, 'provesNothing'>): string | undefined {
   const { seeds, operations, faults, concurrentPairs, checkedReads, linearizableClusters } = figures;
   if (seeds === 0) return 'no seed was run';
-  if (operations < seeds * operationsLeast) return `only ${operations} operations`;
+  if (operations + figures.commits < seeds * operationsLeast) return `only ${operations} operations`;
   if (checkedReads === 0) return 'no read was answered';
   if (faults < seeds * (seeds >= seedsForAverages ? faultsLeast : 1)) return `only ${faults} faults`;
   if (seeds >= seedsForAverages && linearizableClusters === 0) return 'no register was judged';
-  if (concurrentPairs < seeds * pairsLeast) return `only ${concurrentPairs} concurrent pairs`;
+  if (concurrentPairs + figures.commits < seeds * pairsLeast)
+    return `only ${concurrentPairs} concurrent pairs`;
   return undefined;
 }
 

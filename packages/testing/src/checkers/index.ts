@@ -57,6 +57,8 @@ export {
   type Verdict,
   type Violation,
 } from './verdict.js';
+export type { SerialOperation, SerialRead, SerialWrite } from './transactions/serial-history.js';
+export { checkSerialOrder, type SerialOptions } from './transactions/serial-order.js';
 export { erasOf, type Loss } from './eras.js';
 export { type HistoryFigures, measureHistory } from './measure.js';
 export { describeOperation } from './describe-operation.js';

@@ -91,7 +91,15 @@ class Judge {
   readonly #stage: Stage;
   readonly #healthy: readonly Machine[];
   readonly #fault: string;
-  readonly #keys: Record<KeyUse, string[]> = { plain: [], mixed: [], alone: [], counter: [], lock: [] };
+  readonly #keys: Record<KeyUse, string[]> = {
+    plain: [],
+    mixed: [],
+    alone: [],
+    counter: [],
+    lock: [],
+    serial: [],
+    account: [],
+  };
 
   constructor(stage: Stage, healthy: readonly Machine[], fault: string) {
     this.#stage = stage;

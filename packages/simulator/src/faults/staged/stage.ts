@@ -1,4 +1,5 @@
 import { memberNamed, type View } from '@kv/membership';
+import type { Update } from '@kv/replication';
 
 import type { Probes } from '../../history/probes.js';
 import type { SimulatedClient } from '../../history/simulated-client.js';
@@ -153,6 +154,13 @@ export class Stage {
    */
   reset(machine: Machine, others: readonly Machine[]): void {
     for (const other of others) this.#surroundings.network.reset(machine.host, other.host);
+  }
+
+  /** Makes all coordinators stand still for up to this long before such a step of a transaction. */
+  delaySteps(kind: Update['kind'], delayMs: number): Undo {
+    const { delaysMs } = this.#surroundings.stepDelays;
+    delaysMs.set(kind, delayMs);
+    return this.#lasts(() => void delaysMs.delete(kind));
   }
 
   slowDisk({ disk: { trouble } }: Machine, factor: number): Undo {

@@ -15,6 +15,7 @@ import { delayRequests, delayWriteBack, stayAway } from './purge-faults.js';
 import { rebalance } from './rebalance.js';
 import { sickenNode } from './sick-node.js';
 import { Stage } from './stage.js';
+import { loseCoordinator, moveToken, slowSteps } from './transaction-faults.js';
 import { delayAccept, restartUnderLoad, splitCoordinators, strandTry } from './update-faults.js';
 import { lowerAndRaiseFactor, moveMember, restartRemovedFirst } from './upkeep.js';
 import { raceWithWatch } from './watch-races.js';
@@ -73,6 +74,9 @@ export const stagedFaults: Record<StagedFault, Inflict> = {
   'staged-late-write-back': staged(delayWriteBack),
   'staged-rival-coordinators': staged(splitCoordinators),
   'staged-lone-try': staged(strandTry),
+  'staged-slow-steps': staged(slowSteps),
+  'staged-moving-token': staged(moveToken),
+  'staged-lost-coordinator': staged(loseCoordinator),
   'staged-late-accept': staged(delayAccept),
   'staged-passed-over-put': alone(passOverPut),
   'staged-lost-acceptance': alone(loseAcceptance),

@@ -1,0 +1,59 @@
+/** Staged faults that strike between the steps of a commit (rules 49 to 56). */
+import { serialKeys } from '../../plan/draw-transactions.js';
+import type { Undo } from '../fault.js';
+import type { Stage } from './stage.js';
+
+/** The longest delays of a play. They outlast other operations, the patience of those that wait, or a purge round. */
+const delaysMs = {
+  prepare: [20, 100, 300],
+  confirm: [100, 1_000],
+  decide: [50, 1_200, 4_000],
+  settle: [50, 1_200],
+  close: [50, 400],
+};
+
+export async function slowSteps(stage: Stage): Promise<Undo> {
+  let forMs = 0;
+  for (const kind of Object.keys(delaysMs) as (keyof typeof delaysMs)[]) {
+    if (!stage.chance(0.4)) continue;
+    const delayMs = stage.pick(delaysMs[kind])!;
+    stage.delaySteps(kind, delayMs);
+    forMs = Math.max(forMs, Math.min(delayMs, 800));
+  }
+  stage.burst(2 * forMs, { paceMs: forMs / 10 });
+  await stage.sleep(2 * forMs);
+  return stage.end;
+}
+
+/** Rule 51: one of two keys exists at every moment, while commits check slowly that both are absent. */
+export async function moveToken(stage: Stage): Promise<Undo> {
+  const [first, second] = serialKeys as [string, string];
+  await stage.probes.run([{ kind: 'put', key: first }]);
+  stage.delaySteps('look', stage.between(30, 150));
+  const moving = async (): Promise<void> => {
+    for (let move = 0; move < 16; move += 1) {
+      await stage.probes.run([{ kind: 'put', key: move % 2 === 0 ? second : first }]);
+      await stage.probes.run([{ kind: 'delete', key: move % 2 === 0 ? first : second }]);
+      await stage.sleep(10);
+    }
+  };
+  const checking = Array.from({ length: 30 }, async (_, index) => {
+    await stage.sleep(5 * index);
+    await stage.probes.run([{ kind: 'check-absent', key: first }]);
+  });
+  await Promise.all([moving(), ...checking]);
+  return stage.end;
+}
+
+/** Rules 52 to 56: a coordinator dies or is cut off while its commits are half done. */
+export async function loseCoordinator(stage: Stage): Promise<Undo> {
+  const [lost, ...others] = stage.members;
+  stage.delaySteps(stage.pick(['confirm', 'decide', 'settle'] as const)!, 200);
+  stage.burst(60, { paceMs: 20 });
+  await stage.sleep(stage.between(20, 80));
+  if (stage.chance(0.5)) await stage.restart(lost!);
+  else stage.cut([lost!], others);
+  stage.burst(1_200, { paceMs: 600 });
+  await stage.sleep(1_200);
+  return stage.end;
+}

@@ -1,0 +1,184 @@
+/** Runs a simulated client's operations on the keys that transactions use, and records them in the history of those keys. */
+import { type CommitWrite, isKvError, type KvClient, type Transaction } from '@kv/client';
+import { createSeededRandom } from '@kv/testing';
+import type { SerialOperation, SerialRead, SerialWrite } from '@kv/testing/checkers';
+
+import { accounts, serialKeys } from '../plan/draw-transactions.js';
+import { keyUseOf, type PlannedOperation } from '../plan/plan.js';
+import type { World } from '../world/world.js';
+import type { Limits } from './client-updates.js';
+import type { EvidenceCollector } from './evidence.js';
+
+export interface ClientTransactionsPorts {
+  readonly client: KvClient;
+  readonly world: World;
+  readonly evidence: EvidenceCollector;
+}
+
+/** What an operation has found and done so far. */
+interface Facts {
+  kind: SerialOperation['kind'];
+  reads: readonly SerialRead[];
+  writes: readonly SerialWrite[];
+  isRefused?: boolean;
+  previous?: string | undefined;
+}
+
+export class ClientTransactions {
+  readonly #host: string;
+  readonly #ports: ClientTransactionsPorts;
+  /** The entries that this client saw last. Its checks expect them. */
+  readonly #seen = new Map<string, SerialRead['entry']>();
+
+  constructor(host: string, ports: ClientTransactionsPorts) {
+    this.#host = host;
+    this.#ports = ports;
+  }
+
+  /** Rejects if the operation fails. */
+  run(operation: PlannedOperation, limits: Limits): Promise<void> {
+    const { id, kind, key } = operation;
+    const name = `${kind} ${id} on ${key}`;
+    if (kind === 'get') return this.#record(name, (facts) => this.#get(operation, limits, facts));
+    if (kind === 'audit') return this.#record(name, (facts) => this.#audit(limits, facts));
+    if (keyUseOf(key) === 'account')
+      return this.#record(name, (facts) => this.#transfer(operation, limits, facts));
+    if (kind === 'put' || kind === 'delete')
+      return this.#record(name, (facts) => this.#write(operation, limits, facts));
+    return this.#commit(operation, limits);
+  }
+
+  async #record(name: string, act: (facts: Facts) => Promise<void>): Promise<void> {
+    const { world, evidence } = this.#ports;
+    const beganMs = world.nowMs;
+    const facts: Facts = { kind: 'atomic', reads: [], writes: [] };
+    let outcome: SerialOperation['outcome'] = 'ok';
+    try {
+      await act(facts);
+      if (facts.isRefused === true) outcome = 'not-applied';
+    } catch (error) {
+      outcome = (isKvError(error) ? error.outcome : undefined) ?? 'unknown';
+      throw error;
+    } finally {
+      evidence.serial.push({
+        ...facts,
+        name: `${name} of ${this.#host}`,
+        beganMs,
+        endedMs: world.nowMs,
+        outcome,
+      });
+      world.trace.line(world.nowMs, this.#host, () => `${name}: ${outcome} ${JSON.stringify(facts)}`);
+    }
+  }
+
+  async #get(
+    { key, level }: Pick<PlannedOperation, 'key' | 'level'>,
+    limits: Limits,
+    facts: Facts,
+  ): Promise<void> {
+    const entry = await this.#ports.client.getEntry(key, { ...limits, consistency: level });
+    facts.reads = [{ key, entry }];
+    if (level === 'one') facts.kind = 'weak';
+    else this.#seen.set(key, entry);
+  }
+
+  async #write(
+    { id, kind, key, level, ttlMs }: PlannedOperation,
+    limits: Limits,
+    facts: Facts,
+  ): Promise<void> {
+    const { client } = this.#ports;
+    const write = { key, value: kind === 'put' ? `v${id}` : undefined, ttlMs };
+    Object.assign(facts, { kind: 'plain', writes: [write] });
+    const options = { ...limits, consistency: level };
+    const { version, previous } = await (write.value === undefined
+      ? client.delete(key, options)
+      : client.put(key, write.value, { ...options, ttlMs }));
+    facts.writes = [{ ...write, version }];
+    facts.previous = typeof previous === 'string' ? previous : undefined;
+  }
+
+  /** Most commits first read the keys that they check, or nearly all checks would fail. */
+  async #commit(operation: PlannedOperation, limits: Limits): Promise<void> {
+    const { id, kind } = operation;
+    const { checked, writes } = shapeOf(operation);
+    if (kind !== 'check-absent' && id % 4 !== 0) {
+      const read = (key: string) =>
+        this.#record(`the read of ${key} for ${id}`, (own) =>
+          this.#get({ key, level: 'quorum' }, limits, own),
+        );
+      await Promise.all(checked.map(read));
+    }
+    const reads = checked.map((key) => ({
+      key,
+      entry: kind === 'check-absent' ? undefined : this.#seen.get(key),
+    }));
+    await this.#record(
+      `${kind} ${id} on ${[...checked, '>', ...writes.map(({ key }) => key)].join(' ')}`,
+      async (own) => {
+        Object.assign(own, { reads, writes });
+        const checks = reads.map(({ key, entry }) =>
+          entry === undefined
+            ? ({ key, ifAbsent: true } as const)
+            : { key, ifVersion: entry.version as never },
+        );
+        const result = await this.#ports.client.commit({ checks, writes: writes.map(commitWriteOf) }, limits);
+        if (result.applied)
+          own.writes = writes.map((write, index) => ({ ...write, version: result.versions[index] }));
+        own.isRefused = !result.applied;
+      },
+    );
+  }
+
+  /** Each attempt writes values of its own, so a value of an attempt that failed shows up as never written. */
+  async #transfer({ id, key }: PlannedOperation, limits: Limits, facts: Facts): Promise<void> {
+    const other = accounts[(accounts.indexOf(key) + 1 + (id % (accounts.length - 1))) % accounts.length]!;
+    let attempts = 0;
+    await this.#ports.client.transaction(async (tx) => {
+      attempts += 1;
+      facts.writes = [];
+      facts.reads = await readAll(tx, [key, other]);
+      facts.writes = facts.reads.map((read, index) => {
+        const value = `${balanceOf(read) + (index === 0 ? -1 : 1) * (1 + (id % 97))} by ${id}.${attempts}`;
+        tx.put(read.key, value);
+        return { key: read.key, value, ttlMs: 0 };
+      });
+    }, limits);
+  }
+
+  async #audit(limits: Limits, facts: Facts): Promise<void> {
+    const { client, evidence } = this.#ports;
+    facts.reads = await client.transaction((tx) => readAll(tx, accounts), limits);
+    const sum = facts.reads.reduce((total, read) => total + balanceOf(read), 0);
+    if (sum !== 0) evidence.object('accounts', undefined, `the accounts add up to ${sum}, and not to 0`);
+  }
+}
+
+/** Returns the keys that a commit checks, and its writes. A commit now and then writes a key that nobody reads, so only a sweep can settle it. */
+function shapeOf({ id, kind, key, ttlMs }: PlannedOperation): { checked: string[]; writes: SerialWrite[] } {
+  const random = createSeededRandom(id);
+  const writeOf = (written: string): SerialWrite => ({
+    key: written,
+    value: random.float() < 0.1 ? undefined : `v${id}`,
+    ttlMs,
+  });
+  if (kind === 'check-absent') return { checked: serialKeys.slice(0, 2), writes: [] };
+  if (kind !== 'commit') return { checked: [key], writes: [writeOf(key)] };
+  const written = serialKeys.filter((each) => random.float() < (each === key ? 0.9 : 0.5));
+  if (random.float() < 0.3) written.push(`serial of ${id}`);
+  return { checked: serialKeys.filter(() => random.float() < 0.45), writes: written.map(writeOf) };
+}
+
+function commitWriteOf({ key, value, ttlMs }: SerialWrite): CommitWrite<string, string> {
+  return value === undefined ? { type: 'delete', key } : { type: 'put', key, value, ttlMs };
+}
+
+function readAll(tx: Transaction, keys: readonly string[]): Promise<SerialRead[]> {
+  return Promise.all(
+    keys.map(async (key) => ({ key, entry: (await tx.getEntry(key)) as SerialRead['entry'] })),
+  );
+}
+
+function balanceOf({ entry }: SerialRead): number {
+  return Number.parseInt(entry?.value ?? '0');
+}

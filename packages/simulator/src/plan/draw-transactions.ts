@@ -1,0 +1,39 @@
+import type { SeededRandom } from '@kv/testing';
+
+import type { PlannedOperation } from './plan.js';
+
+export const serialKeys = ['serial0', 'serial1', 'serial2'];
+export const accounts = ['account0', 'account1', 'account2', 'account3'];
+
+const plainShare = 0.1;
+const accountsShare = 0.25;
+
+const writesInstead = [
+  'commit',
+  'commit',
+  'commit',
+  'commit',
+  'put-if-version',
+  undefined,
+  undefined,
+] as const;
+
+/** Adapts an operation that was drawn as a plain one to a run with transactions. */
+export function withTransactions(random: SeededRandom, operation: PlannedOperation): PlannedOperation {
+  const { kind, level } = operation;
+  const draw = random.float();
+  if (kind === 'scan' || draw < plainShare) return operation;
+  if (draw < plainShare + accountsShare) {
+    const instead = kind === 'get' ? random.pick(['get', 'audit'] as const) : 'transfer';
+    return { ...operation, key: random.pick(accounts), kind: instead };
+  }
+  const key = random.pick(serialKeys);
+  if (kind === 'get') return { ...operation, key };
+  // A write at ONE has no place in any order.
+  return {
+    ...operation,
+    key,
+    kind: random.pick(writesInstead) ?? kind,
+    level: level === 'one' ? 'quorum' : level,
+  };
+}

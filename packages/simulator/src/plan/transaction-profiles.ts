@@ -1,0 +1,64 @@
+import type { Profile } from './profile.js';
+
+const committing = {
+  hasTransactions: true,
+  sequencesLeast: 2,
+  getShare: 0.45,
+  scanShare: 0.015,
+  ttlMsMax: 300,
+  purging: 'with-all',
+  hasWideSkews: true,
+} as const;
+
+/** On a wide-area network, a dozen commits that contend for four keys would outlast the patience of those that wait. */
+const available = {
+  ...committing,
+  faults: {},
+  isLocal: true,
+  isAvailable: true,
+  waitsLong: true,
+  stagesLong: true,
+} as const;
+
+/** The profiles whose clients mix transactions with all other operations (rules 49 to 57). */
+export const transactionProfiles = {
+  /** Coordinators stand still between their steps. Other faults would end the races early, so they mostly hit clients. */
+  'transactions-races': {
+    ...committing,
+    faults: { clock: 0, 'machine-sleep': 0, staged: 0, 'client-pause': 100, 'network-client-cut-off': 100 },
+    ttlShare: 0.03,
+    waitsLong: true,
+    staged: ['staged-slow-steps', 'staged-slow-steps', 'staged-slow-steps', 'staged-moving-token'],
+  },
+  'transactions-crashes': {
+    ...committing,
+    faults: { process: 2, power: 3, disk: 2 },
+    isBound: true,
+    staged: ['staged-slow-steps', 'staged-lost-coordinator', 'staged-rival-coordinators', 'staged-lone-try'],
+  },
+  'transactions-members': {
+    ...committing,
+    faults: { 'disk-wiped': 8, 'disk-rot': 4 },
+    nodes: [5],
+    founders: 3,
+    purging: 'without-absent',
+    staged: [
+      'staged-join',
+      'staged-replace',
+      'staged-factor',
+      'staged-slow-steps',
+      'staged-lost-coordinator',
+    ],
+  },
+  /** No transfer may fail. */
+  'transactions-calm': { ...available, abandonShare: 0, staged: ['staged-restart-under-load'] },
+  'transactions-sick': { ...available, nodes: [3, 3, 5], hasWideSkews: false, staged: ['staged-sick-node'] },
+  'transactions-full': {
+    ...available,
+    nodes: [4],
+    founders: 3,
+    memoryBytesMax: 512 * 1024,
+    scanShare: 0.002,
+    staged: ['staged-full-memory'],
+  },
+} as const satisfies Record<string, Profile>;
