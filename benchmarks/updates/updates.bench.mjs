@@ -6,17 +6,14 @@
  *
  * @quick 1 1000
  */
-import { setTimeout as sleep } from 'node:timers/promises';
-
 import { KvClient } from '@kv/client';
 import { startLocalCluster } from '@kv/local-cluster';
 
 import {
   closedLoop,
-  inTurns,
-  megabytes,
+  compareRates,
+  printMemoryAround,
   rateOf,
-  printRatio,
   temporaryDirectory,
 } from '../dist/harness/index.js';
 import { startEtcd } from '../dist/peers/etcd-servers.js';
@@ -24,11 +21,8 @@ import { openEtcdTransactions } from '../dist/peers/etcd.js';
 import { versionOf } from '../dist/peers/program.js';
 
 const [turns = 9, locks = 1_000_000] = process.argv.slice(2).map(Number);
-const turnMs = 500;
-const warmUpMs = 4_000;
 /** On two cores V8 needs this long to compile the nodes' code, and slows the load down meanwhile. */
 const compileMs = 12_000;
-const purgeMsMax = 60_000;
 const value = 'v'.repeat(100);
 
 const cluster = await startLocalCluster({
@@ -45,7 +39,7 @@ try {
     await besideLinearizablePut(conditionalPut);
     await oneCounter();
   }
-  if (locks > 0) await memoryOfLocks();
+  if (locks > 0) await printMemoryAround({ client, endpoints: cluster.endpoints }, manyLocks);
 } finally {
   await client.close();
   await cluster.stop();
@@ -85,42 +79,12 @@ function oneCounter() {
   ]);
 }
 
-async function memoryOfLocks() {
-  const before = await settledMemory();
+async function manyLocks() {
   const startMs = performance.now();
   const lockOnce = async (number) => (await client.lock(`lock:${number}`, { ttlMs: 60_000 })).release();
   await closedLoop(lockOnce, 1_024, (started) => started < locks);
-  const endMs = performance.now();
-  const atEnd = await memory();
-  const after = await settledMemory();
-  console.log(
-    `${locks} locks taken and released, ${Math.round((locks * 1_000) / (endMs - startMs))} a second`,
-  );
-  for (const [when, { bytes, remainders }] of [
-    ['before', before],
-    ['at the end', atEnd],
-    [`${Math.round((performance.now() - endMs) / 1_000)} s later`, after],
-  ])
-    console.log(`  memory of the fullest node ${when}: ${megabytes(bytes)}, ${remainders} remainders`);
-}
-
-/** Waits until tombstones and promises are purged. */
-async function settledMemory() {
-  const giveUpAtMs = performance.now() + purgeMsMax;
-  while ((await memory()).remainderBytes > 0 && performance.now() < giveUpAtMs) await sleep(500);
-  // The cleaner frees segments shortly after their records are gone.
-  await sleep(2_000);
-  return memory();
-}
-
-async function memory() {
-  const statuses = await Promise.all(cluster.endpoints.map((endpoint) => client.status(endpoint)));
-  const most = (figureOf) => Math.max(...statuses.map(figureOf));
-  return {
-    bytes: most((status) => status.memoryBytes),
-    remainders: most((status) => status.tombstones),
-    remainderBytes: most((status) => status.purging.remainderBytes),
-  };
+  const perSecond = Math.round((locks * 1_000) / (performance.now() - startMs));
+  console.log(`${locks} locks taken and released, ${perSecond} a second`);
 }
 
 async function putIfUnchanged(key, ifVersion) {
@@ -145,10 +109,6 @@ function onManyKeys(write) {
   };
 }
 
-/** Prints the rate of the first side divided by that of the second. */
-async function compare(title, sides) {
-  const measure = ({ operation, inFlight }, forMs) => rateOf(operation, { inFlight, forMs });
-  for (const side of sides) await measure(side, warmUpMs);
-  const measurements = sides.map((side) => () => measure(side, turnMs));
-  printRatio(title, await inTurns(measurements, turns));
+function compare(title, sides) {
+  return compareRates(title, sides, turns);
 }

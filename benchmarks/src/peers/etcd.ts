@@ -9,7 +9,7 @@ import type { OpenConnection } from './system.js';
 const { root } = protobuf.parse(
   `
   syntax = "proto3";
-  message KeyValue { bytes key = 1; bytes value = 5; }
+  message KeyValue { bytes key = 1; int64 mod_revision = 3; bytes value = 5; }
   message RangeRequest { bytes key = 1; }
   message RangeResponse { repeated KeyValue kvs = 2; }
   message PutRequest { bytes key = 1; bytes value = 2; }
@@ -42,7 +42,7 @@ const watch = method('/etcdserverpb.Watch/Watch', 'WatchRequest', 'WatchResponse
 const status = method('/etcdserverpb.Maintenance/Status', 'StatusRequest', 'StatusResponse');
 
 interface RangeResponse {
-  readonly kvs: readonly { readonly value: Buffer }[];
+  readonly kvs: readonly { readonly value: Buffer; readonly mod_revision: unknown }[];
 }
 
 /** Makes plain gRPC calls to the leader, because another member would only forward each write. Reads are linearizable, which is etcd's default. */
@@ -62,8 +62,10 @@ export const openEtcd: OpenConnection = async (endpoints) => {
 };
 
 export interface EtcdTransactions {
-  /** Expects the revision of the key's last change, or without one that the key is absent. Returns the new revision. */
+  /** Expects the revision of the key's last change, or without one that the key is absent. Returns the new revision, or throws. */
   putIfUnchanged(key: string, value: string, revision?: number): Promise<number>;
+  /** Moves 1 between two numbers by two gets and one transaction, and begins again after a conflict. */
+  transfer(from: string, to: string): Promise<void>;
   close(): void;
 }
 
@@ -75,7 +77,7 @@ interface TxnResponse {
 /** This value of `Compare.target` compares the revision of the key's last change. */
 const modRevisionTarget = 2;
 
-/** Runs etcd's compare-and-set on one connection to the leader. A refused condition is an error. */
+/** Runs etcd's transactions on one connection to the leader. */
 export async function openEtcdTransactions(endpoints: readonly string[]): Promise<EtcdTransactions> {
   const client = await connectToLeader(endpoints);
   return {
@@ -87,6 +89,25 @@ export async function openEtcdTransactions(endpoints: readonly string[]): Promis
       });
       if (!succeeded) throw new Error(`etcd: the condition on ${name} was refused`);
       return Number(header.revision.toString());
+    },
+    async transfer(...names) {
+      const keys = names.map((name) => Buffer.from(name));
+      const read = async (key: Buffer) => (await call<RangeResponse>(client, range, { key })).kvs[0];
+      for (let succeeded = false; !succeeded; ) {
+        const found = await Promise.all(keys.map(read));
+        const balanceAfter = (index: number): number =>
+          Number(found[index]?.value.toString() ?? 0) + (index === 0 ? -1 : 1);
+        ({ succeeded } = await call<TxnResponse>(client, txn, {
+          compare: keys.map((key, index) => ({
+            target: modRevisionTarget,
+            key,
+            mod_revision: found[index]?.mod_revision ?? 0,
+          })),
+          success: keys.map((key, index) => ({
+            request_put: { key, value: Buffer.from(String(balanceAfter(index))) },
+          })),
+        }));
+      }
     },
     close: () => client.close(),
   };
