@@ -3,6 +3,7 @@ import { afterAll, afterEach, beforeEach, describe, expect, it } from '@jest/glo
 import { type KvError, toKvError } from '@kv/errors';
 import {
   ChangeRequest,
+  CommitRequest,
   DeleteIfRequest,
   GetRequest,
   Operation,
@@ -35,6 +36,7 @@ const methods: Record<string, Need> = {
   '/kv.v1.KV/PutIf': 'read and write',
   '/kv.v1.KV/DeleteIf': 'read and write',
   '/kv.v1.KV/Increment': 'read and write',
+  '/kv.v1.KV/Commit': 'read and write',
   '/kv.v1.KV/Session': 'identity',
   '/kv.v1.Cluster/Describe': 'identity',
   '/kv.v1.Cluster/Status': 'identity',
@@ -59,6 +61,7 @@ const operations: Record<string, Need> = {
   putIf: 'read and write',
   deleteIf: 'read and write',
   increment: 'read and write',
+  commit: 'read and write',
 };
 const routes: Record<string, Need> = {
   '/healthz': 'nothing',
@@ -124,6 +127,8 @@ function expected(has: readonly Need[], need: Need, key: string): string {
   return has.includes(need) && (!isOnKeys(need) || inside.includes(key)) ? 'ok' : 'permission-denied';
 }
 
+const commitOn = (key: Buffer) => ({ checks: [{ key, ifVersion }], writes: [{ key }] });
+
 function requestOf(path: string, need: Need, text: string): Uint8Array {
   const key = Buffer.from(text);
   if (path.endsWith('Session'))
@@ -132,6 +137,7 @@ function requestOf(path: string, need: Need, text: string): Uint8Array {
     return RangeRequest.encode(RangeRequest.create({ from: key, before: Buffer.from(`${text}\0`) })).finish();
   if (path.endsWith('Change'))
     return ChangeRequest.encode(ChangeRequest.create({ replicationFactor: 1, dryRun: true })).finish();
+  if (path.endsWith('Commit')) return CommitRequest.encode(CommitRequest.create(commitOn(key))).finish();
   if (path.endsWith('If')) return DeleteIfRequest.encode(DeleteIfRequest.create({ key, ifVersion })).finish();
   // The key, or the prefix, is field 1 of each.
   return GetRequest.encode(GetRequest.create(isOnKeys(need) ? { key } : {})).finish();
@@ -151,7 +157,8 @@ async function batch(name: string, batchKeys: readonly string[], headers: Header
     ...(name === 'fence' ? { stampAbove: stored.timestamp, stampNotAfter: stored.timestamp + 1 } : {}),
   };
   const request = SessionRequest.create({
-    operations: batchKeys.map((key, id) => ({ id, [name]: { key: Buffer.from(key), ifVersion, ...fields } })),
+    operations: batchKeys
+.map((text) => Buffer.from(text)).map((key, id) => ({ id, [name]: { key, ifVersion, ...fields, ...commitOn(key) } })),
   });
   const results = [];
   for await (const answer of client.answers(

@@ -7,6 +7,7 @@ import { type Channel, createChannel, createClient, Metadata, Status } from 'nic
 import { HealthDefinition } from 'nice-grpc-server-health';
 
 import { requestBytesMax } from '../src/limits.js';
+import { rulesKnown } from '../src/membership/admission/shared-rules.js';
 import { serviceNames } from '../src/server/reflection.js';
 import { channelTo, clientsOf, failureOf, type GrpcNode, peerOf, startGrpcNode } from './grpc-node.js';
 
@@ -254,7 +255,7 @@ describe('a node answers gRPC', () => {
       hlcTime: 1,
       wallTimeMs: 0,
       deadlineMs: 100,
-      rules: 2,
+      rules: rulesKnown,
     };
     const request = {
       header,

@@ -195,3 +195,32 @@ it('a deadline of thousands of years is as good as none', async () => {
   const headers = { ...as('admin'), 'grpc-timeout': '99999999H' };
   await expect(client.first('/kv.v1.KV/Get', request, headers)).resolves.toBeDefined();
 });
+
+const other = Buffer.from('other');
+const manyKeys = Array.from({ length: 129 }, (_, index) => ({ key: Buffer.from(`k${index}`) }));
+
+describe.each<readonly [string, Fields]>([
+  ['needs a check or a write', {}],
+  ['at most 128 keys', { writes: manyKeys }],
+  ['at most 128 keys', { writes: manyKeys.slice(1), checks: [{ key, ifAbsent: true }] }],
+  ['at most one write of each key', { writes: [{ key }, { key }] }],
+  ['either if_absent or if_version', { checks: [{ key }] }],
+  ['either if_absent or if_version', { checks: [{ key, ifAbsent: true, ifVersion: version }] }],
+  ['the key is empty', { writes: [{ key }, {}] }],
+  ['the key has 1044 bytes', { writes: [{ key }, { key: Buffer.alloc(1_044, 0xff) }] }],
+  ['the value has 1048577 bytes', { writes: [{ key }, { key: other, value: bytes(2 ** 20 + 1) }] }],
+  ['the time to live must be from 0', { writes: [{ key }, { key: other, ttlMs: -1 }] }],
+  ['a tombstone has neither', { writes: [{ key, tombstone: true, value: key }] }],
+  ['keep_ttl goes without ttl_ms', { writes: [{ key, keepTtl: true, ttlMs: 1 }] }],
+])('a commit that breaks "%s"', (cause, fields) => {
+  it.each([
+    ['Commit', unary(methods.commit)],
+    ['a session', inSession('commit')],
+  ])('is refused by %s', async (_, send) => {
+    await expect(send(fields)).rejects.toMatchObject({
+      code: 'invalid-argument',
+      outcome: 'not-applied',
+      message: expect.stringContaining(cause),
+    });
+  });
+});

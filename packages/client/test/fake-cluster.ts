@@ -51,6 +51,7 @@ type Method =
   | 'putIf'
   | 'deleteIf'
   | 'increment'
+  | 'commit'
   | 'set'
   | 'fence'
   | 'touch'
@@ -428,7 +429,7 @@ export function createFakeCluster(seed = 1): FakeCluster {
 function noFaults(): Record<Method, Fault[]> {
   return {
     ...{ get: [], put: [], delete: [], ticket: [], replicaRead: [], replicaWrite: [] },
-    ...{ putIf: [], deleteIf: [], increment: [], set: [], fence: [] },
+    ...{ putIf: [], deleteIf: [], increment: [], commit: [], set: [], fence: [] },
     ...{ touch: [], range: [], scan: [], describe: [], status: [] },
   };
 }

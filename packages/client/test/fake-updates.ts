@@ -1,5 +1,7 @@
 import { addToCounter, parseCounter } from '@kv/arguments';
 import type {
+  CommitRequest,
+  CommitResponse,
   DeleteIfRequest,
   Entry,
   IncrementRequest,
@@ -43,5 +45,15 @@ export function fakeUpdates(entries: FakeEntries) {
     return { sum: Buffer.from(value).toString(), version, expiresAtMs, serverTime: entries.serverTime() };
   }
 
-  return { putIf: writeIf, deleteIf: writeIf, increment };
+  function commit({ checks, writes, stampAbove }: CommitRequest): CommitResponse {
+    const failedKeys = checks
+      .filter(({ key, ifVersion }) => entries.entryOf(key)?.version!.timestamp !== ifVersion?.timestamp)
+      .map(({ key }) => key);
+    const versions = (failedKeys.length > 0 ? [] : writes).map(({ key, value, tombstone, ttlMs }) =>
+      entries.store(key, { value: tombstone ? undefined : value, expiresAtMs: entries.expiryAfter(ttlMs), stampAbove }),
+    );
+    return { applied: failedKeys.length === 0, versions, failedKeys, serverTime: entries.serverTime() };
+  }
+
+  return { putIf: writeIf, deleteIf: writeIf, increment, commit };
 }

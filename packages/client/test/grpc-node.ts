@@ -67,6 +67,7 @@ export async function serve({ clusterId = 'c', answer, range, scan }: Methods, p
     putIf: unimplemented,
     deleteIf: unimplemented,
     increment: unimplemented,
+    commit: unimplemented,
     watch: unimplemented,
     range: range ?? unimplemented,
     scan: scan ?? unimplemented,

@@ -73,6 +73,7 @@ function remote(
         epochs: { replicaOf: () => replica as Replica },
         peers: { catchUp: () => Promise.resolve() },
         membership,
+        engine: { areTransactionsAllowed: true, allowTransactions: () => Promise.resolve() },
       },
     ),
     ...change,

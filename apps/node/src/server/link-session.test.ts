@@ -4,7 +4,7 @@ import { LinkRequest, LinkResponse, type PingRequest, PingResponse, ReadResponse
 import { createRecordingLogger } from '@kv/testing';
 import { HealthState } from 'nice-grpc-server-health';
 
-import { linkCallsMax, sessionUnsentBytesMax } from '../limits.js';
+import { linkCallsMax, sessionUnsentBytesMax, updateBytesPerCall } from '../limits.js';
 import type { NodeServices, ReplicaService } from '../transport.js';
 import { linkPath } from './link-session.js';
 import type { CallHandler, ServedCall } from '@kv/streams';
@@ -103,6 +103,17 @@ describe('the answering end of a link', () => {
     answers[0]!();
     await turn();
     expect(seen.isPaused).toBe(false);
+  });
+
+  it('reads on while forwarded updates wait for an intent, and bounds them by their bytes', async () => {
+    const { ask, seen, sent } = open({ update: () => new Promise(() => undefined), ping: pong });
+    const update = (valueBytes: number) => ({ key: Buffer.from('k'), value: Buffer.alloc(valueBytes) });
+    for (let call = 1; call <= 10 * linkCallsMax; call += 1) ask({ call, update: update(100) });
+    ask({ call: 0, ping: {} });
+    await turn();
+    expect([seen.isPaused, sent.length]).toEqual([false, 1]);
+    for (let call = 1; call <= linkCallsMax; call += 1) ask({ call, update: update(updateBytesPerCall) });
+    expect(seen.isPaused).toBe(true);
   });
 
   it('reads no further while its caller does not take the answers', async () => {

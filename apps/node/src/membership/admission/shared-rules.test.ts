@@ -11,6 +11,7 @@ import { openMemberMemory } from './member-memory.js';
 import { rulesKnown, SharedRules } from './shared-rules.js';
 
 const current = { epoch: 1, rules: rulesKnown };
+const withoutTransactions = { epoch: 1, rules: 2 };
 const withoutUpdates = { epoch: 1, rules: 1 };
 const firstRelease = { epoch: 1, rules: 0 };
 
@@ -26,12 +27,15 @@ const viewOf = (ids: readonly string[], epoch = 1) => ({
 async function setUp(fileSystem = createMemoryFileSystem()) {
   await fileSystem.makeDirectory('data');
   const state = { view: viewOf(['a', 'b', 'c']), isDiskFull: false };
+  const allow = (levels: object): Promise<void> =>
+    state.isDiskFull
+      ? Promise.reject(new Error('the disk is full'))
+      : Promise.resolve(void Object.assign(engine, levels));
   const engine = {
     areUpdatesAllowed: false,
-    allowUpdates: () =>
-      state.isDiskFull
-        ? Promise.reject(new Error('the disk is full'))
-        : Promise.resolve(void (engine.areUpdatesAllowed = true)),
+    areTransactionsAllowed: false,
+    allowUpdates: () => allow({ areUpdatesAllowed: true }),
+    allowTransactions: () => allow({ areUpdatesAllowed: true, areTransactionsAllowed: true }),
   };
   const timers = createManualTimers(createManualClock({ nowMs: 0 }));
   const memory = await openMemberMemory('data', { fileSystem, timers });
@@ -71,13 +75,26 @@ describe('what a node allows during an upgrade', () => {
     expect(rules.refusalOf('updates')).toBeUndefined();
   });
 
+  it('rule 57: transactions wait for the last member while updates go on, and then shut its release out', async () => {
+    const { rules } = await setUp();
+    await rules.hear(2, current);
+    await rules.hear(3, withoutTransactions);
+    expect(rules.refusalOf('updates')).toBeUndefined();
+    expect(rules.refusalOf('transactions')).toMatchObject(refused('unimplemented', 'runs on c'));
+    expect(rules.olderMemberRefusal(3, withoutTransactions)).toBeUndefined();
+    await rules.hear(3, current);
+    expect(rules.refusalOf('transactions')).toBeUndefined();
+    expect(rules.olderMemberRefusal(3, current)).toBeUndefined();
+    expect(rules.olderMemberRefusal(3, withoutTransactions)).toMatchObject(refused('unavailable', 'upgrade c'));
+  });
+
   it('a member that was rolled back holds updates up again', async () => {
     const { rules } = await setUp();
     await rules.hear(2, current);
     await rules.hear(2, { epoch: 1 });
     await rules.hear(3, current);
     expect(rules.refusalOf('updates')).toMatchObject(refused('unimplemented', 'runs on b'));
-    expect(rules.olderMemberRefusal(2)).toBeUndefined();
+    expect(rules.olderMemberRefusal(2, withoutUpdates)).toBeUndefined();
   });
 
   it('a node that missed a change does not shut out an older member that joined meanwhile', async () => {
@@ -101,8 +118,8 @@ describe('what a node allows during an upgrade', () => {
     const { rules } = await setUp();
     await rules.hear(2, { ...current, areUpdatesAllowed: true });
     expect(rules.refusalOf('updates')).toBeUndefined();
-    expect(rules.olderMemberRefusal(3)).toMatchObject(refused('unavailable', 'upgrade c'));
-    expect(rules.olderNodeRefusal('d')).toMatchObject(refused('unimplemented', 'upgrade d'));
+    expect(rules.olderMemberRefusal(3, withoutUpdates)).toMatchObject(refused('unavailable', 'upgrade c'));
+    expect(rules.olderNodeRefusal('d', withoutUpdates)).toMatchObject(refused('unimplemented', 'upgrade d'));
   });
 
   it('updates wait while the disk is full, and are allowed once it has room', async () => {

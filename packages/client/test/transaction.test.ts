@@ -1,0 +1,89 @@
+/** What a client does when a commit goes wrong (protocol rule 57). */
+import { describe, expect, it } from '@jest/globals';
+import { KvError } from '@kv/errors';
+
+import type { KvClient } from '../src/index.js';
+import { answerLost, refused, requestLost, twoClients } from './two-clients.js';
+
+const countBoth = (client: KvClient, onRun = (): unknown => undefined) =>
+  client.transaction(async (tx) => {
+    const [a, b] = await Promise.all([tx.get('a'), tx.get('b')]);
+    await onRun();
+    tx.put('a', String(Number(a ?? 0) + 1));
+    tx.put('b', String(Number(b ?? 0) + 1));
+  });
+
+describe('a transaction', () => {
+  it('checks every key that it has read, with strong reads even at the level ONE', async () => {
+    const { client, sent, settle } = twoClients({ consistency: 'one' });
+    const { version } = await settle(client.put('a', '1'));
+    await settle(countBoth(client));
+    expect(sent('get')).toMatchObject([{ consistency: 4 }, { consistency: 4 }]);
+    expect(sent('commit')).toMatchObject([{ checks: [{ ifVersion: version }, { ifAbsent: true }] }]);
+  });
+
+  it.each([
+    ['answer', answerLost, '1'],
+    ['request', requestLost, undefined],
+  ])('is neither sent nor run again after its %s was lost', async (_, fault, count) => {
+    const { cluster, client, sent, settle } = twoClients();
+    cluster.faults.commit.push(fault);
+    await expect(settle(countBoth(client))).rejects.toMatchObject({ outcome: 'unknown' });
+    expect(sent('commit')).toHaveLength(1);
+    expect(await settle(client.get('a'))).toBe(count);
+  });
+
+  it('is sent again after a refusal, without running its function again', async () => {
+    const { cluster, client, sent, settle } = twoClients();
+    cluster.faults.commit.push(refused);
+    await settle(countBoth(client));
+    expect([sent('get').length, sent('commit').length]).toEqual([2, 2]);
+  });
+
+  it('that only reads is sent again after a lost answer', async () => {
+    const { cluster, client, settle } = twoClients();
+    cluster.faults.commit.push(answerLost);
+    const found = client.transaction((tx) => Promise.all([tx.has('a'), tx.has('b')]));
+    expect(await settle(found)).toEqual([false, false]);
+  });
+
+  it('passes on the error of its function only if the reads held together', async () => {
+    const { client, other, settle } = twoClients();
+    const seen: unknown[] = [];
+    const run = client.transaction(async (tx) => {
+      const a = await tx.get('a');
+      if (seen.length === 0) await countBoth(other);
+      seen.push([a, await tx.get('b')]);
+      throw new Error(`attempt ${seen.length}`);
+    });
+    await expect(settle(run)).rejects.toThrow('attempt 2');
+    expect(seen).toEqual([
+      [undefined, '1'],
+      ['1', '1'],
+    ]);
+  });
+
+  it('fails as not applied if its keys change until the deadline', async () => {
+    const { client, other, pass, settle } = twoClients({ timeoutMs: 500 });
+    const interfere = async () => {
+      await pass(30);
+      await other.increment('a');
+    };
+    await expect(settle(countBoth(client, interfere))).rejects.toMatchObject({
+      code: 'timeout',
+      outcome: 'not-applied',
+      message: expect.stringMatching(/other writes came in between \d+ times/),
+    });
+  });
+
+  it('names the upgrade when an older node does not know commits', async () => {
+    const { cluster, client, settle } = twoClients();
+    const fail = new KvError('invalid-argument', 'the operation asks for nothing this node knows', { outcome: 'not-applied' });
+    cluster.faults.commit.push({ fail }, { fail });
+    await expect(settle(countBoth(client))).rejects.toMatchObject({
+      code: 'unimplemented',
+      outcome: 'not-applied',
+      message: expect.stringContaining('upgrade all nodes before you use transactions'),
+    });
+  });
+});
