@@ -124,8 +124,10 @@ export class Commit extends Operation<never, never, CommitResult> {
 
   /** Returns false if the transaction has certainly not been committed. */
   async #decide(id: TransactionId, versions: readonly Version[]): Promise<boolean> {
-    const keys = this.#written.map(({ key }) => key);
+    // A caller that has given up by now was told `not-applied`, so nothing may be awaited between this test and the next line.
+    if (this.isOver) return false;
     this.#isDeciding = true;
+    const keys = this.#written.map(({ key }) => key);
     try {
       const status = await this.#deciding(decide(this.context, id, keys));
       if (status === undefined) {
