@@ -3,14 +3,7 @@ import { compareVersions, physicalMs, plusMs, type Version, versionNode } from '
 
 import type { KeyBounds, RangeResult, Update, UpdateRequest, UpdateResult } from '../src/index.js';
 import { ballotLeaseMs, pagePromisesMax } from '../src/limits.js';
-import {
-  bytes,
-  type Cluster,
-  type ClusterOptions,
-  createCluster,
-  type Member,
-  textOf,
-} from './model/cluster.js';
+import { bytes, type ClusterOptions, createCluster, inTime, type Member, textOf } from './model/cluster.js';
 
 const key = bytes('k');
 const increment: Update = { kind: 'increment', by: 1n, ttlMs: 0 };
@@ -40,15 +33,6 @@ async function get(member: Member, of = key) {
 }
 
 const sumOf = ({ after }: UpdateResult) => Number(textOf(after!.value!));
-
-/** Advances the clock until the promise has settled. */
-async function inTime<T>({ timers }: Cluster, promise: Promise<T>): Promise<T> {
-  let isSettled = false;
-  const settle = () => (isSettled = true);
-  promise.then(settle, settle);
-  while (!isSettled) await timers.advanceAsync(10);
-  return promise;
-}
 
 /**
  * Acts as a coordinator that dies after collecting promises, before it writes its record. Its clock was

@@ -14,6 +14,7 @@ import {
   createCoordinator,
   createLocalReplica,
   createTimestampIssuer,
+  type Decisions,
   type Forwarder,
   LeaseDrain,
   type Replica,
@@ -61,10 +62,11 @@ export interface ClusterOptions extends Partial<CoordinatorOptions> {
   readonly ceilings?: Pick<StorageEngine, 'persistCeiling'>;
   /**
    * With `forwarded`, updates go to the first owner whose link is not down. With `competing`, each member keeps its own
-   * queues. By default there are no updates.
+   * queues. By default there are neither updates nor transactions.
    */
   readonly updates?: 'forwarded' | 'competing';
   readonly memoryBytesMax?: number;
+  readonly decisions?: Decisions;
 }
 
 /** Real engines, clocks, replicas and coordinators in one process; only the links between them are made up. */
@@ -87,7 +89,7 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
         timers,
       },
     );
-    if (options.updates !== undefined) await engine.allowUpdates();
+    if (options.updates !== undefined) await engine.allowTransactions();
     const hlc = createHybridLogicalClock({}, { clock: wall });
     const view = { epoch: () => 1, owns: () => owners.includes(number), incarnations: () => [] };
     const coordinator = createCoordinator(
@@ -109,7 +111,8 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
         clock,
         timers,
         ...(options.updates && { featureRefusal: () => undefined, peek: (key) => engine.peek(key), random }),
-        forwarder: options.updates === 'forwarded' ? forwarderTo(members) : undefined,
+        decisions: options.decisions,
+        forwarder: options.updates === 'forwarded' ? forwarderTo(members, timers) : undefined,
       },
     );
     const leaseDrain = new LeaseDrain(number, { clock, timers });
@@ -120,12 +123,25 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
   return { clock, timers, members, settle: () => timers.advanceAsync(0) };
 }
 
-function forwarderTo(members: readonly Member[]): Forwarder {
+/** Advances the clock until the promise has settled. */
+export async function inTime<T>({ timers }: Cluster, promise: Promise<T>): Promise<T> {
+  let isSettled = false;
+  const settle = () => (isSettled = true);
+  promise.then(settle, settle);
+  while (!isSettled) await timers.advanceAsync(10);
+  return promise;
+}
+
+function forwarderTo(members: readonly Member[], timers: ManualTimers): Forwarder {
   return {
     answers: (member) => members[member - 1]!.link !== 'down',
     forward: (member, request, timeoutMs) =>
       new Promise((resolve, reject) => {
         const { coordinator, link } = members[member - 1]!;
+        if (link === 'hangs') {
+          timers.after(timeoutMs, () => reject(new ReplicaUnreachable('late', { sent: true })));
+          return;
+        }
         if (link === 'lost') reject(new ReplicaUnreachable('lost', { sent: true }));
         coordinator.submit.forwarded(request, { timeoutMs }, { resolve, reject });
       }),
