@@ -1,10 +1,10 @@
 import type { Timestamp, Version } from '@kv/hlc';
 
+import { isIntent } from '../record/intent-layout.js';
 import {
   expiryFlag,
   fixedBytes,
   intentFlag,
-  intentHeaderBytes,
   operationIdFlag,
   promiseFlag,
   recordFormatVersion,
@@ -186,10 +186,7 @@ function fieldsAreRight(words: Int32Array, record: number): boolean {
   }
   if ((flags & promiseFlag) !== 0 && (words[record + valueLengthWord] !== 0 || flags !== promiseFlag))
     return false;
-  if (
-    (flags & intentFlag) !== 0 &&
-    (words[record + valueLengthWord]! < intentHeaderBytes || (flags & expiryFlag) !== 0)
-  )
+  if ((flags & intentFlag) !== 0 && ((flags & expiryFlag) !== 0 || !isIntent(valueAt(words, record))))
     return false;
   if ((flags & renewedFlag) !== 0 && !versionIsRight(words, record)) return false;
   if ((flags & expiryFlag) !== 0) {
@@ -223,6 +220,11 @@ function paddingIsZero(
   if (padding < 4) return words[last]! >>> (32 - (padding << 3)) === 0;
   if (words[last] !== 0) return false;
   return padding === 4 || words[last - 1]! >>> (32 - ((padding - 4) << 3)) === 0;
+}
+
+function valueAt(words: Int32Array, record: number): Uint8Array {
+  const { byteOffset, length } = keyAt(words, record);
+  return new Uint8Array(words.buffer, byteOffset + length, words[record + valueLengthWord]);
 }
 
 /** A view of the record's key. */

@@ -12,6 +12,7 @@
 import type { Timestamp, Version } from '@kv/hlc';
 
 import { encodeRecord } from './encode-record.js';
+import { newOffset, oldOffset, oldVersionOffset } from './intent-layout.js';
 import { readU32, readU64, writeU32, writeU64 } from './little-endian.js';
 import { readRecord, type RecordView } from './record.js';
 import { intentHeaderBytes } from './record-layout.js';
@@ -36,8 +37,6 @@ export interface Intent {
   readonly before: EntryState;
   readonly after: EntryState;
 }
-
-const [oldVersionOffset, oldOffset, newOffset] = [16, 28, 40];
 
 /** Returns the value of the intent's record, whose version must be that of `after`. */
 export function encodeIntent({ id, before, after }: Intent): Uint8Array {

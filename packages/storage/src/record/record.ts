@@ -2,6 +2,7 @@ import { KvError } from '@kv/errors';
 import { compareVersions, isTimestamp, type Version } from '@kv/hlc';
 
 import { compareBytes } from './compare-bytes.js';
+import { isIntent } from './intent-layout.js';
 import { readU16, readU32, readU64 } from './little-endian.js';
 import {
   batchContinuesFlag,
@@ -11,7 +12,6 @@ import {
   flagsOffset,
   formatOffset,
   intentFlag,
-  intentHeaderBytes,
   keyHashOffset,
   keyLengthOffset,
   keyOffset,
@@ -367,7 +367,10 @@ function faultOf(bytes: Uint8Array, start: number, length: number): string | und
   if ((flags & promiseFlag) !== 0 && (valueLength !== 0 || flags !== promiseFlag)) {
     return 'a promise has neither a value nor other flags';
   }
-  if ((flags & intentFlag) !== 0 && (valueLength < intentHeaderBytes || (flags & expiryFlag) !== 0)) {
+  if (
+    (flags & intentFlag) !== 0 &&
+    ((flags & expiryFlag) !== 0 || !isIntent(new LazyRecord(bytes, start, length).value))
+  ) {
     return 'an intent has two entries, and no expiry';
   }
   if ((flags & renewedFlag) !== 0) {
