@@ -82,7 +82,8 @@ export class LiveTally {
   }
 
   #count(words: Int32Array, record: number, sign: 1 | -1): void {
-    const isStatus = isCommittedStatusAt(words, record);
+    // Only a replica has digests and statuses. In an embedded store a key of that form is the user's.
+    const isStatus = this.digests !== undefined && isCommittedStatusAt(words, record);
     if (!isStatus) this.#keys += sign;
     if (isStatus || hasIntentAt(words, record)) this.#unsettled += sign;
   }
