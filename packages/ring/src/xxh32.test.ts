@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import createXxhash, { type XXHashAPI } from 'xxhash-wasm';
 
-import { xxh32 } from './xxh32.js';
+import { lastWordFor, xxh32 } from './xxh32.js';
 
 describe('xxh32', () => {
   let reference: XXHashAPI;
@@ -34,5 +34,19 @@ describe('xxh32', () => {
   it('refuses a range outside of the bytes', () => {
     expect(() => xxh32(new Uint8Array(4), 0, 5)).toThrow(RangeError);
     expect(() => xxh32(new Uint8Array(4), 3, 2)).toThrow(RangeError);
+  });
+});
+
+describe('lastWordFor', () => {
+  it('gives some bytes any hash that is wanted', () => {
+    const lengths = fc.constantFrom(4, 8, 12, 20, 40, 1_044);
+    const anyBytes = lengths.chain((length) => fc.uint8Array({ minLength: length, maxLength: length }));
+    fc.assert(
+      fc.property(anyBytes, fc.integer({ min: 0, max: 0xffff_ffff }), (given, wanted) => {
+        const bytes = Buffer.from(given).fill(0, given.length - 4);
+        bytes.writeUInt32LE(lastWordFor(wanted, xxh32(bytes)), bytes.length - 4);
+        expect(xxh32(bytes)).toBe(wanted);
+      }),
+    );
   });
 });

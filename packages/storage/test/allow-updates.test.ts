@@ -3,6 +3,7 @@ import { createFaultyFileSystem, createMemoryFileSystem, type MemoryFileSystem }
 
 import { open } from '../src/embedded/open.js';
 import { bytesOf, directory, openOn, read, recordOf, stamp, storeDurably, textOf } from './engine-harness.js';
+import { intentOf } from './intent-harness.js';
 
 const ballot = { timestamp: stamp(5), node: 1 };
 const manifestPath = `${directory}/MANIFEST`;
@@ -75,5 +76,41 @@ describe('allowUpdates', () => {
     await storeDurably(engine, { key: 'a', value: 'v', order: 2, renews: 1 });
     await engine.close();
     await expect(open(directory, {}, { fileSystem })).rejects.toThrow('was created for replication');
+  });
+});
+
+describe('allowTransactions', () => {
+  it('must come before intents: until then the directory keeps the older format', async () => {
+    const fileSystem = createMemoryFileSystem();
+    const { engine } = await openOn(fileSystem);
+    await engine.allowUpdates();
+    expect([...engine.apply(intentOf('a'))]).toMatchObject([{ code: 'unavailable' }]);
+    expect([formatOf(fileSystem), read(engine, 'a')]).toEqual(['4', undefined]);
+  });
+
+  it('takes effect once format version 5 is durable, includes updates, and holds for backups', async () => {
+    const fileSystem = createMemoryFileSystem();
+    const { engine } = await openOn(fileSystem);
+    const calls = [engine.allowUpdates(), engine.allowTransactions(), engine.allowUpdates()];
+    expect(engine.areTransactionsAllowed).toBe(false);
+    await Promise.all(calls);
+    const crashed = fileSystem.crash();
+    expect((await openOn(crashed)).engine).toMatchObject({
+      areUpdatesAllowed: true,
+      areTransactionsAllowed: true,
+    });
+    expect([...engine.apply(intentOf('a'))]).toMatchObject([{ kind: 'stored' }]);
+    await engine.backup('/backup');
+    expect([formatOf(crashed), formatOf(fileSystem, '/backup/MANIFEST')]).toEqual(['5', '5']);
+  });
+
+  it('is not undone by editing the format version', async () => {
+    const fileSystem = createMemoryFileSystem();
+    const { engine } = await openOn(fileSystem);
+    await engine.allowTransactions();
+    await engine.close();
+    const edited = textOf(fileSystem.contents(manifestPath)).replace('kv-storage 5', 'kv-storage 4');
+    fileSystem.replace(manifestPath, bytesOf(edited));
+    await expect(openOn(fileSystem)).rejects.toThrow('format version 4 does not match its fields');
   });
 });

@@ -23,7 +23,7 @@ function taskOf(
   const { log, suspects } = files;
   return {
     ...{ fileSystem, timers: systemTimers(), directory: target, memory, log, suspects },
-    updates: { areAllowed: false },
+    level: { features: {} },
     retainTombstones: true,
     beforeSlice: () => undefined,
     ...change,

@@ -109,7 +109,7 @@ describe('record', () => {
   });
 
   it.each([
-    ['an unknown flag', flagsOffset, 128],
+    ['an intent without its entries', flagsOffset, 128],
     ['a promise with another flag', flagsOffset, 64 + 8],
     ['another format version', formatOffset, 2],
     ['a timestamp beyond 2^53', 15, 0xff],
