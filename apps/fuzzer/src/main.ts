@@ -8,6 +8,7 @@ import { frameSocket } from './targets/frame-socket.js';
 import { ndjsonFile, ndjsonLine } from './targets/ndjson.js';
 import { record } from './targets/records.js';
 import { resp } from './targets/resp.js';
+import { commitRequest, commitResponse, intent, status, transactionStep } from './targets/transactions.js';
 import { noticesRequest, noticesResponse, watchRequest, watchResponse } from './targets/watches.js';
 import { frames, sessionRequest, sessionResponse } from './targets/wire.js';
 
@@ -20,10 +21,15 @@ const targets = {
   watchResponse,
   noticesRequest,
   noticesResponse,
+  commitRequest,
+  commitResponse,
+  transactionStep,
   keys,
   readAnswers,
   writeAnswers,
   record,
+  intent,
+  status,
   intake,
   log,
   checkpoint,

@@ -48,7 +48,7 @@ function contentOf(engine: StorageEngine): readonly string[] {
 async function writeDirectory() {
   const [fileSystem, random] = [createMemoryFileSystem({ listOperations: false }), createSeededRandom(1)];
   const engine = await open(fileSystem);
-  await engine.allowUpdates();
+  await engine.allowTransactions();
   for (let batch = 0; batch < 6; batch += 1) {
     equal(engine.promises.keep(someBytes(random), someVersion(random)), undefined);
     const last = engine.apply(Buffer.concat(some(random, () => someRecord(random)))).at(-1);
@@ -84,7 +84,11 @@ function recovery(name: RegExp): Target {
     const path = fileSystem.paths().findLast((each) => name.test(each))!;
     const isForged = random.below(2) === 0;
     fileSystem.replace(path, (isForged ? forge : mutate)(fileSystem.contents(path), random));
-    await inspectDirectory(options.directory, { fileSystem, timers });
+    const inspection = await inspectDirectory(options.directory, { fileSystem, timers });
+    ok(
+      [...inspection.entries()].every(({ hasIntent }) => !hasIntent),
+      'it shows an intent as a value',
+    );
     const engine = await open(fileSystem).catch((error: unknown) => {
       if (isForged && isKvError(error) && error.code !== 'internal') return undefined;
       throw error;
@@ -119,6 +123,7 @@ export const intake: Target = {
     const engine = await open(createMemoryFileSystem({ listOperations: false }));
     try {
       if (random.below(4) !== 0) await engine.allowUpdates();
+      if (random.below(2) !== 0) await engine.allowTransactions();
       const bytes = Buffer.concat([someRecord(random), reseal(mutate(someRecordOrPromise(random), random))]);
       const results = unlessRefused(
         () => engine.apply(bytes),

@@ -2,7 +2,16 @@ import { deepEqual, equal } from 'node:assert/strict';
 
 import { hasCode } from '@kv/errors';
 import { timestampOf, type Version } from '@kv/hlc';
-import { countRecords, encodePromise, encodeRecord, hashKey, readRecords } from '@kv/storage';
+import {
+  countRecords,
+  encodeIntent,
+  encodePromise,
+  encodeRecord,
+  type EntryState,
+  hashKey,
+  readRecords,
+  type TransactionId,
+} from '@kv/storage';
 import type { SeededRandom } from '@kv/testing';
 
 import { mutate, someBytes } from '../mutate.js';
@@ -14,7 +23,22 @@ export function someVersion(random: SeededRandom): Version {
   return { timestamp: timestampOf(nowMs - random.below(1_000)), node: random.uint32() };
 }
 
+export function someTransaction(random: SeededRandom): TransactionId {
+  return { ...someVersion(random), salt: random.uint32() };
+}
+
+export function someIntent(random: SeededRandom): Uint8Array {
+  const someEntry = (): EntryState => {
+    const value = random.pick([undefined, Buffer.alloc(0), someBytes(random)]);
+    return { value, version: someVersion(random), expiresAtMs: value ? random.pick([0, nowMs + 60_000]) : 0 };
+  };
+  const [before, after] = [someEntry(), someEntry()];
+  const value = encodeIntent({ id: someTransaction(random), before, after });
+  return encodeRecord({ key: someBytes(random), value, version: after.version, hasIntent: true });
+}
+
 export function someRecord(random: SeededRandom): Uint8Array {
+  if (random.below(6) === 0) return someIntent(random);
   const tombstone = random.below(4) === 0;
   return encodeRecord({
     key: someBytes(random),

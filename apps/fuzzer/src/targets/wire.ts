@@ -2,6 +2,7 @@
 import { deepEqual, equal } from 'node:assert/strict';
 
 import {
+  CommitRequest,
   decodeDirectly,
   encodeDirectly,
   framed,
@@ -36,6 +37,8 @@ function item(random: SeededRandom) {
     ticket: version,
     ifVersion: version,
     by: String(random.pick(edges)),
+    checks: [{ key: someBytes(random), ifVersion: version }],
+    versions: [version],
   };
   return {
     id: random.pick(edges),
@@ -61,7 +64,9 @@ export const sessionRequest: Target = {
     if (cancelled === undefined) return false;
     // The generated code misreads numbers of 32 bits that are written longer than they need to be.
     if (/[\x80-\xff]{5}|\x80{4}/.test(bytes.toString('latin1'))) return true;
-    // It also refuses the whole message for one number beyond the safe integers.
+    // The session reader leaves a commit encoded. The generated code would read a damaged one's remains as fields of the operation.
+    if (read.some(({ request, value }) => request === 'commit' && !isIntactCommit(value))) return true;
+    // The generated code also refuses the whole message for one number beyond the safe integers.
     const plain = unlessRefused(
       () => SessionRequest.decode(bytes),
       (error) => error instanceof Error && error.message.includes('_SAFE_INTEGER'),
@@ -75,6 +80,10 @@ export const sessionRequest: Target = {
         fields.request === undefined,
         sessionOperationNames.every((name) => operation[name] === undefined),
       );
+      if (fields.request === 'commit') {
+        deepEqual(Buffer.from(fields.value), Buffer.from(CommitRequest.encode(operation.commit!).finish()));
+        continue;
+      }
       for (const [name, value] of Object.entries(
         fields.request === undefined ? {} : operation[fields.request]!,
       )) {
@@ -88,6 +97,11 @@ export const sessionRequest: Target = {
     return true;
   },
 };
+
+function isIntactCommit(bytes: Uint8Array): boolean {
+  const commit = readAlike(CommitRequest, Buffer.from(bytes));
+  return commit !== undefined && Buffer.compare(CommitRequest.encode(commit).finish(), bytes) === 0;
+}
 
 export const sessionResponse: Target = {
   cases: 60_000,

@@ -76,11 +76,11 @@ function ofStatus(update: TransactionStep): UpdateRequest {
 }
 
 /** Each key follows its length, which has two bytes in little-endian order. */
-function listOf(keys: readonly Uint8Array[]): Uint8Array {
+export function listOf(keys: readonly Uint8Array[]): Uint8Array {
   return Buffer.concat(keys.flatMap((key) => [Uint8Array.of(key.length & 0xff, key.length >>> 8), key]));
 }
 
-function keysIn(list: Uint8Array): Uint8Array[] {
+export function keysIn(list: Uint8Array): Uint8Array[] {
   const keys = [];
   for (let start = 2; start < list.length; start += keys.at(-1)!.length + 2)
     keys.push(list.slice(start, start + list[start - 2]! + (list[start - 1]! << 8)));
