@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { commitKeysMax } from '@kv/arguments';
+import type { KvError } from '@kv/errors';
 import { timestampOf } from '@kv/hlc';
 
 import { commitKeysInFlightMax, commitRetryMs, intentPatienceMs } from '../src/limits.js';
@@ -53,6 +54,17 @@ describe('rules 50 to 53: a commit', () => {
     expect([await cluster.get('x'), await cluster.get('y')]).toEqual(['plain', undefined]);
   });
 
+  it('closes a younger transaction that is in its way, without waiting for it', async () => {
+    const cluster = await createCommittingCluster();
+    const beganAtMs = cluster.clock.monotonicMs();
+    const older = await cluster.stopBefore('prepare', { writes: { x: 'older', y: 'older' } });
+    const younger = await cluster.stopBefore('decide', both);
+    expect(await older.resume()).toMatchObject({ applied: true });
+    expect(cluster.clock.monotonicMs() - beganAtMs).toBeLessThan(intentPatienceMs);
+    expect(await younger.resume()).toMatchObject(disturbed);
+    expect([await cluster.get('x'), await cluster.get('y')]).toEqual(['older', 'older']);
+  });
+
   it('never takes effect after its caller was told that it is not applied, whenever that caller gives up', async () => {
     const cluster = await createCommittingCluster();
     // The first commit waits for the ceilings of the clocks. Later ones need no timer.
@@ -65,7 +77,7 @@ describe('rules 50 to 53: a commit', () => {
         .send(requestOf({ writes: { [x]: 'v', [y]: 'v' } }), { signal: leaving.signal })
         .then(
           () => 'applied',
-          ({ outcome }: { outcome: string }) => outcome,
+          (error: unknown) => String((error as KvError).outcome),
         );
       for (let turn = 0; turn < turns; turn += 1) await Promise.resolve();
       leaving.abort();
