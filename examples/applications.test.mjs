@@ -14,6 +14,8 @@ import { createNotes } from './notes.mjs';
 import { createRateLimiter } from './rate-limiter.mjs';
 import { addressesOf, register } from './service-discovery.mjs';
 import { createVisits } from './sessions.mjs';
+import { totalOf, transfer } from './transfer.mjs';
+import { createUserDirectory } from './unique-index.mjs';
 
 let cluster;
 const servers = [];
@@ -140,4 +142,38 @@ it('service-discovery.mjs: an instance is listed until it dies or leaves', async
   await instance.leave();
   expect(await next()).toEqual([]);
   await lists.return();
+});
+
+it('transfer.mjs: concurrent transfers never overdraw an account, and the total never changes', async () => {
+  const clients = [1, 2, 3].map(() => cluster.client({ valueEncoding: 'json' }));
+  await clients[0].put('account:ada', { cents: 250 });
+  await clients[0].put('account:bob', { cents: 0 });
+  const pay = (client) =>
+    transfer(client, { from: 'ada', to: 'bob', cents: 100 }).catch((error) => error.message);
+  const [results, totals] = await Promise.all([
+    Promise.all(clients.map(pay)),
+    Promise.all(clients.map((client) => totalOf(client, ['ada', 'bob']))),
+  ]);
+  expect(new Set(results)).toEqual(new Set([150, 50, 'ada has only 50 cents']));
+  expect(totals).toEqual([250, 250, 250]);
+  await expect(transfer(clients[0], { from: 'ada', to: 'eve', cents: 1 })).rejects.toThrow(
+    'eve has no account',
+  );
+  expect(await clients[0].getMany(['account:ada', 'account:bob'])).toEqual([{ cents: 50 }, { cents: 200 }]);
+});
+
+it('unique-index.mjs: one of several users gets an address, which is free again after a change', async () => {
+  const directories = [1, 2, 3].map(() => createUserDirectory(cluster.client({ valueEncoding: 'json' })));
+  const [users] = directories;
+  const email = 'ada@example.com';
+  const saved = await Promise.all(directories.map((each, index) => each.save({ id: `u${index}`, email })));
+  expect(saved.filter(Boolean)).toHaveLength(1);
+  const id = `u${saved.indexOf(true)}`;
+  expect(await users.save({ id, email, name: 'Ada' })).toBe(true);
+  expect(await users.findByEmail('Ada@example.com')).toEqual({ id, email, name: 'Ada' });
+  await users.save({ id, email: 'lovelace@example.com' });
+  expect(await users.save({ id: 'next', email })).toBe(true);
+  await users.remove(id);
+  expect(await users.findByEmail('lovelace@example.com')).toBeUndefined();
+  expect(await users.findByEmail(email)).toEqual({ id: 'next', email });
 });
