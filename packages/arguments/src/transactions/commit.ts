@@ -133,10 +133,17 @@ export class CommitKeys {
   }
 }
 
-function itemsOf<Item>(items: Iterable<Item> | undefined = [], name: string): Iterable<Item> {
-  if (typeof items === 'object' && (items as object | null) !== null && Symbol.iterator in items)
-    return items;
-  throw new TypeError(`${name}: an array is needed, not ${nameOfType(items)}`);
+function* itemsOf<Item>(items: Iterable<Item> | undefined = [], name: string): Iterable<Item> {
+  if (!isObject(items) || !(Symbol.iterator in items))
+    throw new TypeError(`${name}: an array is needed, not ${nameOfType(items)}`);
+  for (const item of items) {
+    if (!isObject(item)) throw new TypeError(`${name}: each must be an object, not ${nameOfType(item)}`);
+    yield item;
+  }
+}
+
+function isObject(value: unknown): boolean {
+  return typeof value === 'object' && value !== null;
 }
 
 function refused(message: string): KvError {
