@@ -34,6 +34,7 @@ export function createClientTransport(host: string, ports: ClientTransportPorts)
         ['cluster', 'describe'],
         ['cluster', 'status'],
         ['cluster', 'vitals'],
+        ['cluster', 'explain'],
         ['cluster', 'change'],
       ] as const) {
         const method = serviceMethods[service][key]!;
