@@ -1,3 +1,4 @@
+import { createsKey } from '../record/intent.js';
 import { remainderFlag, tombstoneFlag } from '../record/record-layout.js';
 import type { Digests } from './digests.js';
 import {
@@ -7,6 +8,7 @@ import {
   isCommittedStatusAt,
   isRemainderAt,
   lengthAt,
+  valueAt,
 } from './record-words.js';
 import type { Segment } from './segment.js';
 
@@ -83,8 +85,10 @@ export class LiveTally {
 
   #count(words: Int32Array, record: number, sign: 1 | -1): void {
     const isStatus = isCommittedStatusAt(words, record);
-    if (!isStatus) this.#keys += sign;
-    if (isStatus || hasIntentAt(words, record)) this.#unsettled += sign;
+    const hasIntent = hasIntentAt(words, record);
+    if (isStatus || hasIntent) this.#unsettled += sign;
+    // An intent counts as its old entry, because its transaction may never commit.
+    if (!isStatus && !(hasIntent && createsKey(valueAt(words, record)))) this.#keys += sign;
   }
 }
 

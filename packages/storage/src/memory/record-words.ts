@@ -225,6 +225,12 @@ function paddingIsZero(
   return padding === 4 || words[last - 1]! >>> (32 - ((padding - 4) << 3)) === 0;
 }
 
+/** A view of the record's value. */
+export function valueAt(words: Int32Array, record: number): Uint8Array {
+  const key = keyAt(words, record);
+  return new Uint8Array(words.buffer, key.byteOffset + key.length, words[record + valueLengthWord]);
+}
+
 /** A view of the record's key. */
 export function keyAt(words: Int32Array, record: number): Uint8Array {
   const start = (record + headerWords(flagsAt(words, record))) << 2;

@@ -68,6 +68,11 @@ export function readIntent({ value: bytes, version }: Pick<RecordView, 'value' |
   return { id: readTransactionId(bytes, 0), before, after };
 }
 
+/** Returns whether the intent, given as its record's value, lies on a key that has no value yet. */
+export function createsKey(bytes: Uint8Array): boolean {
+  return readU32(bytes, oldOffset + 8) === 0;
+}
+
 /** Returns the record as it would be with one of the two entries of its intent. Such a record is for showing, and must not be stored. */
 export function resolveIntent(record: RecordView, entry: 'before' | 'after'): RecordView {
   const { value, version, expiresAtMs } = readIntent(record)[entry];
