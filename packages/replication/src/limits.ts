@@ -191,6 +191,12 @@ export const forwardedReadMs = 250;
  */
 export const commitKeysInFlightMax = 1_024;
 
+/**
+ * A key that another undecided commit of the node writes too counts as this many. Its prepare waits, and runs again after every settle.
+ * Otherwise large commits on the same keys would keep each other waiting until none has time left.
+ */
+export const contendedKeyWeight = 8;
+
 /** A client whose commit is refused for that reason is told to wait this long. */
 export const commitRetryMs = 50;
 
