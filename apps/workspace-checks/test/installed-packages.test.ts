@@ -143,6 +143,27 @@ describe('npm install git+file:///path/to/clone in an empty folder', () => {
     expect(sum).toMatch(/^-\d{15,}\n$/);
   });
 
+  it('gives a transaction that sees what kv commit has written', async () => {
+    const writes = ['left', 'right'].map((key) => ({ type: 'put', key, value: key }));
+    await writeFile(join(installation.folder, 'commit.json'), JSON.stringify({ writes }));
+    await installation.run('node_modules/.bin/kv', ['commit', 'commit.json'], {
+      KV_ENDPOINTS: cluster.endpoints,
+    });
+    await runExample(
+      'swap.cjs',
+      `const client = new (require('@kv/client').KvClient)(process.env.KV_ENDPOINTS);
+      client
+        .transaction(async (tx) => {
+          const [left, right] = await Promise.all([tx.get('left'), tx.get('right')]);
+          tx.put('left', right);
+          tx.put('right', left);
+        })
+        .then(() => client.getMany(['left', 'right']))
+        .then((values) => require('node:assert').deepStrictEqual(values, ['right', 'left']))
+        .finally(() => client.close());`,
+    );
+  });
+
   it('leaves the libraries that adapters are for to the application', () => {
     expect(broughtAlong).toEqual([]);
   });
@@ -189,6 +210,8 @@ describe('npm install git+file:///path/to/clone in an empty folder', () => {
     'leader-election.mjs',
     'feature-flags.mjs',
     'service-discovery.mjs',
+    'transfer.mjs',
+    'unique-index.mjs',
   ])('runs examples/%s', async (file) => {
     await runExample(file, await readFile(join(workspace, 'examples', file), 'utf8'));
   });
