@@ -16,7 +16,7 @@ export async function expectReleaseRefused(
   const refusal = `${id} runs an older release than the cluster`;
   await upgraded.stop();
   for (const [dataDirectory, reason] of [
-    [upgraded.dataDirectory, 'has format version 4'],
+    [upgraded.dataDirectory, 'has format version 5'],
     [directoryBefore, refusal],
     [await stage.directory(), refusal],
   ] as const) {

@@ -58,7 +58,7 @@ export function withClients(
 
 /**
  * Upgrades as OPERATING.md says, without any further pause. Meanwhile clients of both releases write and
- * read: no operation may fail, no write be lost, and no member be rebuilt. Updates and watches are refused while a node lacks them.
+ * read: no operation may fail, no write be lost, and no member be rebuilt. Updates, watches and commits are refused while a node lacks them.
  *
  * @returns the node that was upgraded last
  */
@@ -84,10 +84,9 @@ export async function upgradeUnderLoad(
       stage.atEnd(() => after.kill());
       after.start();
       await untilServing(todaysClient, after);
-      await expectUpdatesAndWatchesToWaitFor(
-        hasUpdates ? [] : nodes.slice(index + 1),
-        stage.client([nodes[0]!.address], credentials),
-      );
+      const [older, ofFirstNode] = [nodes.slice(index + 1), stage.client([nodes[0]!.address], credentials)];
+      await expectUpdatesAndWatchesToWaitFor(hasUpdates ? [] : older, ofFirstNode);
+      await expectCommitsToWaitFor(older, ofFirstNode);
       for (const client of clients) expect(await scannedKeys(client, orderedPrefix)).toEqual(ordered);
       await afterEach?.(after, index + 1);
     }
@@ -139,10 +138,23 @@ async function expectUpdatesAndWatchesToWaitFor(
   await expectWatchesRefused(client, reason);
 }
 
-/** Runs today's code on the first node for a moment, and then the release again. */
+async function expectCommitsToWaitFor(older: readonly LocalNode[], client: KvClient): Promise<void> {
+  const keys = ['committed/a', 'committed/b'];
+  const commit = client.commit({ writes: keys.map((key) => ({ type: 'put', key, value: key })) });
+  if (older.length === 0) expect(await commit).toMatchObject({ applied: true });
+  else
+    await expect(commit).rejects.toMatchObject({
+      code: 'unimplemented',
+      outcome: 'not-applied',
+      message: expect.stringContaining(`an older release runs on ${older.map(({ id }) => id).join(', ')}`),
+    });
+  expect(await client.getMany(keys)).toEqual(older.length === 0 ? keys : [undefined, undefined]);
+}
+
+/** Runs today's code on the first node for a moment, and then the release again. A commit that it refuses does not prevent that. */
 export async function upgradeAndRollBack(
   stage: Stage,
-  { nodes, flags, todaysClient }: ReleasedCluster,
+  { nodes, flags, credentials, todaysClient }: ReleasedCluster,
 ): Promise<void> {
   const before = nodes[0]!;
   const after = createLocalNode({ ...before, arguments: flags });
@@ -155,6 +167,8 @@ export async function upgradeAndRollBack(
     to.start();
     await untilServing(todaysClient, to);
     await todaysClient.put('rolled back', 'written', { consistency: 'all' });
+    if (to === after)
+      await expectCommitsToWaitFor(nodes.slice(1), stage.client([after.address], credentials));
   }
 }
 

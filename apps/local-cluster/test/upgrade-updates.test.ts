@@ -3,21 +3,22 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { KvClient } from '@kv/client';
 
-import type { LocalNode } from '../src/index.js';
 import { countDuring, failuresOf } from './counting.js';
 import { range } from './in-flight.js';
 import { lockDuring } from './locking.js';
+import { expectReleaseRefused } from './older-nodes.js';
 import { isInHistory, loadReleased, type Released, thirdRelease } from './released.js';
 import { expectEmbeddedStoreToOpen, expectNodeStoreToOpen } from './released-store.js';
 import {
   type ReleasedCluster,
-  untilServing,
   upgradeAndRollBack,
+  type UpgradedNode,
   upgradeUnderLoad,
   withClients,
 } from './rolling-upgrade.js';
 import { runCommand, runKv } from './run-command.js';
 import { createStage } from './stage.js';
+import { transferDuring } from './transferring.js';
 import { useEverything } from './use-everything.js';
 import { entriesUnder, expectToHold } from './watching.js';
 
@@ -32,9 +33,8 @@ const keptKeys = ['kept/counter', 'kept/conditional', 'kept/touched'];
   () => {
     let released: Released;
     let cluster: ReleasedCluster;
-    let directoryBefore: string;
     let backup: string;
-    let upgraded: LocalNode;
+    let upgraded: UpgradedNode;
 
     beforeAll(async () => {
       released = await loadReleased(thirdRelease);
@@ -56,6 +56,15 @@ const keptKeys = ['kept/counter', 'kept/conditional', 'kept/touched'];
       await useUpdates(cluster.todaysClient, 'updates of today');
     });
 
+    it('its nodes refuse a commit, and say that transactions need an upgrade', async () => {
+      const writes = ['a', 'b'].map((key) => ({ type: 'delete', key }) as const);
+      await expect(cluster.todaysClient.commit({ writes })).rejects.toMatchObject({
+        code: 'unimplemented',
+        outcome: 'not-applied',
+        message: expect.stringContaining('upgrade all nodes before you use transactions'),
+      });
+    });
+
     it('a node is rolled back while the others still run the release', () =>
       upgradeAndRollBack(stage, cluster));
 
@@ -73,7 +82,7 @@ const keptKeys = ['kept/counter', 'kept/conditional', 'kept/touched'];
         expect(await runCommand(process.execPath, [released.cliMain, ...words])).toMatchObject({
           exitCode: 0,
         });
-        ({ directoryBefore, node: upgraded } = await upgradeUnderLoad(stage, cluster, { grows: false }));
+        upgraded = await upgradeUnderLoad(stage, cluster, { grows: false });
       };
 
       const tallies = await countDuring(clients, counters, () => lockDuring(clients, upgrade));
@@ -91,8 +100,34 @@ const keptKeys = ['kept/counter', 'kept/conditional', 'kept/touched'];
       await useUpdates(cluster.releasedClient, 'released updates');
     });
 
+    it('its clients see only committed values while transactions run', async () => {
+      const { releasedClient, todaysClient } = cluster;
+      const mirror = await releasedClient.mirror({ prefix: 'bank/' });
+      const seen = new Set<string | undefined>();
+      mirror.onChange((event) => event.type === 'put' && seen.add(event.value));
+      const refused = {
+        checks: [{ key: 'kept/counter', ifAbsent: true }],
+        writes: [{ type: 'put', key: 'bank/account/0', value: 'never committed' }],
+      } as const;
+      await transferDuring([todaysClient], 'bank', async (transfers) => {
+        while (transfers.acknowledged < 30) {
+          const [result, entries, ...values] = await Promise.all([
+            todaysClient.commit(refused),
+            entriesUnder(releasedClient, 'bank/'),
+            releasedClient.get('bank/account/0'),
+            releasedClient.get('bank/account/0', { consistency: 'one' }),
+          ]);
+          expect(result.applied).toBe(false);
+          for (const value of [...values, ...Object.values(entries)]) seen.add(value);
+        }
+      });
+      expect([...seen].filter((value) => !/^-?\d+$/.test(value!))).toEqual([]);
+      await expectToHold(mirror, await entriesUnder(todaysClient, 'bank/'));
+      mirror.close();
+    });
+
     it('the directory of its node opens whole, with promises, renewed records and the values of locks', async () => {
-      const keys = await expectNodeStoreToOpen(released, directoryBefore);
+      const keys = await expectNodeStoreToOpen(released, upgraded.directoryBefore);
       expect(keys).toEqual(expect.arrayContaining([...keptKeys, 'counter/0', 'lock/held by 0']));
     });
 
@@ -106,13 +141,7 @@ const keptKeys = ['kept/counter', 'kept/conditional', 'kept/touched'];
       expect(await entriesUnder(todaysClient, 'kept/')).toEqual(entries);
     });
 
-    it('a node goes back to the release after the whole cluster was upgraded', async () => {
-      const before = cluster.nodes.at(-1)!;
-      await upgraded.stop();
-      before.start();
-      await untilServing(cluster.todaysClient, before);
-      await useUpdates(stage.client([before.address]), 'after the way back');
-    });
+    it('its node cannot return, and says why', () => expectReleaseRefused(stage, cluster, upgraded));
 
     it('directories of its embedded store open whole', () => expectEmbeddedStoreToOpen(stage, released));
   },
