@@ -5,6 +5,7 @@ import type { LocalCluster, LocalNode } from '../src/index.js';
 import { countDuring, failuresOf } from './counting.js';
 import { range } from './in-flight.js';
 import { createStage } from './stage.js';
+import { transferDuring } from './transferring.js';
 
 jest.setTimeout(300_000);
 
@@ -39,6 +40,13 @@ it('no operation fails and no increment is lost or repeated while every node is 
 
 it('counters hold every acknowledged increment, and none twice, while every node is killed in turn', async () => {
   await countDuring(counters, keysOf('killed'), () => restartInTurn((node) => node.kill()));
+});
+
+it('no commit fails or ends unknown while every node is restarted in turn by SIGTERM', async () => {
+  const transfers = await transferDuring(counters.slice(1, 3), 'bank', () =>
+    restartInTurn((node) => node.stop()),
+  );
+  expect([...transfers.unknown, ...transfers.notApplied]).toEqual([]);
 });
 
 /** Returns enough keys that every node is likely to be the first owner of one. */

@@ -1,0 +1,104 @@
+import { beforeAll, expect, it, jest } from '@jest/globals';
+import type { KvClient } from '@kv/client';
+
+import type { LocalCluster } from '../src/index.js';
+import { eventually } from './eventually.js';
+import { range } from './in-flight.js';
+import { metricOf } from './metrics.js';
+import { createStage } from './stage.js';
+import { startAgain } from './start-again.js';
+import { transferDuring } from './transferring.js';
+import { entriesUnder, expectToHold } from './watching.js';
+
+jest.setTimeout(300_000);
+
+const stage = createStage();
+let cluster: LocalCluster;
+let clients: KvClient[];
+
+beforeAll(async () => {
+  cluster = await stage.cluster({ httpPort: 0 });
+  // Without routing a client sends commits to any node, which forwards their steps.
+  clients = [true, false].map((routing) => stage.client(cluster.endpoints, { routing, timeoutMs: 120_000 }));
+});
+
+const putsOf = (keys: readonly string[], value: string) =>
+  keys.map((key) => ({ type: 'put', key, value }) as const);
+
+it('the sum of the accounts never changes while nodes are killed and frozen, and no scan or watch shows a status', async () => {
+  const client = clients[0]!;
+  const mirror = await client.mirror({ prefix: '' });
+  const seen = new Set<string>();
+  mirror.onChange(
+    (event) => 'key' in event && seen.add(`${event.key}=${'value' in event ? event.value : 0}`),
+  );
+
+  await transferDuring(clients, 'bank', async (transfers) => {
+    const goOn = async (): Promise<void> => {
+      await transfers.progress();
+      for await (const { key, value } of client.scan()) seen.add(`${key}=${value}`);
+    };
+    const [first, second, third] = cluster.nodes;
+    await goOn();
+    for (const node of [first!, second!]) {
+      await node.kill();
+      await goOn();
+      await startAgain([node]);
+    }
+    process.kill(third!.pid!, 'SIGSTOP');
+    await goOn();
+    process.kill(third!.pid!, 'SIGCONT');
+    await goOn();
+  });
+
+  expect([...seen].filter((entry) => !/^bank\/(account|transfers)\/\d+=-?\d+$/.test(entry))).toEqual([]);
+  await expectToHold(mirror, await entriesUnder(client, ''));
+  mirror.close();
+});
+
+it('a key whose coordinator has died is free again, and its commit is applied to all keys or to none', async () => {
+  const [coordinator, survivor] = cluster.nodes;
+  const keys = range(32).map((index) => `orphan/${index}`);
+  const [writer, reader] = [stage.client([coordinator!.address]), stage.client([survivor!.address])];
+  const commitForEver = async (): Promise<void> => {
+    for (let round = 0; ; round += 1) await writer.commit({ writes: putsOf(keys, String(round)) });
+  };
+  const writing = commitForEver().catch(() => undefined);
+  await eventually('the coordinator is frozen while a key has its intent', async () => {
+    process.kill(coordinator!.pid!, 'SIGSTOP');
+    const { replicas } = await reader.explain(keys[0]!);
+    if (replicas.filter(({ state }) => state === 'intent').length === 2) return true;
+    process.kill(coordinator!.pid!, 'SIGCONT');
+    return false;
+  });
+  await coordinator!.kill();
+  await Promise.all([writer.close(), writing]);
+
+  expect(new Set(await reader.getMany(keys)).size).toBe(1);
+  expect(await reader.commit({ writes: putsOf(keys, 'free') })).toMatchObject({ applied: true });
+  await startAgain([coordinator!]);
+});
+
+it('40 concurrent commits on the same 128 keys all succeed, and so do 300 reads that wait for them', async () => {
+  const keys = range(128).map((index) => `overlap/${index}`);
+  await clients[0]!.commit({ writes: putsOf(keys, 'first') });
+  const commits = range(40).map((index) =>
+    clients[index % 2]!.commit({ writes: putsOf(keys, String(index)) }),
+  );
+  await Promise.race(commits);
+  const reads = range(300).map((index) => clients[index % 2]!.get(keys[index % keys.length]!));
+  const [results, values] = await Promise.all([Promise.all(commits), Promise.all(reads)]);
+
+  expect(results.filter(({ applied }) => !applied)).toEqual([]);
+  expect(values.filter((value) => !/^\d+$/.test(value!))).toEqual([]);
+  expect(new Set(await clients[0]!.getMany(keys)).size).toBe(1);
+});
+
+it('no intent and no status is left after the faults', async () => {
+  for (const node of cluster.nodes)
+    await eventually(
+      `${node.id} has settled all records`,
+      async () => (await metricOf(cluster, node, 'kv_unsettled_records')) === 0,
+      120_000,
+    );
+});
