@@ -59,20 +59,25 @@ it('the sum of the accounts never changes while nodes are killed and frozen, and
 it('a key whose coordinator has died is free again, and its commit is applied to all keys or to none', async () => {
   const [coordinator, survivor] = cluster.nodes;
   const keys = range(32).map((index) => `orphan/${index}`);
-  const [writer, reader] = [stage.client([coordinator!.address]), stage.client([survivor!.address])];
-  const commitForEver = async (): Promise<void> => {
-    for (let round = 0; ; round += 1) await writer.commit({ writes: putsOf(keys, String(round)) });
+  const reader = stage.client([survivor!.address]);
+  const hasIntent = async (): Promise<boolean> => {
+    const explanations = await Promise.all(keys.map((key) => reader.explain(key)));
+    return explanations.some(({ replicas }) =>
+      replicas.some(({ state, wins }) => state === 'intent' && wins),
+    );
   };
-  const writing = commitForEver().catch(() => undefined);
-  await eventually('the coordinator is frozen while a key has its intent', async () => {
-    process.kill(coordinator!.pid!, 'SIGSTOP');
-    const { replicas } = await reader.explain(keys[0]!);
-    if (replicas.filter(({ state }) => state === 'intent').length === 2) return true;
-    process.kill(coordinator!.pid!, 'SIGCONT');
-    return false;
-  });
-  await coordinator!.kill();
-  await Promise.all([writer.close(), writing]);
+  // A kill may fall between two commits, and is then repeated.
+  for (;;) {
+    const writer = stage.client([coordinator!.address]);
+    const commitForEver = async (): Promise<void> => {
+      for (let round = 0; ; round += 1) await writer.commit({ writes: putsOf(keys, String(round)) });
+    };
+    await Promise.race([commitForEver(), eventually('a key has an intent', hasIntent)]);
+    await coordinator!.kill();
+    await writer.close();
+    if (await hasIntent()) break;
+    await startAgain([coordinator!]);
+  }
 
   expect(new Set(await reader.getMany(keys)).size).toBe(1);
   expect(await reader.commit({ writes: putsOf(keys, 'free') })).toMatchObject({ applied: true });

@@ -20,14 +20,16 @@ afterAll(() => cluster.stop());
 async function kv(line: string, input: string | Buffer = '') {
   const [stdout, stderr] = [new PassThrough(), new PassThrough()];
   const io = systemIo(new AbortController().signal);
-  const stream = Readable.from([Buffer.from(input)]);
+  const bytes = Buffer.from(input);
+  const stream = Readable.from([bytes]);
   const code = await run(line.split(' '), {
     ...io,
     env: {},
     stdout,
     stderr,
     stdin: () => (line.includes('.json') ? Readable.from([]) : stream),
-    openFile: (path) => (path === 'commit.json' ? Promise.resolve({ stream }) : io.openFile(path)),
+    openFile: (path) =>
+      path === 'commit.json' ? Promise.resolve({ stream, bytes: bytes.length }) : io.openFile(path),
     connect: (_, options) => cluster.client(options),
   });
   return { code, stdout: String(stdout.read() ?? '').trim(), stderr: String(stderr.read() ?? '').trim() };
