@@ -126,7 +126,7 @@ describe('after a coordinator has died between its prepares', () => {
 
   async function keyOwnedBy(id: string, prefix: string): Promise<string> {
     for (let index = 0; ; index += 1)
-      if ((await client.explain(prefix + index)).replicas[0]!.member === id) return prefix + index;
+      if ((await client.explain(`${prefix}${index}`)).replicas[0]!.member === id) return `${prefix}${index}`;
   }
 
   /** Kills the coordinator while it waits for the other node, and returns whether it had prepared its own keys by then. */
