@@ -48,6 +48,7 @@ export class FakeStore {
     this.connected.push({ endpoints, options });
     return {
       increment: unimplemented,
+      commit: unimplemented,
       lock: unimplemented,
       tryLock: unimplemented,
       watch: () => {
