@@ -26,10 +26,10 @@ export { checkedSignal, listenToMany } from './signals.js';
 export { beforeWrite, notApplied } from './not-applied.js';
 export { lateError, type WaitBounds, Waits } from './waits.js';
 export { KeyQueues } from './key-queues.js';
+export { commitKeysMax } from './limits.js';
 export {
   type Commit,
   type CommitCheck,
-  commitKeysMax,
   type CommitResult,
   type CommitWrite,
   type EncodedCommit,

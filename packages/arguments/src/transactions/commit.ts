@@ -3,10 +3,8 @@ import { KvError } from '@kv/errors';
 
 import { nameOfType } from '../bytes.js';
 import { conditionOf, type VersionFields } from '../conditions.js';
+import { commitKeysMax } from '../limits.js';
 import { checkNames, namesOf } from '../option-names.js';
-
-/** The most keys that one commit checks or writes. They are all blocked while it is in flight. */
-export const commitKeysMax = 128;
 
 /** The key must have this version, or be absent, deleted or expired. */
 export type CommitCheck<Key> = { readonly key: Key } & (
