@@ -39,6 +39,7 @@ const shown = {
       'The largest value. A value is copied several times on its way, so keep larger data in an object store.',
     ],
     ['ttlMsMax', 'The longest time to live.'],
+    ['commitBytesMax', 'The keys and values of one commit or transaction together.'],
     ['timeoutMsDefault', 'The time-out of an operation, including its retries.', '`timeoutMs`'],
     [
       'scanTimeoutMsDefault',
@@ -84,6 +85,12 @@ const shown = {
       '`timeoutMs` of `mirror`',
     ],
   ],
+  'packages/arguments': [
+    [
+      'commitKeysMax',
+      'The different keys that one commit or transaction reads, checks and writes, in a cluster and in an embedded store.',
+    ],
+  ],
   'packages/storage': [
     ['keyBytesMaxDefault', 'The longest key of an embedded store.', '`keyBytesMax`'],
     [
@@ -95,7 +102,7 @@ const shown = {
     ['atomicBatchBytesMax', 'The largest `batch` of an embedded store.'],
     [
       'updateTimeoutMsDefault',
-      'How long the asynchronous function of an embedded `update` may run. Other updates of the key wait for it.',
+      'How long the asynchronous function of an embedded `update` may run. Other updates of the key wait for it. It is also the time-out of an embedded `transaction`.',
       '`timeoutMs` of `update`',
     ],
     [
@@ -186,6 +193,7 @@ const shown = {
       'After this many calls that were cancelled, or still may be, a client is told to open a new connection. The HTTP/2 library would end the old one at 1,000. Finished calls count too, except those of `@kv/client`, and 33 a second are forgiven.',
     ],
     ['drainMs', 'How long a stopping node lets requests in flight finish.'],
+    ['settlingMs', 'How long it then waits for its commits to free their keys.'],
     ['stopMs', 'How long a stop may take in all. Then the process exits regardless.'],
   ],
   'packages/watch': [
@@ -205,6 +213,16 @@ const shown = {
       'ballotLeaseMs',
       'How long the updates and strong reads of a key wait if a node dies in the midst of updating it.',
     ],
+    [
+      'commitKeysInFlightMax',
+      'The keys of all commits on several keys that a node coordinates at a time. Further commits are refused with `overloaded`, and the client tries again.',
+    ],
+    ['commitRetryMs', 'How long a client is told to wait after such a refusal.'],
+    [
+      'intentPatienceMs',
+      'The age of a commit at which operations stop waiting for its keys. They then abort it if it is undecided, and otherwise apply its write themselves.',
+    ],
+    ['leftoversAtOnce', 'The records of abandoned transactions that a node cleans up at a time.'],
     [
       'watchesMax',
       'The watches that one node serves at a time. Further ones fail with `overloaded`. One user gets at most seven eighths of those that other users leave free.',
