@@ -215,7 +215,7 @@ const shown = {
     ],
     [
       'commitKeysInFlightMax',
-      'The keys of all commits on several keys that a node coordinates at a time. Further commits are refused with `overloaded`, and the client tries again.',
+      'The keys of all commits on several keys that a node coordinates at a time. A key that an earlier one of them writes too counts eight times. Further commits are refused with `overloaded`, and the client retries.',
     ],
     ['commitRetryMs', 'How long a client is told to wait after such a refusal.'],
     [
