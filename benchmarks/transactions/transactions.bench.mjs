@@ -109,10 +109,14 @@ async function underContention() {
     await own.close();
   });
   const mean = attempts.reduce((sum, count) => sum + count) / attempts.length;
-  console.log(`16 clients on 10 accounts: ${Math.round((attempts.length * 1_000) / forMs)} transfers a second`);
+  console.log(
+    `16 clients on 10 accounts: ${Math.round((attempts.length * 1_000) / forMs)} transfers a second`,
+  );
   console.log(`  transfers of one client: ${Math.min(...counts)} to ${Math.max(...counts)}`);
   console.log(`  attempts of a transfer: ${mean.toFixed(1)} on average, ${quantile(attempts, 1)} at most`);
-  console.log(`  time: median ${quantile(timesMs, 0.5).toFixed(0)} ms, longest ${quantile(timesMs, 1).toFixed(0)} ms`);
+  console.log(
+    `  time: median ${quantile(timesMs, 0.5).toFixed(0)} ms, longest ${quantile(timesMs, 1).toFixed(0)} ms`,
+  );
 }
 
 async function manyTransfers() {
@@ -122,7 +126,9 @@ async function manyTransfers() {
     256,
     (started) => started < transfers,
   );
-  console.log(`${transfers} transfers, ${Math.round((transfers * 1_000) / (performance.now() - startMs))} a second`);
+  console.log(
+    `${transfers} transfers, ${Math.round((transfers * 1_000) / (performance.now() - startMs))} a second`,
+  );
 }
 
 /** Moves 1 between two of the first accounts. Returns how often the function has run. */

@@ -158,7 +158,8 @@ async function batch(name: string, batchKeys: readonly string[], headers: Header
   };
   const request = SessionRequest.create({
     operations: batchKeys
-.map((text) => Buffer.from(text)).map((key, id) => ({ id, [name]: { key, ifVersion, ...fields, ...commitOn(key) } })),
+      .map((text) => Buffer.from(text))
+      .map((key, id) => ({ id, [name]: { key, ifVersion, ...fields, ...commitOn(key) } })),
   });
   const results = [];
   for await (const answer of client.answers(

@@ -11,7 +11,11 @@ const turnMs = 500;
 const warmUpMs = 4_000;
 
 /** Prints the rate of the first closed loop divided by that of the second. */
-export async function compareRates(title: string, sides: readonly [Side, Side], turns: number): Promise<void> {
+export async function compareRates(
+  title: string,
+  sides: readonly [Side, Side],
+  turns: number,
+): Promise<void> {
   const measure = ({ operation, inFlight }: Side, forMs: number): Promise<number> =>
     rateOf(operation, { inFlight, forMs });
   for (const side of sides) await measure(side, warmUpMs);

@@ -93,7 +93,7 @@ export async function openEtcdTransactions(endpoints: readonly string[]): Promis
     async transfer(...names) {
       const keys = names.map((name) => Buffer.from(name));
       const read = async (key: Buffer) => (await call<RangeResponse>(client, range, { key })).kvs[0];
-      for (let succeeded = false; !succeeded; ) {
+      for (let succeeded = false; !succeeded;) {
         const found = await Promise.all(keys.map(read));
         const balanceAfter = (index: number): number =>
           Number(found[index]?.value.toString() ?? 0) + (index === 0 ? -1 : 1);

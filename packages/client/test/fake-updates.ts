@@ -50,7 +50,11 @@ export function fakeUpdates(entries: FakeEntries) {
       .filter(({ key, ifVersion }) => entries.entryOf(key)?.version!.timestamp !== ifVersion?.timestamp)
       .map(({ key }) => key);
     const versions = (failedKeys.length > 0 ? [] : writes).map(({ key, value, tombstone, ttlMs }) =>
-      entries.store(key, { value: tombstone ? undefined : value, expiresAtMs: entries.expiryAfter(ttlMs), stampAbove }),
+      entries.store(key, {
+        value: tombstone ? undefined : value,
+        expiresAtMs: entries.expiryAfter(ttlMs),
+        stampAbove,
+      }),
     );
     return { applied: failedKeys.length === 0, versions, failedKeys, serverTime: entries.serverTime() };
   }

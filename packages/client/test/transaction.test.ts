@@ -78,7 +78,9 @@ describe('a transaction', () => {
 
   it('names the upgrade when an older node does not know commits', async () => {
     const { cluster, client, settle } = twoClients();
-    const fail = new KvError('invalid-argument', 'the operation asks for nothing this node knows', { outcome: 'not-applied' });
+    const fail = new KvError('invalid-argument', 'the operation asks for nothing this node knows', {
+      outcome: 'not-applied',
+    });
     cluster.faults.commit.push({ fail }, { fail });
     await expect(settle(countBoth(client))).rejects.toMatchObject({
       code: 'unimplemented',

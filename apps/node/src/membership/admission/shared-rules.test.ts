@@ -85,7 +85,9 @@ describe('what a node allows during an upgrade', () => {
     await rules.hear(3, current);
     expect(rules.refusalOf('transactions')).toBeUndefined();
     expect(rules.olderMemberRefusal(3, current)).toBeUndefined();
-    expect(rules.olderMemberRefusal(3, withoutTransactions)).toMatchObject(refused('unavailable', 'upgrade c'));
+    expect(rules.olderMemberRefusal(3, withoutTransactions)).toMatchObject(
+      refused('unavailable', 'upgrade c'),
+    );
   });
 
   it('a member that was rolled back holds updates up again', async () => {
