@@ -80,7 +80,7 @@ export default tseslint.config(
         {
           patterns: [
             {
-              regex: '^\\.\\./(?!(messages/replies|limits|ports)\\.js$)',
+              regex: '^\\.\\./(?!(messages/replies|coordinator/updates/update|limits|ports)\\.js$)',
               message: 'A decision knows what replicas reply, and nothing of how they are reached.',
             },
           ],

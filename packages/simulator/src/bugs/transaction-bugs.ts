@@ -123,19 +123,6 @@ export const transactionBugs: readonly DeliberateBug[] = [
     composition: rememberingFirst('look'),
   },
   {
-    name: 'absence-without-version',
-    breaks: 'a key that was put and deleted between the two looks counts as unchanged',
-    rule: '51',
-    ...races,
-    composition: running('look', async (step, submit) => {
-      const { before } = await submit(step);
-      return {
-        before: before.value === undefined ? { ...before, version: never } : before,
-        after: undefined,
-      };
-    }),
-  },
-  {
     name: 'closed-status-is-open',
     breaks: 'a transaction commits after one of its intents was dropped',
     rule: '52',

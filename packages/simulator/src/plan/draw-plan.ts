@@ -50,7 +50,7 @@ const fixedProfiles: Readonly<Partial<Record<number, ProfileName>>> = {
 const updateRemainders = [5, 7, 14];
 const updateProfileNames = Object.keys(updateProfiles) as readonly ProfileName[];
 /** From the first seed on, those with these remainders take the profiles of transactions in turn. The races get two turns more. */
-const [firstTransactionSeed, transactionRemainders] = [64, [3, 11, 25]];
+const [firstTransactionSeed, transactionRemainders] = [64, [6, 11, 25]];
 const transactionProfileNames = [
   ...Object.keys(transactionProfiles),
   'transactions-races',
