@@ -25,7 +25,9 @@ import { versionOf } from '../dist/peers/program.js';
 const [turns = 9, transfers = 1_000_000] = process.argv.slice(2).map(Number);
 const accounts = 10_000;
 /** On two cores V8 needs this long to compile the nodes' code, and slows the load down meanwhile. */
-const compileMs = 12_000;
+const compileMs = Math.min(turns * 4_000, 36_000);
+/** With 256 in flight a transfer takes a few tenths of a second, so a shorter turn would mostly measure its own start and end. */
+const loadedTurnMs = 3_000;
 
 const cluster = await startLocalCluster({
   dataDirectory: temporaryDirectory(),
@@ -86,6 +88,7 @@ async function besideEtcd() {
       `transfers among ${accounts} accounts ÷ the same on etcd, 256 in flight, rate`,
       sides.map((operation) => ({ operation, inFlight: 256 })),
       turns,
+      loadedTurnMs,
     );
     etcd.close();
   } finally {

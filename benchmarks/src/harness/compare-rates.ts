@@ -7,7 +7,6 @@ interface Side {
   readonly inFlight: number;
 }
 
-const turnMs = 500;
 const warmUpMs = 4_000;
 
 /** Prints the rate of the first closed loop divided by that of the second. */
@@ -15,6 +14,7 @@ export async function compareRates(
   title: string,
   sides: readonly [Side, Side],
   turns: number,
+  turnMs = 500,
 ): Promise<void> {
   const measure = ({ operation, inFlight }: Side, forMs: number): Promise<number> =>
     rateOf(operation, { inFlight, forMs });

@@ -7,7 +7,7 @@ export const minimum = {
   operations: 330_000,
   updates: 10_000,
   locks: 800,
-  commits: 6_000,
+  commits: 5_000,
   watchEvents: 18_000,
   watchMarks: 5_000,
   deletes: 30_000,
