@@ -197,8 +197,11 @@ export const commitKeysInFlightMax = 1_024;
  */
 export const contendedKeyWeight = 8;
 
-/** A client whose commit is refused for that reason is told to wait this long. */
+/** A client whose commit is refused because too many keys are in flight is told to wait this long. */
 export const commitRetryMs = 50;
+
+/** No decision of a commit begins in this last share of its time, because one that the deadline cuts off would end `unknown`. */
+export const decisionReserveShare = 0.25;
 
 /** A transaction that is this old is closed by an operation that waits for it (rule 54). */
 export const intentPatienceMs = 500;

@@ -65,6 +65,15 @@ describe('rules 50 to 53: a commit', () => {
     expect([await cluster.get('x'), await cluster.get('y')]).toEqual(['older', 'older']);
   });
 
+  it('is not applied if so little time is left that the deadline might cut off its decision', async () => {
+    const cluster = await createCommittingCluster();
+    const { resume } = await cluster.stopBefore('confirm', both);
+    await cluster.pass(4_000);
+    await expect(resume()).rejects.toMatchObject({ code: 'timeout', outcome: 'not-applied' });
+    expect(cluster.unsettled()).toEqual([0, 0, 0]);
+    expect([await cluster.get('x'), await cluster.get('y')]).toEqual([undefined, undefined]);
+  });
+
   it('never takes effect after its caller was told that it is not applied, whenever that caller gives up', async () => {
     const cluster = await createCommittingCluster();
     // The first commit waits for the ceilings of the clocks. Later ones need no timer.

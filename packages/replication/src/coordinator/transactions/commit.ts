@@ -17,6 +17,7 @@ import { compareVersions, type Version } from '@kv/hlc';
 import { type TransactionId, transactionIdNear } from '@kv/storage';
 
 import { errorWithOutcome, untimedError } from '../../errors.js';
+import { decisionReserveShare } from '../../limits.js';
 import type { Caller } from '../caller.js';
 import { type Context, issueTimestamp, serverTime, versionOf } from '../context.js';
 import { Operation } from '../operation.js';
@@ -124,6 +125,9 @@ export class Commit extends Operation<never, never, CommitResult> {
 
   /** Returns false if the transaction has certainly not been committed. */
   async #decide(id: TransactionId, versions: readonly Version[]): Promise<boolean> {
+    const leftMs = this.timeLeftMs();
+    if (leftMs < (leftMs + this.elapsedMs()) * decisionReserveShare)
+      this.#fail(new KvError('timeout', 'too little time is left to decide the commit'));
     // A caller that has given up by now was told `not-applied`, so nothing may be awaited between this test and the next line.
     if (this.isOver) return false;
     this.#isDeciding = true;
