@@ -1,4 +1,4 @@
-/** Reads sockets past Node's readable stream, which allocates 64 KiB for each read and costs a tenth of a small operation. */
+/** Reads sockets past Node's readable stream, which allocates 64 KiB for each read. */
 import { type OnReadOpts, Socket, type SocketConstructorOpts } from 'node:net';
 
 /** All sockets read into this buffer, and what has arrived is copied out at once. */
