@@ -65,6 +65,17 @@ describe('rules 50 to 53: a commit', () => {
     expect([await cluster.get('x'), await cluster.get('y')]).toEqual(['older', 'older']);
   });
 
+  it('gives up after half of its time if the messages of a step are lost', async () => {
+    const cluster = await createCommittingCluster();
+    await cluster.commit(both);
+    await cluster.pass(30);
+    for (const member of [cluster.a, cluster.c]) member.link = 'hangs';
+    let ending: unknown;
+    cluster.send(requestOf(both), { timeoutMs: 4_000 }).catch((error: unknown) => (ending = error));
+    await cluster.pass(2_100);
+    expect(ending).toMatchObject({ outcome: 'not-applied' });
+  });
+
   it('is not applied if so little time is left that the deadline might cut off its decision', async () => {
     const cluster = await createCommittingCluster();
     const { resume } = await cluster.stopBefore('confirm', both);
