@@ -195,8 +195,8 @@ const mutants: readonly Mutant[] = [
   },
   {
     name: 'promises in a directory that older programs open',
-    file: 'recovery/updates-mark.js',
-    code: 'await this.#manifest?.update({ updates: true });',
+    file: 'recovery/format-level.js',
+    code: 'await this.#manifest?.update(features);',
     instead: '',
     words: 'damage --job 0',
     finding: /the manifest does not announce/,
