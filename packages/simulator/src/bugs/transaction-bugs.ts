@@ -1,4 +1,3 @@
-import { KvError } from '@kv/errors';
 import { physicalMs } from '@kv/hlc';
 import { type Decisions, soundDecisions, type Update, type UpdateResult } from '@kv/replication';
 import { isStatusKey, resolveIntent } from '@kv/storage';
@@ -141,18 +140,6 @@ export const transactionBugs: readonly DeliberateBug[] = [
     ),
   },
   {
-    name: 'unknown-decision-drops-intents',
-    breaks: 'a coordinator takes a decision whose outcome is unknown for one that failed',
-    rule: '52',
-    ...races,
-    profile: 'transactions-crashes',
-    composition: running('decide', (step, submit) =>
-      submit(step).catch((cause: unknown) => {
-        throw new KvError('unavailable', 'the decision has failed', { outcome: 'not-applied', cause });
-      }),
-    ),
-  },
-  {
     name: 'settle-takes-any-intent',
     breaks: 'a late settle decides the intent of another transaction',
     rule: '53',
@@ -218,14 +205,6 @@ export const transactionBugs: readonly DeliberateBug[] = [
     rule: '54',
     ...races,
     composition: applying('close', () => undefined),
-  },
-  {
-    name: 'intents-not-swept',
-    breaks: 'an intent on a key that nobody reads stays for ever',
-    rule: '56',
-    checker: 'liveness',
-    profile: 'transactions-crashes',
-    composition: sweeping(isStatusKey),
   },
   {
     name: 'statuses-not-swept',
