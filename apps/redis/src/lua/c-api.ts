@@ -17,6 +17,7 @@ export interface CApi {
   lua_replace(state: number, index: number): void;
   lua_tocfunction(state: number, index: number): number;
   lua_type(state: number, index: number): number;
+  lua_isnumber(state: number, index: number): number;
   lua_toboolean(state: number, index: number): number;
   lua_tonumber(state: number, index: number): number;
   lua_tolstring(state: number, index: number, length: number): number;

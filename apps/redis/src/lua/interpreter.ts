@@ -11,6 +11,7 @@ import { formatKey, oneLine, popReply } from './replies.js';
 import type { Script, ScriptRun } from './script.js';
 import { shebangError } from './shebang.js';
 import { Stack } from './stack.js';
+import { structLibrary } from './struct-library.js';
 import type { TimeLimit } from './time-limit.js';
 import { wideFormat, wideToNumber } from './wide-integers.js';
 
@@ -81,11 +82,11 @@ export class Interpreter {
     c.lua_settop(state, 0);
     stack.load(Buffer.from(prelude), '=prelude');
     const redis = redisLibrary((words) => this.call!(words));
-    for (const library of [redis, { encode: encodeJson, decode: decodeJson }, bitLibrary])
+    for (const library of [redis, { encode: encodeJson, decode: decodeJson }, bitLibrary, structLibrary])
       stack.pushRecord(library, (run) => stack.pushFunction(run));
     stack.pushFunction(loadText);
     c.lua_pushlightuserdata(state, 0);
-    if (c.lua_pcall(state, 5, 2, 0) !== 0) throw new Error(`Lua could not be set up: ${stack.text(-1)}`);
+    if (c.lua_pcall(state, 6, 2, 0) !== 0) throw new Error(`Lua could not be set up: ${stack.text(-1)}`);
     c.lua_rawseti(state, registryIndex, formatKey);
     c.lua_gc(state, collectAllGarbage, 0);
   }

@@ -254,6 +254,26 @@ const answers: [script: string, reply: unknown][] = [
     'return {bit.tohex(255), bit.tohex(-1, -4), bit.tohex(0x1234, 2), bit.tohex(1, 20), bit.tohex(1, 0)}',
     ['000000ff', 'FFFF', '34', '00000001', ''],
   ],
+  ["return {struct.unpack('Bc0I', struct.pack('Bc0I', 3, 'abc', '7'))}", ['abc', 7, 9]],
+  [
+    "return {struct.pack('>!4bi3sxdf<lH', -1, -2, 'a', 1.5, 2, -2^40, 258):byte(1, -1)}",
+    [
+      255, 0, 0, 255, 255, 254, 97, 0, 0, 0, 0, 0, 63, 248, 0, 0, 0, 0, 0, 0, 64, 0, 0, 0, 0, 0, 0, 0, 0, 255,
+      255, 255, 2, 1,
+    ],
+  ],
+  [
+    "return {struct.unpack('>hsl', struct.pack('>bhsl', 0, -2, 'a', -2^40), 2)}",
+    [-2, 'a', -1099511627776, 14],
+  ],
+  ["return struct.size('!bdc3i')", 24],
+  [
+    "return struct.unpack('Ic0', '\\255\\255\\255\\255')",
+    raised("bad argument #2 to 'unpack' (data string too short)"),
+  ],
+  ["return struct.pack('i33', 1)", raised('integral size 33 is larger than limit of 32')],
+  ["return struct.pack('c2', 'a')", raised("bad argument #3 to 'pack' (string too short)")],
+  ["return struct.size('s')", raised("bad argument #1 to 'size' (option 's' has no fixed size)")],
   ['return bit.band({})', raised("bad argument #1 to 'band' (number expected, got table)")],
   [
     "return cjson.encode({1, 'a', true, false, cjson.null, {}, {a={1.5}}, 1700000000123, 2^53})",

@@ -65,7 +65,6 @@ describe('a script', () => {
 
   test.each([
     ['return cmsgpack.pack(1)', 'the library cmsgpack is not supported'],
-    ["return struct.pack('b', 1)", 'the library struct is not supported'],
     ['redis.setresp(3)', 'only redis.setresp(2)'],
     ['#!lua flags=no-writes\nreturn 1', 'Unexpected flag in script shebang: no-writes'],
     ['return load', "nonexistent global variable 'load'"],
