@@ -6,6 +6,8 @@ export interface CApi {
   luaL_argerror(state: number, argument: number, message: number): never;
   luaL_checklstring(state: number, argument: number, length: number): number;
   luaL_checknumber(state: number, argument: number): number;
+  luaL_checkinteger(state: number, argument: number): number;
+  luaL_optinteger(state: number, argument: number, fallback: number): number;
   luaL_where(state: number, level: number): void;
   lua_call(state: number, arguments_: number, results: number): void;
   lua_pcall(state: number, arguments_: number, results: number, handler: number): number;

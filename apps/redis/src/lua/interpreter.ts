@@ -5,6 +5,7 @@ import { collectAllGarbage, globalsIndex, registryIndex } from './c-api.js';
 import { decodeJson } from './json-decode.js';
 import { encodeJson } from './json-encode.js';
 import { Machine } from './machine.js';
+import { msgpackLibrary } from './msgpack-library.js';
 import { prelude } from './prelude.js';
 import { type Call, redisLibrary } from './redis-library.js';
 import { formatKey, oneLine, popReply } from './replies.js';
@@ -82,11 +83,17 @@ export class Interpreter {
     c.lua_settop(state, 0);
     stack.load(Buffer.from(prelude), '=prelude');
     const redis = redisLibrary((words) => this.call!(words));
-    for (const library of [redis, { encode: encodeJson, decode: decodeJson }, bitLibrary, structLibrary])
+    for (const library of [
+      redis,
+      { encode: encodeJson, decode: decodeJson },
+      bitLibrary,
+      structLibrary,
+      msgpackLibrary,
+    ])
       stack.pushRecord(library, (run) => stack.pushFunction(run));
     stack.pushFunction(loadText);
     c.lua_pushlightuserdata(state, 0);
-    if (c.lua_pcall(state, 6, 2, 0) !== 0) throw new Error(`Lua could not be set up: ${stack.text(-1)}`);
+    if (c.lua_pcall(state, 7, 2, 0) !== 0) throw new Error(`Lua could not be set up: ${stack.text(-1)}`);
     c.lua_rawseti(state, registryIndex, formatKey);
     c.lua_gc(state, collectAllGarbage, 0);
   }

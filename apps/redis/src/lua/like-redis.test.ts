@@ -274,6 +274,22 @@ const answers: [script: string, reply: unknown][] = [
   ["return struct.pack('i33', 1)", raised('integral size 33 is larger than limit of 32')],
   ["return struct.pack('c2', 'a')", raised("bad argument #3 to 'pack' (string too short)")],
   ["return struct.size('s')", raised("bad argument #1 to 'size' (option 's' has no fixed size)")],
+  [
+    "return {cmsgpack.pack({1, -33, 300, -40000, 2^40, 1.5, 0.1, true}, {a='b'}):byte(1, -1)}",
+    [
+      152, 1, 208, 223, 205, 1, 44, 210, 255, 255, 99, 192, 207, 0, 0, 1, 0, 0, 0, 0, 0, 202, 63, 192, 0, 0,
+      203, 63, 185, 153, 153, 153, 153, 153, 154, 195, 129, 161, 97, 161, 98,
+    ],
+  ],
+  [
+    "return {cmsgpack.unpack(cmsgpack.pack({1, -33, 300, -40000, 2^40, 1.5, 0.1, true}, {a='b'}))}",
+    [[1, -33, 300, -40000, 1099511627776, 1, 0, 1], []],
+  ],
+  ["return {cmsgpack.unpack_one('\\1\\2')}", [1, 1]],
+  ["return {cmsgpack.unpack_limit('\\1\\2\\3', 5, 1)}", [-1, 2, 3]],
+  ["return cmsgpack.unpack('\\221\\255\\255\\255\\255')", raised('Missing bytes in input.')],
+  ["return cmsgpack.unpack('\\193')", raised('Bad data format in input.')],
+  ['return cmsgpack.pack()', raised("bad argument #0 to 'pack' (MessagePack pack needs input.)")],
   ['return bit.band({})', raised("bad argument #1 to 'band' (number expected, got table)")],
   [
     "return cjson.encode({1, 'a', true, false, cjson.null, {}, {a={1.5}}, 1700000000123, 2^53})",

@@ -26,7 +26,7 @@ export const scriptLineBytesMax = 64 * 1024;
  */
 export const scriptReplyDepthMax = 100;
 
-/** The deepest nesting of tables that `cjson` accepts, as in Redis. */
+/** The deepest nesting of tables that `cjson` accepts, as in Redis. `cmsgpack` unpacks to the same depth. */
 export const scriptJsonDepthMax = 1000;
 
 /**

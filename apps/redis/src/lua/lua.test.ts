@@ -64,7 +64,7 @@ describe('a script', () => {
   });
 
   test.each([
-    ['return cmsgpack.pack(1)', 'the library cmsgpack is not supported'],
+    ["return cmsgpack.unpack(('\\145'):rep(1e4))", 'too many nested data structures (1001)'],
     ['redis.setresp(3)', 'only redis.setresp(2)'],
     ['#!lua flags=no-writes\nreturn 1', 'Unexpected flag in script shebang: no-writes'],
     ['return load', "nonexistent global variable 'load'"],

@@ -3,7 +3,7 @@
  * globals that scripts see, and returns the error handler for scripts and `string.format`.
  */
 export const prelude = `
-local redis, cjson, bit, struct, loadText, null = ...
+local redis, cjson, bit, struct, cmsgpack, loadText, null = ...
 local globals, getinfo, rawPcall = _G, debug.getinfo, pcall
 local error, rawget, tostring, type = error, rawget, tostring, type
 
@@ -23,10 +23,7 @@ function redis.replicate_commands() return true end
 cjson.null = null
 globals.redis, globals.cjson, globals.bit, globals.loadstring = redis, cjson, bit, loadText
 
-globals.struct = struct
-globals.cmsgpack = setmetatable({}, {__index = function()
-  error('the library cmsgpack is not supported by this gateway', 2)
-end})
+globals.struct, globals.cmsgpack = struct, cmsgpack
 
 -- As in Redis, pcall gives the text of an error that redis.call raised as a table.
 local function withErrorText(isOk, ...)
