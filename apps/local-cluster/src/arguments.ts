@@ -18,6 +18,7 @@ interface Flags {
   readonly httpPort: number;
   readonly http: boolean;
   readonly redisPort?: number;
+  readonly keyPrefix?: string;
   readonly allowNonAtomic?: true;
 }
 
@@ -43,16 +44,22 @@ export function parseArguments(words: readonly string[], invocation: Invocation)
       'also start a gateway for Redis clients there; 0 = a free port',
       wholeNumber,
     )
-    .option('--allow-non-atomic', 'let that gateway run MSET and MULTI over several keys, and FLUSHDB')
+    .option('--key-prefix <text>', "store that gateway's databases under this prefix, such as redis:")
+    .option(
+      '--allow-non-atomic',
+      'let that gateway run large MSETs and MULTIs key by key, and flush all keys',
+    )
     .argument('[words...]')
     .usage('[options]')
     .configureOutput({ outputError: (text, write) => write(text.replace(/^error: /, '')) })
     .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2));
   command.parse(words, { from: 'user' });
   if (command.args.length > 0) command.error(bareWord(command.args, invocation));
-  const { nodes, basePort, dataDir, httpPort, http, redisPort, allowNonAtomic } = command.opts<Flags>();
+  const { nodes, basePort, dataDir, httpPort, http, redisPort, keyPrefix, allowNonAtomic } =
+    command.opts<Flags>();
   if (allowNonAtomic && redisPort === undefined) command.error('--allow-non-atomic needs --redis-port');
-  const redis = redisPort === undefined ? undefined : { port: redisPort, allowNonAtomic };
+  if (keyPrefix !== undefined && redisPort === undefined) command.error('--key-prefix needs --redis-port');
+  const redis = redisPort === undefined ? undefined : { port: redisPort, keyPrefix, allowNonAtomic };
   return { nodes, basePort, dataDirectory: dataDir, httpPort: http ? httpPort : undefined, redis };
 }
 

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 
 import { KvError } from '@kv/errors';
+import type { GatewayOptions } from '@kv/redis';
 
 import { nodesMax, portMax, readyTimeoutMs } from './limits.js';
 
@@ -19,7 +20,8 @@ export interface LocalClusterOptions {
    */
   readonly httpPort?: number | undefined;
   /** Also starts a gateway for Redis clients on 127.0.0.1, in this process. Port 0 picks a free port. */
-  readonly redis?: { readonly port: number; readonly allowNonAtomic?: boolean | undefined } | undefined;
+  readonly redis?:
+    ({ readonly port: number } & Pick<GatewayOptions, 'keyPrefix' | 'allowNonAtomic'>) | undefined;
   /** The number of copies of each key. The default is 3, or the number of nodes if that is smaller. */
   readonly replicationFactor?: number;
   /** The nodes' `--durability`. The default is `always`. */

@@ -8,7 +8,13 @@ import type { GatewayOptions, ListenTls } from './options.js';
 import { version } from './version.js';
 
 type Texts =
-  'tlsCa' | 'tlsCert' | 'tlsKey' | 'tlsServerName' | 'tokenFile' | `listenTls${'Cert' | 'Key' | 'Ca'}`;
+  | 'tlsCa'
+  | 'tlsCert'
+  | 'tlsKey'
+  | 'tlsServerName'
+  | 'tokenFile'
+  | 'keyPrefix'
+  | `listenTls${'Cert' | 'Key' | 'Ca'}`;
 
 type Flags = Partial<Record<Texts, string> & Record<'tls' | 'allowNonAtomic' | 'shareCredentials', true>> & {
   endpoints: string;
@@ -41,6 +47,7 @@ export function optionsOf(words: readonly string[], env: NodeJS.ProcessEnv): Gat
     tls: (flags.tls ?? Object.values(tls).some((value) => value !== undefined)) ? tls : undefined,
     token: tokenFile === undefined ? given(env['KV_TOKEN']) : readText(tokenFile, '--token-file'),
     listenTls: listenTlsOf(flags),
+    keyPrefix: flags.keyPrefix,
     allowNonAtomic: flags.allowNonAtomic,
     shareCredentials: flags.shareCredentials,
     connectionsMax: flags.maxConnections,
@@ -66,7 +73,14 @@ function programOf(): Command {
       wholeNumber,
       connectionsMaxDefault,
     )
-    .option('--allow-non-atomic', 'permit MSET and MULTI over several keys, and FLUSHDB; they run key by key')
+    .option(
+      '--key-prefix <text>',
+      "store each database under a prefix, as in redis:0: and redis:1: for 'redis:'",
+    )
+    .option(
+      '--allow-non-atomic',
+      "run MSET and MULTI key by key where one commit cannot; permit FLUSHDB of the cluster's keys",
+    )
     .option('--listen-tls-cert <file>', 'serve TLS with this certificate')
     .option('--listen-tls-key <file>', 'its private key')
     .option('--listen-tls-ca <file>', 'demand a client certificate that this authority has signed')

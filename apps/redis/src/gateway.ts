@@ -1,11 +1,13 @@
 import { Connection } from './connection/connection.js';
 import { listen, type Listener } from './connection/listener.js';
 import { MemoryGuard } from './connection/memory-guard.js';
+import { Database } from './database.js';
 import { answerWithinMs, lingerMs, sweepIntervalMs } from './limits.js';
 import { type GatewayOptions, resolveOptions } from './options.js';
 import type { GatewayPorts } from './ports.js';
 import { Cursors } from './session/cursors.js';
 import { Scripts } from './session/scripts.js';
+import { ServerTime } from './session/server-time.js';
 import type { Shared } from './session/session.js';
 import { Stores } from './store/stores.js';
 import { systemPorts } from './system-ports.js';
@@ -34,7 +36,8 @@ export async function startGateway(
 ): Promise<Gateway> {
   const resolved = resolveOptions(options);
   const ports = { ...systemPorts(options.endpoints), ...given };
-  const stores = new Stores({ tls: options.tls, token: options.token }, ports);
+  const databases = Database.all(options.keyPrefix);
+  const stores = new Stores({ tls: options.tls, token: options.token }, databases, ports);
   const connections = new Set<Connection>();
   const memory = new MemoryGuard(connections);
   const budget = new TurnBudget(ports.clock);
@@ -45,6 +48,10 @@ export async function startGateway(
     budget,
     scripts: new Scripts(budget),
     cursors: new Cursors(ports.randomInteger),
+    databases,
+    time: new ServerTime(ports.clock),
+    statistics: { commands: 0, hits: 0, misses: 0 },
+    connectionsMax: resolved.connectionsMax,
     allowsNonAtomic: options.allowNonAtomic === true,
     startedAtMs: ports.clock.monotonicMs(),
     figures: () => ({ port: listener.port, connections: connections.size, connectionsEver }),

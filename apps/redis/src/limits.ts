@@ -102,10 +102,10 @@ export const cachedScriptsMax = 4_096;
 /** The script cache evicts its least recently used scripts above this total size. */
 export const cachedScriptBytesMax = 32 * mib;
 
-/** Scripts and patterns block the event loop. Further ones must wait once they have kept a turn of the loop busy for this long. */
+/** Scripts, patterns and commands on large values block the event loop. Further ones must wait once they have kept a turn of the loop busy for this long. */
 export const scriptsPerTurnMs = 1_000;
 
-/** Further scripts and patterns must wait once scripts have returned this much in one turn of the event loop. */
+/** They must also wait once they have returned this much in one turn of the event loop. */
 export const scriptRepliesPerTurnBytes = 64 * mib;
 
 /** The most unused SCAN cursors that are kept. The same number of used ones is kept too, for clients that repeat a call. */
@@ -114,7 +114,37 @@ export const cursorsMax = 16_384;
 /** The most keys that one SCAN returns, whatever its COUNT. */
 export const scannedKeysMax = 10_000;
 
-/** The longest MATCH pattern of a SCAN. */
+/** The most keys that KEYS returns. A cache deletes them with one DEL, so they must fit into `wordsMax`. */
+export const listedKeysMax = 100_000;
+
+/** The most bytes of keys that KEYS returns. */
+export const listedBytesMax = 8 * mib;
+
+/** The most members that a command picks at random if they may repeat. */
+export const randomMembersMax = 100_000;
+
+/** The number of databases that SELECT can choose, as in Redis. */
+export const databaseCount = 16;
+
+/** The longest `--key-prefix`. */
+export const keyPrefixBytesMax = 256;
+
+/** Fewer keys than this are counted at once. The count of more keys is cached. */
+export const quickCountKeys = 1_000;
+
+/** A quick count for INFO, which reads the values, gives up after this many bytes. */
+export const quickCountBytes = mib;
+
+/** A count of many keys is used for this many times its own duration, so that monitoring takes a small share of the cluster's time. */
+export const countPauseFactor = 50;
+
+/** The figures that INFO gets from the cluster are used for at least this long. */
+export const figuresMsMin = 1_000;
+
+/** INFO waits this long for new figures, and then answers with those that it has. */
+export const figuresWaitMs = 500;
+
+/** The longest pattern of KEYS or MATCH. */
 export const patternBytesMax = 4 * kib;
 
 /** The longest name that a client may give its connection. */

@@ -2,7 +2,7 @@ import { BlockList, isIP } from 'node:net';
 
 import { KvError, type SecurityOptions, type ServerPems } from '@kv/client';
 
-import { connectionsMaxDefault } from './limits.js';
+import { connectionsMaxDefault, keyPrefixBytesMax } from './limits.js';
 
 /** `tls` and `token` apply to the gateway's connections to the cluster. A client that sends AUTH uses its password as the token instead. */
 export interface GatewayOptions extends SecurityOptions {
@@ -14,7 +14,9 @@ export interface GatewayOptions extends SecurityOptions {
   readonly port?: number | undefined;
   /** Makes the gateway serve TLS with this certificate and key. Redis clients must then connect by TLS. */
   readonly listenTls?: ListenTls | undefined;
-  /** Permits MSET and MULTI over several keys, and FLUSHDB. They are carried out key by key. */
+  /** Stores the keys of each database under this prefix, its number and a colon, such as `redis:1:`. By default database 0 is the cluster's keys. */
+  readonly keyPrefix?: string | undefined;
+  /** Lets MSET and MULTI run key by key where one commit is not possible, and permits FLUSHDB and FLUSHALL on the cluster's keys. */
   readonly allowNonAtomic?: boolean | undefined;
   /** Lets every client that reaches the port use the gateway's own token or certificate, also beyond loopback. */
   readonly shareCredentials?: boolean | undefined;
@@ -39,6 +41,8 @@ export function resolveOptions(options: GatewayOptions): ResolvedOptions {
   if (host === '') throw new KvError('invalid-argument', '--host is empty; 0.0.0.0 means all interfaces');
   checkRange('--port', port, 0, 65_535);
   checkRange('--max-connections', connectionsMax, 1, 1_000_000);
+  if (options.keyPrefix !== undefined)
+    checkRange('the length of --key-prefix', Buffer.byteLength(options.keyPrefix), 1, keyPrefixBytesMax);
   const tls = typeof options.tls === 'object' ? options.tls : {};
   const hasCredentials = (options.token ?? tls.cert ?? tls.certFile) !== undefined;
   const knowsItsClients = isLoopback(host) || options.listenTls?.ca !== undefined;

@@ -3,7 +3,19 @@ import type { KvClient, SecurityOptions } from '@kv/client';
 /** The part of the client that the gateway uses. */
 export type Client = Pick<
   KvClient<'binary', 'binary'>,
-  'getEntry' | 'put' | 'delete' | 'increment' | 'keys' | 'clear' | 'ready' | 'close'
+  | 'getEntry'
+  | 'put'
+  | 'delete'
+  | 'increment'
+  | 'transaction'
+  | 'keys'
+  | 'entries'
+  | 'scan'
+  | 'clear'
+  | 'describe'
+  | 'status'
+  | 'ready'
+  | 'close'
 >;
 
 export interface Clock {

@@ -3,7 +3,7 @@ import type { Clock } from './ports.js';
 import { BusyError } from './resp/errors.js';
 
 /**
- * Keeps costly work, such as compiling and running scripts or matching patterns, from blocking the event loop. The time runs from the first
+ * Keeps costly work, such as scripts, patterns and commands on collections, from blocking the event loop. The time runs from the first
  * such work in a turn of the loop, so everything that the gateway does after it counts too.
  */
 export class TurnBudget {
@@ -31,7 +31,7 @@ export class TurnBudget {
       throw new BusyError();
   }
 
-  /** Counts the reply of a script. No connection accounts for its memory until the whole transaction is done. */
+  /** Counts the reply of costly work. No connection accounts for its memory until the whole transaction is done. */
   countReply(bytes: number): void {
     this.#replyBytes += bytes;
   }

@@ -48,11 +48,11 @@ test('a command that is not offered is named, on one line whatever it holds, and
 
   expect(
     await client.pipeline(
-      'HSET h f v',
+      'NOPE h f v',
       ['a\r\n+OK'],
       'CLIENT LIST',
       'SCRIPT FLUSH',
-      ['EVAL', "return redis.call('lpush', 'l', 1)", 0],
+      ['EVAL', "return redis.call('publish', 'l', 1)", 0],
       'MULTI',
       'SET k 1',
       'SELECT 1',
@@ -60,14 +60,14 @@ test('a command that is not offered is named, on one line whatever it holds, and
       'GET k',
     ),
   ).toEqual([
-    matching(/^-ERR unknown command 'HSET'/),
+    matching(/^-ERR unknown command 'NOPE'/),
     matching(/^-ERR unknown command 'a {2}\+OK'/),
     matching(/^-ERR unknown subcommand 'LIST' of CLIENT/),
     matching(/^-ERR unknown subcommand 'FLUSH' of SCRIPT/),
-    matching(/^-ERR .*'lpush'/),
+    matching(/^-REFUSED .*'publish'.*pub\/sub/),
     '+OK',
     '+QUEUED',
-    "-ERR 'select' is not allowed inside a transaction",
+    "-REFUSED 'select' is not allowed inside a transaction",
     matching(/^-EXECABORT /),
     '$-1',
   ]);
@@ -159,7 +159,7 @@ test('a transaction that is too long is discarded', async () => {
 
   expect(replies.slice(-4)).toEqual([
     '+QUEUED',
-    matching(/^-ERR a transaction may have/),
+    matching(/^-REFUSED a transaction may have/),
     matching(/^-EXECABORT/),
     '$-1',
   ]);

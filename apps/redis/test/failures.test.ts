@@ -13,7 +13,7 @@ test.each([
   ['memory-full', 'unknown', '-UNKNOWN the command may or may not take effect: the cause'],
   ['disk-full', 'not-applied', '-MISCONF the cause'],
   ['permission-denied', 'not-applied', '-NOPERM the cause'],
-  ['unimplemented', 'not-applied', '-ERR the cause'],
+  ['unimplemented', 'not-applied', '-REFUSED the cause'],
 ] as const)(
   'a write that fails as %s and %s is answered %s, and not repeated',
   async (code, outcome, reply) => {

@@ -48,10 +48,10 @@ test.each([2, 3] as const)('ioredis shares keys and values with @kv/client, in R
   expect(await redis.quit()).toBe('OK');
 });
 
-test('ioredis cannot go on in database 0 when it has asked for another', async () => {
-  const redis = ioredis(await stage.scene(), { db: 1 }).on('error', () => undefined);
+test('ioredis cannot go on in database 0 when it has asked for one that does not exist', async () => {
+  const redis = ioredis(await stage.scene(), { db: 16 }).on('error', () => undefined);
 
-  await expect(redis.set('k', 'meant for database 1')).rejects.toThrow('send SELECT 0');
+  await expect(redis.set('k', 'meant for database 16')).rejects.toThrow(/^REFUSED .*SELECT/);
   await redis.select(0);
   expect(await redis.get('k')).toBeNull();
 });

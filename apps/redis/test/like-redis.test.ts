@@ -6,10 +6,11 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 
 import { describe, expect, test } from '@jest/globals';
-import { createSeededRandom } from '@kv/testing';
+import { createSeededRandom, type SeededRandom } from '@kv/testing';
 
+import { keyCommands } from '../src/commands/key-commands.js';
 import { RandomCommands } from './random-commands.js';
-import { encode, RawClient } from './raw-client.js';
+import { encode, RawClient, type Word } from './raw-client.js';
 import { createStage, until } from './stage.js';
 
 const stage = createStage();
@@ -43,34 +44,86 @@ function comparable(reply: string): string {
   return serverVersion.includes('v=7.0.') ? reply : reply.replace(/(-[A-Z]+) .*/s, '$1');
 }
 
-/** Takes a time to live from the reply of Redis where ours is within a thousandth of it, or two seconds. No counter here is in that range. */
+/** Takes a time to live from the reply of Redis where ours is within a thousandth of it, from 2 to 60,000. No counter here is in that range. */
 function withTimesOf(expected: string, got: string): string {
-  const time = /(?<=:)\d{3,12}\b/g;
+  const time = /(?<=:)\d{3,13}\b/g;
   const times = expected.match(time) ?? [];
   return got.replace(time, (ours) => {
     const theirs = times.shift() ?? '';
-    return Math.abs(Number(ours) - Number(theirs)) <= 2 + Number(theirs) / 1000 ? theirs : ours;
+    return Math.abs(Number(ours) - Number(theirs)) <= Math.min(60_000, 2 + Number(theirs) / 1000)
+      ? theirs
+      : ours;
   });
+}
+
+/** Redis gives the members of a set, random members and keys in any order. */
+const hasNoOrder = /"(?:SMEMBERS|SSCAN|SPOP|SUNION|SINTER|SDIFF|\wRANDMEMBER|HRANDFIELD|KEYS)"/;
+
+function wholeDatabaseCommands(random: SeededRandom): string[] {
+  const rare = [
+    'FLUSHDB ASYNC',
+    'FLUSHDB no',
+    'FLUSHALL no',
+    'SELECT 16',
+    'SELECT no',
+    'KEYS',
+    'DBSIZE 1',
+    'TIME 1',
+    'CLIENT ID 1',
+  ];
+  const asked = random.pick([
+    'KEYS *',
+    'KEYS *set?',
+    'DBSIZE',
+    'ROLE',
+    'CONFIG GET databases',
+    'CONFIG GET no',
+    'CONFIG GET',
+  ]);
+  // Redis counts an expired key until a command has looked at it.
+  return ['SELECT 15', random.pick(rare), `SELECT ${random.pick([0, 0, 0, 1, 15])}`, 'EXISTS a b c\0\xff', asked];
 }
 
 (serverVersion === '' ? describe.skip : describe)('beside a real Redis (needs redis-server)', () => {
   test.each([2, 3])('seeded random commands get the same replies in RESP%d', async (protocol) => {
-    const [ours, theirs] = await Promise.all([(await stage.scene()).connect(), connectToRedis()]);
+    const options = protocol === 2 ? {} : { keyPrefix: 'redis:' };
+    const [ours, theirs] = await Promise.all([(await stage.scene(options)).connect(), connectToRedis()]);
     await Promise.all([ours, theirs].map((client) => client.send('HELLO', protocol)));
     const random = createSeededRandom(Number(process.env['KV_TEST_SEED'] ?? 0) + protocol);
     const commands = new RandomCommands(random);
     const marks = new Set<string>();
-    for (let round = 0; round < 150; round += 1) {
-      const sent = Array.from({ length: random.pick([1, 3, 20]) }, () => commands.next()).flat();
-      const [got, expected] = await Promise.all([ours.pipeline(...sent), theirs.pipeline(...sent)]);
-      const labelled = (reply: string, at: number): string =>
-        `${JSON.stringify(sent[at])} ${comparable(reply)}`;
-      expect(got.map((reply, at) => labelled(withTimesOf(expected[at]!, reply), at))).toEqual(
-        expected.map(labelled),
-      );
-      for (const reply of got) marks.add(reply[0]!);
+    for (let round = 0; round < Number(process.env['KV_TEST_ROUNDS'] ?? 500); round += 1) {
+      const groups = Array.from({ length: random.pick([1, 3, 20]) }, () => commands.next());
+      if (random.below(10) === 0) groups.push(wholeDatabaseCommands(random).map((text) => text.split(' ')));
+      // A later command may overtake a script on a key that the script has not declared, so a script ends its pipeline.
+      for (let group = groups.shift(), sent: Word[][] = []; group !== undefined; group = groups.shift()) {
+        sent.push(...group);
+        if (groups.length > 0 && group[0]![0] !== 'EVAL') continue;
+        const [got, expected] = await Promise.all([ours.pipeline(...sent), theirs.pipeline(...sent)]);
+        const labelled = (reply: string, at: number): string => {
+          const subject = JSON.stringify(
+            sent[at]![0] === 'EXEC' ? sent.slice(Math.max(0, at - 3), at) : sent[at],
+          );
+          return `${subject} ${comparable(hasNoOrder.test(subject) ? reply.split(' ').sort().join(' ') : reply)}`;
+        };
+        expect(got.map((reply, at) => labelled(withTimesOf(expected[at]!, reply), at))).toEqual(
+          expected.map(labelled),
+        );
+        for (const reply of got) marks.add(reply[0]!);
+        sent = [];
+      }
     }
     expect([...marks]).toEqual(expect.arrayContaining(['+', '-', ':', '$', '*']));
+  });
+
+  test('COMMAND gives the arity and the places of keys that Redis gives', async () => {
+    const clients = await Promise.all([(await stage.scene()).connect(), connectToRedis()]);
+    const asked = [...keyCommands.keys()].map((name) => ['COMMAND', 'INFO', name]);
+    const replies = await Promise.all(clients.map((client) => client.pipeline(...asked)));
+    const [got, expected] = replies.map((all) =>
+      all.map((reply) => reply.match(/:-?\d+|\+(?:write|readonly)\b/g)!.slice(0, 5)),
+    );
+    expect(got).toEqual(expected);
   });
 
   test('MATCH selects the same keys', async () => {

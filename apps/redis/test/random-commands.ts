@@ -1,5 +1,6 @@
 import type { SeededRandom } from '@kv/testing';
 
+import { collectionCommand } from './random-collection-commands.js';
 import type { Word } from './raw-client.js';
 
 const integers = ['0', '1', '-1', '7', '9223372036854775807', '-9223372036854775808', '9223372036854775800'];
@@ -25,13 +26,31 @@ export class RandomCommands {
     this.#random = random;
   }
 
-  /** Returns one command, or a transaction on one key. */
+  /** Returns one command, a transaction, or a script that calls commands. */
   next(): Word[][] {
-    const key = this.#key();
-    if (this.#random.below(8) > 0) return [this.#command(key, () => this.#key())];
-    const commands = Array.from({ length: this.#random.below(4) }, () => this.#command(key, () => key));
-    const watch = this.#random.pick([[], [], [['WATCH', key]], [['WATCH', key], ['UNWATCH']]]);
-    return [...watch, ['MULTI'], ...commands, [this.#random.pick(['EXEC', 'EXEC', 'EXEC', 'DISCARD'])]];
+    const random = this.#random;
+    const command = (): Word[] => {
+      const words =
+        random.below(3) === 0 ? this.#command(this.#key(), () => this.#key()) : collectionCommand(random);
+      return words.length > 1 && random.below(20) === 0 ? words.slice(0, -1) : words;
+    };
+    const choice = random.below(8);
+    if (choice > 1) return [command()];
+    if (choice === 1) {
+      const words = collectionCommand(random);
+      const keys = [...new Set(words.filter((word) => /^(?:a|b|absent|lex|[a-z]+[12])$/.test(word)))].slice(
+        random.pick([0, 0, 1]),
+      );
+      return [['EVAL', 'return redis.pcall(unpack(ARGV))', keys.length, ...keys, ...words]];
+    }
+    const watch = random.pick([
+      [],
+      [],
+      [['WATCH', this.#key(), 'set1']],
+      [['WATCH', this.#key()], ['UNWATCH']],
+    ]);
+    const commands = Array.from({ length: random.below(4) }, command);
+    return [...watch, ['MULTI'], ...commands, [random.pick(['EXEC', 'EXEC', 'EXEC', 'DISCARD'])]];
   }
 
   #key(): string {
@@ -52,7 +71,7 @@ export class RandomCommands {
       this.#time(unit),
       ...some(() => [pick(['NX', 'xx', 'GT', 'LT', 'no'])]),
     ];
-    const words = pick<() => Word[]>([
+    return pick<() => Word[]>([
       () => [pick(['GET', 'get', 'STRLEN', 'TYPE', 'TTL', 'PTTL', 'GETDEL', 'PERSIST', 'INCR', 'DECR']), key],
       () => [pick(['MGET', 'EXISTS', 'DEL', 'UNLINK']), key, ...some(() => [otherKey()])],
       () => [pick(['SET', 'SETNX', 'GETSET', 'MSET', 'INCRBY', 'DECRBY']), key, value()],
@@ -86,8 +105,6 @@ export class RandomCommands {
           ['EVALSHA', 'f'.repeat(40), 0],
         ]),
     ])();
-    const isCut = words.length > 1 && this.#random.below(20) === 0;
-    return isCut ? words.slice(0, -1) : words;
   }
 
   /** No two times lie within 1,000 s of each other, so GT and LT decide alike however slowly the test runs. */

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 
 import { cursorsMax } from '../src/limits.js';
 import { Cursors } from '../src/session/cursors.js';
-import { Glob } from '../src/session/glob.js';
+import { Glob } from '../src/commands/glob.js';
 import type { RawClient, Word } from './raw-client.js';
 import { createStage } from './stage.js';
 
@@ -52,11 +52,11 @@ test('an unknown cursor and wrong options are errors', async () => {
       `SCAN 0 MATCH ${'*'.repeat(5000)}`,
     ),
   ).toEqual([
-    expect.stringMatching(/^-ERR invalid cursor: .*begin again at 0/),
+    expect.stringMatching(/^-REFUSED invalid cursor: .*begin again at 0/),
     '-ERR invalid cursor',
     '-ERR syntax error',
     '-ERR syntax error',
-    '-ERR a pattern may have 4096 bytes',
+    '-REFUSED a pattern may have 4096 bytes',
   ]);
 });
 

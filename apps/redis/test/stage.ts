@@ -10,7 +10,7 @@ import { RawClient } from './raw-client.js';
 export type Interceptor = (call: Call, proceed: () => Promise<unknown>) => Promise<unknown>;
 
 export interface Call {
-  readonly method: 'getEntry' | 'put' | 'delete' | 'increment' | 'ready';
+  readonly method: 'getEntry' | 'put' | 'delete' | 'increment' | 'transaction' | 'ready';
   readonly key: string;
   readonly options: Readonly<Record<string, unknown>>;
   readonly token: string | undefined;
@@ -87,7 +87,7 @@ function intercepted(client: Client, token: string | undefined, intercept: Inter
   const wrap = (method: Call['method']) => [
     method,
     (...words: unknown[]) => {
-      const key = method === 'ready' ? '' : String(words[0]);
+      const key = method === 'ready' || method === 'transaction' ? '' : String(words[0]);
       const call = { method, key, token, options: words.at(-1) as Call['options'] };
       return intercept(call, () =>
         (client[method] as (...all: unknown[]) => Promise<unknown>)(...words.slice(0, -1), {
@@ -99,9 +99,13 @@ function intercepted(client: Client, token: string | undefined, intercept: Inter
   ];
   return {
     ...(Object.fromEntries(
-      (['getEntry', 'put', 'delete', 'increment', 'ready'] as const).map(wrap),
+      (['getEntry', 'put', 'delete', 'increment', 'transaction', 'ready'] as const).map(wrap),
     ) as Client),
     keys: (range) => client.keys({ ...range, ...patient }),
+    entries: (range) => client.entries({ ...range, ...patient }),
+    scan: (range) => client.scan({ ...range, ...patient }),
+    describe: () => client.describe(patient),
+    status: (endpoint) => client.status(endpoint, patient),
     clear: (range) => client.clear({ ...range, ...patient }),
     close: () => client.close(),
   };

@@ -1,7 +1,9 @@
-import { CommandError, quoted, replyTo } from '../resp/errors.js';
-import { keyOf, keywordOf, syntaxError, type Words } from './arguments.js';
+import { CommandError, quoted } from '../resp/errors.js';
+import { type Entry, stringOf } from '../values/value.js';
+import { keywordOf, syntaxError, type Words } from './arguments.js';
+import { type KeyCommands, type Planner, type Scope, writer } from './command.js';
 import { entryOf, expiryOf, type ExpiryUnit, isExpiryUnit, persisted } from './expiry.js';
-import { type Entry, hints, type Outcome, type Plan, planOf } from './step.js';
+import { hints, type Outcome, type Plan, planOf } from './step.js';
 
 /** Returns whether the expiry may be replaced. For a key without an expiry, `currentMs` is `Infinity`. */
 type Condition = (currentMs: number, nextMs: number) => boolean;
@@ -13,12 +15,20 @@ const conditions = new Map<string, Condition>([
   ['lt', (currentMs, nextMs) => nextMs < currentMs],
 ]);
 
-/** Implements EXPIRE, PEXPIRE, EXPIREAT or PEXPIREAT, depending on the unit. */
-export function expire(unit: ExpiryUnit): (words: Words) => Plan {
-  return ([name, key, time, ...options]) => {
+export const expireCommands: KeyCommands = {
+  expire: writer(-3, expire('ex')),
+  pexpire: writer(-3, expire('px')),
+  expireat: writer(-3, expire('exat')),
+  pexpireat: writer(-3, expire('pxat')),
+  persist: writer(2, persist),
+  getex: writer(-2, getex),
+};
+
+function expire(unit: ExpiryUnit): Planner {
+  return ([name, key, time, ...options], { database }) => {
     const required = conditionsOf(options);
     const expiry = expiryOf(time, unit, { command: keywordOf(name), mayBeNegative: true });
-    return change(key, (entry, nowMs) => {
+    return change(database.keyOf(key), (entry, nowMs) => {
       const nextMs = expiry(nowMs);
       if (!required.every((holds) => holds(entry.expiresAtMs ?? Infinity, nextMs)))
         return { reply: 0, entry };
@@ -27,38 +37,30 @@ export function expire(unit: ExpiryUnit): (words: Words) => Plan {
   };
 }
 
-export function persist(words: Words): Plan {
-  return change(words[1], (entry) => ({
+function persist(words: Words, { database }: Scope): Plan {
+  return change(database.keyOf(words[1]), (entry) => ({
     reply: Number(entry.expiresAtMs !== undefined),
     entry: persisted(entry),
   }));
 }
 
-export function getex(words: Words): Plan {
+function getex(words: Words, { database }: Scope): Plan {
   const { lifetime, time } = getexOptionsOf(words);
   const apply = (entry: Entry, nowMs: number): Outcome => {
-    const { value } = entry;
-    if (lifetime === undefined) return { reply: value, entry };
-    if (lifetime === 'persist') return { reply: value, entry: persisted(entry) };
+    const reply = stringOf(entry);
+    if (lifetime === undefined) return { reply, entry };
+    if (lifetime === 'persist') return { reply, entry: persisted(entry) };
     // Redis validates the time only after it has found the key.
-    try {
-      const expiry = expiryOf(time, lifetime, { command: 'getex' });
-      return { reply: value, entry: entryOf(value, expiry(nowMs), nowMs) };
-    } catch (error) {
-      return { reply: replyTo(error), entry };
-    }
+    const expiry = expiryOf(time, lifetime, { command: 'getex' });
+    return { reply, entry: entryOf(entry.value, expiry(nowMs), nowMs) };
   };
-  return change(words[1], apply, null);
+  return change(database.keyOf(words[1]), apply, null);
 }
 
 /** The plan of a command that leaves an absent key alone. */
-function change(
-  key: Buffer | undefined,
-  apply: (entry: Entry, nowMs: number) => Outcome,
-  ifAbsent: 0 | null = 0,
-): Plan {
+function change(key: Buffer, apply: (entry: Entry, nowMs: number) => Outcome, ifAbsent: 0 | null = 0): Plan {
   return planOf({
-    key: keyOf(key),
+    key,
     hint: hints.changes,
     apply: (entry, nowMs) => (entry === undefined ? { reply: ifAbsent, entry } : apply(entry, nowMs)),
   });

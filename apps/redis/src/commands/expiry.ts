@@ -1,7 +1,7 @@
 import { expiryMsMax } from '../limits.js';
 import { CommandError } from '../resp/errors.js';
+import type { Entry, Value } from '../values/value.js';
 import { integerOf, isInt64 } from './arguments.js';
-import type { Entry } from './step.js';
 
 /** The four ways to say when a key expires, by their names as options of SET. */
 export const expiryUnits = {
@@ -36,11 +36,7 @@ export function expiryOf(
 }
 
 /** Returns the entry to store, or `undefined` if its expiry has already passed. */
-export function entryOf(
-  value: Uint8Array,
-  expiresAtMs: number | undefined,
-  nowMs: number,
-): Entry | undefined {
+export function entryOf(value: Value, expiresAtMs: number | undefined, nowMs: number): Entry | undefined {
   return expiresAtMs !== undefined && expiresAtMs <= nowMs ? undefined : { value, expiresAtMs };
 }
 

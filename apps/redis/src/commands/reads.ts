@@ -1,43 +1,57 @@
 import type { Reply } from '../resp/reply.js';
-import { keyOf, type Words } from './arguments.js';
-import { type Entry, hints, type Plan, planOf, type Step } from './step.js';
+import { type Entry, stringOf, typeOf } from '../values/value.js';
+import { type KeyCommand, type KeyCommands, keyPlaces, type Planner, reader } from './command.js';
+import { hints, type KeyStep, type Plan, planOf } from './step.js';
 
 type Look = (entry: Entry | undefined, nowMs: number) => Reply;
 
-const stepsOf = (look: Look): ((key: Buffer | undefined) => Step) => {
-  const apply: Step['apply'] = (entry, nowMs) => ({ reply: look(entry, nowMs), entry });
-  return (key) => ({ key: keyOf(key), apply, hint: hints.reads });
+const exists = ofEachKey((entry) => Number(entry !== undefined), sum);
+
+export const readCommands: KeyCommands = {
+  get: ofOneKey(stringOf),
+  mget: ofEachKey(stringOrNull, (replies) => replies),
+  strlen: ofOneKey((entry) => stringOf(entry)?.length ?? 0),
+  exists,
+  touch: exists,
+  type: ofOneKey((entry) => ({ status: entry === undefined ? 'none' : typeOf(entry.value) })),
+  // The cluster decides when a key has expired. If it returns a key that has expired by the gateway's clock, the time left is 0.
+  ttl: ofExpiry((atMs, nowMs) => Math.round(Math.max(0, atMs - nowMs) / 1000)),
+  pttl: ofExpiry((atMs, nowMs) => Math.round(Math.max(0, atMs - nowMs))),
+  expiretime: ofExpiry((atMs) => Math.round(atMs / 1000)),
+  pexpiretime: ofExpiry((atMs) => Math.round(atMs)),
 };
-
-function ofOneKey(look: Look): (words: Words) => Plan {
-  const stepOf = stepsOf(look);
-  return (words) => planOf(stepOf(words[1]));
-}
-
-function ofEachKey(look: Look, combine: Plan['combine']): (words: Words) => Plan {
-  const stepOf = stepsOf(look);
-  return (words) => ({ steps: words.slice(1).map(stepOf), combine });
-}
 
 export function sum(replies: readonly Reply[]): number {
   return replies.filter((reply) => reply === 1).length;
 }
 
-/** The cluster decides when a key has expired. If it returns a key that has expired by the gateway's clock, the time left is 0. */
-function timeLeft(unitMs: number): Look {
-  return (entry, nowMs) => {
-    if (entry === undefined) return -2;
-    if (entry.expiresAtMs === undefined) return -1;
-    return Math.round(Math.max(0, entry.expiresAtMs - nowMs) / unitMs);
-  };
+function applying(look: Look): KeyStep['apply'] {
+  return (entry, nowMs) => ({ reply: look(entry, nowMs), entry });
 }
 
-const value: Look = (entry) => entry?.value ?? null;
+function ofOneKey(look: Look): KeyCommand {
+  const apply = applying(look);
+  return reader(2, (words, { database }) =>
+    planOf({ key: database.keyOf(words[1]), apply, hint: hints.reads }),
+  );
+}
 
-export const get = ofOneKey(value);
-export const mget = ofEachKey(value, (replies) => replies);
-export const strlen = ofOneKey((entry) => entry?.value.length ?? 0);
-export const exists = ofEachKey((entry) => Number(entry !== undefined), sum);
-export const type = ofOneKey((entry) => ({ status: entry === undefined ? 'none' : 'string' }));
-export const ttl = ofOneKey(timeLeft(1000));
-export const pttl = ofOneKey(timeLeft(1));
+function ofEachKey(look: Look, combine: Plan['combine']): KeyCommand {
+  const apply = applying(look);
+  const plan: Planner = (words, { database }) => ({
+    steps: words.slice(1).map((word) => ({ key: database.keyOf(word), apply, hint: hints.reads })),
+    combine,
+  });
+  return reader(-2, plan, keyPlaces.all);
+}
+
+function ofExpiry(look: (atMs: number, nowMs: number) => number): KeyCommand {
+  return ofOneKey((entry, nowMs) => {
+    if (entry === undefined) return -2;
+    return entry.expiresAtMs === undefined ? -1 : look(entry.expiresAtMs, nowMs);
+  });
+}
+
+function stringOrNull(entry: Entry | undefined): Reply {
+  return entry !== undefined && typeOf(entry.value) === 'string' ? stringOf(entry) : null;
+}

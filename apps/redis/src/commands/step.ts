@@ -1,13 +1,34 @@
-import type { Version } from '@kv/client';
-
 import type { Reply } from '../resp/reply.js';
+import type { Turn } from '../store/job.js';
+import type { Entry } from '../values/value.js';
 
-export interface Entry {
-  readonly value: Uint8Array;
-  /** The expiry in Unix milliseconds, or `undefined` if the entry never expires. */
-  readonly expiresAtMs: number | undefined;
-  /** Only an entry that was read from the cluster has a version. */
-  readonly version?: Version;
+/**
+ * A command whose arguments have been validated. A connection runs its steps concurrently. A transaction or a script runs them in
+ * sequence, as one joint step.
+ */
+export interface Plan {
+  readonly steps: readonly Step[];
+  /** Builds the command's reply from the replies of its steps. */
+  readonly combine: (replies: readonly Reply[]) => Reply;
+  /** Gives each step's place in the order, in a transaction that runs key by key. Steps with the same position run concurrently. */
+  readonly positions?: readonly number[];
+}
+
+/**
+ * A step takes effect atomically. Its function must be pure, because it is called again if another client has changed a key meanwhile. A
+ * CommandError that it throws becomes its reply.
+ */
+export type Step = KeyStep | JointStep;
+
+export interface Use {
+  /** The stored key, with the prefix of its database. */
+  readonly key: Buffer;
+  readonly hint: Hint;
+}
+
+/** What a command does to one key. */
+export interface KeyStep extends Use {
+  readonly apply: (entry: Entry | undefined, nowMs: number) => Outcome;
 }
 
 export interface Outcome {
@@ -18,15 +39,23 @@ export interface Outcome {
   readonly entry: Entry | undefined;
 }
 
-/** What a command does to one key. */
-export interface Step {
-  readonly key: Buffer;
-  /** Must be pure, because it is called again if another client has changed the key meanwhile. A script may throw a BusyError. */
-  readonly apply: (entry: Entry | undefined, nowMs: number) => Outcome;
+/** What a command, a transaction or a script does to any number of keys together. */
+export interface JointStep {
+  /** Has each key once. */
+  readonly uses: readonly Use[];
   readonly hint: Hint;
+  /** Reads and changes `entries`. If it throws a CommandError, it must have changed nothing. */
+  readonly run: (entries: Entries, nowMs: number) => Reply;
+  /** A script may also use keys that it has not declared. */
+  readonly isScript?: true;
+  /** Returns a plan that does the same without a commit. Only MSET and transactions have one, and only with `--allow-non-atomic`. */
+  readonly keyByKey?: ((turn: Turn) => Promise<Plan>) | undefined;
 }
 
-/** Says in advance what `apply` will do, which can save the store a read. */
+/** The entries of a joint step's keys, by the names of the keys. An absent key maps to `undefined`. */
+export type Entries = Map<string, Entry | undefined>;
+
+/** Says in advance what a step will do, which can save the store a read. */
 export type Hint =
   | { readonly kind: 'reads' | 'changes' | 'deletes' }
   /** The step does not depend on the current entry. */
@@ -43,18 +72,6 @@ export const hints = {
   creates: { kind: 'creates' },
 } as const;
 
-/**
- * A command whose arguments have been validated. A connection runs its steps concurrently. A transaction or a script on one key runs them
- * in sequence.
- */
-export interface Plan {
-  readonly steps: readonly Step[];
-  /** Builds the command's reply from the replies of its steps. */
-  readonly combine: (replies: readonly Reply[]) => Reply;
-  /** Gives each step's place in the order, in a transaction on several keys. Steps with the same position run concurrently. */
-  readonly positions?: readonly number[];
-}
-
 export function planOf(step: Step): Plan {
   return { steps: [step], combine: first };
 }
@@ -68,26 +85,11 @@ function first(replies: readonly Reply[]): Reply {
   return replies[0] ?? null;
 }
 
-/** Applies steps to one key in sequence. */
-export function applyAll(
-  steps: readonly Step[],
-  before: Entry | undefined,
-  nowMs: number,
-): Outcome & { readonly reply: readonly Reply[] } {
-  let entry = before;
-  const reply = steps.map((step) => {
-    const outcome = step.apply(entry, nowMs);
-    entry = outcome.entry;
-    return outcome.reply;
-  });
-  return { reply, entry };
+export function usesOf(step: Step): readonly Use[] {
+  return 'uses' in step ? step.uses : [step];
 }
 
-export function isOneKey(keys: readonly Buffer[]): boolean {
-  return keys.every((key) => key.equals(keys[0]!));
-}
-
-/** Converts a key to a string, for use as the key of a Map. */
-export function nameOf(key: Buffer): string {
-  return key.toString('latin1');
+/** Converts a key or a word to a string in which each character stands for one byte. */
+export function nameOf(key: Buffer | undefined): string {
+  return key!.toString('latin1');
 }

@@ -16,7 +16,7 @@ import { isRequestLine, isTlsHandshake } from './foreign-protocols.js';
 import type { MemoryGuard } from './memory-guard.js';
 import { Output } from './output.js';
 import { Pipeline } from './pipeline.js';
-import { runPlan } from './run-plan.js';
+import { keyCountOf, runPlan } from './run-plan.js';
 
 /** Serves one client: reads its commands as far as the limits allow, starts them in order, and sends their replies in batches. */
 export class Connection {
@@ -82,6 +82,7 @@ export class Connection {
   destroy(): void {
     this.#socket.destroy();
     this.#pipeline.isAbandoned = true;
+    this.#session.abandon();
     this.drain();
   }
 
@@ -196,6 +197,7 @@ export class Connection {
 
   #begin(words: Words, commandBytes: number): void {
     const { transaction, store } = this.#session;
+    this.#shared.statistics.commands += 1;
     const queuedBytes = transaction.heldBytes;
     const action = this.#actionOf(words);
     // EXEC takes over the memory of its transaction.
@@ -207,12 +209,12 @@ export class Connection {
     }
     const slot = this.#pipeline.begin(this.#arrivedAtMs);
     this.#pipeline.hold(slot, bytes);
-    runPlan(action, slot, store);
+    runPlan(action, slot, store.queues, this.#shared.statistics);
   }
 
   /** Each key in flight holds memory, so the cluster is asked about an unauthenticated client once, instead of refusing every key. */
   #needsAdmission(plan: Plan): boolean {
-    return plan.steps.length > 1 && !this.isAuthenticated;
+    return !this.isAuthenticated && keyCountOf(plan) > 1;
   }
 
   #actionOf(words: Words): Action {
@@ -237,14 +239,14 @@ export class Connection {
     }
     this.#alone = undefined;
     this.#schedule();
-    runPlan(plan, slot, this.#session.store);
+    runPlan(plan, slot, this.#session.store.queues, this.#shared.statistics);
   }
 
   #replyTo(error: unknown): ErrorReply {
     if (error instanceof CommandError) return error.reply;
     if (isKvError(error)) return failureReply(error, { mayWrite: false });
     this.#shared.ports.report(error);
-    return { error: 'ERR the gateway has failed; see its log' };
+    return { error: 'REFUSED the gateway has failed; see its log' };
   }
 
   #close(): void {

@@ -1,14 +1,15 @@
-import type { Entry, Plan, Step } from '../commands/step.js';
+import { type Plan, type Step, type Use, usesOf } from '../commands/step.js';
 import { keyOverheadBytes, largeCommandWindow, pipelinedKeysMax } from '../limits.js';
 import { type ErrorReply, type Reply, sizeOf } from '../resp/reply.js';
+import type { Statistics } from '../session/session.js';
 import { isUnknown, partlyApplied } from '../store/failures.js';
-import type { Job, Turn } from '../store/job.js';
-import type { Store } from '../store/store.js';
+import type { Job, JobSink, Turn } from '../store/job.js';
+import type { Entry } from '../values/value.js';
 import type { Slot } from './pipeline.js';
 import { TransactionOrder } from './transaction-order.js';
 
 /** Runs the steps of a command concurrently, and ends its slot when all of them have finished. */
-export function runPlan(plan: Plan, slot: Slot, store: Store): void {
+export function runPlan(plan: Plan, slot: Slot, sink: JobSink, statistics: Statistics): void {
   const { pipeline } = slot;
   if (plan.steps.length === 0) {
     const reply = plan.combine([]);
@@ -17,8 +18,13 @@ export function runPlan(plan: Plan, slot: Slot, store: Store): void {
     return;
   }
   // All keys count, so the pipeline stays full and no later command overtakes a step that is not submitted yet.
-  pipeline.hold(slot, Math.min(plan.steps.length, pipelinedKeysMax) * keyOverheadBytes, plan.steps.length);
-  new Run(plan, slot, store).submit();
+  const keys = keyCountOf(plan);
+  pipeline.hold(slot, Math.min(keys, pipelinedKeysMax) * keyOverheadBytes, keys);
+  new Run(plan, slot, sink, statistics, (reply) => pipeline.end(slot, reply)).submit();
+}
+
+export function keyCountOf({ steps }: Plan): number {
+  return steps.reduce((sum, step) => sum + ('uses' in step ? step.uses.length : 1), 0);
 }
 
 class Run {
@@ -33,7 +39,9 @@ class Run {
   constructor(
     readonly plan: Plan,
     readonly slot: Slot,
-    readonly store: Store,
+    readonly sink: JobSink,
+    readonly statistics: Statistics,
+    readonly onEnd: (reply: Reply) => void,
   ) {
     this.#replies = new Array<Reply>(plan.steps.length);
     this.#order = plan.positions && new TransactionOrder(slot, plan.positions);
@@ -50,7 +58,7 @@ class Run {
     const window = this.#isLarge ? largeCommandWindow : Infinity;
     while (this.#submitted < Math.min(steps.length, this.#ended + window)) {
       const index = this.#submitted++;
-      this.store.submit(new StepJob(steps[index]!, this, index));
+      this.sink.submit(new StepJob(steps[index]!, this, index));
     }
     this.#isSubmitting = false;
   }
@@ -85,7 +93,7 @@ class Run {
   #end(index: number): void {
     this.#order?.end(index);
     if (++this.#ended < this.plan.steps.length) this.submit();
-    else this.slot.pipeline.end(this.slot, this.slot.pipeline.isAbandoned ? null : this.#reply());
+    else this.onEnd(this.slot.pipeline.isAbandoned ? null : this.#reply());
   }
 
   #reply(): Reply {
@@ -97,6 +105,8 @@ class Run {
 class StepJob implements Job {
   isHeld = false;
   seen: Entry | undefined = undefined;
+  hasFoundKey: boolean | undefined = undefined;
+  uses: readonly Use[];
   readonly turn: Turn;
 
   constructor(
@@ -104,10 +114,22 @@ class StepJob implements Job {
     readonly run: Run,
     readonly index: number,
   ) {
+    this.uses = usesOf(step);
     this.turn = run.turnOf(index);
   }
 
+  runKeyByKey(sink: JobSink): Promise<Reply> | undefined {
+    const { step, run } = this;
+    return ('run' in step ? step.keyByKey?.(run.slot) : undefined)?.then((plan) =>
+      plan.steps.length === 0
+        ? plan.combine([])
+        : new Promise((resolve) => new Run(plan, run.slot, sink, run.statistics, resolve).submit()),
+    );
+  }
+
   succeed(reply: Reply): void {
+    if (this.step.hint.kind === 'reads' && this.hasFoundKey !== undefined)
+      this.run.statistics[this.hasFoundKey ? 'hits' : 'misses'] += 1;
     this.run.succeed(this.index, reply);
   }
 

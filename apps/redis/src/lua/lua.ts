@@ -64,7 +64,10 @@ class Sandbox implements Lua {
     } catch (thrown) {
       const reason = abortReason(thrown);
       if (reason === undefined) throw thrown;
-      return { reply: { error: `ERR Script aborted: ${reason}. script: ${script.sha}` }, isAborted: true };
+      return {
+        reply: { error: `REFUSED Script aborted: ${reason}. script: ${script.sha}` },
+        isAborted: true,
+      };
     }
   }
 }

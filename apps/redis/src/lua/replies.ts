@@ -1,5 +1,5 @@
 /** Converts between replies and Lua values by the rules of Redis 7.0 for RESP2, which is what its scripts see by default. */
-import type { Reply } from '../resp/reply.js';
+import { inResp2, type Reply } from '../resp/reply.js';
 import { registryIndex, type TypeName } from './c-api.js';
 import { scriptLineBytesMax, scriptReplyDepthMax } from './limits.js';
 import { OutputBudget } from './output-budget.js';
@@ -9,13 +9,13 @@ export function pushReply(stack: Stack, reply: Reply): void {
   const pushText = (text: string): void => stack.pushString(text);
   const pushElement = (element: Reply): void => pushReply(stack, element);
   if (reply === null) stack.pushBoolean(false);
+  else if (typeof reply === 'string' || ArrayBuffer.isView(reply)) stack.pushString(reply);
   else if (typeof reply !== 'object') stack.pushNumber(Number(reply));
-  else if (ArrayBuffer.isView(reply)) stack.pushString(reply);
   else if ('length' in reply) stack.pushArray(reply, pushElement);
   else if ('status' in reply) stack.pushRecord({ ok: reply.status }, pushText);
   else if ('error' in reply) stack.pushRecord({ err: reply.error }, pushText);
-  else if ('map' in reply) stack.pushArray(reply.map.flat(), pushElement);
-  else stack.pushBoolean(false);
+  else if ('nullArray' in reply) stack.pushBoolean(false);
+  else pushReply(stack, inResp2(reply));
 }
 
 /** Takes the value on top of the stack. No code of the script runs for it, since metamethods are ignored. */

@@ -13,10 +13,20 @@ export class CommandError extends Error {
   }
 }
 
+/**
+ * Refuses something that Redis would have done. The code is not `ERR`, because phpredis turns that into `false`, which a cache takes for a
+ * miss and a rate limiter for a count of 0.
+ */
+export function refusal(cause: string): CommandError {
+  return new CommandError(`REFUSED ${cause}`);
+}
+
 /** Thrown when this turn of the event loop has no time left for a command. It fails a whole transaction, not just one of its commands. */
 export class BusyError extends CommandError {
   constructor() {
-    super('TRYAGAIN the command was not carried out, because scripts or patterns keep the gateway busy');
+    super(
+      'TRYAGAIN the command was not carried out, because scripts, patterns or large values keep the gateway busy',
+    );
   }
 }
 
@@ -28,9 +38,9 @@ export class ProtocolError extends Error {
   }
 }
 
-/** Returns the reply for a CommandError. Any other error is a bug, and is rethrown. */
+/** Returns the reply for a CommandError. A BusyError is rethrown, since it fails a whole transaction, and so is any other error. */
 export function replyTo(error: unknown): ErrorReply {
-  if (error instanceof CommandError) return error.reply;
+  if (error instanceof CommandError && !(error instanceof BusyError)) return error.reply;
   throw error;
 }
 

@@ -1,9 +1,27 @@
 /**
  * The answer to a command, before it is written in either version of the protocol. `null` is the absent value, numbers are integers, and
- * bytes are a bulk string. Each character of a status or an error stands for one byte (latin1), because both can quote what a client sent.
+ * bytes or a string are a bulk string. Each character of a string, a status or an error stands for one byte (latin1).
  */
 export type Reply =
-  null | number | bigint | Uint8Array | StatusReply | ErrorReply | readonly Reply[] | MapReply | NullArray;
+  | null
+  | number
+  | bigint
+  | string
+  | Uint8Array
+  | StatusReply
+  | ErrorReply
+  | readonly Reply[]
+  | NullArray
+  | Resp3Reply;
+
+/** These replies have a type of their own only in RESP3. `inResp2` gives their other form. */
+export type Resp3Reply =
+  | { readonly map: readonly Pair[] }
+  | { readonly pairs: readonly Pair[] }
+  | { readonly set: readonly Reply[] }
+  | { readonly double: string };
+
+export type Pair = readonly [Reply, Reply];
 
 export interface StatusReply {
   readonly status: string;
@@ -14,12 +32,7 @@ export interface ErrorReply {
   readonly error: string;
 }
 
-/** RESP2 has no maps, so it gets a flat array of alternating names and values. */
-export interface MapReply {
-  readonly map: readonly (readonly [name: Reply, value: Reply])[];
-}
-
-/** The answer of an EXEC whose watched key has changed. RESP2 writes it differently from `null`. */
+/** An absent array, such as the answer of an EXEC whose watched key has changed. RESP2 writes it differently from `null`. */
 export interface NullArray {
   readonly nullArray: true;
 }
@@ -35,13 +48,17 @@ export function isError(reply: Reply): reply is ErrorReply {
   return typeof reply === 'object' && reply !== null && 'error' in reply;
 }
 
+export function inResp2(reply: Resp3Reply): Reply {
+  if ('double' in reply) return reply.double;
+  return 'set' in reply ? reply.set : ('map' in reply ? reply.map : reply.pairs).flat();
+}
+
 /** Estimates the size of the encoded reply in bytes. */
 export function sizeOf(reply: Reply): number {
-  if (reply === null || typeof reply !== 'object') return lineBytes;
-  if (ArrayBuffer.isView(reply)) return lineBytes + reply.length;
+  if (typeof reply === 'string' || ArrayBuffer.isView(reply)) return lineBytes + reply.length;
+  if (reply === null || typeof reply !== 'object' || 'nullArray' in reply) return lineBytes;
   if (isArray(reply)) return reply.reduce<number>((sum, each) => sum + sizeOf(each), lineBytes);
-  if ('map' in reply) return sizeOf(reply.map);
-  return lineBytes + ('status' in reply ? reply.status.length : isError(reply) ? reply.error.length : 0);
+  return sizeOf('status' in reply ? reply.status : 'error' in reply ? reply.error : inResp2(reply));
 }
 
 const lineBytes = 16;

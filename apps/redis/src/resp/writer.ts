@@ -1,4 +1,4 @@
-import { isArray, type Reply } from './reply.js';
+import { bulk, inResp2, isArray, type Reply } from './reply.js';
 
 export type Protocol = 2 | 3;
 
@@ -21,18 +21,18 @@ export class Writer {
 
   write(reply: Reply, protocol: Protocol): void {
     if (reply === null) this.#line(protocol === 3 ? '_' : '$-1');
+    else if (typeof reply === 'string') this.#text(reply);
     else if (typeof reply !== 'object') this.#line(`:${reply}`);
     else if (ArrayBuffer.isView(reply)) this.#bulk(reply);
-    else if (isArray(reply)) {
-      this.#line(`*${reply.length}`);
-      for (const each of reply) this.write(each, protocol);
-    } else if ('status' in reply) this.#line(`+${oneLine(reply.status)}`);
+    else if (isArray(reply)) this.#aggregate(`*${reply.length}`, reply, protocol);
+    else if ('status' in reply) this.#line(`+${oneLine(reply.status)}`);
     else if ('error' in reply) this.#line(`-${oneLine(reply.error)}`);
     else if ('nullArray' in reply) this.#line(protocol === 3 ? '_' : '*-1');
-    else {
-      this.#line(protocol === 3 ? `%${reply.map.length}` : `*${2 * reply.map.length}`);
-      for (const pair of reply.map) for (const each of pair) this.write(each, protocol);
-    }
+    else if (protocol === 2) this.write(inResp2(reply), protocol);
+    else if ('double' in reply) this.#line(`,${reply.double}`);
+    else if ('pairs' in reply) this.write(reply.pairs, protocol);
+    else if ('set' in reply) this.#aggregate(`~${reply.set.length}`, reply.set, protocol);
+    else this.#aggregate(`%${reply.map.length}`, reply.map.flat(), protocol);
   }
 
   /** Removes and returns the bytes of all replies that were written since the last call. */
@@ -42,6 +42,17 @@ export class Writer {
     this.#chunks = [];
     this.#chunksBytes = 0;
     return chunks;
+  }
+
+  #aggregate(header: string, elements: readonly Reply[], protocol: Protocol): void {
+    this.#line(header);
+    for (const each of elements) this.write(each, protocol);
+  }
+
+  #text(text: string): void {
+    if (text.length > copiedBytesMax) return this.#bulk(bulk(text));
+    this.#line(`$${text.length}`);
+    this.#line(text);
   }
 
   #bulk(bytes: Uint8Array): void {

@@ -11,15 +11,15 @@ export type Alone = (turn: Turn) => Promise<Plan>;
 
 export type Action = Plan | Alone;
 
+export type Preparation = (turn: Turn) => Promise<void>;
+
 interface Common {
   /** The number of words, including the command's name. As in Redis, -N means at least N. */
   readonly arity: number;
   /** The command reads or writes keys, so it is refused after a failed SELECT. */
   readonly usesKeys?: boolean;
-  /** The command needs the Lua interpreter to be loaded, and is only for clients that the cluster accepts. */
-  readonly usesLua?: boolean;
-  /** The command's reply shows whether the gateway can reach a node. */
-  readonly tellsHealth?: boolean;
+  /** Returns what must be done before the command is run or queued, if anything. The command then runs alone. */
+  readonly prepare?: (words: Words, session: Session) => Preparation | undefined;
 }
 
 /** After MULTI, a command is queued, refused, or run at once because it controls the transaction. `run` may throw a CommandError. */

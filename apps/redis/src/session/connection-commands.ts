@@ -9,12 +9,13 @@ import {
 import { checkArity } from '../commands/key-commands.js';
 import { answer, type Plan } from '../commands/step.js';
 import { nameBytesMax } from '../limits.js';
-import { CommandError, quoted } from '../resp/errors.js';
+import { CommandError, quoted, refusal } from '../resp/errors.js';
 import { bulk, ok, type Reply } from '../resp/reply.js';
 import type { Protocol } from '../resp/writer.js';
 import type { Turn } from '../store/job.js';
 import { redisVersion } from '../version.js';
 import type { Alone } from './command.js';
+import { unknownSubcommand } from './left-out.js';
 import type { Session } from './session.js';
 
 export function ping(words: Words): Plan {
@@ -40,15 +41,27 @@ export function quit(_: Words, session: Session): Plan {
 }
 
 export function select(words: Words, session: Session): Plan {
-  const database = parseInteger(words[1]!);
-  session.hasWrongDatabase = database !== 0n;
-  if (database === undefined) throw new CommandError(notAnInteger);
-  if (database !== 0n) throw new CommandError('ERR DB index is out of range: there is only database 0');
+  const index = parseInteger(words[1]!);
+  const database = session.shared.databases[Number(index)];
+  session.hasWrongDatabase = database === undefined;
+  if (database === undefined)
+    throw new CommandError(index === undefined ? notAnInteger : 'ERR DB index is out of range');
+  session.scope = { ...session.scope, database };
   return answer(ok);
+}
+
+export function time(_: Words, { shared }: Session): Plan {
+  return answer(shared.time.next());
 }
 
 export function client(words: Words, session: Session): Plan {
   switch (keywordOf(words[1])) {
+    case 'id':
+      checkArity('client|id', 2, words);
+      return answer(session.id);
+    case 'tracking':
+    case 'caching':
+      throw refusal('kv-redis has no client tracking, so turn client-side caching off');
     case 'getname':
       checkArity('client|getname', 2, words);
       return answer(session.name === undefined ? null : bulk(session.name));
@@ -99,13 +112,6 @@ export function hello(words: Words, session: Session): Alone {
     };
     return answer({ map: Object.entries(facts).map(([fact, value]) => [bulk(fact), value]) });
   };
-}
-
-export function unknownSubcommand(words: Words): CommandError {
-  const command = keywordOf(words[0]).toUpperCase();
-  return new CommandError(
-    `ERR unknown subcommand '${quoted(words[1]!)}' of ${command}, which kv-redis does not offer`,
-  );
 }
 
 /** Passwords that are probably wrong wait in a lane of their own. A token is a name, a dot and 43 random characters. */

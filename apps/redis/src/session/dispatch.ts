@@ -1,24 +1,29 @@
 import { keywordOf, type Words } from '../commands/arguments.js';
 import { checkArity, keyCommands } from '../commands/key-commands.js';
 import { answer } from '../commands/step.js';
-import { CommandError, quoted } from '../resp/errors.js';
-import type { Turn } from '../store/job.js';
-import type { Action, Command } from './command.js';
-import { auth, client, echo, hello, pingCluster, quit, select } from './connection-commands.js';
-import { info } from './info.js';
-import { flushdb, msetIfAllowed } from './non-atomic.js';
-import { scan } from './scan.js';
+import { refusal } from '../resp/errors.js';
+import { atomically, withinCommit } from './atomic.js';
+import type { Action, Command, Preparation } from './command.js';
+import { auth, client, echo, hello, pingCluster, quit, select, time } from './connection-commands.js';
+import { dbsize, flushall, flushdb } from './database-commands.js';
+import { info, prepareInfo } from './info.js';
+import { config, describeCommands } from './introspection.js';
+import { unknownCommand } from './left-out.js';
+import { keys, scan } from './scan.js';
 import { evalScript, evalSha, script } from './script-commands.js';
 import type { Session } from './session.js';
 import { discard, exec, multi, unwatch, watch } from './transaction-commands.js';
 
-const commands = new Map<string, Command>([
+const commands: ReadonlyMap<string, Command> = new Map<string, Command>([
   ...[...keyCommands].map(([name, { arity, plan }]): [string, Command] => [
     name,
-    { arity, afterMulti: 'queued', usesKeys: true, run: name === 'mset' ? msetIfAllowed : plan },
+    { arity, afterMulti: 'queued', usesKeys: true, run: (words, { scope }) => plan(words, scope) },
   ]),
   ['scan', { arity: -2, afterMulti: 'refused', usesKeys: true, run: scan }],
+  ['keys', { arity: 2, afterMulti: 'refused', usesKeys: true, run: keys }],
+  ['dbsize', { arity: 1, afterMulti: 'refused', usesKeys: true, run: dbsize }],
   ['flushdb', { arity: -1, afterMulti: 'refused', usesKeys: true, run: flushdb }],
+  ['flushall', { arity: -1, afterMulti: 'refused', run: flushall }],
 
   ['multi', { arity: 1, afterMulti: 'at-once', run: multi }],
   ['exec', { arity: 1, afterMulti: 'at-once', run: exec }],
@@ -26,18 +31,26 @@ const commands = new Map<string, Command>([
   ['watch', { arity: -2, afterMulti: 'at-once', usesKeys: true, run: watch }],
   ['unwatch', { arity: 1, afterMulti: 'queued', run: unwatch }],
 
-  ['eval', { arity: -3, afterMulti: 'queued', usesKeys: true, usesLua: true, run: evalScript }],
-  ['evalsha', { arity: -3, afterMulti: 'queued', usesKeys: true, usesLua: true, run: evalSha }],
-  ['script', { arity: -2, afterMulti: 'queued', usesLua: true, run: script }],
+  ['eval', { arity: -3, afterMulti: 'queued', usesKeys: true, prepare: loadLua, run: evalScript }],
+  ['evalsha', { arity: -3, afterMulti: 'queued', usesKeys: true, prepare: loadLua, run: evalSha }],
+  ['script', { arity: -2, afterMulti: 'queued', prepare: loadLua, run: script }],
 
   ['hello', { arity: -1, afterMulti: 'refused', run: hello }],
   ['auth', { arity: -2, afterMulti: 'refused', run: auth }],
   ['select', { arity: 2, afterMulti: 'refused', run: select }],
   ['quit', { arity: -1, afterMulti: 'at-once', run: quit }],
-  ['ping', { arity: -1, afterMulti: 'queued', tellsHealth: true, run: pingCluster }],
+  ['ping', { arity: -1, afterMulti: 'queued', prepare: checkHealth, run: pingCluster }],
   ['echo', { arity: 2, afterMulti: 'queued', run: echo }],
-  ['info', { arity: -1, afterMulti: 'queued', tellsHealth: true, run: info }],
   ['client', { arity: -2, afterMulti: 'queued', run: client }],
+
+  ['info', { arity: -1, afterMulti: 'queued', prepare: prepareInfo, run: info }],
+  ['time', { arity: 1, afterMulti: 'queued', run: time }],
+  ['role', { arity: 1, afterMulti: 'queued', run: () => answer(['master', 0, []]) }],
+  ['config', { arity: -2, afterMulti: 'queued', prepare: admit, run: config }],
+  [
+    'command',
+    { arity: -1, afterMulti: 'queued', prepare: admit, run: (words) => describeCommands(words, commands) },
+  ],
 ]);
 
 export const commandNames: readonly string[] = [...commands.keys()];
@@ -57,12 +70,13 @@ export function actionOf(words: Words, session: Session): Action {
     session.transaction.spoil();
     throw error;
   }
-  const { store, shared } = session;
-  const needsLua = command.usesLua === true && !(store.isAccepted && shared.scripts.isLoaded);
-  const needsCheck = command.tellsHealth === true && store.needsCheck;
-  if (!needsLua && !needsCheck) return runOrQueue(command, words, session);
+  const prepare = command.prepare?.(words, session);
+  if (prepare === undefined) return runOrQueue(command, words, session);
   return async (turn) => {
-    await (needsLua ? prepareForLua(session, turn) : store.check());
+    await prepare(turn).catch((error: unknown) => {
+      session.transaction.spoil();
+      throw error;
+    });
     const action = runOrQueue(command, words, session);
     return typeof action === 'function' ? action(turn) : action;
   };
@@ -71,37 +85,38 @@ export function actionOf(words: Words, session: Session): Action {
 function commandOf(words: Words, session: Session): Command {
   const name = keywordOf(words[0]);
   const command = commands.get(name);
-  if (command === undefined) {
-    throw new CommandError(`ERR unknown command '${quoted(words[0]!)}', which kv-redis does not offer`);
-  }
+  if (command === undefined) throw unknownCommand(words[0]!);
   checkArity(name, command.arity, words);
-  if (command.usesKeys === true && session.hasWrongDatabase) {
-    throw new CommandError(
-      'ERR there is only database 0, and this connection has asked for another; send SELECT 0',
-    );
-  }
-  if (command.afterMulti === 'refused' && session.transaction.isOpen) {
-    throw new CommandError(`ERR '${name}' is not allowed inside a transaction`);
-  }
+  if (command.usesKeys === true && session.hasWrongDatabase)
+    throw refusal('the last SELECT of this connection has failed; select one of the databases 0 to 15');
+  if (command.afterMulti === 'refused' && session.transaction.isOpen)
+    throw refusal(`'${name}' is not allowed inside a transaction`);
   return command;
 }
 
+const mset = commands.get('mset');
+
 function runOrQueue(command: Command, words: Words, session: Session): Action {
-  if (command.afterMulti !== 'queued' || !session.transaction.isOpen) return command.run(words, session);
-  session.transaction.queue(words, (kept) => command.run(kept, session));
-  return queued;
+  if (command.afterMulti !== 'queued') return command.run(words, session);
+  if (session.transaction.isOpen) {
+    session.transaction.queue(words, (kept) => command.run(kept, session));
+    return queued;
+  }
+  const plan = command.run(words, session);
+  return command === mset ? atomically(plan, [], session) : withinCommit(plan);
 }
 
-/**
- * Authenticates the client and loads the interpreter. A script without keys never reaches the cluster, so nothing else would check its
- * client.
- */
-async function prepareForLua(session: Session, turn: Turn): Promise<void> {
-  try {
-    await session.admit(turn);
-    await session.shared.scripts.load();
-  } catch (error) {
-    session.transaction.spoil();
-    throw error;
-  }
+/** Checks the credentials for a command that does not reach the cluster, where nothing else would check them. */
+function admit(_: Words, session: Session): Preparation | undefined {
+  return session.store.isAccepted ? undefined : (turn) => session.admit(turn);
+}
+
+function loadLua(_: Words, session: Session): Preparation | undefined {
+  const { scripts } = session.shared;
+  if (session.store.isAccepted && scripts.isLoaded) return undefined;
+  return (turn) => session.admit(turn).then(() => scripts.load());
+}
+
+function checkHealth(_: Words, { store }: Session): Preparation | undefined {
+  return store.needsCheck ? () => store.check() : undefined;
 }

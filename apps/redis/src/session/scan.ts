@@ -1,97 +1,93 @@
-import { type CallerOptions, keyBytesMax } from '@kv/client';
+/** SCAN and KEYS. Both list keys in byte order, so a key that exists throughout is returned exactly once. */
+import type { CallerOptions } from '@kv/client';
 
-import { integerOf, keywordOf, syntaxError, type Words } from '../commands/arguments.js';
+import type { Words } from '../commands/arguments.js';
+import { cursorOf, globOf, type ScanOptions, scanOptionsOf } from '../commands/scan-options.js';
 import { answer, type Plan } from '../commands/step.js';
-import { patternBytesMax, scannedKeysMax } from '../limits.js';
-import { CommandError } from '../resp/errors.js';
-import { bulk } from '../resp/reply.js';
-import type { Action } from './command.js';
-import { Glob } from './glob.js';
+import { listedBytesMax, listedKeysMax, scannedKeysMax } from '../limits.js';
+import { CommandError, refusal } from '../resp/errors.js';
+import type { Turn } from '../store/job.js';
+import { listKeys } from '../store/listing.js';
+import { storedTypeOf } from '../values/encoding.js';
+import type { Alone } from './command.js';
 import type { Session } from './session.js';
-
-interface ScanOptions {
-  readonly glob: Glob;
-  readonly count: number;
-  /** False if TYPE names a type other than `string`. No key matches then, because the store has only strings. */
-  readonly wantsStrings: boolean;
-}
 
 /** One SCAN searches for matching keys for at most this long, because it blocks its connection and a pattern can be costly. */
 const searchMs = 100;
 
-/** Lists keys in byte order, so a key that exists during the whole scan is returned exactly once. */
-export function scan(words: Words, session: Session): Action {
-  const after = startOf(words[1]!, session);
-  const options = optionsOf(words);
-  if (!options.wantsStrings || options.glob.prefix.length > keyBytesMax) return page(0, []);
-  return async (turn) => {
-    const timeoutMs = session.timeoutMsOf(turn);
-    // The timeout applies to each request, and its error names the cause. The signal limits all requests together.
-    const bounds = { timeoutMs, signal: AbortSignal.timeout(timeoutMs + searchMs) };
-    try {
-      return await search(after, options, bounds, session);
-    } catch (error) {
-      throw error === bounds.signal.reason
-        ? new CommandError('TRYAGAIN the cluster has not listed the keys in time')
-        : error;
+export function scan(words: Words, session: Session): Alone {
+  const after = startOf(cursorOf(words[1]), session);
+  const options = scanOptionsOf(words.slice(2));
+  return (turn) => bounded(session, turn, '', (bounds) => search(after, options, bounds, session));
+}
+
+export function keys(words: Words, session: Session): Alone {
+  const glob = globOf(words[1]!);
+  const { database, budget } = session.scope;
+  const advice = '; use SCAN, or a pattern that begins with a longer prefix';
+  const list = async (bounds: CallerOptions): Promise<Plan> => {
+    const found: string[] = [];
+    let bytes = 0;
+    for await (const [key] of listKeys(session.store.client, database, { prefix: glob.prefix, ...bounds })) {
+      const word = database.wordOf(key);
+      if (!glob.matches(word, budget)) continue;
+      // A copy does not keep the key's whole page in memory.
+      found.push(Buffer.from(word).toString('latin1'));
+      if (found.length > listedKeysMax || (bytes += word.length) > listedBytesMax)
+        throw refusal(`KEYS returns up to ${listedKeysMax} keys and ${listedBytesMax} bytes${advice}`);
     }
+    return answer(found);
   };
+  return (turn) => bounded(session, turn, advice, list);
+}
+
+/** The timeout applies to each request, and its error names the cause. The signal limits all requests together. */
+async function bounded(
+  session: Session,
+  turn: Turn,
+  advice: string,
+  list: (bounds: CallerOptions) => Promise<Plan>,
+): Promise<Plan> {
+  const timeoutMs = session.timeoutMsOf(turn);
+  const signal = AbortSignal.timeout(timeoutMs + searchMs);
+  try {
+    return await list({ timeoutMs, signal });
+  } catch (error) {
+    throw error === signal.reason
+      ? new CommandError(`TRYAGAIN the cluster has not listed the keys in time${advice}`)
+      : error;
+  }
 }
 
 /** The first request asks for only `count` keys, which is enough if the pattern is a prefix. Each later request asks for more. */
 async function search(
   after: Uint8Array | undefined,
-  { glob, count }: ScanOptions,
+  { glob, count, type }: ScanOptions,
   bounds: CallerOptions,
-  session: Session,
+  { shared: { budget, cursors, ports }, scope: { database }, store }: Session,
 ): Promise<Plan> {
-  const { budget, cursors, ports } = session.shared;
   const found: Uint8Array[] = [];
   let endMs: number | undefined;
   let gt = after;
   for (let limit = count; ; limit = Math.min(8 * limit, scannedKeysMax)) {
     let seen = 0;
-    for await (const key of session.store.client.keys({ prefix: glob.prefix, gt, limit, ...bounds })) {
+    const listing = { prefix: glob.prefix, gt, limit, withValues: type !== undefined, ...bounds };
+    for await (const [key, value] of listKeys(store.client, database, listing)) {
       endMs ??= ports.clock.monotonicMs() + searchMs;
-      budget.check();
-      if (glob.matches(key)) found.push(key);
+      const word = database.wordOf(key);
+      if (glob.matches(word, budget) && (value === undefined || storedTypeOf(value) === type))
+        found.push(Buffer.from(word));
       if (found.length === count || ports.clock.monotonicMs() > endMs)
-        return page(cursors.behind(key), found);
+        return answer([String(cursors.behind(key)), found]);
       gt = key;
       seen += 1;
     }
-    if (seen < limit) return page(0, found);
+    if (seen < limit) return answer(['0', found]);
   }
 }
 
-function page(cursor: number, keys: readonly Uint8Array[]): Plan {
-  return answer([bulk(String(cursor)), keys]);
-}
-
-function startOf(word: Buffer, { shared }: Session): Buffer | undefined {
-  const text = word.toString('latin1', 0, 21);
-  if (!/^\d{1,20}$/.test(text)) throw new CommandError('ERR invalid cursor');
-  if (Number(text) === 0) return undefined;
-  const key = shared.cursors.keyOf(Number(text));
-  if (key !== undefined) return key;
-  throw new CommandError(
-    'ERR invalid cursor: this gateway has not issued it, or has forgotten it; begin again at 0',
-  );
-}
-
-function optionsOf(words: Words): ScanOptions {
-  let pattern = bulk('*');
-  let count = 10n;
-  let wantsStrings = true;
-  for (let at = 2; at < words.length; at += 2) {
-    const option = keywordOf(words[at]);
-    const value = words[at + 1];
-    if (value === undefined) throw syntaxError();
-    if (option === 'match') pattern = value;
-    else if (option === 'type') wantsStrings = keywordOf(value) === 'string';
-    else if (option !== 'count' || (count = integerOf(value)) < 1n) throw syntaxError();
-  }
-  if (pattern.length > patternBytesMax)
-    throw new CommandError(`ERR a pattern may have ${patternBytesMax} bytes`);
-  return { glob: new Glob(pattern), count: Math.min(Number(count), scannedKeysMax), wantsStrings };
+function startOf(cursor: number, { shared }: Session): Buffer | undefined {
+  const key = cursor === 0 ? undefined : shared.cursors.keyOf(cursor);
+  if (cursor === 0 || key !== undefined) return key;
+  throw refusal('invalid cursor: this gateway has not issued it, or has forgotten it; begin again at 0');
 }

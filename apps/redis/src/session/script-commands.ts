@@ -1,34 +1,28 @@
-import { integerOf, keyOf, keywordOf, type Words } from '../commands/arguments.js';
+import { integerOf, keywordOf, type Words } from '../commands/arguments.js';
+import { jointStep, MissingKeys, runPlanOn } from '../commands/joint.js';
 import { checkArity, fitsArity, keyCommands } from '../commands/key-commands.js';
-import {
-  answer,
-  applyAll,
-  type Entry,
-  hints,
-  isOneKey,
-  type Outcome,
-  type Plan,
-  planOf,
-} from '../commands/step.js';
+import type { Scope } from '../commands/command.js';
+import { answer, hints, type JointStep, type Plan, planOf } from '../commands/step.js';
 import type { Script } from '../lua/script.js';
 import { CommandError, quoted, replyTo } from '../resp/errors.js';
-import { bulk, type ErrorReply, type Reply } from '../resp/reply.js';
-import { echo, ping, unknownSubcommand } from './connection-commands.js';
+import { bulk, type Reply } from '../resp/reply.js';
+import { echo, ping, time } from './connection-commands.js';
+import { leftOut, unknownSubcommand } from './left-out.js';
 import type { Scripts } from './scripts.js';
 import type { Session } from './session.js';
 
 export function evalScript(words: Words, session: Session): Plan {
-  const call = callOf(words, session);
+  const call = callOf(words);
   const scripts = scriptsOf(session);
-  return scriptPlan(scripts, scripts.add(words[1]!), call);
+  return scriptPlan(scripts.add(words[1]!), call, session);
 }
 
 export function evalSha(words: Words, session: Session): Plan {
-  const call = callOf(words, session);
+  const call = callOf(words);
   const scripts = scriptsOf(session);
   const found = scripts.find(words[1]!);
   if (found === undefined) throw new CommandError('NOSCRIPT No matching script. Please use EVAL.');
-  return scriptPlan(scripts, found, call);
+  return scriptPlan(found, call, session);
 }
 
 export function script(words: Words, session: Session): Plan {
@@ -54,73 +48,61 @@ function scriptsOf({ store, shared }: Session): Scripts {
 interface Call {
   readonly keys: Words;
   readonly args: Words;
-  readonly seed: number;
 }
 
-function callOf(words: Words, { shared }: Session): Call {
+function callOf(words: Words): Call {
   const count = integerOf(words[2]);
   if (count > words.length - 3)
     throw new CommandError("ERR Number of keys can't be greater than number of args");
   if (count < 0) throw new CommandError("ERR Number of keys can't be negative");
-  const keys = words.slice(3, 3 + Number(count)).map(keyOf);
-  if (isOneKey(keys)) return { keys, args: words.slice(3 + keys.length), seed: shared.ports.randomInteger() };
-  throw new CommandError(
-    'CROSSSLOT this script has several keys, and only one key can be changed atomically',
-  );
+  return { keys: words.slice(3, 3 + Number(count)), args: words.slice(3 + Number(count)) };
 }
 
-function scriptPlan(scripts: Scripts, script: Script, call: Call): Plan {
-  const [key] = call.keys;
-  const apply = (entry: Entry | undefined, nowMs: number): Outcome =>
-    runScript(scripts, script, call, { entry, nowMs });
-  // A script without a key runs now, so that a BusyError fails its transaction before anything has been written.
-  if (key === undefined) return answer(apply(undefined, 0).reply);
-  return planOf({ key, hint: hints.changes, apply });
+/** As in Redis, a script's writes before an error are kept. A script that hit a limit writes nothing. */
+function scriptPlan(script: Script, { keys, args }: Call, session: Session): Plan {
+  const { scope, shared } = session;
+  const seed = scope.randomInteger();
+  const run: JointStep['run'] = (entries, nowMs) => {
+    const before = [...entries];
+    const call = (words: Words): Reply => runPlanOn(entries, planInScript(words, scope, session), nowMs);
+    const { reply, isAborted } = shared.scripts.run(script, { keys, args, seed, call });
+    if (isAborted) for (const [name, entry] of before) entries.set(name, entry);
+    return reply;
+  };
+  const planOn = (stored: readonly Buffer[]): Plan => {
+    const uses = stored.map((key) => ({ key, hint: hints.changes }));
+    return planOf({ ...jointStep(uses, run), isScript: true });
+  };
+  if (keys.length > 0) return planOn(keys.map((word) => scope.database.keyOf(word)));
+  try {
+    // A script without a key runs now, so that a BusyError fails its transaction before anything has been written.
+    return answer(run(new Map(), shared.ports.clock.nowMs()));
+  } catch (error) {
+    if (error instanceof MissingKeys) return planOn(error.keys);
+    throw error;
+  }
 }
 
-const scriptCommands = new Map([
+const scriptCommands = new Map<
+  string,
+  { readonly arity: number; plan(words: Words, scope: Scope, session: Session): Plan }
+>([
   ...keyCommands,
   ['ping', { arity: -1, plan: ping }],
   ['echo', { arity: 2, plan: echo }],
+  ['time', { arity: 1, plan: (words, _, session) => time(words, session) }],
 ]);
 
-const undeclaredKey: ErrorReply = {
-  error:
-    'CROSSSLOT this script uses a key that is not in KEYS, and has written nothing: a script may use one key, which it declares',
-};
-
-/** As in Redis, a script's writes before an error are kept. A script that used an undeclared key, or hit a limit, writes nothing. */
-function runScript(
-  scripts: Scripts,
-  script: Script,
-  { keys, args, seed }: Call,
-  before: { entry: Entry | undefined; nowMs: number },
-): Outcome {
-  const state = { entry: before.entry, hasStrayed: false };
-  const call = (words: Words): Reply => {
-    const { steps, combine } = planInScript(words);
-    state.hasStrayed ||= steps.some(({ key }) => keys[0]?.equals(key) !== true);
-    if (state.hasStrayed) return undeclaredKey;
-    const outcome = applyAll(steps, state.entry, before.nowMs);
-    state.entry = outcome.entry;
-    return combine(outcome.reply);
-  };
-  const { reply, isAborted } = scripts.run(script, { keys, args, seed, call });
-  if (state.hasStrayed) return { reply: undeclaredKey, entry: before.entry };
-  return { reply, entry: isAborted ? before.entry : state.entry };
-}
-
-function planInScript(words: Words): Plan {
+function planInScript(words: Words, scope: Scope, session: Session): Plan {
   const command = scriptCommands.get(keywordOf(words[0]));
   if (command === undefined) {
-    return answer({
-      error: `ERR Unknown Redis command called from script: kv-redis does not offer '${quoted(words[0]!)}' there`,
-    });
+    const unknown = `REFUSED Unknown Redis command called from script: kv-redis does not offer '${quoted(words[0]!)}' there`;
+    return answer(leftOut(words[0]!)?.reply ?? { error: unknown });
   }
   if (!fitsArity(command.arity, words))
     return answer({ error: 'ERR Wrong number of args calling Redis command from script' });
   try {
-    return command.plan(words);
+    return command.plan(words, scope, session);
   } catch (error) {
     return answer(replyTo(error));
   }

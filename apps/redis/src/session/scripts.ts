@@ -4,7 +4,7 @@ import { cachedScriptBytesMax, cachedScriptsMax, scriptBytesMax } from '../limit
 import { LruMap } from '../lru-map.js';
 import { type Lua, LuaLoader } from '../lua/lua.js';
 import type { Script, ScriptRun } from '../lua/script.js';
-import { CommandError } from '../resp/errors.js';
+import { CommandError, refusal } from '../resp/errors.js';
 import { sizeOf } from '../resp/reply.js';
 import type { TurnBudget } from '../turn-budget.js';
 
@@ -32,16 +32,15 @@ export class Scripts {
 
   /** @throws CommandError if it is too long, or does not compile; BusyError */
   add(source: Buffer): Script {
-    if (source.length > scriptBytesMax)
-      throw new CommandError(`ERR a script may have ${scriptBytesMax} bytes`);
+    if (source.length > scriptBytesMax) throw refusal(`a script may have ${scriptBytesMax} bytes`);
     const sha = createHash('sha1').update(source).digest('hex');
     const cached = this.#cache.get(sha);
     if (cached !== undefined) return cached;
     this.#budget.check();
     // `Buffer.alloc` avoids the pool of small buffers, where a cached script would keep the whole pool in memory.
     const script = { sha, source: Buffer.alloc(source.length, source) };
-    const refusal = this.#lua!.check(script);
-    if (refusal !== undefined) throw new CommandError(refusal.error);
+    const failure = this.#lua!.check(script);
+    if (failure !== undefined) throw new CommandError(failure.error);
     this.#cache.set(sha, script, source.length);
     return script;
   }

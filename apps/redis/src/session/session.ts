@@ -1,4 +1,7 @@
+import type { Scope } from '../commands/command.js';
+import type { Database } from '../database.js';
 import type { GatewayPorts } from '../ports.js';
+import { CommandError } from '../resp/errors.js';
 import type { Protocol } from '../resp/writer.js';
 import { timeoutMsUntil, type Turn } from '../store/job.js';
 import type { Store } from '../store/store.js';
@@ -6,6 +9,7 @@ import type { Lease, Stores } from '../store/stores.js';
 import type { TurnBudget } from '../turn-budget.js';
 import type { Cursors } from './cursors.js';
 import type { Scripts } from './scripts.js';
+import type { ServerTime } from './server-time.js';
 import { Transaction } from './transaction.js';
 
 /** What the connections of a gateway have in common. */
@@ -15,7 +19,11 @@ export interface Shared {
   readonly budget: TurnBudget;
   readonly scripts: Scripts;
   readonly cursors: Cursors;
+  readonly databases: readonly Database[];
+  readonly time: ServerTime;
+  readonly statistics: Statistics;
   readonly allowsNonAtomic: boolean;
+  readonly connectionsMax: number;
   /** The monotonic time at which the gateway started, for the uptime in INFO. */
   readonly startedAtMs: number;
   readonly figures: () => {
@@ -24,6 +32,9 @@ export interface Shared {
     readonly connectionsEver: number;
   };
 }
+
+/** What the gateway has done since its start. Hits and misses count the reads of one key. */
+export type Statistics = Record<'commands' | 'hits' | 'misses', number>;
 
 /** The state that a client's commands have set on its connection. */
 export class Session {
@@ -35,14 +46,28 @@ export class Session {
   hasWrongDatabase = false;
   hasGivenWrongPassword = false;
   hasQuit = false;
+  hasAskedForInfo = false;
+  /** SELECT replaces the object, so a command that has been planned stays in its database. */
+  scope: Scope;
   #lease: Lease;
+  #abandonment: AbortController | undefined;
 
   constructor(
     readonly shared: Shared,
     readonly address: string,
   ) {
     this.id = shared.figures().connectionsEver;
+    this.scope = {
+      database: shared.databases[0]!,
+      budget: shared.budget,
+      randomInteger: shared.ports.randomInteger,
+    };
     this.#lease = shared.stores.own;
+  }
+
+  /** Is aborted when the connection closes. It ends the commands that have no deadline. */
+  get signal(): AbortSignal {
+    return (this.#abandonment ??= new AbortController()).signal;
   }
 
   get store(): Store {
@@ -66,6 +91,10 @@ export class Session {
   use(lease: Lease): void {
     this.#lease.release();
     this.#lease = lease;
+  }
+
+  abandon(): void {
+    this.#abandonment?.abort(new CommandError('UNKNOWN the connection has closed'));
   }
 
   close(): void {

@@ -3,14 +3,9 @@ import type { Version } from '@kv/client';
 import type { Words } from '../commands/arguments.js';
 import { nameOf, type Plan } from '../commands/step.js';
 import { commandBytesMax, queuedCommandsMax, wordOverheadBytes } from '../limits.js';
-import { CommandError } from '../resp/errors.js';
+import { refusal } from '../resp/errors.js';
 import { bulk } from '../resp/reply.js';
-
-/** A watched key with the version that WATCH read. The version is `undefined` if the key was absent. */
-export interface Watched {
-  readonly key: Buffer;
-  readonly version: Version | undefined;
-}
+import type { Watched } from './watches.js';
 
 /** What EXEC carries out. */
 export interface Queued {
@@ -51,9 +46,7 @@ export class Transaction {
     const bytes = words.reduce((sum, word) => sum + word.length + wordOverheadBytes, this.#bytes);
     if (this.#commands!.length >= queuedCommandsMax || bytes > commandBytesMax) {
       this.spoil();
-      throw new CommandError(
-        `ERR a transaction may have ${queuedCommandsMax} commands and ${commandBytesMax} bytes`,
-      );
+      throw refusal(`a transaction may have ${queuedCommandsMax} commands and ${commandBytesMax} bytes`);
     }
     const texts = words.map(nameOf);
     this.#commands!.push(() => plan(texts.map(bulk)));
@@ -74,7 +67,7 @@ export class Transaction {
     const name = nameOf(watched.key);
     if (this.#watched.has(name)) return;
     if (this.#watched.size >= queuedCommandsMax)
-      throw new CommandError(`ERR ${queuedCommandsMax} keys are watched already`);
+      throw refusal(`${queuedCommandsMax} keys are watched already`);
     this.#watched.set(name, watched.version);
     this.#bytes += name.length + 2 * wordOverheadBytes;
   }

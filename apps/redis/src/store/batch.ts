@@ -1,11 +1,11 @@
 import { type ConditionalResult, isKvError } from '@kv/client';
 
 import { isInt64 } from '../commands/arguments.js';
-import { applyAll, type Entry } from '../commands/step.js';
+import { outcomeOf } from '../commands/joint.js';
 import type { Client, Clock } from '../ports.js';
-import { bulk } from '../resp/reply.js';
-import { type Answers, type Draft, draftOf } from './draft.js';
-import { isOverdue, type Job, timeoutMsUntil } from './job.js';
+import { bytesOf, type Entry } from '../values/value.js';
+import { type Answers, type Apply, type Draft, draftOf } from './draft.js';
+import { isOverdue, type Job, timeoutMsOfAll } from './job.js';
 
 /**
  * Jobs on one key that take effect atomically. They are applied in sequence to the entry that was read, and the result is stored if the key
@@ -19,7 +19,7 @@ export class Batch {
 
   constructor(jobs: readonly Job[], client: Client, clock: Clock) {
     this.#jobs = jobs;
-    this.#key = jobs[0]!.step.key;
+    this.#key = jobs[0]!.uses[0]!.key;
     this.#client = client;
     this.#clock = clock;
   }
@@ -37,11 +37,11 @@ export class Batch {
 
   /** Writes at `linearizable`, because a quorum write could take effect twice when it races with a conditional write. */
   async #overwrite(): Promise<Answers> {
-    const draft = draftOf(this.#jobs, undefined, this.#clock);
-    // A SET whose expiry has passed is a delete.
-    if (draft.entry === undefined) return this.#compareAndSet();
-    await this.#client.put(this.#key, draft.entry.value, {
-      expiresAtMs: draft.entry.expiresAtMs,
+    const draft = this.#draft(undefined);
+    // A SET whose expiry has passed is a delete. So is a transaction that ends with one.
+    if (draft.state === undefined) return this.#compareAndSet();
+    await this.#client.put(this.#key, bytesOf(draft.state.value), {
+      expiresAtMs: draft.state.expiresAtMs,
       consistency: 'linearizable',
       previous: false,
       timeoutMs: this.#timeoutMs(),
@@ -60,9 +60,8 @@ export class Batch {
       // The value is not an integer, or the total would overflow. Applying the steps one by one gives each the right reply.
       return this.#compareAndSet();
     }
-    const before = { value: bulk(String(sum - by)), expiresAtMs: undefined };
-    const steps = this.#jobs.map(({ step }) => step);
-    return { jobs: this.#jobs, replies: applyAll(steps, before, this.#clock.nowMs()).reply };
+    let count = sum - by;
+    return { jobs: this.#jobs, replies: this.#jobs.map((job) => (count += incrementOf(job)!)) };
   }
 
   /**
@@ -74,43 +73,46 @@ export class Batch {
     let isGuess = seen !== undefined || step.hint.kind === 'creates';
     let stored = isGuess ? seen : await this.#read();
     for (; ; isGuess = false) {
-      const draft = draftOf(this.#jobs, stored, this.#clock);
-      const writes = draft.entry !== stored;
+      const draft = this.#draft(stored);
+      const writes = draft.state !== stored;
       if (!writes && !isGuess) return draft;
       if (this.#hasOverdueJob()) return { jobs: [], replies: [] };
       if (!writes) stored = await this.#read();
       else {
-        const result = await this.#replace(stored, draft);
+        const result = await this.#replace(stored, draft.state);
         if (result.applied) return draft;
         stored = result.current;
       }
     }
   }
 
+  #draft(stored: Entry | undefined): Draft<Entry | undefined> {
+    const draft = draftOf(this.#jobs, stored, apply, this.#clock);
+    if (draft.jobs.length < this.#jobs.length)
+      for (const job of this.#jobs) if (job.isHeld) job.seen = stored;
+    return draft;
+  }
+
   #read(): Promise<Entry | undefined> {
     return this.#client.getEntry(this.#key, { timeoutMs: this.#timeoutMs() });
   }
 
-  #replace(stored: Entry | undefined, { entry }: Draft): Promise<ConditionalResult<Uint8Array>> {
+  #replace(stored: Entry | undefined, entry: Entry | undefined): Promise<ConditionalResult<Uint8Array>> {
     const timeoutMs = this.#timeoutMs();
     const ifVersion = stored?.version;
     if (entry === undefined) {
       return this.#client.delete(this.#key, { ifVersion: ifVersion!, previous: false, timeoutMs });
     }
+    const value = bytesOf(entry.value);
     if (ifVersion !== undefined && entry.expiresAtMs === stored?.expiresAtMs) {
-      return this.#client.put(this.#key, entry.value, {
-        ifVersion,
-        keepTtl: true,
-        previous: false,
-        timeoutMs,
-      });
+      return this.#client.put(this.#key, value, { ifVersion, keepTtl: true, previous: false, timeoutMs });
     }
     const { expiresAtMs } = entry;
     const options =
       ifVersion === undefined
         ? { ifAbsent: true, expiresAtMs, previous: false, timeoutMs }
         : { ifVersion, expiresAtMs, previous: false, timeoutMs };
-    return this.#client.put(this.#key, entry.value, options);
+    return this.#client.put(this.#key, value, options);
   }
 
   #hasOverdueJob(): boolean {
@@ -119,10 +121,18 @@ export class Batch {
   }
 
   #timeoutMs(): number {
-    let deadlineMs = Infinity;
-    for (const { turn } of this.#jobs) deadlineMs = Math.min(deadlineMs, turn.deadlineMs);
-    return timeoutMsUntil(deadlineMs, this.#clock.monotonicMs());
+    return timeoutMsOfAll(this.#jobs, this.#clock.monotonicMs());
   }
+}
+
+const apply: Apply<Entry | undefined> = (job, before, nowMs) => {
+  const { reply, entry } = outcomeOf(job.step, before, nowMs);
+  job.hasFoundKey = before !== undefined;
+  return { reply, state: entry, deletes: before !== undefined && entry === undefined };
+};
+
+function incrementOf({ step: { hint } }: Job): bigint | undefined {
+  return hint.kind === 'adds' ? hint.by : undefined;
 }
 
 /**
@@ -131,9 +141,10 @@ export class Batch {
  */
 function totalOf(jobs: readonly Job[]): bigint | undefined {
   let total = 0n;
-  for (const { step } of jobs) {
-    if (step.hint.kind !== 'adds' || total * step.hint.by < 0n) return undefined;
-    total += step.hint.by;
+  for (const job of jobs) {
+    const by = incrementOf(job);
+    if (by === undefined || total * by < 0n) return undefined;
+    total += by;
   }
   return isInt64(total) ? total : undefined;
 }

@@ -1,4 +1,5 @@
-import type { Entry, Outcome, Step } from '../commands/step.js';
+import { MissingKeys } from '../commands/joint.js';
+import { hints, nameOf } from '../commands/step.js';
 import { sliceMs } from '../limits.js';
 import type { Clock } from '../ports.js';
 import { BusyError } from '../resp/errors.js';
@@ -10,46 +11,71 @@ export interface Answers {
   readonly replies: readonly Reply[];
 }
 
-/** The tentative result of applying some jobs to a key's entry. No client gets its reply before the cluster has accepted the result. */
-export interface Draft extends Answers {
-  readonly entry: Entry | undefined;
+/** The tentative result of applying some jobs to one or several entries. No client gets its reply before the cluster has accepted it. */
+export interface Draft<State> extends Answers {
+  readonly state: State;
 }
 
+export type Apply<State> = (
+  job: Job,
+  state: State,
+  nowMs: number,
+) => { readonly reply: Reply; readonly state: State; readonly deletes: boolean };
+
 /**
- * Applies jobs in sequence. A job that would delete the key is left out until the earlier commands of its connection are answered, so that
- * an unlock cannot overtake the write that it protects. A job is also left out if this turn of the event loop has no time for its scripts.
- * In both cases the later jobs of that connection are left out too. The draft ends after one time slice, since scripts can be slow.
+ * Applies jobs in sequence. A job that would delete a key is left out until the earlier commands of its connection are answered, so that
+ * an unlock cannot overtake the write that it protects. A job is also left out if this turn of the event loop has no time for it, or if it
+ * needs more keys. In all cases the later jobs of that connection are left out too. The draft ends after one time slice.
  */
-export function draftOf(candidates: readonly Job[], before: Entry | undefined, clock: Clock): Draft {
+export function draftOf<State>(
+  candidates: readonly Job[],
+  before: State,
+  apply: Apply<State>,
+  clock: Clock,
+): Draft<State> {
   const nowMs = clock.nowMs();
   const endMs = candidates.length > 1 ? clock.monotonicMs() + sliceMs : undefined;
   const jobs: Job[] = [];
   const replies: Reply[] = [];
-  let entry = before;
+  let state = before;
   let heldPipelines: Set<object> | undefined;
   for (const job of candidates) {
-    const { step, turn } = job;
-    if (heldPipelines?.has(turn.pipeline)) continue;
-    const outcome = outcomeUnlessBusy(step, entry, nowMs);
-    job.isHeld = outcome !== undefined && entry !== undefined && outcome.entry === undefined && !turn.isFirst;
-    if (job.isHeld) job.seen = before;
-    if (outcome === undefined || job.isHeld) {
-      (heldPipelines ??= new Set()).add(turn.pipeline);
+    if (heldPipelines?.has(job.turn.pipeline)) continue;
+    const outcome = attempt(job, state, nowMs, apply);
+    if (outcome === undefined) {
+      (heldPipelines ??= new Set()).add(job.turn.pipeline);
     } else {
       jobs.push(job);
       replies.push(outcome.reply);
-      entry = outcome.entry;
+      ({ state } = outcome);
     }
     if (endMs !== undefined && clock.monotonicMs() > endMs) break;
   }
-  return { jobs, replies, entry };
+  return { jobs, replies, state };
 }
 
-function outcomeUnlessBusy(step: Step, entry: Entry | undefined, nowMs: number): Outcome | undefined {
+/** Returns `undefined` if the job must be left out. */
+function attempt<State>(
+  job: Job,
+  state: State,
+  nowMs: number,
+  apply: Apply<State>,
+): ReturnType<Apply<State>> | undefined {
+  job.isHeld = false;
   try {
-    return step.apply(entry, nowMs);
+    const outcome = apply(job, state, nowMs);
+    job.isHeld = outcome.deletes && !job.turn.isFirst;
+    return job.isHeld ? undefined : outcome;
   } catch (error) {
-    if (error instanceof BusyError) return undefined;
-    throw error;
+    if (error instanceof MissingKeys) widen(job, error.keys);
+    else if (!(error instanceof BusyError)) throw error;
+    return undefined;
   }
+}
+
+/** The job has no place in the queues of its new keys, so it waits for all earlier commands of its connection instead. */
+function widen(job: Job, keys: readonly Buffer[]): void {
+  const added = new Map(keys.map((key) => [nameOf(key), { key, hint: hints.changes }]));
+  job.uses = [...job.uses, ...added.values()];
+  job.isHeld = !job.turn.isFirst;
 }

@@ -1,5 +1,6 @@
 import type { ErrorCode, KvError } from '@kv/client';
 
+import { CommandError } from '../resp/errors.js';
 import type { ErrorReply } from '../resp/reply.js';
 
 const codes: Readonly<Record<ErrorCode, string>> = {
@@ -13,15 +14,21 @@ const codes: Readonly<Record<ErrorCode, string>> = {
   'disk-full': 'MISCONF',
   unauthenticated: 'NOAUTH',
   'permission-denied': 'NOPERM',
-  'invalid-argument': 'ERR',
-  unimplemented: 'ERR',
-  corrupt: 'ERR',
-  internal: 'ERR',
+  'invalid-argument': 'REFUSED',
+  unimplemented: 'REFUSED',
+  corrupt: 'CORRUPT',
+  internal: 'REFUSED',
 };
 
 export const overdue: ErrorReply = {
   error: 'TRYAGAIN the command was not carried out, because it has waited too long for others',
 };
+
+export function beyondCommit(cause: string): CommandError {
+  return new CommandError(
+    `CROSSSLOT this is too large for one commit: ${cause}. With --allow-non-atomic, kv-redis runs such an MSET or MULTI key by key, but no other command`,
+  );
+}
 
 /** Converts a KvError to an error reply. Every code except UNKNOWN promises that the command has changed nothing. */
 export function failureReply(error: KvError, { mayWrite }: { readonly mayWrite: boolean }): ErrorReply {

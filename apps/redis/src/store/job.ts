@@ -1,6 +1,7 @@
-import type { Entry, Step } from '../commands/step.js';
+import type { Step, Use } from '../commands/step.js';
 import { operationMsMin } from '../limits.js';
 import type { ErrorReply, Reply } from '../resp/reply.js';
+import type { Entry } from '../values/value.js';
 
 /** The place of a command among those of its connection. */
 export interface Turn {
@@ -17,14 +18,25 @@ export interface Sleeper {
   wake(): void;
 }
 
-/** A step that waits for its key. Exactly one of `succeed` and `fail` is called. */
+/** Takes jobs, and runs those on the same key in their order. */
+export interface JobSink {
+  submit(job: Job): void;
+}
+
+/** A step that waits for its keys. Exactly one of `succeed` and `fail` is called. */
 export interface Job {
   readonly step: Step;
   readonly turn: Turn;
-  /** True if the job would delete its key, and therefore waits until `turn.isFirst`. */
+  /** The step's keys, and those that its script has turned out to need. */
+  uses: readonly Use[];
+  /** True if the job would delete a key or use an undeclared one, and therefore waits until `turn.isFirst`. */
   isHeld: boolean;
   /** The entry that was stored when the job was held back. Remembering it saves a second read. */
   seen: Entry | undefined;
+  /** Whether the key existed when the step ran. It is known only for a step on one key. */
+  hasFoundKey: boolean | undefined;
+  /** Runs the step without a commit, and resolves with its reply. Returns `undefined` if the step must be atomic. */
+  runKeyByKey(sink: JobSink): Promise<Reply> | undefined;
   succeed(reply: Reply): void;
   fail(reply: ErrorReply): void;
 }
@@ -36,4 +48,10 @@ export function isOverdue(turn: Turn, monotonicMs: number): boolean {
 /** Returns the time left until the deadline, as a timeout of at least 1 ms for a call to the cluster. */
 export function timeoutMsUntil(deadlineMs: number, monotonicMs: number): number {
   return Math.max(1, Math.floor(deadlineMs - monotonicMs));
+}
+
+export function timeoutMsOfAll(jobs: readonly Job[], monotonicMs: number): number {
+  let deadlineMs = Infinity;
+  for (const { turn } of jobs) deadlineMs = Math.min(deadlineMs, turn.deadlineMs);
+  return timeoutMsUntil(deadlineMs, monotonicMs);
 }

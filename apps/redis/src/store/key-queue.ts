@@ -1,34 +1,37 @@
 import { isKvError, KvError } from '@kv/client';
 
-import type { Client, GatewayPorts } from '../ports.js';
-import { Batch } from './batch.js';
+import type { GatewayPorts } from '../ports.js';
+import type { Answers } from './draft.js';
 import { failureReply, isPassing, overdue } from './failures.js';
 import { isOverdue, type Job } from './job.js';
 
 export interface KeyQueuePorts extends Pick<GatewayPorts, 'clock' | 'report'> {
-  readonly client: Client;
-  readonly onEmpty: (name: string) => void;
+  /** A job that is missing from the result has had no effect. @throws KvError */
+  readonly carryOut: (jobs: readonly Job[]) => Promise<Answers>;
+  readonly onEnd: (queue: KeyQueue) => void;
   readonly onSuccess: () => void;
   readonly onFailure: (error: KvError) => void;
 }
 
 /**
- * Queues the jobs on one key from all connections of one user. One batch is in flight at a time, and the jobs that arrive meanwhile form
- * the next. So the commands of a connection take effect in order, and commands on a hot key do not compete.
+ * Queues the jobs on one key, or on one set of keys, from all connections of one user. One batch is in flight at a time, and the jobs that
+ * arrive meanwhile form the next. So the commands of a connection take effect in order, and commands on a hot key do not compete.
  */
 export class KeyQueue {
-  readonly #name: string;
+  readonly names: readonly string[];
   readonly #ports: KeyQueuePorts;
   #waiting: Job[] = [];
-  #isRunning = false;
+  #state: 'idle' | 'running' | 'ended' = 'idle';
+  #predecessorCount = 0;
+  #successors: KeyQueue[] | undefined;
   /**
    * The number of jobs that must still run one at a time. After a batch fails with a permanent error, such as full memory, its jobs are
    * retried singly to find those that cause the error.
    */
   #aloneCount = 0;
 
-  constructor(name: string, ports: KeyQueuePorts) {
-    this.#name = name;
+  constructor(names: readonly string[], ports: KeyQueuePorts) {
+    this.names = names;
     this.#ports = ports;
   }
 
@@ -37,17 +40,20 @@ export class KeyQueue {
     this.start();
   }
 
+  /** Makes another queue wait until this one has ended. */
+  precede(successor: KeyQueue): void {
+    (this.#successors ??= []).push(successor);
+    successor.#predecessorCount += 1;
+  }
+
   /** Runs the jobs that are ready, and fails those that are overdue. */
   start(): void {
-    if (!this.#isRunning) void this.#run();
+    if (this.#state === 'idle' && this.#predecessorCount === 0) void this.#run();
   }
 
   /** Starts the queue in a microtask. Each job that ends wakes the next, so direct calls could overflow the stack on many overdue jobs. */
   wake(): void {
-    queueMicrotask(() => {
-      // A queue that has become empty may have been replaced by another one for its key.
-      if (this.#waiting.length > 0) this.start();
-    });
+    queueMicrotask(() => this.start());
   }
 
   failOverdue(monotonicMs: number): void {
@@ -56,12 +62,11 @@ export class KeyQueue {
   }
 
   async #run(): Promise<void> {
-    const { client, clock, onEmpty } = this.#ports;
-    this.#isRunning = true;
+    this.#state = 'running';
     for (let jobs = this.#nextBatch(); jobs !== undefined; jobs = this.#nextBatch()) {
       let answers;
       try {
-        answers = await new Batch(jobs, client, clock).carryOut();
+        answers = await this.#ports.carryOut(jobs);
       } catch (error) {
         this.#fail(jobs, error);
         continue;
@@ -73,9 +78,15 @@ export class KeyQueue {
       }
       for (const [index, job] of answers.jobs.entries()) job.succeed(answers.replies[index] ?? null);
     }
-    this.#isRunning = false;
-    if (this.#waiting.length === 0) onEmpty(this.#name);
+    this.#state = 'idle';
+    if (this.#waiting.length === 0) this.#end();
     for (const { isHeld, turn } of this.#waiting) if (isHeld) turn.wakeWhenFirst(this);
+  }
+
+  #end(): void {
+    this.#state = 'ended';
+    this.#ports.onEnd(this);
+    for (const successor of this.#successors ?? []) if (--successor.#predecessorCount === 0) successor.wake();
   }
 
   /** Takes the jobs for the next batch. Held deletes stay in the queue, and so do the later jobs of their connections. */

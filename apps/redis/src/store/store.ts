@@ -1,18 +1,18 @@
 import { isKvError, type KvError } from '@kv/client';
 
-import { nameOf } from '../commands/step.js';
+import type { Database } from '../database.js';
 import { checkIntervalMs, checkTimeoutMs, outageMs } from '../limits.js';
 import type { Client, Clock, GatewayPorts } from '../ports.js';
 import { isPassing } from './failures.js';
-import type { Job } from './job.js';
-import { KeyQueue, type KeyQueuePorts } from './key-queue.js';
+import { Queues } from './queues.js';
+import { Usage } from './usage.js';
 
 /** The cluster as one user sees it. All connections with the same token share it. */
 export class Store {
   readonly client: Client;
+  readonly queues: Queues;
+  readonly usage: Usage;
   readonly #clock: Clock;
-  readonly #queues = new Map<string, KeyQueue>();
-  readonly #queuePorts: KeyQueuePorts;
   #isAccepted = false;
   /** Why the last check failed. */
   #failure: KvError | undefined;
@@ -20,19 +20,20 @@ export class Store {
   #answeredAtMs = -Infinity;
   #check: Promise<void> | undefined;
 
-  constructor(client: Client, { clock, report }: GatewayPorts) {
+  constructor(client: Client, databases: readonly Database[], ports: GatewayPorts) {
+    const { clock, report } = ports;
     this.client = client;
+    this.usage = new Usage(client, databases, ports);
     this.#clock = clock;
-    this.#queuePorts = {
+    this.queues = new Queues({
       client,
       clock,
       report,
-      onEmpty: (name) => this.#queues.delete(name),
       onSuccess: () => (this.#answeredAtMs = clock.monotonicMs()),
       onFailure: (error) => {
         if (error.code === 'unauthenticated') this.#note(error);
       },
-    };
+    });
   }
 
   /** Returns whether the cluster accepted this store's credentials when it last answered. */
@@ -74,21 +75,10 @@ export class Store {
       .finally(() => (this.#check = undefined)));
   }
 
-  submit(job: Job): void {
-    const name = nameOf(job.step.key);
-    let queue = this.#queues.get(name);
-    if (queue === undefined) this.#queues.set(name, (queue = new KeyQueue(name, this.#queuePorts)));
-    queue.add(job);
-  }
-
   sweep(monotonicMs: number): void {
     // Refused credentials are checked only on demand, because every refusal shows in the nodes' metrics.
     if (this.#isCheckDue && !this.#isRefused) void this.check();
-    // A queue notices overdue jobs by itself only between two batches.
-    for (const queue of this.#queues.values()) {
-      queue.failOverdue(monotonicMs);
-      queue.start();
-    }
+    this.queues.sweep(monotonicMs);
   }
 
   get #isRefused(): boolean {

@@ -1,5 +1,6 @@
 import { isKvError, type SecurityOptions } from '@kv/client';
 
+import type { Database } from '../database.js';
 import { idleTokenMs, tokensMax } from '../limits.js';
 import type { GatewayPorts } from '../ports.js';
 import { CommandError } from '../resp/errors.js';
@@ -29,14 +30,16 @@ export class Stores {
   readonly #firstLogins = new Map<Token, Promise<Lease>>();
   readonly #logins: LoginQueue;
   readonly #security: SecurityOptions;
+  readonly #databases: readonly Database[];
   readonly #ports: GatewayPorts;
 
   /** @throws KvError `invalid-argument` */
-  constructor(security: SecurityOptions, ports: GatewayPorts) {
+  constructor(security: SecurityOptions, databases: readonly Database[], ports: GatewayPorts) {
+    this.#databases = databases;
     this.#security = security;
     this.#ports = ports;
     this.#logins = new LoginQueue(ports.clock);
-    this.own = { store: new Store(ports.connect(security), ports), release: () => undefined };
+    this.own = { store: new Store(ports.connect(security), databases, ports), release: () => undefined };
     void this.own.store.check();
   }
 
@@ -99,7 +102,7 @@ export class Stores {
 
   #storeOf(token: Token): Store {
     try {
-      return new Store(this.#ports.connect({ ...this.#security, token }), this.#ports);
+      return new Store(this.#ports.connect({ ...this.#security, token }), this.#databases, this.#ports);
     } catch (error) {
       throw isKvError(error) && error.code === 'invalid-argument'
         ? new UnusableToken(wrongPassword().message)

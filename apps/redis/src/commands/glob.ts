@@ -1,3 +1,5 @@
+import type { TurnBudget } from '../turn-budget.js';
+
 /** A pattern of MATCH: `*`, `?`, classes such as `[a-z]` and `[^x]`, and `\` before a character that stands for itself. */
 export class Glob {
   /** The literal start of the pattern, with which every matching key begins. */
@@ -16,8 +18,13 @@ export class Glob {
     this.prefix = Buffer.from(this.#tokens.slice(0, literals < 0 ? undefined : literals) as number[]);
   }
 
-  /** Backtracks only to the latest `*`, so the cost is at most the length of the pattern times the length of the key. */
-  matches(key: Uint8Array): boolean {
+  /**
+   * Backtracks only to the latest `*`, so the cost is at most the length of the pattern times the length of the key.
+   *
+   * @throws BusyError
+   */
+  matches(key: Uint8Array, budget?: TurnBudget): boolean {
+    budget?.check();
     const tokens = this.#tokens;
     let token = 0;
     let retry: { token: number; at: number } | undefined;
@@ -31,6 +38,8 @@ export class Glob {
       else {
         token = retry.token;
         at = ++retry.at;
+        // A member of a set can be a thousand times as long as a key.
+        if (at % 1024 === 0) budget?.check();
       }
     }
     while (tokens[token] === 'many') token += 1;

@@ -1,0 +1,71 @@
+/** What the commands of hashes, sets and sorted sets have in common: scanning the members, and picking some at random. */
+import { randomMembersMax } from '../limits.js';
+import { refusal } from '../resp/errors.js';
+import type { Reply } from '../resp/reply.js';
+import type { Collection } from '../values/collections.js';
+import { choiceOf, numberOf, syntaxError, type Words } from './arguments.js';
+import type { CollectionCommand } from './command.js';
+import { cursorOf, scanOptionsOf } from './scan-options.js';
+
+export function countWhere<Item>(items: readonly Item[], holds: (item: Item) => boolean): number {
+  return items.filter((item) => holds(item)).length;
+}
+
+/** Implements HSCAN, SSCAN or ZSCAN. One call returns all members, because each call reads the whole value. A row begins with its member. */
+export function scanning<C extends Collection>(
+  rowsOf: (collection: C) => Iterable<readonly string[]>,
+): CollectionCommand<C> {
+  return (words, { budget }) => {
+    cursorOf(words[2]);
+    return (collection) => {
+      // Redis validates the options only after it has found the key.
+      const { glob, type } = scanOptionsOf(collection.size === 0 ? [] : words.slice(3));
+      if (type !== undefined) throw syntaxError();
+      const isMatch = ([member]: readonly string[]): boolean =>
+        glob.matches(Buffer.from(member!, 'latin1'), budget);
+      return ['0', [...rowsOf(collection)].filter(isMatch).flat()];
+    };
+  };
+}
+
+/** Implements HRANDFIELD, SRANDMEMBER or ZRANDMEMBER. With `option`, each member comes with its value or score. */
+export function sampling<C>(
+  option: string | undefined,
+  rowsOf: (collection: C) => readonly (readonly [string, Reply])[],
+): CollectionCommand<C> {
+  return (words, { randomInteger }) => {
+    const count = words.length === 2 ? undefined : sampleCountOf(words, option);
+    const seed = randomInteger();
+    return (collection) => {
+      const rows = sample(rowsOf(collection), count ?? 1, seed);
+      if (count === undefined) return rows[0]?.[0] ?? null;
+      return words.length === 4 ? { pairs: rows } : rows.map(([member]) => member);
+    };
+  };
+}
+
+/** Picks `count` different items, or `-count` items that may repeat. The same seed picks the same items, which keeps a step pure. */
+export function sample<Item>(items: readonly Item[], count: number, seed: number): Item[] {
+  // This is the generator of Park and Miller.
+  let state = 1 + (seed % 2_147_483_646);
+  const below = (bound: number): number => (state = (state * 48_271) % 2_147_483_647) % bound;
+  if (count < 0)
+    return Array.from({ length: items.length === 0 ? 0 : -count }, () => items[below(items.length)]!);
+  const left = [...items];
+  return Array.from({ length: Math.min(count, items.length) }, () => {
+    const at = below(left.length);
+    const picked = left[at]!;
+    left[at] = left.at(-1)!;
+    left.pop();
+    return picked;
+  });
+}
+
+function sampleCountOf(words: Words, option: string | undefined): number {
+  if (option === undefined && words.length > 3) throw syntaxError();
+  const count = numberOf(words[2]);
+  if (words.length > 4) throw syntaxError();
+  if (words.length === 4) choiceOf(words[3], [option!]);
+  if (count < -randomMembersMax) throw refusal(`a command may pick ${randomMembersMax} members at random`);
+  return count;
+}

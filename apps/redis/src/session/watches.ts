@@ -1,0 +1,52 @@
+import { compareVersions, type Version } from '@kv/client';
+
+import { pipelinedKeysMax } from '../limits.js';
+import type { Turn } from '../store/job.js';
+import type { Entry } from '../values/value.js';
+import type { Session } from './session.js';
+
+/** A watched key with the version that WATCH read. The version is `undefined` if the key was absent. */
+export interface Watched {
+  readonly key: Buffer;
+  readonly version: Version | undefined;
+}
+
+export async function haveChanged(
+  watched: readonly Watched[],
+  session: Session,
+  turn: Turn,
+): Promise<boolean> {
+  const versions = await versionsOf(
+    watched.map(({ key }) => key),
+    session,
+    turn,
+  );
+  return watched.some(({ version }, index) => !isSame(version, versions[index]));
+}
+
+/** An entry without a version has just been written by another command of the same batch. */
+export function isUnchanged({ version }: Watched, entry: Entry | undefined): boolean {
+  return entry === undefined
+    ? version === undefined
+    : version !== undefined && isSame(version, entry.version);
+}
+
+function isSame(one: Version | undefined, other: Version | undefined): boolean {
+  return one === undefined || other === undefined ? one === other : compareVersions(one, other) === 0;
+}
+
+/** Reads the versions in batches and drops the values, because thousands of values might not fit into memory. */
+export async function versionsOf(
+  keys: readonly Buffer[],
+  session: Session,
+  turn: Turn,
+): Promise<(Version | undefined)[]> {
+  await session.admit(turn);
+  const versions = [];
+  for (let at = 0; at < keys.length; at += pipelinedKeysMax) {
+    const options = { timeoutMs: session.timeoutMsOf(turn) };
+    const read = async (key: Buffer) => (await session.store.client.getEntry(key, options))?.version;
+    versions.push(...(await Promise.all(keys.slice(at, at + pipelinedKeysMax).map(read))));
+  }
+  return versions;
+}
