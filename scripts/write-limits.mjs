@@ -251,7 +251,7 @@ const shown = {
   'apps/redis': [
     [
       'answerWithinMs',
-      'The time that a command has. Then it is answered with `TRYAGAIN` or `UNKNOWN`. A command with more than `pipelinedKeysMax` keys has it anew whenever a key succeeds.',
+      'The time that a command has. Then it is answered with `TRYAGAIN` or `UNKNOWN`. A command with more than `pipelinedKeysMax` keys has it anew whenever a key succeeds, and so have FLUSHDB and FLUSHALL.',
     ],
     ['outageMs', 'When no node has answered for this long, `PING` fails.'],
     [
@@ -291,12 +291,20 @@ const shown = {
     ['cachedScriptBytesMax', 'The size of all scripts in the cache.'],
     [
       'scriptsPerTurnMs',
-      'When the gateway has compiled and run scripts or matched patterns for this long without a pause, the next ones wait or get `TRYAGAIN`.',
+      'When the gateway has worked on scripts, patterns or collections for this long without a pause, the next ones wait or get `TRYAGAIN`.',
     ],
-    ['scriptRepliesPerTurnBytes', 'Likewise, the size of the replies of these scripts.'],
+    ['scriptRepliesPerTurnBytes', 'Likewise, the size of the replies of this work.'],
     ['cursorsMax', 'The unused SCAN cursors that a gateway remembers.'],
     ['scannedKeysMax', 'The keys that one SCAN returns, whatever its COUNT.'],
-    ['patternBytesMax', 'The size of a MATCH pattern.'],
+    ['listedKeysMax', 'The keys that KEYS returns. With more it gives an error.'],
+    ['listedBytesMax', 'The size of the keys that KEYS returns.'],
+    ['patternBytesMax', 'The size of a pattern of KEYS or MATCH.'],
+    [
+      'randomMembersMax',
+      'The members that SRANDMEMBER, HRANDFIELD or ZRANDMEMBER picks with a negative count.',
+    ],
+    ['keyPrefixBytesMax', 'The size of `--key-prefix`.'],
+    ['quickCountKeys', 'From this number of keys on, the count of DBSIZE and INFO is cached.'],
   ],
   'packages/hlc': [
     [

@@ -1,14 +1,16 @@
 /**
  * The cost of the Redis gateway, on three nodes at durability `interval`. The first part compares ioredis through the gateway with
- * @kv/client at the same level. The second compares the gateway with Redis under redis-benchmark, if both programs are installed.
+ * @kv/client at the same level. The second compares the gateway with Redis under redis-benchmark, if both programs are installed. The third
+ * measures collections of three sizes, and commits. With another built checkout, it only compares the two gateways.
  *
- *     node benchmarks/redis/gateway.bench.mjs [turns, 9]
+ *     node benchmarks/redis/gateway.bench.mjs [turns, 9] [other checkout]
  *
  * @quick 1
  */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
+import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
@@ -20,7 +22,8 @@ import { inTurns, rateOf, printRatio, temporaryDirectory } from '../dist/harness
 import { startProgram, versionOf } from '../dist/peers/program.js';
 import { startRedis } from '../dist/peers/redis-servers.js';
 
-const [turns = 9] = process.argv.slice(2).map(Number);
+const turns = Number(process.argv[2] ?? 9);
+const otherCheckout = process.argv[3];
 const inFlight = 256;
 const turnMs = 500;
 /** On two cores V8 needs this long to compile the code of each operation. */
@@ -34,19 +37,27 @@ const cluster = await startLocalCluster({
   basePort: 0,
   durability: 'interval',
 });
-const port = await findFreePorts(1);
-const gatewayMain = fileURLToPath(new URL('../../apps/redis/dist/main.js', import.meta.url));
-const stopGateway = await startProgram(process.execPath, {
-  count: 1,
-  argumentsOf: () => [gatewayMain, '--endpoints', cluster.endpoints.join(), '--port', String(port)],
-  isReady: gatewayListens,
-});
+const { port, stop: stopGateway } = await startGateway(fileURLToPath(new URL('../..', import.meta.url)));
 try {
-  await besideClient();
-  await besideRedis();
+  if (otherCheckout === undefined) {
+    await besideClient();
+    await besideRedis();
+    await collectionsAndCommits();
+  } else await besideOtherGateway();
 } finally {
   await stopGateway();
   await cluster.stop();
+}
+
+async function startGateway(checkout) {
+  const port = await findFreePorts(1);
+  const main = resolve(checkout, 'apps/redis/dist/main.js');
+  const stop = await startProgram(process.execPath, {
+    count: 1,
+    argumentsOf: () => [main, '--endpoints', cluster.endpoints.join(), '--port', String(port)],
+    isReady: () => listens(port),
+  });
+  return { port, stop };
 }
 
 async function besideClient() {
@@ -78,23 +89,66 @@ async function besideRedis() {
     return console.log('redis-server and redis-benchmark are not installed');
   }
   const redis = await startRedis('interval', 0);
-  const redisPort = redis.endpoints[0].split(':')[1];
   try {
-    for (const options of [
-      ['-n', 30_000],
-      ['-n', 60_000, '-r', 10_000, '-P', 16],
-    ]) {
-      const results = await inTurns(
-        [port, redisPort].map((each) => () => redisBenchmark(each, options)),
-        Math.ceil(turns / 3),
-      );
-      for (const test of ['SET', 'GET', 'INCR']) {
-        const rates = results.map((runs) => runs.map((run) => run[test]));
-        printRatio(`redis-benchmark ${options.join(' ')}, ${test}, gateway ÷ Redis`, rates);
-      }
-    }
+    await compareServers('Redis', redis.endpoints[0].split(':')[1], Math.ceil(turns / 3));
   } finally {
     await redis.stop();
+  }
+}
+
+async function besideOtherGateway() {
+  const other = await startGateway(otherCheckout);
+  try {
+    await compareServers('the other gateway', other.port, turns);
+  } finally {
+    await other.stop();
+  }
+}
+
+async function compareServers(name, otherPort, runs) {
+  for (const options of [
+    ['-n', 30_000],
+    ['-n', 60_000, '-r', 10_000, '-P', 16],
+  ]) {
+    const results = await inTurns(
+      [port, otherPort].map((each) => () => redisBenchmark(each, options)),
+      runs,
+    );
+    for (const test of ['SET', 'GET', 'INCR']) {
+      const rates = results.map((all) => all.map((run) => run[test]));
+      printRatio(`redis-benchmark ${options.join(' ')}, ${test}, gateway ÷ ${name}`, rates);
+    }
+  }
+}
+
+/** Compares each command with a SET, one in flight. A member has 12 bytes, and so has the value of a field. */
+async function collectionsAndCommits() {
+  const redis = new Redis({ host: '127.0.0.1', port });
+  const member = (number) => String(number).padStart(12, '0');
+  const transfer = "redis.call('decr', KEYS[1]) return redis.call('incr', KEYS[2])";
+  const commands = {
+    'MSET of 2 keys': (n) => redis.mset(keyOf(n), value, keyOf(n + 5000), value),
+    'script on 2 keys': (n) => redis.eval(transfer, 2, counterOf(n), counterOf(n + 5000)),
+  };
+  try {
+    for (const size of [10, 1_000, 20_000]) {
+      const members = Array.from({ length: size }, (_, index) => member(index));
+      await redis.hset(
+        `hash:${size}`,
+        members.flatMap((each) => [each, each]),
+      );
+      await redis.zadd(`zset:${size}`, ...members.flatMap((each, index) => [index, each]));
+      commands[`HGET, ${size} members`] = (n) => redis.hget(`hash:${size}`, member(n % size));
+      commands[`HSET, ${size} members`] = (n) => redis.hset(`hash:${size}`, member(n % size), member(n));
+      commands[`ZINCRBY, ${size} members`] = (n) => redis.zincrby(`zset:${size}`, 1, member(n % size));
+    }
+    for (const [title, command] of Object.entries(commands)) {
+      const sides = [command, (n) => redis.set(keyOf(n), value)];
+      const measurements = sides.map((side) => () => rateOf(side, { inFlight: 1, forMs: turnMs / 2 }));
+      printRatio(`${title} ÷ SET, one in flight`, await inTurns(measurements, turns));
+    }
+  } finally {
+    redis.disconnect();
   }
 }
 
@@ -107,7 +161,7 @@ async function redisBenchmark(port, options) {
   );
 }
 
-async function gatewayListens() {
+async function listens(port) {
   const socket = connect(port, '127.0.0.1');
   await once(socket, 'connect');
   socket.destroy();

@@ -9,9 +9,14 @@ export { fromUpdateRequest, toUpdateRequest } from '../../node/dist/messages/upd
 export { fromWriteAnswers, toWriteAnswers } from '../../node/dist/messages/write-results.js';
 export { localPrincipal } from '../../node/dist/security/principal.js';
 export { toCommitRequest } from '../../node/dist/server/commit-messages.js';
-export { ProtocolError } from '../../redis/dist/resp/errors.js';
+export { LuaLoader } from '../../redis/dist/lua/lua.js';
+export { CommandError, ProtocolError } from '../../redis/dist/resp/errors.js';
 export { Parser } from '../../redis/dist/resp/parser.js';
 export { Writer } from '../../redis/dist/resp/writer.js';
+export { Hash, List, MemberSet } from '../../redis/dist/values/collections.js';
+export { encode as encodeItems } from '../../redis/dist/values/encoding.js';
+export { SortedSet } from '../../redis/dist/values/sorted-set.js';
+export { collectionOf, stringOf } from '../../redis/dist/values/value.js';
 export { checkUpdate } from '../../../packages/replication/dist/coordinator/check-request.js';
 export { checkCommit } from '../../../packages/replication/dist/coordinator/transactions/commit-request.js';
 export { keysIn, listOf } from '../../../packages/replication/dist/coordinator/transactions/status.js';

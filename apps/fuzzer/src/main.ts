@@ -7,6 +7,7 @@ import { checkpoint, intake, log } from './targets/files.js';
 import { frameSocket } from './targets/frame-socket.js';
 import { ndjsonFile, ndjsonLine } from './targets/ndjson.js';
 import { record } from './targets/records.js';
+import { luaMsgpack, luaStruct, redisValue } from './targets/redis-values.js';
 import { resp } from './targets/resp.js';
 import { commitRequest, commitResponse, intent, status, transactionStep } from './targets/transactions.js';
 import { noticesRequest, noticesResponse, watchRequest, watchResponse } from './targets/watches.js';
@@ -36,6 +37,9 @@ const targets = {
   ndjsonLine,
   ndjsonFile,
   resp,
+  redisValue,
+  luaStruct,
+  luaMsgpack,
 };
 
 const { values } = parseArgs({

@@ -122,6 +122,62 @@ it('loses nothing that it acknowledged when a node is killed under a counter and
   ]);
 });
 
+it('keeps the sum of transfers by MULTI and by script through two gateways while a node is killed', async () => {
+  const { nodes, endpoints } = await stage.cluster();
+  const gateways = await Promise.all(range(2).map(() => startGateway(endpoints, '--key-prefix', 'redis:')));
+  const accounts = range(6).map((index) => `account:${index}`);
+  const auditor = connect(gateways[0]!.port);
+  await settled(() => auditor.mset(accounts.flatMap((account) => [account, 100])));
+  const script =
+    "redis.call('set', KEYS[1], redis.call('get', KEYS[1]) - 3) return redis.call('incrby', KEYS[2], 3)";
+  const ways = [
+    (redis: Redis, from: string, to: string) => redis.eval(script, 2, from, to),
+    (redis: Redis, from: string, to: string) => redis.multi().decrby(from, 5).incrby(to, 5).exec(),
+    async (redis: Redis, from: string, to: string) => {
+      await redis.watch(from, to);
+      const [source, target] = (await redis.mget(from, to)).map(Number);
+      return redis
+        .multi()
+        .set(from, source! - 7)
+        .set(to, target! + 7)
+        .exec();
+    },
+  ];
+  const state = { isOver: false, done: range(6).map(() => 0) };
+  const transfer = async (worker: number): Promise<void> => {
+    const redis = connect(gateways[worker % 2]!.port);
+    for (let round = worker; !state.isOver; round += 1) {
+      const reply = await replyOf<unknown>(
+        ways[worker % 3]!(redis, accounts[round % 6]!, accounts[(round + 1 + (worker % 5)) % 6]!),
+      );
+      if (typeof reply === 'string') expect(['TRYAGAIN', 'UNKNOWN']).toContain(reply);
+      else if (reply !== null) state.done[worker]! += 1;
+    }
+  };
+  const sums = new Set<number>();
+  const audit = async (): Promise<void> => {
+    const reply = await settled(() => auditor.multi().mget(accounts).exec());
+    sums.add((reply![0]![1] as string[]).reduce((sum, balance) => sum + Number(balance), 0));
+  };
+  const advance = async (): Promise<void> => {
+    const from = [...state.done];
+    await eventually('all of them advance', () =>
+      state.done.every((done, worker) => done >= from[worker]! + 5),
+    );
+    await audit();
+  };
+
+  const work = Promise.all(range(6).map(transfer));
+  await advance();
+  await nodes[0]!.kill();
+  await advance();
+  state.isOver = true;
+  await work;
+  await audit();
+
+  expect([...sums]).toEqual([600]);
+});
+
 it('answers every command that it has begun before SIGTERM ends it', async () => {
   const { endpoints } = await stage.cluster({ nodes: 1 });
   const gateway = await startGateway(endpoints);
@@ -171,6 +227,7 @@ it('speaks TLS on both sides, and lets the cluster decide the rights', async () 
     'shop:',
     '--read',
     'price:',
+    ...['--read', 'redis:1:', '--write', 'redis:1:shop:'],
   ]);
   const identity = (prefix: string, name: string) => [
     `${prefix}-cert`,
@@ -196,14 +253,22 @@ it('speaks TLS on both sides, and lets the cluster decide the rights', async () 
   ]);
   // PowerShell saves text as UTF-16 with a byte order mark.
   await writeFile(path('token'), `\ufeff${shop.stdout.trim()}\r\n`, 'utf16le');
-  const [open, own] = await Promise.all([
+  const [open, own, prefixed] = await Promise.all([
     startGateway([node.address], ...identity('--tls', 'client'), ...identity('--listen-tls', 'node')),
     startGateway([node.address], ...identity('--tls', 'client'), '--token-file', path('token')),
+    startGateway(
+      [node.address],
+      ...identity('--tls', 'client'),
+      '--token-file',
+      path('token'),
+      '--key-prefix',
+      'redis:',
+    ),
   ]);
   const [ca, cert, key] = await Promise.all(
     [tls.caFile, tls.certFile, tls.keyFile].map((file) => readFile(file)),
   );
-  const redis = connect(open.port, { tls: { ca, cert, key } });
+  let redis = connect(open.port, { tls: { ca, cert, key } });
   const codesOf = async (...commands: string[]): Promise<unknown[]> => {
     const replies = [];
     for (const [name, ...words] of commands.map((command) => command.split(' ')))
@@ -233,6 +298,24 @@ it('speaks TLS on both sides, and lets the cluster decide the rights', async () 
   await expect(connect(open.port, { tls: { ca } }).ping()).rejects.toThrow();
   await expect(connect(open.port).ping()).rejects.toThrow();
   expect(await settled(() => connect(own.port).mget('price:tea', 'shop:1'))).toEqual(['3', 'a']);
+
+  // Rights apply to the stored key, in every database and to each key of a commit.
+  expect(await codesOf('MSET shop:1 b secret y', 'RENAME secret shop:1', 'GET shop:1', 'DBSIZE')).toEqual([
+    'NOPERM',
+    'NOPERM',
+    'a',
+    2,
+  ]);
+  expect(await codesOf('SELECT 1', 'GET shop:1', 'KEYS *', 'FLUSHDB')).toEqual([
+    'OK',
+    'NOPERM',
+    'NOPERM',
+    'NOPERM',
+  ]);
+  redis = connect(prefixed.port);
+  expect(
+    await codesOf('GET shop:1', 'SELECT 1', 'SADD shop:1 a', 'SADD other a', 'KEYS *', 'FLUSHALL', 'DBSIZE'),
+  ).toEqual(['NOPERM', 'OK', 1, 'NOPERM', ['shop:1'], 'OK', 0]);
 });
 
 it('runs beside a local cluster with --redis-port', async () => {
@@ -246,11 +329,14 @@ it('runs beside a local cluster with --redis-port', async () => {
     '--redis-port',
     '0',
     '--allow-non-atomic',
+    '--key-prefix',
+    'redis:',
   ];
   const started = startCommand(process.execPath, [join(root, 'apps/local-cluster/dist/main.js'), ...flags]);
   const redis = connect(await portOf(started, /redis:\/\/127\.0\.0\.1:(\d+)/));
 
-  expect(await settled(() => redis.mset('a', 1, 'b', 2))).toBe('OK');
+  expect(await settled(() => redis.mset(range(200).flatMap((index) => [index, 1])))).toBe('OK');
+  await expect(redis.get('k'.repeat(1024))).rejects.toThrow('0 to 1016 bytes');
   started.child.kill('SIGINT');
   expect(await started.outcome).toMatchObject({ exitCode: 0 });
 });
@@ -264,6 +350,7 @@ describe('kv-redis refuses to start', () => {
       {},
       /--listen-tls-cert: expected whole certificates/,
     ],
+    [['--key-prefix', ''], {}, /the length of --key-prefix must be/],
     [['--port', '70000'], {}, /--port must be a whole number from 0 to 65535/],
   ])('with %j', async (flags, env, cause) => {
     const { exitCode, stderr } = await runCommand(process.execPath, [redisMain, '--port', '0', ...flags], {

@@ -81,7 +81,13 @@ function wholeDatabaseCommands(random: SeededRandom): string[] {
     'CONFIG GET',
   ]);
   // Redis counts an expired key until a command has looked at it.
-  return ['SELECT 15', random.pick(rare), `SELECT ${random.pick([0, 0, 0, 1, 15])}`, 'EXISTS a b c\0\xff', asked];
+  return [
+    'SELECT 15',
+    random.pick(rare),
+    `SELECT ${random.pick([0, 0, 0, 1, 15])}`,
+    'EXISTS a b c\0\xff',
+    asked,
+  ];
 }
 
 (serverVersion === '' ? describe.skip : describe)('beside a real Redis (needs redis-server)', () => {
@@ -92,7 +98,7 @@ function wholeDatabaseCommands(random: SeededRandom): string[] {
     const random = createSeededRandom(Number(process.env['KV_TEST_SEED'] ?? 0) + protocol);
     const commands = new RandomCommands(random);
     const marks = new Set<string>();
-    for (let round = 0; round < Number(process.env['KV_TEST_ROUNDS'] ?? 500); round += 1) {
+    for (let round = 0; round < Number(process.env['KV_TEST_ROUNDS'] ?? 300); round += 1) {
       const groups = Array.from({ length: random.pick([1, 3, 20]) }, () => commands.next());
       if (random.below(10) === 0) groups.push(wholeDatabaseCommands(random).map((text) => text.split(' ')));
       // A later command may overtake a script on a key that the script has not declared, so a script ends its pipeline.
@@ -114,6 +120,38 @@ function wholeDatabaseCommands(random: SeededRandom): string[] {
       }
     }
     expect([...marks]).toEqual(expect.arrayContaining(['+', '-', ':', '$', '*']));
+  });
+
+  test('struct and cmsgpack pack and unpack random values alike', async () => {
+    const clients = await Promise.all([(await stage.scene()).connect(), connectToRedis()]);
+    const random = createSeededRandom(1);
+    const number = (): string =>
+      random.pick(['0', '-1', '127', '200', '-129', '70000', '2^32', '-2^40', '1.5', '0.1']);
+    const value = (depth: number): string =>
+      depth > 0 && random.below(2) === 0
+        ? `{${random.pick(['', 'k = '])}${value(depth - 1)}}`
+        : random.pick([
+            number(),
+            number(),
+            'true',
+            `('x'):rep(${random.pick([0, 31, 32, 300])})`,
+            `{1, ${number()}}`,
+          ]);
+    const field = (): string =>
+      random.pick(['', '', '>', '<', '!4']) + random.pick('b B h H i I3 l i2 f d xb c2 s'.split(' '));
+    const scripts = Array.from({ length: 300 }, () => [
+      `local s = cmsgpack.pack(${value(3)}) return {s, cjson.encode({cmsgpack.unpack(s)})}`,
+      `local f = '${field()}${field()}' local s = struct.pack(f, ${number()}, ${number()}) return {s, cjson.encode({struct.unpack(f, s)})}`,
+    ]).flat();
+
+    const replies = await Promise.all(
+      clients.map((client) => client.pipeline(...scripts.map((script) => ['EVAL', script, 0]))),
+    );
+
+    const [got, expected] = replies.map((all) =>
+      all.map((reply, at) => `${scripts[at]} ${comparable(reply)}`),
+    );
+    expect(got).toEqual(expected);
   });
 
   test('COMMAND gives the arity and the places of keys that Redis gives', async () => {

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { commitKeysMax } from '@kv/client';
 
 import { createStage, holdBack, until } from './stage.js';
 
@@ -45,18 +46,43 @@ test.each([
   ],
   ['that is a delete', ['MULTI', 'SET later 1', 'DEL protected', 'DEL lock', 'SET other 1', 'EXEC']],
   ['before the transaction', ['SET protected 1', 'MULTI', 'GET other', 'DEL lock', 'SET later 1', 'EXEC']],
-])('an unlock in a transaction on several keys does not overtake a write %s', async (_, commands) => {
+])('an unlock in a transaction that runs key by key does not overtake a write %s', async (_, commands) => {
   const scene = await stage.scene({ allowNonAtomic: true });
   const [client, other] = await Promise.all([scene.connect(), scene.connect()]);
   await client.send('MSET', 'lock', 'mine', 'protected', 0);
   const write = holdBack(scene, ({ key }) => key === 'protected');
+  const beyondOneCommit = ['EXISTS', ...Array(commitKeysMax).keys()];
 
-  const replies = client.pipeline(...commands, 'EXISTS lock');
+  const replies = client.pipeline(
+    ...commands.flatMap((each) => (each === 'MULTI' ? [each, beyondOneCommit] : [each])),
+    'EXISTS lock',
+  );
   await until(async () => (await other.send('GET', 'later')) === '$1 1');
   expect([await other.send('GET', 'lock'), await other.send('GET', 'lock')]).toEqual(['$4 mine', '$4 mine']);
   write.release();
 
   expect((await replies).slice(-2)).toEqual([expect.stringContaining(' :1 +OK'), ':0']);
+});
+
+test('an unlock in a commit does not overtake an earlier write', async () => {
+  const scene = await stage.scene();
+  const client = await scene.connect();
+  await client.send('SET', 'lock', 'mine');
+  const write = holdBack(scene, ({ key }) => key === 'protected');
+
+  const replies = client.pipeline(
+    'SET protected 1',
+    'MULTI',
+    'DEL lock',
+    'SET done 1',
+    'EXEC',
+    'MSET later 1 last 1',
+  );
+  await until(() => stage.kv().has('later'));
+  expect(await stage.kv().get('lock')).toBe('mine');
+  write.release();
+
+  expect((await replies).at(-2)).toBe('*2 :1 +OK');
 });
 
 test('a script that deletes nothing does not wait for earlier keys', async () => {

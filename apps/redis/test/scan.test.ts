@@ -32,12 +32,13 @@ test('a scan gives each key once while they are deleted, on any connection, with
   expect(found).toEqual(keys);
 });
 
-test('one call finds a rare match among many keys, and no key is of another type', async () => {
+test('one call finds a rare match among many keys, and TYPE selects by type', async () => {
   const client = await (await stage.scene()).connect();
   await stage.kv().putMany(Array.from({ length: 500 }, (_, index) => [`k:${index}`, '1'] as const));
 
   expect(await page(client, 0, 'MATCH', '*:499')).toEqual({ cursor: '0', keys: ['k:499'] });
-  expect(await page(client, 0, 'TYPE', 'hash')).toEqual({ cursor: '0', keys: [] });
+  await client.send('HSET', 'k:hash', 'field', 1);
+  expect(await page(client, '', 'TYPE', 'hash')).toEqual({ cursor: '0', keys: ['k:hash'] });
 });
 
 test('an unknown cursor and wrong options are errors', async () => {

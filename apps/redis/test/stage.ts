@@ -49,16 +49,12 @@ export function createStage() {
     const connect = ({ token }: { token?: string | undefined }): Client => {
       // The test cluster has no users, so a real client is constructed to reject malformed tokens.
       void new KvClient('127.0.0.1:1', { token }).close();
-      return intercepted(
-        cluster.client({ keyEncoding: 'binary', valueEncoding: 'binary' }),
-        token,
-        (call, proceed) => {
-          if (call.method !== 'ready') made.calls.push(call);
-          const result = made.intercept(call, proceed);
-          firstCheck ??= result.catch(() => undefined);
-          return result;
-        },
-      );
+      return intercepted(binary(), token, (call, proceed) => {
+        if (call.method !== 'ready') made.calls.push(call);
+        const result = made.intercept(call, proceed);
+        firstCheck ??= result.catch(() => undefined);
+        return result;
+      });
     };
     // The clock stands still, so that no command is overdue on a slow machine.
     const clock = { nowMs: () => Date.now(), monotonicMs: () => made.skippedMs };
@@ -77,7 +73,9 @@ export function createStage() {
     });
   }
 
-  return { scene, kv: () => cluster.client(), atEnd: (act: () => unknown) => acts.push(act) };
+  const binary = () => cluster.client({ keyEncoding: 'binary', valueEncoding: 'binary' });
+
+  return { scene, binary, kv: () => cluster.client(), atEnd: (act: () => unknown) => acts.push(act) };
 }
 
 /** These options replace the gateway's timeouts, so that no test depends on the speed of the machine. */

@@ -31,6 +31,17 @@ test('an unauthenticated client runs no script, not even one without keys', asyn
   expect(replies.map(codeOf)).toEqual(['-NOAUTH', '-NOAUTH', '+OK', ':1']);
 });
 
+test('counts of keys and memory need AUTH', async () => {
+  const client = await (await sceneWithUsers('ada')).connect();
+  await stage.kv().put('k', '1');
+
+  const [before, size, , after] = await client.pipeline('INFO', 'DBSIZE', 'AUTH ada', 'INFO');
+
+  expect(before).not.toMatch(/db0|used_memory/);
+  expect(codeOf(size!)).toBe('-NOAUTH');
+  expect(after).toMatch(/used_memory.*db0:keys=1/);
+});
+
 test('in an outage, a token that was accepted before still logs in', async () => {
   const scene = await stage.scene();
   await (await scene.connect()).send('AUTH', 'ada');

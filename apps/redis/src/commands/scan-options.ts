@@ -12,7 +12,8 @@ export interface ScanOptions {
 
 export function cursorOf(word: Buffer | undefined): number {
   const text = word!.toString('latin1', 0, 21);
-  if (!/^\d{1,20}$/.test(text)) throw new CommandError('ERR invalid cursor');
+  // Redis reads an empty cursor as 0, and Symfony's cache begins with one.
+  if (!/^\d{0,20}$/.test(text)) throw new CommandError('ERR invalid cursor');
   return Number(text);
 }
 

@@ -23,7 +23,7 @@ function run(source: string, options: Partial<ScriptRun & typeof steps> = {}): R
 
 const errorOf = (source: string): string => (run(source).reply as ErrorReply).error;
 const aborted = (reason: string): unknown => ({
-  reply: { error: `ERR Script aborted: ${reason}. script: SHA` },
+  reply: { error: `REFUSED Script aborted: ${reason}. script: SHA` },
   isAborted: true,
 });
 const megabyte = "local s = ('x'):rep(1024):rep(1024) ";

@@ -21,7 +21,7 @@ const commands: ReadonlyMap<string, Command> = new Map<string, Command>([
   ]),
   ['scan', { arity: -2, afterMulti: 'refused', usesKeys: true, run: scan }],
   ['keys', { arity: 2, afterMulti: 'refused', usesKeys: true, run: keys }],
-  ['dbsize', { arity: 1, afterMulti: 'refused', usesKeys: true, run: dbsize }],
+  ['dbsize', { arity: 1, afterMulti: 'refused', usesKeys: true, prepare: admit, run: dbsize }],
   ['flushdb', { arity: -1, afterMulti: 'refused', usesKeys: true, run: flushdb }],
   ['flushall', { arity: -1, afterMulti: 'refused', run: flushall }],
 

@@ -35,6 +35,10 @@ export class KeyQueue {
     this.#ports = ports;
   }
 
+  get hasSuccessors(): boolean {
+    return this.#successors !== undefined;
+  }
+
   add(job: Job): void {
     this.#waiting.push(job);
     this.start();

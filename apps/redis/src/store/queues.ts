@@ -22,7 +22,7 @@ const commitRefusals: readonly ErrorCode[] = [
 ];
 
 /**
- * Orders the jobs of one user. A job joins the queue that is the last on all of its keys. If there is none, a new queue starts when the last
+ * Orders the jobs of one user. A job joins the queue that is the last on all of its keys, unless another waits for that queue. If there is none, a new queue starts when the last
  * ones have ended. So a job waits only for earlier jobs, no two can wait for each other, and the commits of one gateway do not conflict.
  */
 export class Queues implements JobSink {
@@ -47,7 +47,7 @@ export class Queues implements JobSink {
     // A job on one key never joins a queue on several, because it would pay for a commit.
     const fits =
       names.length === 1 ? last?.names.length === 1 : names.every((name) => this.#last.get(name) === last);
-    if (last !== undefined && fits) return last.add(job);
+    if (fits && last?.hasSuccessors === false) return last.add(job);
     const queue = new KeyQueue(names, this.#queuePorts);
     for (const name of names) {
       this.#last.get(name)?.precede(queue);
