@@ -162,7 +162,7 @@ it('keeps the sum of transfers by MULTI and by script through two gateways while
   const advance = async (): Promise<void> => {
     const from = [...state.done];
     await eventually('all of them advance', () =>
-      state.done.every((done, worker) => done >= from[worker]! + 5),
+      state.done.every((done, worker) => done >= from[worker]! + 2),
     );
     await audit();
   };

@@ -91,7 +91,9 @@ function* parse(stack: Stack, format: string): Iterable<Field> {
 }
 
 function padding({ letter, size, alignment }: Field, offset: number): number {
-  return size === 0 || letter === 'c' ? 0 : -offset & (Math.min(size, alignment) - 1);
+  const unit = Math.min(size, alignment);
+  // Like Redis, this treats a unit of 3 as if it were a power of 2.
+  return size === 0 || letter === 'c' ? 0 : (unit - (offset & (unit - 1))) & (unit - 1);
 }
 
 function packField(stack: Stack, { letter, size, isBigEndian }: Field, argument: number): string {

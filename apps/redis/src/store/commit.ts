@@ -20,6 +20,10 @@ export function commit(jobs: readonly Job[], client: Client, clock: Clock): Prom
   const act = async (tx: Tx): Promise<Answers> => {
     const before = await read(jobs, tx);
     const draft = draftOf(jobs, before, apply, clock);
+    // A script has asked for more keys. The transaction remembers those that it has read.
+    const needsMore = ({ isHeld, uses }: Job): boolean =>
+      !isHeld && uses.some(({ key }) => !before.has(nameOf(key)));
+    if (draft.jobs.length === 0 && jobs.some(needsMore)) return act(tx);
     for (const [name, entry] of draft.state) write(tx, bulk(name), before.get(name), entry);
     return draft;
   };
