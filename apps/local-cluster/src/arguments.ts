@@ -17,6 +17,7 @@ interface Flags {
   readonly dataDir: string;
   readonly httpPort: number;
   readonly http: boolean;
+  readonly evictPrefix?: readonly string[];
   readonly redisPort?: number;
   readonly allowNonAtomic?: true;
 }
@@ -37,6 +38,11 @@ export function parseArguments(words: readonly string[], invocation: Invocation)
       wholeNumber,
       0,
     )
+    .option(
+      '--evict-prefix <prefix>',
+      'evict unused keys with this prefix when memory runs short; may be repeated',
+      (prefix, before: readonly string[] = []) => [...before, prefix],
+    )
     .option('--no-http', 'without the console and metrics')
     .option(
       '--redis-port <port>',
@@ -53,7 +59,15 @@ export function parseArguments(words: readonly string[], invocation: Invocation)
   const { nodes, basePort, dataDir, httpPort, http, redisPort, allowNonAtomic } = command.opts<Flags>();
   if (allowNonAtomic && redisPort === undefined) command.error('--allow-non-atomic needs --redis-port');
   const redis = redisPort === undefined ? undefined : { port: redisPort, allowNonAtomic };
-  return { nodes, basePort, dataDirectory: dataDir, httpPort: http ? httpPort : undefined, redis };
+  const { evictPrefix: evictPrefixes } = command.opts<Flags>();
+  return {
+    nodes,
+    basePort,
+    dataDirectory: dataDir,
+    httpPort: http ? httpPort : undefined,
+    redis,
+    evictPrefixes,
+  };
 }
 
 /** npm keeps options for itself and passes on only what follows them, unless `--` stands before. */

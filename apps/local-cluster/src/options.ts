@@ -24,6 +24,8 @@ export interface LocalClusterOptions {
   readonly replicationFactor?: number;
   /** The nodes' `--durability`. The default is `always`. */
   readonly durability?: 'always' | 'interval' | 'os';
+  /** The nodes' `--evict-prefix`. By default no key is evicted. */
+  readonly evictPrefixes?: readonly string[] | undefined;
   /** Extra command-line arguments for every node, for example `['--snapshot-interval', '1']`. */
   readonly extraArguments?: readonly string[];
   /** Command-line arguments for Node itself, for example `['--import', 'file:///...']`. */
@@ -64,6 +66,7 @@ export function resolveOptions(options: LocalClusterOptions): ResolvedOptions {
     nodeArguments: [
       ...['--replication-factor', String(replicationFactor)],
       ...(durability === undefined ? [] : ['--durability', durability]),
+      ...(options.evictPrefixes ?? []).map((prefix) => `--evict-prefix=${prefix}`),
       ...(options.extraArguments ?? []),
     ],
     execArguments: options.execArguments ?? [],

@@ -262,3 +262,6 @@ export const stopMs = 9_000;
 
 /** The characters of the log that may wait for standard output. Further lines are dropped, and counted. */
 export const logCharactersWaitingMax = mebibyte;
+
+/** The most prefixes of `--evict-prefix`. They travel with every answer to a probe, and each key that the hand passes is compared with all. */
+export const evictPrefixesMax = 32;

@@ -72,6 +72,11 @@ export interface NodeOptions extends SecurityOptions {
   readonly snapshotIntervalMs?: number | undefined;
   /** Above this limit puts are refused with `memory-full`. The default is 60 % of the memory of the machine or container. */
   readonly memoryBytesMax?: number | undefined;
+  /**
+   * From 70 % of the memory limit on, keys with these prefixes that were not used lately are deleted. All members need the same
+   * prefixes. By default no key is evicted.
+   */
+  readonly evictPrefixes?: readonly string[] | undefined;
   /** The longest time that a client's request may take. The default is 5,000. */
   readonly requestTimeoutMs?: number | undefined;
   /** The most client connections to the gRPC port. The default is 10,000. */

@@ -5,6 +5,7 @@ import type {
   Coordinator,
   CoordinatorObserver,
   Decisions,
+  EvictorPorts,
   LocalReplicaPorts,
   Replica,
   ReplicaObserver,
@@ -33,6 +34,8 @@ export interface NodeComposition {
   readonly engine?: ((engine: StorageEngine) => StorageEngine) | undefined;
   /** Called once, with what the node's watches rely on; its result is used instead. */
   readonly watchesPorts?: ((ports: NodeWatchesPorts) => NodeWatchesPorts) | undefined;
+  /** Called once in a node that evicts, with what its evictor relies on; its result is used instead. */
+  readonly evictorPorts?: ((ports: EvictorPorts, coordinator: Coordinator) => EvictorPorts) | undefined;
   /** If false, deletes and expired records are dropped without a proof. The default is true. */
   readonly retainTombstones?: boolean | undefined;
   /** How far ahead of its wall clock a node lets other times be. The default is 500. */

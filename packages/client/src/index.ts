@@ -58,6 +58,7 @@ export {
   type ClusterDescription,
   type ClusterMember,
   type NodeStatus,
+  type EvictionStatus,
   type PurgingStatus,
 } from './admin/cluster-description.js';
 export { type KeyExplanation, type NodeVitals, type ReplicaExplanation } from './admin/diagnosis.js';

@@ -22,6 +22,15 @@ export interface Heartbeat extends Standing {
   /** How much more the member can take (rule 48). A member of an earlier release does not report it. */
   readonly headroom?:
     { readonly putBytes: number; readonly missedBytes: number; readonly isDiskFull: boolean } | undefined;
+  /** What the member lets be evicted (rule 60). A member without `--evict-prefix` does not report it. */
+  readonly eviction?:
+    | {
+        readonly prefixes: readonly string[];
+        readonly keptBytes: number;
+        readonly memoryBytesMax: number;
+        readonly isReady: boolean;
+      }
+    | undefined;
   /**
    * The zone and weight that the member was started with. An empty zone or a weight of 0 keeps
    * the value in the view.

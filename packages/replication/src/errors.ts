@@ -1,13 +1,20 @@
 import { KvError, type Outcome, toKvError } from '@kv/errors';
 
+import type { CoordinatorPorts } from './coordinator/context.js';
 import type { UpdateRequest } from './coordinator/updates/update.js';
 import { codeOfRefusal, type Failure, type TimestampRefusal } from './quorum/failure.js';
 
 /** @param cause why the caller gave up, if it did */
-export function quorumError(failure: Failure, cause: unknown): KvError {
+export function quorumError(
+  failure: Failure,
+  cause: unknown,
+  { whyNoRoom }: Pick<CoordinatorPorts, 'whyNoRoom'> = {},
+): KvError {
   const { why, code, outcome, required, received } = failure;
+  const reason = code === 'memory-full' ? whyNoRoom?.() : undefined;
+  const sentence = reason === undefined ? sentenceOf(failure) : `${sentenceOf(failure)}, and ${reason}`;
   const fate = outcome === undefined ? '' : `; ${fates[outcome]}`;
-  return new KvError(code, `${sentenceOf(failure)}${fate}`, {
+  return new KvError(code, `${sentence}${fate}`, {
     ...{ outcome, required, received },
     cause: why === 'client-gone' ? cause : undefined,
   });

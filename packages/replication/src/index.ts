@@ -119,6 +119,8 @@ export type { PurgeBlocker } from './purge/attendance.js';
 export { type Evidence, weakestEvidence } from './quorum/evidence.js';
 export type { Report } from './purge/proof.js';
 export { Purger, type ReportRequest } from './purge/purger.js';
+export { Evictor, type EvictorPorts } from './eviction/evictor.js';
+export { KeyUsage } from './eviction/key-usage.js';
 export { createDigestBatcher } from './repair/digest-batcher.js';
 export { createPacer } from './repair/pacer.js';
 
@@ -128,4 +130,4 @@ export { createWriteCore } from './quorum/write-core.js';
 export { createReadCore } from './quorum/read-core.js';
 export { isAbove, newestRecord } from './quorum/newest-record.js';
 export { boundsOfPrefix } from './coordinator/scans/scan.js';
-export { keyBytesMax, recordsReturnedMax } from './limits.js';
+export { evictionThreshold, keyBytesMax, recordsReturnedMax } from './limits.js';

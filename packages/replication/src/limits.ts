@@ -252,3 +252,27 @@ export const watchReadsMax = 512;
 
 /** A watch remembers what it has sent for this many keys, so that it does not send the same twice. */
 export const watchResultsKeptMax = 256;
+
+/** Eviction begins at this share of the memory limit. The rest holds tombstones until they are purged, and the puts of a burst. */
+export const evictionThreshold = 0.7;
+
+/** The time between two turns of eviction. */
+export const evictionIntervalMs = 100;
+
+/** The most records that one turn of eviction looks at. With their deletes they take a few milliseconds. */
+export const evictionRecordsMax = 4_096;
+
+/** The pause after a turn that had more records to look at. It keeps a search among keys that cannot be evicted to a small share of a core. */
+export const evictionRestMs = 10;
+
+/** The time between two turns while nothing is left to evict. */
+export const evictionIdleMs = 1_000;
+
+/** The table of used keys has a byte for this many bytes of the memory limit. Even with the smallest records, few keys then share a bit. */
+export const memoryBytesPerUsageByte = 256;
+
+/** With this size, no byte of the table of used keys spans two partitions. */
+export const usageBytesMin = 2 ** 16;
+
+/** With this size, the table of used keys has a bit for each hash. */
+export const usageBytesMax = 2 ** 29;

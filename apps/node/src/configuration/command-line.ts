@@ -66,6 +66,8 @@ function describeCommand(version: string, write: (text: string) => void): Comman
       placeholder === 'BOOLEAN'
         ? new Option(`--${flag} [${placeholder}]`, text).preset('true')
         : new Option(`--${flag} <${placeholder}>`, text);
+    if (placeholder === 'PREFIXES')
+      option.argParser((value, before?: string) => (before === undefined ? value : `${before},${value}`));
     option.attributeName = () => flag;
     command.addOption(option);
   }

@@ -59,7 +59,7 @@ function textOf(name: string, value: unknown, directory: string): string | undef
   }
   if (value === null) return undefined;
   const { placeholder } = setting;
-  if (placeholder === 'LIST' && Array.isArray(value)) {
+  if ((placeholder === 'LIST' || placeholder === 'PREFIXES') && Array.isArray(value)) {
     const items = value.filter((item) => item !== null);
     if (items.every((item) => typeof item === 'string')) return items.join(',');
     throw new Error(`${name}: expected a list of texts`);

@@ -4,6 +4,7 @@ import { portMax } from '@kv/streams';
 
 import { replicationFactorMax } from '../limits.js';
 import { defaults } from '../options.js';
+import { expectEvictPrefixes } from './evict-prefixes.js';
 import {
   expectAddress,
   expectBoolean,
@@ -30,7 +31,7 @@ export interface Setting<T> {
   readonly flag: string;
   /**
    * Names the value in `--help`. A `BOOLEAN` flag without a value means true. A `FILE` or `DIR` in a configuration file is
-   * relative to that file.
+   * relative to that file. A `PREFIXES` flag may be repeated.
    */
   readonly placeholder: string;
   readonly description: string;
@@ -89,6 +90,11 @@ export const settings = {
     'refuse puts above this memory use',
     whole(1_048_576, Number.MAX_SAFE_INTEGER),
     '60 % of the memory',
+  ),
+  evictPrefixes: setting(
+    'evict-prefix PREFIXES',
+    'evict unused keys with this prefix; repeat it, or use commas',
+    expectEvictPrefixes,
   ),
   requestTimeoutMs: setting(
     'request-timeout-ms MS',

@@ -3,6 +3,7 @@ import {
   type CoordinatedView,
   createLocalReplica,
   LeaseDrain,
+  type LocalReplicaPorts,
   OwnersHeadroom,
   type Replica,
   replicaOfEpoch,
@@ -25,7 +26,8 @@ export interface Epoch {
 }
 
 export type EpochsPorts = Omit<BackgroundParts, keyof CoordinatedView | 'isStandby' | 'traffic'> &
-  ChannelPorts;
+  ChannelPorts &
+  Pick<LocalReplicaPorts, 'usage'>;
 
 export class Epochs {
   current: Epoch;
@@ -65,6 +67,7 @@ export class Epochs {
       view,
       observer,
       traffic,
+      usage: ports.usage,
       headroom: this.headroom,
       leaseDrain: this.leaseDrain,
     });

@@ -31,6 +31,7 @@ export function fromHeartbeat(heartbeat: Heartbeat): wire.Heartbeat {
   return {
     ...heartbeat,
     headroom: heartbeat.headroom,
+    eviction: heartbeat.eviction && { ...heartbeat.eviction, prefixes: [...heartbeat.eviction.prefixes] },
     suspects: bitsOf(heartbeat.suspects),
     votes: fromVotes(heartbeat.votes),
   };

@@ -105,6 +105,14 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     'Repairs may exceed the memory limit by this much.',
     (f) => f.engine.memoryReserveBytes,
   ],
+  kv_evicted_keys_total: [
+    'Counts the keys that this node has evicted. It exists only with --evict-prefix.',
+    (f) => f.status.eviction?.evictedKeys,
+  ],
+  kv_eviction_exhausted: [
+    '1 while keys that may not be evicted leave the cache no room, otherwise 0. It exists only with --evict-prefix.',
+    (f) => f.status.eviction?.isExhausted,
+  ],
   kv_disk_full: [
     '1 while the node refuses puts because its disk is full, otherwise 0.',
     (f) => Number(f.engine.diskFull),

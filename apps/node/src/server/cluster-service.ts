@@ -8,7 +8,7 @@ import {
 } from '@kv/proto';
 import type { ClockFence, HybridLogicalClock } from '@kv/hlc';
 import { type Heartbeat, isChanging, memberNumbered } from '@kv/membership';
-import type { Health } from '@kv/replication';
+import type { Evictor, Health } from '@kv/replication';
 import type { Durability, StorageEngine } from '@kv/storage';
 
 import type { Epochs } from '../epochs/epochs.js';
@@ -40,6 +40,7 @@ export interface ClusterServicePorts {
   readonly changer: ViewChanger;
   readonly heartbeat: () => Heartbeat;
   readonly health: Health;
+  readonly evictor: Evictor | undefined;
   /** Returns the members as this node sees them now. */
   readonly members: () => readonly Member[];
   /**
@@ -101,7 +102,7 @@ export function createClusterService(
 
 function statusOf(
   { identity, durability, version }: ClusterServiceOptions,
-  { engine, hlc, fence, views, epochs, changer, heartbeat, health, isServing }: ClusterServicePorts,
+  { engine, hlc, fence, views, epochs, changer, heartbeat, health, evictor, isServing }: ClusterServicePorts,
   uptimeMs: number,
 ): StatusResponse {
   const { isAdmitted, isIntact, hasLostDisk, areVotesWhole, suspects, memoryBytes } = heartbeat();
@@ -124,6 +125,11 @@ function statusOf(
       blockers: background.purger
         .blockers()
         .map(({ member, ...blocker }) => ({ id: memberNumbered(views.view, member)!.id, ...blocker })),
+    },
+    eviction: evictor && {
+      prefixes: [...evictor.report().prefixes],
+      evictedKeys: evictor.evictedKeys,
+      isExhausted: evictor.isExhausted,
     },
   };
 }

@@ -11,7 +11,10 @@ type CoordinatorSources = NodePorts &
   Stores &
   Clocks &
   Pick<NodeParts, 'peers' | 'health' | 'epochs'> &
-  Pick<NodeComposition, 'observer'> & { readonly decisions: Decisions };
+  Pick<NodeComposition, 'observer'> & {
+    readonly decisions: Decisions;
+    readonly whyNoRoom: () => string | undefined;
+  };
 
 export function createNodeCoordinator(
   { requestTimeoutMs = defaults.requestTimeoutMs }: NodeOptions,
@@ -25,6 +28,7 @@ export function createNodeCoordinator(
       ...{ ...coordinated, clock, timers, random, hlc, decisions, observer },
       forwarder: parts.peers,
       health: parts.health,
+      whyNoRoom: parts.whyNoRoom,
       featureRefusal: (feature) => membership.rules.refusalOf(feature),
       peek: (key) => engine.peek(key),
       purgeFloor: () => engine.purging.floor,

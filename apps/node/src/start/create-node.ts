@@ -7,9 +7,10 @@
  *     Replica service (for coordinators elsewhere) ──▶ local replica
  */
 import { type Heartbeat, memberNumbered, soundViewDecisions } from '@kv/membership';
-import { soundDecisions } from '@kv/replication';
+import { KeyUsage, soundDecisions } from '@kv/replication';
 import { formatEndpoint, parseEndpoint } from '@kv/streams';
 
+import { checkEvictPrefixes } from '../configuration/evict-prefixes.js';
 import { Epochs } from '../epochs/epochs.js';
 import { StartFailure } from '../errors.js';
 import { drainMs, settlingMs } from '../limits.js';
@@ -31,6 +32,7 @@ import type { NodeComposition } from '../simulator-hooks.js';
 import type { NodeTransport } from '../transport.js';
 import { createClocks } from './create-clocks.js';
 import { createNodeCoordinator } from './create-coordinator.js';
+import { createEvictor } from './create-evictor.js';
 import { createServices } from './create-services.js';
 import { createWatches } from './create-watches.js';
 import { openStores, type Stores } from './open-stores.js';
@@ -79,6 +81,7 @@ async function openParts(
 ): Promise<NodeParts> {
   const { observer } = composition;
   const timing = timingOf(options);
+  const evicts = checkEvictPrefixes(options.evictPrefixes).length > 0;
   const decisions = { ...soundDecisions, ...composition.decisions };
   const viewDecisions = { ...soundViewDecisions, ...composition.viewDecisions };
 
@@ -115,12 +118,17 @@ async function openParts(
 
   // 4. The local replica, and the channels and background work of the current view.
   const onLeftovers = (keys: readonly Uint8Array[]): void => void coordinator.transactions.sweep(keys);
-  const epochs = new Epochs(timing, { ...shared, peers, decisions, observer, onLeftovers }, composition);
+  const usage = evicts ? new KeyUsage(engine.stats().memoryBytesMax) : undefined;
+  const epochs = new Epochs(
+    timing,
+    { ...shared, peers, decisions, observer, onLeftovers, usage },
+    composition,
+  );
   observer?.opened?.({ engine, hlc: clocks.hlc, placement: epochs.current.placement });
   observer?.adopted?.(views.view);
   views.listen({ onView: (view) => observer?.adopted?.(view) });
 
-  // 5. The coordinator of reads, writes and updates.
+  // 5. The coordinator of reads, writes and updates, and the evictor, which deletes through it.
   const coordinator = createNodeCoordinator(options, {
     ...shared,
     peers,
@@ -128,14 +136,17 @@ async function openParts(
     epochs,
     decisions,
     observer,
+    whyNoRoom: (): string | undefined => evictor?.whyNoRoom(),
   });
   teardown.defer(() => coordinator.close());
+  const evictor =
+    usage && createEvictor(options, { ...shared, peers, health, epochs, coordinator, usage }, composition);
   views.listen({ onView: () => coordinator.enter(epochs.current.coordinated) });
   views.listen({ onView: () => membership.reconsider() });
 
   // 6. Changes of members.
   const fillWatch = new FillWatch(timing.changeNoProgressMs, { ...shared, peers });
-  const heartbeat = (): Heartbeat => ownHeartbeat(options, { ...stores, epochs, fillWatch });
+  const heartbeat = (): Heartbeat => ownHeartbeat(options, { ...stores, epochs, fillWatch, evictor });
   const changer: ViewChanger = new ViewChanger(timing, {
     ...shared,
     peers,
@@ -150,7 +161,7 @@ async function openParts(
 
   // 7. Watches.
   const watching = createWatches({ ...shared, peers, health, coordinator }, composition);
-  const parts = { header, peers, health, epochs, coordinator, changer, heartbeat, viewDecisions };
+  const parts = { header, peers, health, epochs, coordinator, evictor, changer, heartbeat, viewDecisions };
   return { ...stores, ...clocks, ...watching, ...parts };
 }
 
@@ -198,6 +209,7 @@ async function bringOnline(
 
   // 9. Background work and probes. The node serves once it is admitted and reaches its quorums.
   startWork(parts, readiness);
+  if (parts.evictor !== undefined) teardown.defer(parts.evictor.start());
   readiness.start((isServing) => listener.setServing(isServing));
   // Watches end before the listener drains, because their calls would never end by themselves.
   teardown.defer(parts.endWatches);

@@ -76,6 +76,8 @@ export interface NodeStatus {
   readonly leadMs?: number;
   /** The state of purging. It is undefined for nodes of release 0.1, which purge nothing. */
   readonly purging?: PurgingStatus | undefined;
+  /** The state of eviction. It is undefined for a node without `--evict-prefix`. */
+  readonly eviction?: EvictionStatus | undefined;
   /** Whether the node's copies count in quorums. See `kv/v1/cluster.proto`. Nodes before release 0.3 do not report it. */
   readonly standing?: StatusResponse['standing'];
   /** What prevents a change of members. See `kv/v1/cluster.proto`. Nodes before release 0.3 do not report it. */
@@ -90,6 +92,16 @@ export interface PurgingStatus {
   readonly purgedRecords: number;
   /** Members that purging waits for (`away`, `older-release`, `no-report`), or goes on without (`left-out`). */
   readonly blockers: readonly { readonly id: string; readonly reason: string; readonly durationMs: number }[];
+}
+
+/** How a node makes room in a cache. */
+export interface EvictionStatus {
+  /** Keys with these prefixes may be evicted. */
+  readonly prefixes: readonly string[];
+  /** How many keys this node has evicted since it started. One owner evicts a key for all, so the nodes' counts add up. */
+  readonly evictedKeys: number;
+  /** Whether the keys that may not be evicted take so much memory that they leave the cache no room. */
+  readonly isExhausted: boolean;
 }
 
 export function clusterDescriptionOf(response: DescribeResponse): ClusterDescription {

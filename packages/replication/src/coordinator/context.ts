@@ -40,6 +40,8 @@ export interface CoordinatorPorts {
    * offered.
    */
   readonly featureRefusal?: ((feature: Feature) => KvError | undefined) | undefined;
+  /** Returns why eviction has made no room, for the message of `memory-full`. It returns undefined if this member evicts nothing. */
+  readonly whyNoRoom?: (() => string | undefined) | undefined;
   /** Without a forwarder, this member queues all its updates itself. */
   readonly forwarder?: Forwarder | undefined;
   /** Without this port, every member counts as healthy. */

@@ -177,6 +177,7 @@ function createContext(
     timestamps: ports.timestamps,
     purgeFloor: ports.purgeFloor,
     featureRefusal: ports.featureRefusal,
+    whyNoRoom: ports.whyNoRoom,
     forwarder: ports.forwarder,
     health: ports.health,
     random: ports.random,

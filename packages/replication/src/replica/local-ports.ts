@@ -1,6 +1,7 @@
 import type { HybridLogicalClock, Timestamp } from '@kv/hlc';
 import type { RecordView, StorageEngine } from '@kv/storage';
 
+import type { KeyUsage } from '../eviction/key-usage.js';
 import type { Incarnation } from '../messages/replies.js';
 import type { LeaseDrain } from './lease-drain.js';
 import type { OwnersHeadroom } from './owners-headroom.js';
@@ -11,6 +12,8 @@ export interface LocalReplicaPorts {
   readonly view: LocalView;
   /** Without this port, only this replica's own limits refuse puts. */
   readonly headroom?: OwnersHeadroom | undefined;
+  /** Is told the keys that clients read and write. Only a member that evicts has this port. */
+  readonly usage?: KeyUsage | undefined;
   readonly leaseDrain?: LeaseDrain | undefined;
   readonly observer?: ReplicaObserver | undefined;
   readonly traffic?: Traffic | undefined;

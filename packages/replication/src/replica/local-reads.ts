@@ -43,6 +43,8 @@ export class LocalReads {
     if (refusal !== undefined) return sameAnswer(this.#guard.refuse(refusal));
     const { purgeFloor } = this.#guard;
     const results = this.#look(batch);
+    const { usage } = this.#ports;
+    if (usage !== undefined && at !== anyTime) for (const keyHash of results.keyHashes) usage.note(keyHash);
     // Only what was read before the wait is shown: a record that came in since may not be durable itself.
     const wait = this.#shown(at, results);
     if (wait === undefined) return this.#answers(batch, results, purgeFloor);

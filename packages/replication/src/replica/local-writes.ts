@@ -98,8 +98,10 @@ export class LocalWrites {
     return (keyHash) => headroom.refusalOf(this.#guard.partitionOf(keyHash), engine.liveBytes - before);
   }
 
-  readonly #acceptWrite = (facts: RecordFacts): ErrorCode | undefined =>
-    this.#placeAboveFloor(facts) ?? this.#guard.acceptTime(facts.timestamp);
+  readonly #acceptWrite = (facts: RecordFacts): ErrorCode | undefined => {
+    this.#ports.usage?.note(facts.keyHash);
+    return this.#placeAboveFloor(facts) ?? this.#guard.acceptTime(facts.timestamp);
+  };
 
   /** Refuses a record below the purge floor, whatever this replica holds of its key (rule 18). */
   readonly #placeAboveFloor = (facts: RecordFacts): ErrorCode | undefined =>

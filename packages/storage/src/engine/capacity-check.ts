@@ -65,6 +65,14 @@ export class CapacityCheck {
     return memory.space.segmentsLeft < segmentsLeftForPutsMin ? Math.max(bytes, memoryBytesMax) : bytes;
   }
 
+  /** Works like `usedBytes`, but leaves out what purging frees. Tombstones count with their share of the index. */
+  get keptBytes(): number {
+    const { index, promises, tombstones, tombstoneBytes } = this.#parts.memory;
+    const indexBytes = promises.indexBytes + (index.tableBytes * tombstones) / Math.max(1, index.entries);
+    const recordBytes = (tombstoneBytes + promises.liveBytes) * usedPerLiveBytesMax;
+    return Math.max(0, Math.round(this.usedBytes - recordBytes - indexBytes));
+  }
+
   /** While this is true, puts are refused. Deletes and repairs may still use the reserve. */
   get isDiskFull(): boolean {
     return this.#parts.diskReserve?.isFull === true || this.#parts.log.state.kind === 'full';

@@ -299,6 +299,8 @@ export interface StorageEngine {
   backup(directory: string): Promise<void>;
   /** The total size of the newest records and promises of all keys, which is what a full copy takes. */
   readonly liveBytes: number;
+  /** What `memoryUsedBytes` would be if all tombstones, remainders and promises were purged. */
+  readonly keptBytes: number;
   headroom(): Headroom;
   stats(): EngineStats;
   /**

@@ -390,6 +390,10 @@ export class LocalEngine implements StorageEngine {
     return this.memory.liveBytes;
   }
 
+  get keptBytes(): number {
+    return this.#capacity.keptBytes;
+  }
+
   headroom(): Headroom {
     return this.#capacity.headroom();
   }

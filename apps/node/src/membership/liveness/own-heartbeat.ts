@@ -1,4 +1,5 @@
 import type { Heartbeat } from '@kv/membership';
+import type { Evictor } from '@kv/replication';
 import type { StorageEngine } from '@kv/storage';
 
 import type { Epochs } from '../../epochs/epochs.js';
@@ -13,12 +14,13 @@ export interface HeartbeatSources {
   readonly membership: MembershipStatus;
   readonly epochs: Epochs;
   readonly fillWatch: FillWatch;
+  readonly evictor: Evictor | undefined;
 }
 
 /** Returns this member's current heartbeat. */
 export function ownHeartbeat(
   { zone = '', weight = 0 }: NodeOptions,
-  { engine, views, membership, epochs, fillWatch }: HeartbeatSources,
+  { engine, views, membership, epochs, fillWatch, evictor }: HeartbeatSources,
 ): Heartbeat {
   const { placement, background } = epochs.current;
   const { partitionsLeft } = background.transfer;
@@ -35,6 +37,7 @@ export function ownHeartbeat(
     hasLostDisk: (views.state.hasLostDisk && isRebuilding) || !membership.wasAdmitted(),
     hasFilledUp: fillWatch.hasFilledUp(),
     headroom: engine.headroom(),
+    eviction: evictor?.report(),
     progress: epochs.counters.rebuild.bytesMerged + partitionsDone,
     bytes: engine.liveBytes,
     votes: views.state.votes,

@@ -258,7 +258,7 @@ export class UpdateBatch {
   #dropRefused({ changes }: Try, round: Round<WriteAnswer>): void {
     const failure = round.failure();
     if (failure?.code !== 'memory-full' && failure?.code !== 'disk-full') return;
-    const error = quorumError(failure, undefined);
+    const error = quorumError(failure, undefined, this.#ports.newest());
     for (const { caller, after } of changes) {
       const addsData = after.value !== undefined || after.intent !== undefined;
       if (addsData && caller.request.update.kind !== 'settle') caller.leave(error);

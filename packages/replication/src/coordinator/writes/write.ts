@@ -185,7 +185,7 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
         else this.#joinQueue(effect.sent);
         return;
       case 'failed':
-        this.reject(quorumError(effect.failure, this.cause));
+        this.reject(quorumError(effect.failure, this.cause, this.context));
         return;
     }
   }

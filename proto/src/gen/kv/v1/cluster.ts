@@ -112,7 +112,21 @@ export interface StatusResponse {
   diskFull: boolean;
   /** The node is cut off from its peers, or its disk hangs. It refuses what it cannot do, so send operations to another node. */
   sick?: boolean | undefined;
-  purging: Purging | undefined;
+  purging:
+    | Purging
+    | undefined;
+  /** Absent if the node was started without --evict-prefix. */
+  eviction: Eviction | undefined;
+}
+
+/** How the node makes room in a cache. */
+export interface Eviction {
+  /** Keys with these prefixes may be evicted. */
+  prefixes: string[];
+  /** The number of keys that this node has evicted since it started. One owner evicts a key for all. */
+  evictedKeys: number;
+  /** The keys that may not be evicted take so much memory that they leave the cache no room. */
+  isExhausted: boolean;
 }
 
 /** What decides, beside `damaged_partitions`, whether the copies of a member count in quorums. */
@@ -727,6 +741,7 @@ class StatusResponseFields implements StatusResponse {
   diskFull: StatusResponse["diskFull"] = false;
   sick: StatusResponse["sick"] = undefined;
   purging: StatusResponse["purging"] = undefined;
+  eviction: StatusResponse["eviction"] = undefined;
 }
 
 function createBaseStatusResponse(): StatusResponse {
@@ -793,6 +808,9 @@ export const StatusResponse = {
     }
     if (message.purging !== undefined) {
       Purging.encode(message.purging, writer.uint32(322).fork()).ldelim();
+    }
+    if (message.eviction !== undefined) {
+      Eviction.encode(message.eviction, writer.uint32(330).fork()).ldelim();
     }
     return writer;
   },
@@ -947,6 +965,13 @@ export const StatusResponse = {
 
           message.purging = Purging.decode(reader, reader.uint32());
           continue;
+        case 41:
+          if (tag !== 330) {
+            break;
+          }
+
+          message.eviction = Eviction.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -986,6 +1011,82 @@ export const StatusResponse = {
     message.purging = (object.purging !== undefined && object.purging !== null)
       ? Purging.fromPartial(object.purging)
       : undefined;
+    message.eviction = (object.eviction !== undefined && object.eviction !== null)
+      ? Eviction.fromPartial(object.eviction)
+      : undefined;
+    return message;
+  },
+};
+
+class EvictionFields implements Eviction {
+  prefixes: Eviction["prefixes"] = [];
+  evictedKeys: Eviction["evictedKeys"] = 0;
+  isExhausted: Eviction["isExhausted"] = false;
+}
+
+function createBaseEviction(): Eviction {
+  return new EvictionFields();
+}
+
+export const Eviction = {
+  encode(message: Eviction, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    for (const v of message.prefixes) {
+      writer.uint32(10).string(v!);
+    }
+    if (message.evictedKeys !== 0) {
+      writer.uint32(16).uint64(message.evictedKeys);
+    }
+    if (message.isExhausted !== false) {
+      writer.uint32(24).bool(message.isExhausted);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): Eviction {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseEviction();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.prefixes.push(reader.string());
+          continue;
+        case 2:
+          if (tag !== 16) {
+            break;
+          }
+
+          message.evictedKeys = longToNumber(reader.uint64() as Long);
+          continue;
+        case 3:
+          if (tag !== 24) {
+            break;
+          }
+
+          message.isExhausted = reader.bool();
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<Eviction>): Eviction {
+    return Eviction.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Eviction>): Eviction {
+    const message = createBaseEviction();
+    message.prefixes = object.prefixes?.map((e) => e) || [];
+    message.evictedKeys = object.evictedKeys ?? 0;
+    message.isExhausted = object.isExhausted ?? false;
     return message;
   },
 };

@@ -69,7 +69,21 @@ export interface Heartbeat {
   memoryBytesMax: number;
   hasFilledUp: boolean;
   /** Older releases leave this out. */
-  headroom: Headroom | undefined;
+  headroom:
+    | Headroom
+    | undefined;
+  /** Members without --evict-prefix, and older releases, leave this out. None of their keys is evicted while they answer. */
+  eviction: EvictionReport | undefined;
+}
+
+/** What a member lets be evicted, and how much it needs that. */
+export interface EvictionReport {
+  prefixes: string[];
+  /** The memory that counts against the limit, without what purging frees. */
+  keptBytes: number;
+  memoryBytesMax: number;
+  /** The member is admitted, has all its records, is not sick, and issues timestamps. */
+  isReady: boolean;
 }
 
 /** How much more a member can take, in bytes of records. */
@@ -637,6 +651,7 @@ class HeartbeatFields implements Heartbeat {
   memoryBytesMax: Heartbeat["memoryBytesMax"] = 0;
   hasFilledUp: Heartbeat["hasFilledUp"] = false;
   headroom: Heartbeat["headroom"] = undefined;
+  eviction: Heartbeat["eviction"] = undefined;
 }
 
 function createBaseHeartbeat(): Heartbeat {
@@ -692,6 +707,9 @@ export const Heartbeat = {
     }
     if (message.headroom !== undefined) {
       Headroom.encode(message.headroom, writer.uint32(162).fork()).ldelim();
+    }
+    if (message.eviction !== undefined) {
+      EvictionReport.encode(message.eviction, writer.uint32(170).fork()).ldelim();
     }
     return writer;
   },
@@ -815,6 +833,13 @@ export const Heartbeat = {
 
           message.headroom = Headroom.decode(reader, reader.uint32());
           continue;
+        case 21:
+          if (tag !== 170) {
+            break;
+          }
+
+          message.eviction = EvictionReport.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -847,6 +872,94 @@ export const Heartbeat = {
     message.headroom = (object.headroom !== undefined && object.headroom !== null)
       ? Headroom.fromPartial(object.headroom)
       : undefined;
+    message.eviction = (object.eviction !== undefined && object.eviction !== null)
+      ? EvictionReport.fromPartial(object.eviction)
+      : undefined;
+    return message;
+  },
+};
+
+class EvictionReportFields implements EvictionReport {
+  prefixes: EvictionReport["prefixes"] = [];
+  keptBytes: EvictionReport["keptBytes"] = 0;
+  memoryBytesMax: EvictionReport["memoryBytesMax"] = 0;
+  isReady: EvictionReport["isReady"] = false;
+}
+
+function createBaseEvictionReport(): EvictionReport {
+  return new EvictionReportFields();
+}
+
+export const EvictionReport = {
+  encode(message: EvictionReport, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    for (const v of message.prefixes) {
+      writer.uint32(10).string(v!);
+    }
+    if (message.keptBytes !== 0) {
+      writer.uint32(16).uint64(message.keptBytes);
+    }
+    if (message.memoryBytesMax !== 0) {
+      writer.uint32(24).uint64(message.memoryBytesMax);
+    }
+    if (message.isReady !== false) {
+      writer.uint32(32).bool(message.isReady);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): EvictionReport {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseEvictionReport();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.prefixes.push(reader.string());
+          continue;
+        case 2:
+          if (tag !== 16) {
+            break;
+          }
+
+          message.keptBytes = longToNumber(reader.uint64() as Long);
+          continue;
+        case 3:
+          if (tag !== 24) {
+            break;
+          }
+
+          message.memoryBytesMax = longToNumber(reader.uint64() as Long);
+          continue;
+        case 4:
+          if (tag !== 32) {
+            break;
+          }
+
+          message.isReady = reader.bool();
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<EvictionReport>): EvictionReport {
+    return EvictionReport.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<EvictionReport>): EvictionReport {
+    const message = createBaseEvictionReport();
+    message.prefixes = object.prefixes?.map((e) => e) || [];
+    message.keptBytes = object.keptBytes ?? 0;
+    message.memoryBytesMax = object.memoryBytesMax ?? 0;
+    message.isReady = object.isReady ?? false;
     return message;
   },
 };

@@ -1,0 +1,67 @@
+/** The pure functions that decide who evicts in a partition, which keys, and how many (rule 60). */
+import { evictionThreshold } from '../limits.js';
+import { quorumOf } from '../quorum/consistency-level.js';
+
+/** What a member with `--evict-prefix` says in its answers to probes. */
+export interface EvictionReport {
+  readonly prefixes: readonly string[];
+  /** The memory that counts against the limit, without the remainders, which purging frees. */
+  readonly keptBytes: number;
+  readonly memoryBytesMax: number;
+  /** Is false while the member may lack records, is sick, or issues no timestamps. It then evicts nothing, and its memory does not count. */
+  readonly isReady: boolean;
+}
+
+/** An owner that answers. It has no report if it names no prefix, or if it runs an older release. */
+export interface AnsweringOwner {
+  readonly member: number;
+  readonly report: EvictionReport | undefined;
+}
+
+export interface EvictionVerdict {
+  /** The member that evicts. */
+  readonly leader: number;
+  /** The prefixes that all these owners name. */
+  readonly prefixes: readonly string[];
+  /** The share of its memory that the fullest owner holds above the threshold. It is negative below the threshold. */
+  readonly excessShare: number;
+}
+
+/**
+ * Returns undefined if nothing may be evicted. The owners that answer must be a majority, and must all name a key's prefix.
+ * Otherwise one member with a mistyped prefix could delete data that the others keep.
+ *
+ * @param answering in the order of the preference list
+ */
+export function judgeEviction(
+  answering: readonly AnsweringOwner[],
+  owners: number,
+): EvictionVerdict | undefined {
+  const leader = answering.find(({ report }) => report?.isReady === true)?.member;
+  if (leader === undefined || answering.length < quorumOf(owners)) return undefined;
+  const prefixes = answering.map(({ report }) => report?.prefixes ?? []).reduce(commonPrefixes);
+  const shares = answering.flatMap(({ report }) => (report?.isReady === true ? excessShareOf(report) : []));
+  return { leader, prefixes, excessShare: Math.max(...shares) };
+}
+
+/** Returns the prefixes of the keys that both lists match. Those of `a` and `a:b` are the keys of `a:b`. */
+function commonPrefixes(some: readonly string[], others: readonly string[]): readonly string[] {
+  const within = (prefixes: readonly string[], wider: readonly string[]): string[] =>
+    prefixes.filter((prefix) => wider.some((each) => prefix.startsWith(each)));
+  return [...new Set([...within(some, others), ...within(others, some)])];
+}
+
+function excessShareOf({ keptBytes, memoryBytesMax }: EvictionReport): number {
+  return 1 - (evictionThreshold * memoryBytesMax) / Math.max(1, keptBytes);
+}
+
+/** Returns a test for the keys that begin with one of the prefixes. No status of a transaction does, because UTF-8 has no byte 0xff. */
+export function matcherOf(prefixes: readonly string[]): (key: Uint8Array) => boolean {
+  const encoded = prefixes.map((prefix) => Buffer.from(prefix));
+  return (key) => encoded.some((prefix) => startsWith(key, prefix));
+}
+
+function startsWith(key: Uint8Array, prefix: Uint8Array): boolean {
+  for (let index = 0; index < prefix.length; index += 1) if (key[index] !== prefix[index]) return false;
+  return true;
+}
