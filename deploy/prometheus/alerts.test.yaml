@@ -182,6 +182,29 @@ tests:
             exp_annotations:
               summary: a is at its memory limit, where it refuses puts. Delete keys, add a node, or raise the limit.
 
+  - name: one cache is full, and other keys leave another no room
+    interval: 1m
+    input_series:
+      - { series: 'kv_memory_bytes{job="kv", instance="a"}', values: 900x10 }
+      - { series: 'kv_memory_limit_bytes{job="kv", instance="a"}', values: 1000x10 }
+      - { series: 'kv_eviction_exhausted{job="kv", instance="a"}', values: 0x10 }
+      - { series: 'kv_memory_bytes{job="kv", instance="b"}', values: 900x10 }
+      - { series: 'kv_memory_limit_bytes{job="kv", instance="b"}', values: 1000x10 }
+      - { series: 'kv_eviction_exhausted{job="kv", instance="b"}', values: 1x10 }
+    alert_rule_test:
+      - alertname: KvMemoryHigh
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { job: kv, instance: b, severity: warning }
+            exp_annotations:
+              summary: b uses 90% of its memory limit. Add a node, or raise the limit.
+      - alertname: KvCacheWithoutRoom
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { job: kv, instance: b, severity: warning }
+            exp_annotations:
+              summary: Keys that may not be evicted leave the cache of b no room. Run kv doctor.
+
   - name: a disk is full
     interval: 1m
     input_series:

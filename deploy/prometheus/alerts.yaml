@@ -78,8 +78,9 @@ groups:
 
   - name: kv-capacity
     rules:
+      # A cache that has keys left to evict is meant to be full.
       - alert: KvMemoryHigh
-        expr: kv_memory_bytes / kv_memory_limit_bytes > 0.85
+        expr: kv_memory_bytes / kv_memory_limit_bytes > 0.85 unless kv_eviction_exhausted == 0
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -92,6 +93,13 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.instance }} is at its memory limit, where it refuses puts. Delete keys, add a node, or raise the limit.'
+
+      - alert: KvCacheWithoutRoom
+        expr: kv_eviction_exhausted == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: Keys that may not be evicted leave the cache of {{ $labels.instance }} no room. Run kv doctor.
 
       - alert: KvDiskFull
         expr: kv_disk_full == 1

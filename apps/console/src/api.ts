@@ -56,6 +56,15 @@ export interface StatusView {
   readonly leadMs: number;
   /** A node of an earlier release does not report this. */
   readonly purging?: Purging | undefined;
+  /** A node without `--evict-prefix` does not report this. */
+  readonly eviction?: Eviction | undefined;
+}
+
+export interface Eviction {
+  readonly prefixes: readonly string[];
+  readonly evictedKeys: number;
+  /** Is true while keys that may not be evicted leave the cache no room. */
+  readonly isExhausted: boolean;
 }
 
 export interface Purging {

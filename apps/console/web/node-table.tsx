@@ -84,7 +84,7 @@ function Figures({ status, clock }: { readonly status: StatusView; readonly cloc
         <meter
           aria-label="Memory in use"
           value={memoryBytes / memoryBytesMax}
-          low={0.85}
+          low={status.eviction?.isExhausted === false ? 0.99 : 0.85}
           high={0.99}
           optimum={0}
         />

@@ -35,6 +35,7 @@ export function Summary({ overview: { nodes, partitions }, ring }: Cluster) {
         note={`rounds of comparing: ${formatCount(passes)}`}
       />
       <PurgingTile nodes={nodes} />
+      <EvictionTile nodes={nodes} />
     </dl>
   );
 }
@@ -48,6 +49,21 @@ function PurgingTile({ nodes }: Pick<Overview, 'nodes'>) {
       : `${longest.reason === 'left-out' ? 'goes on without' : 'waits for'} ${longest.id} (${longest.reason}, ${formatDuration(longest.durationMs)})`;
   const figure = `${formatBytes(sum(all.map(({ remainderBytes }) => remainderBytes)))} to free`;
   return <Tile name="Purging" tone={longest === undefined ? '' : 'warn'} figure={figure} note={note} />;
+}
+
+function EvictionTile({ nodes }: Pick<Overview, 'nodes'>) {
+  const all = nodes.flatMap(({ status }) => status?.eviction ?? []);
+  if (all.length === 0) return null;
+  const isExhausted = all.some((eviction) => eviction.isExhausted);
+  const prefixes = [...new Set(all.flatMap((eviction) => eviction.prefixes))];
+  return (
+    <Tile
+      name="Eviction"
+      tone={isExhausted ? 'warn' : ''}
+      figure={`${formatCount(sum(all.map(({ evictedKeys }) => evictedKeys)))} evicted`}
+      note={isExhausted ? 'other keys leave the cache no room' : `under ${someOf(prefixes)}`}
+    />
+  );
 }
 
 function Tile({ name, tone, figure, note }: Readonly<Record<'name' | 'tone' | 'figure' | 'note', string>>) {

@@ -85,6 +85,7 @@ async function print({ answers, cluster, failure }: Survey, { out, err, global }
   }
   await out.line(formatTable(header, answers.map(rowOf)));
   for (const line of answers.flatMap(purgingLinesOf)) await out.line(line);
+  for (const line of answers.flatMap(evictionLinesOf)) await out.line(line);
   const change = cluster && changeLineOf(cluster);
   if (change !== undefined) await out.line(change);
   for (const answer of answers) if ('error' in answer) await err.line(sentenceOf(answer.error));
@@ -152,6 +153,13 @@ function purgingLinesOf(answer: Answer): string[] {
         : `waits for ${id} (${reason}, ${duration}); deleted and expired records take ${formatBytes(remainderBytes)}`;
     return shown(`${answer.status.id}: purging ${what}`);
   });
+}
+
+function evictionLinesOf(answer: Answer): string[] {
+  if (!('status' in answer) || answer.status.eviction === undefined) return [];
+  const { prefixes, evictedKeys, isExhausted } = answer.status.eviction;
+  const exhausted = isExhausted ? '; other keys leave the cache no room' : '';
+  return [shown(`${answer.status.id}: evicted ${evictedKeys} keys under ${prefixes.join(', ')}${exhausted}`)];
 }
 
 function objectOf(answer: Answer): object {

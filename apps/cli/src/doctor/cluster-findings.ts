@@ -33,6 +33,15 @@ export function* clusterFindings(nodes: readonly Examined[]): Generator<Finding>
   const users = differences(nodes, ({ vitals }) => vitals?.security?.usersDigest || 'none');
   if (users !== undefined)
     yield problem(`users differ: ${users}`, 'Give every node the same file as --users.');
+  const prefixes = differences(nodes, ({ status }) =>
+    status.eviction === undefined ? 'none' : JSON.stringify([...new Set(status.eviction.prefixes)].sort()),
+  );
+  if (prefixes !== undefined) {
+    yield warning(
+      `the prefixes to evict differ: ${prefixes}`,
+      'Give every node the same --evict-prefix. A key is evicted only if all its running owners name its prefix.',
+    );
+  }
 }
 
 const purgingAdvice: Readonly<Record<string, string>> = {

@@ -10,7 +10,7 @@ const certificateNoticeMs = 14 * 86_400_000;
 
 /** Reports the problems that show in one member's own status. */
 export function* nodeFindings({ status, vitals }: Examined): Generator<Finding> {
-  const { id, serving, memoryBytes, memoryBytesMax, damagedPartitions, leadMs = 0 } = status;
+  const { id, serving, damagedPartitions, leadMs = 0 } = status;
   if (vitals !== undefined && vitals.clock !== 'ok') {
     const how = vitals.clock === 'jumped' ? 'has jumped' : 'disagrees with the others';
     yield problem(
@@ -23,14 +23,7 @@ export function* nodeFindings({ status, vitals }: Examined): Generator<Finding> 
       'It waits for a majority of the members, in a new cluster for all, or for its clock. See its log.',
     );
   }
-  if (memoryBytes >= memoryShareHigh * memoryBytesMax) {
-    const finding = memoryBytes >= memoryShareFull * memoryBytesMax ? problem : warning;
-    yield finding(
-      `${id} uses ${formatBytes(memoryBytes)} of ${formatBytes(memoryBytesMax)} memory`,
-      'At the limit puts are refused. Delete keys, add a node, or raise --memory-limit.',
-      [{ action: 'add-memory', id }, { action: 'add-node' }],
-    );
-  }
+  yield* memoryFindings(status);
   if (status.diskFull === true) {
     yield problem(
       `the disk of ${id} is full`,
@@ -64,6 +57,29 @@ export function* nodeFindings({ status, vitals }: Examined): Generator<Finding> 
     );
   }
   yield* securityFindings(status, vitals);
+}
+
+/** A cache that has keys left to evict is meant to be full, so it is reported only at the limit itself. */
+function* memoryFindings({ id, memoryBytes, memoryBytesMax, eviction }: NodeStatus): Generator<Finding> {
+  const remedies = [{ action: 'add-memory', id }, { action: 'add-node' }] as const;
+  const isEvicting = eviction?.isExhausted === false;
+  const isFull = memoryBytes >= memoryShareFull * memoryBytesMax;
+  if (isFull || (memoryBytes >= memoryShareHigh * memoryBytesMax && !isEvicting)) {
+    yield (isFull ? problem : warning)(
+      `${id} uses ${formatBytes(memoryBytes)} of ${formatBytes(memoryBytesMax)} memory`,
+      isEvicting
+        ? 'Puts are refused, because eviction or the purging of evicted keys does not keep up. Put fewer new keys, add a node, or raise --memory-limit.'
+        : 'At the limit puts are refused. Delete keys, add a node, or raise --memory-limit.',
+      remedies,
+    );
+  }
+  if (eviction?.isExhausted === true) {
+    yield warning(
+      `keys that may not be evicted leave the cache of ${id} no room`,
+      'Cached keys are evicted at once. Delete other keys, add a node, or raise --memory-limit.',
+      remedies,
+    );
+  }
 }
 
 function* securityFindings(
