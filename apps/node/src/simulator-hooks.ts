@@ -35,7 +35,7 @@ export interface NodeComposition {
   /** Called once, with what the node's watches rely on; its result is used instead. */
   readonly watchesPorts?: ((ports: NodeWatchesPorts) => NodeWatchesPorts) | undefined;
   /** Called once in a node that evicts, with what its evictor relies on; its result is used instead. */
-  readonly evictorPorts?: ((ports: EvictorPorts, coordinator: Coordinator) => EvictorPorts) | undefined;
+  readonly evictorPorts?: ((ports: EvictorPorts) => EvictorPorts) | undefined;
   /** If false, deletes and expired records are dropped without a proof. The default is true. */
   readonly retainTombstones?: boolean | undefined;
   /** How far ahead of its wall clock a node lets other times be. The default is 500. */

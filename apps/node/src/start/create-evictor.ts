@@ -22,17 +22,24 @@ export function createEvictor(
 ): Evictor {
   const placement = () => epochs.current.placement;
   const evictorPorts: EvictorPorts = {
-    ...{ engine, usage, placement, timers: ports.timers, random: ports.random, logger: ports.logger },
+    ...{
+      engine,
+      usage,
+      placement,
+      coordinator,
+      timers: ports.timers,
+      random: ports.random,
+      logger: ports.logger,
+    },
     answerOf: (member) => peers.heartbeats.get(member),
     isReady: () =>
       membership.isAdmitted() &&
       fence.verdict() === 'ok' &&
       health.sickness === undefined &&
       ![...engine.suspectPartitions].some((partition) => placement().owns(partition)),
-    delete: (key) => coordinator.delete({ key, consistency: 'quorum', wantPrevious: false }),
   };
   return new Evictor(
     { prefixes, memoryBytesMax: engine.stats().memoryBytesMax },
-    composition.evictorPorts?.(evictorPorts, coordinator) ?? evictorPorts,
+    composition.evictorPorts?.(evictorPorts) ?? evictorPorts,
   );
 }

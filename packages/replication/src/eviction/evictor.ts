@@ -15,6 +15,7 @@
  */
 import type { StorageEngine } from '@kv/storage';
 
+import type { Coordinator } from '../coordinator/coordinator.js';
 import { evictionIdleMs, evictionIntervalMs, evictionRecordsMax, evictionRestMs } from '../limits.js';
 import type { Placement, Random, Timers } from '../ports.js';
 import { Hand, type Moved } from './hand.js';
@@ -34,8 +35,7 @@ export interface EvictorPorts {
   readonly answerOf: (member: number) => { readonly eviction?: EvictionReport | undefined } | undefined;
   /** Returns this member's `EvictionReport.isReady`. */
   readonly isReady: () => boolean;
-  /** Deletes the key at QUORUM. */
-  readonly delete: (key: Uint8Array) => Promise<unknown>;
+  readonly coordinator: Pick<Coordinator, 'delete'>;
   readonly timers: Timers;
   readonly random: Random;
   readonly logger: { warn(fields: object, message: string): void };
@@ -104,7 +104,11 @@ export class Evictor {
     const moves = this.#moveHands();
     const victims = moves.flatMap((moved) => moved.victims);
     // A key whose delete fails is still there in the next lap.
-    const outcomes = await Promise.allSettled(victims.map((key) => this.#ports.delete(key)));
+    const outcomes = await Promise.allSettled(
+      victims.map((key) =>
+        this.#ports.coordinator.delete({ key, consistency: 'quorum', wantPrevious: false }),
+      ),
+    );
     const evicted = outcomes.filter(({ status }) => status === 'fulfilled').length;
     this.evictedKeys += evicted;
     if (this.isExhausted && !moves.some((moved) => moved.hasSeenEvictable)) return evictionIdleMs;

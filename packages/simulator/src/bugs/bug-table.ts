@@ -2,6 +2,7 @@ import { availabilityBugs } from './availability-bugs.js';
 import { clockBugs } from './clock-bugs.js';
 import type { DeliberateBug } from './deliberate-bug.js';
 import { durabilityBugs } from './durability-bugs.js';
+import { evictionBugs } from './eviction-bugs.js';
 import { memberBugs } from './member-bugs.js';
 import { promiseBugs } from './promise-bugs.js';
 import { purgeBugs } from './purge-bugs.js';
@@ -32,6 +33,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...promiseBugs,
   ...watchBugs,
   ...transactionBugs,
+  ...evictionBugs,
 ];
 
 export function bugNamed(name: string): DeliberateBug | undefined {

@@ -13,6 +13,7 @@ import { isOfTransactions, keyUseOf } from '../plan/plan.js';
 import type { RunCheckerName, RunViolation } from '../runner/run-violation.js';
 import { epochMs } from '../world/simulated-clock.js';
 import type { World } from '../world/world.js';
+import { EvictionWatch } from './eviction-watch.js';
 import { LossWatch } from './loss-watch.js';
 import { MarkTimes } from './mark-times.js';
 import { PurgeWatch } from './purge-watch.js';
@@ -82,6 +83,7 @@ export class EvidenceCollector {
   machines: readonly Machine[] = [];
   readonly losses: LossWatch;
   readonly purges: PurgeWatch;
+  readonly evictions: EvictionWatch;
   readonly views: ViewWatch;
   readonly marks: MarkTimes;
   /** The history of the keys that transactions use. */
@@ -99,6 +101,7 @@ export class EvidenceCollector {
     this.#world = world;
     this.losses = new LossWatch(this, world);
     this.purges = new PurgeWatch(this, this.losses);
+    this.evictions = new EvictionWatch(this, recorder);
     this.views = new ViewWatch(this, this);
     this.marks = new MarkTimes(world);
   }
@@ -172,8 +175,12 @@ export class EvidenceCollector {
     else this.#acknowledged(request as PutRequest | DeleteRequest, response as PutResponse);
   };
 
-  /** Notes that two owners told a client that they stored its write as this version. */
-  acknowledgedByTwo({ key, operationId, version }: ReplicaWriteRequest): void {
+  /** Notes an acknowledgement that no coordinator sends over the network: that of two owners to a client, or that of an eviction. */
+  acknowledgedAtQuorum({
+    key,
+    operationId,
+    version,
+  }: Pick<ReplicaWriteRequest, 'key' | 'operationId' | 'version'>): void {
     this.#acknowledged({ key, operationId, consistency: ConsistencyLevel.QUORUM }, { version });
   }
 

@@ -211,7 +211,7 @@ export class SimulatedClient {
           ? await this.#client.delete(key, asked)
           : await this.#client.put(key, value, { ...asked, ttlMs });
       const write = this.#replicaWrites.get(sequence);
-      if (isSameVersion(write?.version, version)) this.#ports.evidence.acknowledgedByTwo(write!);
+      if (isSameVersion(write?.version, version)) this.#ports.evidence.acknowledgedAtQuorum(write!);
       recorded.ended({ outcome: 'ok', version, previous: previousReport(previous, wantPrevious) });
       this.#note(id, () => `${kind} ${key}: ok ${version.timestamp}@${version.node}`);
       return undefined;

@@ -132,7 +132,7 @@ function createMachines(
       new Machine(
         {
           id,
-          node: nodeOptions(plan, id, founders),
+          node: { ...nodeOptions(plan, id, founders), evictPrefixes: cluster.evictPrefixes?.[index] },
           others: () =>
             machines
               .filter((other) => other.id !== id)
@@ -149,7 +149,9 @@ function createMachines(
           onAppended: evidence.appended,
           onAnswered: evidence.answered,
           composition: (machine): NodeComposition => ({
-            ...evidence.marks.observed(stepDelays.delaying(bug?.composition() ?? {}, machine)),
+            ...evidence.evictions.observed(
+              evidence.marks.observed(stepDelays.delaying(bug?.composition() ?? {}, machine)),
+            ),
             remainderBytesMax: cluster.purging === 'without-absent' ? 0 : undefined,
             diskReserveBytesMax: cluster.lacksDiskReserve === true ? 0 : undefined,
             observer: {

@@ -1,6 +1,7 @@
 import type { SeededRandom } from '@kv/testing';
 import type { Level } from '@kv/testing/checkers';
 
+import { withCache } from './draw-cache.js';
 import { withTransactions } from './draw-transactions.js';
 import { withUpdates } from './draw-updates.js';
 import type { ClientPlan, PlannedOperation } from './plan.js';
@@ -52,7 +53,8 @@ export function drawOperations(random: SeededRandom, facts: OperationsFacts): Pl
   const operations: PlannedOperation[] = [];
   for (let number = 0; number < each; number += 1) {
     for (const sequence of sequences) {
-      operations.push({ id: operations.length, ...sequence, ...drawOperation(random, mix) });
+      const operation = { id: operations.length, ...sequence, ...drawOperation(random, mix) };
+      operations.push(profile.hasCache === true ? withCache(random, operation) : operation);
     }
   }
   if (profile.hasTransactions === true) return operations.map((each) => withTransactions(random, each));

@@ -1,5 +1,7 @@
 import { createSeededRandom, type SeededRandom } from '@kv/testing';
 
+import { cacheProfiles } from './cache-profiles.js';
+import { evictPrefixes, mistypedPrefixes } from './draw-cache.js';
 import { drawFaults } from './draw-faults.js';
 import { drawOperations } from './draw-operations.js';
 import { drawWatchers, hasWatchers, hasWatchRaces } from './draw-watchers.js';
@@ -59,16 +61,22 @@ const transactionProfileNames = [
 /** Large clusters take up to three times as long to run, so each of their profiles has one of 64 seeds only. */
 const largeEvery = 64;
 const largeProfiles: Readonly<Partial<Record<number, ProfileName>>> = { 31: 'rebalance', 63: 'large' };
+/** From the first seed on, four seeds in a row of every 64 take the profiles of caches in turn. */
+const [firstCacheSeed, cacheSeeds, cacheEvery] = [331, 4, 64];
+const cacheProfileNames = Object.keys(cacheProfiles) as readonly ProfileName[];
 const drawnProfiles = profileNames.filter(
   (name) =>
     name !== 'watch-races' &&
     !transactionProfileNames.includes(name) &&
+    !cacheProfileNames.includes(name) &&
     ![...Object.values(fixedProfiles), ...Object.values(largeProfiles), ...updateProfileNames].includes(name),
 );
 
 /** This must be the first draw from `random`, so that `profileOf` and `drawPlan` agree. */
 function drawProfile(random: SeededRandom, seed: number): ProfileName {
   const drawn = random.pick(drawnProfiles);
+  if (seed >= firstCacheSeed && (seed - firstCacheSeed) % cacheEvery < cacheSeeds)
+    return cacheProfileNames[(seed - firstCacheSeed) % cacheProfileNames.length]!;
   const large = largeProfiles[seed % largeEvery];
   if (large !== undefined) return large;
   if (hasWatchRaces(seed)) return 'watch-races';
@@ -139,6 +147,7 @@ function drawCluster(
     founders,
     isScattered: profile.isScattered,
     memoryBytesMax: profile.memoryBytesMax,
+    evictPrefixes: profile.hasCache === true ? prefixesOfNodes(nodes, profile) : undefined,
     lacksDiskReserve: profile.lacksDiskReserve,
     losesMajorities: profile.losesMajorities,
     replicationFactor: (founders ?? nodes) >= 5 && random.float() < 0.25 ? 5 : Math.min(3, nodes),
@@ -151,6 +160,12 @@ function drawCluster(
     skewsMs: each(() => (random.float() - 0.5) * random.pick(skewsMs)),
     rates: each(() => 1 + (random.float() - 0.5) * 0.0004),
   };
+}
+
+function prefixesOfNodes(length: number, { hasMistypedPrefix }: Profile): ClusterPlan['evictPrefixes'] {
+  return Array.from({ length }, (_, index) =>
+    hasMistypedPrefix === true && index === 1 ? mistypedPrefixes : evictPrefixes,
+  );
 }
 
 function drawClients(

@@ -26,6 +26,8 @@ export interface ClusterPlan {
   readonly isScattered?: boolean | undefined;
   /** The memory limit of each node. The default is never reached. */
   readonly memoryBytesMax?: number | undefined;
+  /** The `--evict-prefix` of each node. By default no key is evicted. */
+  readonly evictPrefixes?: readonly (readonly string[])[] | undefined;
   /** Whether staged faults lose more data than the guarantees cover. If so, no other fault loses any. */
   readonly losesMajorities?: boolean | undefined;
   /** Turns the disk reserve off, so that a full disk refuses repairs and deletes too. */

@@ -1,4 +1,5 @@
 import type { FaultKind } from '../faults/fault-kinds.js';
+import { cacheProfiles } from './cache-profiles.js';
 import type { Profile } from './profile.js';
 import { transactionProfiles } from './transaction-profiles.js';
 import { updateProfiles } from './update-profiles.js';
@@ -255,6 +256,7 @@ export const profiles = {
   },
   ...updateProfiles,
   ...transactionProfiles,
+  ...cacheProfiles,
   /** Most other faults would spoil the staged races, so they mostly hit clients. */
   'watch-races': {
     faults: { clock: 0, 'machine-sleep': 0, 'client-pause': 100, 'network-client-cut-off': 100 },

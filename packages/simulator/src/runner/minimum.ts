@@ -11,6 +11,7 @@ export const minimum = {
   watchEvents: 18_000,
   watchMarks: 5_000,
   deletes: 30_000,
+  evictions: 200,
   changes: 300,
   recoveries: 15,
   rebalances: 2,
@@ -19,7 +20,7 @@ export const minimum = {
 } as const;
 
 /** The number of seeds in a full run. It is enough to reach every minimum, whatever the plans draw. */
-export const seedsOfFullRun = 324;
+export const seedsOfFullRun = 334;
 
 /** Describes where a run falls short of the minimum. Returns undefined if it does not. */
 export function shortOfMinimum(summary: Pick<Summary, keyof typeof minimum>): string | undefined {

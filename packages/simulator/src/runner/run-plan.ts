@@ -42,6 +42,8 @@ export interface RunResult {
   readonly commits: number;
   /** The number of deletes and expired puts that were purged. */
   readonly purged: number;
+  /** The number of keys that were evicted. */
+  readonly evictions: number;
   /** The number of changes of the members or the replication factor that moved partitions. */
   readonly changes: number;
   /** The number of recoveries by `kv recover`. */
@@ -79,6 +81,7 @@ export async function runPlan(plan: Plan, options: RunOptions = {}): Promise<Run
       ({ outcome, reads, writes }) => outcome === 'ok' && (reads.length > 1 || writes.length > 1),
     ).length,
     purged: cluster.evidence.purges.purged,
+    evictions: cluster.evidence.evictions.evictions,
     changes: cluster.evidence.views.changes,
     recoveries: cluster.evidence.losses.recoveries,
     rebalances: Number(wasScattered && !isScattered(cluster.evidence.views.newest!)),

@@ -33,6 +33,8 @@ export interface SeedReport {
   readonly deletes: number;
   /** The number of deletes and expired puts that were purged before something replaced them. */
   readonly purged: number;
+  /** The number of keys that were evicted. */
+  readonly evictions: number;
   /** The number of changes of the members or the replication factor that moved partitions. */
   readonly changes: number;
   /** The number of recoveries by `kv recover`. */
@@ -79,6 +81,7 @@ export async function runSeed(seed: number, options: SeedOptions): Promise<SeedR
         : 0,
     commits: result.commits,
     purged: result.purged,
+    evictions: result.evictions,
     changes: result.changes,
     recoveries: result.recoveries,
     rebalances: result.rebalances,
@@ -101,7 +104,7 @@ export function reportOfLostSeed(seed: number, options: DrawOptions, message: st
     ...{ seed, profile, nodes: cluster.nodes },
     ...{ operations: 0, checkedReads: 0, concurrentPairs: 0, scannedEntries: 0, updates: 0, locks: 0 },
     ...{ watchEvents: 0, watchMarks: 0, watchGaps: 0 },
-    ...{ commits: 0, deletes: 0, purged: 0, changes: 0, recoveries: 0, rebalances: 0 },
+    ...{ commits: 0, deletes: 0, purged: 0, evictions: 0, changes: 0, recoveries: 0, rebalances: 0 },
     ...{ faultsByKind: {}, traceHash: '', events: 0, simulatedMs: 0 },
     ...{ linearizableClusters: 0, quorumClusters: 0, quorumClustersViolating: 0 },
     violationsByChecker: { watchdog: 1 },

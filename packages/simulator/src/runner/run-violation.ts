@@ -23,6 +23,7 @@ export type RunCheckerName =
  * - `views`: one view for each epoch, one change at a time, no number twice, no member back in an older epoch
  * - `transfer`: after a change no majority of a key's owners lacks an acknowledged write
  * - `full`: at the memory limit reads, deletes and growing work, and no newcomer is given more than it can hold
+ * - `eviction`: a key is evicted only if a majority of its owners names its prefix
  * - `serial-order`: one order of all operations on the keys of transactions explains what clients saw
  * - `accounts`: transfers never change the sum of the accounts
  * - `way-out`: the advice of `kv doctor` leads back to full service, and loses only what `kv recover` announced
@@ -35,6 +36,7 @@ export type EvidenceCheckerName =
   | 'views'
   | 'transfer'
   | 'full'
+  | 'eviction'
   | 'serial-order'
   | 'accounts'
   | 'way-out';

@@ -27,6 +27,8 @@ export interface Summary {
   readonly deletes: number;
   /** The number of deletes and expired puts that were purged before something replaced them. */
   readonly purged: number;
+  /** The number of keys that were evicted. */
+  readonly evictions: number;
   /** The number of changes of the members or the replication factor that moved partitions. */
   readonly changes: number;
   /** The number of recoveries by `kv recover`. */
@@ -93,6 +95,7 @@ export function summarise(
     watchGaps: sum(({ watchGaps }) => watchGaps),
     deletes: sum(({ deletes }) => deletes),
     purged: sum(({ purged }) => purged),
+    evictions: sum(({ evictions }) => evictions),
     changes: sum(({ changes }) => changes),
     recoveries: sum(({ recoveries }) => recoveries),
     rebalances: sum(({ rebalances }) => rebalances),

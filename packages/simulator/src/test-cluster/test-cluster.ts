@@ -21,6 +21,10 @@ export interface TestClusterOptions {
    * turn of the event loop.
    */
   readonly latencyMs?: number;
+  /** The memory limit of each node. The default is 256 MiB. */
+  readonly memoryBytesMax?: number;
+  /** From 70 % of the memory limit on, unused keys with these prefixes are evicted. By default no key is. */
+  readonly evictPrefixes?: readonly string[];
   /** Receives the logs of the nodes. By default they are discarded. */
   readonly logger?: Logger;
 }
@@ -156,7 +160,7 @@ class InProcessCluster implements TestCluster {
   }
 
   #createNode(
-    { replicationFactor, partitions = 16, logger = silent, nodes = 3 }: TestClusterOptions,
+    { replicationFactor, partitions = 16, logger = silent, nodes = 3, ...memory }: TestClusterOptions,
     { id, peers }: { readonly id: string; readonly peers: NonNullable<NodeOptions['peers']> },
   ): InProcessNode {
     return new InProcessNode(
@@ -164,7 +168,8 @@ class InProcessCluster implements TestCluster {
         ...{ id, peers, partitions, host: id, port: 1, dataDirectory: 'data' },
         replicationFactor: replicationFactor ?? Math.min(3, nodes),
         snapshotIntervalMs: 0,
-        memoryBytesMax: 256 * 1024 * 1024,
+        memoryBytesMax: memory.memoryBytesMax ?? 256 * 1024 * 1024,
+        evictPrefixes: memory.evictPrefixes,
         probeIntervalAtStartMs: 5,
       },
       {
