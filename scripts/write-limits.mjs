@@ -30,6 +30,19 @@ No limit on the number of members is enforced. These bound a larger cluster:
   let the others \`--join\`.
 `;
 
+const evictionRate = `## The rate of eviction
+
+With \`--evict-prefix\`, keys take 70 % of the memory limit. The rest holds the tombstones of evicted keys, each of which counts about 95 bytes if its key has 20.
+Once tombstones take a tenth of the limit, they are purged within 20 to 30 seconds. So the rate of new keys that a full cache can take grows in proportion to the
+limit. Plan for at most 70 new keys a second for each MiB of a node's limit. [BENCHMARKS](BENCHMARKS.md#eviction) has the measurements.
+
+- **Bursts.** Eviction reacts ten times a second. Puts that add 30 % of the limit before it has reacted are refused, which matters for small limits and large values.
+- **Few cached keys among many others.** A node looks through at most 400,000 keys a second to find those that it may evict.
+- **Purging that waits.** A partition is not purged while its owners change, or while one is away unless there are three copies. Its tombstones pile up meanwhile.
+
+Beyond these bounds puts fail with \`memory-full\` until there is room again.
+`;
+
 /** By the folder of a package: the name of each limit, its description, and the option or flag that sets it, if any. */
 const shown = {
   'packages/client': [
@@ -192,6 +205,7 @@ const shown = {
       'resetsPerConnectionMax',
       'After this many calls that were cancelled, or still may be, a client is told to open a new connection. The HTTP/2 library would end the old one at 1,000. Finished calls count too, except those of `@kv/client`, and 33 a second are forgiven.',
     ],
+    ['evictPrefixesMax', 'The most prefixes that `--evict-prefix` may name.'],
     ['drainMs', 'How long a stopping node lets requests in flight finish.'],
     ['settlingMs', 'How long it then waits for its commits to free their keys.'],
     ['stopMs', 'How long a stop may take in all. Then the process exits regardless.'],
@@ -323,7 +337,10 @@ const timeUnits = { h: 3_600_000, min: 60_000, s: 1_000, ms: 1 };
 const yearMs = 365.25 * 24 * timeUnits.h;
 
 const sections = await Promise.all(Object.keys(shown).map(sectionOf));
-writeFileSync(join(root, 'docs', 'LIMITS.md'), [introduction, ...sections, largestCluster].join('\n'));
+writeFileSync(
+  join(root, 'docs', 'LIMITS.md'),
+  [introduction, ...sections, evictionRate, largestCluster].join('\n'),
+);
 
 /** @param {keyof typeof shown} folder */
 async function sectionOf(folder) {

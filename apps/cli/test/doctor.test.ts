@@ -39,6 +39,8 @@ const vitals = {
 
 const noObstacles = { attemptsGivenUp: 0, shortages: [], filledUp: [] };
 
+const cache = { prefixes: ['cache:'], evictedKeys: 7, isExhausted: false };
+
 type Symptom = Partial<NodeStatus & NodeVitals & NonNullable<NodeVitals['security']>>;
 
 /** Returns a cluster in which node2 has the symptom. node1 is healthy, and runs a release that reports no vitals. */
@@ -73,6 +75,10 @@ describe('kv doctor', () => {
       0,
       'waits for node1 (older-release, 5s)\n  Upgrade it',
     ],
+    [{ eviction: cache }, 0, 'the prefixes to evict differ: none on node1; ["cache:"] on node2'],
+    [{ eviction: { ...cache, isExhausted: true } }, 0, 'leave the cache of node2 no room'],
+    [{ eviction: { ...cache, isExhausted: true }, memoryBytes: 90 }, 0, 'warning: node2 uses 90 B'],
+    [{ eviction: cache, memoryBytes: 100 }, 3, 'purging of evicted keys does not keep up'],
     [{ diskFull: true }, 3, 'the disk of node2 is full'],
     [{ clusterId: 'other' }, 3, 'different clusters: node2 at b:1 to cluster other'],
     [{ changeObstacles: { ...noObstacles, attemptsGivenUp: 1 } }, 0, 'was given up once'],
@@ -95,6 +101,13 @@ describe('kv doctor', () => {
       code,
       stdout: expect.stringContaining(sentence),
     });
+  });
+
+  it('finds nothing wrong with a full cache whose prefixes are given in another order', async () => {
+    const full = (...prefixes: string[]) => ({ memoryBytes: 95, eviction: { ...cache, prefixes } });
+    const store = clusterWith(full('a:', 'b:'));
+    store.statuses['a:1'] = { ...status, id: 'node1', ...full('b:', 'a:') };
+    expect((await runCli(store, ['doctor', '--endpoints', 'a:1'])).stdout).toContain('nothing is wrong');
   });
 
   it('says why a member does not answer', async () => {

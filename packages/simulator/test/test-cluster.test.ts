@@ -18,6 +18,18 @@ describe('a test cluster', () => {
     await cluster.stop();
   });
 
+  it('evicts keys under its prefixes, and no others', async () => {
+    const cluster = await testCluster({ nodes: 1, memoryBytesMax: 2 ** 20, evictPrefixes: ['cache:'] });
+    const client = cluster.client();
+    await client.put('cache:small', 'v');
+    await client.put('large', 'v'.repeat(650_000));
+    for await (const event of client.watch({ prefix: 'cache:' })) {
+      if (event.type === 'gone' || (await client.keys({ prefix: 'cache:' }).all()).length === 0) break;
+    }
+    expect([await client.has('cache:small'), await client.has('large')]).toEqual([false, true]);
+    await cluster.stop();
+  });
+
   it('offers conditions, counters, touches and locks', async () => {
     const cluster = await testCluster({ nodes: 3 });
     const [first, second] = [cluster.client(), cluster.client()];

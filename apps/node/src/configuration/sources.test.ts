@@ -107,3 +107,29 @@ describe('a secret in place of its file name', () => {
     });
   });
 });
+
+describe('--evict-prefix', () => {
+  it.each<[string, Parameters<typeof read>]>([
+    ['repeated flags', ['evict-prefix: other', ['--evict-prefix', 'cache:', '--evict-prefix=page/']]],
+    ['the environment', ['# nothing', [], { KV_EVICT_PREFIX: 'cache:,page/' }]],
+    ['a list in the file', ['evict-prefix: ["cache:", page/]']],
+  ])('is read from %s', (_, sources) => {
+    expect(read(...sources)).toMatchObject({
+      configuration: { options: { evictPrefixes: ['cache:', 'page/'] } },
+    });
+  });
+
+  it.each([
+    ['', 'would match every key'],
+    ['cache:,', 'would match every key'],
+    ['cache:*', 'a * after it'],
+    ['a:, b:', 'a space before it'],
+    ['x'.repeat(1_025), 'at most 1024 bytes'],
+    [Array(33).fill('x').join(), 'at most 32 prefixes'],
+  ])('refuses the mistake %#', (value, problem) => {
+    expect(read('# nothing', ['--evict-prefix', value])).toEqual({
+      kind: 'refused',
+      problem: expect.stringContaining(problem),
+    });
+  });
+});

@@ -20,9 +20,9 @@ export const evictionBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'evicted-on-one-replica',
-    breaks: 'an eviction counts as done when one replica has stored it, so the value is read again',
+    breaks: 'an eviction counts as done when one replica has stored it, so the value can come back',
     rule: '60',
-    checker: 'visible',
+    checker: 'durable',
     profile: 'cache',
     composition: () => ({
       evictorPorts: (ports) => ({

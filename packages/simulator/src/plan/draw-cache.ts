@@ -10,7 +10,7 @@ export const mistypedPrefixes = ['c', 'mixed'];
 
 /** About half of these keys fit into memory. */
 const cacheKeys = 50;
-const valueBytesMax = 10_000;
+const valueBytesMax = 5_000;
 
 const cacheShare = 0.6;
 

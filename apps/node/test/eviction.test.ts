@@ -1,0 +1,104 @@
+import { afterEach, expect, it } from '@jest/globals';
+
+import type { NodeOptions } from '../src/index.js';
+import { createInMemoryCluster, type InMemoryCluster, until } from './in-memory-cluster.js';
+import { sleep } from './virtual-time.js';
+
+const memoryBytesMax = 1_000_000;
+/** About 240 of these values reach the threshold, and 340 the limit. */
+const value = Buffer.alloc(2_000, 'v');
+const ids = ['a', 'b', 'c'];
+const evicting = { memoryBytesMax, evictPrefixes: ['cache:'] };
+let cluster: InMemoryCluster;
+
+afterEach(() => cluster.stop());
+
+async function start(...options: Partial<NodeOptions>[]): Promise<void> {
+  cluster = createInMemoryCluster(3);
+  const nodes = await Promise.all(
+    ids.map((id, index) => cluster.start(id, { ...evicting, ...options[index] })),
+  );
+  await Promise.all(nodes.map((node) => node.serving()));
+  await sleep(1_500);
+}
+
+const keysOf = (prefix: string, length: number) => Array.from({ length }, (_, index) => prefix + index);
+const request = (key: string) => ({ key: Buffer.from(key), consistency: 'quorum' }) as const;
+const evictedKeys = async (id: string) => (await cluster.status(id)).eviction?.evictedKeys ?? 0;
+
+/** Puts 100 keys a second. */
+async function put(keys: readonly string[], meanwhile?: () => Promise<unknown>): Promise<void> {
+  const { coordinator } = cluster.node('a');
+  for (let first = 0; first < keys.length; first += 10) {
+    const some = keys.slice(first, first + 10);
+    await Promise.all(some.map((key) => coordinator.put({ ...request(key), value, wantPrevious: false })));
+    await meanwhile?.();
+    await sleep(100);
+  }
+}
+
+async function present(keys: readonly string[], through = 'a'): Promise<string[]> {
+  const results = await Promise.all(keys.map((key) => cluster.node(through).coordinator.get(request(key))));
+  return keys.filter((_, index) => results[index]!.found);
+}
+
+it('takes three times what fits, and keeps the other keys and the cached keys that are in use', async () => {
+  await start();
+  const [sessions, hot] = [keysOf('session:', 40), keysOf('cache:hot', 5)];
+  await put([...sessions, ...hot]);
+  await put(keysOf('cache:', 1_000), () => Promise.all(ids.map((id) => present(hot, id))));
+  expect(await present([...sessions, ...hot])).toEqual([...sessions, ...hot]);
+  expect(await present(keysOf('cache:', 200))).toEqual([]);
+  await sleep(30_000);
+  for (const id of ids) {
+    const { memoryBytes, eviction } = await cluster.status(id);
+    expect(memoryBytes / memoryBytesMax).toBeGreaterThan(0.6);
+    expect(memoryBytes / memoryBytesMax).toBeLessThan(0.72);
+    expect(eviction).toMatchObject({ prefixes: ['cache:'], isExhausted: false });
+  }
+});
+
+it('makes room for the member with the lowest limit', async () => {
+  await start({ memoryBytesMax: 10 * memoryBytesMax }, { memoryBytesMax: 10 * memoryBytesMax });
+  await put(keysOf('cache:', 600));
+  expect((await cluster.status('c')).memoryBytes).toBeLessThan(memoryBytesMax);
+});
+
+it('goes on while a member is down, and brings no evicted value back with it', async () => {
+  await start();
+  const old = keysOf('cache:old', 100);
+  await put(old);
+  await cluster.node('c').stop({ drainMs: 0 });
+  await put(keysOf('cache:', 700));
+  expect(await present(old)).toEqual([]);
+  await (await cluster.start('c', evicting)).serving();
+  expect(await present(old, 'c')).toEqual([]);
+  await until(async () => (await cluster.status('c')).keys === (await cluster.status('a')).keys);
+  expect(await present(old, 'c')).toEqual([]);
+});
+
+it('lets other keys use the whole limit, and then says that nothing is left to evict', async () => {
+  await start();
+  await put(keysOf('cache:', 100));
+  await put(keysOf('session:', 300));
+  await until(async () => (await cluster.status('a')).eviction?.isExhausted === true);
+  await expect(put(keysOf('more:', 100))).rejects.toMatchObject({
+    code: 'memory-full',
+    message: expect.stringContaining('nothing is left to evict'),
+  });
+  expect(await present(keysOf('cache:', 100))).toEqual([]);
+  expect(await present(keysOf('session:', 300))).toHaveLength(300);
+});
+
+it('evicts nothing while one owner lacks the flag', async () => {
+  await start({}, {}, { evictPrefixes: undefined });
+  await expect(put(keysOf('cache:', 400))).rejects.toMatchObject({ code: 'memory-full' });
+  await sleep(5_000);
+  expect(await Promise.all(ids.map(evictedKeys))).toEqual([0, 0, 0]);
+  expect((await cluster.status('c')).eviction).toBeUndefined();
+});
+
+it('refuses to start with an empty prefix', async () => {
+  cluster = createInMemoryCluster(1);
+  await expect(cluster.start('a', { evictPrefixes: [''] })).rejects.toThrow('would match every key');
+});

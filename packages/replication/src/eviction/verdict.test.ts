@@ -1,0 +1,42 @@
+import { expect, it } from '@jest/globals';
+import { statusesBegin } from '@kv/storage';
+
+import { type AnsweringOwner, type EvictionReport, judgeEviction, matcherOf } from './verdict.js';
+
+const sound = { prefixes: ['cache:'], keptBytes: 700, memoryBytesMax: 1_000, isReady: true };
+const owners = (...reports: (Partial<EvictionReport> | undefined)[]): AnsweringOwner[] =>
+  reports.map((report, index) => ({ member: index + 1, report: report && { ...sound, ...report } }));
+
+it('evicts only under the prefixes that all answering owners name', () => {
+  const answering = owners(
+    { prefixes: ['c', 'a:'] },
+    { prefixes: ['cache:', 'b:'] },
+    { prefixes: ['cache:x', 'a:'] },
+  );
+  expect(judgeEviction(answering, 3)?.prefixes).toEqual(['cache:x']);
+});
+
+it('evicts nothing while an owner without the flag, or of an older release, answers', () => {
+  expect(judgeEviction(owners({}, {}, undefined), 3)?.prefixes).toEqual([]);
+});
+
+it('evicts nothing unless a majority of the owners answers', () => {
+  expect(judgeEviction(owners({}), 3)).toBeUndefined();
+  expect(judgeEviction(owners({}, {}), 3)?.prefixes).toEqual(['cache:']);
+});
+
+it('goes by the owner that is fullest for its limit', () => {
+  expect(judgeEviction(owners({}, { memoryBytesMax: 500 }, { keptBytes: 800 }), 3)?.excessShare).toBe(0.5);
+});
+
+it('lets an owner that may lack records neither lead nor ask for room', () => {
+  const verdict = judgeEviction(owners({ isReady: false, keptBytes: 1_000 }, {}, {}), 3);
+  expect(verdict).toMatchObject({ leader: 2, excessShare: 0 });
+});
+
+it('matches keys by their bytes, and no status of a transaction', () => {
+  const matches = matcherOf(['cache:', 'ÿ']);
+  const keys = ['cache:', 'cache:1', 'ÿ1', 'cache', 'Cache:1', 'my-cache:1'];
+  expect(keys.filter((key) => matches(Buffer.from(key)))).toEqual(['cache:', 'cache:1', 'ÿ1']);
+  expect(matches(statusesBegin)).toBe(false);
+});
