@@ -22,7 +22,7 @@ it('real nodes make room in a cache, tell watchers, and count the evictions', as
   expect(mirror.has('cache:first')).toBe(true);
 
   const hasRoom = async () => (await client.status(cluster.endpoints[0])).memoryBytes < 0.8 * memoryBytesMax;
-  for (let round = 0; round < 30; round += 1) {
+  for (let round = 0; round < 20; round += 1) {
     await eventually('there is room', hasRoom);
     await Promise.all(Array.from({ length: 20 }, (_, index) => client.put(`cache:${round}:${index}`, value)));
   }

@@ -22,9 +22,9 @@ describe('a test cluster', () => {
     const cluster = await testCluster({ nodes: 1, memoryBytesMax: 2 ** 20, evictPrefixes: ['cache:'] });
     const client = cluster.client();
     await client.put('cache:small', 'v');
-    await client.put('large', 'v'.repeat(650_000));
-    for await (const event of client.watch({ prefix: 'cache:' })) {
-      if (event.type === 'gone' || (await client.keys({ prefix: 'cache:' }).all()).length === 0) break;
+    for await (const { type } of client.watch({ prefix: 'cache:' })) {
+      if (type === 'put') await client.put('large', 'v'.repeat(650_000));
+      if (type === 'gone') break;
     }
     expect([await client.has('cache:small'), await client.has('large')]).toEqual([false, true]);
     await cluster.stop();
