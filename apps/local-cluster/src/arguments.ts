@@ -41,7 +41,7 @@ export function parseArguments(words: readonly string[], invocation: Invocation)
     .option(
       '--evict-prefix <prefix>',
       'evict unused keys with this prefix when memory runs short; may be repeated',
-      (prefix, before: readonly string[] = []) => [...before, prefix],
+      (prefix, before?: readonly string[]) => [...(before ?? []), prefix],
     )
     .option('--no-http', 'without the console and metrics')
     .option(

@@ -21,14 +21,14 @@ it('real nodes make room in a cache, tell watchers, and count the evictions', as
   const mirror = await client.mirror({ prefix: 'cache:first' });
   expect(mirror.has('cache:first')).toBe(true);
 
-  const hasRoom = async () => (await client.status(cluster.endpoints[0])).memoryBytes < 0.8 * memoryBytesMax;
+  const hasRoom = async () => (await client.status(cluster.endpoints[0]!)).memoryBytes < 0.8 * memoryBytesMax;
   for (let round = 0; round < 20; round += 1) {
     await eventually('there is room', hasRoom);
     await Promise.all(Array.from({ length: 20 }, (_, index) => client.put(`cache:${round}:${index}`, value)));
   }
   await eventually('the watcher sees the unused key go', async () => {
     if (await hasRoom())
-      await client.put(`cache:${(await client.status(cluster.endpoints[0])).uptimeMs}`, value);
+      await client.put(`cache:${(await client.status(cluster.endpoints[0]!)).uptimeMs}`, value);
     return !mirror.has('cache:first');
   });
 

@@ -22,7 +22,7 @@ async function start(...options: Partial<NodeOptions>[]): Promise<void> {
   await sleep(1_500);
 }
 
-const keysOf = (prefix: string, length: number) => Array.from({ length }, (_, index) => prefix + index);
+const keysOf = (prefix: string, length: number) => Array.from({ length }, (_, index) => `${prefix}${index}`);
 const request = (key: string) => ({ key: Buffer.from(key), consistency: 'quorum' }) as const;
 const evictedKeys = async (id: string) => (await cluster.status(id)).eviction?.evictedKeys ?? 0;
 

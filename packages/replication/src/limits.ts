@@ -262,6 +262,12 @@ export const evictionIntervalMs = 100;
 /** The most records that one turn of eviction looks at. With their deletes they take a few milliseconds. */
 export const evictionRecordsMax = 4_096;
 
+/**
+ * A remainder counts as this share of a record in that bound. Among large values there may be forty tombstones for each key. If they
+ * counted fully, a turn would find too few keys to make up for the time that it waits for their deletes.
+ */
+export const remainderWeight = 1 / 16;
+
 /** The pause after a turn that had more records to look at. It keeps a search among keys that cannot be evicted to a small share of a core. */
 export const evictionRestMs = 10;
 

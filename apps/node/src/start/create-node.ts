@@ -129,18 +129,11 @@ async function openParts(
   views.listen({ onView: (view) => observer?.adopted?.(view) });
 
   // 5. The coordinator of reads, writes and updates, and the evictor, which deletes through it.
-  const coordinator = createNodeCoordinator(options, {
-    ...shared,
-    peers,
-    health,
-    epochs,
-    decisions,
-    observer,
-    whyNoRoom: (): string | undefined => evictor?.whyNoRoom(),
-  });
+  const whyNoRoom = (): string | undefined => evictor?.whyNoRoom();
+  const sources = { ...shared, peers, health, epochs, decisions, observer, whyNoRoom };
+  const coordinator = createNodeCoordinator(options, sources);
   teardown.defer(() => coordinator.close());
-  const evictor =
-    usage && createEvictor(options, { ...shared, peers, health, epochs, coordinator, usage }, composition);
+  const evictor = usage && createEvictor(options, { ...sources, coordinator, usage }, composition);
   views.listen({ onView: () => coordinator.enter(epochs.current.coordinated) });
   views.listen({ onView: () => membership.reconsider() });
 

@@ -1,5 +1,6 @@
 import { hashesOfPartition, type StorageEngine } from '@kv/storage';
 
+import { remainderWeight } from '../limits.js';
 import type { KeyUsage } from './key-usage.js';
 
 export interface HandPorts {
@@ -10,7 +11,7 @@ export interface HandPorts {
 export interface Move {
   /** How far the hand moves, as a share of one lap. */
   readonly share: number;
-  /** The hand stops early after about this many records. */
+  /** The hand stops early after about this many records. A remainder counts as a fraction of one. */
   readonly recordsMax: number;
   readonly isEvictable: (key: Uint8Array) => boolean;
 }
@@ -55,7 +56,9 @@ export class Hand {
     for (let recordsLeft = recordsMax; hashesLeft > 0 && recordsLeft > 0;) {
       const { records, passed } = this.#read(hashesLeft, recordsLeft);
       for (const record of records) {
-        if (record.tombstone || record.isRemainder) continue;
+        const isRemainder = record.tombstone || record.isRemainder;
+        recordsLeft -= isRemainder ? remainderWeight : 1;
+        if (isRemainder) continue;
         this.#lap.bytes += record.bytes.length;
         // An intent belongs to a commit that is in flight.
         if (record.hasIntent || !isEvictable(record.key)) continue;
@@ -67,7 +70,7 @@ export class Hand {
       const hashes = passed.last + 1 - passed.first;
       this.#advance(hashes);
       hashesLeft -= hashes;
-      recordsLeft -= Math.max(1, records.length);
+      if (records.length === 0) recordsLeft -= 1;
     }
     return { victims, hasSeenEvictable, hasStoppedEarly: hashesLeft > 0 };
   }

@@ -38,7 +38,7 @@ function collected(outcome: Outcome, { stampNotAfter = 6_000, isWritten = false 
 describe('the evidence of a run', () => {
   it('takes two owners that stored a write for its acknowledgement', () => {
     const { evidence, recorder, write } = requested({ judgesDurability: true });
-    evidence.acknowledgedByTwo(ReplicaWriteRequest.fromPartial({ key, operationId, version }));
+    evidence.acknowledgedAtQuorum(ReplicaWriteRequest.fromPartial({ key, operationId, version }));
     write.ended({ outcome: 'ok', version, previous: { kind: 'not-asked' } });
     const { acknowledgements } = recorder.history().evidence;
     expect(acknowledgements).toMatchObject([{ operation: write.id, holders: 0, required: 2 }]);
