@@ -12,10 +12,9 @@ export function expectEvictPrefixes(text: string): Parsed<readonly string[]> {
 }
 
 /** @throws StartFailure `usage` */
-export function checkEvictPrefixes(prefixes: readonly string[] = []): readonly string[] {
+export function checkEvictPrefixes(prefixes: readonly string[] = []): void {
   const problem = Array.isArray(prefixes) ? problemOf(prefixes) : 'expected an array of prefixes';
   if (problem !== undefined) throw new StartFailure('usage', `evictPrefixes: ${problem}`);
-  return prefixes;
 }
 
 function problemOf(prefixes: readonly unknown[]): string | undefined {

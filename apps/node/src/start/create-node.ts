@@ -49,6 +49,7 @@ export async function createNode(
   ports: NodePorts,
   composition: NodeComposition = {},
 ): Promise<Node> {
+  checkEvictPrefixes(options.evictPrefixes);
   const teardown = new Teardown();
   try {
     // 1. Security comes first, because finding the cluster already calls other nodes.
@@ -81,7 +82,6 @@ async function openParts(
 ): Promise<NodeParts> {
   const { observer } = composition;
   const timing = timingOf(options);
-  const evicts = checkEvictPrefixes(options.evictPrefixes).length > 0;
   const decisions = { ...soundDecisions, ...composition.decisions };
   const viewDecisions = { ...soundViewDecisions, ...composition.viewDecisions };
 
@@ -118,7 +118,7 @@ async function openParts(
 
   // 4. The local replica, and the channels and background work of the current view.
   const onLeftovers = (keys: readonly Uint8Array[]): void => void coordinator.transactions.sweep(keys);
-  const usage = evicts ? new KeyUsage(engine.stats().memoryBytesMax) : undefined;
+  const usage = options.evictPrefixes?.length ? new KeyUsage(engine.stats().memoryBytesMax) : undefined;
   const epochs = new Epochs(
     timing,
     { ...shared, peers, decisions, observer, onLeftovers, usage },
