@@ -10,15 +10,16 @@ const cache = {
 
 /** Clients put several times as much into a cache as fits, while all kinds of faults strike. */
 export const cacheProfiles = {
-  /** Locks and counters lie beside the cache. */
-  'cache-updates': { ...cache, hasUpdates: true },
-  /** One node has a prefix that also matches the cold keys. */
-  cache: { ...cache, faults: { network: 3 }, nodes: [3], hasMistypedPrefix: true },
-  'cache-absence': { ...cache, purging: 'without-absent', stagesLong: true, staged: ['staged-long-absence'] },
   'cache-members': {
     ...cache,
     nodes: [5, 6],
     founders: 3,
     staged: ['staged-join', 'staged-leave', 'staged-replace', 'staged-factor'],
+  },
+  /** Locks and counters lie beside the cache, one node names too wide a prefix, and nodes stay away for long. */
+  cache: {
+    ...cache,
+    ...{ nodes: [3], hasUpdates: true, hasMistypedPrefix: true },
+    ...{ purging: 'without-absent', stagesLong: true, staged: ['staged-long-absence'] },
   },
 } as const satisfies Record<string, Profile>;

@@ -61,8 +61,8 @@ const transactionProfileNames = [
 /** Large clusters take up to three times as long to run, so each of their profiles has one of 64 seeds only. */
 const largeEvery = 64;
 const largeProfiles: Readonly<Partial<Record<number, ProfileName>>> = { 31: 'rebalance', 63: 'large' };
-/** From the first seed on, four seeds in a row of every 64 take the profiles of caches in turn. */
-const [firstCacheSeed, cacheSeeds, cacheEvery] = [331, 4, 64];
+/** From the first seed on, six seeds in a row of every 64 take the profiles of caches in turn. */
+const [firstCacheSeed, cacheSeeds, cacheEvery] = [331, 6, 64];
 const cacheProfileNames = Object.keys(cacheProfiles) as readonly ProfileName[];
 const drawnProfiles = profileNames.filter(
   (name) =>

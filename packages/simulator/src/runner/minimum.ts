@@ -20,7 +20,7 @@ export const minimum = {
 } as const;
 
 /** The number of seeds in a full run. It is enough to reach every minimum, whatever the plans draw. */
-export const seedsOfFullRun = 334;
+export const seedsOfFullRun = 336;
 
 /** Describes where a run falls short of the minimum. Returns undefined if it does not. */
 export function shortOfMinimum(summary: Pick<Summary, keyof typeof minimum>): string | undefined {
