@@ -17,6 +17,7 @@ interface Flags {
   readonly dataDir: string;
   readonly httpPort: number;
   readonly http: boolean;
+  readonly evictPrefix?: readonly string[];
   readonly redisPort?: number;
   readonly keyPrefix?: string;
   readonly allowNonAtomic?: true;
@@ -38,6 +39,11 @@ export function parseArguments(words: readonly string[], invocation: Invocation)
       wholeNumber,
       0,
     )
+    .option(
+      '--evict-prefix <prefix>',
+      'evict unused keys with this prefix when memory runs short; may be repeated',
+      (prefix, before?: readonly string[]) => [...(before ?? []), prefix],
+    )
     .option('--no-http', 'without the console and metrics')
     .option(
       '--redis-port <port>',
@@ -55,12 +61,19 @@ export function parseArguments(words: readonly string[], invocation: Invocation)
     .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2));
   command.parse(words, { from: 'user' });
   if (command.args.length > 0) command.error(bareWord(command.args, invocation));
-  const { nodes, basePort, dataDir, httpPort, http, redisPort, keyPrefix, allowNonAtomic } =
+  const { nodes, basePort, dataDir, httpPort, http, redisPort, keyPrefix, allowNonAtomic, evictPrefix } =
     command.opts<Flags>();
   if (allowNonAtomic && redisPort === undefined) command.error('--allow-non-atomic needs --redis-port');
   if (keyPrefix !== undefined && redisPort === undefined) command.error('--key-prefix needs --redis-port');
   const redis = redisPort === undefined ? undefined : { port: redisPort, keyPrefix, allowNonAtomic };
-  return { nodes, basePort, dataDirectory: dataDir, httpPort: http ? httpPort : undefined, redis };
+  return {
+    nodes,
+    basePort,
+    dataDirectory: dataDir,
+    httpPort: http ? httpPort : undefined,
+    redis,
+    evictPrefixes: evictPrefix,
+  };
 }
 
 /** npm keeps options for itself and passes on only what follows them, unless `--` stands before. */

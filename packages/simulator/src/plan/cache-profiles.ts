@@ -1,0 +1,25 @@
+import type { Profile } from './profile.js';
+
+const cache = {
+  faults: {},
+  hasCache: true,
+  memoryBytesMax: 128 * 1024,
+  coldShare: 0.1,
+  scanShare: 0.01,
+} as const;
+
+/** Clients put several times as much into a cache as fits, while all kinds of faults strike. */
+export const cacheProfiles = {
+  'cache-members': {
+    ...cache,
+    nodes: [5, 6],
+    founders: 3,
+    staged: ['staged-join', 'staged-leave', 'staged-replace', 'staged-factor'],
+  },
+  /** Locks and counters lie beside the cache, one node names too wide a prefix, and nodes stay away for long. */
+  cache: {
+    ...cache,
+    ...{ nodes: [3], hasUpdates: true, hasMistypedPrefix: true },
+    ...{ purging: 'without-absent', stagesLong: true, staged: ['staged-long-absence'] },
+  },
+} as const satisfies Record<string, Profile>;
