@@ -27,12 +27,12 @@ export interface Scene {
 }
 
 /** Starts an in-process cluster for the test file. The gateways that `scene` starts are stopped after each test. */
-export function createStage() {
+export function createStage(clusterOptions: Parameters<typeof testCluster>[0] = {}) {
   let cluster: TestCluster;
   const acts: (() => unknown)[] = [];
   const defects: unknown[] = [];
   beforeAll(async () => {
-    cluster = await testCluster({ nodes: 3 });
+    cluster = await testCluster({ nodes: 3, ...clusterOptions });
   });
   afterEach(async () => {
     for (const act of acts.splice(0).reverse()) await act();

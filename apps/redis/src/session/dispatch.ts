@@ -7,7 +7,7 @@ import type { Action, Command, Preparation } from './command.js';
 import { auth, client, echo, hello, pingCluster, quit, select, time } from './connection-commands.js';
 import { dbsize, flushall, flushdb } from './database-commands.js';
 import { info, prepareInfo } from './info.js';
-import { config, describeCommands } from './introspection.js';
+import { config, describeCommands, prepareConfig } from './introspection.js';
 import { unknownCommand } from './left-out.js';
 import { keys, scan } from './scan.js';
 import { evalScript, evalSha, script } from './script-commands.js';
@@ -46,7 +46,7 @@ const commands: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['info', { arity: -1, afterMulti: 'queued', prepare: prepareInfo, run: info }],
   ['time', { arity: 1, afterMulti: 'queued', run: time }],
   ['role', { arity: 1, afterMulti: 'queued', run: () => answer(['master', 0, []]) }],
-  ['config', { arity: -2, afterMulti: 'queued', prepare: admit, run: config }],
+  ['config', { arity: -2, afterMulti: 'queued', prepare: prepareConfig, run: config }],
   [
     'command',
     { arity: -1, afterMulti: 'queued', prepare: admit, run: (words) => describeCommands(words, commands) },

@@ -23,7 +23,8 @@ export function prepareInfo(words: Words, session: Session): Preparation {
 }
 
 /** Implements INFO with the fields that libraries and monitoring tools read. A figure that is not known is left out. */
-export function info(words: Words, { shared, store }: Session): Plan {
+export function info(words: Words, session: Session): Plan {
+  const { shared, store } = session;
   const { port, connections, connectionsEver } = shared.figures();
   const { commands, hits, misses } = shared.statistics;
   const { memory, keyspace = [] } = store.isAccepted ? store.usage : {};
@@ -39,8 +40,8 @@ export function info(words: Words, { shared, store }: Session): Plan {
     },
     Clients: { connected_clients: connections, maxclients: shared.connectionsMax, blocked_clients: 0 },
     Memory: {
-      ...(memory && { used_memory: memory.memoryBytes, maxmemory: memory.memoryBytesMax }),
-      maxmemory_policy: 'noeviction',
+      ...(memory && { used_memory: memory.usedBytes, maxmemory: memory.bytesMax }),
+      maxmemory_policy: evictionPolicyOf(session),
     },
     Persistence: { loading: 0 },
     Stats: {
@@ -48,6 +49,7 @@ export function info(words: Words, { shared, store }: Session): Plan {
       total_commands_processed: commands,
       keyspace_hits: hits,
       keyspace_misses: misses,
+      ...(memory && { evicted_keys: memory.evictedKeys }),
     },
     Replication: { role: 'master', connected_slaves: 0 },
     Cluster: { cluster_enabled: 0, kv_link_status: store.outage === undefined ? 'up' : 'down' },
@@ -60,6 +62,14 @@ export function info(words: Words, { shared, store }: Session): Plan {
     .filter(([title]) => isWanted(title))
     .map(([title, fields]) => [`# ${title}`, ...Object.entries(fields).map((field) => field.join(':')), '']);
   return answer(texts.map((lines) => lines.join('\r\n')).join('\r\n'));
+}
+
+/** Redis has no name for evicting only some prefixes, so the policy says whether all keys of the connection's database may be evicted. */
+export function evictionPolicyOf({ store, scope }: Session): string {
+  const prefixes = store.usage.memory?.evictPrefixes ?? [];
+  return prefixes.some((prefix) => scope.database.prefix.indexOf(prefix) === 0)
+    ? 'allkeys-lru'
+    : 'noeviction';
 }
 
 function sectionsOf(words: Words): (title: string) => boolean {

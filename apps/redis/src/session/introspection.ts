@@ -4,10 +4,11 @@ import { keyPlaces } from '../commands/command.js';
 import { checkArity, keyCommands } from '../commands/key-commands.js';
 import { globOf } from '../commands/scan-options.js';
 import { answer, type Plan } from '../commands/step.js';
-import { databaseCount } from '../limits.js';
+import { databaseCount, figuresWaitMs } from '../limits.js';
 import { refusal } from '../resp/errors.js';
 import { bulk, type Reply } from '../resp/reply.js';
-import type { Command } from './command.js';
+import type { Command, Preparation } from './command.js';
+import { evictionPolicyOf } from './info.js';
 import { unknownSubcommand } from './left-out.js';
 import type { Session } from './session.js';
 
@@ -32,7 +33,13 @@ function descriptionOf(name: string, command: Command | undefined): Reply {
   return [name, command.arity, { set: flags }, ...keys, ...Array<Reply>(4).fill({ set: [] })];
 }
 
-export function config(words: Words, { shared }: Session): Plan {
+export function prepareConfig(_: Words, session: Session): Preparation {
+  return (turn) =>
+    session.admit(turn).then(() => session.store.usage.refresh({ isThorough: false, waitMs: figuresWaitMs }));
+}
+
+export function config(words: Words, session: Session): Plan {
+  const { shared } = session;
   const subcommand = keywordOf(words[1]);
   if (subcommand === 'set')
     throw refusal('kv-redis is set up by its flags, and has no keyspace notifications or pub/sub');
@@ -43,7 +50,7 @@ export function config(words: Words, { shared }: Session): Plan {
     'cluster-enabled': 'no',
     databases: String(databaseCount),
     maxclients: String(shared.connectionsMax),
-    'maxmemory-policy': 'noeviction',
+    'maxmemory-policy': evictionPolicyOf(session),
     'notify-keyspace-events': '',
     save: '',
     timeout: '0',

@@ -1,3 +1,5 @@
+import { setImmediate } from 'node:timers/promises';
+
 import type { Transaction } from '@kv/client';
 
 import { runStepOn } from '../commands/joint.js';
@@ -24,6 +26,8 @@ export function commit(jobs: readonly Job[], client: Client, clock: Clock): Prom
     const needsMore = ({ isHeld, uses }: Job): boolean =>
       !isHeld && uses.some(({ key }) => !before.has(nameOf(key)));
     if (draft.jobs.length === 0 && jobs.some(needsMore)) return act(tx);
+    // A job that found no time must wait for the next turn of the event loop, also if it has read nothing.
+    if (draft.jobs.length === 0) await setImmediate();
     for (const [name, entry] of draft.state) write(tx, bulk(name), before.get(name), entry);
     return draft;
   };

@@ -1,7 +1,7 @@
 /** Counts keys and memory for DBSIZE and INFO. The cluster keeps no counts by prefix, so counting lists the keys, and its result is cached. */
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { isKvError } from '@kv/client';
+import { isKvError, type NodeStatus } from '@kv/client';
 
 import type { Database } from '../database.js';
 import {
@@ -16,9 +16,12 @@ import { listKeys } from './listing.js';
 
 export type Keyspace = ReadonlyMap<Database, { readonly keys: number; readonly expires: number }>;
 
+/** The bytes and the prefixes are those of the fullest node, which is the first to refuse writes. */
 export interface Memory {
-  readonly memoryBytes: number;
-  readonly memoryBytesMax: number;
+  readonly usedBytes: number;
+  readonly bytesMax: number;
+  readonly evictPrefixes: readonly string[];
+  readonly evictedKeys: number;
 }
 
 /** The figures as one user sees them. */
@@ -34,7 +37,7 @@ export class Usage {
   constructor(client: Client, databases: readonly Database[], ports: GatewayPorts) {
     this.#client = client;
     this.#ports = ports;
-    this.#memory = new Cached(() => fullestNode(client), 0, ports);
+    this.#memory = new Cached(() => memoryOf(client), 0, ports);
     this.#smallKeyspace = new Cached(() => keyspaceOf(client, databases, { isQuick: true }), 0, ports);
     this.#largeKeyspace = new Cached(
       () => keyspaceOf(client, databases, { isQuick: false }),
@@ -162,13 +165,18 @@ async function keyspaceOf(
   return counts;
 }
 
-/** The fullest node is the first that refuses writes. */
-async function fullestNode(client: Client): Promise<Memory | undefined> {
+async function memoryOf(client: Client): Promise<Memory | undefined> {
   const options = { timeoutMs: checkTimeoutMs };
   const members = (await client.describe(options)).members.filter(({ state }) => state !== 'down');
   const results = await Promise.allSettled(members.map(({ address }) => client.status(address, options)));
-  const shareOf = ({ memoryBytes, memoryBytesMax }: Memory): number => memoryBytes / memoryBytesMax;
-  return results
-    .flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []))
-    .sort((one, other) => shareOf(other) - shareOf(one))[0];
+  const nodes = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+  const shareOf = ({ memoryBytes, memoryBytesMax }: NodeStatus): number => memoryBytes / memoryBytesMax;
+  const [fullest] = nodes.sort((one, other) => shareOf(other) - shareOf(one));
+  if (fullest === undefined) return undefined;
+  return {
+    usedBytes: fullest.memoryBytes,
+    bytesMax: fullest.memoryBytesMax,
+    evictPrefixes: fullest.eviction?.prefixes ?? [],
+    evictedKeys: nodes.reduce((sum, { eviction }) => sum + (eviction?.evictedKeys ?? 0), 0),
+  };
 }

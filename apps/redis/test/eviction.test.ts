@@ -1,0 +1,28 @@
+import { expect, test } from '@jest/globals';
+
+import { createStage, until } from './stage.js';
+
+const stage = createStage({ memoryBytesMax: 16 * 2 ** 20, evictPrefixes: ['redis:1:'] });
+
+test('a database under an --evict-prefix is a cache beside one that keeps its keys, and INFO says so', async () => {
+  const scene = await stage.scene({ keyPrefix: 'redis:' });
+  const client = await scene.connect();
+  const value = 'v'.repeat(100_000);
+  await client.pipeline('SET session 1 EX 1000', 'SELECT 1');
+
+  let count = 0;
+  await until(async () => {
+    expect(await client.send('SET', count++, value)).toBe('+OK');
+    return (await client.send('DBSIZE')) !== `:${count}`;
+  });
+
+  await until(async () => {
+    scene.skippedMs += 1000;
+    return /allkeys-lru.* evicted_keys:[1-9]/.test(await client.send('INFO'));
+  });
+  expect(await client.pipeline('SELECT 0', 'GET session', 'CONFIG GET maxmemory-policy')).toEqual([
+    '+OK',
+    '$1 1',
+    '*2 $16 maxmemory-policy $10 noeviction',
+  ]);
+});
