@@ -200,7 +200,7 @@ it('answers every command that it has begun before SIGTERM ends it', async () =>
 
 it('says OOM when memory is full, evicts nothing, and goes on after a delete', async () => {
   const extraArguments = ['--memory-limit', String(16 * 2 ** 20)];
-  const cluster = await stage.cluster({ nodes: 1, extraArguments, redis: { port: 0 } });
+  const cluster = await stage.cluster({ nodes: 1, extraArguments, redis: { port: 0, allowNonAtomic: true } });
   stage.atEnd(() => cluster.stop());
   const redis = connect(Number(new URL(cluster.redisUrl!).port));
   const value = Buffer.alloc(2 ** 19);
@@ -210,7 +210,8 @@ it('says OOM when memory is full, evicts nothing, and goes on after a delete', a
 
   expect(await settled(() => redis.set('more', value))).toBe('OOM');
   expect(await settled(() => redis.exists(keys))).toBe(keys.length);
-  expect(typeof (await settled(() => redis.del(keys)))).toBe('number');
+  const deletes = keys.map((key) => ['del', key]);
+  expect(await settled(() => redis.multi(deletes).exec())).toHaveLength(keys.length);
   await eventually('there is room', async () => (await replyOf(redis.set('more', value))) === 'OK');
 });
 

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { commitKeysMax } from '@kv/client';
 
+import { checkIntervalMs } from '../src/limits.js';
 import { codeOf, createStage, holdBack, refuse, until } from './stage.js';
 
 const stage = createStage();
@@ -77,6 +78,19 @@ test.each([
     expect((await lenient!.pipeline('WATCH b', 'SET b 3', 'MULTI', 'SET a 1', 'EXEC')).at(-1)).toBe('*-1');
   },
 );
+
+test('during an upgrade, --allow-non-atomic tries a commit only once a second', async () => {
+  const scene = await stage.scene({ allowNonAtomic: true });
+  const client = await scene.connect();
+  const commits = (): number => scene.calls.filter(({ method }) => method === 'transaction').length;
+  refuse(scene, ({ method }) => method === 'transaction', 'unimplemented', 'not-applied');
+
+  await client.pipeline('MSET a 1 b 1', 'MSET a 2 b 2', 'MSET a 3 b 3');
+  expect([commits(), await stage.kv().get('b')]).toEqual([1, '3']);
+  scene.skippedMs += checkIntervalMs;
+  await client.pipeline('MSET a 4 b 4');
+  expect(commits()).toBe(2);
+});
 
 test('a commit whose outcome is unknown is not repeated key by key', async () => {
   const scene = await stage.scene({ allowNonAtomic: true });

@@ -174,7 +174,7 @@ function combine(
   options: Options,
   { budget }: Scope,
 ): Scores {
-  const { weights = [], aggregate = (one, other) => one + other || 0 } = options;
+  const { weights = [], aggregate = (one: number, other: number) => one + other || 0 } = options;
   const result = new Map<string, number>();
   for (const [index, source] of sources.entries()) {
     budget.check();

@@ -42,7 +42,8 @@ function packTable(stack: Stack, popElement: () => string): string {
   stack.reserve();
   let count = 0;
   let keyMax = 0;
-  for (c.lua_pushnil(state); c.lua_next(state, -2) !== 0; count++) {
+  c.lua_pushnil(state);
+  for (; c.lua_next(state, -2) !== 0; count++) {
     stack.pop();
     const key = stack.type(-1) === 'number' ? stack.number(-1) : 0;
     keyMax = Math.max(keyMax, Number.isInteger(key) && key > 0 ? key : Infinity);
@@ -58,7 +59,8 @@ function packTable(stack: Stack, popElement: () => string): string {
       packed += popElement();
     }
   } else {
-    for (c.lua_pushnil(state); c.lua_next(state, -2) !== 0;) {
+    c.lua_pushnil(state);
+    while (c.lua_next(state, -2) !== 0) {
       c.lua_pushvalue(state, -2);
       packed += popElement() + popElement();
     }

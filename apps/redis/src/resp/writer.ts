@@ -50,7 +50,10 @@ export class Writer {
   }
 
   #text(text: string): void {
-    if (text.length > copiedBytesMax) return this.#bulk(bulk(text));
+    if (text.length > copiedBytesMax) {
+      this.#bulk(bulk(text));
+      return;
+    }
     this.#line(`$${text.length}`);
     this.#line(text);
   }

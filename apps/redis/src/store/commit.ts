@@ -55,7 +55,10 @@ const apply: Apply<Entries> = ({ step, uses }, before, nowMs) => {
 
 function write(tx: Tx, key: Buffer, before: Entry | undefined, after: Entry | undefined): void {
   if (after === before) return;
-  if (after === undefined) return tx.delete(key);
+  if (after === undefined) {
+    tx.delete(key);
+    return;
+  }
   const { value, expiresAtMs } = after;
   const keepsExpiry = before !== undefined && expiresAtMs === before.expiresAtMs;
   tx.put(key, bytesOf(value), keepsExpiry ? { keepTtl: true } : { expiresAtMs });

@@ -1,6 +1,7 @@
 import { type ErrorCode, isKvError } from '@kv/client';
 
 import { nameOf } from '../commands/step.js';
+import { checkIntervalMs } from '../limits.js';
 import type { Client } from '../ports.js';
 import { Batch } from './batch.js';
 import { commit } from './commit.js';
@@ -30,6 +31,8 @@ export class Queues implements JobSink {
   readonly #all: Set<KeyQueue>;
   readonly #ports: QueuesPorts;
   readonly #queuePorts: KeyQueuePorts;
+  /** During an upgrade a commit is refused only after several attempts. Until this time, a job that may run key by key does not wait for that. */
+  #hasOlderNodeUntilMs = -Infinity;
 
   constructor(ports: QueuesPorts, all = new Set<KeyQueue>()) {
     this.#ports = ports;
@@ -47,7 +50,10 @@ export class Queues implements JobSink {
     // A job on one key never joins a queue on several, because it would pay for a commit.
     const fits =
       names.length === 1 ? last?.names.length === 1 : names.every((name) => this.#last.get(name) === last);
-    if (fits && last?.hasSuccessors === false) return last.add(job);
+    if (fits && last?.hasSuccessors === false) {
+      last.add(job);
+      return;
+    }
     const queue = new KeyQueue(names, this.#queuePorts);
     for (const name of names) {
       this.#last.get(name)?.precede(queue);
@@ -77,18 +83,29 @@ export class Queues implements JobSink {
       : this.#commit(jobs);
   }
 
-  /** A job that falls back to single operations keeps its place, and uses queues of its own. So no later job overtakes it. */
   async #commit(jobs: readonly Job[]): Promise<Answers> {
+    const { client, clock } = this.#ports;
+    const early = clock.monotonicMs() < this.#hasOlderNodeUntilMs ? this.#runKeyByKey(jobs[0]!) : undefined;
+    if (early !== undefined) return early;
     try {
-      return await commit(jobs, this.#ports.client, this.#ports.clock);
+      return await commit(jobs, client, clock);
     } catch (error) {
-      const isRefused =
-        isKvError(error) && error.outcome === 'not-applied' && commitRefusals.includes(error.code);
-      if (!isRefused || jobs.length > 1) throw error;
-      const reply = jobs[0]!.runKeyByKey(new Queues(this.#ports, this.#all));
-      if (reply !== undefined) return { jobs, replies: [await reply] };
+      if (!isKvError(error) || error.outcome !== 'not-applied' || !commitRefusals.includes(error.code))
+        throw error;
+      if (error.code === 'unimplemented') this.#hasOlderNodeUntilMs = clock.monotonicMs() + checkIntervalMs;
+      // The queue tries the jobs of a refused batch again one by one.
+      if (jobs.length > 1) throw error;
+      const answers = this.#runKeyByKey(jobs[0]!);
+      if (answers !== undefined) return answers;
       if (error.code !== 'invalid-argument') throw error;
       return { jobs, replies: [beyondCommit(error.message).reply] };
     }
+  }
+
+  /** The job keeps its place meanwhile, and its steps use queues of their own. So no later job overtakes it. */
+  #runKeyByKey(job: Job): Promise<Answers> | undefined {
+    return job
+      .runKeyByKey(new Queues(this.#ports, this.#all))
+      ?.then((reply) => ({ jobs: [job], replies: [reply] }));
   }
 }
