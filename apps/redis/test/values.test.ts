@@ -7,7 +7,7 @@ import { MemberSet } from '../src/values/collections.js';
 import { codeOf, createStage } from './stage.js';
 
 const stage = createStage();
-const marker = 'c1f7a93e5b0d8462e9d47c18b6f0235a';
+const marker = 'fc3d97055ab46d33fe250944634f7561';
 
 function withChecksum(hex: string): Buffer {
   const bytes = Buffer.from(`${hex.replaceAll(' ', '')}00000000`, 'hex');

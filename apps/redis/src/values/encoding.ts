@@ -10,7 +10,8 @@ import { crc32 } from 'node:zlib';
 
 import { CommandError } from '../resp/errors.js';
 
-export const marker = Buffer.from('c1f7a93e5b0d8462e9d47c18b6f0235a', 'hex');
+/** These bytes were drawn at random. No UTF-8 text begins with the first. */
+const marker = Buffer.from('fc3d97055ab46d33fe250944634f7561', 'hex');
 const format = 1;
 
 /** The index of a type is its stored number. */
