@@ -32,7 +32,9 @@ export class RandomCommands {
     const command = (): Word[] => {
       const words =
         random.below(3) === 0 ? this.#command(this.#key(), () => this.#key()) : collectionCommand(random);
-      return words.length > 1 && random.below(20) === 0 ? words.slice(0, -1) : words;
+      // Without their count, these commands would pick one member at random.
+      const mayBeCut = words.length > 1 && !/RAND|SPOP/.test(String(words[0]));
+      return mayBeCut && random.below(20) === 0 ? words.slice(0, -1) : words;
     };
     const choice = random.below(8);
     if (choice > 1) return [command()];

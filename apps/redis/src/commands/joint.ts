@@ -11,7 +11,6 @@ import {
   type Plan,
   type Step,
   type Use,
-  usesOf,
 } from './step.js';
 
 /** Thrown by a script that uses keys which it has not declared. The store then runs it again with their entries. */
@@ -37,8 +36,6 @@ export function jointStep(all: readonly Use[], run: JointStep['run']): JointStep
 }
 
 export function runPlanOn(entries: Entries, { steps, combine }: Plan, nowMs: number): Reply {
-  const missing = steps.flatMap(usesOf).filter(({ key }) => !entries.has(nameOf(key)));
-  if (missing.length > 0) throw new MissingKeys(missing.map(({ key }) => key));
   return combine(steps.map((step) => runStepOn(entries, step, nowMs)));
 }
 

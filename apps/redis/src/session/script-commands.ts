@@ -2,7 +2,7 @@ import { integerOf, keywordOf, type Words } from '../commands/arguments.js';
 import { jointStep, MissingKeys, runPlanOn } from '../commands/joint.js';
 import { checkArity, fitsArity, keyCommands } from '../commands/key-commands.js';
 import type { Scope } from '../commands/command.js';
-import { answer, hints, type JointStep, type Plan, planOf } from '../commands/step.js';
+import { answer, hints, type JointStep, nameOf, type Plan, planOf, usesOf } from '../commands/step.js';
 import type { Script } from '../lua/script.js';
 import { CommandError, quoted, replyTo } from '../resp/errors.js';
 import { bulk, type Reply } from '../resp/reply.js';
@@ -58,14 +58,24 @@ function callOf(words: Words): Call {
   return { keys: words.slice(3, 3 + Number(count)), args: words.slice(3 + Number(count)) };
 }
 
+const startsAgain = { error: 'TRYAGAIN the script starts again with the keys that it has not declared' };
+
 /** As in Redis, a script's writes before an error are kept. A script that hit a limit writes nothing. */
 function scriptPlan(script: Script, { keys, args }: Call, session: Session): Plan {
   const { scope, shared } = session;
   const seed = scope.randomInteger();
   const run: JointStep['run'] = (entries, nowMs) => {
     const before = [...entries];
-    const call = (words: Words): Reply => runPlanOn(entries, planInScript(words, scope, session), nowMs);
+    let missing: Buffer[] = [];
+    // An error reply ends the script. An exception would do that too, but would cost a new interpreter.
+    const call = (words: Words): Reply => {
+      if (missing.length > 0) return startsAgain;
+      const plan = planInScript(words, scope, session);
+      missing = plan.steps.flatMap(usesOf).flatMap(({ key }) => (entries.has(nameOf(key)) ? [] : [key]));
+      return missing.length > 0 ? startsAgain : runPlanOn(entries, plan, nowMs);
+    };
     const { reply, isAborted } = shared.scripts.run(script, { keys, args, seed, call });
+    if (missing.length > 0) throw new MissingKeys(missing);
     if (isAborted) for (const [name, entry] of before) entries.set(name, entry);
     return reply;
   };
