@@ -53,7 +53,13 @@ describe('operations issued in one turn of the event loop', () => {
 
     messages.length = 0;
     await putTurn(0, 1_200);
-    expect(messages).toHaveLength(endpoints.length);
-    for (const { operations } of messages) expect(Math.abs(operations - 400)).toBeLessThan(80);
+    // After a late answer the client sends fewer operations at a time, so a node's share may take several messages.
+    for (const node of endpoints) {
+      const share = messages.reduce(
+        (sum, { endpoint, operations }) => sum + (endpoint === node ? operations : 0),
+        0,
+      );
+      expect(Math.abs(share - 400)).toBeLessThan(80);
+    }
   });
 });
