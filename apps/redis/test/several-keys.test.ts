@@ -147,18 +147,20 @@ test('a script may use keys that it has not declared, and sees the earlier comma
   expect(await client.pipeline(['EVAL', endless, 1, 'n'], 'EXISTS n')).toEqual([namesTheFlag, ':1']);
 });
 
-test('a script that hits a limit writes nothing, and one that fails keeps what it wrote', async () => {
+test('a script that hits a limit or a missing feature writes nothing, and one that fails keeps what it wrote', async () => {
   const client = await (await stage.scene()).connect();
   const script = (end: string, key: string) => ['EVAL', `redis.call('set', KEYS[1], 1) ${end}`, 1, key];
 
   const replies = await client.pipeline(
     script('while true do end', 'a'),
+    script("redis.call('publish', 'news', 1)", 'a'),
     script("error('no')", 'b'),
     'MGET a b',
   );
 
   expect(replies).toEqual([
     expect.stringContaining('-REFUSED Script aborted'),
+    expect.stringMatching(/^-REFUSED .*pub\/sub/),
     expect.stringMatching(/^-ERR .*no/),
     '*2 $-1 $1 1',
   ]);

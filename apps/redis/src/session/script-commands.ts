@@ -5,7 +5,7 @@ import type { Scope } from '../commands/command.js';
 import { answer, hints, type JointStep, nameOf, type Plan, planOf, usesOf } from '../commands/step.js';
 import type { Script } from '../lua/script.js';
 import { CommandError, quoted, replyTo } from '../resp/errors.js';
-import { bulk, type Reply } from '../resp/reply.js';
+import { bulk, isError, type Reply } from '../resp/reply.js';
 import { echo, ping, time } from './connection-commands.js';
 import { leftOut, unknownSubcommand } from './left-out.js';
 import type { Scripts } from './scripts.js';
@@ -60,23 +60,28 @@ function callOf(words: Words): Call {
 
 const startsAgain = { error: 'TRYAGAIN the script starts again with the keys that it has not declared' };
 
-/** As in Redis, a script's writes before an error are kept. A script that hit a limit writes nothing. */
+/** As in Redis, a script's writes before an error are kept. A script that ends with a refusal of the gateway writes nothing. */
 function scriptPlan(script: Script, { keys, args }: Call, session: Session): Plan {
   const { scope, shared } = session;
   const seed = scope.randomInteger();
   const run: JointStep['run'] = (entries, nowMs) => {
     const before = [...entries];
     let missing: Buffer[] = [];
+    let hasMetRefusal = false as boolean;
     // An error reply ends the script. An exception would do that too, but would cost a new interpreter.
     const call = (words: Words): Reply => {
       if (missing.length > 0) return startsAgain;
       const plan = planInScript(words, scope, session);
       missing = plan.steps.flatMap(usesOf).flatMap(({ key }) => (entries.has(nameOf(key)) ? [] : [key]));
-      return missing.length > 0 ? startsAgain : runPlanOn(entries, plan, nowMs);
+      if (missing.length > 0) return startsAgain;
+      const result = runPlanOn(entries, plan, nowMs);
+      hasMetRefusal ||= isRefusal(result);
+      return result;
     };
     const { reply, isAborted } = shared.scripts.run(script, { keys, args, seed, call });
     if (missing.length > 0) throw new MissingKeys(missing);
-    if (isAborted) for (const [name, entry] of before) entries.set(name, entry);
+    if (isAborted || (hasMetRefusal && isRefusal(reply)))
+      for (const [name, entry] of before) entries.set(name, entry);
     return reply;
   };
   const planOn = (stored: readonly Buffer[]): Plan => {
@@ -91,6 +96,10 @@ function scriptPlan(script: Script, { keys, args }: Call, session: Session): Pla
     if (error instanceof MissingKeys) return planOn(error.keys);
     throw error;
   }
+}
+
+function isRefusal(reply: Reply): boolean {
+  return isError(reply) && /^(?:REFUSED|CORRUPT) /.test(reply.error);
 }
 
 const scriptCommands = new Map<
