@@ -10,11 +10,8 @@ test('a database under an --evict-prefix is a cache beside one that keeps its ke
   const value = 'v'.repeat(100_000);
   await client.pipeline('SET session 1 EX 1000', 'SELECT 1');
 
-  let count = 0;
-  await until(async () => {
-    expect(await client.send('SET', count++, value)).toBe('+OK');
-    return (await client.send('DBSIZE')) !== `:${count}`;
-  });
+  // These values pass the threshold of eviction but not the limit, so no SET depends on how soon eviction begins.
+  for (let key = 0; key < 95; key += 1) expect(await client.send('SET', key, value)).toBe('+OK');
 
   await until(async () => {
     scene.skippedMs += 1000;
