@@ -130,4 +130,4 @@ export { createWriteCore } from './quorum/write-core.js';
 export { createReadCore } from './quorum/read-core.js';
 export { isAbove, newestRecord } from './quorum/newest-record.js';
 export { boundsOfPrefix } from './coordinator/scans/scan.js';
-export { evictionThreshold, keyBytesMax, recordsReturnedMax } from './limits.js';
+export { keyBytesMax, recordsReturnedMax } from './limits.js';
