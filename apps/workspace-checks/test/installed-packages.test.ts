@@ -22,8 +22,8 @@ import {
 
 const workspace = join(import.meta.dirname, '../../..');
 const manifests = publicPackages();
-const parts = ['@kv/access', '@kv/console', '@kv/replication', '@kv/streams'];
-/** Applications use these packages directly. The others are parts of nodes and clients, and show no example. */
+const parts = ['@kv/access', '@kv/console', '@kv/streams'];
+/** The READMEs of these packages show an example. The others are parts of nodes and clients. */
 const packages = manifests
   .map(({ folder, manifest }) => ({ name: manifest.name, folder }))
   .filter(({ name }) => !parts.includes(name));

@@ -86,6 +86,7 @@ export {
   unreachableBy,
   type WriteRequest,
 } from './messages/channel.js';
+export { createDirectChannel } from './messages/direct-channel.js';
 export { type VersionColumn, versionBytes, writeVersion } from './messages/version-column.js';
 export { LeaseDrain } from './replica/lease-drain.js';
 export { createLocalReplica } from './replica/local-replica.js';

@@ -12,6 +12,7 @@ import {
   type Coordinator,
   type CoordinatorOptions,
   createCoordinator,
+  createDirectChannel,
   createLocalReplica,
   createTimestampIssuer,
   type Decisions,
@@ -21,7 +22,6 @@ import {
   ReplicaUnreachable,
 } from '../../src/index.js';
 import { epochMs } from './core-harness.js';
-import { channelTo } from './direct-channel.js';
 
 /**
  * A member that is `down` cannot be reached. One that `hangs` takes the request and never answers. With `lost` it takes the
@@ -101,7 +101,7 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
       },
       {
         placement: { self: number, owners: () => owners },
-        replica: (to) => channelTo(to, linkTo(members[to - 1]!), clock),
+        replica: (to) => createDirectChannel(to, linkTo(members[to - 1]!), clock),
         timestamps: createTimestampIssuer({
           hlc,
           fence: { verdict: () => 'ok' },

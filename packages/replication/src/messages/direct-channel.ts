@@ -1,31 +1,20 @@
-import {
-  type AnswersReceiver,
-  type Replica,
-  type ReplicaChannel,
-  sameAnswer,
-  unreachableBy,
-  type WriteReply,
-} from '../../src/index.js';
+import type { Clock } from '../ports.js';
+import { type AnswersReceiver, sameAnswer } from './answers.js';
+import { type ReplicaChannel, unreachableBy } from './channel.js';
+import type { Replica } from './replica.js';
+import type { WriteReply } from './replies.js';
 
-/** A channel that asks a replica at once, each request by itself. */
-export function channelTo(
-  member: number,
-  replica: Replica,
-  clock: { monotonicMs(): number },
-): ReplicaChannel {
+/** Returns a channel that passes each request to the replica at once. It suits replicas in the same process. */
+export function createDirectChannel(member: number, replica: Replica, clock: Clock): ReplicaChannel {
   const leftMs = (deadlineAtMs: number): number => Math.max(1, Math.ceil(deadlineAtMs - clock.monotonicMs()));
   return {
     write: ({ records, count, wantPrevious, expected, deadlineAtMs }, receiver) => {
       const batch = { records, wantPrevious: ofAll(wantPrevious, count), expected };
-      tell(member, replica.writeBatch({ ...batch, deadlineMs: leftMs(deadlineAtMs) }), receiver);
+      tell(member, () => replica.writeBatch({ ...batch, deadlineMs: leftMs(deadlineAtMs) }), receiver);
     },
     read: ({ keys, at, ballots, wantValues, deadlineAtMs }, receiver) => {
       const batch = { keys, at, ballots, wantValue: ofAll(wantValues, keys.length) };
-      tell(
-        member,
-        Promise.resolve(replica.readBatch({ ...batch, deadlineMs: leftMs(deadlineAtMs) })),
-        receiver,
-      );
+      tell(member, () => replica.readBatch({ ...batch, deadlineMs: leftMs(deadlineAtMs) }), receiver);
     },
     repair: async ({ record, evidence, timeoutMs }) => {
       const answers = await replica.repairBatch({ records: record, evidence, deadlineMs: timeoutMs });
@@ -40,10 +29,11 @@ export function channelTo(
 
 function tell<Answers>(
   member: number,
-  answers: Promise<Answers>,
+  ask: () => Answers | Promise<Answers>,
   receiver: AnswersReceiver<Answers | ReturnType<typeof sameAnswer>>,
 ): void {
-  answers.then(
+  // A local replica may throw instead of rejecting, and the receiver must be answered then too.
+  new Promise<Answers>((resolve) => resolve(ask())).then(
     (heard) => receiver.onAnswers(member, heard, 0),
     (error: unknown) => receiver.onAnswers(member, sameAnswer(unreachableBy(error)), 0),
   );
