@@ -1,5 +1,5 @@
 // The coordinator, for the node's handlers of client requests.
-export { createCoordinator, type CoordinatedView, type Coordinator } from './coordinator/coordinator.js';
+export type { CoordinatedView, Coordinator } from './coordinator/coordinator.js';
 export type { Caller, RunningOperation } from './coordinator/caller.js';
 export type { Submissions } from './coordinator/submissions.js';
 export type { CoordinatorObserver, SendingEvent, TryingEvent } from './coordinator/observer.js';
@@ -132,3 +132,6 @@ export { createReadCore } from './quorum/read-core.js';
 export { isAbove, newestRecord } from './quorum/newest-record.js';
 export { boundsOfPrefix } from './coordinator/scans/scan.js';
 export { keyBytesMax, recordsReturnedMax } from './limits.js';
+
+// These are the names of release 0.1, and `createCoordinator`, which also takes the ports of that release.
+export * from './deprecated.js';

@@ -66,6 +66,7 @@ export interface ClusterOptions extends Partial<CoordinatorOptions> {
    */
   readonly updates?: 'forwarded' | 'competing';
   readonly memoryBytesMax?: number;
+  readonly damage?: 'rebuild';
   readonly decisions?: Decisions;
 }
 
@@ -82,7 +83,13 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
     const skewMs = options.skewsMs?.[number - 1] ?? 0;
     const wall = { nowMs: () => clock.nowMs() + skewMs };
     const engine = await openEngine(
-      { directory: ':memory:', partitions, snapshotIntervalMs: 0, memoryBytesMax: options.memoryBytesMax },
+      {
+        directory: ':memory:',
+        partitions,
+        snapshotIntervalMs: 0,
+        memoryBytesMax: options.memoryBytesMax,
+        damage: options.damage,
+      },
       {
         fileSystem: undefined as never,
         clock: { ...wall, monotonicMs: () => clock.monotonicMs() },
