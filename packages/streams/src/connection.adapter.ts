@@ -67,12 +67,13 @@ export class Connection {
 
   constructor(
     endpoint: Endpoint,
-    limits: ConnectionLimits,
+    limits: ConnectionLimits | (Omit<ConnectionLimits, 'softTimeoutMs'> & { readonly patienceMs: number }),
     { timers, credentials = {} }: { readonly timers: Timers; readonly credentials?: Credentials | undefined },
   ) {
     this.#credentials = credentials;
     this.#endpoint = endpoint;
-    this.#limits = limits;
+    // Release 0.1 called the soft timeout `patienceMs`.
+    this.#limits = 'softTimeoutMs' in limits ? limits : { ...limits, softTimeoutMs: limits.patienceMs };
     this.#timers = timers;
   }
 
