@@ -4,6 +4,7 @@ export { CallStream, type CallStreamPorts, type StreamCall } from './call-stream
 export { unitsOf } from './certificate-chain.adapter.js';
 export { Connection, type ConnectionLimits } from './connection.adapter.js';
 export type { ConnectionTable, ConnectionTableLimits } from './connection-table.js';
+export * from './deprecated.js';
 export { type Credentials, isDistrusted } from './dial.adapter.js';
 export {
   type Endpoint,
@@ -17,7 +18,6 @@ export {
 } from './endpoint.js';
 export { FrameReader, UnreadableFrame } from './frame-reader.js';
 export { looksLikeSecret } from './looks-like-secret.js';
-export type { MessageStream } from './message-stream.adapter.js';
 export type { Pem } from './pem-certificates.adapter.js';
 export type { Timers } from './ports.js';
 export type { CallHandler, RemoteEnd, ServedCall, ServedMethod } from './served-method.js';
