@@ -33,6 +33,9 @@ export const longTests = [
   'packages/storage/test/large-checkpoint.test.ts',
   'packages/storage/test/log-corruption.test.ts',
 
+  // This tries each fault of a connection at each step of a stream.
+  'packages/streams/test/faults.test.ts',
+
   // These run many seeds of the simulator, or long ones.
   'packages/simulator/src/runner/liveness.test.ts',
   'packages/simulator/test/bug-paths.test.ts',

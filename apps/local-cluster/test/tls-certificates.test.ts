@@ -9,7 +9,12 @@ import type { NodeOptions } from '@kv/node';
 
 import { findFreePorts } from '../src/index.js';
 import { eventually } from './eventually.js';
-import { type Certificate, type CertificateOptions, dayMs, makeCertificate } from './make-certificate.js';
+import {
+  type Certificate,
+  type CertificateOptions,
+  dayMs,
+  makeCertificate,
+} from '../../../packages/streams/test/make-certificate.js';
 import { startInProcess } from './node-in-process.js';
 import { runKv } from './run-command.js';
 import { createStage } from './stage.js';

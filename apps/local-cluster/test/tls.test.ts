@@ -12,7 +12,7 @@ import { KvClient, type KvClientOptions } from '@kv/client';
 import type { NodeOptions } from '@kv/node';
 
 import { eventually } from './eventually.js';
-import { makeCertificate } from './make-certificate.js';
+import { makeCertificate } from '../../../packages/streams/test/make-certificate.js';
 import { startInProcess } from './node-in-process.js';
 import { runKv } from './run-command.js';
 import { createStage } from './stage.js';

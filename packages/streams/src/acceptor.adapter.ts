@@ -124,7 +124,9 @@ export class Acceptor {
  */
 export function createTlsServer(material: TlsMaterial, options: TlsOptions): TlsServer {
   const secureOptions = constants.SSL_OP_NO_TICKET;
-  return new TlsServer({ ...material.options, ...options, secureOptions, rejectUnauthorized: false });
+  const server = new TlsServer({ ...material.options, ...options, secureOptions, rejectUnauthorized: false });
+  // Before 20.20, 22.22 and 24.13, Node leaves the socket without an error listener here, and a reset would end the process.
+  return server.on('secureConnection', (socket) => socket.on('error', () => socket.destroy()));
 }
 
 function certificateOf(socket: TLSSocket): Pick<RemoteEnd, 'certificate' | 'certificateProblem'> {

@@ -3,15 +3,17 @@
  * reached, callers get an error with `not-applied`.
  */
 import { type ClientHttp2Session, connect } from 'node:http2';
+import type { Socket } from 'node:net';
 
 import { KvError } from '@kv/errors';
 
-import { type Credentials, dial, dialFailure, speaksNoTls } from './dial.adapter.js';
+import { type Credentials, dial, dialFailure, speaksNoTls, unref } from './dial.adapter.js';
 import type { Endpoint } from './endpoint.js';
 import type { FrameSocketOptions } from './frame-socket.adapter.js';
-import { destroyNext, keepAlive, type KeepAliveLimits } from './keep-alive.adapter.js';
+import { destroySession, type KeepAliveLimits, keepSessionAlive } from './keep-alive.adapter.js';
 import type { Timers } from './ports.js';
 import { refusesStrangers } from './refuses-strangers.adapter.js';
+import type { SilenceDetector } from './silence-detector.js';
 
 export interface ConnectionLimits extends KeepAliveLimits {
   /** The receive window of each stream and of the whole connection. A small one would stall a busy stream once per round trip. */
@@ -21,10 +23,6 @@ export interface ConnectionLimits extends KeepAliveLimits {
   readonly attemptMs: number;
   /** Whether busy streams may move their messages to a socket of their own (`frame-socket.ts`). Default true. */
   readonly tcpFrames?: boolean | undefined;
-  /**
-   * Pings only if something was sent since the last ping. This suits a process with many rarely used connections. Default false.
-   */
-  readonly restsWhileUnused?: boolean;
   /**
    * If set, a lost connection is redialled in the background, with pauses that double from `firstMs` to `lastMs`, and callers
    * fail at once meanwhile. Otherwise it is redialled on demand.
@@ -37,6 +35,12 @@ type State = 'idle' | 'connecting' | 'open' | 'unreachable' | 'closed';
 
 /** At most one timer of each kind is pending. */
 type TimerKind = 'soft' | 'attempt' | 'redial' | 'steady' | 'probe';
+
+interface SessionSockets {
+  readonly grpcSocket: Socket;
+  /** Each frame socket of the session's streams has one detector. */
+  readonly detectors: Set<SilenceDetector>;
+}
 
 interface Waiter {
   resolve(session: ClientHttp2Session): void;
@@ -51,7 +55,7 @@ export class Connection {
   #state: State = 'idle';
   #session: ClientHttp2Session | undefined;
   /** All sessions, including abandoned ones whose last streams have not ended yet. */
-  readonly #sessions = new Set<ClientHttp2Session>();
+  readonly #sessions = new Map<ClientHttp2Session, SessionSockets>();
   /** Sessions that fell back to plain text, and whose peer demands `headers` there. */
   readonly #demanding = new WeakSet<ClientHttp2Session>();
   readonly #waiters = new Set<Waiter>();
@@ -80,7 +84,7 @@ export class Connection {
   /** The open session, or `undefined` if there is none at the moment. */
   get open(): ClientHttp2Session | undefined {
     const session = this.#session;
-    return this.#state === 'open' && session?.closed === false ? session : undefined;
+    return this.#state === 'open' && session?.closed === false && !session.destroyed ? session : undefined;
   }
 
   /** Returns the open session, and connects first if needed. @throws KvError with `not-applied` */
@@ -88,6 +92,8 @@ export class Connection {
     const { open } = this;
     this.noteUse();
     if (open !== undefined) return Promise.resolve(open);
+    // A destroyed session may take long to report that it has closed.
+    if (this.#state === 'open') this.#lost(this.#session!);
     if (this.#state === 'idle') this.#connect();
     if (this.#state !== 'connecting') return Promise.reject(this.#unreachable());
     return new Promise((resolve, reject) => {
@@ -123,6 +129,18 @@ export class Connection {
   }
 
   /**
+   * Pings both connections of each stream that has a frame socket, and gives up a connection that is silent by itself. Resolves to
+   * false if that happens to the open session. It stays pending while the peer answers on neither connection.
+   */
+  async check(): Promise<boolean> {
+    const awaited = [...this.#sessions].flatMap(([session, { detectors }]) => {
+      const checks = [...detectors].map((detector) => detector.check());
+      return session === this.#session ? checks : [];
+    });
+    return !(await Promise.all(awaited)).includes(false);
+  }
+
+  /**
    * Returns the headers that authenticate the caller. A secret meant for TLS is sent in plain text only to a peer that demands
    * it.
    */
@@ -134,12 +152,18 @@ export class Connection {
 
   /** Returns how a stream of this session gets a frame socket, or `undefined` if it may not have one. */
   framesFor(session: ClientHttp2Session): FrameSocketOptions | undefined {
-    if (this.#limits.tcpFrames === false) return undefined;
+    const sockets = this.#sessions.get(session);
+    if (this.#limits.tcpFrames === false || sockets === undefined) return undefined;
     const credentials = session.encrypted === true ? this.#credentials : {};
     return {
+      ...sockets,
       dial: (onread) => dial(this.#endpoint, credentials, onread),
       limits: this.#limits,
       timers: this.#timers,
+      onGrpcSilent: () => {
+        if (session === this.#session) this.#renew();
+        this.#timers.after(lastAnswersMs, () => destroySession(session, sockets.grpcSocket));
+      },
     };
   }
 
@@ -160,14 +184,15 @@ export class Connection {
 
   /** Stops the connection from keeping the process alive. */
   unref(): void {
+    if (!this.#keepsProcessAlive) return;
     this.#keepsProcessAlive = false;
-    for (const session of this.#sessions) session.unref();
+    for (const { grpcSocket } of this.#sessions.values()) unref(grpcSocket);
   }
 
   /** Closes the connection, and ends all its streams. */
   close(): void {
     this.#leave('closed');
-    for (const session of this.#sessions) destroyNext(session);
+    for (const [session, { grpcSocket }] of this.#sessions) destroySession(session, grpcSocket);
   }
 
   #renew(): void {
@@ -178,17 +203,18 @@ export class Connection {
   #connect(credentials = this.#credentials): void {
     const scheme = credentials.tls === undefined ? 'http' : 'https';
     const { softTimeoutMs, attemptMs, windowBytes } = this.#limits;
+    let grpcSocket!: Socket;
     const session = connect(`${scheme}://${textOf(withoutZone(this.#endpoint))}`, {
       settings: { enablePush: false, initialWindowSize: windowBytes },
       // Node's limit is turned off, because the senders already limit what is in flight.
       maxSessionMemory: Number.MAX_SAFE_INTEGER,
-      createConnection: () => dial(this.#endpoint, credentials),
+      createConnection: () => (grpcSocket = dial(this.#endpoint, credentials)),
     });
     if (this.#state === 'idle') this.#state = 'connecting';
     this.#session = session;
     this.#resets = 0;
-    if (!this.#keepsProcessAlive) session.unref();
-    this.#sessions.add(session);
+    if (!this.#keepsProcessAlive) unref(grpcSocket);
+    this.#sessions.set(session, { grpcSocket, detectors: new Set() });
     let cause: Error | undefined;
     session.on('error', (error: Error) => {
       cause = error; // `close` follows.
@@ -208,7 +234,7 @@ export class Connection {
       else void this.#fellBack(session);
     });
     this.#after('soft', softTimeoutMs, () => this.#leaveWaiting('unreachable'));
-    this.#after('attempt', attemptMs, () => session.destroy(new Error('it did not answer in time')));
+    this.#after('attempt', attemptMs, () => grpcSocket.destroy(new Error('it did not answer in time')));
   }
 
   /**
@@ -218,17 +244,16 @@ export class Connection {
     const { guardedPath } = this.#credentials;
     if (guardedPath !== undefined && (await refusesStrangers(session, guardedPath)))
       this.#demanding.add(session);
-    if (!session.destroyed) this.#opened(session);
+    this.#opened(session);
   }
 
   #opened(session: ClientHttp2Session): void {
-    if (this.#session !== session) return;
+    if (this.#session !== session || session.destroyed) return;
     this.#clearTimers();
     this.#state = 'open';
     session.setLocalWindowSize(this.#limits.windowBytes);
-    const ping = session.ping.bind(session);
-    const use = this.#limits.restsWhileUnused === true ? this.#use : undefined;
-    keepAlive(session, { limits: this.#limits, ping, use }, this.#timers);
+    const socket = this.#sessions.get(session)!.grpcSocket;
+    keepSessionAlive(session, { socket, limits: this.#limits, use: this.#use }, this.#timers);
     const waiters = [...this.#waiters];
     this.#waiters.clear();
     for (const waiter of waiters) waiter.resolve(session);
@@ -294,6 +319,9 @@ export class Connection {
 
 /** This is half of the burst of resets that nghttp2, and so every node, allows. */
 const resetsMax = 500;
+
+/** Frame sockets end with their gRPC connection. If that is silent, they get this long to bring the answers in flight. */
+const lastAnswersMs = 500;
 
 /** Removes the zone of an IPv6 address. It has a meaning only on this machine, and a URL cannot hold it. */
 function withoutZone({ host, port }: Endpoint): Endpoint {

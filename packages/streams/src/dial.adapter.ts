@@ -36,9 +36,15 @@ export function dial(
   }).setNoDelay();
 }
 
+/** Stops a socket from keeping the process alive. Node forgets `unref` when it goes on to the next address of a host name. */
+export function unref(socket: Socket): void {
+  if (socket.connecting) socket.once('connect', () => socket.unref());
+  socket.unref();
+}
+
 /** RFC 6066 allows neither an address nor a final dot in a server name. */
-export function serverNameOf(host: string): string {
-  return isIP(host) === 0 ? host.replace(/\.$/, '') : '';
+export function serverNameOf(host: string): string | undefined {
+  return isIP(host) === 0 ? host.replace(/\.$/, '') : undefined;
 }
 
 /** Whether a handshake failed because the peer's certificate is not trusted, or names another host. */

@@ -16,7 +16,7 @@ export function directReads(onData: (chunk: Buffer) => void): OnReadOpts {
 }
 
 /**
- * Returns the socket to use in place of an accepted one. It is paused, and passes its bytes to `onData` once it is resumed.
+ * Returns the socket to use in place of an accepted one. It passes its bytes to `onData`.
  *
  * Node offers `onread` only for new sockets, so the handle moves to a new one, as it does when a socket is sent to a child process.
  * A TLS socket, and one of a runtime without such a handle, is read as a stream.
@@ -24,10 +24,9 @@ export function directReads(onData: (chunk: Buffer) => void): OnReadOpts {
 export function withDirectReads(accepted: Socket, onData: (chunk: Buffer) => void): Socket {
   const owner = accepted as Socket & { _handle?: { useUserBuffer?: unknown } | null };
   const handle = owner._handle;
-  if ('encrypted' in accepted || handle?.useUserBuffer === undefined)
-    return accepted.pause().on('data', onData);
+  if ('encrypted' in accepted || handle?.useUserBuffer === undefined) return accepted.on('data', onData);
   owner._handle = null;
   accepted.destroy();
   const socket = new Socket({ handle, onread: directReads(onData) } as SocketConstructorOpts);
-  return socket.on('error', () => undefined).pause(); // `close` follows an error.
+  return socket.on('error', () => undefined); // `close` follows an error.
 }

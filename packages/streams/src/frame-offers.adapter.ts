@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 
 import type { Accepted } from './acceptor.adapter.js';
 import { helloPrefix } from './frame-socket.js';
@@ -50,7 +51,11 @@ export class FrameOffers {
     const token = hello.startsWith(helloPrefix) ? hello.slice(helloPrefix.length) : '';
     const taker = this.#takers.get(token);
     this.withdraw(token);
-    if (taker?.remote.isEncrypted !== remote.isEncrypted || this.#clientsWithSocket.has(taker.remote)) {
+    if (
+      taker === undefined ||
+      !isEquallySecure(remote, taker.remote) ||
+      this.#clientsWithSocket.has(taker.remote)
+    ) {
       socket.destroy();
       return;
     }
@@ -65,4 +70,9 @@ export class FrameOffers {
       this.#clientsWithSocket.delete(taker.remote);
     });
   }
+}
+
+/** The call was admitted with its connection's TLS and client certificate, so its socket has to show as much. */
+function isEquallySecure(socket: RemoteEnd, call: RemoteEnd): boolean {
+  return socket.isEncrypted === call.isEncrypted && isDeepStrictEqual(socket.certificate, call.certificate);
 }

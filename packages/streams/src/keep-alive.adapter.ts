@@ -1,3 +1,6 @@
+import type { Http2Session } from 'node:http2';
+import type { Socket } from 'node:net';
+
 import type { Timers } from './ports.js';
 
 /** The real function is captured here, so that fake timers which a test installs later do not stop connections. */
@@ -7,19 +10,17 @@ export interface KeepAliveLimits {
   /** The peer is pinged every `keepAliveMs`, and must answer within `keepAliveTimeoutMs`. */
   readonly keepAliveMs: number;
   readonly keepAliveTimeoutMs: number;
-}
-
-/** An HTTP/2 session or a socket. */
-interface Destroyable {
-  readonly destroyed: boolean;
-  destroy(): void;
-  once(event: 'close', listener: () => void): unknown;
+  /**
+   * Pings only if something was sent since the last ping. This suits a process with many rarely used connections. Default false.
+   */
+  readonly restsWhileUnused?: boolean;
 }
 
 interface KeepAliveOptions {
   readonly limits: KeepAliveLimits;
-  readonly ping: (onAnswer: (error: Error | null) => void) => void;
-  /** If this is given, the peer is pinged only after `wasUsed` has been set. Each ping clears it. */
+  readonly ping: (onPong: () => void) => void;
+  readonly destroy: () => void;
+  /** With `restsWhileUnused` the peer is pinged only after `wasUsed` has been set. Each ping clears it. */
   readonly use?: { wasUsed: boolean } | undefined;
 }
 
@@ -28,31 +29,52 @@ interface KeepAliveOptions {
  * everything, would never close it.
  */
 export function keepAlive(
-  connection: Destroyable,
-  { limits, ping, use }: KeepAliveOptions,
+  socket: Socket,
+  { limits, ping, destroy, use }: KeepAliveOptions,
   timers: Timers,
 ): void {
   let cancel = (): void => undefined;
   const ask = (): void => {
-    if (connection.destroyed) return;
     if (use !== undefined) use.wasUsed = false;
-    cancel = timers.after(limits.keepAliveTimeoutMs, () => destroyNext(connection));
-    ping((error) => {
-      cancel();
-      if (error === null) wait();
-    });
+    cancel = timers.after(limits.keepAliveTimeoutMs, destroy);
+    ping(wait);
   };
+  const rests = (): boolean => limits.restsWhileUnused === true && use?.wasUsed === false;
   const wait = (): void => {
-    cancel = timers.after(limits.keepAliveMs, () => (use?.wasUsed === false ? wait() : ask()));
+    cancel();
+    if (!socket.destroyed) cancel = timers.after(limits.keepAliveMs, () => (rests() ? wait() : ask()));
   };
-  connection.once('close', () => cancel());
+  socket.once('close', () => cancel());
   wait();
 }
 
+export function keepSessionAlive(
+  session: Http2Session,
+  { socket, ...options }: { readonly socket: Socket } & Pick<KeepAliveOptions, 'limits' | 'use'>,
+  timers: Timers,
+): void {
+  const ping = (onPong: () => void): void => {
+    if (session.destroyed) return;
+    const onAnswer = (error: Error | null): void => {
+      if (error === null) onPong();
+    };
+    // Node sends no ping after a GOAWAY, although streams may still wait for answers. The peer acknowledges settings too.
+    if (session.closed) session.settings({}, onAnswer);
+    else session.ping(onAnswer);
+  };
+  keepAlive(socket, { ...options, ping, destroy: () => destroySession(session, socket) }, timers);
+}
+
 /**
- * Destroys a connection in the next turn. Node 20 aborts the process if an HTTP/2 session is destroyed in the turn in which a
- * stream with unsent messages was reset, and its peer resets that stream, too.
+ * Destroys a session in the next turn. Node 20 aborts the process if a session is destroyed in the turn in which a stream with
+ * unsent messages was reset, and its peer resets that stream, too.
+ *
+ * The socket is destroyed as well. Node would first wait for its last write, which never ends if the peer is silent, or has reset a
+ * TLS connection during the write.
  */
-export function destroyNext(connection: Destroyable): void {
-  setImmediate(() => connection.destroy());
+export function destroySession(session: Http2Session, socket: Socket): void {
+  setImmediate(() => {
+    session.destroy();
+    setImmediate(() => socket.destroy());
+  });
 }

@@ -11,7 +11,7 @@ import type { CallFailure } from '@kv/proto';
 
 import { FrameReader, UnreadableFrame } from './frame-reader.js';
 import { FrameSocket, type FrameSocketOptions } from './frame-socket.adapter.js';
-import { changeOverMessages, emptyFrame, framesHeader } from './frame-socket.js';
+import { changeOverMessages, endFrame, framesHeader, framesVersion } from './frame-socket.js';
 import { internalStatus, refusalIn, statusIn, statusOfEnd } from './status.js';
 
 /** The real function is captured here, so that fake timers which a test installs later do not stop connections. */
@@ -50,6 +50,7 @@ export class MessageStream {
   #sentMessages = 0;
   /** How many bytes the peer has sent on the frame socket, according to its trailers. */
   #frameSocketBytes = 0;
+  #isFinished = false;
   #hasStreamEnded = false;
   #status: CallFailure | undefined;
   #cause: Error | undefined;
@@ -64,7 +65,7 @@ export class MessageStream {
     this.#stream = session.request(
       {
         ...headers,
-        ...(frames && { [framesHeader]: '1' }),
+        ...(frames && { [framesHeader]: framesVersion }),
         ':method': 'POST',
         ':path': path,
         te: 'trailers',
@@ -78,7 +79,8 @@ export class MessageStream {
 
   /** Whether the stream takes more messages. After a GOAWAY it takes none, though the peer may still answer earlier ones. */
   get isOpen(): boolean {
-    return !this.#isOver && !this.#hasStreamEnded && this.#carrier.writable && !this.#session.closed;
+    if (this.#isFinished || this.#isOver || this.#hasStreamEnded) return false;
+    return this.#carrier.writable && !this.#session.closed;
   }
 
   /** Whether the peer never began the stream, as when it crossed a GOAWAY (RFC 9113, section 8.7). */
@@ -93,15 +95,19 @@ export class MessageStream {
 
   /** Sends one message with its length prefix, as `encodeFramed` makes it. */
   send(frame: Buffer): void {
-    this.#carrier.write(frame);
+    if (this.#carrier === this.#stream) this.#stream.write(frame);
+    else this.#frameSocket!.send(frame);
     this.#sentMessages += 1;
-    if (this.#frameSocket !== undefined) this.#frameSocket.wasUsed = true;
-    else if (this.#offer !== undefined && this.#sentMessages >= changeOverMessages) this.#dial(this.#offer);
+    if (this.#offer !== undefined && this.#sentMessages >= changeOverMessages) this.#dial(this.#offer);
   }
 
   /** Ends the sending side. Messages that were sent are still answered. */
   finish(lastFrame?: Buffer): void {
-    this.#carrier.end(lastFrame);
+    if (this.#isFinished) return;
+    this.#isFinished = true;
+    if (this.#carrier === this.#stream) this.#stream.end(lastFrame);
+    else if (this.#carrier.writable)
+      this.#carrier.write(lastFrame ? Buffer.concat([lastFrame, endFrame]) : endFrame);
   }
 
   /** Stops reading. Messages that have arrived already may still be delivered. */
@@ -119,7 +125,8 @@ export class MessageStream {
   }
 
   #listen(): void {
-    this.#stream.on('data', this.#newReader());
+    const read = this.#newReader(() => this.#frameSocket!.onEmptyMessage());
+    this.#stream.on('data', read);
     this.#stream.on('drain', this.#onDrain);
     this.#stream.on('response', (headers) => {
       this.#status = statusIn(headers);
@@ -144,13 +151,14 @@ export class MessageStream {
     });
   }
 
-  /** Returns a function that takes the bytes of one carrier. */
-  #newReader(): (chunk: Buffer) => void {
+  /** Returns a function that takes the bytes of one carrier. After the change-over an empty message is not an answer. */
+  #newReader(onEmptyMessage?: () => void): (chunk: Buffer) => void {
     const reader = new FrameReader({
       bytesMax: this.#options.messageBytesMax,
       onMessage: (message) => {
-        const isPong = message.length === 0 && this.#carrier !== this.#stream;
-        if (!this.#isOver && !isPong) this.#handler.onMessage(message);
+        if (this.#isOver) return;
+        if (message.length > 0 || this.#carrier === this.#stream) this.#handler.onMessage(message);
+        else onEmptyMessage?.();
       },
     });
     return (chunk) => {
@@ -171,24 +179,15 @@ export class MessageStream {
 
   #dial(token: string): void {
     this.#offer = undefined;
-    const onOpen = (): void => {
-      const { socket } = this.#frameSocket!;
-      if (!this.isOpen) return;
-      this.#stream.write(emptyFrame);
-      this.#carrier = socket.on('drain', this.#onDrain);
-    };
-    // A service mesh may pass the socket on, and end a gRPC call that seems idle. The node ignores these bytes.
-    const onPing = (): void => {
-      if (this.#carrier !== this.#stream && this.#stream.writable) this.#stream.write(emptyFrame);
+    const onOpen = (): boolean => {
+      if (!this.isOpen) return false;
+      this.#carrier = this.#frameSocket!.socket.on('drain', this.#onDrain);
+      return true;
     };
     const onLost = (cause: Error | undefined): void => this.#lose(cause);
+    const handler = { onOpen, onData: this.#newReader(), onLost };
     try {
-      this.#frameSocket = new FrameSocket(token, this.#options.frames!, {
-        onOpen,
-        onPing,
-        onData: this.#newReader(),
-        onLost,
-      });
+      this.#frameSocket = new FrameSocket(token, this.#stream, this.#options.frames!, handler);
     } catch {
       // The certificates could not be read again. The connection that exists still serves.
     }

@@ -9,7 +9,7 @@ import type { Accepted } from './acceptor.adapter.js';
 import type { FairTurns, Step } from './fair-turns.js';
 import type { FrameOffers, FrameTaker } from './frame-offers.adapter.js';
 import { UnreadableFrame } from './frame-reader.js';
-import { framesHeader } from './frame-socket.js';
+import { emptyFrame, framesHeader, framesVersion, isEndMessage } from './frame-socket.js';
 import { bytesPerCost, Inbox } from './inbox.js';
 import type { ServedFrameSocket } from './served-frame-socket.adapter.js';
 import type { CallHandler, ServedCall, ServedMethod } from './served-method.js';
@@ -53,7 +53,7 @@ export class StreamedCall implements ServedCall, FrameTaker {
   /** The messages travel on the stream, until the caller changes over to the frame socket. */
   #carrier: Duplex;
   readonly #options: StreamedCallOptions;
-  readonly #inbox: Inbox;
+  #inbox: Inbox;
   readonly #headerBytes: number;
   #trailers: OutgoingHttpHeaders = { 'grpc-status': 0 };
   #isOver = false;
@@ -61,8 +61,9 @@ export class StreamedCall implements ServedCall, FrameTaker {
   #isThrottled = false;
   /** Prevents re-entry, since a handler may resume the call while it handles a message. */
   #isHandling = false;
-  /** The caller has ended its requests, and the handler was not told yet. */
-  #isEndDue = false;
+  /** The requests are `ending` if the caller has ended them, and the handler was not told yet. */
+  #requests: 'open' | 'ending' | 'ended' = 'open';
+  #hasReadSincePing = false;
   /** The size of the request, which a call that is not a stream holds until it ends. */
   #requestBytes = 0;
   /** The memory that was last reported to the connection table. */
@@ -76,21 +77,18 @@ export class StreamedCall implements ServedCall, FrameTaker {
     this.#carrier = stream;
     this.#options = options;
     this.metadata = { get: (key) => headers[key]?.toString() };
-    this.#inbox = new Inbox({
-      bytesMax: method.requestBytesMax,
-      decompress: decompressor(headers['grpc-encoding'], method),
-      partsOf: method.partsOf,
-    });
-    const wantsOffer = method.isStream === true && headers[framesHeader] === '1';
+    this.#inbox = inboxOf(options);
+    const wantsOffer = method.isStream === true && headers[framesHeader] === framesVersion;
     this.#offer = wantsOffer ? options.offers?.offer(this) : undefined;
     // Send the headers at once, so that the caller learns that the call is open before there is an answer.
     stream.respond({ ...answerHeaders, [framesHeader]: this.#offer }, { waitForTrailers: true });
     stream.on('wantTrailers', () => stream.sendTrailers(this.#trailers));
-    const onInput = (input: Buffer | 'end' = 'end'): void => {
-      if (this.#carrier === stream) this.#onInput(input);
-    };
-    stream.on('data', onInput).on('end', onInput);
-    stream.on('error', () => undefined); // `close` follows.
+    stream.on('data', (chunk: Buffer) => (this.#carrier === stream ? this.#onData(chunk) : this.#onPing()));
+    stream.on('end', () => {
+      if (this.#carrier !== stream) return;
+      this.#requests = 'ending';
+      this.#read();
+    });
     stream.on('close', () => {
       this.#over();
       this.#frameSocket?.socket.destroy();
@@ -139,7 +137,7 @@ export class StreamedCall implements ServedCall, FrameTaker {
     if (this.#isOver) return;
     this.#over();
     // The trailers may overtake the last answers on the frame socket, so they say how much the caller has to wait for.
-    if (this.#frameSocket !== undefined) this.#trailers[framesHeader] = this.#frameSocket.sentBytes;
+    if (this.#carrier !== this.#stream) this.#trailers[framesHeader] = this.#frameSocket!.sentBytes;
     this.#stream.end();
     this.#carrier.resume(); // Later requests are read and dropped.
   }
@@ -155,23 +153,55 @@ export class StreamedCall implements ServedCall, FrameTaker {
     if (hasCode(error, 'unauthenticated')) connection.entry.disproven();
   }
 
-  readonly #onInput = (input: Buffer | 'end'): void => {
+  readonly #onData = (chunk: Buffer): void => {
     if (this.#isOver) return;
-    if (input === 'end') this.#isEndDue = true;
-    else this.#inbox.add(input);
+    this.#hasReadSincePing = true;
+    this.#inbox.add(chunk);
     this.#read();
   };
 
-  /** The first empty message changes over to the frame socket, and the later ones are pings. */
-  #onEmptyMessage(frameSocket: ServedFrameSocket, message: Buffer): void {
+  #onMessage(message: Buffer): void {
     if (this.#carrier === this.#stream) {
-      this.#carrier = frameSocket.socket;
-      this.#stream.resume();
-      const onLost = (): void => {
-        if (!this.#isOver) this.fail(new KvError('unavailable', 'the connection was lost'));
-      };
-      frameSocket.changeOver({ onInput: this.#onInput, onLost });
-    } else if (this.unsentBytes === 0) this.send(message);
+      if (message.length > 0 || this.#frameSocket === undefined) this.handler.onMessage(message);
+      else this.#changeOver(this.#frameSocket);
+    } else if (message.length === 0) this.#pongOnSocket();
+    else if (this.#requests === 'ended') throw this.#unreadable('a message came after the end of the call');
+    else if (isEndMessage(message)) this.#endRequests();
+    else this.handler.onMessage(message);
+  }
+
+  #changeOver(frameSocket: ServedFrameSocket): void {
+    this.#carrier = frameSocket.socket;
+    // Only pings follow on gRPC. A part of one must not be read as the beginning of the socket's first message.
+    this.#inbox = inboxOf(this.#options);
+    this.#stream.resume().write(emptyFrame);
+    const onLost = (): void => {
+      if (!this.#isOver) this.fail(new KvError('unavailable', 'the connection was lost'));
+    };
+    frameSocket.changeOver({ onData: this.#onData, onLost });
+  }
+
+  /**
+   * Answers a ping on gRPC. The socket's own ping may wait behind requests that are not handled yet, or are still arriving. It is
+   * then answered here too, so that the caller does not take a busy socket for a silent one.
+   */
+  #onPing(): void {
+    if (this.#isOver) return;
+    if (this.#stream.writableLength === 0) this.#stream.write(emptyFrame);
+    const isArriving = this.#inbox.isWithinMessage && this.#hasReadSincePing;
+    this.#hasReadSincePing = false;
+    if (isArriving || this.#inbox.waitingBytes > 0) this.#pongOnSocket();
+  }
+
+  /** Any bytes answer a ping on the socket, so pongs do not pile up for a caller that does not read. */
+  #pongOnSocket(): void {
+    if (this.unsentBytes === 0) this.#frameSocket!.send(emptyFrame, this.#onSent);
+  }
+
+  #endRequests(): void {
+    this.#requests = 'ended';
+    if (this.#inbox.isWithinMessage) throw this.#unreadable('the call ended within a message');
+    this.handler.onEnd();
   }
 
   readonly #onSent = (): void => {
@@ -226,14 +256,11 @@ export class StreamedCall implements ServedCall, FrameTaker {
     const part = this.#inbox.next();
     if (part !== undefined) {
       if (this.#options.method.isStream !== true) this.#requestBytes = part.message.length;
-      if (part.message.length > 0 || this.#frameSocket === undefined) this.handler.onMessage(part.message);
-      else this.#onEmptyMessage(this.#frameSocket, part.message);
+      this.#onMessage(part.message);
       return part.cost;
     }
-    if (!this.#isEndDue) return undefined;
-    this.#isEndDue = false;
-    if (this.#inbox.isWithinMessage) throw this.#unreadable('the call ended within a message');
-    this.handler.onEnd();
+    if (this.#requests !== 'ending') return undefined;
+    this.#endRequests();
     // A call that is not a stream decodes its request only now.
     return this.#requestBytes / bytesPerCost;
   }
@@ -268,6 +295,11 @@ export function trailersOf({ status, details, trailer }: CallFailure): OutgoingH
   const trailers = { 'grpc-status': status, 'grpc-message': text };
   if (trailer === undefined) return trailers;
   return { ...trailers, [errorTrailerKey]: Buffer.from(trailer).toString('base64') };
+}
+
+function inboxOf({ method, headers }: StreamedCallOptions): Inbox {
+  const decompress = decompressor(headers['grpc-encoding'], method);
+  return new Inbox({ bytesMax: method.requestBytesMax, decompress, partsOf: method.partsOf });
 }
 
 /** Returns `undefined` if the caller names no compression, or one that is not supported. */

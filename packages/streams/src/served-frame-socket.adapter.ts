@@ -4,8 +4,8 @@ import { withDirectReads } from './direct-reads.adapter.js';
 import { emptyFrame } from './frame-socket.js';
 
 export interface ServedFrameSocketHandler {
-  /** Gets bytes that are never overwritten, and `end` when the caller has no more requests. */
-  onInput(input: Buffer | 'end'): void;
+  /** Gets bytes that are never overwritten. */
+  onData(chunk: Buffer): void;
   onLost(): void;
 }
 
@@ -16,21 +16,27 @@ export class ServedFrameSocket {
   readonly socket: Socket;
   sentBytes = emptyFrame.length;
   #handler: ServedFrameSocketHandler | undefined = undefined;
+  /** What has arrived before the change-over. The socket is paused then, so the rest stays with the caller. */
+  readonly #early: Buffer[] = [];
 
   constructor(accepted: Socket) {
-    this.socket = withDirectReads(accepted, (chunk) => this.#handler?.onInput(chunk));
-    // The caller ends its requests by closing its half, and then waits for the remaining answers.
-    this.socket.allowHalfOpen = true;
-    this.socket.once('end', () => this.#handler?.onInput('end')).once('close', () => this.#handler?.onLost());
+    this.socket = withDirectReads(accepted, (chunk) => {
+      if (this.#handler !== undefined) this.#handler.onData(chunk);
+      else {
+        this.#early.push(chunk);
+        this.socket.pause();
+      }
+    });
+    this.socket.once('close', () => this.#handler?.onLost());
     this.socket.write(emptyFrame);
   }
 
-  /** Begins to read. An end or a loss that came earlier is reported now. */
+  /** Begins to pass bytes on. The bytes or the loss that came earlier are reported now. */
   changeOver(handler: ServedFrameSocketHandler): void {
     this.#handler = handler;
     this.socket.resume();
+    for (const chunk of this.#early.splice(0)) handler.onData(chunk);
     if (this.socket.destroyed) handler.onLost();
-    else if (this.socket.readableEnded) handler.onInput('end');
   }
 
   /** Calls `onSent` only if the frame had to wait. Nearly none has to, and a callback would cost a turn of Node's tick queue. */

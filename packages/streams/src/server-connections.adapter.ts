@@ -14,7 +14,7 @@ import type { ConnectionTable, ConnectionTableLimits } from './connection-table.
 import type { ConnectionLimits } from './connection.adapter.js';
 import { FairTurns, type NextTurn } from './fair-turns.js';
 import { FrameOffers } from './frame-offers.adapter.js';
-import { keepAlive } from './keep-alive.adapter.js';
+import { keepSessionAlive } from './keep-alive.adapter.js';
 import type { Timers } from './ports.js';
 import { countsResetsHeader, ResetBudget } from './reset-budget.js';
 import { StreamedCall, type StreamedCallOptions, trailersOf } from './served-call.adapter.js';
@@ -115,17 +115,19 @@ export class ServerConnections {
     session.once('close', () => this.#sessions.delete(session));
     const { limits } = this.#options;
     session.setLocalWindowSize(limits.windowBytes);
-    keepAlive(session, { limits, ping: session.ping.bind(session) }, this.#timers);
+    keepSessionAlive(session, { limits, socket: connection.socket }, this.#timers);
   }
 
   #called(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, connection: Accepted): void {
+    stream.on('error', () => undefined); // `close` follows.
     this.#countResets(stream, headers);
+    // A call that was cancelled within the connection's first bytes is over already, and answering it would throw.
+    if (stream.closed || stream.destroyed) return;
     const path = headers[':path'] ?? '';
     const { methods, failureOf, limits } = this.#options;
     const method = methods.get(path);
     const isGrpc = headers['content-type']?.startsWith('application/grpc') === true;
     if (!isGrpc || method === undefined) {
-      stream.on('error', () => undefined);
       const unimplemented = trailersOf({
         status: unimplementedStatus,
         details: `there is no method ${path}`,

@@ -33,7 +33,6 @@ export async function trialHandshake(material: TlsMaterial): Promise<Distrust> {
       server.on('tlsClientError', failed);
       // In TLS 1.3 the client finishes first, so both verdicts are known here.
       server.on('secureConnection', (served) => {
-        served.on('error', () => undefined);
         resolve({ asServer: verdict(client), asClient: verdict(served) });
       });
       server.emit('connection', far);
@@ -46,7 +45,7 @@ export async function trialHandshake(material: TlsMaterial): Promise<Distrust> {
 /** Returns why callers of this host would refuse the certificate, or `undefined` if it names the host. */
 export function nameProblem({ certificate }: TlsMaterial, host: string): string | undefined {
   return (
-    certificate && checkServerIdentity(serverNameOf(host) || host, certificate.toLegacyObject())?.message
+    certificate && checkServerIdentity(serverNameOf(host) ?? host, certificate.toLegacyObject())?.message
   );
 }
 

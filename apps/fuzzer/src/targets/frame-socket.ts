@@ -15,6 +15,7 @@ import { damagedFrames, frameBytesMax, plainFrames } from './wire.js';
 
 const path = '/fuzz.Echo/Echo';
 const emptyFrame = framed(Buffer.alloc(0));
+const endMessage = Buffer.of(0);
 
 export const frameSocket: Target = {
   cases: 1_000,
@@ -30,13 +31,13 @@ export const frameSocket: Target = {
 };
 
 async function changeOver(session: ClientHttp2Session, port: number, random: SeededRandom): Promise<boolean> {
-  const headers = { ':method': 'POST', ':path': path, 'content-type': 'application/grpc', 'kv-frames': '1' };
+  const headers = { ':method': 'POST', ':path': path, 'content-type': 'application/grpc', 'kv-frames': '2' };
   const stream = session
     .request(headers)
     .on('error', () => undefined)
     .resume();
   const [offer] = (await once(stream, 'response')) as [IncomingHttpHeaders];
-  const hello = Buffer.from(`KVF1${String(offer['kv-frames'])}`);
+  const hello = Buffer.from(`KVF2${String(offer['kv-frames'])}`);
   const given =
     random.float() < 0.25 ? Buffer.concat([hello.subarray(0, 1), mutate(hello.subarray(1), random)]) : hello;
   const socket = connect({ port, host: '127.0.0.1', noDelay: true }).on('error', () => undefined);
@@ -48,17 +49,27 @@ async function changeOver(session: ClientHttp2Session, port: number, random: See
   equal(isAccepted, given.equals(hello));
   if (!isAccepted) return false;
 
-  const bytes = damagedFrames(random);
+  const bytes = Buffer.concat([damagedFrames(random), framed(endMessage)]);
+  const sent = plainFrames(bytes);
+  const endAt = sent.messages.findIndex((message) => message.equals(endMessage));
+  // The damage may have made the end a part of another message. The server then waits until it loses the socket.
+  const isEndLost = endAt === -1 && sent.isCutShort !== undefined;
+  const expected = withoutPings(endAt === -1 ? sent.messages : sent.messages.slice(0, endAt));
+  const echoed = (): Buffer[] => withoutPings(plainFrames(Buffer.concat(chunks)).messages);
+  const ended = once(stream, 'trailers') as Promise<[IncomingHttpHeaders]>;
   stream.write(emptyFrame);
   for (const chunk of cut(bytes, random)) socket.write(chunk);
-  socket.end();
-  const [trailers] = (await once(stream, 'trailers')) as [IncomingHttpHeaders];
-  while (socket.bytesRead < Number(trailers['kv-frames'])) await once(socket, 'data');
-  const [sent, echoed] = [plainFrames(bytes), plainFrames(Buffer.concat(chunks))];
-  const withoutPings = (messages: readonly Buffer[]): Buffer[] => messages.filter(({ length }) => length > 0);
-  deepEqual(withoutPings(echoed.messages), withoutPings(sent.messages));
-  equal(trailers['grpc-status'] === '0', sent.isCutShort === false);
-  return sent.isCutShort === false;
+  while (echoed().length < expected.length) await once(socket, 'data');
+  if (isEndLost) socket.end();
+  const [trailers] = await ended;
+  while (!isEndLost && socket.bytesRead < Number(trailers['kv-frames'])) await once(socket, 'data');
+  deepEqual(echoed(), expected);
+  equal(trailers['grpc-status'] === '0', endAt !== -1);
+  return endAt !== -1;
+}
+
+function withoutPings(messages: readonly Buffer[]): Buffer[] {
+  return messages.filter(({ length }) => length > 0);
 }
 
 async function startServer(): Promise<{ port: number; stop: () => Promise<void> }> {

@@ -60,13 +60,18 @@ export function connectGrpc(
       throw new ReplicaUnreachable(`${address} answered something else than ${name}`, { sent: true });
     };
   }
+  const ping = callOn(cluster, 'ping');
   return {
     write: callOn(client, 'write'),
     repair: callOn(repair, 'repair'),
     read: callOn(client, 'read'),
     scanPartition: callOn(cluster, 'scanPartition'),
     readRange: callOn(cluster, 'readRange'),
-    ping: callOn(cluster, 'ping'),
+    ping(request, options) {
+      // The probe travels on one link, and the frame socket of any other may have fallen silent.
+      void connection.check();
+      return ping(request, options);
+    },
     digest: callOn(cluster, 'digest'),
     compare: callOn(cluster, 'compare'),
     round: callOn(cluster, 'round'),

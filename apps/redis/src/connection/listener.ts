@@ -46,6 +46,7 @@ export async function listen(
   server.maxConnections = connectionsMax + refusedMax;
   server.prependListener('connection', (socket) => {
     sockets.add(socket);
+    socket.on('error', () => undefined); // `close` follows.
     socket.once('close', () => sockets.delete(socket));
   });
   try {

@@ -142,8 +142,14 @@ class GrpcConnection implements ClientConnection {
     return this.#unary(methods.describe, request, options);
   }
 
-  status(request: StatusRequest, options: CallOptions): Promise<StatusResponse> {
-    return this.#unary(methods.status, request, options);
+  /** The client judges a node by this call, so the frame socket, which carries the operations, has to answer too. */
+  async status(request: StatusRequest, options: CallOptions): Promise<StatusResponse> {
+    const [response, isSound] = await Promise.all([
+      this.#unary(methods.status, request, options),
+      this.#connection.check(),
+    ]);
+    if (!isSound) throw new KvError('unavailable', 'a connection to the node fell silent');
+    return response;
   }
 
   vitals(request: VitalsRequest, options: CallOptions): Promise<VitalsResponse> {

@@ -1,0 +1,88 @@
+/**
+ * Finds out whether one of a stream's two connections has fallen silent, as when a firewall has forgotten it (protocol rule 59).
+ *
+ * A check pings both. One is silent if nothing arrives on it while the other answers several pings in a row. The verdict counts round
+ * trips and not only time, so a node or a caller that is busy or frozen keeps its connections. If both are silent, the check stays
+ * open: that is a sick node, which the callers' own time-outs judge.
+ */
+import type { Timers } from './ports.js';
+
+export type Carrier = 'grpc' | 'socket';
+
+export interface SilenceDetectorPorts {
+  readonly timers: Timers;
+  /** Sends a ping on both connections. */
+  ping(): void;
+  /** Returns the bytes that have arrived for all calls of the gRPC connection. */
+  grpcBytes(): number;
+  onSilent(carrier: Carrier): void;
+}
+
+/** A verdict takes at least 750 ms. TCP resends a segment twice in that time, and a health check waits for a second. */
+const pingPauseMs = 250;
+const repeatedPingsMax = 3;
+
+interface Check {
+  readonly result: Promise<boolean>;
+  readonly resolve: (isSound: boolean) => void;
+  answering?: Carrier;
+  repeatedPings: number;
+  grpcBytes: number;
+  cancelPause?: (() => void) | undefined;
+}
+
+export class SilenceDetector {
+  readonly #ports: SilenceDetectorPorts;
+  #check: Check | undefined = undefined;
+
+  constructor(ports: SilenceDetectorPorts) {
+    this.#ports = ports;
+  }
+
+  /** Begins a check, or joins the one in flight. Resolves to false if a connection is silent. */
+  check(): Promise<boolean> {
+    if (this.#check !== undefined) return this.#check.result;
+    let resolve!: Check['resolve'];
+    const result = new Promise<boolean>((settle) => (resolve = settle));
+    this.#check = { result, resolve, repeatedPings: 0, grpcBytes: this.#ports.grpcBytes() };
+    this.#ports.ping();
+    return result;
+  }
+
+  heard(carrier: Carrier): void {
+    const check = this.#check;
+    if (check === undefined) return;
+    check.answering ??= carrier;
+    if (carrier !== check.answering) this.#settle(true);
+    else if (check.cancelPause === undefined) this.#endRound(check);
+  }
+
+  /** Ends the check in flight without blaming a connection. */
+  close(): void {
+    this.#settle(true);
+  }
+
+  #endRound(check: Check): void {
+    const missing = check.answering === 'grpc' ? 'socket' : 'grpc';
+    const grpcBytes = this.#ports.grpcBytes();
+    // On a slow network the pong may wait behind the answers of other calls, such as the pages of a scan.
+    const isBusy = missing === 'grpc' && grpcBytes > check.grpcBytes;
+    check.grpcBytes = grpcBytes;
+    if (!isBusy) check.repeatedPings += 1;
+    if (check.repeatedPings > repeatedPingsMax) {
+      this.#settle(false);
+      this.#ports.onSilent(missing);
+      return;
+    }
+    check.cancelPause = this.#ports.timers.after(pingPauseMs, () => {
+      check.cancelPause = undefined;
+      this.#ports.ping();
+    });
+  }
+
+  #settle(isSound: boolean): void {
+    this.#check?.cancelPause?.();
+    this.#check?.resolve(isSound);
+    this.#check = undefined;
+  }
+}
