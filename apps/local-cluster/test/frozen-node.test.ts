@@ -2,6 +2,7 @@ import { expect, it, jest } from '@jest/globals';
 
 import { countDuring } from './counting.js';
 import { range } from './in-flight.js';
+import { startSecuredCluster } from './secured-cluster.js';
 import { createStage } from './stage.js';
 
 jest.setTimeout(300_000);
@@ -9,9 +10,11 @@ jest.setTimeout(300_000);
 const stage = createStage();
 
 it('increments leave a process that is stopped by SIGSTOP, locks survive it, and nothing counts twice when it goes on', async () => {
-  const { endpoints, nodes } = await stage.cluster();
+  const { endpoints, nodes, credentials } = await startSecuredCluster(stage);
   // An operation that stayed at the frozen node would outlast the test.
-  const clients = [true, false].map((routing) => stage.client(endpoints, { routing, timeoutMs: 600_000 }));
+  const clients = [true, false].map((routing) =>
+    stage.client(endpoints, { ...credentials, routing, timeoutMs: 600_000 }),
+  );
   const keys = range(8).map((index) => `counter/${index}`);
   const locks = await Promise.all(keys.map((key) => clients[0]!.lock(`lock/${key}`)));
 

@@ -7,23 +7,19 @@ import { beforeAll, expect, it } from '@jest/globals';
 import type { LocalNode } from '../src/index.js';
 import { range } from './in-flight.js';
 import { runScriptOf } from './operating-page.js';
-import { untilServing } from './rolling-upgrade.js';
 import { runKv } from './run-command.js';
+import { startSecuredCluster } from './secured-cluster.js';
 import { createStage } from './stage.js';
-import { startSecuredNodes, trialSecurity } from './trial-security.js';
 
 const stage = createStage();
-let nodes: LocalNode[];
+let nodes: readonly LocalNode[];
 let env: Record<string, string>;
 
 beforeAll(async () => {
-  const { path, tls, token } = await trialSecurity(stage);
-  nodes = await startSecuredNodes(stage, path);
-  const client = stage.client(
-    nodes.map(({ address }) => address),
-    { tls, token },
-  );
-  for (const node of nodes) await untilServing(client, node);
+  const cluster = await startSecuredCluster(stage);
+  const { tls, token } = cluster.credentials;
+  nodes = cluster.nodes;
+  const client = stage.client(cluster.endpoints, { tls, token });
   await client.putMany(range(500).map((i) => [`key ${i}`, `välue\n${i}`]));
   await client.put('session', 'expires', { ttlMs: 3_600_000 });
   env = {

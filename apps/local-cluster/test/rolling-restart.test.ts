@@ -1,26 +1,29 @@
 import { beforeAll, expect, it, jest } from '@jest/globals';
 import { KvClient } from '@kv/client';
 
-import type { LocalCluster, LocalNode } from '../src/index.js';
+import type { LocalNode } from '../src/index.js';
 import { countDuring, failuresOf } from './counting.js';
 import { range } from './in-flight.js';
+import { type SecuredCluster, startSecuredCluster } from './secured-cluster.js';
 import { createStage } from './stage.js';
 import { transferDuring } from './transferring.js';
 
 jest.setTimeout(300_000);
 
 const stage = createStage();
-let cluster: LocalCluster;
+let cluster: SecuredCluster;
 let counters: KvClient[];
 
 beforeAll(async () => {
-  cluster = await stage.cluster();
+  cluster = await startSecuredCluster(stage);
   // Without routing a client sends updates to any node, which forwards them.
-  counters = [true, true, false, false].map((routing) => stage.client(cluster.endpoints, { routing }));
+  counters = [true, true, false, false].map((routing) =>
+    stage.client(cluster.endpoints, { ...cluster.credentials, routing }),
+  );
 });
 
 it('no operation fails and no increment is lost or repeated while every node is restarted in turn, without a pause', async () => {
-  const client = new KvClient(cluster.endpoints);
+  const client = new KvClient(cluster.endpoints, cluster.credentials);
   stage.atEnd(() => client.close());
   const load = { isOver: false, operations: 0 };
   const workers = range(8).map(async (worker) => {
@@ -58,6 +61,6 @@ async function restartInTurn(end: (node: LocalNode) => Promise<void>): Promise<v
   for (const node of cluster.nodes) {
     await end(node);
     node.start();
-    await node.waitUntilServing({ timeoutMs: 60_000 });
+    await node.waitUntilServing();
   }
 }

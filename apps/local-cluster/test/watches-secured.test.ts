@@ -4,10 +4,10 @@ import { beforeAll, expect, it } from '@jest/globals';
 import type { KvClient } from '@kv/client';
 
 import { eventually } from './eventually.js';
-import { untilServing } from './rolling-upgrade.js';
 import { runKv } from './run-command.js';
+import { startSecuredCluster } from './secured-cluster.js';
 import { createStage } from './stage.js';
-import { startSecuredNodes, trialSecurity } from './trial-security.js';
+import { trialSecurity } from './trial-security.js';
 import { eventsUntil, expectToHold, isSynced, type TextEvent } from './watching.js';
 
 const stage = createStage();
@@ -16,8 +16,8 @@ let ops: KvClient;
 let shop: KvClient;
 
 beforeAll(async () => {
-  const { path, tls, token } = await trialSecurity(stage);
-  usersFile = path('users.yaml');
+  const security = await trialSecurity(stage);
+  usersFile = security.path('users.yaml');
   const added = await runKv([
     'users',
     'add',
@@ -28,11 +28,9 @@ beforeAll(async () => {
     '--read',
     'app/price/',
   ]);
-  const nodes = await startSecuredNodes(stage, path);
-  const endpoints = nodes.map(({ address }) => address);
-  ops = stage.client(endpoints, { tls, token });
-  shop = stage.client(endpoints, { tls, token: added.stdout });
-  for (const node of nodes) await untilServing(ops, node);
+  const { endpoints, credentials } = await startSecuredCluster(stage, { security });
+  ops = stage.client(endpoints, credentials);
+  shop = stage.client(endpoints, { ...credentials, token: added.stdout });
 });
 
 it('with users and TLS, a watch tells only the keys that its user may read', async () => {
