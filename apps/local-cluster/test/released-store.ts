@@ -8,6 +8,12 @@ import { range } from './in-flight.js';
 import type { Released } from './released.js';
 import type { Stage } from './stage.js';
 
+const ports = {
+  fileSystem: storage.nodeFileSystem(),
+  clock: storage.systemClock(),
+  timers: storage.systemTimers(),
+};
+
 /** The release writes a checkpoint and a log, and today's code reads both. */
 export async function expectEmbeddedStoreToOpen(stage: Stage, released: Released): Promise<void> {
   const directory = join(await stage.directory(), 'store');
@@ -31,13 +37,12 @@ export async function expectEmbeddedStoreToOpen(stage: Stage, released: Released
  *
  * @returns the keys that have a value
  */
-export async function expectNodeStoreToOpen(released: Released, dataDirectory: string): Promise<string[]> {
+export async function expectNodeStoreToOpen(
+  released: Released,
+  dataDirectory: string,
+  formatVersion: number,
+): Promise<string[]> {
   const directory = join(dataDirectory, 'store');
-  const ports = {
-    fileSystem: storage.nodeFileSystem(),
-    clock: storage.systemClock(),
-    timers: storage.systemTimers(),
-  };
   const before = await released.storage.openEngine({ directory, retainTombstones: true }, ports);
   const timestamp = before.newestTimestamp;
   const renew = (name: string): void => {
@@ -53,7 +58,9 @@ export async function expectNodeStoreToOpen(released: Released, dataDirectory: s
   renew('renewed in the log');
   const stored = contentOf(before);
   await before.close();
-  expect(await readFile(join(directory, 'MANIFEST'), 'utf8')).toMatch(/^kv-storage 4 /);
+  expect(await readFile(join(directory, 'MANIFEST'), 'utf8')).toMatch(
+    new RegExp(`^kv-storage ${formatVersion} `),
+  );
   expect(stored.records.filter(({ isRenewed }) => isRenewed).length).toBeGreaterThanOrEqual(2);
   expect(stored.promises.length).toBeGreaterThan(2);
 
@@ -64,15 +71,47 @@ export async function expectNodeStoreToOpen(released: Released, dataDirectory: s
   return found.records.flatMap(({ key, value }) => (value === '' ? [] : key));
 }
 
+/**
+ * Returns the keys on which the release finds the same intent in the directories of all its stopped nodes. A key is `committed` if most
+ * directories have the committed status of that intent, and `undecided` if none has a status of it.
+ */
+export async function intentsIn(released: Released, dataDirectories: readonly string[]) {
+  const { openEngine, readIntent, statusKeyOf } = released.storage;
+  const records = [];
+  for (const dataDirectory of dataDirectories) {
+    const engine = await openEngine(
+      { directory: join(dataDirectory, 'store'), retainTombstones: true },
+      ports,
+    );
+    records.push(...contentOf(engine).records);
+    await engine.close();
+  }
+  const keys = { committed: new Set<string>(), undecided: new Set<string>() };
+  const intents = records.filter(({ hasIntent }) => hasIntent);
+  for (const { key, value, version } of intents) {
+    if (intents.filter((other) => other.key === key && other.value === value).length < dataDirectories.length)
+      continue;
+    const { id } = readIntent({ value: Buffer.from(value, 'hex'), version });
+    const statusKey = Buffer.from(statusKeyOf(id)).toString('latin1');
+    const statuses = records.filter((record) => record.key === statusKey);
+    if (statuses.length === 0) keys.undecided.add(key);
+    if (statuses.filter(({ tombstone }) => !tombstone).length > dataDirectories.length / 2)
+      keys.committed.add(key);
+  }
+  return keys;
+}
+
 function contentOf(engine: storage.StorageEngine) {
   const fieldsOf = ({ record }: storage.StoredRecord) => {
     const { key, value, version, stamp, isRenewed, tombstone, expiresAtMs } = record;
     return {
-      key: Buffer.from(key).toString(),
+      key: Buffer.from(key).toString('latin1'),
       value: Buffer.from(value).toString('hex'),
       version,
       stamp,
       isRenewed,
+      // The records of releases without transactions lack this field.
+      hasIntent: (record as Partial<storage.RecordView>).hasIntent ?? false,
       tombstone,
       expiresAtMs,
     };
@@ -80,7 +119,7 @@ function contentOf(engine: storage.StorageEngine) {
   const all = (scan: (partition: number) => Iterable<storage.StoredRecord>) =>
     range(engine.partitions)
       .flatMap((partition) => Array.from(scan(partition), fieldsOf))
-      .sort((a, b) => a.key.localeCompare(b.key));
+      .sort((a, b) => (a.key < b.key ? -1 : 1));
   return {
     records: all((partition) => engine.scanPartition(partition)),
     promises: all((partition) => engine.promises.scanPartition(partition)),

@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 
 import type * as client from '@kv/client';
 import type * as node from '@kv/node';
+import type * as redis from '@kv/redis';
 import type * as storage from '@kv/storage';
 import { transformFileSync } from '@swc/core';
 
@@ -16,6 +17,7 @@ import { root } from './run-command.js';
 export const firstRelease = '0ac66fff7b5db5713b5404956f0ab1ef4ffe2a07';
 export const secondRelease = '046aa7eac8860cf13c155a2d3f1f9c05ebc36903';
 export const thirdRelease = 'a324f2ac09d5d4e5830cf4097c2dfe6e26958177';
+export const fourthRelease = '25cd7a15cad02a8a97fca1454b25da7cc2ca7fcf';
 
 export interface Released {
   readonly client: typeof client;
@@ -25,6 +27,8 @@ export interface Released {
   readonly cluster: typeof cluster;
   /** The path of its kv command. */
   readonly cliMain: string;
+  /** Loads its Redis gateway, which the early releases lack. */
+  loadRedis(): Promise<typeof redis>;
 }
 
 /** Naming the repository keeps git from searching upwards, where it may find another project's. */
@@ -47,6 +51,7 @@ export async function loadReleased(commit: string): Promise<Released> {
     node: (await load('apps/node')) as Released['node'],
     cluster: (await load('apps/local-cluster')) as Released['cluster'],
     cliMain: join(folder, 'apps/cli/dist/main.js'),
+    loadRedis: () => load('apps/redis') as Promise<typeof redis>,
   };
 }
 
@@ -67,6 +72,8 @@ async function build(commit: string, folder: string): Promise<void> {
       encoding: 'utf8',
     });
     for (const path of paths.split('\n').filter(isSource)) stripTypes(unfinished, path);
+    // The console's page is not built, but a node with an HTTP port needs its folder.
+    mkdirSync(join(unfinished, 'apps/console/dist/web'), { recursive: true });
     // Another test file may have built the same release meanwhile.
     if (!existsSync(folder)) renameSync(unfinished, folder);
   } finally {

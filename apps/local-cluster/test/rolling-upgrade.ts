@@ -23,6 +23,8 @@ export interface ReleasedCluster {
   readonly credentials: KvClientOptions;
   /** The release has updates and watches, so they work throughout the upgrade. */
   readonly hasUpdates?: boolean;
+  /** The release has transactions, so they work throughout the upgrade. */
+  readonly hasTransactions?: boolean;
   readonly releasedClient: KvClient;
   readonly todaysClient: KvClient;
 }
@@ -43,15 +45,32 @@ export interface UpgradedNode {
 export const orderedPrefix = 'ordered/';
 export const ordered = range(50).map((index) => `${orderedPrefix}${String(index).padStart(2, '0')}`);
 
+/** Starts three nodes of the release in plain text. */
+export async function startReleasedCluster(
+  stage: Stage,
+  released: Released,
+  features: Pick<ReleasedCluster, 'hasUpdates' | 'hasTransactions'> = {},
+): Promise<ReleasedCluster> {
+  const dataDirectory = await stage.directory();
+  const { nodes } = await released.cluster.startLocalCluster({ dataDirectory, basePort: 0 });
+  const peers = nodes.map(({ id, address }) => `${id}@${address}`).join(',');
+  return withClients(stage, released, { nodes, flags: [`--peers=${peers}`], credentials: {}, ...features });
+}
+
 export function withClients(
   stage: Stage,
   released: Released,
-  cluster: Pick<ReleasedCluster, 'nodes' | 'flags' | 'credentials' | 'hasUpdates'>,
+  cluster: Pick<ReleasedCluster, 'nodes' | 'flags' | 'credentials' | 'hasUpdates' | 'hasTransactions'>,
+  releasedClientOptions: KvClientOptions = {},
 ): ReleasedCluster {
   const { nodes, credentials } = cluster;
   for (const node of nodes) stage.atEnd(() => node.kill());
   const endpoints = nodes.map(({ address }) => address);
-  const releasedClient = new released.client.KvClient(endpoints, { timeoutMs: 20_000, ...credentials });
+  const releasedClient = new released.client.KvClient(endpoints, {
+    timeoutMs: 20_000,
+    ...credentials,
+    ...releasedClientOptions,
+  });
   stage.atEnd(() => releasedClient.close());
   return { ...cluster, released, releasedClient, todaysClient: stage.client(endpoints, credentials) };
 }
@@ -67,7 +86,15 @@ export async function upgradeUnderLoad(
   cluster: ReleasedCluster,
   { afterEach, grows = true }: UpgradeOptions = {},
 ): Promise<UpgradedNode> {
-  const { nodes, flags, credentials, hasUpdates = false, releasedClient, todaysClient } = cluster;
+  const {
+    nodes,
+    flags,
+    credentials,
+    hasUpdates = false,
+    hasTransactions = false,
+    releasedClient,
+    todaysClient,
+  } = cluster;
   const clients = [releasedClient, todaysClient];
   await inFlight(10, ordered, (key) => todaysClient.put(key, key));
   for (const node of nodes) await untilWhole(stage.client([node.address], credentials), node);
@@ -86,7 +113,7 @@ export async function upgradeUnderLoad(
       await untilServing(todaysClient, after);
       const [older, ofFirstNode] = [nodes.slice(index + 1), stage.client([nodes[0]!.address], credentials)];
       await expectUpdatesAndWatchesToWaitFor(hasUpdates ? [] : older, ofFirstNode);
-      await expectCommitsToWaitFor(older, ofFirstNode);
+      await expectCommitsToWaitFor(hasTransactions ? [] : older, ofFirstNode);
       for (const client of clients) expect(await scannedKeys(client, orderedPrefix)).toEqual(ordered);
       await afterEach?.(after, index + 1);
     }

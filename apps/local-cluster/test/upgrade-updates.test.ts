@@ -11,10 +11,10 @@ import { isInHistory, loadReleased, type Released, thirdRelease } from './releas
 import { expectEmbeddedStoreToOpen, expectNodeStoreToOpen } from './released-store.js';
 import {
   type ReleasedCluster,
+  startReleasedCluster,
   upgradeAndRollBack,
   type UpgradedNode,
   upgradeUnderLoad,
-  withClients,
 } from './rolling-upgrade.js';
 import { runCommand, runKv } from './run-command.js';
 import { createStage } from './stage.js';
@@ -38,17 +38,7 @@ const keptKeys = ['kept/counter', 'kept/conditional', 'kept/touched'];
 
     beforeAll(async () => {
       released = await loadReleased(thirdRelease);
-      const { nodes } = await released.cluster.startLocalCluster({
-        dataDirectory: await stage.directory(),
-        basePort: 0,
-      });
-      const peers = nodes.map(({ id, address }) => `${id}@${address}`).join(',');
-      cluster = withClients(stage, released, {
-        nodes,
-        flags: [`--peers=${peers}`],
-        credentials: {},
-        hasUpdates: true,
-      });
+      cluster = await startReleasedCluster(stage, released, { hasUpdates: true });
     });
 
     it('clients of today use its nodes', async () => {
@@ -127,7 +117,7 @@ const keptKeys = ['kept/counter', 'kept/conditional', 'kept/touched'];
     });
 
     it('the directory of its node opens whole, with promises, renewed records and the values of locks', async () => {
-      const keys = await expectNodeStoreToOpen(released, upgraded.directoryBefore);
+      const keys = await expectNodeStoreToOpen(released, upgraded.directoryBefore, 4);
       expect(keys).toEqual(expect.arrayContaining([...keptKeys, 'counter/0', 'lock/held by 0']));
     });
 

@@ -7,9 +7,9 @@ import {
   ordered,
   orderedPrefix,
   type ReleasedCluster,
+  startReleasedCluster,
   type UpgradedNode,
   upgradeUnderLoad,
-  withClients,
 } from './rolling-upgrade.js';
 import { expectKeysToBeShared } from './shared-keys.js';
 import { createStage } from './stage.js';
@@ -30,12 +30,7 @@ const stage = createStage();
 
     beforeAll(async () => {
       released = await loadReleased(firstRelease);
-      const { nodes } = await released.cluster.startLocalCluster({
-        dataDirectory: await stage.directory(),
-        basePort: 0,
-      });
-      const peers = nodes.map(({ id, address }) => `${id}@${address}`).join(',');
-      cluster = withClients(stage, released, { nodes, flags: [`--peers=${peers}`], credentials: {} });
+      cluster = await startReleasedCluster(stage, released);
     });
 
     it('clients of today use its nodes', async () => {

@@ -1,0 +1,146 @@
+/** All nodes of a release are killed in the middle of commits, and today's nodes start on their directories. */
+import { cp } from 'node:fs/promises';
+
+import { beforeAll, describe, expect, it, jest } from '@jest/globals';
+import type { KvClient } from '@kv/client';
+import { startGateway } from '@kv/redis';
+import { Redis } from 'ioredis';
+
+import { createLocalNode } from '../src/index.js';
+import { range } from './in-flight.js';
+import { fourthRelease, isInHistory, loadReleased } from './released.js';
+import { expectEmbeddedStoreToOpen, expectNodeStoreToOpen, intentsIn } from './released-store.js';
+import { type ReleasedCluster, startReleasedCluster } from './rolling-upgrade.js';
+import { createStage } from './stage.js';
+import { startAgain } from './start-again.js';
+
+// The first run builds the release.
+jest.setTimeout(600_000);
+
+const stage = createStage();
+const commitCount = 12;
+const keysOf = (commit: string): string[] => range(32).map((index) => `${commit}/${index}`);
+const putsOf = (commit: string, value: string) =>
+  keysOf(commit).map((key) => ({ type: 'put', key, value }) as const);
+/** A string that begins with the marker of collections is stored in their format. */
+const marker = Buffer.from('fc3d97055ab46d33fe250944634f7561', 'hex');
+
+(isInHistory(fourthRelease) ? describe : describe.skip)(
+  'the data of release 25cd7a15 (needs the git history)',
+  () => {
+    let cluster: ReleasedCluster;
+    let crash: Awaited<ReturnType<typeof killDuringCommits>>;
+    let client: KvClient;
+
+    beforeAll(async () => {
+      const released = await loadReleased(fourthRelease);
+      cluster = await startReleasedCluster(stage, released);
+      await inEachDatabase(cluster, (await released.loadRedis()).startGateway, async (redis, name) => {
+        await redis.mset({ string: name, marked: marker });
+        await redis.hset('hash', { name, empty: '' });
+        await redis.expire('hash', 3_600);
+        await redis.sadd('set', name, 'other');
+        await redis.zadd('sorted', 1.5, name, '-inf', 'first');
+        await redis.rpush('list', name, 'twice', 'twice');
+      });
+      crash = await killDuringCommits(cluster);
+      const nodes = cluster.nodes.map((node) => createLocalNode({ ...node, arguments: cluster.flags }));
+      for (const node of nodes) stage.atEnd(() => node.kill());
+      await startAgain(nodes);
+      client = stage.client(endpointsOf(cluster));
+    });
+
+    it('its unfinished commits are applied whole if they were decided, and dropped whole if not', async () => {
+      const valuesOf = async (commit: string) => [...new Set(await client.getMany(keysOf(commit)))];
+      for (const commit of [...crash.acknowledged, ...crash.committed])
+        expect(await valuesOf(commit)).toEqual(['new']);
+      for (const commit of crash.undecided) expect(await valuesOf(commit)).toEqual(['old']);
+      for (const commit of crash.commits) {
+        expect([['old'], ['new']]).toContainEqual(await valuesOf(commit));
+        expect(await client.commit({ writes: putsOf(commit, 'free') })).toMatchObject({ applied: true });
+      }
+    });
+
+    it('the directories of its nodes open whole, with intents and statuses', async () => {
+      for (const directory of crash.directories) await expectNodeStoreToOpen(cluster.released, directory, 5);
+    });
+
+    it('the gateway of today finds the collections of its gateway, each in its database', () =>
+      inEachDatabase(cluster, startGateway, async (redis, name) => {
+        expect(await redis.get('string')).toBe(name);
+        expect(await redis.getBuffer('marked')).toEqual(marker);
+        expect(await redis.hgetall('hash')).toEqual({ name, empty: '' });
+        expect(await redis.ttl('hash')).toBeGreaterThan(0);
+        expect((await redis.smembers('set')).sort()).toEqual([name, 'other']);
+        expect(await redis.zrange('sorted', '0', '-1')).toEqual(['first', name]);
+        expect(await redis.zscore('sorted', name)).toBe('1.5');
+        expect(await redis.lrange('list', 0, -1)).toEqual([name, 'twice', 'twice']);
+      }));
+
+    it('directories of its embedded store open whole', () =>
+      expectEmbeddedStoreToOpen(stage, cluster.released));
+  },
+);
+
+function endpointsOf({ nodes }: ReleasedCluster): string[] {
+  return nodes.map(({ address }) => address);
+}
+
+/** Visits three databases, without and with a key prefix. Each of the six has a name of its own. */
+async function inEachDatabase(
+  cluster: ReleasedCluster,
+  start: typeof startGateway,
+  visit: (redis: Redis, name: string) => Promise<void>,
+): Promise<void> {
+  for (const keyPrefix of [undefined, 'redis:']) {
+    const gateway = await start({ endpoints: endpointsOf(cluster), port: 0, keyPrefix });
+    const redis = new Redis({ host: gateway.host, port: gateway.port, disconnectTimeout: 1 });
+    try {
+      for (const database of [0, 1, 15]) {
+        await redis.select(database);
+        await visit(redis, `database ${keyPrefix ?? ''}${database}`);
+      }
+    } finally {
+      redis.disconnect();
+      await gateway.stop();
+    }
+  }
+}
+
+/**
+ * Kills all nodes when a commit is acknowledged, which is before its keys are settled. The kill is repeated until the disks hold the
+ * intents of both a committed and an undecided transaction.
+ */
+async function killDuringCommits(cluster: ReleasedCluster) {
+  const { released, nodes } = cluster;
+  for (const attempt of range(20)) {
+    const commits = range(commitCount).map((index) => `commit/${attempt}/${index}`);
+    const writer = new released.client.KvClient(endpointsOf(cluster), { timeoutMs: 20_000 });
+    stage.atEnd(() => writer.close());
+    await writer.putMany(commits.flatMap(keysOf).map((key) => [key, 'old']));
+    const acknowledged: string[] = [];
+    await Promise.any(
+      commits.map(async (commit, index) => {
+        // Commits that begin together would share their batches, and so be decided together.
+        for (const key of keysOf(commit).slice(0, index)) await writer.put(key, 'old');
+        await writer.commit({ writes: putsOf(commit, 'new') });
+        acknowledged.push(commit);
+      }),
+    );
+    await Promise.all(nodes.map((node) => node.kill()));
+    await writer.close();
+
+    // Only copies are opened here, so that today's nodes have to recover from the crash themselves.
+    const directories = await Promise.all(nodes.map(() => stage.directory()));
+    for (const [index, node] of nodes.entries())
+      await cp(node.dataDirectory, directories[index]!, { recursive: true });
+    const found = await intentsIn(released, directories);
+    const commitsWith = (keys: Set<string>) =>
+      commits.filter((commit) => keysOf(commit).some((key) => keys.has(key)));
+    const [committed, undecided] = [commitsWith(found.committed), commitsWith(found.undecided)];
+    if (committed.length > 0 && undecided.length > 0)
+      return { commits, acknowledged, committed, undecided, directories };
+    await startAgain(nodes);
+  }
+  throw new Error('no kill has left the intents of both a committed and an undecided transaction');
+}
