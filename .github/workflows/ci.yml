@@ -20,9 +20,10 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # Lint and proofs run on the oldest version of Node, and the tests on each.
+        # Lint and proofs run on one version of Node, the tests on each, and those of connections on the oldest supported release too.
         include:
           - { node: 20, part: all }
+          - { node: 20.19.0, part: connections }
           - { node: 22, part: tests }
           - { node: 24, part: tests }
     steps:
@@ -35,6 +36,7 @@ jobs:
           node-version: ${{ matrix.node }}
       # .ci/run installs these only as root, which the runner is not. Without them the Redis and promtool tests would be skipped.
       - name: Install redis-server and promtool
+        if: matrix.part != 'connections'
         run: |
           sudo apt-get update -qq
           sudo apt-get install -y -qq --no-install-recommends redis-server prometheus

@@ -7,14 +7,14 @@ import { describe, expect, it } from '@jest/globals';
 import { KvClient } from '@kv/client';
 import type { NodeOptions } from '@kv/node';
 
-import { findFreePorts } from '../src/index.js';
-import { eventually } from './eventually.js';
 import {
   type Certificate,
   type CertificateOptions,
   dayMs,
   makeCertificate,
 } from '../../../packages/streams/test/make-certificate.js';
+import { findFreePorts } from '../src/index.js';
+import { eventually } from './eventually.js';
 import { startInProcess } from './node-in-process.js';
 import { runKv } from './run-command.js';
 import { createStage } from './stage.js';

@@ -11,10 +11,10 @@ import { describe, expect, it } from '@jest/globals';
 import { KvClient, type KvClientOptions } from '@kv/client';
 import type { NodeOptions } from '@kv/node';
 
-import { eventually } from './eventually.js';
 import { makeCertificate } from '../../../packages/streams/test/make-certificate.js';
+import { eventually } from './eventually.js';
 import { startInProcess } from './node-in-process.js';
-import { runKv } from './run-command.js';
+import { runCommand, runKv } from './run-command.js';
 import { createStage } from './stage.js';
 import { trialSecurity } from './trial-security.js';
 
@@ -175,6 +175,28 @@ describe('a busy client', () => {
     await client.put('a', '2');
     expect(await client.get('a')).toBe('2');
   });
+
+  it.each([
+    ['TLS', ours.nodeTls, { tls }],
+    ['plain text', {}, {}],
+  ])(
+    'lets its process end after unref() over %s, if the first address of the host fails',
+    async (_, own, options) => {
+      const { address } = await start(own);
+      const script = `
+      import dns from 'node:dns';
+      import { KvClient } from '${new URL('../../../packages/client/dist/index.js', import.meta.url).href}';
+      const addresses = [{ address: '::1', family: 6 }, { address: '127.0.0.1', family: 4 }];
+      dns.lookup = (host, options, done) => setImmediate(done, null, addresses);
+      const options = ${JSON.stringify({ ...options, routing: false, timeoutMs: 20_000 })};
+      const client = new KvClient('${address.replace('127.0.0.1', 'localhost')}', options).unref();
+      for (let count = 0; count < 100; count += 1) await client.put('a', String(count));
+      console.log(await client.get('a'));
+    `;
+      const { exitCode, stdout } = await runCommand(process.execPath, ['--input-type=module', '-e', script]);
+      expect([exitCode, stdout.trim()]).toEqual([0, '99']);
+    },
+  );
 
   it('stays on gRPC with a node that has --tcp-frames=false', async () => {
     const node = await start({ tcpFrames: false, httpPort: 0 });
