@@ -42,7 +42,7 @@ export function unref(socket: Socket): void {
   socket.unref();
 }
 
-/** RFC 6066 allows neither an address nor a final dot in a server name. */
+/** RFC 6066 allows neither an address nor a final dot in a server name. Deno refuses an empty one. */
 export function serverNameOf(host: string): string | undefined {
   return isIP(host) === 0 ? host.replace(/\.$/, '') : undefined;
 }

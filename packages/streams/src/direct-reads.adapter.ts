@@ -6,9 +6,10 @@ const buffer = new Uint8Array(64 * 1024);
 
 /** Returns a socket's `onread` option. `onData` gets bytes that are never overwritten. */
 export function directReads(onData: (chunk: Buffer) => void): OnReadOpts {
-  const callback = (bytes: number): boolean => {
+  // Bun leaves `buffer` empty, and passes one of its own.
+  const callback = (bytes: number, filled: Uint8Array): boolean => {
     const chunk = Buffer.allocUnsafe(bytes);
-    chunk.set(new Uint8Array(buffer.buffer, 0, bytes));
+    chunk.set(new Uint8Array(filled.buffer, filled.byteOffset, bytes));
     onData(chunk);
     return true;
   };
