@@ -28,6 +28,8 @@ export interface Clock {
 export interface GatewayPorts {
   readonly connect: (security: SecurityOptions) => Client;
   readonly clock: Clock;
+  /** Resolves after `ms` milliseconds. INFO and DBSIZE use it to limit their wait for a count of keys. */
+  readonly sleep?: (ms: number) => Promise<void>;
   /** Returns an unpredictable integer from 1 to 2^53 − 1. */
   readonly randomInteger: () => number;
   /** Reports an unexpected error, which is a bug in the gateway. The client whose command caused it gets an error reply. */

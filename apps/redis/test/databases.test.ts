@@ -86,13 +86,23 @@ test('INFO has the figures of monitoring tools', async () => {
   expect(info).toMatch(/ used_memory:[1-9]\d* maxmemory:[1-9]/);
 });
 
+test('INFO answers without a count that takes too long, and a later INFO has it', async () => {
+  const scene = await stage.scene();
+  const client = await scene.connect();
+  await client.send('SET', 'a', '1');
+  scene.isImpatient = true;
+
+  expect(await client.send('INFO')).toMatch(/# Keyspace $/);
+  await until(async () => (await client.send('INFO')).includes('db0:keys=1,'));
+});
+
 test('many keys are not counted for the first INFO of a connection, and their count is cached', async () => {
   const scene = await stage.scene();
   const client = await scene.connect();
   await stage.kv().putMany(Array.from({ length: quickCountKeys }, (_, index) => [`k${index}`, ''] as const));
 
   expect(await client.send('INFO')).not.toContain('db0');
-  await until(async () => (await client.send('INFO')).includes('db0:keys=1000,'));
+  expect(await client.send('INFO')).toContain('db0:keys=1000,');
   expect(await client.pipeline('DBSIZE', 'SET more 1', 'DBSIZE')).toEqual([':1000', '+OK', ':1000']);
   scene.skippedMs += figuresMsMin;
   expect(await client.send('DBSIZE')).toBe(':1001');

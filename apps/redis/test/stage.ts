@@ -23,6 +23,8 @@ export interface Scene {
   intercept: Interceptor;
   /** The time on the gateway's monotonic clock, which advances only when a test changes this field. */
   skippedMs: number;
+  /** The gateway waits for a count of keys however long it takes. With this set, that wait runs out at once. */
+  isImpatient?: boolean;
   connect(): Promise<RawClient>;
 }
 
@@ -59,7 +61,8 @@ export function createStage(clusterOptions: Parameters<typeof testCluster>[0] = 
     // The clock stands still, so that no command is overdue on a slow machine.
     const clock = { nowMs: () => Date.now(), monotonicMs: () => made.skippedMs };
     const made = { calls: [], skippedMs: 0, intercept } as Omit<Scene, 'gateway' | 'connect'>;
-    const ports = { connect, clock, report: (error: unknown) => defects.push(error) };
+    const sleep = () => (made.isImpatient === true ? Promise.resolve() : new Promise<void>(() => undefined));
+    const ports = { connect, clock, sleep, report: (error: unknown) => defects.push(error) };
     const gateway = await startGateway({ endpoints: cluster.endpoints, port: 0, ...options }, ports);
     acts.push(() => gateway.stop());
     await firstCheck;

@@ -67,7 +67,7 @@ export class Usage {
       if (this.#smallKeyspace.value !== undefined) this.#largeKeyspace.forget();
       else if (isThorough) await this.#largeKeyspace.refresh();
     };
-    await within(waitMs, Promise.all([this.#memory.refresh(), count()]));
+    await this.#within(waitMs, Promise.all([this.#memory.refresh(), count()]));
   }
 
   /** A small database is counted each time. Returns `undefined` if the first count of a large one is not done yet. @throws KvError */
@@ -78,12 +78,16 @@ export class Usage {
       this.#sizes.get(database) ??
       new Cached(() => countKeys(this.#client, database), countPauseFactor, this.#ports);
     this.#sizes.set(database, large);
-    await within(timeLeftMs(), large.refresh());
+    await this.#within(timeLeftMs(), large.refresh());
     return large.value;
   }
 
   forget(): void {
     for (const cached of [this.#smallKeyspace, this.#largeKeyspace, ...this.#sizes.values()]) cached.forget();
+  }
+
+  async #within(ms: number, work: Promise<unknown>): Promise<void> {
+    await Promise.race([work, this.#ports.sleep?.(ms) ?? sleep(ms, undefined, { ref: false })]);
   }
 }
 
@@ -120,10 +124,6 @@ class Cached<Value> {
     this.#dueAtMs = clock.monotonicMs() + Math.max(figuresMsMin, pauseMs);
     this.#measuring = undefined;
   }
-}
-
-async function within(ms: number, work: Promise<unknown>): Promise<void> {
-  await Promise.race([work, sleep(ms, undefined, { ref: false })]);
 }
 
 async function countKeys(
