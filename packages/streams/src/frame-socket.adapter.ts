@@ -83,7 +83,11 @@ export class FrameSocket {
     this.wasUsed = true;
     this.#uncheckedMessages += 1;
     if (this.#uncheckedMessages !== busyCheckMessages) return;
-    this.#cancelTimer = this.#options.timers.after(busyCheckMs, () => void this.#detector.check());
+    this.#cancelTimer = this.#options.timers.after(busyCheckMs, () => {
+      // A check that joins the one in flight sends no ping, which would have reset the count.
+      this.#uncheckedMessages = 0;
+      void this.#detector.check();
+    });
   }
 
   /** Takes an empty message from the gRPC call. The first one ends the answers there, and the later ones are pongs. */

@@ -178,6 +178,18 @@ describe.each([
     },
   );
 
+  it('is still checked while it is busy, after both have stalled for seconds', async () => {
+    const { call, connection, connections, timers, asTimePasses } = await setUp({ tls });
+    for (const { answers } of connections) answers.from.pause();
+    const stalled = [connection.check(), ...Array.from({ length: 50 }, () => call('stalled'))];
+    await timers.advanceAsync(2_000);
+    for (const { answers } of connections) answers.from.resume();
+    await Promise.all(stalled);
+    await makeBusy(call);
+    silence(connections[1]!);
+    expect(await asTimePasses(call('lost'))).toBe('unavailable, unknown');
+  });
+
   it('is not taken for silent while the node reads no requests', async () => {
     const { call, calls, connection, asTimePasses } = await setUp({ tls });
     calls[0]!.pause();
