@@ -64,6 +64,7 @@ export interface Opened {
 export async function openOn(
   fileSystem: FileSystemShape,
   options: Partial<EngineOptions> = {},
+  timers = systemTimers({ keepAlive: false }),
 ): Promise<Opened> {
   const logger = createRecordingLogger();
   const fatal: Error[] = [];
@@ -72,7 +73,7 @@ export async function openOn(
     {
       fileSystem,
       clock: createManualClock({ nowMs: epochMs }),
-      timers: systemTimers({ keepAlive: false }),
+      timers,
       logger,
       onFatal: (error) => fatal.push(error),
     },

@@ -1,6 +1,11 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import { zeroTimestamp } from '@kv/hlc';
-import { createMemoryFileSystem, type FileSystemShape } from '@kv/testing';
+import {
+  createManualClock,
+  createManualTimers,
+  createMemoryFileSystem,
+  type FileSystemShape,
+} from '@kv/testing';
 import fc from 'fast-check';
 
 import { hashKey, partitionOfHash, readRecord, readRecords } from '../src/record/record.js';
@@ -30,6 +35,14 @@ async function until(condition: () => boolean): Promise<void> {
     await turns(1);
   }
   throw new Error('it did not come to pass');
+}
+
+/** Returns timers that fire only when the test advances them, while turns of the event loop pass by themselves. */
+function heldTimers() {
+  return {
+    ...createManualTimers(createManualClock()),
+    nextTurn: (run: () => void) => void setImmediate(run),
+  };
 }
 
 describe('engine', () => {
@@ -253,7 +266,8 @@ describe('engine', () => {
   it('durability os never syncs the log for a write, interval does so every interval, close always', async () => {
     for (const durability of ['os', 'interval'] as const) {
       const fileSystem = createMemoryFileSystem();
-      const { engine } = await openOn(fileSystem, { durability, durabilityIntervalMs: 20 });
+      const timers = heldTimers();
+      const { engine } = await openOn(fileSystem, { durability, durabilityIntervalMs: 20 }, timers);
       // Makes the file, which is synced.
       await storeDurably(engine, { key: 'first', value: '1', order: 1 });
       const { syncs } = engine.stats();
@@ -261,7 +275,8 @@ describe('engine', () => {
       expect(engine.stats().syncs).toBe(syncs);
       expect(read((await openOn(fileSystem.kill())).engine, 'a')).toBe('1');
       expect(read((await openOn(fileSystem.crash())).engine, 'a')).toBeUndefined();
-      await new Promise((resolve) => setTimeout(resolve, 100));
+      await timers.advanceAsync(100);
+      await turns(20);
       expect(engine.stats().syncs).toBe(durability === 'os' ? syncs : syncs + 1);
       await engine.close();
       expect(read((await openOn(fileSystem.crash())).engine, 'a')).toBe('1');
@@ -442,12 +457,13 @@ describe('engine', () => {
   });
 
   it('checkpoints are taken by time, if anything was written since', async () => {
-    const { engine } = await openOn(createMemoryFileSystem(), { snapshotIntervalMs: 20 });
+    const timers = heldTimers();
+    const { engine } = await openOn(createMemoryFileSystem(), { snapshotIntervalMs: 20 }, timers);
     await storeDurably(engine, { key: 'a', value: '1', order: 1 });
-    await new Promise((resolve) => setTimeout(resolve, 80));
-    const { lastSnapshotAtMs, snapshotBytes } = engine.stats();
-    expect(lastSnapshotAtMs).toBeGreaterThan(0);
-    expect(snapshotBytes).toBeGreaterThan(0);
+    expect(engine.stats().snapshotBytes).toBe(0);
+    timers.advance(20);
+    await until(() => engine.stats().lastSnapshotAtMs > 0);
+    expect(engine.stats().snapshotBytes).toBeGreaterThan(0);
     await engine.close();
   });
 

@@ -56,6 +56,11 @@ const request = {
   expected: Buffer.alloc(0),
 };
 
+/** Makes the peer leave writes unanswered, and resolves when the first one arrives. */
+function neverAnswer(): Promise<void> {
+  return new Promise((arrive) => (write = () => new Promise(() => arrive())));
+}
+
 describe('a connection to a peer', () => {
   it('says "not sent" while nobody listens, and is there again soon after somebody does', async () => {
     await connection.ping(ping, patient);
@@ -76,14 +81,11 @@ describe('a connection to a peer', () => {
   });
 
   it('says "sent" of a request that was never answered', async () => {
-    let arrived = 0;
-    write = () => {
-      arrived += 1;
-      return new Promise(() => undefined);
-    };
+    const arrival = neverAnswer();
+    await connection.ping(ping, patient);
     const call = connection.write(request, { timeoutMs: 200 });
     await expect(call).rejects.toMatchObject({ name: 'ReplicaUnreachable', sent: true });
-    expect(arrived).toBe(1);
+    await arrival;
   });
 
   it('says "sent" of a request whose connection was lost, and sends it no second time', async () => {
@@ -138,11 +140,10 @@ describe('a connection to a peer', () => {
   });
 
   it('ends its calls when it is closed, and begins no other', async () => {
-    write = () => new Promise(() => undefined);
-    await connection.ping(ping, patient);
+    const arrival = neverAnswer();
     const running = connection.write(request, patient);
     running.catch(() => undefined);
-    await new Promise((resolve) => setTimeout(resolve, 50));
+    await arrival;
     connection.close();
     await expect(running).rejects.toMatchObject({ sent: true });
     await expect(connection.ping(ping, patient)).rejects.toMatchObject({ sent: false });
