@@ -3,7 +3,7 @@ import fc from 'fast-check';
 
 import {
   ConsistencyLevel,
-  type Operation,
+  Operation,
   type OperationFields,
   readSessionRequest,
   sessionOperationNames,
@@ -159,15 +159,16 @@ function orRangeError<Value>(get: () => Value): Value | undefined {
 
 /** What was read, as the generated code writes it. */
 function written({ operations, cancelled }: Read): Buffer {
-  const requests = operations.map(({ id, timeoutMs, request, ...asked }) => ({
-    id,
-    timeoutMs,
-    ...(request === undefined
-      ? {}
-      : { [request]: { ...asked, version: asked.ticket, by: textOf(asked.by) } }),
-  }));
-  const message = SessionRequest.fromPartial({ operations: requests, cancelled: [...cancelled] });
-  return Buffer.from(SessionRequest.encode(message).finish());
+  const writer = SessionRequest.encode({ operations: [], cancelled: [...cancelled] });
+  for (const { id, timeoutMs, request, ...asked } of operations) {
+    const isFlat = request !== undefined && request !== 'commit';
+    const requests = isFlat ? { [request]: { ...asked, version: asked.ticket, by: textOf(asked.by) } } : {};
+    Operation.encode(Operation.fromPartial({ id, timeoutMs, ...requests }), writer.uint32(10).fork());
+    // The reader leaves a commit encoded, in `value`.
+    if (request === 'commit') writer.uint32(114).bytes(asked.value);
+    writer.ldelim();
+  }
+  return Buffer.from(writer.finish());
 }
 
 const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
@@ -268,7 +269,8 @@ describe('a request of a session, read in place', () => {
         const said = orRangeError(() => read(message));
         if (said !== undefined) expect(read(written(said))).toEqual(said);
       }),
-      { numRuns: 1_000 },
+      // With this seed, the damage also turns a request into a commit.
+      { numRuns: 1_000, seed: -486_299_488 },
     );
   });
 
