@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 /** Shared by every package: native ES modules, types stripped by swc (the type check is a task of its own). */
 export default {
   testEnvironment: fileURLToPath(new URL('jest.environment.mjs', import.meta.url)),
+  setupFiles: [fileURLToPath(new URL('jest.setup.mjs', import.meta.url))],
   // Only against a test that hangs: a busy machine is slow, and no test is about time.
   testTimeout: 120_000,
   testMatch: ['**/*.test.ts'],

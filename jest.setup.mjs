@@ -1,0 +1,4 @@
+import fc from 'fast-check';
+
+// Without a seed, fast-check draws other cases in each run, and a commit that passed once could fail later.
+fc.configureGlobal({ seed: Number(process.env.KV_TEST_SEED ?? 1) });
