@@ -1,6 +1,6 @@
 import { runInThisContext } from 'node:vm';
 
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { PingRequest, PingResponse } from '@kv/proto/internal';
 import { KvError } from '@kv/errors';
 import { systemClock, systemTimers } from '@kv/storage';
@@ -82,10 +82,12 @@ describe('a connection to a peer', () => {
 
   it('says "sent" of a request that was never answered', async () => {
     const arrival = neverAnswer();
+    write = jest.fn(write);
     await connection.ping(ping, patient);
     const call = connection.write(request, { timeoutMs: 200 });
     await expect(call).rejects.toMatchObject({ name: 'ReplicaUnreachable', sent: true });
     await arrival;
+    expect(write).toHaveBeenCalledTimes(1);
   });
 
   it('says "sent" of a request whose connection was lost, and sends it no second time', async () => {
