@@ -200,6 +200,25 @@ describe('time, when clocks that were an hour ahead are put right', () => {
   });
 });
 
+it.each([true, false])(
+  'a member that starts an hour ahead works once its clock is corrected (leads in force: %s)',
+  (isKnownToAll) => {
+    const cluster = new Cluster({ isKnownToAll });
+    const member = cluster.members[0]!;
+    cluster.run(2_000);
+    member.set(hourMs);
+    member.start();
+    // A node sends its time with its first probes, and takes no writes before they are answered.
+    member.reads(cluster.up);
+    for (const peer of cluster.members.slice(1)) member.ask(peer);
+    member.reads(cluster.up);
+    member.set(0);
+    cluster.run(3_000);
+    expect(member.reads(cluster.up)).toBe(true);
+    expect(cluster.leadsMs()).toEqual([0, 0, 0]);
+  },
+);
+
 /** Clocks of one member or of several go wrong and are put right, at any time, and members restart. What went wrong then? */
 function fault(seed: number, decisions: Partial<LeadDecisions>): 'drag' | 'stuck' | undefined {
   const random = createSeededRandom(seed);

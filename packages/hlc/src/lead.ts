@@ -115,8 +115,9 @@ export class Lead {
     return this.#isVouchedFor || !this.#isInForce;
   }
 
+  /** This also applies before leads are in force, because a hybrid logical clock never falls below a time that it has shared. */
   tellsOwnTime(disagrees: boolean): boolean {
-    return !this.#isInForce || this.#decisions.tellsOwnTime({ isVouchedFor: this.#isVouchedFor, disagrees });
+    return this.#decisions.tellsOwnTime({ isVouchedFor: this.#isVouchedFor, disagrees });
   }
 
   /** The fence calls this when the wall clock was set and its new time is trusted. */
