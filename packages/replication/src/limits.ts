@@ -164,6 +164,12 @@ export const staleTimeMsMax = 250;
  */
 export const ballotLeaseMs = 500;
 
+/**
+ * A round of a ballot asks its silent owners again after this time, which doubles with each repetition. Otherwise one lost message would
+ * block the key until the deadline.
+ */
+export const roundResendMs = 500;
+
 /** The longest random pause between two ballots of a batch. The bound begins at a millisecond, and doubles with each failure. */
 export const ballotPauseMsMax = 64;
 

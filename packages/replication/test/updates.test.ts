@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { compareVersions, physicalMs, plusMs, type Version, versionNode } from '@kv/hlc';
 
 import type { KeyBounds, RangeResult, Update, UpdateRequest, UpdateResult } from '../src/index.js';
-import { ballotLeaseMs, pagePromisesMax } from '../src/limits.js';
+import { ballotLeaseMs, pagePromisesMax, roundResendMs } from '../src/limits.js';
 import { bytes, type ClusterOptions, createCluster, inTime, type Member, textOf } from './model/cluster.js';
 
 const key = bytes('k');
@@ -77,6 +77,38 @@ describe('rule 26: one queue, one ballot', () => {
     b.link = 'hangs';
     expect(sumOf(await inTime(cluster, update(a, increment)))).toBe(2);
     expect(sumOf(await update(a, increment))).toBe(3);
+  });
+
+  it.each([
+    ['promises', 'link'],
+    ['acknowledgements', 'writeLink'],
+  ] as const)(
+    'rule 26: owners whose %s were lost are asked again, which frees the key',
+    async (_what, link) => {
+      const { cluster, a, b, c } = await start();
+      const sums: number[] = [];
+      const count = () => void update(a, increment).then((result) => sums.push(sumOf(result)));
+      b[link] = c[link] = 'hangs';
+      count();
+      await cluster.timers.advanceAsync(250);
+      b[link] = c[link] = 'up';
+      count();
+      await cluster.timers.advanceAsync(roundResendMs);
+      expect(sums).toEqual([1, 2]);
+    },
+  );
+
+  it('rule 26: an update counts once if the first copy of its record is stored and the second is refused', async () => {
+    const { cluster, a } = await start();
+    const setWrites = (state: Member['link']) =>
+      cluster.members.forEach((member) => (member.writeLink = state));
+    setWrites('hangs');
+    const counted = update(a, increment);
+    await cluster.timers.advanceAsync(250);
+    setWrites('down');
+    await cluster.timers.advanceAsync(roundResendMs);
+    setWrites('up');
+    expect(sumOf(await inTime(cluster, counted))).toBe(1);
   });
 
   it('rule 26: coordinators that compete for a key leave no update unknown', async () => {

@@ -67,7 +67,7 @@ export class Commit extends Operation<never, never, CommitResult> {
     const { key, condition, write } = this.#request.keys[0]!;
     this.#isDeciding = write !== undefined;
     const update: Update = write === undefined ? { kind: 'read' } : { kind: 'write', ...write, condition };
-    const { before, after } = await this.#deciding(this.#step(key, update, this.timeLeftMs()));
+    const { before, after } = await this.#deciding(this.#step(key, update));
     if (holds(condition, before)) this.#answer(after === undefined ? [] : [after.version]);
     else this.#refuse(['check-failed']);
   }
@@ -155,18 +155,17 @@ export class Commit extends Operation<never, never, CommitResult> {
     });
   }
 
-  /** A step gets half of the time left. If its messages are lost, it holds up the queue of its key until that time is over. */
   #find(key: Uint8Array, update: Update, judge: (state: KeyState) => Finding): Promise<Finding> {
-    return this.#step(key, update, Math.ceil(this.timeLeftMs() / 2)).then(
+    return this.#step(key, update).then(
       ({ before, after }) => judge(after ?? before),
       (error: unknown) => errorWithOutcome(error, 'not-applied'),
     );
   }
 
   /** The client's bounds limit every step that makes a version (rule 11). */
-  #step(key: Uint8Array, update: Update, timeoutMs: number): ReturnType<typeof runStep> {
+  #step(key: Uint8Array, update: Update): ReturnType<typeof runStep> {
     const { lowerBound, upperBound } = 'value' in update ? this.#request : unbound;
-    return runStep(this.context, { key, update, lowerBound, upperBound }, { timeoutMs });
+    return runStep(this.context, { key, update, lowerBound, upperBound }, { timeoutMs: this.timeLeftMs() });
   }
 
   /** Returns the versions that a step has found, or undefined if the commit has ended. */

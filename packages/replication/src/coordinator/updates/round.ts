@@ -1,4 +1,5 @@
 /** One request to the owners of a key, either to promise a ballot or to accept a record. */
+import { roundResendMs } from '../../limits.js';
 import type { Answers, AnswersReceiver } from '../../messages/answers.js';
 import type { ReplicaChannel } from '../../messages/channel.js';
 import { notSent, perhapsSent, type Unreachable } from '../../messages/replies.js';
@@ -30,6 +31,8 @@ export class Round<Answer extends Telling & { readonly kind: string }>
   readonly isAgreed: Promise<boolean>;
   /** The owners that were not asked. */
   spared: readonly number[];
+  /** Is true if an owner was asked twice. Its refusal then does not prove that it stored nothing. */
+  wasResent = false;
   readonly #context: Context;
   readonly #question: Question<Answer>;
   readonly #placed: ReturnType<typeof ownersOf>;
@@ -39,6 +42,7 @@ export class Round<Answer extends Telling & { readonly kind: string }>
   readonly #incarnations: Incarnations;
   #decide: ((isAgreed: boolean) => void) | undefined;
   #cancelTimer: (() => void) | undefined;
+  #cancelResend: (() => void) | undefined;
   #onComplete: (() => void) | undefined;
 
   constructor(context: Context, key: Uint8Array, question: Question<Answer>) {
@@ -52,7 +56,7 @@ export class Round<Answer extends Telling & { readonly kind: string }>
     const { owners } = this.#placed;
     const { first = owners } = question;
     this.spared = owners.filter((member) => !first.includes(member));
-    if (this.spared.length > 0) context.softTimeouts.watch(this, context.clock.monotonicMs());
+    context.softTimeouts.watch(this, context.clock.monotonicMs());
     this.#ask(first);
     if (this.#answers.includes(notSent)) this.#judge();
   }
@@ -95,7 +99,7 @@ export class Round<Answer extends Telling & { readonly kind: string }>
 
   onAnswers(from: number, answers: Answers<Answer>, first: number): void {
     const answer = answers.answerAt(first);
-    this.#answers[this.#placed.owners.indexOf(from)] = answer;
+    this.#answers[this.#placed.owners.indexOf(from)] ??= answer;
     if (answers.isNone) this.#context.ownerOrder.wasLate(from);
     if (this.#incarnations.hear(answer)) this.#sift();
     if (this.#decide !== undefined) this.#judge();
@@ -103,12 +107,26 @@ export class Round<Answer extends Telling & { readonly kind: string }>
   }
 
   onSoftTimeout(): void {
+    this.#resendAfter(roundResendMs);
     if (this.spared.length === 0) return;
-    for (const [place, member] of this.#placed.owners.entries()) {
-      if (this.#answers[place] === undefined && !this.spared.includes(member))
-        this.#context.ownerOrder.wasLate(member);
-    }
+    for (const member of this.#silentOwners()) this.#context.ownerOrder.wasLate(member);
     this.#askSpared();
+  }
+
+  /** The round goes on, because a new ballot would never succeed on owners that are only slow. */
+  #resendAfter(delayMs: number): void {
+    this.#cancelResend = this.#context.timers.after(delayMs, () => {
+      this.#resendAfter(2 * delayMs);
+      this.wasResent = true;
+      this.#ask(this.#silentOwners());
+      if (!this.isOver) this.#judge();
+    });
+  }
+
+  #silentOwners(): number[] {
+    return this.#placed.owners.filter(
+      (member, place) => this.#answers[place] === undefined && !this.spared.includes(member),
+    );
   }
 
   #askSpared(): void {
@@ -157,6 +175,7 @@ export class Round<Answer extends Telling & { readonly kind: string }>
 
   #end(isAgreed: boolean): void {
     this.#cancelTimer?.();
+    this.#cancelResend?.();
     this.#decide?.(isAgreed);
     this.#decide = undefined;
   }

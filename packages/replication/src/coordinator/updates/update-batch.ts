@@ -243,7 +243,8 @@ export class UpdateBatch {
         return true;
       }
       for (const answer of round.answers) this.#meet(highestTold(answer));
-      isTraceless &&= round.isComplete && round.answers.every(context.decisions.leftNoTrace);
+      isTraceless &&=
+        round.isComplete && !round.wasResent && round.answers.every(context.decisions.leftNoTrace);
       if (context === this.#ports.newest()) {
         if (isTraceless) this.#tries.remove(run);
         this.#dropRefused(run, round);
