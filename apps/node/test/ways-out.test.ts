@@ -75,6 +75,22 @@ describe('with one member gone for good', () => {
   });
 });
 
+it('a removed node that outlives the majority does not serve, and names the members that can recover', async () => {
+  await grown('b', 'c', 'd');
+  cluster.network.cutOff('d:1');
+  await change('a', { remove: ['d'] });
+  await settled(['a', 'b', 'c'], 3);
+  for (const id of ['a', 'b']) await cluster.node(id).stop();
+  cluster.network.heal('d:1');
+  await until(() => memberAt('d', 'd') === undefined);
+  expect((await cluster.status('d')).serving).toBe(false);
+  await expect(change('d', { recover: true, dryRun: true })).rejects.toThrow(
+    /was removed .* --endpoints .*c:1/,
+  );
+  await changeOnceReady('c', { recover: true, remove: ['a', 'b'] });
+  expect(await cluster.node('d').dismissed()).toMatchObject({ reason: 'removed' });
+});
+
 it('a factor that is lowered and raised at once waits until the old copies are dropped', async () => {
   await grown('b', 'c');
   let letDrop = (): void => undefined;

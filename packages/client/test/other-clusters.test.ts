@@ -180,3 +180,14 @@ it('a client whose only endpoint was removed stays with the members, also while 
   start(network, 'stray', ['a:1']);
   await expect(readFrom(network, client)).rejects.toMatchObject({ code: 'unavailable' });
 });
+
+it.each([1, 2, 3, 4])(
+  'while no node serves, a member is asked and not a removed node: seed %i',
+  async (seed) => {
+    const network = createFakeCluster(seed);
+    const cluster = clusterOf('real', ['b:1'], 2);
+    network.describeResponse = { ...cluster, members: [{ ...cluster.members[0]!, id: 'b:1' }] };
+    for (const address of ['a:1', 'b:1']) network.node(address).serving = false;
+    expect(await readFrom(network, new KvClient(['a:1', 'b:1'], {}, network.ports))).toEqual(['b:1']);
+  },
+);

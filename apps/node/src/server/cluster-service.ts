@@ -109,7 +109,8 @@ function statusOf(
   const { placement, background } = epochs.current;
   return {
     ...{ id: identity.id, clusterId: identity.clusterId, version, durability, uptimeMs },
-    serving: isServing(),
+    // Clients would otherwise prefer a removed node to members that have lost their majority, although only those can recover.
+    serving: isServing() && views.isMember,
     sick: health.sickness !== undefined,
     ...engine.stats(),
     // Operators watch the figure that the engine's capacity check compares with the limit.

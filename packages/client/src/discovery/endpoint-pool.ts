@@ -193,11 +193,11 @@ export class EndpointPool {
     if (this.#isClosed) throw closedError('not-applied');
     this.#use(chooseCluster(this.#cluster, { listed: this.#listed, named: this.#named }));
     const candidates = this.#candidates;
-    const own = candidates.find(
+    const own = candidates.filter(
       ({ health }) => health !== undefined && belongsTo(health.cluster, this.#cluster),
     );
-    // A node that does not serve yet can still describe itself, and say what it waits for.
-    const contact = this.reachable() ?? own?.base;
+    // A node that does not serve yet can still describe itself, and say what it waits for. Only a member can recover the cluster.
+    const contact = this.reachable() ?? (own.find(({ health }) => health!.isMember) ?? own[0])?.base;
     if (contact !== undefined) return contact;
     const failures = candidates.map((member) => member.failure ?? failedAt(member.base, noAnswerYet()));
     const refusal =

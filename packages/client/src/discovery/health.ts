@@ -14,6 +14,8 @@ export interface Health {
   readonly isServing: boolean;
   /** The node is cut off from its peers, or its disk hangs. */
   readonly isSick: boolean;
+  /** Is false for a node that was removed, and only waits until the members know that. */
+  readonly isMember: boolean;
   /** The node holds no key. */
   readonly isEmpty: boolean;
   readonly serverTime: number;
@@ -26,6 +28,7 @@ export interface Health {
 export interface Cluster {
   readonly id: string;
   readonly epoch: number;
+  readonly memberIds: readonly string[];
   /** The members' addresses as the cluster reports them. In the client's network they may lead to other machines. */
   readonly addresses: readonly string[];
 }
@@ -40,11 +43,21 @@ export async function healthOf(
     clusterAt(connection, call),
   ]);
   const { serving: isServing, keys, serverTime, toldAtMs } = status;
-  return { isServing, isSick: status.sick === true, isEmpty: keys === 0, serverTime, toldAtMs, cluster };
+  const isMember = cluster.memberIds.includes(status.id);
+  return {
+    isServing,
+    isMember,
+    isSick: status.sick === true,
+    isEmpty: keys === 0,
+    serverTime,
+    toldAtMs,
+    cluster,
+  };
 }
 
 export function clusterOf({ clusterId, epoch, members }: DescribeResponse): Cluster {
-  return { id: clusterId, epoch, addresses: members.filter(mayBeCalled).map(({ address }) => address) };
+  const addresses = members.filter(mayBeCalled).map(({ address }) => address);
+  return { id: clusterId, epoch, memberIds: members.map(({ id }) => id), addresses };
 }
 
 /** Calls carry the token, and a newcomer that owns nothing yet may be only an address that somebody gave to `kv node add`. */
@@ -58,6 +71,6 @@ async function clusterAt(connection: ClientConnection, call: CallOptions): Promi
   } catch (error) {
     if (attemptsMax(toKvError(error)) === Infinity) throw error;
     // Every node describes itself, but the transport of an application's test may not.
-    return { id: '', epoch: 0, addresses: [] };
+    return { id: '', epoch: 0, memberIds: [], addresses: [] };
   }
 }

@@ -9,6 +9,11 @@ export function notNow(message: string): KvError {
   return new KvError('unavailable', message, { outcome: 'not-applied' });
 }
 
+export function notMember({ members }: View): KvError {
+  const addresses = members.map(({ address }) => address).join();
+  return notNow(`this node was removed from its cluster: ask a member, with --endpoints ${addresses}`);
+}
+
 const withoutQuorum: Readonly<Record<QuorumState, string>> = {
   present:
     'some partitions would have no quorum among their new owners: bring back the members that are down, or remove them all in one command, with --factor if too few are left',

@@ -39,7 +39,7 @@ import type { NodeTransport } from '../../transport.js';
 import type { MembershipStatus } from '../admission/membership-status.js';
 import { occupantAt } from '../identity/find-cluster.js';
 import type { ViewKeeper } from '../views/view-keeper.js';
-import { noQuorum, notNow, shortageMessage, transitShortageMessage } from './change-refusals.js';
+import { noQuorum, notMember, notNow, shortageMessage, transitShortageMessage } from './change-refusals.js';
 import { checkedNewcomer } from './check-newcomer.js';
 import type { ViewChanger } from './view-changer.js';
 
@@ -86,10 +86,11 @@ export class ChangeRequests {
 
   /** @throws KvError `invalid-argument` if the request is impossible, `unavailable` if it may be possible later */
   async change(request: ChangeRequest): Promise<ChangeResponse> {
-    const { changer, membership, transport } = this.#ports;
+    const { views, changer, membership, transport } = this.#ports;
     await this.#hearMembers();
     // Right after a first start the agreement may not be durable yet.
     await membership.agreeOnRules();
+    if (!views.isMember) throw notMember(views.view);
     if (request.recover) return this.#recover(request);
     const view = this.#stableView();
     const heartbeats = changer.heartbeats();
@@ -171,7 +172,7 @@ export class ChangeRequests {
     const { views, changer } = this.#ports;
     const { view } = views;
     const heartbeats = changer.heartbeats();
-    const lagging = views.isMember ? this.#lagging()?.id : 'this node';
+    const lagging = this.#lagging()?.id;
     if (lagging !== undefined)
       throw notNow(
         `${lagging} runs an older release or has an older view: upgrade it, give its disk room, or stop it`,
