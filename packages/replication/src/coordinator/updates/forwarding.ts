@@ -8,7 +8,7 @@ import type { Caller, RunningOperation } from '../caller.js';
 import { type Context, partitionOfKey } from '../context.js';
 import { Operation } from '../operation.js';
 import type { CallOptions } from '../requests.js';
-import { isRead, type UpdateRequest, type UpdateResult } from './update.js';
+import { traitsOf, type UpdateRequest, type UpdateResult } from './update.js';
 
 /** The owners that may keep the key's queue, the best first. If none of them takes an update, this member runs it by itself. */
 export function queueOwnersOf(context: Context, key: Uint8Array): readonly number[] {
@@ -57,8 +57,7 @@ export class ForwardedUpdate extends Operation<never, never, UpdateResult> {
       );
       return;
     }
-    // A read or a close may be repeated, so it need not wait for an owner that hangs.
-    const isHurried = isRead(request.update) || request.update.kind === 'close';
+    const isHurried = traitsOf(request).resentAfter === 'silence';
     const timeoutMs = Math.min(this.timeLeftMs(), isHurried ? forwardedReadMs : Infinity);
     this.context
       .forwarder!.forward(member, request, timeoutMs)
@@ -73,8 +72,7 @@ export class ForwardedUpdate extends Operation<never, never, UpdateResult> {
       ? thrown
       : new KvError('unavailable', 'the owner of the key did not answer', { cause: thrown });
     const isResent = this.context.decisions.forwardsAgain({ isTraceless }) && isOfThatMember(error);
-    const { update } = request;
-    const mayGoOn = isRead(update) || update.kind === 'close' || update.kind === 'settle' || isResent;
+    const mayGoOn = traitsOf(request).resentAfter !== 'never' || isResent;
     if (mayGoOn && !this.isOver && !this.isLate()) this.#ask(place + 1);
     else this.#fail(error, isTraceless ? 'not-applied' : 'unknown');
   }

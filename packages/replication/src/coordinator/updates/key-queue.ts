@@ -12,7 +12,7 @@ import type { Caller, RunningOperation } from '../caller.js';
 import { serverTime } from '../context.js';
 import type { CallOptions } from '../requests.js';
 import { QueuedUpdate } from './queued-update.js';
-import type { UpdateRequest, UpdateResult } from './update.js';
+import { traitsOf, type UpdateRequest, type UpdateResult } from './update.js';
 import { type BatchPorts, UpdateBatch } from './update-batch.js';
 
 export interface QueuePorts extends BatchPorts {
@@ -46,7 +46,7 @@ export class KeyQueue {
   }
 
   add(request: UpdateRequest, options: CallOptions, caller: Caller<UpdateResult>): RunningOperation {
-    const queue = request.update.kind === 'settle' ? this.#settles : this.#arrived;
+    const queue = traitsOf(request).atIntent === 'ends' ? this.#settles : this.#arrived;
     void this.#serve();
     return new QueuedUpdate(this.#ports.newest(), { request, queue }, options, caller);
   }

@@ -3,6 +3,7 @@ import { compareVersions, type Version } from '@kv/hlc';
 
 import type { QueuedUpdate } from './queued-update.js';
 import type { Run } from './run-updates.js';
+import { traitsOf } from './update.js';
 
 export type Try = Run<QueuedUpdate>;
 
@@ -42,9 +43,6 @@ export class Tries {
   }
 }
 
-/** Prepares and settles are no tries. They give the entry no new version, and can simply run again (rule 49). */
 function callersOf({ changes }: Try): QueuedUpdate[] {
-  return changes
-    .map(({ caller }) => caller)
-    .filter(({ request: { update } }) => update.kind !== 'prepare' && update.kind !== 'settle');
+  return changes.map(({ caller }) => caller).filter(({ request }) => traitsOf(request).makesTry);
 }

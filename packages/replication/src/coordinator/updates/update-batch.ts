@@ -37,7 +37,7 @@ import type { Round } from './round.js';
 import { runUpdates, runUpdatesUpTo } from './run-updates.js';
 import { type Timestamps, timestampUpdates } from './timestamps.js';
 import { Tries, type Try } from './tries.js';
-import { isFence, type KeyState, stateOf, stateOfIntent, tombstoneOf } from './update.js';
+import { isFence, type KeyState, stateOf, stateOfIntent, tombstoneOf, traitsOf } from './update.js';
 
 export interface BatchPorts {
   /** Returns the context of the newest view. */
@@ -117,7 +117,7 @@ export class UpdateBatch {
   #stateShownBy(read: GetResult): KeyState | undefined {
     if (read.found) return read.hasIntent ? stateOfIntent(read, physicalMs(read.serverTime)) : read;
     if (read.version !== undefined) return tombstoneOf(read.version);
-    if (!this.#updates.some(({ request }) => request.update.kind === 'look')) return nothingKnown;
+    if (!this.#updates.some(({ request }) => traitsOf(request).needsVersion)) return nothingKnown;
     return read.purgeFloor === undefined ? undefined : tombstoneOf({ timestamp: read.purgeFloor, node: 0 });
   }
 
@@ -262,7 +262,7 @@ export class UpdateBatch {
     const error = quorumError(failure, undefined, this.#ports.newest());
     for (const { caller, after } of changes) {
       const addsData = after.value !== undefined || after.intent !== undefined;
-      if (addsData && caller.request.update.kind !== 'settle') caller.leave(error);
+      if (addsData && traitsOf(caller.request).atIntent !== 'ends') caller.leave(error);
     }
   }
 

@@ -42,6 +42,41 @@ export type TransactionStep = { readonly id: TransactionId } & (
   | { readonly kind: 'settle'; readonly isCommitted: boolean }
 );
 
+/** How queues and forwarding treat one kind of update. */
+interface Traits {
+  /**
+   * Says when the next owner gets an update that the previous one may have applied: `never`, after a `failure`, or already after a
+   * short `silence`.
+   */
+  readonly resentAfter: 'never' | 'failure' | 'silence';
+  /** A change by this update gives the entry a new version, so it is a try and cannot simply run again (rules 31 and 49). */
+  readonly makesTry: boolean;
+  /**
+   * Says what the update does about another transaction's intent (rule 54). One that `ends` intents frees waiting updates and memory,
+   * so it runs first, and also on a full store.
+   */
+  readonly atIntent: 'waits' | 'passes' | 'ends';
+  /** The result needs a version even if the key has no record (rule 51). */
+  readonly needsVersion: boolean;
+}
+
+const traits: Readonly<Record<Update['kind'], Traits>> = {
+  read: { resentAfter: 'silence', makesTry: false, atIntent: 'waits', needsVersion: false },
+  write: { resentAfter: 'never', makesTry: true, atIntent: 'waits', needsVersion: false },
+  increment: { resentAfter: 'never', makesTry: true, atIntent: 'waits', needsVersion: false },
+  touch: { resentAfter: 'never', makesTry: true, atIntent: 'waits', needsVersion: false },
+  prepare: { resentAfter: 'never', makesTry: false, atIntent: 'waits', needsVersion: false },
+  look: { resentAfter: 'silence', makesTry: false, atIntent: 'waits', needsVersion: true },
+  confirm: { resentAfter: 'silence', makesTry: false, atIntent: 'passes', needsVersion: false },
+  decide: { resentAfter: 'never', makesTry: true, atIntent: 'waits', needsVersion: false },
+  close: { resentAfter: 'silence', makesTry: true, atIntent: 'waits', needsVersion: false },
+  settle: { resentAfter: 'failure', makesTry: false, atIntent: 'ends', needsVersion: false },
+};
+
+export function traitsOf({ update }: UpdateRequest): Traits {
+  return traits[update.kind];
+}
+
 export interface UpdateRequest {
   /** A key has 1 byte to 1 KiB. */
   readonly key: Uint8Array;
@@ -100,17 +135,12 @@ export function applyUpdate(update: Update, state: KeyState, version: Version): 
 
 /** Returns whether the update has to wait for the transaction whose intent the key has (rule 54). */
 export function waitsForIntent(update: Update, state: KeyState): boolean {
-  if (state.intent === undefined || update.kind === 'settle' || update.kind === 'confirm') return false;
+  if (state.intent === undefined || traits[update.kind].atIntent !== 'waits') return false;
   return update.kind !== 'prepare' || !hasIntentOf(update.id, state);
 }
 
 export function hasIntentOf(id: TransactionId, { intent }: KeyState): boolean {
   return intent !== undefined && compareVersions(intent.id, id) === 0;
-}
-
-/** Returns whether the update changes no key, whatever it finds. */
-export function isRead({ kind }: Update): boolean {
-  return kind === 'read' || kind === 'look' || kind === 'confirm';
 }
 
 export function isFence({ update }: UpdateRequest): boolean {
