@@ -3,17 +3,13 @@ import { describe, expect, it } from '@jest/globals';
 import { drawPlan, runPlan, runSeed } from '../src/index.js';
 
 describe('a seed', () => {
-  it.each([1, 4])(
-    'gives the same run twice, and no violation: %i',
-    async (seed) => {
-      const report = await runSeed(seed, { twice: true });
-      expect(report.violations).toEqual([]);
-      expect(report.operations).toBeGreaterThan(200);
-      expect(report.concurrentPairs).toBeGreaterThan(0);
-      expect(Object.keys(report.faultsByKind).length).toBeGreaterThan(3);
-    },
-    120_000,
-  );
+  it('gives the same run twice, and no violation', async () => {
+    const report = await runSeed(1, { twice: true });
+    expect(report.violations).toEqual([]);
+    expect(report.operations).toBeGreaterThan(200);
+    expect(report.concurrentPairs).toBeGreaterThan(0);
+    expect(Object.keys(report.faultsByKind).length).toBeGreaterThan(3);
+  }, 120_000);
 
   it('stands for another run than the next one', () => {
     expect(drawPlan(1)).not.toEqual(drawPlan(2));

@@ -5,7 +5,6 @@ import { beforeAll, describe, expect, it } from '@jest/globals';
 
 import { bugSeeds } from '../src/bugs/bug-seeds.js';
 import { bugNamed, drawPlan } from '../src/index.js';
-import { profileOf } from '../src/plan/draw-plan.js';
 
 interface Ended {
   readonly code: number;
@@ -24,27 +23,15 @@ function simulator(words: readonly string[]): Promise<Ended> {
 }
 
 describe('a seed that fails, for a bug was planted', () => {
-  const { name, profile, checker } = bugNamed('no-write-back')!;
+  const { name, checker } = bugNamed('no-write-back')!;
+  const [profile, from] = bugSeeds[name]!;
   let ended: Ended;
   let lines: string[];
   let seed: number;
 
   beforeAll(async () => {
-    let from = bugSeeds[name]!;
-    while (profileOf(from) !== profile) from += 1;
-    const words = [
-      '--bug',
-      name,
-      '--from',
-      String(from),
-      '--seeds',
-      '50',
-      '--once',
-      '--workers',
-      '1',
-      '--shrink',
-    ];
-    ended = await simulator(words);
+    const words = `--bug ${name} --profile ${profile} --from ${from} --seeds 50 --once --workers 1 --shrink`;
+    ended = await simulator(words.split(' '));
     lines = ended.stdout.split('\n');
     seed = Number(/^seed (\d+) /m.exec(ended.stdout)?.[1]);
   }, 240_000);
@@ -52,7 +39,9 @@ describe('a seed that fails, for a bug was planted', () => {
   it('is told with the checker that objects, and the line that replays it', () => {
     expect(ended.code).toBe(1);
     const told = lines.findIndex((line) => line.startsWith(`seed ${seed} (`));
-    expect(lines[told]).toContain(`fails; replay: npm run -s sim -- --seeds 1 --from ${seed} --bug ${name}`);
+    expect(lines[told]).toContain(
+      `fails; replay: npm run -s sim -- --profile ${profile} --seeds 1 --from ${seed} --bug ${name}`,
+    );
     expect(lines.slice(told + 1, told + 6).join('\n')).toMatch(
       new RegExp(`^  ${checker} k\\d+: older than`, 'm'),
     );
@@ -63,7 +52,7 @@ describe('a seed that fails, for a bug was planted', () => {
       /^smallest case found: (\d+) of (\d+) faults, (\d+) of (\d+) operations$/m
         .exec(ended.stdout)!
         .map(Number);
-    const drawn = drawPlan(seed);
+    const drawn = drawPlan(seed, { profile });
     expect([allFaults, allOperations]).toEqual([drawn.faults.length, drawn.operations.length]);
     expect(faults).toBeLessThanOrEqual(3);
     expect(operations).toBeLessThanOrEqual(40);

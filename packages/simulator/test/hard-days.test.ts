@@ -1,22 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { drawPlan, runPlan, runSeed } from '../src/index.js';
+import { drawPlan, runPlan } from '../src/index.js';
 
 describe('a hard day', () => {
-  it.each([
-    [17, 'full'],
-    [21, 'lost-majority'],
-    [30, 'upkeep'],
-  ])(
-    'ends in full service, and in the same way twice: seed %i, %s',
-    async (seed, profile) => {
-      const report = await runSeed(seed, { twice: true });
-      expect(report).toMatchObject({ profile, violations: [] });
-      expect(report.changes).toBeGreaterThan(0);
-    },
-    240_000,
-  );
-
   it('has an operator who recovers, as doctor advises', async () => {
     const drawn = drawPlan(2, { profile: 'lost-majority', nodes: 6 });
     const gone = { id: 0, atMs: 3_000, durationMs: 0, target: 0, other: 0, amount: 0.5 };

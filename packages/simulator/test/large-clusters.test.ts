@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 
-import { drawPlan, runPlan, runSeed } from '../src/index.js';
+import { drawPlan, runPlan } from '../src/index.js';
 import { growCluster, type Join } from '../src/runner/grow.js';
 
 it('a cluster grows under load, with partitions that change all their owners at once', async () => {
@@ -10,19 +10,13 @@ it('a cluster grows under load, with partitions that change all their owners at 
   expect(joins.map(({ partitionsHandedOver }) => partitionsHandedOver > 0)).toEqual([true, true]);
 }, 120_000);
 
-it('some seeds run twelve founders under faults and changes of members', () => {
-  const { cluster, faults } = drawPlan(63);
+it('a profile runs twelve founders under faults and changes of members', () => {
+  const { cluster, faults } = drawPlan(63, { profile: 'large' });
   expect(cluster.founders).toBe(12);
   expect(new Set(faults.map(({ kind }) => kind.startsWith('staged-'))).size).toBe(2);
 });
 
-it('some seeds move a scattered cluster into groups, under faults', async () => {
-  const { faultsByKind, ...report } = await runSeed(95, { twice: false });
-  expect(report).toMatchObject({ profile: 'rebalance', rebalances: 1, violations: [] });
-  expect(Object.keys(faultsByKind).length).toBeGreaterThan(1);
-}, 120_000);
-
 it('a scattered cluster stays so if nobody asks for a rebalance', async () => {
-  const plan = { ...drawPlan(95), faults: [], safetyMs: 2_000 };
+  const plan = { ...drawPlan(95, { profile: 'rebalance' }), faults: [], safetyMs: 2_000 };
   expect(await runPlan(plan)).toMatchObject({ rebalances: 0, changes: 0, violations: [] });
 }, 120_000);

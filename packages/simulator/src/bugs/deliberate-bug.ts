@@ -15,9 +15,7 @@ export interface DeliberateBug {
   readonly rule: string;
   /** The checker that must object. Another checker's objection, or a timeout, is not enough. */
   readonly checker: RunCheckerName;
-  /**
-   * A search tries the seeds of this profile first. It is only a hint: any of the 200 seeds tried will do.
-   */
+  /** A search tries the seeds of this profile. By default it takes all profiles in turn. */
   readonly profile?: ProfileName;
   /** Is called for each start of a node, so that a bug can keep state. */
   readonly composition: () => NodeComposition;

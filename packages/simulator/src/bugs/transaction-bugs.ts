@@ -1,3 +1,4 @@
+import { KvError } from '@kv/errors';
 import { physicalMs } from '@kv/hlc';
 import { type Decisions, soundDecisions, type Update, type UpdateResult } from '@kv/replication';
 import { isStatusKey, resolveIntent } from '@kv/storage';
@@ -122,6 +123,29 @@ export const transactionBugs: readonly DeliberateBug[] = [
     composition: rememberingFirst('look'),
   },
   {
+    name: 'absence-without-version',
+    breaks: 'a key that was put and deleted between the two looks counts as unchanged',
+    rule: '51',
+    checker: 'serial-order',
+    profile: 'transactions-absence',
+    composition: running('look', async (step, submit) => {
+      const { before, after } = await submit(step);
+      return { before: before.value === undefined ? { ...before, version: never } : before, after };
+    }),
+  },
+  {
+    name: 'unknown-decision-drops-intents',
+    breaks: 'a coordinator takes a decision whose outcome is unknown for one that failed',
+    rule: '52',
+    checker: 'serial-order',
+    profile: 'transactions-leftovers',
+    composition: running('decide', (step, submit) =>
+      submit(step).catch((cause: unknown) => {
+        throw new KvError('unavailable', 'the decision has failed', { outcome: 'not-applied', cause });
+      }),
+    ),
+  },
+  {
     name: 'closed-status-is-open',
     breaks: 'a transaction commits after one of its intents was dropped',
     rule: '52',
@@ -205,6 +229,14 @@ export const transactionBugs: readonly DeliberateBug[] = [
     rule: '54',
     ...races,
     composition: applying('close', () => undefined),
+  },
+  {
+    name: 'intents-not-swept',
+    breaks: 'an intent on a key that nobody reads stays for ever',
+    rule: '56',
+    checker: 'liveness',
+    profile: 'transactions-leftovers',
+    composition: sweeping(isStatusKey),
   },
   {
     name: 'statuses-not-swept',

@@ -63,6 +63,7 @@ export const faultKinds = {
   'staged-stopped-process': { weight: 0, durationMsMax: 0 },
   'staged-given-up-writes': { weight: 0, durationMsMax: 0 },
   'staged-sick-node': { weight: 0, durationMsMax: 0 },
+  'staged-short-fault': { weight: 0, durationMsMax: 0 },
   // These hit the clocks of a majority, in runs where no disk loses data.
   'staged-clocks-together': { weight: 0, durationMsMax: 0 },
   'staged-clocks-in-turn': { weight: 0, durationMsMax: 0 },
@@ -95,6 +96,7 @@ export const faultKinds = {
   // These need clients that run transactions.
   'staged-slow-steps': { weight: 0, durationMsMax: 0 },
   'staged-moving-token': { weight: 0, durationMsMax: 0 },
+  'staged-lost-decisions': { weight: 0, durationMsMax: 0 },
   'staged-lost-coordinator': { weight: 0, durationMsMax: 0 },
 } as const satisfies Record<string, { readonly weight: number; readonly durationMsMax: number }>;
 

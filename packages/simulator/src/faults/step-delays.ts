@@ -1,3 +1,4 @@
+import { KvError } from '@kv/errors';
 import type { NodeComposition } from '@kv/node';
 import { soundDecisions, type Update } from '@kv/replication';
 import type { SeededRandom } from '@kv/testing';
@@ -9,6 +10,8 @@ import { labels, type World } from '../world/world.js';
 export class StepDelays {
   /** The longest delay of each kind of step. About half of such steps are delayed. */
   readonly delaysMs = new Map<Update['kind'], number>();
+  /** The answers to these kinds of steps never come, as when a step was forwarded over a connection that breaks. */
+  readonly unanswered = new Set<Update['kind']>();
   readonly #world: World;
   readonly #random: SeededRandom;
 
@@ -30,7 +33,9 @@ export class StepDelays {
             (resolve) => void this.#world.after(delayMs * this.#random.float(), event, resolve),
           );
         }
-        return submit(step);
+        if (!this.unanswered.has(step.update.kind)) return submit(step);
+        await submit(step);
+        throw new KvError('unavailable', 'the answer was lost', { outcome: 'unknown' });
       });
     return { ...composition, decisions: { ...composition.decisions, runStep: delayed } };
   }

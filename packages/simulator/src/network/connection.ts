@@ -4,7 +4,7 @@
  *
  * It makes the same promises as the real adapters, because the guarantees build on them. It reports
  * `not-sent` only for a request that no server ever sees, and it never delivers a write again once that was
- * answered. Anything else can happen: a request whose answer was lost may arrive again seconds later, when
+ * answered. A cut loses an update or its answer only together with the connection, as in TCP. Anything else can happen: a request whose answer was lost may arrive again seconds later, when
  * its caller has long given up.
  */
 import type { SimulatedProcess } from '../world/simulated-process.js';
@@ -198,10 +198,10 @@ export class Connection {
     // A server that was not asked anything has not been silent.
     if (this.#running.size === 0) this.#heardAtMs = world.nowMs;
     this.#running.add(call);
-    const { method, request, hasUpdates = isUpdateCall(method) } = call.outgoing;
+    const { method, request } = call.outgoing;
     world.trace.word(request.length);
     world.trace.line(world.nowMs, this.from, () => `${method} to ${this.to} (${request.length} bytes)`);
-    const comesOnce = hasUpdates || method === watchPath;
+    const comesOnce = hasUpdates(call) || method === watchPath;
     if (comesOnce || !this.#network.isDuplicated(this.#there)) this.#deliver(call, 'returned');
     else if (isRepeatable(method)) this.#sendTwice(call, ['returned', 'returned']);
     else {
@@ -232,7 +232,7 @@ export class Connection {
 
   #deliver(call: RunningCall, answering: Answering): void {
     const peer = this.#peer;
-    this.#network.send(this.#there, () => {
+    const arrive = (): void => {
       if (!this.#network.isPowered(this.to)) return;
       if (peer !== undefined && peer.state !== 'serving') {
         this.#fromPeer(() => {
@@ -248,32 +248,35 @@ export class Connection {
         return;
       }
       this.#in(peer.process, () => this.#serve(call, peer, answering));
-    });
+    };
+    this.#network.send(this.#there, arrive, () => this.#dropped(call));
+  }
+
+  /** An update cannot be repeated, so its caller relies on learning that it was lost. */
+  #dropped(call: RunningCall): void {
+    if (hasUpdates(call)) this.later(() => this.#running.has(call) && this.break('reset'));
   }
 
   #serve(call: RunningCall, peer: Listening, answering: Answering): void {
+    const answer = (act: () => void): void => {
+      if (answering === 'returned') this.#fromPeer(act, () => this.#dropped(call));
+    };
     peer.handle(
       new Delivery(call, answering, {
         reply: (number, response, isLast) => {
           this.#network.world.trace.word(response.length);
-          if (answering === 'lost') return;
-          this.#fromPeer(() =>
+          answer(() =>
             this.#arrived(call, number, () => {
               call.outgoing.onReply(response);
               if (isLast) this.#finish(call);
             }),
           );
         },
-        end: (number) => {
-          if (answering === 'returned')
-            this.#fromPeer(() => this.#arrived(call, number, () => this.#finish(call)));
-        },
-        fail: (answer) => {
-          if (answering === 'lost') return;
-          this.#fromPeer(() => {
-            if (this.#running.delete(call)) call.fail({ kind: 'answered', answer });
-          });
-        },
+        end: (number) => answer(() => this.#arrived(call, number, () => this.#finish(call))),
+        fail: (failure) =>
+          answer(() => {
+            if (this.#running.delete(call)) call.fail({ kind: 'answered', answer: failure });
+          }),
       }),
     );
   }
@@ -299,13 +302,13 @@ export class Connection {
     });
   }
 
-  #fromPeer(act: () => void): void {
-    this.#network.send(this.#back, () =>
+  #fromPeer(act: () => void, onDropped?: () => void): void {
+    const arrive = (): void =>
       this.#asOwner(() => {
         this.#heardAtMs = this.#network.world.nowMs;
         act();
-      }),
-    );
+      });
+    this.#network.send(this.#back, arrive, onDropped);
   }
 
   #asOwner(act: () => void): void {
@@ -324,4 +327,8 @@ export class Connection {
   later(act: () => void): void {
     this.#network.world.after(0, { process: this.owner, label: labels.packet }, act);
   }
+}
+
+function hasUpdates({ outgoing }: RunningCall): boolean {
+  return outgoing.hasUpdates ?? isUpdateCall(outgoing.method);
 }

@@ -13,7 +13,7 @@ export interface Link {
   /** Probability that a request arrives twice. */
   duplicates: number;
   /** The packets that wait for a network partition to end. */
-  held: (() => void)[];
+  held: { readonly arrive: () => void; readonly onDropped: (() => void) | undefined }[];
 }
 
 export function createLink(from: string, to: string): Link {

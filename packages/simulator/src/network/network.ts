@@ -70,10 +70,13 @@ export class Network {
     return link;
   }
 
-  /** Hands a packet to the network. It arrives once, later, or not at all. */
-  send(link: Link, arrive: () => void): void {
+  /**
+   * Hands a packet to the network. It arrives once, later, or not at all.
+   * @param onDropped Is called when a cut ends that has cost this packet.
+   */
+  send(link: Link, arrive: () => void, onDropped?: () => void): void {
     if (link.cuts.size > 0) {
-      if (link.held.length < heldMax) link.held.push(arrive);
+      if (link.held.length < heldMax) link.held.push({ arrive, onDropped });
       return;
     }
     let delayMs = this.#delayMs(link);
@@ -90,9 +93,9 @@ export class Network {
     if (link.cuts.size > 0) return;
     const { held } = link;
     link.held = [];
-    for (const arrive of held) {
-      if (this.#random.float() < 0.5) continue;
-      this.#world.post(this.#random.float() * resumeMs, packet, arrive);
+    for (const { arrive, onDropped } of held) {
+      if (this.#random.float() < 0.5) onDropped?.();
+      else this.#world.post(this.#random.float() * resumeMs, packet, arrive);
     }
   }
 

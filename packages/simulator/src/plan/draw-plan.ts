@@ -1,15 +1,13 @@
 import { createSeededRandom, type SeededRandom } from '@kv/testing';
 
-import { cacheProfiles } from './cache-profiles.js';
+import { drawDefaultProfile } from './default-profile.js';
 import { evictPrefixes, mistypedPrefixes } from './draw-cache.js';
 import { drawFaults } from './draw-faults.js';
 import { drawOperations } from './draw-operations.js';
-import { drawWatchers, hasWatchers, hasWatchRaces } from './draw-watchers.js';
+import { drawWatchers, hasWatchers } from './draw-watchers.js';
 import type { ClientPlan, ClusterPlan, Plan } from './plan.js';
 import type { Profile } from './profile.js';
-import { profileNames, type ProfileName, profiles } from './profiles.js';
-import { transactionProfiles } from './transaction-profiles.js';
-import { updateProfiles } from './update-profiles.js';
+import { type ProfileName, profiles } from './profiles.js';
 
 /** Overrides choices that the seed would otherwise make. */
 export interface DrawOptions {
@@ -22,89 +20,10 @@ const operationsPerRun = 1_300;
 /** A commit takes as many messages as ten other operations. */
 const operationsWithTransactions = 800;
 
-/** Returns the profile that a seed selects. */
-export function profileOf(seed: number): ProfileName {
-  return drawProfile(createSeededRandom(seed * 1_000), seed);
-}
-
-/** A seed's remainder modulo this number may select a fixed profile. The other seeds draw theirs. */
-const fixedEvery = 32;
-const fixedProfiles: Readonly<Partial<Record<number, ProfileName>>> = {
-  0: 'majority-clocks',
-  4: 'purging',
-  8: 'available',
-  9: 'members',
-  13: 'late-for-purge',
-  15: 'growth',
-  16: 'majority-clocks',
-  17: 'full',
-  19: 'members',
-  20: 'purging',
-  21: 'lost-majority',
-  22: 'newcomers',
-  24: 'available',
-  26: 'sick-node',
-  28: 'lost-majority',
-  29: 'late-for-purge',
-  30: 'upkeep',
-};
-/** The seeds with these remainders take the profiles of updates in turn. */
-const updateRemainders = [5, 7, 14];
-const updateProfileNames = Object.keys(updateProfiles) as readonly ProfileName[];
-/** From the first seed on, those with these remainders take the profiles of transactions in turn. The races get two turns more. */
-const [firstTransactionSeed, transactionRemainders] = [64, [6, 11, 25]];
-const transactionProfileNames = [
-  ...Object.keys(transactionProfiles),
-  'transactions-races',
-  'transactions-races',
-] as readonly ProfileName[];
-/** Large clusters take up to three times as long to run, so each of their profiles has one of 64 seeds only. */
-const largeEvery = 64;
-const largeProfiles: Readonly<Partial<Record<number, ProfileName>>> = { 31: 'rebalance', 63: 'large' };
-/** From the first seed on, six seeds in a row of every 64 take the profiles of caches in turn. */
-const [firstCacheSeed, cacheSeeds, cacheEvery] = [331, 6, 64];
-const cacheProfileNames = Object.keys(cacheProfiles) as readonly ProfileName[];
-const drawnProfiles = profileNames.filter(
-  (name) =>
-    name !== 'watch-races' &&
-    !transactionProfileNames.includes(name) &&
-    !cacheProfileNames.includes(name) &&
-    ![...Object.values(fixedProfiles), ...Object.values(largeProfiles), ...updateProfileNames].includes(name),
-);
-
-/** This must be the first draw from `random`, so that `profileOf` and `drawPlan` agree. */
-function drawProfile(random: SeededRandom, seed: number): ProfileName {
-  const drawn = random.pick(drawnProfiles);
-  if (seed >= firstCacheSeed && (seed - firstCacheSeed) % cacheEvery < cacheSeeds)
-    return cacheProfileNames[(seed - firstCacheSeed) % cacheProfileNames.length]!;
-  const large = largeProfiles[seed % largeEvery];
-  if (large !== undefined) return large;
-  if (hasWatchRaces(seed)) return 'watch-races';
-  return (
-    (seed >= firstTransactionSeed
-      ? inTurn(seed, transactionRemainders, transactionProfileNames)
-      : undefined) ??
-    inTurn(seed, updateRemainders, updateProfileNames) ??
-    fixedProfiles[seed % fixedEvery] ??
-    drawn
-  );
-}
-
-function inTurn(
-  seed: number,
-  remainders: readonly number[],
-  names: readonly ProfileName[],
-): ProfileName | undefined {
-  const place = remainders.indexOf(seed % fixedEvery);
-  return place < 0
-    ? undefined
-    : names[(Math.floor(seed / fixedEvery) * remainders.length + place) % names.length];
-}
-
 /** Draws the whole plan of a run from a seed: the cluster, clients, operations, watches and faults. */
 export function drawPlan(seed: number, options: DrawOptions = {}): Plan {
   const random = createSeededRandom(seed * 1_000);
-  const drawn = drawProfile(random, seed);
+  const drawn = drawDefaultProfile(random, seed);
   const profileName = options.profile ?? drawn;
   const profile: Profile = profiles[profileName];
   const cluster = { ...drawCluster(random, profile, options), purging: profile.purging ?? purgingOf(seed) };
@@ -112,7 +31,7 @@ export function drawPlan(seed: number, options: DrawOptions = {}): Plan {
   const count = profile.hasTransactions === true ? operationsWithTransactions : operationsPerRun;
   const operations = drawOperations(random, { clients, safetyMs, count, profile });
   const faults = drawFaults(random, { safetyMs, profile });
-  const watchers = hasWatchers(seed)
+  const watchers = hasWatchers(profileName, seed)
     ? drawWatchers(random, { profile: profileName, clients, operations })
     : [];
   return { seed, profile: profileName, cluster, clients, operations, watchers, faults, safetyMs };

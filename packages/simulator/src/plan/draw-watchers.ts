@@ -2,21 +2,11 @@ import type { SeededRandom } from '@kv/testing';
 
 import type { Plan, PlannedWatcher } from './plan.js';
 
-/** Seeds below this have no watchers, which change the whole run: most deliberate bugs rely on a low seed. */
-const firstSeed = 111;
+/** From this seed on, every fifth seed has watchers. */
+export const firstWatchedSeed = 111;
 
-/** This shares no factor with the periods of profiles and purging modes, so all of them get watchers. */
-const watchersEvery = 5;
-
-/** Seeds with this remainder get the profile `watch-races`. None of them has another fixed profile. */
-const [racesEvery, racesRemainder] = [40, 26];
-
-export function hasWatchers(seed: number): boolean {
-  return seed >= firstSeed && (seed - firstSeed) % watchersEvery === 0;
-}
-
-export function hasWatchRaces(seed: number): boolean {
-  return hasWatchers(seed) && seed % racesEvery === racesRemainder;
+export function hasWatchers(profile: Plan['profile'], seed: number): boolean {
+  return profile === 'watch-races' || (seed >= firstWatchedSeed && (seed - firstWatchedSeed) % 5 === 0);
 }
 
 /**

@@ -12,6 +12,15 @@ const changes = [
   'staged-two-operators',
 ] as const;
 
+const sick = {
+  faults: {},
+  nodes: [3, 3, 3, 5],
+  isLocal: true,
+  isAvailable: true,
+  waitsLong: true,
+  stagesLong: true,
+} as const;
+
 export const profiles = {
   mixed: { faults: {} },
   network: { faults: { network: 6 } },
@@ -207,15 +216,8 @@ export const profiles = {
     abandonShare: 0.08,
     keysMax: 4,
   },
-  'sick-node': {
-    faults: {},
-    nodes: [3, 3, 3, 5],
-    isLocal: true,
-    isAvailable: true,
-    waitsLong: true,
-    stagesLong: true,
-    staged: ['staged-sick-node'],
-  },
+  'sick-node': { ...sick, staged: ['staged-sick-node'] },
+  'short-faults': { ...sick, staged: ['staged-short-fault'] },
   'lost-majority': {
     faults: {},
     nodes: [6, 6, 7, 8],

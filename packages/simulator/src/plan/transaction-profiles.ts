@@ -20,15 +20,28 @@ const available = {
   stagesLong: true,
 } as const;
 
+/** Other faults would end the staged races early, so they mostly hit clients. */
+const racing = {
+  ...committing,
+  faults: { clock: 0, 'machine-sleep': 0, staged: 0, 'client-pause': 100, 'network-client-cut-off': 100 },
+  ttlShare: 0.03,
+  waitsLong: true,
+} as const;
+
 /** The profiles whose clients mix transactions with all other operations (rules 49 to 57). */
 export const transactionProfiles = {
-  /** Coordinators stand still between their steps. Other faults would end the races early, so they mostly hit clients. */
+  /** Coordinators stand still between their steps. */
   'transactions-races': {
-    ...committing,
-    faults: { clock: 0, 'machine-sleep': 0, staged: 0, 'client-pause': 100, 'network-client-cut-off': 100 },
-    ttlShare: 0.03,
-    waitsLong: true,
+    ...racing,
     staged: ['staged-slow-steps', 'staged-slow-steps', 'staged-slow-steps', 'staged-moving-token'],
+  },
+  /** Keys come and go while commits check that they are absent. */
+  'transactions-absence': { ...racing, isLocal: true, staged: ['staged-moving-token'] },
+  /** Commits are left half done. No scan reads their keys, so only a sweep ends some of them. */
+  'transactions-leftovers': {
+    ...racing,
+    scanShare: 0,
+    staged: ['staged-lost-coordinator', 'staged-lost-decisions'],
   },
   'transactions-crashes': {
     ...committing,

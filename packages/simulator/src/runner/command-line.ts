@@ -1,14 +1,18 @@
 import { parseArgs } from 'node:util';
 
+import { bugNamed, deliberateBugs } from '../bugs/bug-table.js';
+import type { DeliberateBug } from '../bugs/deliberate-bug.js';
+import { firstWatchedSeed } from '../plan/draw-watchers.js';
+import { type Pair, pairsInTurn, pastFailures } from '../plan/pairs.js';
+import { type ProfileName, profileNames } from '../plan/profiles.js';
 import { seedsOfFullRun } from './minimum.js';
-import { bugSeedsMax } from './search-bug.js';
+import { bugSeedsMax, profilesFor } from './search-bug.js';
 
 /** The parsed command line of `sim`. */
 export interface Command {
-  readonly seeds: number;
+  readonly pairs: readonly Pair[];
   /** The most seeds to try for each deliberate bug. */
   readonly tries: number;
-  readonly from: number;
   /** Fails the run if it stays below the minimum that CI demands. */
   readonly full: boolean;
   /** No further seed starts after this time. With 0 there is no limit. */
@@ -17,8 +21,8 @@ export interface Command {
   /** The name of a deliberate bug to plant. */
   readonly bug: string | undefined;
   readonly listBugs: boolean;
-  /** Shows that each deliberate bug is caught. */
-  readonly bugs: boolean;
+  /** With `--bugs`, the command shows that each of these deliberate bugs is caught. */
+  readonly bugs: readonly DeliberateBug[] | undefined;
   /** Stores the seeds that catch the deliberate bugs, for the next time. */
   readonly store: boolean;
   /** Runs each seed only once, without the check for determinism. */
@@ -29,17 +33,20 @@ export interface Command {
 }
 
 const seedsDefault = 100;
+const anyCount = { least: 0, most: 2 ** 32 };
 
 export const usage = `usage: npm run -s sim -- [options]
-  --seeds N     how many (default ${seedsDefault})
-  --full        what continuous integration runs: ${seedsOfFullRun} seeds, and a failure below its minimum
-  --from N      the first (default 1)
+  --seeds N     the number of runs, each with a seed of its own (default ${seedsDefault})
+  --from N      the first seed (default 1)
+  --profile P   the profile of all runs (default: all profiles in turn)
+  --full        what continuous integration runs: ${seedsOfFullRun} seeds and the past failures; fails if they cover too little
   --minutes N   start no further seed then
   --nodes N     3 to 9 nodes, instead of what each seed says
   --once        run each seed once only, without the check that a second run is the same
   --shrink      reduce the first failing seed to a minimal case
   --bug NAME    plant a deliberate bug, until a seed catches it
   --bugs        show that every deliberate bug is caught, and that the same seed passes without it
+  --quarter N   with --bugs: only every fourth bug, chosen by N modulo 4
   --tries N     with --bugs: seeds tried for each bug, at most (default 200)
   --store       with --bugs: write the seeds found into src/bugs/bug-seeds.ts
   --list-bugs   print their names
@@ -54,7 +61,9 @@ export function readCommandLine(words: readonly string[]): Command {
     options: {
       seeds: { type: 'string' },
       full: { type: 'boolean', default: false },
-      from: { type: 'string', default: '1' },
+      from: { type: 'string' },
+      profile: { type: 'string' },
+      quarter: { type: 'string' },
       minutes: { type: 'string', default: '0' },
       nodes: { type: 'string' },
       workers: { type: 'string', default: '2' },
@@ -67,24 +76,37 @@ export function readCommandLine(words: readonly string[]): Command {
       shrink: { type: 'boolean', default: false },
     },
   });
+  const { full, seeds = String(full ? seedsOfFullRun : seedsDefault) } = values;
+  const pairs = pairsInTurn(profilesOf(values), {
+    count: whole('seeds', seeds, { least: 1, most: 1_000_000 }),
+    from: whole('from', values.from ?? String(full ? firstWatchedSeed : 1), anyCount),
+  });
+  const quarter = values.quarter === undefined ? undefined : whole('quarter', values.quarter, anyCount) % 4;
+  const bugs = deliberateBugs.filter((_, index) => quarter === undefined || index % 4 === quarter);
   return {
-    seeds: whole('seeds', values.seeds ?? String(values.full ? seedsOfFullRun : seedsDefault), {
-      least: 1,
-      most: 1_000_000,
-    }),
-    from: whole('from', values.from, { least: 0, most: 1_000_000_000 }),
-    full: values.full,
+    pairs: full ? [...pastFailures, ...pairs] : pairs,
+    full,
     minutes: number('minutes', values.minutes),
     nodes: values.nodes === undefined ? undefined : whole('nodes', values.nodes, { least: 3, most: 9 }),
     workers: whole('workers', values.workers, { least: 1, most: 64 }),
     bug: values.bug,
-    bugs: values.bugs,
+    bugs: values.bugs ? bugs : undefined,
     tries: whole('tries', values.tries, { least: 1, most: bugSeedsMax }),
     store: values.store,
     listBugs: values['list-bugs'],
     once: values.once,
     shrink: values.shrink,
   };
+}
+
+function profilesOf(values: { readonly profile?: string; readonly bug?: string }): readonly ProfileName[] {
+  const bug = values.bug === undefined ? undefined : bugNamed(values.bug);
+  if (values.bug !== undefined && bug === undefined)
+    throw new Error(`there is no deliberate bug ${values.bug}; --list-bugs names them`);
+  if (values.profile === undefined) return bug === undefined ? profileNames : profilesFor(bug);
+  const named = profileNames.filter((name) => name === values.profile);
+  if (named.length > 0) return named;
+  throw new Error(`--profile: expected one of ${profileNames.join(', ')}; got ${values.profile}`);
 }
 
 function number(name: string, text: string): number {

@@ -1,6 +1,7 @@
 /** The command `sim`. Only this file handles its arguments, output and exit code. */
 import { bugNamed, deliberateBugs } from '../bugs/bug-table.js';
 import { drawPlan } from '../plan/draw-plan.js';
+import type { Pair } from '../plan/pairs.js';
 import { shrinkRun } from '../shrink/shrink-run.js';
 import { type Command, readCommandLine, usage } from './command-line.js';
 import { explain } from './explain.js';
@@ -42,13 +43,9 @@ async function carryOut(command: Command, own: NodeJS.Process): Promise<number> 
     own.stdout.write(deliberateBugs.map(({ name }) => `${name}\n`).join(''));
     return exitCodes.ok;
   }
-  if (command.bug !== undefined && bugNamed(command.bug) === undefined) {
-    own.stderr.write(`sim: there is no deliberate bug ${command.bug}; --list-bugs names them\n`);
-    return exitCodes.usage;
-  }
   const workers = startWorkers(command.workers);
   try {
-    return command.bugs
+    return command.bugs !== undefined
       ? await proveBugs(command, { workers, own })
       : await runMany(command, { workers, own });
   } finally {
@@ -65,7 +62,7 @@ async function runMany(command: Command, { workers, own }: Surroundings): Promis
   const startedMs = realPerformance.now();
   const elapsedMs = (): number => realPerformance.now() - startedMs;
   const bug = command.bug === undefined ? undefined : bugNamed(command.bug);
-  const progress = createProgress(command.seeds, { stream: own.stderr, elapsedMs });
+  const progress = createProgress(command.pairs.length, { stream: own.stderr, elapsedMs });
   const reports = await runSeeds(command, {
     run: (task) => workers.run(task),
     onReport: (report) => {
@@ -103,21 +100,21 @@ function tell({ seed, profile, nodes, violations }: SeedReport, command: Command
     ({ checker, key, message }) => `  ${checker}${key === undefined ? '' : ` ${key}`}: ${message}`,
   );
   return [
-    `seed ${seed} (${profile}, ${nodes} nodes) fails; replay: ${replayLine(seed, command)}`,
+    `seed ${seed} (${profile}, ${nodes} nodes) fails; replay: ${replayLine([profile, seed], command)}`,
     ...lines,
   ].join('\n');
 }
 
-function replayLine(seed: number, { nodes, bug }: Command): string {
+function replayLine([profile, seed]: Pair, { nodes, bug }: Command): string {
   const more = [nodes === undefined ? '' : ` --nodes ${nodes}`, bug === undefined ? '' : ` --bug ${bug}`];
-  return `npm run -s sim -- --seeds 1 --from ${seed}${more.join('')}`;
+  return `npm run -s sim -- --profile ${profile} --seeds 1 --from ${seed}${more.join('')}`;
 }
 
 /** Runs the seed again with a readable trace. With `--shrink`, it shrinks the plan first. */
-async function explainSeed({ seed, violations }: SeedReport, command: Command): Promise<string> {
+async function explainSeed({ profile, seed, violations }: SeedReport, command: Command): Promise<string> {
   const bug = command.bug === undefined ? undefined : bugNamed(command.bug);
   const checker = bug?.checker ?? violations[0]!.checker;
-  const drawn = drawPlan(seed, command);
+  const drawn = drawPlan(seed, { profile, nodes: command.nodes });
   const plan = command.shrink ? await shrinkRun(drawn, { checker, bug }) : drawn;
   const result = await runPlan(plan, { bug, readable: true });
   const violation = result.violations.find((each) => each.checker === checker) ?? result.violations[0];
@@ -128,18 +125,21 @@ async function explainSeed({ seed, violations }: SeedReport, command: Command): 
   return `${size}seed ${seed}: ${explain(result, violation)}`;
 }
 
-async function proveBugs({ tries, store }: Command, { workers, own }: Surroundings): Promise<number> {
+async function proveBugs(
+  { bugs = [], tries, store }: Command,
+  { workers, own }: Surroundings,
+): Promise<number> {
   const startedMs = realPerformance.now();
   const run = sharingSoundRuns((task) => workers.run(task));
   const verdicts = await Promise.all(
-    deliberateBugs.map(async (bug) => {
+    bugs.map(async (bug) => {
       const verdict = await searchBug(bug, run, { triesMax: tries });
       own.stdout.write(`${sentenceOf(verdict)}\n`);
       return verdict;
     }),
   );
   if (store) storeSeeds(verdicts);
-  const missed = verdicts.filter(({ seed }) => seed === undefined).map(({ bug }) => bug);
+  const missed = verdicts.filter(({ pair }) => pair === undefined).map(({ bug }) => bug);
   const seconds = Number(((realPerformance.now() - startedMs) / 1_000).toFixed(1));
   own.stdout.write(
     `${JSON.stringify({ bugs: verdicts.length, caught: verdicts.length - missed.length, missed, seconds })}\n`,
@@ -147,8 +147,8 @@ async function proveBugs({ tries, store }: Command, { workers, own }: Surroundin
   return missed.length > 0 ? exitCodes.failed : exitCodes.ok;
 }
 
-function sentenceOf({ bug, checker, seed, tried }: BugVerdict): string {
-  return seed === undefined
+function sentenceOf({ bug, checker, pair, tried }: BugVerdict): string {
+  return pair === undefined
     ? `${bug}: MISSED by ${checker} in ${tried} seeds`
-    : `${bug}: caught by ${checker}, seed ${seed} (${tried} tried), which passes without it`;
+    : `${bug}: caught by ${checker}, seed ${pair[1]} of ${pair[0]} (${tried} tried), which passes without it`;
 }

@@ -1,7 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { profileOf } from '../plan/draw-plan.js';
-import { profileNames } from '../plan/profiles.js';
 import { minimum, seedsOfFullRun, shortOfMinimum } from './minimum.js';
 
 describe('the minimum of a full run', () => {
@@ -19,9 +17,4 @@ describe('the minimum of a full run', () => {
   it('is within reach of the seeds of a full run', () => {
     expect(seedsOfFullRun).toBeGreaterThanOrEqual(minimum.seeds);
   });
-});
-
-it('a full run has several seeds of every profile', () => {
-  const drawn = Array.from({ length: seedsOfFullRun }, (_, index) => profileOf(index + 1));
-  expect(profileNames.filter((name) => drawn.filter((each) => each === name).length < 3)).toEqual([]);
 });

@@ -1,3 +1,4 @@
+import { profileNames } from '../plan/profiles.js';
 import type { Summary } from './summary.js';
 
 /** The least that a full run must cover to pass. `Summary` describes the fields. */
@@ -19,8 +20,8 @@ export const minimum = {
   faultKinds: 20,
 } as const;
 
-/** The number of seeds in a full run. It is enough to reach every minimum, whatever the plans draw. */
-export const seedsOfFullRun = 336;
+/** A full run has four seeds of each profile, and the past failures. */
+export const seedsOfFullRun = 4 * profileNames.length;
 
 /** Describes where a run falls short of the minimum. Returns undefined if it does not. */
 export function shortOfMinimum(summary: Pick<Summary, keyof typeof minimum>): string | undefined {

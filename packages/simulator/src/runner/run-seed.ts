@@ -2,6 +2,7 @@ import type { DeliberateBug } from '../bugs/deliberate-bug.js';
 import type { FaultKind } from '../faults/fault-kinds.js';
 import { type DrawOptions, drawPlan } from '../plan/draw-plan.js';
 import type { ProfileName } from '../plan/profiles.js';
+import { type Counts, noCounts, sumOfCounts } from './counts.js';
 import { retrace, type RunTrace, runPlan } from './run-plan.js';
 import { type RunCheckerName, type RunViolation, violationOf } from './run-violation.js';
 
@@ -12,51 +13,17 @@ export interface SeedOptions extends DrawOptions {
 }
 
 /** The result of one seed. It is plain data, because it is sent between processes. */
-export interface SeedReport {
+export interface SeedReport extends Counts {
   readonly seed: number;
   readonly profile: ProfileName;
   readonly nodes: number;
-  readonly operations: number;
-  readonly checkedReads: number;
-  readonly concurrentPairs: number;
-  readonly scannedEntries: number;
-  /** The number of updates that were answered. */
-  readonly updates: number;
-  readonly locks: number;
-  /** The number of commits on several keys that were applied. */
-  readonly commits: number;
-  /** The number of `put` and `gone` events. `watchMarks` counts `synced`, and `watchGaps` counts `stale`. */
-  readonly watchEvents: number;
-  readonly watchMarks: number;
-  readonly watchGaps: number;
-  /** The number of deletes, or 0 if the run does not purge. */
-  readonly deletes: number;
-  /** The number of deletes and expired puts that were purged before something replaced them. */
-  readonly purged: number;
-  /** The number of keys that were evicted. */
-  readonly evictions: number;
-  /** The number of changes of the members or the replication factor that moved partitions. */
-  readonly changes: number;
-  /** The number of recoveries by `kv recover`. */
-  readonly recoveries: number;
-  /** Is 1 if the run rebalanced scattered partitions into groups, and otherwise 0. */
-  readonly rebalances: number;
   readonly faultsByKind: Readonly<Partial<Record<FaultKind, number>>>;
   readonly violationsByChecker: Readonly<Partial<Record<RunCheckerName, number>>>;
   /** The first few violations of each checker. */
   readonly violations: readonly RunViolation[];
   readonly traceHash: string;
-  /** The number of events, including those of a second run. */
-  readonly events: number;
   /** The virtual duration of one run. */
   readonly simulatedMs: number;
-  /** The number of clusters (a value's write with its reads) judged on keys used only at LINEARIZABLE. */
-  readonly linearizableClusters: number;
-  /**
-   * The clusters on keys used at QUORUM. `quorumClustersViolating` counts those that are not linearizable.
-   */
-  readonly quorumClusters: number;
-  readonly quorumClustersViolating: number;
 }
 
 const violationsTold = 5;
@@ -67,46 +34,30 @@ export async function runSeed(seed: number, options: SeedOptions): Promise<SeedR
   const result = await runPlan(plan, { bug });
   const again = options.twice ? await retrace(plan, { bug }) : undefined;
   const violations = [...result.violations, ...differenceOf(result, again)];
-  const { operations, checkedReads, concurrentPairs, scannedEntries, updates, locks } = result.figures;
-  const { watchEvents, watchMarks, watchGaps } = result.figures;
+  const { history, verdict, faultsByKind, traceHash, simulatedMs } = result;
+  const counts: Counts = {
+    ...result,
+    ...result.figures,
+    deletes: history.purges === true ? history.operations.filter(({ kind }) => kind === 'delete').length : 0,
+    events: result.events + (again?.events ?? 0),
+    linearizableClusters: verdict.linearizable.clusters,
+    quorumClusters: verdict.quorum.clusters,
+    quorumClustersViolating: verdict.quorum.violatingClusters,
+  };
   return {
-    seed,
-    profile: plan.profile,
-    nodes: plan.cluster.nodes,
-    ...{ operations, checkedReads, concurrentPairs, scannedEntries, updates, locks },
-    ...{ watchEvents, watchMarks, watchGaps },
-    deletes:
-      result.history.purges === true
-        ? result.history.operations.filter(({ kind }) => kind === 'delete').length
-        : 0,
-    commits: result.commits,
-    purged: result.purged,
-    evictions: result.evictions,
-    changes: result.changes,
-    recoveries: result.recoveries,
-    rebalances: result.rebalances,
-    faultsByKind: result.faultsByKind,
+    ...{ seed, profile: plan.profile, nodes: plan.cluster.nodes, faultsByKind, traceHash, simulatedMs },
+    ...sumOfCounts([counts]),
     violationsByChecker: countByChecker(violations),
     violations: firstOfEach(violations),
-    traceHash: result.traceHash,
-    events: result.events + (again?.events ?? 0),
-    simulatedMs: result.simulatedMs,
-    linearizableClusters: result.verdict.linearizable.clusters,
-    quorumClusters: result.verdict.quorum.clusters,
-    quorumClustersViolating: result.verdict.quorum.violatingClusters,
   };
 }
 
-/** Returns the report for a seed whose worker hung or died, so that its counts are lost. */
+/** Returns the report for a seed whose worker threw, hung or died, so that its counts are lost. */
 export function reportOfLostSeed(seed: number, options: DrawOptions, message: string): SeedReport {
   const { profile, cluster } = drawPlan(seed, options);
   return {
-    ...{ seed, profile, nodes: cluster.nodes },
-    ...{ operations: 0, checkedReads: 0, concurrentPairs: 0, scannedEntries: 0, updates: 0, locks: 0 },
-    ...{ watchEvents: 0, watchMarks: 0, watchGaps: 0 },
-    ...{ commits: 0, deletes: 0, purged: 0, evictions: 0, changes: 0, recoveries: 0, rebalances: 0 },
-    ...{ faultsByKind: {}, traceHash: '', events: 0, simulatedMs: 0 },
-    ...{ linearizableClusters: 0, quorumClusters: 0, quorumClustersViolating: 0 },
+    ...{ seed, profile, nodes: cluster.nodes, faultsByKind: {}, traceHash: '', simulatedMs: 0 },
+    ...noCounts,
     violationsByChecker: { watchdog: 1 },
     violations: [violationOf('watchdog', message)],
   };

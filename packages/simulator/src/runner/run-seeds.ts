@@ -1,13 +1,9 @@
 import type { Command } from './command-line.js';
 import type { SeedReport } from './run-seed.js';
+import type { SeedTask } from './worker.adapter.js';
 
 export interface SeedsRun {
-  readonly run: (task: {
-    readonly seed: number;
-    readonly nodes: number | undefined;
-    readonly bug: string | undefined;
-    readonly twice: boolean;
-  }) => Promise<SeedReport>;
+  readonly run: (task: SeedTask) => Promise<SeedReport>;
   readonly onReport: (report: SeedReport) => void;
   readonly elapsedMs: () => number;
   /** Returns true if no further seed should start. */
@@ -19,21 +15,21 @@ const repeatedEvery = 16;
 
 /** Runs seeds on all workers, until none is left, the time is up, or `isEnough` returns true. */
 export async function runSeeds(
-  { seeds, from, full, minutes, nodes, bug, once, workers }: Command,
+  { pairs, full, minutes, nodes, bug, once, workers }: Command,
   { run, onReport, elapsedMs, isEnough }: SeedsRun,
 ): Promise<SeedReport[]> {
   const reports: SeedReport[] = [];
-  let next = from;
+  let next = 0;
   let isOver = false;
   const mayGoOn = (): boolean =>
-    !isOver && next < from + seeds && (minutes === 0 || elapsedMs() < minutes * 60_000);
+    !isOver && next < pairs.length && (minutes === 0 || elapsedMs() < minutes * 60_000);
 
   async function work(): Promise<void> {
     while (mayGoOn()) {
-      const seed = next;
+      const [profile, seed] = pairs[next]!;
       next += 1;
       const isRepeated = !full || seed % repeatedEvery === 0;
-      const report = await run({ seed, nodes, bug, twice: !once && isRepeated });
+      const report = await run({ profile, seed, nodes, bug, twice: !once && isRepeated });
       reports.push(report);
       onReport(report);
       isOver ||= isEnough(report);

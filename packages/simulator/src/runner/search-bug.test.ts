@@ -2,7 +2,6 @@ import { describe, expect, it } from '@jest/globals';
 
 import { deliberateBugs } from '../bugs/bug-table.js';
 import { bugSeeds } from '../bugs/bug-seeds.js';
-import { profileOf } from '../plan/draw-plan.js';
 import type { SeedReport } from './run-seed.js';
 import type { RunCheckerName } from './run-violation.js';
 import { searchBug, sharingSoundRuns } from './search-bug.js';
@@ -29,16 +28,12 @@ function reporting(bySeed: Readonly<Record<number, Judged>>, tasks: SeedTask[] =
 }
 
 describe('the search for a seed that shows a bug', () => {
-  it('begins with the stored one, then tries those of its profile, then all others, each once', async () => {
+  it('begins with the stored one, and then tries the seeds of its profile', async () => {
     const tasks: SeedTask[] = [];
-    const { seed, tried } = await searchBug(bug, reporting({}, tasks), { triesMax: 200 });
-    expect([seed, tried]).toEqual([undefined, 200]);
-    const seeds = tasks.map((task) => task.seed);
-    expect(seeds[0]).toBe(bugSeeds[bug.name]);
-    expect(new Set(seeds).size).toBe(200);
-    const suits = seeds.slice(1).map((each) => profileOf(each) === bug.profile);
-    expect(suits.lastIndexOf(true)).toBeLessThan(suits.indexOf(false));
-    expect(suits[0]).toBe(true);
+    const { pair, tried } = await searchBug(bug, reporting({}, tasks), { triesMax: 3 });
+    expect([pair, tried]).toEqual([undefined, 3]);
+    const pairs = tasks.map(({ profile, seed }) => [profile, seed]);
+    expect(pairs).toEqual([bugSeeds[bug.name], [bug.profile, 1], [bug.profile, 2]]);
   });
 
   it('takes no other checker for the one that is named, and no seed that fails without the bug', async () => {
@@ -52,13 +47,13 @@ describe('the search for a seed that shows a bug', () => {
       [fourth!]: { planted: bug.checker },
     });
     const verdict = await searchBug(bug, run, { triesMax: 4 });
-    expect(verdict).toEqual({ bug: bug.name, checker: bug.checker, seed: fourth, tried: 4 });
-    expect((await searchBug(bug, run, { triesMax: 3 })).seed).toBeUndefined();
+    expect(verdict).toEqual({ bug: bug.name, checker: bug.checker, pair: [bug.profile, fourth], tried: 4 });
+    expect((await searchBug(bug, run, { triesMax: 3 })).pair).toBeUndefined();
   });
 
   it('runs a seed without a bug once, however many searches need it', async () => {
     const tasks: SeedTask[] = [];
-    const run = sharingSoundRuns(reporting({ [bugSeeds[bug.name]!]: { planted: bug.checker } }, tasks));
+    const run = sharingSoundRuns(reporting({ [bugSeeds[bug.name]![1]]: { planted: bug.checker } }, tasks));
     await Promise.all([searchBug(bug, run, { triesMax: 1 }), searchBug(bug, run, { triesMax: 1 })]);
     expect(tasks.map((task) => task.bug)).toEqual([bug.name, bug.name, undefined]);
   });

@@ -11,10 +11,10 @@ const source = new URL('../../src/bugs/bug-seeds.ts', import.meta.url);
 export function storeSeeds(verdicts: readonly BugVerdict[]): void {
   const path = fileURLToPath(source);
   const seeds = new Map(Object.entries(bugSeeds));
-  for (const { bug, seed } of verdicts) if (seed !== undefined) seeds.set(bug, seed);
+  for (const { bug, pair } of verdicts) if (pair !== undefined) seeds.set(bug, pair);
   const lines = [...seeds]
     .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([bug, seed]) => `  '${bug}': ${seed},\n`);
+    .map(([bug, [profile, seed]]) => `  '${bug}': ['${profile}', ${seed}],\n`);
   const text = readFileSync(path, 'utf8');
   const start = text.indexOf('{\n') + 2;
   writeFileSync(path, `${text.slice(0, start)}${lines.join('')}};\n`);

@@ -1,8 +1,10 @@
 /** A worker process that runs seeds. Its parent sends them over the IPC channel of `fork`. */
 import { bugNamed } from '../bugs/bug-table.js';
+import type { ProfileName } from '../plan/profiles.js';
 import { runSeed, type SeedReport } from './run-seed.js';
 
 export interface SeedTask {
+  readonly profile: ProfileName;
   readonly seed: number;
   readonly nodes: number | undefined;
   readonly bug: string | undefined;
@@ -13,7 +15,7 @@ export type WorkerMessage =
   | { readonly kind: 'ready' }
   | { readonly kind: 'alive' }
   | { readonly kind: 'done'; readonly report: SeedReport }
-  | { readonly kind: 'failed'; readonly seed: number; readonly reason: string };
+  | { readonly kind: 'failed'; readonly reason: string };
 
 /** A simulation gives the event loop a turn every few hundred events, so only code that spins misses heartbeats. */
 export const heartbeatMs = 1_000;
@@ -23,11 +25,10 @@ export function runWorker(own: NodeJS.Process): void {
   const send = (message: WorkerMessage): void => void own.send?.(message);
   own.on('disconnect', () => own.exit(0));
   own.on('message', (task: SeedTask) => {
-    const { seed, nodes, twice } = task;
     const bug = task.bug === undefined ? undefined : bugNamed(task.bug);
-    runSeed(seed, { nodes, twice, bug }).then(
+    runSeed(task.seed, { ...task, bug }).then(
       (report) => send({ kind: 'done', report }),
-      (error: unknown) => send({ kind: 'failed', seed, reason: textOf(error) }),
+      (error: unknown) => send({ kind: 'failed', reason: textOf(error) }),
     );
   });
   setInterval(() => send({ kind: 'alive' }), heartbeatMs);

@@ -13,7 +13,7 @@ export const workerWord = '--worker';
 const execArgv = ['--always-sparkplug', '--min-semi-space-size=64', '--max-semi-space-size=64'];
 
 export interface Workers {
-  /** Runs a seed in the next process that is free. Rejects if the simulation itself broke. */
+  /** Runs a seed in the next process that is free. */
   run(task: SeedTask): Promise<SeedReport>;
   close(): void;
 }
@@ -31,7 +31,6 @@ export interface WorkersOptions {
 interface Waiting {
   readonly task: SeedTask;
   readonly resolve: (report: SeedReport) => void;
-  readonly reject: (error: Error) => void;
   missedHeartbeats: number;
 }
 
@@ -65,7 +64,8 @@ export function startWorkers(count: number, options: WorkersOptions = {}): Worke
     busy.delete(child);
     idle.add(child);
     if (message.kind === 'done') waiting?.resolve(message.report);
-    if (message.kind === 'failed') waiting?.reject(new Error(`seed ${message.seed}: ${message.reason}`));
+    if (message.kind === 'failed')
+      waiting?.resolve(reportOfLostSeed(waiting.task.seed, waiting.task, message.reason));
     next();
   }
 
@@ -102,8 +102,8 @@ export function startWorkers(count: number, options: WorkersOptions = {}): Worke
 
   return {
     run: (task) =>
-      new Promise((resolve, reject) => {
-        queue.push({ task, resolve, reject, missedHeartbeats: 0 });
+      new Promise((resolve) => {
+        queue.push({ task, resolve, missedHeartbeats: 0 });
         next();
       }),
     close: () => {

@@ -17,11 +17,14 @@ const firstOperationMsMax = 500;
 const updateInFlightMsMax = 2_000;
 /** The shortest time to live with which a lock survives. */
 const lockTtlMs = 5_000;
-const sickMs = 6_000;
+const playMs = 6_000;
+/** Most of these faults end before any node or client has noticed them. */
+const shortFaultsMs = [30, 100, 250, 400, 700, 1_200];
 
 interface Scene {
   readonly stage: Stage;
   readonly sick: Machine;
+  readonly sickMs: number;
   readonly peers: readonly Machine[];
   /** The peers and the clients. */
   readonly everybody: readonly { readonly host: string }[];
@@ -30,17 +33,21 @@ interface Scene {
 const sicknesses = {
   killed: ({ sick }) => sick.kill(),
   'without power': ({ sick }) => sick.powerLoss({ keptShare: 0 }),
-  frozen: ({ sick }) => sick.pause(sickMs),
+  frozen: ({ sick, sickMs }) => sick.pause(sickMs),
   'cut off from its peers': ({ stage, sick, peers }) => stage.cut([sick], peers),
   'cut off from everybody': ({ stage, sick, everybody }) => stage.cut([sick], everybody),
   'unheard by its peers': ({ stage, sick, peers }) => stage.cutOneWay([sick], peers),
   'unheard by everybody': ({ stage, sick, everybody }) => stage.cutOneWay([sick], everybody),
   'deaf to its peers': ({ stage, sick, peers }) => stage.cutOneWay(peers, [sick]),
   'deaf to everybody': ({ stage, sick, everybody }) => stage.cutOneWay(everybody, [sick]),
-  'waiting for its disk': ({ sick }) => sick.disk.hang(sickMs),
+  'waiting for its disk': ({ sick, sickMs }) => sick.disk.hang(sickMs),
 } satisfies Record<string, (scene: Scene) => unknown>;
 
-export async function sickenNode(stage: Stage): Promise<Undo> {
+export function sickenNodeBriefly(stage: Stage): Promise<Undo> {
+  return sickenNode(stage, stage.pick(shortFaultsMs));
+}
+
+export async function sickenNode(stage: Stage, sickMs = playMs): Promise<Undo> {
   const [sick, ...peers] = stage.cast as [Machine, ...Machine[]];
   const sickness = stage.pick(Object.keys(sicknesses) as (keyof typeof sicknesses)[])!;
   const hosts = stage.machines.map(({ host }) => host);
@@ -51,7 +58,7 @@ export async function sickenNode(stage: Stage): Promise<Undo> {
   ];
   const bound = stage.createClient([stage.pick(peers)!.host]);
   const clients = [busy, idle, fresh, bound];
-  const judge = new Judge(stage, peers, `${sick.id} was ${sickness}`);
+  const judge = new Judge(stage, peers, `${sick.id} was ${sickness} for ${sickMs} ms`);
 
   for (const client of [busy, idle, bound])
     await judge.run(client, { kind: 'put', key: judge.newKey('plain') });
@@ -60,7 +67,7 @@ export async function sickenNode(stage: Stage): Promise<Undo> {
     await judge.run(client, {
       kind: 'lock',
       key: judge.newKey('lock'),
-      hold: { ttlMs: lockTtlMs, forMs: sickMs },
+      hold: { ttlMs: lockTtlMs, forMs: playMs },
     });
   });
   await stage.sleep(stage.between(1_000, 2_000));
@@ -72,16 +79,17 @@ export async function sickenNode(stage: Stage): Promise<Undo> {
   await stage.sleep(stage.between(60, 30));
   sick.holdDown();
   judge.faultAtMs = stage.nowMs;
-  await sicknesses[sickness]({ stage, sick, peers, everybody: [...peers, ...clients] });
+  await sicknesses[sickness]({ stage, sick, sickMs, peers, everybody: [...peers, ...clients] });
+  const recovery = stage.sleep(sickMs).then(async () => {
+    await stage.end();
+    await comeBack(stage, sick);
+  });
 
   await stage.sleep(noticedMs);
   await judge.run(fresh, { kind: 'increment', key: judge.newKey('counter') }, firstOperationMsMax);
   await Promise.all([...clients.map((client) => judge.useEverything(client)), ...counting]);
-  await stage.sleep(judge.faultAtMs + sickMs - stage.nowMs);
-  await Promise.all(locks);
+  await Promise.all([...locks, recovery]);
 
-  await stage.end();
-  await comeBack(stage, sick);
   for (const client of clients) await client.close();
   return stage.end;
 }

@@ -163,6 +163,13 @@ export class Stage {
     return this.#lasts(() => void delaysMs.delete(kind));
   }
 
+  /** Makes such steps of transactions end `unknown` after they have taken effect. */
+  loseAnswers(kind: Update['kind']): Undo {
+    const { unanswered } = this.#surroundings.stepDelays;
+    unanswered.add(kind);
+    return this.#lasts(() => void unanswered.delete(kind));
+  }
+
   slowDisk({ disk: { trouble } }: Machine, factor: number): Undo {
     trouble.slowFactor *= factor;
     return this.#lasts(() => {

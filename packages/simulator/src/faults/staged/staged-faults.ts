@@ -13,9 +13,9 @@ import {
 } from './majority-clocks.js';
 import { delayRequests, delayWriteBack, stayAway } from './purge-faults.js';
 import { rebalance } from './rebalance.js';
-import { sickenNode } from './sick-node.js';
+import { sickenNode, sickenNodeBriefly } from './sick-node.js';
 import { Stage } from './stage.js';
-import { loseCoordinator, moveToken, slowSteps } from './transaction-faults.js';
+import { loseCoordinator, loseDecisions, moveToken, slowSteps } from './transaction-faults.js';
 import { delayAccept, restartUnderLoad, splitCoordinators, strandTry } from './update-faults.js';
 import { lowerAndRaiseFactor, moveMember, restartRemovedFirst } from './upkeep.js';
 import { raceWithWatch } from './watch-races.js';
@@ -76,6 +76,7 @@ export const stagedFaults: Record<StagedFault, Inflict> = {
   'staged-lone-try': staged(strandTry),
   'staged-slow-steps': staged(slowSteps),
   'staged-moving-token': staged(moveToken),
+  'staged-lost-decisions': staged(loseDecisions),
   'staged-lost-coordinator': staged(loseCoordinator),
   'staged-late-accept': staged(delayAccept),
   'staged-passed-over-put': alone(passOverPut),
@@ -85,6 +86,7 @@ export const stagedFaults: Record<StagedFault, Inflict> = {
   'staged-restart-under-load': alone(restartUnderLoad),
   'staged-stop-amid-ballot': alone(stopAmidBallot),
   'staged-sick-node': alone(sickenNode),
+  'staged-short-fault': alone(sickenNodeBriefly),
   'staged-watch-race': alone(raceWithWatch),
   'staged-clocks-together': staged(putRightTogether),
   'staged-clocks-in-turn': staged(putRightInTurn),

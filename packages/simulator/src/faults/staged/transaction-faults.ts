@@ -57,3 +57,12 @@ export async function loseCoordinator(stage: Stage): Promise<Undo> {
   await stage.sleep(1_200);
   return stage.end;
 }
+
+/** Rule 52: transactions are decided, but their coordinators do not learn that. */
+export async function loseDecisions(stage: Stage): Promise<Undo> {
+  stage.loseAnswers('decide');
+  stage.delaySteps('settle', 1_200);
+  stage.burst(1_200, { paceMs: 100 });
+  await stage.sleep(1_200);
+  return stage.end;
+}

@@ -1,0 +1,24 @@
+import type { ProfileName } from './profiles.js';
+
+/** A profile and a seed name one run. */
+export type Pair = readonly [profile: ProfileName, seed: number];
+
+/** These runs have each found a fault, so every full run repeats them. */
+export const pastFailures: readonly Pair[] = [
+  ['lost-majority', 2396],
+  ['lost-majority', 5052],
+  ['transactions-crashes', 1803],
+  ['transactions-sick', 134],
+];
+
+/** Takes the profiles in turn. Each gets consecutive seeds of its own, because seeds take purging modes and watchers in turn. */
+export function pairsInTurn(
+  profiles: readonly ProfileName[],
+  { count, from }: { readonly count: number; readonly from: number },
+): Pair[] {
+  const seedsEach = Math.ceil(count / profiles.length);
+  return Array.from({ length: count }, (_, index) => {
+    const place = index % profiles.length;
+    return [profiles[place]!, from + place * seedsEach + Math.floor(index / profiles.length)];
+  });
+}

@@ -1,0 +1,26 @@
+import { expect, it } from '@jest/globals';
+
+import { deliberateBugs } from '../bugs/bug-table.js';
+import { pastFailures } from '../plan/pairs.js';
+import { profileNames } from '../plan/profiles.js';
+import { readCommandLine } from './command-line.js';
+
+const read = (line: string) => readCommandLine(line.split(' '));
+
+it('a full run has the past failures, and four seeds of every profile in turn', () => {
+  const { pairs } = read('--full');
+  expect(pairs.slice(0, pastFailures.length)).toEqual(pastFailures);
+  const others = pairs.slice(pastFailures.length);
+  expect(others.map(([profile]) => profile)).toEqual([1, 2, 3, 4].flatMap(() => profileNames));
+  expect(new Set(others.map(([, seed]) => seed)).size).toBe(others.length);
+});
+
+it('--profile runs consecutive seeds of one profile, and lists the profiles if it is mistyped', () => {
+  expect(read('--profile disks --from 58 --seeds 2').pairs.join(' ')).toBe('disks,58 disks,59');
+  expect(() => read('--profile disk')).toThrow(/expected one of mixed, .*; got disk$/);
+});
+
+it('four quarters in a row have each deliberate bug once', () => {
+  const bugs = [7, 8, 9, 10].flatMap((quarter) => read(`--bugs --quarter ${quarter}`).bugs!);
+  expect(bugs.map(({ name }) => name).sort()).toEqual(deliberateBugs.map(({ name }) => name).sort());
+});
