@@ -1,5 +1,6 @@
 import { timeoutMsDefault } from '../plan/draw-operations.js';
 import type { PlannedOperation } from '../plan/plan.js';
+import type { World } from '../world/world.js';
 import type { Failure, SimulatedClient } from './simulated-client.js';
 
 export type Probe = Pick<PlannedOperation, 'kind' | 'key'> &
@@ -11,14 +12,18 @@ const firstId = 1_000_000;
 /** Operations that no plan has drawn: a staged fault or the operator needs them. They are part of the history like all others. */
 export class Probes {
   readonly #clients: readonly SimulatedClient[];
+  readonly #world: World;
   #id = firstId;
 
-  constructor(clients: readonly SimulatedClient[]) {
+  constructor(clients: readonly SimulatedClient[], world: World) {
     this.#clients = clients;
+    this.#world = world;
   }
 
   /** Runs the probes concurrently, spread over the clients, with default settings. Returns the failures. */
   async run(probes: readonly Probe[], clients = this.#clients): Promise<Failure[]> {
+    // A plan without clients runs a user's scenario, which must find no keys but its own.
+    if (this.#clients.length === 0) return this.#world.sleep(1).then(() => []);
     const failures = await Promise.all(
       probes.map((probe, index) => {
         this.#id += 1;

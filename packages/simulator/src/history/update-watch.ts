@@ -47,9 +47,10 @@ export class UpdateWatch {
     for (const { request, after: stored } of changes) {
       const { update } = request;
       const after = stateOf(stored);
+      const mark = markOf(update);
       if (update.kind === 'write' && update.operationId !== undefined)
         this.#onSet(hex(update.operationId), after.version);
-      else this.find(key, markOf(update))?.update.tried({ before, after });
+      else if (mark !== undefined) this.find(key, mark)?.update.tried({ before, after });
       before = after;
     }
   }
@@ -60,7 +61,7 @@ export function standsForNothing({ node }: Version): boolean {
   return node === 0;
 }
 
-function markOf(update: Update): Mark {
+function markOf(update: Update): Mark | undefined {
   switch (update.kind) {
     case 'write':
       if (update.value !== undefined) return `put ${latin1(update.value)}`;
@@ -76,7 +77,7 @@ function markOf(update: Update): Mark {
     case 'decide':
     case 'close':
     case 'settle':
-      throw new Error(`a ${update.kind} has changed a key that no transaction uses`);
+      return undefined;
   }
 }
 

@@ -87,7 +87,7 @@ export function createSimulatedCluster(
   const ports = cluster.losesMajorities === true ? [firstPort, secondPort] : [firstPort];
   const hosts = ports.flatMap((port) => machines.map(({ id }) => `${id}:${port}`));
   const clients = plan.clients.map((client) => createClient(endpointsOf(client, hosts), client));
-  const probes = new Probes(clients);
+  const probes = new Probes(clients, world);
   const operator = new Operator({
     ...{ world, network, machines, evidence, probes, bug },
     partitions: cluster.partitions,

@@ -146,6 +146,7 @@ function planOf(seed: number, options: DrawOptions): Plan {
     ...drawn.cluster,
     founders: undefined,
     memoryBytesMax: undefined,
+    evictPrefixes: undefined,
     losesMajorities: false,
   };
   return { ...drawn, cluster, operations: [], clients: [], watchers: [], faults };

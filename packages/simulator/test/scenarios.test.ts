@@ -1,0 +1,30 @@
+import { expect, it } from '@jest/globals';
+import { isKvError } from '@kv/client';
+
+import { profileNames, simulate, type Surroundings } from '../src/index.js';
+
+/** Most of these names have a meaning in the simulator's own workload. */
+const keys = ['account', 'ada', 'cache', 'cold', 'counter', 'lock', 'serial'];
+
+async function scenario({ client, sleep, nowMs }: Surroundings) {
+  const kv = client();
+  for (;;) {
+    await sleep(2_000);
+    try {
+      await kv.transaction((tx) => keys.forEach((key) => tx.put(key, '1')));
+      const found = [];
+      for await (const { key } of kv.range()) found.push(key);
+      if (nowMs() > 8_000) return found;
+    } catch (error) {
+      if (!isKvError(error) || error.code === 'internal') throw error;
+    }
+  }
+}
+
+it.each(profileNames)(
+  'a scenario commits on any keys, and finds only those, under the faults of %s',
+  async (profile) => {
+    expect((await simulate({ seed: 1, profile, faults: true, scenario })).result).toEqual(keys);
+  },
+  60_000,
+);
