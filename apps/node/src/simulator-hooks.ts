@@ -55,6 +55,8 @@ export interface NodeWatchesPorts extends WatchesPorts {
 
 /** Each method is called before the event becomes visible outside the process. An observer must not throw, and decides nothing. */
 export interface NodeObserver extends CoordinatorObserver, ReplicaObserver {
+  /** An operation has met a broken invariant, or another unexpected exception. */
+  defect?(error: unknown): void;
   /** Called once for each `createNode`, as soon as the data has been read. */
   opened?(event: OpenedEvent): void;
   /** Called with the view that the node starts with, and with each later one. */

@@ -1,7 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
 import { compareVersions, physicalMs, plusMs, type Version, versionNode } from '@kv/hlc';
 
-import type { KeyBounds, RangeResult, Update, UpdateRequest, UpdateResult } from '../src/index.js';
+import {
+  type KeyBounds,
+  type RangeResult,
+  soundDecisions,
+  type Update,
+  type UpdateRequest,
+  type UpdateResult,
+} from '../src/index.js';
 import { ballotLeaseMs, pagePromisesMax, roundResendMs } from '../src/limits.js';
 import { bytes, type ClusterOptions, createCluster, inTime, type Member, textOf } from './model/cluster.js';
 
@@ -45,6 +52,19 @@ async function abandonBallot(members: readonly Member[], { keys = [key] } = {}) 
   for (const { replica } of members) await replica.readBatch(request);
   return ballot;
 }
+
+it('an update that would break an invariant fails as internal, stores nothing, and leaves its key usable', async () => {
+  const applyUpdate: typeof soundDecisions.applyUpdate = (what, state, version) =>
+    soundDecisions.applyUpdate(what, state, what.kind === 'touch' ? state.version : version);
+  const { a } = await start({ decisions: { ...soundDecisions, applyUpdate } });
+  await update(a, increment);
+  await expect(update(a, { kind: 'touch', ttlMs: 1_000 })).rejects.toMatchObject({
+    code: 'internal',
+    outcome: 'not-applied',
+    message: expect.stringContaining('the versions of a key rise'),
+  });
+  expect((await update(a, increment)).before.expiresAtMs).toBe(0);
+});
 
 describe('rule 26: one queue, one ballot', () => {
   it('rule 26: increments through all members count once each, and share ballots at the first owner', async () => {

@@ -26,6 +26,10 @@ export function createNodeCoordinator(
     { node: () => membership.node(), replicationFactor, partitions: identity.partitions, requestTimeoutMs },
     {
       ...{ ...coordinated, clock, timers, random, hlc, decisions, observer },
+      onDefect: (error) => {
+        parts.logger.error({ err: error }, 'an operation failed for an internal reason');
+        observer?.defect?.(error);
+      },
       forwarder: parts.peers,
       health: parts.health,
       whyNoRoom: parts.whyNoRoom,

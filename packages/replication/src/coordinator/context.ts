@@ -1,4 +1,4 @@
-import { type KvError, toKvError } from '@kv/errors';
+import { isKvError, type KvError, toKvError } from '@kv/errors';
 import type { HybridLogicalClock, Timestamp, Version } from '@kv/hlc';
 import { hashKey, partitionOfHash, type RecordView } from '@kv/storage';
 
@@ -54,6 +54,8 @@ export interface CoordinatorPorts {
   readonly timers: Timers;
   /** The default is `soundDecisions`. */
   readonly decisions?: Decisions | undefined;
+  /** Is told of a broken invariant or another unexpected exception, even if no client waits for the operation that it fails. */
+  readonly onDefect?: ((error: unknown) => void) | undefined;
   readonly observer?: CoordinatorObserver | undefined;
 }
 
@@ -192,6 +194,11 @@ export function latestTime({ hlc }: Pick<Context, 'hlc'>): Timestamp {
  */
 export function serverTime({ hlc }: Pick<Context, 'hlc'>): Timestamp {
   return orCeiling(hlc, () => hlc.wallTime());
+}
+
+/** Reports an exception unless it is one of the failures that operations expect. */
+export function reportDefect({ onDefect }: Context, error: unknown): void {
+  if (!isKvError(error) && toKvError(error).code === 'internal') onDefect?.(error);
 }
 
 /** A clock outside the range of timestamps must not turn an answer into an exception. */

@@ -3,7 +3,7 @@ import { toKvError } from '@kv/errors';
 import { neverSentError } from '../errors.js';
 import type { Core, OperationEvent } from '../quorum/core.js';
 import type { Caller, RunningOperation } from './caller.js';
-import { boundedTimeoutMs, type Context } from './context.js';
+import { boundedTimeoutMs, type Context, reportDefect } from './context.js';
 import type { CallOptions } from './requests.js';
 import type { Waiting } from './soft-timeouts.js';
 
@@ -87,6 +87,7 @@ export abstract class Operation<Input, Effect, Result> implements RunningOperati
     try {
       for (const effect of core.step(input)) this.execute(effect);
     } catch (error) {
+      reportDefect(this.context, error);
       this.reject(this.defect(error));
     }
   }

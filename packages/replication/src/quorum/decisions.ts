@@ -33,6 +33,9 @@ export interface WriteTally {
 export type WriteVerdict = 'acknowledged' | 'next-round' | 'no-quorum' | 'wait';
 
 export interface Decisions {
+  /** Throws unless the invariant holds, which fails the operation as `internal`. A planted bug turns it off, to reach the checkers. */
+  readonly assert: (holds: boolean, invariant: string) => void;
+
   /** Rules 1 and 2: what a round of a write amounts to, unless its version was reserved. */
   readonly writeVerdict: (tally: WriteTally) => WriteVerdict;
   /** Rule 3: for which round an answer to round `answered` counts. */
@@ -131,6 +134,10 @@ export interface RebuildTally {
 
 /** The decisions that the protocol prescribes. */
 export const soundDecisions: Decisions = {
+  assert(holds, invariant) {
+    if (!holds) throw new Error(`broken invariant: ${invariant}`);
+  },
+
   writeVerdict({ round, required, clean, told, outstanding, isOverdue }) {
     if (round > 1) {
       if (told >= required) return 'acknowledged';

@@ -244,6 +244,7 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
     const alarm = this.#alarm(newest);
     const holders = this.#count((owner) => holds(owner, newest));
     if (this.#decisions.answersAtOnce({ holders, writeQuorum })) {
+      this.#decisions.assert(holders >= writeQuorum, 'a write quorum holds the record that a read returns');
       return joined(alarm, this.#answer(this.#resultOf(newest)), this.#spread(newest, 'repair'));
     }
     const effects = [...alarm, ...this.#spread(newest, 'write-back')];
@@ -356,6 +357,7 @@ class QuorumRead implements Core<ReadInput, ReadEffect> {
       }
     }
     if (!isExpired(newest, physicalMs(latest))) return false;
+    this.#decisions.assert(latest > this.#at, 'the time of a read only rises');
     this.#at = latest;
     return true;
   }

@@ -174,7 +174,8 @@ class PageScan implements Core<ScanInput, ScanEffect> {
   }
 
   #conclude(pages: ReadonlyMap<number, PageReply>): readonly ScanEffect[] {
-    const { ownership, isReverse = false } = this.#options;
+    const { required, ownership, isReverse = false } = this.#options;
+    this.#decisions.assert(pages.size >= required, 'a page is merged from a read quorum');
     let merged: MergedPages;
     try {
       merged = mergePages(pages, { ownership, isReverse });

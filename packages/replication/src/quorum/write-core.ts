@@ -153,6 +153,9 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
 
   #onTimestamp(version: Version): readonly WriteEffect[] {
     if (this.#phase !== 'between') return nothing;
+    const { assert } = this.#decisions;
+    assert(this.#round === 1, 'a write has at most two rounds');
+    assert(compareVersions(version, this.#version) > 0, 'the second round of a write has a higher version');
     this.#phase = 'in-round';
     this.#round += 1;
     this.#earlierVersion = this.#version;
@@ -216,7 +219,8 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
 
   #acknowledge(counts: (answer: WriteAnswer) => boolean): readonly WriteEffect[] {
     this.#phase = 'concluded';
-    const { wantPrevious, operationId } = this.#options;
+    const { required, wantPrevious, operationId } = this.#options;
+    this.#decisions.assert(this.#count(counts) >= required, 'enough owners hold an acknowledged write');
     const version = this.#version;
     if (!wantPrevious) return [{ kind: 'acknowledged', version, previous: { kind: 'not-asked' } }];
     const quorum = [...this.#answers].filter(([, answer]) => counts(answer));
@@ -242,6 +246,10 @@ class QuorumWrite implements Core<WriteInput, WriteEffect> {
     // A reserved version that was refused here may have been, or may yet be, accepted elsewhere.
     const isTraceless =
       why !== 'reservation-expired' && (this.#phase === 'new' || (this.#round === 1 && this.#leftNoTrace()));
+    this.#decisions.assert(
+      !isTraceless || this.#count(isClean) === 0,
+      'no owner holds a write that is not applied',
+    );
     this.#phase = 'concluded';
     return [{ kind: 'failed', failure: { ...failure, outcome: isTraceless ? 'not-applied' : 'unknown' } }];
   }

@@ -150,13 +150,14 @@ function createMachines(
           onAnswered: evidence.answered,
           composition: (machine): NodeComposition => ({
             ...evidence.evictions.observed(
-              evidence.marks.observed(stepDelays.delaying(bug?.composition() ?? {}, machine)),
+              evidence.marks.observed(stepDelays.delaying(compositionOf(bug), machine)),
             ),
             remainderBytesMax: cluster.purging === 'without-absent' ? 0 : undefined,
             diskReserveBytesMax: cluster.lacksDiskReserve === true ? 0 : undefined,
             observer: {
               ...evidence.purges.observerOf(machine),
               adopted: (view) => evidence.views.adopted(machine, view),
+              defect: (error) => world.caught(error),
               sending: (event) => evidence.sending(event),
               trying: (event) => evidence.updates.trying(event),
             },
@@ -166,6 +167,13 @@ function createMachines(
       ),
   );
   return machines;
+}
+
+/** An assertion would stop many a bug before the checker that it is meant to test can see it. */
+function compositionOf(bug: DeliberateBug | undefined): NodeComposition {
+  const composition = bug?.composition() ?? {};
+  if (bug === undefined || bug.checker === 'defect') return composition;
+  return { ...composition, decisions: { ...composition.decisions, assert: () => undefined } };
 }
 
 function endpointsOf({ endpoint }: ClientPlan, all: readonly string[]): readonly string[] {

@@ -4,7 +4,7 @@ import type { Defect } from '../world/world.js';
 
 /**
  * The name of any checker. Besides those of histories and evidence, five judge the run itself:
- * - `defect`: nothing throws, and nothing uses real time or randomness
+ * - `defect`: nothing throws, no invariant is broken, and nothing uses real time or randomness
  * - `available`: nothing fails while a majority is healthy
  * - `liveness`: the cluster recovers in time
  * - `watchdog`: the run ends

@@ -129,7 +129,7 @@ export class World {
     try {
       callback?.();
     } catch (error) {
-      this.#defect('exception', describe(error));
+      this.caught(error);
     }
   }
 
@@ -150,6 +150,11 @@ export class World {
       };
       this.#queue.push(later);
     }
+  }
+
+  /** Fails the run for an unexpected exception, even if its node has survived it. */
+  caught(error: unknown): void {
+    this.#defect('exception', describe(error));
   }
 
   #defect(kind: Defect['kind'], message: string): void {

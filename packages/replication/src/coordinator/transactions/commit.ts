@@ -19,7 +19,7 @@ import { type TransactionId, transactionIdNear } from '@kv/storage';
 import { errorWithOutcome, untimedError } from '../../errors.js';
 import { decisionReserveShare } from '../../limits.js';
 import type { Caller } from '../caller.js';
-import { type Context, issueTimestamp, serverTime, versionOf } from '../context.js';
+import { type Context, issueTimestamp, reportDefect, serverTime, versionOf } from '../context.js';
 import { Operation } from '../operation.js';
 import type { CallOptions } from '../requests.js';
 import { queueOwnersOf } from '../updates/forwarding.js';
@@ -47,6 +47,7 @@ export class Commit extends Operation<never, never, CommitResult> {
     try {
       await (this.#request.keys.length === 1 ? this.#runAlone() : this.#runSteps(await this.#issueId()));
     } catch (error) {
+      reportDefect(this.context, error);
       this.#fail(error);
     }
   }
@@ -125,6 +126,8 @@ export class Commit extends Operation<never, never, CommitResult> {
 
   /** Returns false if the transaction has certainly not been committed. */
   async #decide(id: TransactionId, versions: readonly Version[]): Promise<boolean> {
+    const areWritesFirst = this.#written.every((key, index) => key === this.#request.keys[index]);
+    this.context.decisions.assert(areWritesFirst, 'the versions of a commit begin with those of its writes');
     const leftMs = this.timeLeftMs();
     if (leftMs < (leftMs + this.elapsedMs()) * decisionReserveShare)
       this.#fail(new KvError('timeout', 'too little time is left to decide the commit'));

@@ -1,9 +1,9 @@
 /** Runs the functions of a batch in order, each on the state that the one before has left (rule 27). */
 import { type KvError, toKvError } from '@kv/errors';
-import type { Version } from '@kv/hlc';
+import { compareVersions, type Version } from '@kv/hlc';
 
 import type { Decisions } from '../../quorum/decisions.js';
-import type { KeyState, UpdateRequest, UpdateResult } from './update.js';
+import { type KeyState, traitsOf, type UpdateRequest, type UpdateResult } from './update.js';
 
 export interface Step<Caller> {
   readonly caller: Caller;
@@ -64,4 +64,22 @@ export function runUpdatesUpTo<Caller extends { readonly request: UpdateRequest 
   if (last === undefined || last.version === ballot) return run;
   const raised = steps.map((step) => (step.caller === last.caller ? { ...step, version: ballot } : step));
   return runUpdates(base, raised, functions);
+}
+
+/** Checks the changes of a run before any owner can store them. */
+export function assertChanges(
+  { changes }: Run<{ readonly request: UpdateRequest }>,
+  { base, ballot }: { readonly base: KeyState; readonly ballot: Version },
+  { assert }: Decisions,
+): void {
+  let before = base;
+  for (const { caller, after } of changes) {
+    const { version } = after.intent?.after ?? after;
+    const rise = compareVersions(version, before.version);
+    const isSettle = traitsOf(caller.request).atIntent === 'ends';
+    assert(isSettle ? rise >= 0 : rise > 0, 'the versions of a key rise');
+    assert(compareVersions(version, ballot) <= 0, 'no version is above its ballot');
+    assert(isSettle === (before.intent !== undefined), 'only a settle changes a key that has an intent');
+    before = after;
+  }
 }

@@ -20,7 +20,7 @@ import type { RecordView, TransactionId } from '@kv/storage';
 import { quorumError } from '../../errors.js';
 import { ballotLeaseMs, ballotPauseMsMax } from '../../limits.js';
 import { isShown, type ReadAnswer, tellsVersion, type WriteAnswer } from '../../messages/replies.js';
-import { type Context, ownCopy, serverTime } from '../context.js';
+import { type Context, ownCopy, reportDefect, serverTime } from '../context.js';
 import type { GetResult } from '../requests.js';
 import {
   askForPromises,
@@ -34,7 +34,7 @@ import {
 import { chooseBase } from './base.js';
 import type { QueuedUpdate } from './queued-update.js';
 import type { Round } from './round.js';
-import { runUpdates, runUpdatesUpTo } from './run-updates.js';
+import { assertChanges, runUpdates, runUpdatesUpTo } from './run-updates.js';
 import { type Timestamps, timestampUpdates } from './timestamps.js';
 import { Tries, type Try } from './tries.js';
 import { isFence, type KeyState, stateOf, stateOfIntent, tombstoneOf, traitsOf } from './update.js';
@@ -85,6 +85,7 @@ export class UpdateBatch {
         if (await this.#tryBallot({ isFirst: failures === 0 })) return;
       }
     } catch (error) {
+      reportDefect(this.#ports.newest(), error);
       for (const update of this.#updates) update.fail(error);
     }
   }
@@ -109,6 +110,7 @@ export class UpdateBatch {
     const state = read && this.#stateShownBy(read);
     const run = state && this.#dryRun(state);
     if (run === undefined || run.changes.length > 0) return false;
+    this.#ports.newest().decisions.assert(this.#tries.isEmpty, 'no read answers a batch that has made a try');
     for (const update of this.#updates) this.#answer(update, run);
     return true;
   }
@@ -135,6 +137,10 @@ export class UpdateBatch {
     if (timestamps === undefined) return true;
     const context = this.#ports.newest();
     const ballot = { key: this.#key, stamp: timestamps.ballot, deadlineAtMs: this.#deadlineAtMs };
+    context.decisions.assert(
+      ballot.stamp.timestamp > this.#above,
+      'a ballot is above all that its batch has met',
+    );
     this.#meet(ballot.stamp.timestamp);
     context.counters.ballots += 1;
     const first = isFirst && !this.#updates.some(waitsForAll) ? leastOwners(context, this.#key) : undefined;
@@ -204,6 +210,7 @@ export class UpdateBatch {
         .map(({ caller, version }) => ({ caller, version: decisions.updateVersion({ version, ballot }) })),
       decisions,
     );
+    assertChanges(run, { base, ballot }, decisions);
     if (run.changes.length === 0) return run;
     this.#tries.add(run);
     observer?.trying?.({
@@ -287,6 +294,9 @@ export class UpdateBatch {
 
   #answer(update: QueuedUpdate, { results, state }: Try): void {
     const result = results.get(update) ?? update.obstacle;
+    this.#ports
+      .newest()
+      .decisions.assert(result !== undefined || update.isOver, 'each update of a batch has a result');
     if (result === 'waits') (this.waiting ??= { id: state.intent?.id, updates: [] }).updates.push(update);
     else if (result === undefined || isKvError(result)) update.fail(result);
     else update.resolve(result);

@@ -1,0 +1,18 @@
+import { expect, it } from '@jest/globals';
+
+import { bugNamed, drawPlan, runPlan } from '../src/index.js';
+
+it.each([
+  ['scan-from-one-replica', 'a page is merged from a read quorum'],
+  ['prepare-replaces-intent', 'only a settle changes a key that has an intent'],
+])(
+  'the bug %s breaks an invariant, which is logged and fails the run',
+  async (name, invariant) => {
+    const plan = { ...drawPlan(1, { profile: 'transactions-races', nodes: 3 }), safetyMs: 8_000 };
+    const bug = { ...bugNamed(name)!, checker: 'defect' } as const;
+    const { violations, trace } = await runPlan(plan, { bug, readable: true });
+    expect(violations[0]).toMatchObject({ checker: 'defect', message: expect.stringContaining(invariant) });
+    expect(trace.find(({ text }) => text.startsWith('error: '))?.text).toContain(invariant);
+  },
+  60_000,
+);
