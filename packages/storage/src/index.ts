@@ -61,6 +61,7 @@ export { DiskReserve, type DiskReserveOptions } from './reserve/disk-reserve.js'
 export { drawingOnReserve } from './reserve/drawing-on-reserve.js';
 export type { Promises, StoredPromise } from './promises/promises.js';
 export type { Purging, RoundDigests, RoundLeftovers } from './purge/purging.js';
+export { formatLevels } from './recovery/format-level.js';
 export { nextIncarnation } from './recovery/suspect-marks.js';
 export type {
   Clock,

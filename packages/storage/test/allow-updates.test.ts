@@ -79,6 +79,18 @@ describe('allowUpdates', () => {
   });
 });
 
+it('raiseFormat keeps the format at a level that has none of its own, and never lowers it', async () => {
+  const fileSystem = createMemoryFileSystem();
+  const { engine } = await openOn(fileSystem);
+  const reached = [];
+  for (const level of [1, 2, 3, 4, 2]) {
+    await engine.raiseFormat(level);
+    reached.push(engine.formatLevel);
+  }
+  expect(reached).toEqual([0, 2, 3, 3, 3]);
+  expect((await openOn(fileSystem.crash())).engine.formatLevel).toBe(3);
+});
+
 describe('allowTransactions', () => {
   it('must come before intents: until then the directory keeps the older format', async () => {
     const fileSystem = createMemoryFileSystem();

@@ -1,7 +1,8 @@
 import { KvError } from '@kv/errors';
 import { type HybridLogicalClock, isTimestamp, memberOf, type Timestamp } from '@kv/hlc';
-import type { ReplyHeader, RequestHeader } from '@kv/proto/internal';
+import type { PingResponse, ReplyHeader, RequestHeader } from '@kv/proto/internal';
 import { type Incarnation, type ReplyFacts, ReplicaUnreachable } from '@kv/replication';
+import { formatLevels } from '@kv/storage';
 
 import { type Release, rulesKnown } from '../membership/admission/shared-rules.js';
 import type { Clock } from '../ports.js';
@@ -17,8 +18,8 @@ export interface HeaderOptions {
   purgeFloor(): Timestamp;
   /** Returns the error, if any, for a member of an older release. By default such members are accepted. */
   readonly olderMemberRefusal?: ((member: number, release: Release) => KvError | undefined) | undefined;
-  /** Every request tells this, so that no owner refuses an intent only because no probe has told it yet (rule 57). */
-  readonly areTransactionsAllowed?: (() => boolean) | undefined;
+  /** Returns the level of the data directory. Requests tell it, so that no owner refuses an intent only because no probe has told it yet (rule 57). */
+  readonly formatLevel?: (() => number) | undefined;
 }
 
 export interface HeaderPorts {
@@ -31,7 +32,7 @@ export interface HeaderPorts {
  *   defaults to the time of this node's clock.
  */
 export function requestHeader(
-  options: Pick<HeaderOptions, 'clusterId' | 'epoch' | 'self' | 'areTransactionsAllowed'>,
+  options: Pick<HeaderOptions, 'clusterId' | 'epoch' | 'self' | 'formatLevel'>,
   { hlc, clock }: HeaderPorts,
   { deadlineMs, at }: { readonly deadlineMs: number; readonly at?: number },
 ): RequestHeader {
@@ -43,8 +44,23 @@ export function requestHeader(
     wallTimeMs: Math.floor(clock.nowMs()),
     deadlineMs: Math.min(Math.ceil(deadlineMs), 0xffff_ffff),
     rules: rulesKnown,
-    areTransactionsAllowed: options.areTransactionsAllowed?.(),
+    areTransactionsAllowed: fromFormatLevel(options.formatLevel?.() ?? 0).areTransactionsAllowed,
   };
+}
+
+/** Released members tell and read the format level as these flags. */
+type LevelFlags = Pick<PingResponse, 'areUpdatesAllowed' | 'areTransactionsAllowed'>;
+
+export function fromFormatLevel(level: number): LevelFlags {
+  return {
+    areUpdatesAllowed: level >= formatLevels.updates,
+    areTransactionsAllowed: level >= formatLevels.transactions,
+  };
+}
+
+export function toFormatLevel(flags: LevelFlags | undefined): number {
+  if (flags?.areTransactionsAllowed === true) return formatLevels.transactions;
+  return flags?.areUpdatesAllowed === true ? formatLevels.updates : formatLevels.plain;
 }
 
 export interface CheckedHeader extends Pick<RequestHeader, 'epoch' | 'from' | 'deadlineMs'> {

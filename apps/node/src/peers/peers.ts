@@ -30,10 +30,12 @@ import type { ViewKeeper } from '../membership/views/view-keeper.js';
 import { ViewLearner } from '../membership/views/view-learner.js';
 import { fromDirectory, toJudgedAnswer } from '../messages/directory-messages.js';
 import {
+  fromFormatLevel,
   type HeaderOptions,
   type HeaderPorts,
   openReplyHeader,
   requestHeader,
+  toFormatLevel,
 } from '../messages/message-header.js';
 import { fromNoticesRequest, toNotices } from '../messages/notice-messages.js';
 import { toReport } from '../messages/reply-messages.js';
@@ -55,7 +57,7 @@ export interface PeersPorts extends HeaderPorts, Pick<ChannelPorts, 'flusher'> {
   readonly transport: NodeTransport;
   readonly timers: Timers;
   readonly logger: Logger;
-  readonly engine: { readonly logSequence: number };
+  readonly engine: { readonly logSequence: number; readonly formatLevel: number };
   readonly fence: ClockFence;
   /** The clock that the fence reads. By any other clock an answer could seem to come from the fence's future. */
   readonly instantClock: Clock;
@@ -145,12 +147,12 @@ export class Peers {
   channels(epoch: number): Map<number, ReplicaChannel> {
     const ports = this.#ports;
     const { hlc, clock } = ports;
-    const { clusterId, self, olderMemberRefusal, areTransactionsAllowed } = this.#options;
+    const { clusterId, self, olderMemberRefusal, formatLevel } = this.#options;
     const channels = new Map<number, ReplicaChannel>();
     for (const [member, { connection }] of this.#connections) {
       const catchUp = (): Promise<void> => this.catchUp(member, epoch + 1);
       const replica = createRemoteReplica(
-        { clusterId, self, olderMemberRefusal, areTransactionsAllowed, epoch: () => epoch, member },
+        { clusterId, self, olderMemberRefusal, formatLevel, epoch: () => epoch, member },
         { hlc, clock, connection, catchUp },
       );
       channels.set(member, createMemberChannel({ member }, replica, ports));
@@ -306,7 +308,7 @@ export class Peers {
       ...this.#own,
       calledId: memberNumbered(views.view, member)?.id ?? '',
       wasAdmitted: membership.wasAdmitted(),
-      areUpdatesAllowed: membership.areUpdatesAllowed(),
+      areUpdatesAllowed: fromFormatLevel(this.#ports.engine.formatLevel).areUpdatesAllowed,
     };
     const response = await connection.ping(request, { timeoutMs }).catch((error: unknown) => {
       health.missed(member, { sentAtMs: sentAtMonotonicMs, timeoutMs });
@@ -327,8 +329,11 @@ export class Peers {
       fence.observePeer({ ...peer, sentAtMonotonicMs, receivedAtMonotonicMs: clock.monotonicMs() });
     }
     // This comes before admission, so that this member takes updates as soon as it serves.
-    const { rules, areUpdatesAllowed, areTransactionsAllowed } = response;
-    await membership.rules.hear(member, { epoch, rules, areUpdatesAllowed, areTransactionsAllowed });
+    await membership.rules.hear(member, {
+      epoch,
+      rules: response.rules,
+      formatLevel: toFormatLevel(response),
+    });
     const answer = toJudgedAnswer(response);
     await membership.judged(member, shown, answer);
     if (response.view !== undefined) await this.#learner.learnView(toView(response.view));

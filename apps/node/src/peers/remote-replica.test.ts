@@ -48,8 +48,6 @@ const deadlineMs = 1_000;
 const membership = {
   judge: () => Promise.reject(new Error()),
   note: () => Promise.resolve(),
-  areUpdatesAllowed: () => true,
-  allowUpdates: () => Promise.resolve(),
 };
 
 /** Connects a coordinator on member 1 to `replica` on member 2, without a network in between. */
@@ -73,7 +71,7 @@ function remote(
         epochs: { replicaOf: () => replica as Replica },
         peers: { catchUp: () => Promise.resolve() },
         membership,
-        engine: { areTransactionsAllowed: true, allowTransactions: () => Promise.resolve() },
+        engine: { formatLevel: 3, raiseFormat: () => Promise.resolve() },
       },
     ),
     ...change,

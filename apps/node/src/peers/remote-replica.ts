@@ -25,7 +25,7 @@ import { toWriteAnswers } from '../messages/write-results.js';
 
 export interface RemoteReplicaOptions extends Pick<
   HeaderOptions,
-  'clusterId' | 'epoch' | 'self' | 'olderMemberRefusal' | 'areTransactionsAllowed'
+  'clusterId' | 'epoch' | 'self' | 'olderMemberRefusal' | 'formatLevel'
 > {
   /** The number of the member that is asked. */
   readonly member: number;

@@ -9,7 +9,7 @@ import {
 import type { ClockFence, HybridLogicalClock } from '@kv/hlc';
 import { type Heartbeat, isChanging, memberNumbered } from '@kv/membership';
 import type { Evictor, Health } from '@kv/replication';
-import type { Durability, StorageEngine } from '@kv/storage';
+import { type Durability, formatLevels, type StorageEngine } from '@kv/storage';
 
 import type { Epochs } from '../epochs/epochs.js';
 import type { ChangeRequests } from '../membership/changes/change-requests.js';
@@ -80,7 +80,7 @@ export function createClusterService(
         replicationFactor: views.view.layout.copies,
         isChanging: isChanging(views.view),
         isRecovery: views.view.isRecovery,
-        takesExpiringWrites: engine.areUpdatesAllowed,
+        takesExpiringWrites: engine.formatLevel >= formatLevels.updates,
         members: members().map(({ state, role = '', partitionsLeft = 0, ...member }) => ({
           ...member,
           state: stateOf[state],

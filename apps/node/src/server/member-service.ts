@@ -10,7 +10,13 @@ import { clusterIdOf } from '../membership/identity/cluster-identity.js';
 import { dismissalToJoin, mayBePremature } from '../membership/identity/premature-founder.js';
 import type { Dismissal } from '../membership/views/view-file.js';
 import { fromJudgement, toDirectory } from '../messages/directory-messages.js';
-import { checkedHeader, checkedTimestamp, replyHeader } from '../messages/message-header.js';
+import {
+  checkedHeader,
+  checkedTimestamp,
+  fromFormatLevel,
+  replyHeader,
+  toFormatLevel,
+} from '../messages/message-header.js';
 import { fromReport } from '../messages/reply-messages.js';
 import { fromHeartbeat, fromView, fromVotes, toView } from '../messages/view-messages.js';
 import type { Clock } from '../ports.js';
@@ -40,9 +46,8 @@ export function createMemberService(
     const rivalAddress = await peers.calledBy(shown, told);
     if (rivalAddress !== undefined) return { rivalAddress };
     if (header.epoch > views.epoch) void peers.catchUp(shown.member, header.epoch, told.address);
-    const { epoch, rules, areTransactionsAllowed } = header;
-    const { areUpdatesAllowed } = told;
-    await membership.rules.hear(shown.member, { epoch, rules, areUpdatesAllowed, areTransactionsAllowed });
+    const formatLevel = Math.max(toFormatLevel(header), toFormatLevel(told));
+    await membership.rules.hear(shown.member, { epoch: header.epoch, rules: header.rules, formatLevel });
     return { judgement: await membership.judge(shown) };
   }
 
@@ -66,8 +71,7 @@ export function createMemberService(
         rivalAddress,
         silent: peers.silent(),
         ...report,
-        areUpdatesAllowed: membership.areUpdatesAllowed(),
-        areTransactionsAllowed: parts.engine.areTransactionsAllowed,
+        ...fromFormatLevel(parts.engine.formatLevel),
       };
     },
     round: async ({ header, floor, incarnations }) => {

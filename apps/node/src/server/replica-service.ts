@@ -6,7 +6,7 @@ import { KvError, toKvError } from '@kv/errors';
 import { incarnationOf, memberOf } from '@kv/hlc';
 import type { RequestHeader } from '@kv/proto/internal';
 import { type Bits, countBits, type Replica, type WriteAnswers, recordsReturnedMax } from '@kv/replication';
-import { countRecords, type StorageEngine } from '@kv/storage';
+import { countRecords, formatLevels, type StorageEngine } from '@kv/storage';
 
 import { digestsPerMessageMax, operationsPerMessageMax, scanPageBytesMax } from '../limits.js';
 import type { MembershipStatus } from '../membership/admission/membership-status.js';
@@ -18,6 +18,7 @@ import {
   type HeaderOptions,
   type HeaderPorts,
   replyHeader,
+  toFormatLevel,
 } from '../messages/message-header.js';
 import { fromReadAnswers } from '../messages/read-results.js';
 import {
@@ -36,8 +37,8 @@ import type { MemberService } from './member-service.js';
 export interface ReplicaServicePorts extends HeaderPorts {
   readonly epochs: { replicaOf(epoch: number): Replica };
   readonly peers: Pick<Peers, 'catchUp'>;
-  readonly membership: Pick<MembershipStatus, 'note' | 'areUpdatesAllowed' | 'allowUpdates'>;
-  readonly engine: Pick<StorageEngine, 'areTransactionsAllowed' | 'allowTransactions'>;
+  readonly membership: Pick<MembershipStatus, 'note'>;
+  readonly engine: Pick<StorageEngine, 'formatLevel' | 'raiseFormat'>;
 }
 
 export function createReplicaService(
@@ -129,11 +130,12 @@ function stepsOf(options: HeaderOptions, ports: ReplicaServicePorts) {
   ): Promise<CheckedHeader & { readonly replica: Replica }> {
     const { epoch, from, at, deadlineMs } = checkedHeader(header, options);
     if (epoch > options.epoch()) await peers.catchUp(memberOf(from), epoch);
+    const level = toFormatLevel(header);
     // If the level cannot be stored, the engine refuses intents, and everything else goes on.
-    if (header?.areTransactionsAllowed === true && !engine.areTransactionsAllowed)
-      await engine.allowTransactions().catch(() => undefined);
+    if (engine.formatLevel < level) await engine.raiseFormat(level).catch(() => undefined);
     // A member sends ballots only once it knows that all members are upgraded (rule 33).
-    if (hasBallots && !membership.areUpdatesAllowed()) await membership.allowUpdates();
+    if (hasBallots && engine.formatLevel < formatLevels.updates)
+      await engine.raiseFormat(formatLevels.updates);
     return { epoch, from, at, deadlineMs, replica: epochs.replicaOf(epoch) };
   }
 

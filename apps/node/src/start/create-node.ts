@@ -288,7 +288,7 @@ function headerOptionsOf({ identity, engine, views, membership }: Stores): Heade
     incarnations: () => membership.incarnations(),
     purgeFloor: () => engine.purging.durableFloor,
     olderMemberRefusal: (member, release) => membership.rules.olderMemberRefusal(member, release),
-    areTransactionsAllowed: () => engine.areTransactionsAllowed,
+    formatLevel: () => engine.formatLevel,
   };
 }
 

@@ -213,21 +213,22 @@ export interface StorageEngine {
   listen(selector: KeySelector, listener: KeyListener): () => void;
   readonly purging: Purging;
   readonly promises: Promises;
+  /** One of `formatLevels`, which decides the kinds of records that are accepted. Restarts and backups keep it. */
+  readonly formatLevel: number;
   /**
-   * Whether promises and renewed records are accepted. Once true, it stays true across restarts
-   * and in backups.
-   */
-  readonly areUpdatesAllowed: boolean;
-  /**
-   * Raises the format version of the directory, so that releases without updates refuse to open it (protocol rule 33). Durable
-   * when it resolves. A second call joins the first.
+   * Raises the format of the directory to that of a level, so that releases without that format refuse to open it (protocol rules 33
+   * and 57). It is durable when the call resolves, and never falls. A second call joins the first.
    *
    * @throws KvError `invalid-argument` without `retainTombstones`; `disk-full`; `closed`
    */
+  raiseFormat(level: number): Promise<void>;
+  /** Whether promises and renewed records are accepted, which they are from `formatLevels.updates` on. */
+  readonly areUpdatesAllowed: boolean;
+  /** Calls `raiseFormat(formatLevels.updates)`. */
   allowUpdates(): Promise<void>;
-  /** Whether intents are accepted. Once true, it stays true like `areUpdatesAllowed`. */
+  /** Whether intents are accepted, which they are from `formatLevels.transactions` on. */
   readonly areTransactionsAllowed: boolean;
-  /** Works like `allowUpdates`, which it includes, and keeps releases without transactions away (protocol rule 57). */
+  /** Calls `raiseFormat(formatLevels.transactions)`. */
   allowTransactions(): Promise<void>;
   /**
    * A lower bound on the next expiry of a record that still has its value, in Unix milliseconds, or Infinity.

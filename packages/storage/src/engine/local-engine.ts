@@ -23,6 +23,7 @@ import { EnginePromises } from '../promises/engine-promises.js';
 import { LocalPurging } from '../purge/local-purging.js';
 import type { RecordView } from '../record/record.js';
 import { partitionOfHash } from '../record/record.js';
+import { formatLevels } from '../recovery/format-level.js';
 import type { EngineFiles } from '../recovery/open-files.js';
 import { ReserveKeeper } from '../reserve/reserve-keeper.js';
 import { toFileError } from '../system/file-errors.js';
@@ -210,23 +211,27 @@ export class LocalEngine implements StorageEngine {
     return this.#log.sequence;
   }
 
+  get formatLevel(): number {
+    return this.#files.level.current;
+  }
+
   get areUpdatesAllowed(): boolean {
-    return this.#files.level.features.updates === true;
+    return this.formatLevel >= formatLevels.updates;
   }
 
   get areTransactionsAllowed(): boolean {
-    return this.#files.level.features.transactions === true;
+    return this.formatLevel >= formatLevels.transactions;
   }
 
   allowUpdates(): Promise<void> {
-    return this.#allow('updates');
+    return this.raiseFormat(formatLevels.updates);
   }
 
   allowTransactions(): Promise<void> {
-    return this.#allow('transactions');
+    return this.raiseFormat(formatLevels.transactions);
   }
 
-  async #allow(feature: 'updates' | 'transactions'): Promise<void> {
+  async raiseFormat(level: number): Promise<void> {
     this.throwIfClosed();
     if (!this.memory.retainTombstones) {
       throw new KvError(
@@ -234,7 +239,7 @@ export class LocalEngine implements StorageEngine {
         'promises and renewed records are kept with retainTombstones only',
       );
     }
-    await this.#files.level.allow(feature);
+    await this.#files.level.raise(level);
   }
 
   // --- reading

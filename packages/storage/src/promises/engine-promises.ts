@@ -13,12 +13,12 @@ import { wordOf } from '../memory/segment.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { Purging } from '../purge/purging.js';
 import { partitionOfHash } from '../record/record.js';
-import type { FormatLevel } from '../recovery/format-level.js';
+import { type FormatLevel, formatLevels } from '../recovery/format-level.js';
 import type { Promises, StoredPromise } from './promises.js';
 
 export interface PromisesParts {
   readonly memory: SegmentedMemory;
-  readonly level: Pick<FormatLevel, 'features'>;
+  readonly level: Pick<FormatLevel, 'current'>;
   readonly purging: Pick<Purging, 'purgedBelow'>;
   /** Returns the code with which a delete of the key would be refused, if any. */
   readonly refusalOf: (keyHash: number) => RefusalCode | undefined;
@@ -58,7 +58,7 @@ export class EnginePromises implements Promises {
     if (key.length > keyBytesFormatMax || !isTimestamp(timestamp) || node !== node >>> 0)
       return 'invalid-argument';
     const hash = memory.loadKey(key, keyHash);
-    const refusal = refusalOf(hash) ?? (level.features.updates ? undefined : 'unavailable');
+    const refusal = refusalOf(hash) ?? (level.current >= formatLevels.updates ? undefined : 'unavailable');
     if (refusal !== undefined) return refusal;
     if (timestamp < purging.purgedBelow(partitionOfHash(hash, memory.partitions))) return undefined;
     const bytes = memory.promiseLoaded(ballot);

@@ -2,12 +2,15 @@ import { intentFlag, renewedFlag } from '../record/record-layout.js';
 import type { Features, ManifestFile } from './manifest.js';
 import { naming } from './take-directory.js';
 
+/** The levels of protocol rule 36 that change the format of a data directory. Each includes those below it. */
+export const formatLevels = { plain: 0, updates: 2, transactions: 3 } as const;
+
 /** Knows which kinds of records may be written. The manifest says so first, or an older program would take them for damage. */
 export class FormatLevel {
+  current: number = formatLevels.plain;
   /** The flags of the records that may not be written yet. */
   refusedFlags = 0;
   readonly #manifest: ManifestFile | undefined;
-  #features: Features = {};
   #raising: Promise<void> | undefined;
 
   /** @param manifest is absent for an engine without files */
@@ -17,13 +20,13 @@ export class FormatLevel {
   }
 
   get features(): Features {
-    return this.#features;
+    return featuresOf(this.current);
   }
 
-  /** Allows a feature and those before it, and resolves when that is durable. After a failure the next call tries again. */
-  async allow(feature: keyof Features): Promise<void> {
-    while (this.#features[feature] !== true) {
-      const features = { updates: true, [feature]: true } as const;
+  /** Resolves when the format of that level is durable. After a failure the next call tries again. */
+  async raise(level: number): Promise<void> {
+    const features = featuresOf(level);
+    while (this.current < levelOf(features)) {
       this.#raising ??= naming('cannot write the manifest', async () => {
         await this.#manifest?.update(features);
         this.#reach(features);
@@ -39,8 +42,18 @@ export class FormatLevel {
     while (this.#raising !== undefined) await this.#raising.catch(() => undefined);
   }
 
-  #reach({ updates, transactions }: Features): void {
-    this.#features = { updates, transactions };
-    this.refusedFlags = (updates ? 0 : renewedFlag) | (transactions ? 0 : intentFlag);
+  #reach(features: Features): void {
+    this.current = levelOf(features);
+    this.refusedFlags = (features.updates ? 0 : renewedFlag) | (features.transactions ? 0 : intentFlag);
   }
+}
+
+function levelOf({ updates, transactions }: Features): number {
+  if (transactions) return formatLevels.transactions;
+  return updates ? formatLevels.updates : formatLevels.plain;
+}
+
+function featuresOf(level: number): Features {
+  if (level >= formatLevels.transactions) return { updates: true, transactions: true };
+  return level >= formatLevels.updates ? { updates: true } : {};
 }

@@ -27,7 +27,7 @@ async function setUp(fileSystem = createMemoryFileSystem()) {
   const engine = {
     incarnation: 1,
     logSequence: 5,
-    areUpdatesAllowed: false,
+    formatLevel: 0,
     suspectPartitions: new Set<number>(),
     markSuspect: () => Promise.resolve(),
     beginIncarnation: (incarnation: number) => Promise.resolve(void (engine.incarnation = incarnation)),

@@ -128,16 +128,6 @@ export class MembershipStatus {
     return this.rules.areViewsAllowed();
   }
 
-  /** Returns whether the second level of rule 36 is reached: every member knows updates, and no older release can return. */
-  areUpdatesAllowed(): boolean {
-    return this.#ports.engine.areUpdatesAllowed;
-  }
-
-  /** A peer's ballot or forwarded update proves that the second level was reached. Resolves once that is durable here. */
-  allowUpdates(): Promise<void> {
-    return this.#ports.engine.allowUpdates();
-  }
-
   /** Returns the newest known incarnations of the members that ever lost data, including this one. */
   incarnations(): readonly Incarnation[] {
     const of = this.#ports.memory.incarnations();

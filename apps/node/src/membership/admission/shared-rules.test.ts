@@ -27,15 +27,12 @@ const viewOf = (ids: readonly string[], epoch = 1) => ({
 async function setUp(fileSystem = createMemoryFileSystem()) {
   await fileSystem.makeDirectory('data');
   const state = { view: viewOf(['a', 'b', 'c']), isDiskFull: false };
-  const allow = (levels: object): Promise<void> =>
-    state.isDiskFull
-      ? Promise.reject(new Error('the disk is full'))
-      : Promise.resolve(void Object.assign(engine, levels));
   const engine = {
-    areUpdatesAllowed: false,
-    areTransactionsAllowed: false,
-    allowUpdates: () => allow({ areUpdatesAllowed: true }),
-    allowTransactions: () => allow({ areUpdatesAllowed: true, areTransactionsAllowed: true }),
+    formatLevel: 0,
+    raiseFormat: (level: number): Promise<void> =>
+      state.isDiskFull
+        ? Promise.reject(new Error('the disk is full'))
+        : Promise.resolve(void (engine.formatLevel = level)),
   };
   const timers = createManualTimers(createManualClock({ nowMs: 0 }));
   const memory = await openMemberMemory('data', { fileSystem, timers });
@@ -118,7 +115,7 @@ describe('what a node allows during an upgrade', () => {
 
   it('a member that lost its disk takes the word of one peer, and refuses older members from then on', async () => {
     const { rules } = await setUp();
-    await rules.hear(2, { ...current, areUpdatesAllowed: true });
+    await rules.hear(2, { ...current, formatLevel: 2 });
     expect(rules.refusalOf('updates')).toBeUndefined();
     expect(rules.olderMemberRefusal(3, withoutUpdates)).toMatchObject(refused('unavailable', 'upgrade c'));
     expect(rules.olderNodeRefusal('d', withoutUpdates)).toMatchObject(refused('unimplemented', 'upgrade d'));

@@ -12,27 +12,27 @@
 import { type ErrorCode, KvError } from '@kv/errors';
 import { memberNumbered, type View, type ViewMember } from '@kv/membership';
 import type { Feature } from '@kv/replication';
-import type { StorageEngine } from '@kv/storage';
+import { formatLevels, type StorageEngine } from '@kv/storage';
 
 import type { Logger } from '../../ports.js';
 import type { MemberMemory } from './member-memory.js';
 
-const viewsLevel = 1;
-const features = {
-  updates: { level: 2, name: 'conditional writes, counters, locks and watches' },
-  transactions: { level: 3, name: 'transactions' },
-} as const satisfies Record<Feature, object>;
+const levels = { views: 1, ...formatLevels } as const;
+const featureNames: Record<Feature, string> = {
+  updates: 'conditional writes, counters, locks and watches',
+  transactions: 'transactions',
+};
 
 /** The level of this release. */
-export const rulesKnown = features.transactions.level;
+export const rulesKnown = Math.max(...Object.values(levels));
 
 /** What a peer says of itself, in a probe or in the answer to one. */
 export interface RulesStatement {
   readonly epoch: number;
   /** The level of the peer's release. Releases without updates tell it only in answers. */
   readonly rules?: number | undefined;
-  readonly areUpdatesAllowed?: boolean | undefined;
-  readonly areTransactionsAllowed?: boolean | undefined;
+  /** The level of the peer's data directory. It proves that every member has said that it knows this level. */
+  readonly formatLevel?: number;
 }
 
 export type Release = Pick<RulesStatement, 'rules'>;
@@ -43,10 +43,7 @@ export interface SharedRulesOptions {
 }
 
 export interface SharedRulesPorts {
-  readonly engine: Pick<
-    StorageEngine,
-    'areUpdatesAllowed' | 'allowUpdates' | 'areTransactionsAllowed' | 'allowTransactions'
-  >;
+  readonly engine: Pick<StorageEngine, 'formatLevel' | 'raiseFormat'>;
   readonly memory: Pick<MemberMemory, 'rules' | 'agreeOn'>;
   readonly logger: Logger;
 }
@@ -66,16 +63,16 @@ export class SharedRules {
 
   areViewsAllowed(): boolean {
     const { engine, memory } = this.#ports;
-    return engine.areUpdatesAllowed || this.#options.view().epoch > 1 || memory.rules >= viewsLevel;
+    return Math.max(engine.formatLevel, memory.rules) >= levels.views || this.#options.view().epoch > 1;
   }
 
   knowsViews(member: number): boolean {
-    return this.areViewsAllowed() || (this.#statements.get(member)?.rules ?? 0) >= viewsLevel;
+    return this.areViewsAllowed() || (this.#statements.get(member)?.rules ?? 0) >= levels.views;
   }
 
   /** Records a peer's statement, and resolves once any level that it completes is durable. It never rejects. */
   hear(member: number, statement: RulesStatement): Promise<void> {
-    const rules = statement.rules ?? Math.min(this.#statements.get(member)?.rules ?? 0, viewsLevel);
+    const rules = statement.rules ?? Math.min(this.#statements.get(member)?.rules ?? 0, levels.views);
     this.#statements.set(member, { ...statement, rules });
     this.#refused.delete(member);
     return this.agree();
@@ -84,22 +81,21 @@ export class SharedRules {
   /** Makes the level durable that the peers' statements prove. Never rejects: the next probe or update tries again. */
   async agree(): Promise<void> {
     const { engine, memory } = this.#ports;
-    if (engine.areTransactionsAllowed) return;
-    if (this.#isProven('transactions')) await engine.allowTransactions().catch(() => undefined);
-    else if (!engine.areUpdatesAllowed && this.#isProven('updates'))
-      await engine.allowUpdates().catch(() => undefined);
+    const due = Object.values(formatLevels).filter(
+      (level) => level > engine.formatLevel && this.#isProven(level),
+    );
+    if (due.length > 0) await engine.raiseFormat(Math.max(...due)).catch(() => undefined);
     if (!this.areViewsAllowed() && this.#peers().every(({ number }) => this.knowsViews(number)))
-      await memory.agreeOn(viewsLevel).catch(() => undefined);
+      await memory.agreeOn(levels.views).catch(() => undefined);
   }
 
   /** Returns why the feature is refused, or undefined if it is allowed. */
   refusalOf(feature: Feature): KvError | undefined {
-    if (allows(this.#ports.engine, feature)) return undefined;
+    const level = levels[feature];
+    if (this.#ports.engine.formatLevel >= level) return undefined;
     const refusal = (code: ErrorCode, reason: string): KvError =>
-      new KvError(code, `${features[feature].name} ${reason}`, {
-        outcome: 'not-applied',
-      });
-    if (this.#isProven(feature)) {
+      new KvError(code, `${featureNames[feature]} ${reason}`, { outcome: 'not-applied' });
+    if (this.#isProven(level)) {
       void this.agree();
       return refusal('unavailable', 'wait until this node has raised the format of its data directory');
     }
@@ -109,7 +105,7 @@ export class SharedRules {
         'unimplemented',
         `wait until every member is upgraded: an older release runs on ${idsOf(older)}`,
       );
-    const unheard = this.#peers().filter(({ number }) => !this.#hasConfirmed(number, feature));
+    const unheard = this.#peers().filter(({ number }) => !this.#hasConfirmed(number, level));
     return refusal(
       'unavailable',
       `wait until every member has told its release: start or remove ${idsOf(unheard)}`,
@@ -120,13 +116,13 @@ export class SharedRules {
   olderMembers(feature: Feature): ViewMember[] {
     return this.#peers().filter(({ number }) => {
       const statement = this.#statements.get(number);
-      return statement !== undefined && !knows(statement, feature);
+      return statement !== undefined && !knows(statement, levels[feature]);
     });
   }
 
   /** Returns the error for a member whose release lacks a feature that is allowed, or undefined if that member may take part. */
   olderMemberRefusal(member: number, release: Release): KvError | undefined {
-    if (!this.#isTooOld(release)) return undefined;
+    if (knows(release, this.#ports.engine.formatLevel)) return undefined;
     const id = memberNumbered(this.#options.view(), member)?.id ?? `member ${member}`;
     // The older node passes the code on to its clients, and `unavailable` sends them to another node.
     const refusal = olderReleaseError('unavailable', id);
@@ -137,27 +133,23 @@ export class SharedRules {
 
   /** Works like `olderMemberRefusal` for a node that asks to join. The error's code ends its start. */
   olderNodeRefusal(id: string, release: Release): KvError | undefined {
-    return this.#isTooOld(release) ? olderReleaseError('unimplemented', id) : undefined;
+    return knows(release, this.#ports.engine.formatLevel)
+      ? undefined
+      : olderReleaseError('unimplemented', id);
   }
 
-  #isTooOld(release: Release): boolean {
-    const lacks = (feature: Feature): boolean =>
-      !knows(release, feature) && allows(this.#ports.engine, feature);
-    return lacks('transactions') || lacks('updates');
-  }
-
-  #isProven(feature: Feature): boolean {
+  #isProven(level: number): boolean {
     return (
-      [...this.#statements.values()].some((statement) => allows(statement, feature)) ||
-      this.#peers().every(({ number }) => this.#hasConfirmed(number, feature))
+      [...this.#statements.values()].some(({ formatLevel = 0 }) => formatLevel >= level) ||
+      this.#peers().every(({ number }) => this.#hasConfirmed(number, level))
     );
   }
 
   /** A peer in a newer view may know of members that this node has not asked, so its word counts only once that view is here. */
-  #hasConfirmed(member: number, feature: Feature): boolean {
+  #hasConfirmed(member: number, level: number): boolean {
     const statement = this.#statements.get(member);
     return (
-      statement !== undefined && knows(statement, feature) && statement.epoch <= this.#options.view().epoch
+      statement !== undefined && knows(statement, level) && statement.epoch <= this.#options.view().epoch
     );
   }
 
@@ -167,12 +159,8 @@ export class SharedRules {
   }
 }
 
-function knows({ rules = 0 }: Release, feature: Feature): boolean {
-  return rules >= features[feature].level;
-}
-
-function allows(member: Omit<RulesStatement, 'epoch'>, feature: Feature): boolean {
-  return (feature === 'updates' ? member.areUpdatesAllowed : member.areTransactionsAllowed) === true;
+function knows({ rules = 0 }: Release, level: number): boolean {
+  return rules >= level;
 }
 
 function olderReleaseError(code: ErrorCode, id: string): KvError {
