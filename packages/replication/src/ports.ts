@@ -30,8 +30,8 @@ export interface Health {
    * those of its peers do.
    */
   readonly sickness: 'cut-off' | 'disk-hangs' | undefined;
-  /** The peers that did not answer their last probe. */
-  readonly silent: ReadonlySet<number>;
+  /** Returns whether the peer did not answer its last probe. */
+  isSilent(member: number): boolean;
   /** The members that are silent or sick. They are asked last, and keep no queue of updates. */
   readonly avoided: ReadonlySet<number>;
   /** Begins to probe again, since the verdict may be out of date. */

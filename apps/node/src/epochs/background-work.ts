@@ -23,6 +23,7 @@ import {
   secondLookMsMax,
 } from '../limits.js';
 import type { MembershipStatus } from '../membership/admission/membership-status.js';
+import type { PeerStates } from '../membership/liveness/peer-state.js';
 import type { ViewKeeper } from '../membership/views/view-keeper.js';
 import type { Timing } from '../options.js';
 import type { Peers } from '../peers/peers.js';
@@ -32,6 +33,7 @@ export interface BackgroundParts extends Omit<Background, 'pacer' | 'timeoutMs'>
   readonly membership: MembershipStatus;
   readonly views: ViewKeeper;
   readonly peers: Peers;
+  readonly peerStates: PeerStates;
   readonly traffic: Traffic;
   readonly remainderBytesMax?: number | undefined;
   readonly onLeftovers: (keys: readonly Uint8Array[]) => void;

@@ -43,7 +43,7 @@ export function createMemberService(
   }: PingRequest): Promise<{ rivalAddress?: string; judgement?: Judgement }> {
     if (header === undefined || directory === undefined) return {};
     const shown = toDirectory(directory);
-    const rivalAddress = await peers.calledBy(shown, told);
+    const rivalAddress = await peers.exchange.calledBy(shown, told);
     if (rivalAddress !== undefined) return { rivalAddress };
     if (header.epoch > views.epoch) void peers.catchUp(shown.member, header.epoch, told.address);
     const formatLevel = Math.max(toFormatLevel(header), toFormatLevel(told));

@@ -18,6 +18,7 @@ import { FillWatch } from '../membership/changes/fill-watch.js';
 import { ViewChanger } from '../membership/changes/view-changer.js';
 import { HealthMonitor } from '../membership/liveness/health-monitor.js';
 import { ownHeartbeat } from '../membership/liveness/own-heartbeat.js';
+import { PeerStates } from '../membership/liveness/peer-state.js';
 import { Readiness } from '../membership/liveness/readiness.js';
 import { type Member, membersOf } from '../membership/views/members.js';
 import type { HeaderOptions } from '../messages/message-header.js';
@@ -92,7 +93,8 @@ async function openParts(
 
   // 3. The connections to the other members, and the verdict on who is sick.
   const header = headerOptionsOf(stores);
-  const shared = { ...ports, ...stores, ...clocks, flusher: new Flusher(ports) };
+  const peerStates = new PeerStates();
+  const shared = { ...ports, ...stores, ...clocks, peerStates, flusher: new Flusher(ports) };
   const health = new HealthMonitor(
     options.dataDirectory === memoryDirectory ? undefined : options.dataDirectory,
     {
@@ -108,9 +110,8 @@ async function openParts(
       health,
       onAnswer: (member, floor) => {
         epochs.headroom.answered(member);
-        epochs.current.background.purger.answered(member, floor);
+        epochs.current.background.purger.hearFloor(floor);
       },
-      onSilence: (member) => epochs.current.background.purger.missed(member),
       onRival: (address) => changer.giveWay(address),
     },
   );
@@ -155,7 +156,7 @@ async function openParts(
   // 7. Watches.
   const watching = createWatches({ ...shared, peers, health, coordinator }, composition);
   const parts = { header, peers, health, epochs, coordinator, evictor, changer, heartbeat, viewDecisions };
-  return { ...stores, ...clocks, ...watching, ...parts };
+  return { ...stores, ...clocks, ...watching, ...parts, peerStates };
 }
 
 async function bringOnline(
@@ -173,7 +174,7 @@ async function bringOnline(
       self: views.self,
       address,
       heartbeats: changer.heartbeats(),
-      stateOf: (member) => readiness.stateOf(member),
+      stateOf: (member) => (parts.peerStates.of(member).isDown ? 'down' : 'up'),
     });
 
   // 8. The services, and the ports on which they listen.

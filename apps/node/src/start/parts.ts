@@ -4,6 +4,7 @@ import type { Coordinator, Evictor, Notifier, Watches } from '@kv/replication';
 import type { Epochs } from '../epochs/epochs.js';
 import type { ViewChanger } from '../membership/changes/view-changer.js';
 import type { HealthMonitor } from '../membership/liveness/health-monitor.js';
+import type { PeerStates } from '../membership/liveness/peer-state.js';
 import type { HeaderOptions } from '../messages/message-header.js';
 import type { Peers } from '../peers/peers.js';
 import type { Clocks } from './create-clocks.js';
@@ -13,6 +14,7 @@ import type { Stores } from './open-stores.js';
 export interface NodeParts extends Stores, Clocks {
   readonly header: HeaderOptions;
   readonly peers: Peers;
+  readonly peerStates: PeerStates;
   readonly health: HealthMonitor;
   readonly epochs: Epochs;
   readonly coordinator: Coordinator;

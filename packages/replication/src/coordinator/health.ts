@@ -35,7 +35,7 @@ function checkOwners(context: Context, { level, key, isWrite }: Need): void {
   const { placement, options } = context;
   const health = context.health!;
   const reachedIn = (partition: number): number =>
-    placement.owners(partition).filter((member) => !health.silent.has(member)).length;
+    placement.owners(partition).filter((member) => !health.isSilent(member)).length;
   const required = requiredFor(context, level);
   let received = key === undefined ? required : reachedIn(partitionOfKey(context, key));
   for (let partition = 0; key === undefined && partition < options.partitions; partition += 1)

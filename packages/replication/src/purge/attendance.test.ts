@@ -10,9 +10,13 @@ it('says of each member why purging waits for it, and since when', () => {
     isLeftOut: (member: number) => member === 3,
     knowsRules: (member: number) => member !== 4,
   };
-  const attendance = new Attendance({ peers: [2, 3, 4, 5, 6], awayAfterMs: 1_000 }, { clock, membership });
+  const startMs = clock.monotonicMs();
+  const peerStates = { of: (member: number) => ({ absentSinceMs: member <= 3 ? startMs : undefined }) };
+  const attendance = new Attendance(
+    { peers: [2, 3, 4, 5, 6], awayAfterMs: 1_000 },
+    { clock, membership, peerStates },
+  );
   timers.advance(2_000);
-  for (const member of [4, 5, 6]) attendance.answered(member);
   for (const member of [5, 6]) attendance.reported(member, false);
   timers.advance(500);
   attendance.reported(6, true);
@@ -27,12 +31,13 @@ it('says of each member why purging waits for it, and since when', () => {
 it('takes a member for away by the probes that it missed, however seldom it is probed', () => {
   const clock = createManualClock();
   const membership = { isLeftOut: () => false, knowsRules: () => true };
-  const attendance = new Attendance({ peers: [2], awayAfterMs: 1_000 }, { clock, membership });
-  attendance.answered(2);
+  const state = { absentSinceMs: undefined as number | undefined };
+  const peerStates = { of: () => state };
+  const attendance = new Attendance({ peers: [2], awayAfterMs: 1_000 }, { clock, membership, peerStates });
   clock.advance(60_000);
-  attendance.missed(2);
+  expect(attendance.isAway(2)).toBe(false);
+  state.absentSinceMs = clock.monotonicMs();
   clock.advance(1_000);
-  attendance.missed(2);
   expect(attendance.isAway(2)).toBe(false);
   clock.advance(1);
   expect(attendance.isAway(2)).toBe(true);

@@ -10,6 +10,11 @@ export interface PurgeBlocker {
 
 export interface AttendancePorts {
   readonly clock: Clock;
+  /**
+   * A peer is absent if it has not answered since the view began, or since a probe failed. Mere lack of news says nothing, because
+   * members that share no data are seldom probed.
+   */
+  readonly peerStates: { of(member: number): { readonly absentSinceMs: number | undefined } };
   readonly membership: { isLeftOut(member: number): boolean; knowsRules(member: number): boolean };
 }
 
@@ -19,11 +24,6 @@ export class Attendance {
   readonly #ports: AttendancePorts;
   readonly #startedAtMs: number;
   readonly #peers: readonly number[];
-  /**
-   * Holds the peers that have not answered since the start, or since a probe failed. Mere lack of news says nothing, because
-   * members that share no data are seldom probed.
-   */
-  readonly #silentSinceMs: Map<number, number>;
   readonly #withoutReportSinceMs = new Map<number, number>();
 
   constructor(
@@ -34,16 +34,6 @@ export class Attendance {
     this.#ports = ports;
     this.#startedAtMs = ports.clock.monotonicMs();
     this.#peers = options.peers;
-    this.#silentSinceMs = new Map(options.peers.map((member) => [member, this.#startedAtMs]));
-  }
-
-  answered(member: number): void {
-    this.#silentSinceMs.delete(member);
-  }
-
-  missed(member: number): void {
-    if (this.#peers.includes(member) && !this.#silentSinceMs.has(member))
-      this.#silentSinceMs.set(member, this.#ports.clock.monotonicMs());
   }
 
   reported(member: number, isComplete: boolean): void {
@@ -53,13 +43,12 @@ export class Attendance {
   }
 
   isAway(member: number): boolean {
-    return (
-      this.#ports.clock.monotonicMs() - (this.#silentSinceMs.get(member) ?? Infinity) > this.#awayAfterMs
-    );
+    const { clock, peerStates } = this.#ports;
+    return clock.monotonicMs() - (peerStates.of(member).absentSinceMs ?? Infinity) > this.#awayAfterMs;
   }
 
   blockers(): PurgeBlocker[] {
-    const { clock, membership } = this.#ports;
+    const { clock, membership, peerStates } = this.#ports;
     return this.#peers.flatMap((member) => {
       const since = (atMs: number, reason: PurgeBlocker['reason']): PurgeBlocker => ({
         member,
@@ -67,7 +56,10 @@ export class Attendance {
         durationMs: Math.floor(clock.monotonicMs() - atMs),
       });
       if (this.isAway(member))
-        return since(this.#silentSinceMs.get(member)!, membership.isLeftOut(member) ? 'left-out' : 'away');
+        return since(
+          peerStates.of(member).absentSinceMs!,
+          membership.isLeftOut(member) ? 'left-out' : 'away',
+        );
       if (!membership.knowsRules(member)) return since(this.#startedAtMs, 'older-release');
       const missedAtMs = this.#withoutReportSinceMs.get(member);
       return missedAtMs === undefined ? [] : since(missedAtMs, 'no-report');

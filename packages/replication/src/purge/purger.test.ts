@@ -22,6 +22,7 @@ it('asks the members that share data with it about a floor that the disk refuses
       logger: createRecordingLogger(),
       placement: { self: 1, owners: () => [1, 2] },
       membership: { isAdmitted: () => true, incarnations: () => [] },
+      peerStates: { of: () => ({}) },
       askForReport: (member: number) => {
         asked.push(member);
         return Promise.reject(new Error('its disk is full, too'));

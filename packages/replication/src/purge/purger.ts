@@ -21,7 +21,7 @@ import { physicalMs, type Timestamp, timestampOf } from '@kv/hlc';
 import { purgeFloorAgeMsMin, purgeLooksPerInterval, purgeRestMsPerRecord } from '../limits.js';
 import type { Incarnation } from '../messages/replies.js';
 import { type Background, knowledgeOf, partitionsWhere } from '../repair/background.js';
-import { Attendance, type PurgeBlocker } from './attendance.js';
+import { Attendance, type AttendancePorts, type PurgeBlocker } from './attendance.js';
 import { isProven, isValid, memberToLeaveOut, type Report, witnessesAmong } from './proof.js';
 
 export interface PurgerOptions {
@@ -37,7 +37,7 @@ export interface PurgerOptions {
   readonly remainderBytesMax: number;
 }
 
-export interface PurgerPorts extends Background {
+export interface PurgerPorts extends Background, Pick<AttendancePorts, 'peerStates'> {
   readonly fence: { verdict(): 'ok' | 'jumped' | 'disagrees' };
   readonly membership: Background['membership'] & {
     knowsRules(member: number): boolean;
@@ -102,15 +102,9 @@ export class Purger {
     return this.#attendance.blockers().filter(({ reason }) => hasRemainders || reason === 'left-out');
   }
 
-  /** A peer answered a probe, and named its floor. */
-  answered(member: number, floor: Timestamp): void {
-    this.#attendance.answered(member);
+  /** Enters the round whose floor a peer has named in its answer to a probe. */
+  hearFloor(floor: Timestamp): void {
     this.#enter(floor);
-  }
-
-  /** A peer did not answer a probe. */
-  missed(member: number): void {
-    this.#attendance.missed(member);
   }
 
   /** Returns this member's report to a peer. @throws KvError `unavailable` if it has none for that round */

@@ -2,6 +2,7 @@ import { expect, it } from '@jest/globals';
 import { createManualClock } from '@kv/testing';
 
 import { HealthMonitor, type HealthMonitorPorts } from './health-monitor.js';
+import { PeerStates } from './peer-state.js';
 
 it.each([
   ['a probe that is refused at once leaves a forwarded update waiting', 5, 'answered'],
@@ -13,7 +14,8 @@ it.each([
     view: { layout: { copies: 3, owners: new Uint16Array([1, 2, 3]) } },
     listen: () => undefined,
   };
-  const health = new HealthMonitor(undefined, { clock, views } as unknown as HealthMonitorPorts);
+  const peerStates = new PeerStates();
+  const health = new HealthMonitor(undefined, { clock, views, peerStates } as unknown as HealthMonitorPorts);
   const update = health.unlessSick(2, Promise.resolve('answered')).catch(() => 'given up');
   health.missed(2, { sentAtMs: clock.monotonicMs() - probeMs, timeoutMs: 1_000 });
   expect(await update).toBe(expected);

@@ -9,9 +9,11 @@ import { urgentProbeIntervalMs } from '../../limits.js';
 import type { Clock, Logger } from '../../ports.js';
 import type { ViewKeeper } from '../views/view-keeper.js';
 import { DiskProbe, type DiskProbePorts } from './disk-probe.js';
+import type { PeerStates } from './peer-state.js';
 
 export interface HealthMonitorPorts extends Omit<DiskProbePorts, 'onChange'> {
   readonly views: Pick<ViewKeeper, 'self' | 'view' | 'listen'>;
+  readonly peerStates: PeerStates;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Probes that peer now, and reports to `answered` or `missed`. */
@@ -26,14 +28,12 @@ export interface HealthReport {
 
 export class HealthMonitor implements Health {
   sickness: Health['sickness'] = undefined;
-  readonly silent = new Set<number>();
+  /** This verdict is a set beside the peers' records, because it may hold this member, and every read asks whether it is empty. */
   readonly avoided = new Set<number>();
   readonly #ports: HealthMonitorPorts;
   readonly #disk: DiskProbe | undefined;
   /** The replica sets to which this member belongs. */
   #ownSets: readonly (readonly number[])[] = [];
-  readonly #slowDisks = new Set<number>();
-  readonly #answeredAtMs = new Map<number, number>();
   /** For each member, the functions that give up the calls which wait for it. */
   readonly #calls = new Map<number, Set<() => void>>();
   readonly #beingProbed = new Set<number>();
@@ -48,6 +48,10 @@ export class HealthMonitor implements Health {
     ports.views.listen({ onView: (view) => this.#follow(view) });
   }
 
+  isSilent(member: number): boolean {
+    return this.#ports.peerStates.of(member).isSilent;
+  }
+
   /** Answers the probe of a peer. These probes also set the pace of the disk's probe. */
   report(): HealthReport {
     this.#disk?.probe();
@@ -55,10 +59,10 @@ export class HealthMonitor implements Health {
   }
 
   answered(member: number, { isSick, isDiskSlow }: HealthReport): void {
-    this.#answeredAtMs.set(member, this.#ports.clock.monotonicMs());
-    this.silent.delete(member);
-    if (isDiskSlow === true) this.#slowDisks.add(member);
-    else this.#slowDisks.delete(member);
+    const state = this.#ports.peerStates.of(member);
+    state.answeredAtMs = this.#ports.clock.monotonicMs();
+    state.isSilent = false;
+    state.isDiskSlow = isDiskSlow === true;
     if (isSick === true) this.#avoid(member);
     else this.avoided.delete(member);
     this.#judge();
@@ -68,9 +72,10 @@ export class HealthMonitor implements Health {
     member: number,
     { sentAtMs, timeoutMs }: { readonly sentAtMs: number; readonly timeoutMs: number },
   ): void {
+    const state = this.#ports.peerStates.of(member);
     // A probe that was lost in an outage times out after a later one has been answered.
-    if ((this.#answeredAtMs.get(member) ?? -Infinity) > sentAtMs) return;
-    this.silent.add(member);
+    if (state.answeredAtMs > sentAtMs) return;
+    state.isSilent = true;
     // A member that stops gracefully refuses probes at once, and still answers the calls that it has begun.
     const isTimedOut = this.#ports.clock.monotonicMs() - sentAtMs >= 0.9 * timeoutMs;
     if (isTimedOut) this.#avoid(member);
@@ -145,18 +150,19 @@ export class HealthMonitor implements Health {
   }
 
   #diagnose(): Health['sickness'] {
+    const { views, peerStates } = this.#ports;
     const sets = this.#ownSets;
     const hasQuorum = (owners: readonly number[], counts: (member: number) => boolean): boolean =>
       owners.filter(counts).length >= majorityOf(owners);
     // A node that is starting has not met its peers yet. That is no sickness, and it does not serve anyway.
     const hasMet = (member: number): boolean =>
-      member === this.#ports.views.self || this.#answeredAtMs.has(member);
+      member === views.self || peerStates.of(member).answeredAtMs > -Infinity;
     if (!sets.some((owners) => hasQuorum(owners, hasMet))) return undefined;
-    if (!sets.some((owners) => hasQuorum(owners, (member) => !this.silent.has(member)))) return 'cut-off';
+    if (!sets.some((owners) => hasQuorum(owners, (member) => !this.isSilent(member)))) return 'cut-off';
     if (this.#disk?.hangs !== true) return undefined;
     // If the others cannot do without this member, as when shared storage stalls, waiting for the disk is the best that a caller can do.
     const standsIn = (member: number): boolean =>
-      member !== this.#ports.views.self && !this.silent.has(member) && !this.#slowDisks.has(member);
+      member !== views.self && !this.isSilent(member) && !peerStates.of(member).isDiskSlow;
     return sets.every((owners) => hasQuorum(owners, standsIn)) ? 'disk-hangs' : undefined;
   }
 }

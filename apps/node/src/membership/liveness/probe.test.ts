@@ -3,6 +3,7 @@ import { createManualClock, createManualTimers, createRecordingLogger } from '@k
 
 import { probeRotationMs } from '../../limits.js';
 import { defaults } from '../../options.js';
+import { PeerStates } from './peer-state.js';
 import { Probe } from './probe.js';
 
 const { probeIntervalAtStartMs, probeIntervalMs } = defaults;
@@ -22,7 +23,10 @@ function setUp(isWatched = (): boolean => true) {
       return reachable.has(number) ? Promise.resolve() : Promise.reject(new Error('refused'));
     },
   }));
+  const peerStates = new PeerStates();
+  const stateOf = (member: number) => (peerStates.of(member).isDown ? 'down' : 'up');
   const probe = new Probe(defaults, {
+    peerStates,
     timers,
     logger,
     onAnswer: ({ number }) => void answered.push(number),
@@ -30,25 +34,35 @@ function setUp(isWatched = (): boolean => true) {
     isSettled: () => settled,
     watchList: () => isWatched,
   });
-  return { probe, peers, timers, logger, reachable, asked, answered, settle: () => (settled = true) };
+  return {
+    probe,
+    stateOf,
+    peers,
+    timers,
+    logger,
+    reachable,
+    asked,
+    answered,
+    settle: () => (settled = true),
+  };
 }
 
 describe('the probe', () => {
   it('calls a peer up at its first answer and down at its second silence in a row', async () => {
-    const { probe, peers, timers, logger, reachable, settle } = setUp();
+    const { probe, stateOf, peers, timers, logger, reachable, settle } = setUp();
     settle();
-    expect(probe.stateOf(2)).toBe('down');
+    expect(stateOf(2)).toBe('down');
     probe.watch(peers);
     await timers.advanceAsync(0);
-    expect(probe.stateOf(2)).toBe('up');
+    expect(stateOf(2)).toBe('up');
     reachable.delete(2);
     await timers.advanceAsync(probeIntervalMs);
-    expect(probe.stateOf(2)).toBe('up');
+    expect(stateOf(2)).toBe('up');
     await timers.advanceAsync(probeIntervalMs);
-    expect([probe.stateOf(2), probe.stateOf(3)]).toEqual(['down', 'up']);
+    expect([stateOf(2), stateOf(3)]).toEqual(['down', 'up']);
     reachable.add(2);
     await timers.advanceAsync(probeIntervalMs);
-    expect(probe.stateOf(2)).toBe('up');
+    expect(stateOf(2)).toBe('up');
     expect(logger.messages('warn')).toEqual(['peer is down']);
     expect(logger.messages('info')).toEqual(['peer is up', 'peer is up', 'peer is up']);
   });

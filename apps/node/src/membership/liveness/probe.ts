@@ -6,10 +6,10 @@
  */
 import { hasCode } from '@kv/errors';
 
-import { probeFailuresMax, probeRotationMs } from '../../limits.js';
+import { probeRotationMs } from '../../limits.js';
 import type { Timing } from '../../options.js';
 import type { Logger, Timers } from '../../ports.js';
-import type { MemberLiveness } from '../views/members.js';
+import type { PeerStates } from './peer-state.js';
 
 export interface ProbedPeer {
   readonly id: string;
@@ -19,6 +19,7 @@ export interface ProbedPeer {
 }
 
 export interface ProbePorts {
+  readonly peerStates: PeerStates;
   readonly timers: Timers;
   readonly logger: Logger;
   onAnswer(peer: ProbedPeer): void;
@@ -31,8 +32,6 @@ export interface ProbePorts {
 
 interface Probed {
   readonly peer: ProbedPeer;
-  state: MemberLiveness;
-  failures: number;
   isStopped: boolean;
   cancelTimer: () => void;
 }
@@ -42,7 +41,7 @@ export type ProbeTiming = Pick<Timing, 'probeIntervalMs' | 'probeIntervalAtStart
 export class Probe {
   readonly #timing: ProbeTiming;
   readonly #ports: ProbePorts;
-  #probed = new Map<number, Probed>();
+  #probed: readonly Probed[] = [];
   /** The peers that rest, beginning with the one that has rested longest. */
   readonly #resting = new Set<Probed>();
   #cancelRotation: (() => void) | undefined;
@@ -52,25 +51,15 @@ export class Probe {
     this.#ports = ports;
   }
 
-  /** Replaces the peers to probe, and probes them at once. Known peers keep their state. */
+  /** Replaces the peers to probe, and probes them at once. */
   watch(peers: readonly ProbedPeer[]): void {
     this.stop();
-    const before = this.#probed;
-    this.#probed = new Map();
-    for (const peer of peers) {
-      const { state = 'down', failures = 0 } = before.get(peer.number) ?? {};
-      const entry: Probed = { peer, state, failures, isStopped: false, cancelTimer: () => undefined };
-      this.#probed.set(peer.number, entry);
-      void this.#ask(entry);
-    }
-  }
-
-  stateOf(member: number): MemberLiveness {
-    return this.#probed.get(member)?.state ?? 'down';
+    this.#probed = peers.map((peer) => ({ peer, isStopped: false, cancelTimer: () => undefined }));
+    for (const entry of this.#probed) void this.#ask(entry);
   }
 
   stop(): void {
-    for (const entry of this.#probed.values()) {
+    for (const entry of this.#probed) {
       entry.isStopped = true;
       entry.cancelTimer();
     }
@@ -126,25 +115,27 @@ export class Probe {
     }
   }
 
-  #answered(entry: Probed): void {
-    if (entry.state === 'down') this.#ports.logger.info({ peer: entry.peer.id }, 'peer is up');
-    entry.state = 'up';
-    entry.failures = 0;
-    this.#ports.onAnswer(entry.peer);
+  #answered({ peer }: Probed): void {
+    const state = this.#ports.peerStates.of(peer.number);
+    if (state.isDown) this.#ports.logger.info({ peer: peer.id }, 'peer is up');
+    state.hasBeenUp = true;
+    state.failures = 0;
+    this.#ports.onAnswer(peer);
   }
 
-  #silent(entry: Probed, error: unknown): void {
-    const { logger } = this.#ports;
-    const facts = { peer: entry.peer.id, reason: error instanceof Error ? error.message : String(error) };
-    entry.failures += 1;
-    if (entry.state === 'up' && entry.failures >= probeFailuresMax) {
-      entry.state = 'down';
+  #silent({ peer }: Probed, error: unknown): void {
+    const { logger, peerStates } = this.#ports;
+    const facts = { peer: peer.id, reason: error instanceof Error ? error.message : String(error) };
+    const state = peerStates.of(peer.number);
+    const wasDown = state.isDown;
+    state.failures += 1;
+    if (state.isDown && !wasDown) {
       logger.warn(facts, 'peer is down');
-    } else if (entry.failures === 1 && hasCode(error, 'wrong-epoch')) {
+    } else if (state.failures === 1 && hasCode(error, 'wrong-epoch')) {
       logger.error(facts, 'peer belongs to another cluster');
-    } else if (entry.failures === 1 && entry.state === 'down') {
+    } else if (state.failures === 1 && wasDown) {
       logger.info(facts, 'peer does not answer yet');
     }
-    this.#ports.onSilence(entry.peer);
+    this.#ports.onSilence(peer);
   }
 }

@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { createManualClock, createManualTimers, createRecordingLogger } from '@kv/testing';
 
 import { lookAgainMsMax, reachedByPeersMs } from '../../limits.js';
+import { PeerStates } from './peer-state.js';
 import { Readiness, type ReadinessOptions, type ReadinessPorts } from './readiness.js';
 
 /** Member 1. Peers 2 and 3 are there if `answering` has them. */
@@ -31,6 +32,7 @@ function start({ readyInMs = 0, members = [1], answering = [2, 3] }) {
           ping: () => (answering.includes(number) ? Promise.resolve() : Promise.reject(new Error('refused'))),
         })),
     },
+    peerStates: new PeerStates(),
     hlc: { readyInMs: () => Math.max(0, readyAtMs - clock.monotonicMs()) },
     fence: { sample: () => undefined, verdict: () => 'ok' },
     membership: { isAdmitted: () => true },

@@ -4,13 +4,12 @@ import { majorityOf, ownerLists } from '@kv/membership';
 
 import { lookAgainMsMax, reachedByPeersMs } from '../../limits.js';
 import type { Logger, Timers } from '../../ports.js';
-import type { MemberLiveness } from '../views/members.js';
 import type { ViewKeeper } from '../views/view-keeper.js';
 import { Probe, type ProbedPeer, type ProbeTiming } from './probe.js';
 import { WatchList, type WatchListPorts } from './watch-list.js';
 
 export interface ReadinessPorts extends WatchListPorts {
-  readonly peers: WatchListPorts['peers'] & { probed(): readonly ProbedPeer[] };
+  readonly peers: { probed(): readonly ProbedPeer[] };
   readonly views: Pick<ViewKeeper, 'self' | 'view' | 'isMember' | 'listen'>;
   readonly changer: WatchListPorts['changer'] & { leadsChange(): boolean };
   readonly hlc: HybridLogicalClock;
@@ -41,9 +40,6 @@ export class Readiness {
   #tell: (serving: boolean) => void = () => undefined;
   #cancelTimer: () => void = () => undefined;
   #cancelLook: () => void = () => undefined;
-  /** The peers that have answered this member's probes. `#asking` has those that have probed this member. */
-  readonly #answering = new Set<number>();
-  readonly #asking = new Set<number>();
   /** The peers that may be running, but are not yet connected with this member in both directions. */
   readonly #awaited: Set<number>;
   #cancelWait: (() => void) | undefined;
@@ -60,10 +56,7 @@ export class Readiness {
     const watchList = new WatchList(ports);
     this.#probe = new Probe(options, {
       ...ports,
-      onAnswer: ({ number }) => {
-        this.#answering.add(number);
-        this.#heard(number);
-      },
+      onAnswer: ({ number }) => this.#heard(number),
       onSilence: ({ number }) => {
         this.#awaited.delete(number);
         this.#look();
@@ -75,10 +68,6 @@ export class Readiness {
       this.#settle = { resolve, reject };
     });
     this.#reached.catch(() => undefined); // A rejection that nobody awaits must not end the process.
-  }
-
-  stateOf(member: number): MemberLiveness {
-    return this.#probe.stateOf(member);
   }
 
   isServing(): boolean {
@@ -105,7 +94,7 @@ export class Readiness {
 
   /** Notes that a peer has called this member. */
   reachedBy(member: number): void {
-    this.#asking.add(member);
+    this.#ports.peerStates.of(member).hasCalled = true;
     this.#heard(member);
   }
 
@@ -130,7 +119,7 @@ export class Readiness {
   #hasQuorums(): boolean {
     const { self, view, isMember } = this.#ports.views;
     const isConnected = (member: number): boolean =>
-      member === self || (this.#answering.has(member) && this.#asking.has(member));
+      member === self || this.#ports.peerStates.of(member).isConnected;
     const lists = [...new Set(ownerLists(view.layout))];
     return isMember && lists.every((owners) => owners.filter(isConnected).length >= majorityOf(owners));
   }
@@ -138,7 +127,7 @@ export class Readiness {
   #heard(member: number): void {
     if (this.#state !== 'starting') return;
     // A peer that was too slow for the first probe is there after all, so it is awaited again.
-    if (this.#answering.has(member) && this.#asking.has(member)) this.#awaited.delete(member);
+    if (this.#ports.peerStates.of(member).isConnected) this.#awaited.delete(member);
     else this.#awaited.add(member);
     this.#look();
   }

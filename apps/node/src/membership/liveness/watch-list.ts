@@ -25,10 +25,12 @@ import {
 
 import { watchedVotersMax } from '../../limits.js';
 import type { ViewKeeper } from '../views/view-keeper.js';
+import type { PeerStates } from './peer-state.js';
 
 export interface WatchListPorts {
   readonly views: Pick<ViewKeeper, 'self' | 'view' | 'isMember'>;
-  readonly peers: { isInDoubt(member: number): boolean; hasShownLog(member: number): boolean };
+  readonly peerStates: PeerStates;
+  readonly engine: { readonly logSequence: number };
   readonly changer: { heartbeats(): Heartbeats };
   readonly fence: Pick<ClockFence, 'isUndisputed'>;
 }
@@ -43,14 +45,15 @@ export class WatchList {
 
   /** @returns a function that tells whether a member is watched at this moment */
   now(): (member: number) => boolean {
-    const { views, peers, changer } = this.#ports;
+    const { views, peerStates, engine, changer } = this.#ports;
     const { layout } = views.view;
     const neighbours = this.#neighboursIn(layout);
     let heartbeats: Heartbeats | undefined;
     let watchesAll: boolean | undefined;
     return (member) => {
-      if (neighbours.has(member) || peers.isInDoubt(member)) return true;
-      if (!peers.hasShownLog(member) && layout.voters.includes(member)) return true;
+      const { isInDoubt, acceptedLogSequence } = peerStates.of(member);
+      if (neighbours.has(member) || isInDoubt) return true;
+      if (acceptedLogSequence !== engine.logSequence && layout.voters.includes(member)) return true;
       heartbeats ??= changer.heartbeats();
       watchesAll ??= this.#watchesAll(heartbeats);
       return watchesAll || !readinessOf(heartbeats)(member);

@@ -1,0 +1,55 @@
+import { probeFailuresMax } from '../../limits.js';
+
+/**
+ * What this node has learnt about one peer from probes. The verdicts differ on purpose, because a mistake costs each reader something else:
+ *
+ *     verdict          holds                                                     decides
+ *     isSilent         from one lost probe until any answer                      whether this node is cut off (rule 59)
+ *     lastProbe        is `failed` also if the answer could not be used          where updates, watches and changes of members go
+ *     isDown           after several scheduled probes in a row have failed       what operators see
+ *     absentSinceMs    from a new view or a failed probe until one succeeds      when purging takes the peer to be away (rule 35)
+ *     isConnected      for good, once probes have gone in both directions        when this node begins to serve
+ *
+ * All times are on the monotonic clock.
+ */
+export class PeerState {
+  isSilent = false;
+  lastProbe: 'none' | 'succeeded' | 'failed' = 'none';
+  absentSinceMs: number | undefined;
+  answeredAtMs = -Infinity;
+  /** The scheduled probes that have failed in a row. Urgent probes do not count, or a short outage would mark the peer as down. */
+  failures = 0;
+  hasBeenUp = false;
+  hasCalled = false;
+  isDiskSlow = false;
+  /** Since its last probe the peer was restarted, was missed by another member, or was forwarded an update. */
+  isInDoubt = false;
+  /** The length of this member's log that the peer accepted last. */
+  acceptedLogSequence: number | undefined;
+  /** The id of the process that answered the last probe. It is 0 if none answered, or if its release tells no id. */
+  openingId: number | undefined;
+
+  get isDown(): boolean {
+    return !this.hasBeenUp || this.failures >= probeFailuresMax;
+  }
+
+  get isConnected(): boolean {
+    return this.hasBeenUp && this.hasCalled;
+  }
+
+  probeFailed(nowMs: number): void {
+    this.lastProbe = 'failed';
+    this.absentSinceMs ??= nowMs;
+    this.openingId = 0;
+  }
+}
+
+/** The record of each peer. A record is made when it is first asked for, and outlives views. */
+export class PeerStates {
+  readonly #states = new Map<number, PeerState>();
+
+  of(member: number): PeerState {
+    if (!this.#states.has(member)) this.#states.set(member, new PeerState());
+    return this.#states.get(member)!;
+  }
+}
