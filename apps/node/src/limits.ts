@@ -125,7 +125,7 @@ export const surveyTimeoutMs = 1_500;
 export const reloadIntervalMs = 1_000;
 
 /** The largest file of certificates, users or cluster secrets. Processing it blocks the event loop. */
-export const watchedFileBytesMax = mebibyte;
+export const reloadedFileBytesMax = mebibyte;
 
 /** The fewest characters of a cluster secret. It must be long, because nothing slows down an attacker who guesses. */
 export const clusterSecretLengthMin = 32;
@@ -222,9 +222,9 @@ export const diskProbeIntervalMs = 900;
 export const diskHangsMs = 750;
 
 /** The number of voters that every member probes in every interval. A cluster has no more once its members have changed. */
-export const watchedVotersMax = 5;
+export const probedVotersMax = 5;
 
-/** A member that is not watched is probed at least once in this time, because a reading of its clock counts for a minute (rule 17). */
+/** A member that is not on the probe list is probed at least once in this time, because a reading of its clock counts for a minute (rule 17). */
 export const probeRotationMs = 45_000;
 
 /** How long the remembered lengths of the other members' logs may wait to be written to disk. */

@@ -68,7 +68,7 @@ export interface NodeOptions extends SecurityOptions {
   readonly durability?: Durability | undefined;
   /** The time between two fsyncs at durability `interval`, from 1 ms to a minute. The default is 100. */
   readonly durabilityIntervalMs?: number | undefined;
-  /** The time between two snapshots, or 0 for none. The default is 300,000. */
+  /** The time between two checkpoints, or 0 for none. The default is 300,000. */
   readonly snapshotIntervalMs?: number | undefined;
   /** Above this limit puts are refused with `memory-full`. The default is 60 % of the memory of the machine or container. */
   readonly memoryBytesMax?: number | undefined;

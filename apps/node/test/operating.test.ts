@@ -31,7 +31,7 @@ const succeeds = (work: Promise<unknown>) =>
 
 describe('the health service', () => {
   /** What each address has told it last. */
-  function watchHealth(): Map<string, boolean> {
+  function recordHealth(): Map<string, boolean> {
     const health = new Map<string, boolean>();
     const transportOf = cluster.network.transport.bind(cluster.network);
     jest.spyOn(cluster.network, 'transport').mockImplementation((address) => {
@@ -47,7 +47,7 @@ describe('the health service', () => {
 
   it('says SERVING only when the clock of the node agrees with the others', async () => {
     cluster = createInMemoryCluster(3);
-    const health = watchHealth();
+    const health = recordHealth();
     await start(ids);
     await cluster.node('c').stop();
     cluster.setClock('c', hourMs);
@@ -59,7 +59,7 @@ describe('the health service', () => {
 
   it('still says SERVING when the majority is lost, until the node stops', async () => {
     cluster = createInMemoryCluster(3);
-    const health = watchHealth();
+    const health = recordHealth();
     await start(ids);
     await until(() => health.get('a:1') === true);
     await Promise.all([cluster.node('b').stop(), cluster.node('c').stop()]);

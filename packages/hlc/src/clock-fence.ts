@@ -10,7 +10,7 @@ import { PeerClocks, type PeerObservation } from './peer-clocks.js';
  *
  * The drift bound of the hybrid logical clock measures everything against the local wall clock. If that one is wrong it
  * lets the wrong timestamps in, its own first of all, and an acknowledged write then loses to an older one, or wins for
- * hours. So the fence watches the *offset* (wall clock minus monotonic clock), which stands still on a sound machine:
+ * hours. So the fence tracks the *offset* (wall clock minus monotonic clock), which stands still on a sound machine:
  *
  * - `jumped`: the offset moved by more than half of `maxDriftMs`. Somebody set the clock, or the machine slept, during
  *   which the monotonic clock of most systems stands still. The fence cannot tell these apart, so it waits for evidence:

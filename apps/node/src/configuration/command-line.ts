@@ -87,11 +87,11 @@ function configurationFrom(lookUp: LookUp): NodeConfiguration {
   const all = Object.fromEntries(
     Object.entries(settings).map(([name, setting]) => [name, read(setting)]),
   ) as { readonly [Name in keyof typeof settings]: SettingValue<(typeof settings)[Name]> | undefined };
-  const { snapshotIntervalS, logLevel = 'info', ...rest } = all;
+  const { checkpointIntervalS, logLevel = 'info', ...rest } = all;
   const options = {
     ...rest,
     dataDirectory: rest.dataDirectory ?? `.data/${rest.id ?? defaults.id}`,
-    snapshotIntervalMs: snapshotIntervalS === undefined ? undefined : snapshotIntervalS * 1_000,
+    snapshotIntervalMs: checkpointIntervalS === undefined ? undefined : checkpointIntervalS * 1_000,
   };
   if (options.peers !== undefined && options.join !== undefined) {
     throw new StartFailure('usage', '--join: expected either --peers or --join, got both');

@@ -79,7 +79,7 @@ export const settings = {
     whole(1, 60_000),
     defaults.durabilityIntervalMs,
   ),
-  snapshotIntervalS: setting(
+  checkpointIntervalS: setting(
     'snapshot-interval SECONDS',
     'time between snapshots, 0 = off',
     whole(0, 86_400),

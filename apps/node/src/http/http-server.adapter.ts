@@ -10,7 +10,7 @@ import { KvError } from '@kv/errors';
 import { type Accepted, Acceptor, type Endpoint } from '@kv/streams';
 
 import { httpPipelinedMax, httpRequestMs, publicRequestBytesMax } from '../limits.js';
-import { watchProcess } from '../monitoring/process-watch.adapter.js';
+import { monitorProcess } from '../monitoring/process-monitor.adapter.js';
 import type { NodePorts } from '../ports.js';
 import { listenOnEveryAddress } from '../server/listen.adapter.js';
 import type { HttpPorts, HttpServerOptions, StaticFile } from './http.js';
@@ -21,7 +21,7 @@ export function systemHttp(ports: Ports): HttpPorts {
   return {
     listen: (endpoint, options) => listen(endpoint, options, ports),
     files: consoleFiles,
-    watchProcess,
+    monitorProcess,
   };
 }
 

@@ -2,7 +2,7 @@
 import type { Action } from '@kv/access';
 import type { ConnectionTableLimits, Endpoint, RemoteEnd, ServerTls } from '@kv/streams';
 
-import type { ProcessWatch } from '../monitoring/process-watch.adapter.js';
+import type { ProcessMonitor } from '../monitoring/process-monitor.adapter.js';
 import type { CallContext } from '../transport.js';
 
 export interface HttpPorts {
@@ -10,7 +10,7 @@ export interface HttpPorts {
   listen(endpoint: Endpoint, options: HttpServerOptions): Promise<{ readonly port: number; close(): void }>;
   /** Returns the console's static files by URL path. */
   files(): Promise<ReadonlyMap<string, StaticFile>>;
-  watchProcess(): ProcessWatch;
+  monitorProcess(): ProcessMonitor;
 }
 
 export interface HttpServerOptions {

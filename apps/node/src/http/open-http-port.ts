@@ -33,11 +33,11 @@ export async function openHttpPort(
   const { parts, security, members, cluster, meter, teardown } = sources;
   const survey = new Survey({ ...ports, self: parts.epochs.current.placement.self, members, cluster });
   teardown.defer(() => survey.close());
-  const watch = http.watchProcess();
-  teardown.defer(() => watch.stop());
+  const monitor = http.monitorProcess();
+  teardown.defer(() => monitor.stop());
   const metrics = (context: CallContext): Promise<string> =>
     formatMetrics(
-      async () => ({ ...(await figuresOf(sources, context)), process: watch.figures() }),
+      async () => ({ ...(await figuresOf(sources, context)), process: monitor.figures() }),
       meter?.all() ?? [],
       timers,
     );

@@ -6,7 +6,7 @@ import type { EngineStats } from '@kv/storage';
 
 import type { Member } from '../membership/views/members.js';
 import type { Listener } from '../transport.js';
-import type { ProcessWatch } from './process-watch.adapter.js';
+import type { ProcessMonitor } from './process-monitor.adapter.js';
 
 /** The sources of the metrics, which are read once for each scrape. */
 export interface Figures {
@@ -22,7 +22,7 @@ export interface Figures {
   readonly frameSockets: number | undefined;
   readonly refusedCalls: number;
   readonly watches: number;
-  readonly process: ReturnType<ProcessWatch['figures']>;
+  readonly process: ReturnType<ProcessMonitor['figures']>;
 }
 
 /** `read` returns undefined while the metric has no value. */

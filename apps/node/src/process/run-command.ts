@@ -18,7 +18,7 @@ import { softwareVersion } from '../version.js';
 import { type ExitCode, exitCodes } from './exit-codes.js';
 import { LogOutput, standardOutputSink } from './log-output.adapter.js';
 import { setHeapGrowth } from './heap-growth.adapter.js';
-import { watchParent } from './parent-watch.adapter.js';
+import { onParentExit } from './parent-exit.adapter.js';
 
 const exitCodeOf: Readonly<Record<StartFailureReason, ExitCode>> = {
   usage: exitCodes.usage,
@@ -54,7 +54,7 @@ export function runCommand(process: NodeJS.Process): void {
 
 async function runNode(process: NodeJS.Process, { options, logLevel }: NodeConfiguration): Promise<void> {
   const logger = createLogger(process, logLevel);
-  const life = watchLife(process, logger);
+  const life = monitorLife(process, logger);
   try {
     const onFatal = (error: Error): void => {
       // Unsynced writes may be lost, and a later sync may claim otherwise. So the node must not send one more reply.
@@ -97,7 +97,7 @@ interface Life {
 }
 
 /** Ends the process when it is asked to, when its parent ends, or when something was thrown that nobody caught. */
-function watchLife(process: NodeJS.Process, logger: Logger): Life {
+function monitorLife(process: NodeJS.Process, logger: Logger): Life {
   let node: Node | undefined;
   let isStopping = false;
 
@@ -130,7 +130,7 @@ function watchLife(process: NodeJS.Process, logger: Logger): Life {
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.on(signal, () => stop(signal));
   process.on('uncaughtException', die);
   process.on('unhandledRejection', die);
-  watchParent(process, () => {
+  onParentExit(process, () => {
     if (!isStopping) stop('the parent process ended');
   });
   return {

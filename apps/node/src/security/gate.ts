@@ -57,7 +57,7 @@ export class Gate {
       throw error;
     }
     const later = isInTransition ? refusalOf(identify(proof, policy), action) : undefined;
-    if (later === undefined) return { principal, leave: this.#watch(principal, action, end) };
+    if (later === undefined) return { principal, leave: this.#track(principal, action, end) };
     this.#warn({ ...facts, reason: later.message }, 'this call will be refused when the transition ends');
     this.unprovenCalls += 1;
     return { principal, leave: () => void (this.unprovenCalls -= 1) };
@@ -67,7 +67,7 @@ export class Gate {
    * Ends the call when its user loses the right, and returns a function that stops checking. An idle session or an unread
    * watch asks for no right, and would otherwise keep its place for ever.
    */
-  #watch(principal: Principal, action: Action, end: ((error: KvError) => void) | undefined): () => void {
+  #track(principal: Principal, action: Action, end: ((error: KvError) => void) | undefined): () => void {
     if (
       end === undefined ||
       this.#options.policy.users === undefined ||

@@ -22,7 +22,7 @@ import {
   proofRefusal,
   trustRefusal,
 } from './node-tls.js';
-import { type Parse, type TextFile, type Watched, watchFiles } from './watched-files.js';
+import { type Parse, type TextFile, type Reloaded, keepLoaded } from './reloaded-files.js';
 
 export interface Security {
   readonly isOn: boolean;
@@ -50,7 +50,7 @@ export async function openSecurity(
 ): Promise<Security> {
   checkSecurityOptions(options);
   let memberAddress = (): string | undefined => undefined;
-  const { tls, users, secrets } = await watchAll(options, { ...ports, teardown }, (next, current) =>
+  const { tls, users, secrets } = await loadAll(options, { ...ports, teardown }, (next, current) =>
     checkReplacement({ next, current, address: memberAddress() }, options),
   );
   const isInTransition = options.transition === true;
@@ -91,7 +91,7 @@ export async function openSecurity(
       usersDigest: users?.current.digest ?? '',
       transition: isInTransition,
       unprovenCalls: gate.unprovenCalls,
-      staleFiles: [tls, users, secrets].flatMap((watched) => watched?.stale ?? []),
+      staleFiles: [tls, users, secrets].flatMap((reloaded) => reloaded?.stale ?? []),
     }),
   };
 }
@@ -100,22 +100,22 @@ function refuseStart(refusal: string | undefined): void {
   if (refusal !== undefined) throw new StartFailure('usage', refusal);
 }
 
-async function watchAll(
+async function loadAll(
   options: NodeOptions,
   { teardown, ...ports }: BasePorts & { readonly teardown: Teardown },
   checkNewTls: (next: NodeTls, current: NodeTls) => void,
 ) {
-  async function watch<T>(
+  async function load<T>(
     paths: Record<string, string | undefined>,
     parse: Parse<T>,
-  ): Promise<Watched<T> | undefined> {
+  ): Promise<Reloaded<T> | undefined> {
     if (Object.values(paths).every((path) => path === undefined)) return undefined;
-    const watched = await watchFiles(paths, parse, ports);
-    teardown.defer(() => watched.stop());
-    return watched;
+    const reloaded = await keepLoaded(paths, parse, ports);
+    teardown.defer(() => reloaded.stop());
+    return reloaded;
   }
   return {
-    tls: await watch<NodeTls>(
+    tls: await load<NodeTls>(
       { '--tls-cert': options.tlsCertFile, '--tls-key': options.tlsKeyFile, '--tls-ca': options.tlsCaFile },
       async ([cert, key, ca], current) => {
         const next = await nodeTlsOf({ cert, key, ca }, ports.clock.nowMs());
@@ -123,8 +123,8 @@ async function watchAll(
         return next;
       },
     ),
-    users: await watch({ '--users': options.usersFile }, ([file]) => usersOf(file!)),
-    secrets: await watch({ '--cluster-secret': options.clusterSecretFile }, ([file]) => parseSecrets(file!)),
+    users: await load({ '--users': options.usersFile }, ([file]) => usersOf(file!)),
+    secrets: await load({ '--cluster-secret': options.clusterSecretFile }, ([file]) => parseSecrets(file!)),
   };
 }
 

@@ -14,7 +14,7 @@ import { checkEvictPrefixes } from '../configuration/evict-prefixes.js';
 import { Epochs } from '../epochs/epochs.js';
 import { StartFailure } from '../errors.js';
 import { drainMs, settlingMs } from '../limits.js';
-import { FillWatch } from '../membership/changes/fill-watch.js';
+import { FillMonitor } from '../membership/changes/fill-monitor.js';
 import { ViewChanger } from '../membership/changes/view-changer.js';
 import { HealthMonitor } from '../membership/liveness/health-monitor.js';
 import { ownHeartbeat } from '../membership/liveness/own-heartbeat.js';
@@ -139,8 +139,8 @@ async function openParts(
   views.listen({ onView: () => membership.reconsider() });
 
   // 6. Changes of members.
-  const fillWatch = new FillWatch(timing.changeNoProgressMs, { ...shared, peers });
-  const heartbeat = (): Heartbeat => ownHeartbeat(options, { ...stores, epochs, fillWatch, evictor });
+  const fillMonitor = new FillMonitor(timing.changeNoProgressMs, { ...shared, peers });
+  const heartbeat = (): Heartbeat => ownHeartbeat(options, { ...stores, epochs, fillMonitor, evictor });
   const changer: ViewChanger = new ViewChanger(timing, {
     ...shared,
     peers,

@@ -13,7 +13,7 @@ import type { Logger } from '../../ports.js';
 import { shortageMessage } from './change-refusals.js';
 
 /** Remembers what keeps the members from changing, for the log and for `kv doctor`. */
-export class ObstacleWatch {
+export class ObstacleMonitor {
   readonly #logger: Logger;
   #view: View;
   #attemptsGivenUp = 0;

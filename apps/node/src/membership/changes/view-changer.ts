@@ -30,7 +30,7 @@ import {
 } from '../identity/premature-founder.js';
 import type { Dismissal } from '../views/view-file.js';
 import { ViewLearner } from '../views/view-learner.js';
-import { ObstacleWatch } from './change-obstacles.js';
+import { ObstacleMonitor } from './change-obstacles.js';
 
 export interface ViewChangerPorts
   extends FounderParts, Pick<NodePorts, 'clock' | 'timers' | 'logger' | 'transport'> {
@@ -45,7 +45,7 @@ export class ViewChanger {
   readonly dismissed: Promise<Dismissal>;
   readonly #timing: Timing;
   readonly #ports: ViewChangerPorts;
-  readonly #obstacles: ObstacleWatch;
+  readonly #obstacles: ObstacleMonitor;
   readonly #learner: ViewLearner;
   #onDismissed: (dismissal: Dismissal) => void = () => undefined;
   #planner: Planner;
@@ -60,7 +60,7 @@ export class ViewChanger {
     this.#ports = ports;
     this.dismissed = new Promise((resolve) => (this.#onDismissed = resolve));
     this.#planner = this.#plannerOf(ports.views.view);
-    this.#obstacles = new ObstacleWatch(ports.views.view, ports.logger);
+    this.#obstacles = new ObstacleMonitor(ports.views.view, ports.logger);
     this.#learner = new ViewLearner(ports);
     this.#searchAtMs = ports.clock.monotonicMs() + timing.probeIntervalMs;
     ports.views.listen({

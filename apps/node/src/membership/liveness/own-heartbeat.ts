@@ -5,7 +5,7 @@ import type { StorageEngine } from '@kv/storage';
 import type { Epochs } from '../../epochs/epochs.js';
 import type { NodeOptions } from '../../options.js';
 import type { MembershipStatus } from '../admission/membership-status.js';
-import type { FillWatch } from '../changes/fill-watch.js';
+import type { FillMonitor } from '../changes/fill-monitor.js';
 import type { ViewKeeper } from '../views/view-keeper.js';
 
 export interface HeartbeatSources {
@@ -13,14 +13,14 @@ export interface HeartbeatSources {
   readonly views: ViewKeeper;
   readonly membership: MembershipStatus;
   readonly epochs: Epochs;
-  readonly fillWatch: FillWatch;
+  readonly fillMonitor: FillMonitor;
   readonly evictor: Evictor | undefined;
 }
 
 /** Returns this member's current heartbeat. */
 export function ownHeartbeat(
   { zone = '', weight = 0 }: NodeOptions,
-  { engine, views, membership, epochs, fillWatch, evictor }: HeartbeatSources,
+  { engine, views, membership, epochs, fillMonitor, evictor }: HeartbeatSources,
 ): Heartbeat {
   const { placement, background } = epochs.current;
   const { partitionsLeft } = background.transfer;
@@ -35,7 +35,7 @@ export function ownHeartbeat(
     isIntact: views.isIntact,
     // A directory that was never admitted holds nothing that was acknowledged.
     hasLostDisk: (views.state.hasLostDisk && isRebuilding) || !membership.wasAdmitted(),
-    hasFilledUp: fillWatch.hasFilledUp(),
+    hasFilledUp: fillMonitor.hasFilledUp(),
     headroom: engine.headroom(),
     eviction: evictor?.report(),
     progress: epochs.counters.rebuild.bytesMerged + partitionsDone,

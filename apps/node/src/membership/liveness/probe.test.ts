@@ -8,7 +8,7 @@ import { Probe } from './probe.js';
 
 const { probeIntervalAtStartMs, probeIntervalMs } = defaults;
 
-function setUp(isWatched = (): boolean => true) {
+function setUp(isListed = (): boolean => true) {
   const timers = createManualTimers(createManualClock({ nowMs: 0 }));
   const logger = createRecordingLogger();
   const reachable = new Set([2, 3]);
@@ -32,7 +32,7 @@ function setUp(isWatched = (): boolean => true) {
     onAnswer: ({ number }) => void answered.push(number),
     onSilence: () => undefined,
     isSettled: () => settled,
-    watchList: () => isWatched,
+    probeList: () => isListed,
   });
   return {
     probe,
@@ -52,7 +52,7 @@ describe('the probe', () => {
     const { probe, stateOf, peers, timers, logger, reachable, settle } = setUp();
     settle();
     expect(stateOf(2)).toBe('down');
-    probe.watch(peers);
+    probe.start(peers);
     await timers.advanceAsync(0);
     expect(stateOf(2)).toBe('up');
     reachable.delete(2);
@@ -67,12 +67,12 @@ describe('the probe', () => {
     expect(logger.messages('info')).toEqual(['peer is up', 'peer is up', 'peer is up']);
   });
 
-  it('asks each of hundreds of peers that it does not watch before what their clocks read is too old', async () => {
+  it('asks each of hundreds of peers that are not listed before what their clocks read is too old', async () => {
     const { probe, timers, settle } = setUp(() => false);
     let asked: number[] = [];
     const ping = (number: number) => () => Promise.resolve(void asked.push(number));
     settle();
-    probe.watch(
+    probe.start(
       Array.from({ length: 200 }, (_, number) => ({ id: `n${number}`, number, ping: ping(number) })),
     );
     asked = [];
@@ -85,7 +85,7 @@ describe('the probe', () => {
 
   it('asks more often until a quorum was seen', async () => {
     const { probe, peers, timers, asked, settle } = setUp();
-    probe.watch(peers);
+    probe.start(peers);
     await timers.advanceAsync(3 * probeIntervalAtStartMs);
     expect(asked).toHaveLength(8);
     settle();
@@ -97,7 +97,7 @@ describe('the probe', () => {
 
   it('asks nobody once it was stopped', async () => {
     const { probe, peers, timers, asked, answered } = setUp();
-    probe.watch(peers);
+    probe.start(peers);
     probe.stop();
     await timers.advanceAsync(5 * probeIntervalMs);
     expect(asked).toHaveLength(2);

@@ -2,7 +2,7 @@
  * Pings every peer at regular intervals. The answers tell people who is up, the clock fence what time it
  * is elsewhere, and the health service when a quorum was seen. `health-monitor.ts` judges from them who is sick.
  *
- * A peer that is not watched (`watch-list.ts`) rests after its answer: it is asked again when its turn comes, or when it is watched again.
+ * A peer that is not listed (`probe-list.ts`) rests after its answer: it is asked again when its turn comes, or when it is listed again.
  */
 import { hasCode } from '@kv/errors';
 
@@ -27,7 +27,7 @@ export interface ProbePorts {
   /** While this returns false, peers are probed more often. */
   isSettled(): boolean;
   /** Returns a test for the peers that currently have to be probed in every interval. */
-  watchList(): (member: number) => boolean;
+  probeList(): (member: number) => boolean;
 }
 
 interface Probed {
@@ -52,7 +52,7 @@ export class Probe {
   }
 
   /** Replaces the peers to probe, and probes them at once. */
-  watch(peers: readonly ProbedPeer[]): void {
+  start(peers: readonly ProbedPeer[]): void {
     this.stop();
     this.#probed = peers.map((peer) => ({ peer, isStopped: false, cancelTimer: () => undefined }));
     for (const entry of this.#probed) void this.#ask(entry);
@@ -79,22 +79,22 @@ export class Probe {
     if (entry.isStopped) return;
     const delayMs = this.#ports.isSettled() ? probeIntervalMs : probeIntervalAtStartMs;
     entry.cancelTimer = this.#ports.timers.after(delayMs, () => this.#askOrRest(entry));
-    // The answer may have put other members on the watch list.
-    this.#wakeWatched();
+    // The answer may have put other members on the probe list.
+    this.#wakeListed();
   }
 
   #askOrRest(entry: Probed): void {
-    if (!this.#ports.isSettled() || this.#ports.watchList()(entry.peer.number)) void this.#ask(entry);
+    if (!this.#ports.isSettled() || this.#ports.probeList()(entry.peer.number)) void this.#ask(entry);
     else {
       this.#resting.add(entry);
       this.#scheduleRotation();
     }
   }
 
-  #wakeWatched(): void {
+  #wakeListed(): void {
     if (this.#resting.size === 0) return;
-    const isWatched = this.#ports.watchList();
-    this.#wake([...this.#resting].filter(({ peer }) => isWatched(peer.number)));
+    const isListed = this.#ports.probeList();
+    this.#wake([...this.#resting].filter(({ peer }) => isListed(peer.number)));
   }
 
   #scheduleRotation(): void {
@@ -103,7 +103,7 @@ export class Probe {
       this.#cancelRotation = undefined;
       const count = Math.ceil((this.#resting.size * probeIntervalMs) / probeRotationMs);
       this.#wake([...this.#resting].slice(0, count));
-      this.#wakeWatched();
+      this.#wakeListed();
       if (this.#resting.size > 0) this.#scheduleRotation();
     });
   }

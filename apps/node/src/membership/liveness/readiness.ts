@@ -6,12 +6,12 @@ import { lookAgainMsMax, reachedByPeersMs } from '../../limits.js';
 import type { Logger, Timers } from '../../ports.js';
 import type { ViewKeeper } from '../views/view-keeper.js';
 import { Probe, type ProbedPeer, type ProbeTiming } from './probe.js';
-import { WatchList, type WatchListPorts } from './watch-list.js';
+import { ProbeList, type ProbeListPorts } from './probe-list.js';
 
-export interface ReadinessPorts extends WatchListPorts {
+export interface ReadinessPorts extends ProbeListPorts {
   readonly peers: { probed(): readonly ProbedPeer[] };
   readonly views: Pick<ViewKeeper, 'self' | 'view' | 'isMember' | 'listen'>;
-  readonly changer: WatchListPorts['changer'] & { leadsChange(): boolean };
+  readonly changer: ProbeListPorts['changer'] & { leadsChange(): boolean };
   readonly hlc: HybridLogicalClock;
   readonly fence: ClockFence;
   /** Tells whether this member counts in quorums. */
@@ -53,7 +53,7 @@ export class Readiness {
     this.#ports = ports;
     this.#clockSampleIntervalMs = options.clockSampleIntervalMs;
     this.#awaited = new Set(ports.peers.probed().map(({ number }) => number));
-    const watchList = new WatchList(ports);
+    const probeList = new ProbeList(ports);
     this.#probe = new Probe(options, {
       ...ports,
       onAnswer: ({ number }) => this.#heard(number),
@@ -62,7 +62,7 @@ export class Readiness {
         this.#look();
       },
       isSettled: () => this.#state === 'serving' && !ports.changer.leadsChange(),
-      watchList: () => watchList.now(),
+      probeList: () => probeList.now(),
     });
     this.#reached = new Promise((resolve, reject) => {
       this.#settle = { resolve, reject };
@@ -112,7 +112,7 @@ export class Readiness {
 
   #follow(): void {
     if (this.#state === 'stopped') return;
-    this.#probe.watch(this.#ports.peers.probed());
+    this.#probe.start(this.#ports.peers.probed());
     this.#look();
   }
 

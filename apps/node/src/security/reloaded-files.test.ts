@@ -6,7 +6,7 @@ import {
   createRecordingLogger,
 } from '@kv/testing';
 
-import { watchFiles } from './watched-files.js';
+import { keepLoaded } from './reloaded-files.js';
 
 it.each([
   ['ENOENT', 'usage'],
@@ -17,10 +17,10 @@ it.each([
     openForRead: () => Promise.reject(Object.assign(new Error('it failed'), { code })),
   };
   const timers = createManualTimers(createManualClock({ nowMs: 0 }));
-  const watching = watchFiles({ '--users': 'users.yaml' }, String, {
+  const loading = keepLoaded({ '--users': 'users.yaml' }, String, {
     fileSystem,
     timers,
     logger: createRecordingLogger(),
   });
-  await expect(watching).rejects.toMatchObject({ reason, message: expect.stringContaining(code) });
+  await expect(loading).rejects.toMatchObject({ reason, message: expect.stringContaining(code) });
 });

@@ -4,7 +4,7 @@ import type { StorageEngine } from '@kv/storage';
 import type { Clock } from '../../ports.js';
 import type { ViewKeeper } from '../views/view-keeper.js';
 
-export interface FillWatchPorts {
+export interface FillMonitorPorts {
   readonly engine: Pick<StorageEngine, 'stats'>;
   readonly views: Pick<ViewKeeper, 'view' | 'self'>;
   readonly peers: { readonly heartbeats: Heartbeats };
@@ -12,14 +12,14 @@ export interface FillWatchPorts {
 }
 
 /** Notices that this member runs out of room while a change gives it more partitions. The change is then given up (rule 20). */
-export class FillWatch {
+export class FillMonitor {
   readonly #rememberedMs: number;
-  readonly #ports: FillWatchPorts;
+  readonly #ports: FillMonitorPorts;
   #refusedRepairs = 0;
   #filledUpAtMs = -Infinity;
 
   /** @param rememberedMs how long the change is not tried again after this member has filled up */
-  constructor(rememberedMs: number, ports: FillWatchPorts) {
+  constructor(rememberedMs: number, ports: FillMonitorPorts) {
     this.#rememberedMs = rememberedMs;
     this.#ports = ports;
   }

@@ -1,14 +1,14 @@
 import { fstatSync } from 'node:fs';
 
 /** A parent process sets this variable if its children must not outlive it, however it ends. */
-export const parentWatchVariable = 'KV_EXIT_WITH_PARENT';
+export const exitWithParentVariable = 'KV_EXIT_WITH_PARENT';
 
 /**
  * Calls back once the parent is gone: its end of the IPC channel closed, or, without such a channel, its end of the pipe
  * at our standard input. Anything else at standard input, such as /dev/null, tells nothing about a parent.
  */
-export function watchParent(process: NodeJS.Process, onGone: () => void): void {
-  if (process.env[parentWatchVariable] !== '1') return;
+export function onParentExit(process: NodeJS.Process, onGone: () => void): void {
+  if (process.env[exitWithParentVariable] !== '1') return;
   if (process.send !== undefined) {
     if (process.connected) process.once('disconnect', onGone);
     else onGone();

@@ -1,8 +1,8 @@
 /**
- * Decides which peers are probed in every interval. Probing all of them would cost each node more with every member, so at rest a node watches
+ * Decides which peers are probed in every interval. Probing all of them would cost each node more with every member, so at rest a node lists
  * only a few, and `probe.ts` visits the others in rotation. Whatever needs a recent answer of a member puts that member on the list:
  *
- *     watched                                      needed for
+ *     listed                                       needed for
  *     members that share data                      headroom (rule 48), purging
  *     the first voters                             news of views, addresses, incarnations and silent members
  *     a voter that has not seen the present log    admission: voters remember how long the log was
@@ -23,11 +23,11 @@ import {
   readinessOf,
 } from '@kv/membership';
 
-import { watchedVotersMax } from '../../limits.js';
+import { probedVotersMax } from '../../limits.js';
 import type { ViewKeeper } from '../views/view-keeper.js';
 import type { PeerStates } from './peer-state.js';
 
-export interface WatchListPorts {
+export interface ProbeListPorts {
   readonly views: Pick<ViewKeeper, 'self' | 'view' | 'isMember'>;
   readonly peerStates: PeerStates;
   readonly engine: { readonly logSequence: number };
@@ -35,28 +35,28 @@ export interface WatchListPorts {
   readonly fence: Pick<ClockFence, 'isUndisputed'>;
 }
 
-export class WatchList {
-  readonly #ports: WatchListPorts;
+export class ProbeList {
+  readonly #ports: ProbeListPorts;
   #neighbours: { readonly of: Layout; readonly members: ReadonlySet<number> } | undefined;
 
-  constructor(ports: WatchListPorts) {
+  constructor(ports: ProbeListPorts) {
     this.#ports = ports;
   }
 
-  /** @returns a function that tells whether a member is watched at this moment */
+  /** @returns a function that tells whether a member is listed at this moment */
   now(): (member: number) => boolean {
     const { views, peerStates, engine, changer } = this.#ports;
     const { layout } = views.view;
     const neighbours = this.#neighboursIn(layout);
     let heartbeats: Heartbeats | undefined;
-    let watchesAll: boolean | undefined;
+    let listsAll: boolean | undefined;
     return (member) => {
       const { isInDoubt, acceptedLogSequence } = peerStates.of(member);
       if (neighbours.has(member) || isInDoubt) return true;
       if (acceptedLogSequence !== engine.logSequence && layout.voters.includes(member)) return true;
       heartbeats ??= changer.heartbeats();
-      watchesAll ??= this.#watchesAll(heartbeats);
-      return watchesAll || !readinessOf(heartbeats)(member);
+      listsAll ??= this.#listsAll(heartbeats);
+      return listsAll || !readinessOf(heartbeats)(member);
     };
   }
 
@@ -69,7 +69,7 @@ export class WatchList {
     return this.#neighbours.members;
   }
 
-  #watchesAll(heartbeats: Heartbeats): boolean {
+  #listsAll(heartbeats: Heartbeats): boolean {
     const { views, fence } = this.#ports;
     const { view, self, isMember } = views;
     const proposer = proposerOf(view, heartbeats) ?? self;
@@ -81,5 +81,5 @@ export class WatchList {
 
 /** All founders of a cluster vote until its members change. */
 function firstVotersOf({ voters }: Layout): readonly number[] {
-  return voters.slice(0, watchedVotersMax);
+  return voters.slice(0, probedVotersMax);
 }

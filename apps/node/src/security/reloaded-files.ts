@@ -6,7 +6,7 @@ import { savedText } from '@kv/arguments';
 
 import { mayBeSecret } from '../configuration/may-be-secret.js';
 import { StartFailure, unreadableFileReason } from '../errors.js';
-import { reloadIntervalMs, watchedFileBytesMax } from '../limits.js';
+import { reloadIntervalMs, reloadedFileBytesMax } from '../limits.js';
 import type { BasePorts } from '../base-ports.js';
 
 export interface TextFile {
@@ -15,7 +15,7 @@ export interface TextFile {
   readonly text: string;
 }
 
-export interface Watched<T> {
+export interface Reloaded<T> {
   /** The value from the last files that could be used. */
   readonly current: T;
   /** The flags of the files while these cannot be used. Otherwise the list is empty. */
@@ -33,11 +33,11 @@ type Ports = Pick<BasePorts, 'fileSystem' | 'timers' | 'logger'>;
  * @param parse gets the files that have a path, in the same order
  * @throws StartFailure `usage` or `system` if the files cannot be used at the start
  */
-export async function watchFiles<T>(
+export async function keepLoaded<T>(
   paths: Readonly<Record<string, string | undefined>>,
   parse: Parse<T>,
   ports: Ports,
-): Promise<Watched<T>> {
+): Promise<Reloaded<T>> {
   const flags = Object.keys(paths).filter((flag) => paths[flag] !== undefined);
   const readAll = () => Promise.all(flags.map((flag) => readText({ flag, path: paths[flag]! }, ports)));
   let used: readonly TextFile[];
@@ -56,7 +56,7 @@ export async function watchFiles<T>(
     try {
       const files = await readAll();
       if (files.some(({ text }, index) => text !== used[index]?.text)) {
-        watched.current = await parse(files, watched.current);
+        reloaded.current = await parse(files, reloaded.current);
         used = files;
         ports.logger.info({ flags }, 'files were read again');
       }
@@ -70,7 +70,7 @@ export async function watchFiles<T>(
         );
       problem = message;
     }
-    watched.stale = problem === undefined ? [] : flags;
+    reloaded.stale = problem === undefined ? [] : flags;
     if (!isStopped) cancel = lookLater();
   };
   const lookLater = () => ports.timers.after(reloadIntervalMs, () => void look());
@@ -79,8 +79,8 @@ export async function watchFiles<T>(
     isStopped = true;
     cancel();
   };
-  const watched = { current, stale: [] as readonly string[], stop };
-  return watched;
+  const reloaded = { current, stale: [] as readonly string[], stop };
+  return reloaded;
 }
 
 async function readText(
@@ -103,7 +103,7 @@ async function readBytes(path: string, { fileSystem }: Ports): Promise<Uint8Arra
   const file = await fileSystem.openForRead(path);
   try {
     const size = await file.size();
-    if (size > watchedFileBytesMax) throw new Error(`it has more than ${watchedFileBytesMax} bytes`);
+    if (size > reloadedFileBytesMax) throw new Error(`it has more than ${reloadedFileBytesMax} bytes`);
     const bytes = new Uint8Array(size);
     for (let filled = 0; filled < size;) {
       const count = await file.read(bytes.subarray(filled), filled);

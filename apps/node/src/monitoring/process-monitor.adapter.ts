@@ -1,6 +1,6 @@
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 
-export interface ProcessWatch {
+export interface ProcessMonitor {
   figures(): {
     readonly cpuSeconds: number;
     readonly residentBytes: number;
@@ -15,7 +15,7 @@ const sampleMs = 100;
 const windowMs = 30_000;
 
 /** Replaces prom-client's default metrics. They list every open file and handle, which blocks the event loop if there are thousands. */
-export function watchProcess(): ProcessWatch {
+export function monitorProcess(): ProcessMonitor {
   const histogram = monitorEventLoopDelay({ resolution: sampleMs });
   histogram.enable();
   // The histogram is reset by a timer and not by a scrape, so that two scrapers do not hide a stall from each other.
