@@ -83,7 +83,7 @@ export interface ClockFencePorts {
 
 /** @throws TypeError, InvalidArgumentError for options out of range. */
 export function createClockFence(options: ClockFenceOptions, ports: ClockFencePorts): ClockFence {
-  return new OffsetFence(options, ports.clock);
+  return new OffsetClockFence(options, ports.clock);
 }
 
 interface Jump {
@@ -94,7 +94,7 @@ interface Jump {
 
 const { abs, max, min } = Math;
 
-class OffsetFence implements ClockFence {
+class OffsetClockFence implements ClockFence {
   readonly #clock: Clock;
   readonly #jumpMsMax: number;
   readonly #peers: PeerClocks;

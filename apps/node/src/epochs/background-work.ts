@@ -29,7 +29,7 @@ import type { Timing } from '../options.js';
 import type { Peers } from '../peers/peers.js';
 
 export interface BackgroundParts extends Omit<Background, 'pacer' | 'timeoutMs'> {
-  readonly fence: ClockFence;
+  readonly clockFence: ClockFence;
   readonly membership: MembershipStatus;
   readonly views: ViewKeeper;
   readonly peers: Peers;

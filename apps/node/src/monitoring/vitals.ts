@@ -20,7 +20,7 @@ export function vitalsOf({ parts, members, security, meter, loopDelay }: VitalsS
   const { passes, kept, sent } = parts.epochs.counters.antiEntropy;
   const ofClients = meter?.all().filter(({ service }) => service === 'kv') ?? [];
   return {
-    clock: parts.fence.verdict(),
+    clock: parts.clockFence.verdict(),
     eventLoopDelayMs: loopDelay?.currentMs() ?? 0,
     membersDown: members().flatMap(({ id, state }) => (state === 'down' ? [id] : [])),
     operations: ofClients.map(({ name, latencies, errors }) => ({

@@ -194,12 +194,12 @@ export class Peers {
   }
 
   #follow(view: View): void {
-    const { transport, fence, views } = this.#ports;
+    const { transport, clockFence, views } = this.#ports;
     this.exchange.follow(view);
     for (const [member, { address, connection }] of this.#connections) {
       if (memberNumbered(view, member)?.address === address) continue;
       connection.close();
-      fence.forgetPeer(member);
+      clockFence.forgetPeer(member);
       this.#connections.delete(member);
     }
     for (const { number, address } of view.members) {

@@ -27,7 +27,7 @@ export interface ExchangeOptions extends HeaderOptions {
 
 export interface ExchangePorts extends HeaderPorts, ViewLearnerPorts {
   readonly engine: { readonly formatLevel: number };
-  readonly fence: ClockFence;
+  readonly clockFence: ClockFence;
   /** The clock that the clock fence reads. By any other clock an answer could seem to come from the future. */
   readonly instantClock: Clock;
   readonly membership: MembershipStatus;
@@ -88,7 +88,7 @@ export class ProbeExchange {
   /** Compares the clocks, shows the peer this member's data directory, and adopts its view if that is newer. */
   async ping(member: number, connection: PeerConnection): Promise<void> {
     const { timeoutMs } = this.#options;
-    const { instantClock: clock, fence, membership, views, health, peerStates } = this.#ports;
+    const { instantClock: clock, clockFence, membership, views, health, peerStates } = this.#ports;
     const state = peerStates.of(member);
     const sentAtMonotonicMs = clock.monotonicMs();
     const shown = membership.directory();
@@ -116,7 +116,7 @@ export class ProbeExchange {
     // A member that owns nothing must not be able to fence the clock of a sole owner.
     if (views.view.layout.members.includes(member)) {
       const peer = { member, peerWallMs: response.header?.wallTimeMs ?? 0, peerLeadMs: response.leadMs };
-      fence.observePeer({ ...peer, sentAtMonotonicMs, receivedAtMonotonicMs: clock.monotonicMs() });
+      clockFence.observePeer({ ...peer, sentAtMonotonicMs, receivedAtMonotonicMs: clock.monotonicMs() });
     }
     // This comes before admission, so that this member takes updates as soon as it serves.
     const formatLevel = toFormatLevel(response);

@@ -32,7 +32,7 @@ export interface ClusterServiceOptions {
 export interface ClusterServicePorts {
   readonly engine: StorageEngine;
   readonly hlc: HybridLogicalClock;
-  readonly fence: ClockFence;
+  readonly clockFence: ClockFence;
   readonly clock: Clock;
   readonly views: ViewKeeper;
   readonly epochs: Epochs;
@@ -102,7 +102,18 @@ export function createClusterService(
 
 function statusOf(
   { identity, durability, version }: ClusterServiceOptions,
-  { engine, hlc, fence, views, epochs, changer, heartbeat, health, evictor, isServing }: ClusterServicePorts,
+  {
+    engine,
+    hlc,
+    clockFence,
+    views,
+    epochs,
+    changer,
+    heartbeat,
+    health,
+    evictor,
+    isServing,
+  }: ClusterServicePorts,
   uptimeMs: number,
 ): StatusResponse {
   const { isAdmitted, isIntact, hasLostDisk, areVotesWhole, suspects, memoryBytes } = heartbeat();
@@ -119,7 +130,7 @@ function statusOf(
     standing: { isAdmitted, isIntact, hasLostDisk, areVotesWhole },
     changeObstacles: changer.obstacles(),
     serverTime: hlc.wallTime(),
-    leadMs: Math.round(fence.leadMs()),
+    leadMs: Math.round(clockFence.leadMs()),
     purging: {
       remainderBytes: engine.purging.remainderBytes,
       purgedRecords: engine.purging.purgedRecords,

@@ -32,7 +32,7 @@ export function createMemberService(
   parts: NodeParts,
   { changes, clock }: { readonly changes: ChangeRequests; readonly clock: Clock },
 ): MemberService {
-  const { header: options, identity, hlc, fence, membership, views, peers, epochs, changer } = parts;
+  const { header: options, identity, hlc, clockFence, membership, views, peers, epochs, changer } = parts;
   const reply = (): ReplyHeader => replyHeader(options, { hlc, clock }, options.purgeFloor());
 
   /** A second process of a member is neither judged nor believed (rule 46). */
@@ -63,7 +63,7 @@ export function createMemberService(
       return {
         header: reply(),
         ...fromJudgement(judgement),
-        leadMs: Math.round(fence.leadMs()),
+        leadMs: Math.round(clockFence.leadMs()),
         view: epoch < newest.epoch ? fromView(newest) : undefined,
         heartbeat: fromHeartbeat(parts.heartbeat()),
         addresses: movedAddresses(views.view),

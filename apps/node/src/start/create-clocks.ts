@@ -12,7 +12,7 @@ import { createInstantClock } from './instant-clock.js';
 import type { Stores } from './open-stores.js';
 
 export interface Clocks {
-  readonly fence: ClockFence;
+  readonly clockFence: ClockFence;
   readonly instantClock: Clock;
   readonly hlc: HybridLogicalClock;
 }
@@ -31,10 +31,10 @@ export function createClocks(
     decisions: leadDecisions,
   };
   const instantClock = createInstantClock(clock);
-  const fence = createClockFence({ maxDriftMs, lead }, { clock: instantClock });
+  const clockFence = createClockFence({ maxDriftMs, lead }, { clock: instantClock });
   return {
-    fence,
+    clockFence,
     instantClock,
-    hlc: createHybridLogicalClock({ maxDriftMs, ceiling: engine.ceiling }, { clock: fence }),
+    hlc: createHybridLogicalClock({ maxDriftMs, ceiling: engine.ceiling }, { clock: clockFence }),
   };
 }

@@ -20,7 +20,7 @@ export function createNodeCoordinator(
   { requestTimeoutMs = defaults.requestTimeoutMs }: NodeOptions,
   parts: CoordinatorSources,
 ): Coordinator {
-  const { identity, engine, membership, clock, timers, random, hlc, fence, decisions, observer } = parts;
+  const { identity, engine, membership, clock, timers, random, hlc, clockFence, decisions, observer } = parts;
   const { replicationFactor, ...coordinated } = parts.epochs.current.coordinated;
   return createCoordinator(
     { node: () => membership.node(), replicationFactor, partitions: identity.partitions, requestTimeoutMs },
@@ -37,7 +37,7 @@ export function createNodeCoordinator(
       peek: (key) => engine.peek(key),
       purgeFloor: () => engine.purging.floor,
       timestamps: createTimestampIssuer({
-        ...{ hlc, fence, ceilings: engine, decisions },
+        ...{ hlc, fence: clockFence, ceilings: engine, decisions },
         isAdmitted: () => membership.isAdmitted(),
       }),
     },

@@ -17,7 +17,7 @@ type EvictorSources = NodePorts &
 
 export function createEvictor(
   { evictPrefixes: prefixes = [] }: NodeOptions,
-  { engine, membership, fence, peers, health, epochs, coordinator, usage, ...ports }: EvictorSources,
+  { engine, membership, clockFence, peers, health, epochs, coordinator, usage, ...ports }: EvictorSources,
   composition: NodeComposition,
 ): Evictor {
   const placement = () => epochs.current.placement;
@@ -34,7 +34,7 @@ export function createEvictor(
     answerOf: (member) => peers.heartbeats.get(member),
     isReady: () =>
       membership.isAdmitted() &&
-      fence.verdict() === 'ok' &&
+      clockFence.verdict() === 'ok' &&
       health.sickness === undefined &&
       ![...engine.suspectPartitions].some((partition) => placement().owns(partition)),
   };

@@ -164,7 +164,7 @@ async function bringOnline(
   ports: NodePorts,
   { parts, security, teardown }: { parts: NodeParts; security: Security; teardown: Teardown },
 ): Promise<Node> {
-  const { identity, views, epochs, changer, fence, coordinator } = parts;
+  const { identity, views, epochs, changer, clockFence, coordinator } = parts;
   const listed = memberNumbered(views.view, views.self)?.address ?? '';
   const { host, port } = listenEndpoint(options, listed);
   const readiness = new Readiness(timingOf(options), { ...ports, ...parts });
@@ -183,7 +183,7 @@ async function bringOnline(
     security,
     members,
     address: () => address,
-    isServing: () => readiness.isServing() && fence.verdict() === 'ok',
+    isServing: () => readiness.isServing() && clockFence.verdict() === 'ok',
   };
   const served = createServices(options, ports, sources);
   const listener = await ports.transport.listen({ host, port }, served.services);

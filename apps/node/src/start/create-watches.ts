@@ -43,8 +43,8 @@ function cutOffRefusal({ health }: WatchSources): KvError | undefined {
 }
 
 /** A mark names a time, so it needs a clock that the peers have confirmed, as a timestamp does (rule 43). */
-function clockRefusal({ fence, membership }: WatchSources): KvError | undefined {
-  if (fence.verdict() !== 'ok')
+function clockRefusal({ clockFence, membership }: WatchSources): KvError | undefined {
+  if (clockFence.verdict() !== 'ok')
     return new KvError('unavailable', "this node's clock jumped, or disagrees with the other nodes' clocks");
   return membership.isAdmitted()
     ? undefined

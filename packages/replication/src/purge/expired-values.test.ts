@@ -23,7 +23,7 @@ async function setUp() {
   const member = { clockVerdict: 'ok' as 'ok' | 'jumped', mayDrop: true };
   const expiredValues = createExpiredValues({
     ...{ engine, hlc, timers },
-    fence: { verdict: () => member.clockVerdict },
+    clockFence: { verdict: () => member.clockVerdict },
     mayDrop: () => member.mayDrop,
     logger: { warn: () => undefined },
   });

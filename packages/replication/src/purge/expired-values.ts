@@ -14,7 +14,7 @@ export interface ExpiredValuesPorts {
   readonly engine: Pick<StorageEngine, 'nextExpiryMs' | 'dropExpired' | 'persistCeiling'>;
   readonly hlc: HybridLogicalClock;
   /** Judges this member's clock, because a fast clock would drop values that are still alive. */
-  readonly fence: { verdict(): 'ok' | 'jumped' | 'disagrees' };
+  readonly clockFence: { verdict(): 'ok' | 'jumped' | 'disagrees' };
   readonly timers: Timers;
   /**
    * Returns whether peers have compared their clocks with this member's, and every member knows remainders (rule 36).
@@ -24,7 +24,7 @@ export interface ExpiredValuesPorts {
 }
 
 export function createExpiredValues(ports: ExpiredValuesPorts): ExpiredValues {
-  const { engine, hlc, fence, timers, logger } = ports;
+  const { engine, hlc, clockFence, timers, logger } = ports;
   let cancelTimer: () => void = () => undefined;
   let isStopped = false;
 
@@ -32,7 +32,7 @@ export function createExpiredValues(ports: ExpiredValuesPorts): ExpiredValues {
    * Drops only values that have expired by every healthy clock, and that stay expired for this member after a crash.
    */
   async function drop(): Promise<void> {
-    if (!ports.mayDrop() || fence.verdict() !== 'ok') return;
+    if (!ports.mayDrop() || clockFence.verdict() !== 'ok') return;
     const throughMs = physicalMs(hlc.wallTime()) - expiredValuesKeptMs;
     if (engine.nextExpiryMs > throughMs) return;
     if (physicalMs(hlc.ceiling()) <= throughMs) {

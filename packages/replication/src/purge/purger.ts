@@ -38,7 +38,7 @@ export interface PurgerOptions {
 }
 
 export interface PurgerPorts extends Background, Pick<AttendancePorts, 'peerStates'> {
-  readonly fence: { verdict(): 'ok' | 'jumped' | 'disagrees' };
+  readonly clockFence: { verdict(): 'ok' | 'jumped' | 'disagrees' };
   readonly membership: Background['membership'] & {
     knowsRules(member: number): boolean;
     /** Remembers at least this incarnation of another member, durably. */
@@ -121,11 +121,11 @@ export class Purger {
   // Begin
 
   #beginIfDue(): void {
-    const { engine, fence, membership } = this.#ports;
+    const { engine, clockFence, membership } = this.#ports;
     const { intervalMs, delayMs } = this.#options;
     const { remainderBytes, unsettled } = engine.purging;
     if (remainderBytes + unsettled === 0 || this.#roundsRunning > 0) return;
-    if (!membership.isAdmitted() || !membership.areRulesShared() || fence.verdict() !== 'ok') return;
+    if (!membership.isAdmitted() || !membership.areRulesShared() || clockFence.verdict() !== 'ok') return;
     const floorMs = this.#nowMs() - delayMs;
     const restMs = this.#isUrgent() ? intervalMs : this.#periodMs();
     if (floorMs - physicalMs(engine.purging.floor) < restMs) return;

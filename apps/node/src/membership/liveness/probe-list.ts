@@ -32,7 +32,7 @@ export interface ProbeListPorts {
   readonly peerStates: PeerStates;
   readonly engine: { readonly logSequence: number };
   readonly changer: { heartbeats(): Heartbeats };
-  readonly fence: Pick<ClockFence, 'isUndisputed'>;
+  readonly clockFence: Pick<ClockFence, 'isUndisputed'>;
 }
 
 export class ProbeList {
@@ -70,11 +70,12 @@ export class ProbeList {
   }
 
   #listsAll(heartbeats: Heartbeats): boolean {
-    const { views, fence } = this.#ports;
+    const { views, clockFence } = this.#ports;
     const { view, self, isMember } = views;
     const proposer = proposerOf(view, heartbeats) ?? self;
     const hearsNews = proposer !== self && firstVotersOf(view.layout).includes(proposer);
-    const isAtRest = isMember && readinessOf(heartbeats)(self) && !isChanging(view) && fence.isUndisputed();
+    const isAtRest =
+      isMember && readinessOf(heartbeats)(self) && !isChanging(view) && clockFence.isUndisputed();
     return !(hearsNews && isAtRest);
   }
 }

@@ -34,7 +34,7 @@ function start({ readyInMs = 0, members = [1], answering = [2, 3] }) {
     },
     peerStates: new PeerStates(),
     hlc: { readyInMs: () => Math.max(0, readyAtMs - clock.monotonicMs()) },
-    fence: { sample: () => undefined, verdict: () => 'ok' },
+    clockFence: { sample: () => undefined, verdict: () => 'ok' },
     membership: { isAdmitted: () => true },
     changer: { leadsChange: () => false, heartbeats: () => new Map() },
     ...{ clock, timers, logger: createRecordingLogger() },

@@ -13,7 +13,7 @@ export interface ReadinessPorts extends ProbeListPorts {
   readonly views: Pick<ViewKeeper, 'self' | 'view' | 'isMember' | 'listen'>;
   readonly changer: ProbeListPorts['changer'] & { leadsChange(): boolean };
   readonly hlc: HybridLogicalClock;
-  readonly fence: ClockFence;
+  readonly clockFence: ClockFence;
   /** Tells whether this member counts in quorums. */
   readonly membership: { isAdmitted(): boolean };
   readonly timers: Timers;
@@ -156,7 +156,7 @@ export class Readiness {
 
   /** A rolling restart must not go on beside a member whose clock is wrong, because that member refuses writes. */
   #announce(): void {
-    if (this.#state !== 'serving' || this.#isAnnounced || this.#ports.fence.verdict() !== 'ok') return;
+    if (this.#state !== 'serving' || this.#isAnnounced || this.#ports.clockFence.verdict() !== 'ok') return;
     this.#isAnnounced = true;
     this.#tell(true);
   }
@@ -169,7 +169,7 @@ export class Readiness {
   }
 
   #sampleClock(): void {
-    this.#ports.fence.sample();
+    this.#ports.clockFence.sample();
     this.#announce();
     this.#cancelTimer = this.#ports.timers.after(this.#clockSampleIntervalMs, () => this.#sampleClock());
   }
