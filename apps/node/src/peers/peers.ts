@@ -69,7 +69,7 @@ export class Peers {
   }
 
   /** Returns the peers whose last probe failed. */
-  silent(): number[] {
+  failing(): number[] {
     const { peerStates } = this.#ports;
     return [...this.#connections.keys()].filter((member) => peerStates.of(member).lastProbe === 'failed');
   }

@@ -69,7 +69,7 @@ export function createMemberService(
         addresses: movedAddresses(views.view),
         openingId: membership.directory().openingId,
         rivalAddress,
-        silent: peers.silent(),
+        silent: peers.failing(),
         ...report,
         ...fromFormatLevel(parts.engine.formatLevel),
       };

@@ -22,7 +22,7 @@ export function createWatches(
       member === views.self
         ? { ...(await notifier.answer(request)), epoch: views.epoch }
         : peers.askForNotices(member, request, timeoutMs),
-    silentMembers: () => peers.silent(),
+    silentMembers: () => peers.failing(),
     epoch: () => views.epoch,
     refusal: () => membership.rules.refusalOf('updates') ?? clockRefusal(parts) ?? cutOffRefusal(parts),
   };

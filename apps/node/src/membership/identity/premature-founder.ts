@@ -46,7 +46,7 @@ export async function findServingPeer(
   parts: FounderParts & Pick<NodePorts, 'transport'>,
 ): Promise<string | undefined> {
   const { identity, views, peers, transport } = parts;
-  const addresses = peers.silent().map((member) => memberNumbered(views.view, member)!.address);
+  const addresses = peers.failing().map((member) => memberNumbered(views.view, member)!.address);
   const statuses = await Promise.all(
     addresses.map(async (address) => {
       const connection = transport.connect(address);
