@@ -102,20 +102,10 @@ export function createClusterService(
 
 function statusOf(
   { identity, durability, version }: ClusterServiceOptions,
-  {
-    engine,
-    hlc,
-    clockFence,
-    views,
-    epochs,
-    changer,
-    heartbeat,
-    health,
-    evictor,
-    isServing,
-  }: ClusterServicePorts,
+  ports: ClusterServicePorts,
   uptimeMs: number,
 ): StatusResponse {
+  const { engine, hlc, clockFence, views, epochs, changer, heartbeat, health, evictor, isServing } = ports;
   const { isAdmitted, isIntact, hasLostDisk, areVotesWhole, suspects, memoryBytes } = heartbeat();
   const { placement, background } = epochs.current;
   return {

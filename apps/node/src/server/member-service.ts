@@ -1,8 +1,10 @@
-/** The calls that members make to each other about the cluster itself: probes, purge rounds, votes and joins. */
+/** The calls that members make to each other beside those to a replica: probes, purge rounds, votes, joins, updates and notices. */
 import { KvError } from '@kv/errors';
 import { memberOf } from '@kv/hlc';
 import { movedAddresses } from '@kv/membership';
 import type { PingRequest, ReplyHeader } from '@kv/proto/internal';
+import type { UpdateResult } from '@kv/replication';
+import { formatLevels } from '@kv/storage';
 
 import type { Judgement } from '../membership/admission/membership-status.js';
 import type { ChangeRequests } from '../membership/changes/change-requests.js';
@@ -17,13 +19,15 @@ import {
   replyHeader,
   toFormatLevel,
 } from '../messages/message-header.js';
+import { fromNotices } from '../messages/notice-messages.js';
 import { fromReport } from '../messages/reply-messages.js';
+import { fromUpdateResult, toUpdateRequest } from '../messages/update-messages.js';
 import { fromHeartbeat, fromView, fromVotes, toView } from '../messages/view-messages.js';
 import type { Clock } from '../ports.js';
 import type { NodeParts } from '../start/parts.js';
 import type { ReplicaService } from '../transport.js';
 
-export type MemberService = Pick<ReplicaService, 'ping' | 'round' | 'vote' | 'join'>;
+export type MemberService = Pick<ReplicaService, 'ping' | 'round' | 'vote' | 'join' | 'update' | 'notices'>;
 
 const refoundedMessage =
   'an earlier release has founded the cluster of these peers: this node joins it when it starts again';
@@ -32,24 +36,8 @@ export function createMemberService(
   parts: NodeParts,
   { changes, clock }: { readonly changes: ChangeRequests; readonly clock: Clock },
 ): MemberService {
-  const { header: options, identity, hlc, clockFence, membership, views, peers, epochs, changer } = parts;
+  const { header: options, identity, engine, hlc, membership, views, peers, epochs, changer } = parts;
   const reply = (): ReplyHeader => replyHeader(options, { hlc, clock }, options.purgeFloor());
-
-  /** A second process of a member is neither judged nor believed (rule 46). */
-  async function hear({
-    header,
-    directory,
-    ...told
-  }: PingRequest): Promise<{ rivalAddress?: string; judgement?: Judgement }> {
-    if (header === undefined || directory === undefined) return {};
-    const shown = toDirectory(directory);
-    const rivalAddress = await peers.exchange.calledBy(shown, told);
-    if (rivalAddress !== undefined) return { rivalAddress };
-    if (header.epoch > views.epoch) void peers.catchUp(shown.member, header.epoch, told.address);
-    const formatLevel = Math.max(toFormatLevel(header), toFormatLevel(told));
-    await membership.rules.hear(shown.member, { epoch: header.epoch, rules: header.rules, formatLevel });
-    return { judgement: await membership.judge(shown) };
-  }
 
   return {
     ping: async (request) => {
@@ -58,12 +46,12 @@ export function createMemberService(
       const { epoch } = checkedHeader(request.header, options);
       const report = parts.health.report();
       // A disk that takes no writes is no reason to call this member dead. The answer then just has no verdict on the directory.
-      const { rivalAddress = '', judgement } = (await hear(request).catch(() => undefined)) ?? {};
+      const { rivalAddress = '', judgement } = (await hear(parts, request).catch(() => undefined)) ?? {};
       const newest = changer.unstoredView() ?? views.view;
       return {
         header: reply(),
         ...fromJudgement(judgement),
-        leadMs: Math.round(clockFence.leadMs()),
+        leadMs: Math.round(parts.clockFence.leadMs()),
         view: epoch < newest.epoch ? fromView(newest) : undefined,
         heartbeat: fromHeartbeat(parts.heartbeat()),
         addresses: movedAddresses(views.view),
@@ -71,7 +59,7 @@ export function createMemberService(
         rivalAddress,
         silent: peers.failing(),
         ...report,
-        ...fromFormatLevel(parts.engine.formatLevel),
+        ...fromFormatLevel(engine.formatLevel),
       };
     },
     round: async ({ header, floor, incarnations }) => {
@@ -95,7 +83,40 @@ export function createMemberService(
       const { view, hasLostDisk } = await changes.join(request);
       return { clusterId: identity.clusterId, view: fromView(view), hasLostDisk };
     },
+    // An update is forwarded to the first owner of its key that answers (rule 26).
+    update: async (message) => {
+      const { epoch, from, deadlineMs } = checkedHeader(message.header, options);
+      const request = toUpdateRequest(message);
+      if (epoch > options.epoch()) await peers.catchUp(memberOf(from), epoch);
+      // A forwarded update proves that all members know updates. If that cannot be stored, the other owners form the quorum.
+      const level = Math.max(formatLevels.updates, toFormatLevel(message.header));
+      if (engine.formatLevel < level) await engine.raiseFormat(level).catch(() => undefined);
+      const call = { timeoutMs: deadlineMs === 0 ? undefined : deadlineMs };
+      const result = await new Promise<UpdateResult>((resolve, reject) => {
+        parts.coordinator.submit.forwarded(request, call, { resolve, reject });
+      });
+      return { header: reply(), ...fromUpdateResult(result, request) };
+    },
+    notices: async (request) => {
+      checkedHeader(request.header, options);
+      return fromNotices(await parts.notifier.answer(request), reply());
+    },
   };
+}
+
+/** A second process of a member is neither judged nor believed (rule 46). */
+async function hear(
+  { peers, views, membership }: NodeParts,
+  { header, directory, ...told }: PingRequest,
+): Promise<{ rivalAddress?: string; judgement?: Judgement }> {
+  if (header === undefined || directory === undefined) return {};
+  const shown = toDirectory(directory);
+  const rivalAddress = await peers.exchange.calledBy(shown, told);
+  if (rivalAddress !== undefined) return { rivalAddress };
+  if (header.epoch > views.epoch) void peers.catchUp(shown.member, header.epoch, told.address);
+  const formatLevel = Math.max(toFormatLevel(header), toFormatLevel(told));
+  await membership.rules.hear(shown.member, { epoch: header.epoch, rules: header.rules, formatLevel });
+  return { judgement: await membership.judge(shown) };
 }
 
 /** Returns why this node must stop, if the caller shows that the node has founded a cluster by mistake. */

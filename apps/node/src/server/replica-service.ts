@@ -44,7 +44,7 @@ export interface ReplicaServicePorts extends HeaderPorts {
 export function createReplicaService(
   options: HeaderOptions,
   ports: ReplicaServicePorts,
-): Omit<ReplicaService, keyof MemberService | 'update' | 'notices'> {
+): Omit<ReplicaService, keyof MemberService> {
   const { open, noteIncarnation, ofOneIncarnation, reply } = stepsOf(options, ports);
   return {
     write: async ({ header, records, wantPrevious, expected: column }) => {

@@ -1,16 +1,10 @@
 import { type Coordinator, createCoordinator, createTimestampIssuer, type Decisions } from '@kv/replication';
 
 import { defaults, type NodeOptions } from '../options.js';
-import type { NodePorts } from '../ports.js';
 import type { NodeComposition } from '../simulator-hooks.js';
-import type { Clocks } from './create-clocks.js';
-import type { Stores } from './open-stores.js';
-import type { NodeParts } from './parts.js';
+import type { Sources } from './parts.js';
 
-type CoordinatorSources = NodePorts &
-  Stores &
-  Clocks &
-  Pick<NodeParts, 'peers' | 'health' | 'epochs'> &
+type CoordinatorSources = Sources<'peers' | 'health' | 'epochs'> &
   Pick<NodeComposition, 'observer'> & {
     readonly decisions: Decisions;
     readonly whyNoRoom: () => string | undefined;

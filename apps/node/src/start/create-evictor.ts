@@ -1,36 +1,18 @@
-import { type Coordinator, Evictor, type EvictorPorts, type KeyUsage } from '@kv/replication';
+import { Evictor, type EvictorPorts, type KeyUsage } from '@kv/replication';
 
 import type { NodeOptions } from '../options.js';
-import type { NodePorts } from '../ports.js';
 import type { NodeComposition } from '../simulator-hooks.js';
-import type { Clocks } from './create-clocks.js';
-import type { Stores } from './open-stores.js';
-import type { NodeParts } from './parts.js';
-
-type EvictorSources = NodePorts &
-  Stores &
-  Clocks &
-  Pick<NodeParts, 'peers' | 'health' | 'epochs'> & {
-    readonly coordinator: Coordinator;
-    readonly usage: KeyUsage;
-  };
+import type { Sources } from './parts.js';
 
 export function createEvictor(
   { evictPrefixes: prefixes = [] }: NodeOptions,
-  { engine, membership, clockFence, peers, health, epochs, coordinator, usage, ...ports }: EvictorSources,
+  parts: Sources<'peers' | 'health' | 'epochs' | 'coordinator'> & { readonly usage: KeyUsage },
   composition: NodeComposition,
 ): Evictor {
-  const placement = () => epochs.current.placement;
+  const { engine, membership, clockFence, peers, health, coordinator, usage, timers, random, logger } = parts;
+  const placement = () => parts.epochs.current.placement;
   const evictorPorts: EvictorPorts = {
-    ...{
-      engine,
-      usage,
-      placement,
-      coordinator,
-      timers: ports.timers,
-      random: ports.random,
-      logger: ports.logger,
-    },
+    ...{ engine, usage, placement, coordinator, timers, random, logger },
     answerOf: (member) => peers.heartbeats.get(member),
     isReady: () =>
       membership.isAdmitted() &&

@@ -13,9 +13,7 @@ import { createClusterService } from '../server/cluster-service.js';
 import { createKvService } from '../server/kv-service.js';
 import { type LoadShedder, createLoadShedder } from '../server/load-shedder.js';
 import { createMemberService } from '../server/member-service.js';
-import { createNoticeService } from '../server/notice-service.js';
 import { createReplicaService } from '../server/replica-service.js';
-import { createUpdateService } from '../server/update-service.js';
 import { createWatchService } from '../server/watch-service.js';
 import type { ClusterService, NodeServices } from '../transport.js';
 import { softwareVersion } from '../version.js';
@@ -82,8 +80,6 @@ export function createServices(options: NodeOptions, ports: NodePorts, sources: 
     cluster,
     replica: {
       ...createReplicaService(header, { ...parts, clock }),
-      ...createUpdateService(parts, { clock }),
-      ...createNoticeService(parts, { clock }),
       ...createMemberService(parts, { changes, clock }),
     },
   };

@@ -1,13 +1,10 @@
 import { KvError } from '@kv/errors';
 import { Notifier, Watches } from '@kv/replication';
 
-import type { NodePorts } from '../ports.js';
 import type { NodeComposition, NodeWatchesPorts } from '../simulator-hooks.js';
-import type { Clocks } from './create-clocks.js';
-import type { Stores } from './open-stores.js';
-import type { NodeParts } from './parts.js';
+import type { NodeParts, Sources } from './parts.js';
 
-type WatchSources = NodePorts & Stores & Clocks & Pick<NodeParts, 'peers' | 'health' | 'coordinator'>;
+type WatchSources = Sources<'peers' | 'health' | 'coordinator'>;
 
 /** Creates the watches that this node serves, and the notifier that reports its changes to the watches of all nodes. */
 export function createWatches(

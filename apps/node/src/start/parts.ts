@@ -7,6 +7,7 @@ import type { HealthMonitor } from '../membership/liveness/health-monitor.js';
 import type { PeerStates } from '../membership/liveness/peer-state.js';
 import type { HeaderOptions } from '../messages/message-header.js';
 import type { Peers } from '../peers/peers.js';
+import type { NodePorts } from '../ports.js';
 import type { Clocks } from './create-clocks.js';
 import type { Stores } from './open-stores.js';
 
@@ -27,3 +28,6 @@ export interface NodeParts extends Stores, Clocks {
   readonly watches: Watches;
   readonly endWatches: () => void;
 }
+
+/** What a step of the start builds on: the ports, the stores, the clocks, and the named parts of earlier steps. */
+export type Sources<Name extends keyof NodeParts> = NodePorts & Stores & Clocks & Pick<NodeParts, Name>;
