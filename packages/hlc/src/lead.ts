@@ -81,7 +81,7 @@ export interface ClockSight {
   readonly isJumped: boolean;
 }
 
-/** Computes the lead, without I/O. The fence passes in its observations, and adds `ms` to the wall clock. */
+/** Computes the lead, without I/O. The clock fence passes in its observations, and adds `ms` to the wall clock. */
 export class Lead {
   readonly #options: LeadOptions;
   readonly #decisions: LeadDecisions;
@@ -120,13 +120,13 @@ export class Lead {
     return this.#decisions.tellsOwnTime({ isVouchedFor: this.#isVouchedFor, disagrees });
   }
 
-  /** The fence calls this when the wall clock was set and its new time is trusted. */
+  /** The clock fence calls this when the wall clock was set and its new time is trusted. */
   clockChanged(sight: ClockSight): void {
     this.#isVouchedFor = false;
     this.look(sight);
   }
 
-  /** Updates the lead. The fence calls this after every observation, and periodically. */
+  /** Updates the lead. The clock fence calls this after every observation, and periodically. */
   look(sight: ClockSight): void {
     this.#isInForce ||= this.#options.isKnownToAll();
     // Record the agreed time even before leads are in force, because the clocks may be corrected at the very

@@ -60,7 +60,7 @@ class LocalOperation<Result> implements RunningOperation, Waiting {
     const channel = context.replica(context.placement.self);
     if (channel === undefined) this.fail('no-quorum', notSent);
     else request(channel, nowMs + boundedTimeoutMs(context, options));
-    if (!this.isOver) context.softTimeouts.watch(this, nowMs);
+    if (!this.isOver) context.softTimeouts.add(this, nowMs);
     return this;
   }
 

@@ -67,17 +67,17 @@ export abstract class Operation<Input, Effect, Result> implements RunningOperati
   }
 
   /** From now on the operation ends by itself when its time is over. */
-  protected watchTime(): void {
+  protected startTimeout(): void {
     const { clock, options, softTimeouts } = this.context;
     const nowMs = clock.monotonicMs();
-    if (this.deadlineAtMs(nowMs) - nowMs > options.softTimeoutMs) softTimeouts.watch(this, nowMs);
+    if (this.deadlineAtMs(nowMs) - nowMs > options.softTimeoutMs) softTimeouts.add(this, nowMs);
     else this.#timeDeadline();
   }
 
   /** Hands the operation to a core. The batch has already sent the first round that the core will ask for. */
   protected runBy(core: Core<Input, Effect>, start: Input): void {
     this.#core = core;
-    this.watchTime();
+    this.startTimeout();
     this.input(start);
   }
 

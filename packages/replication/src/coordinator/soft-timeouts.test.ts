@@ -10,7 +10,7 @@ function setUp() {
   const over: number[] = [];
   const watch = (number: number): { isOver: boolean } & Waiting => {
     const waiting = { isOver: false, onSoftTimeout: () => void over.push(number) };
-    softTimeouts.watch(waiting, clock.monotonicMs());
+    softTimeouts.add(waiting, clock.monotonicMs());
     return waiting;
   };
   return { timers, softTimeouts, over, watch };
@@ -55,10 +55,10 @@ describe('softTimeouts', () => {
       isOver: false,
       onSoftTimeout: () => {
         over.push(1);
-        softTimeouts.watch(second, 50);
+        softTimeouts.add(second, 50);
       },
     };
-    softTimeouts.watch(first, 0);
+    softTimeouts.add(first, 0);
     timers.advance(50);
     timers.advance(50);
     expect(over).toEqual([1, 2]);

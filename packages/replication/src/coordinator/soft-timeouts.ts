@@ -27,7 +27,7 @@ export class SoftTimeouts {
     this.#timers = timers;
   }
 
-  watch(waiting: Waiting, nowMs: number): void {
+  add(waiting: Waiting, nowMs: number): void {
     this.#dropEnded();
     this.#waiting.push(waiting);
     this.#dueAtMs.push(nowMs + this.#afterMs);

@@ -2,7 +2,7 @@ import type { Finding } from '@kv/cli/doctor';
 import type { ClientTransport } from '@kv/client';
 import type { NodeComposition } from '@kv/node';
 
-import type { Announcement } from '../history/loss-watch.js';
+import type { Announcement } from '../history/loss-monitor.js';
 import type { ProfileName } from '../plan/profiles.js';
 import type { RunCheckerName } from '../runner/run-violation.js';
 

@@ -9,7 +9,7 @@ import type { PlannedOperation } from '../plan/plan.js';
 import type { World } from '../world/world.js';
 import type { EvidenceCollector } from './evidence.js';
 import { valueOf } from './planned-value.js';
-import { type Mark, markOfDelete, markOnWire } from './update-watch.js';
+import { type Mark, markOfDelete, markOnWire } from './update-monitor.js';
 
 export interface ClientUpdatesPorts {
   readonly client: KvClient;

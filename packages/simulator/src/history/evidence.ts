@@ -13,12 +13,12 @@ import { isOfTransactions, keyUseOf } from '../plan/plan.js';
 import type { RunCheckerName, RunViolation } from '../runner/run-violation.js';
 import { epochMs } from '../world/simulated-clock.js';
 import type { World } from '../world/world.js';
-import { EvictionWatch } from './eviction-watch.js';
-import { LossWatch } from './loss-watch.js';
+import { EvictionMonitor } from './eviction-monitor.js';
+import { LossMonitor } from './loss-monitor.js';
 import { MarkTimes } from './mark-times.js';
-import { PurgeWatch } from './purge-watch.js';
-import { markOnWire, standsForNothing, UpdateWatch } from './update-watch.js';
-import { ViewWatch } from './view-watch.js';
+import { PurgeMonitor } from './purge-monitor.js';
+import { markOnWire, standsForNothing, UpdateMonitor } from './update-monitor.js';
+import { ViewMonitor } from './view-monitor.js';
 
 export interface EvidenceOptions {
   readonly replicationFactor: number;
@@ -81,14 +81,14 @@ export class EvidenceCollector {
   #aheadMsMax = aheadMsMax;
   /** All machines, including the spares. */
   machines: readonly Machine[] = [];
-  readonly losses: LossWatch;
-  readonly purges: PurgeWatch;
-  readonly evictions: EvictionWatch;
-  readonly views: ViewWatch;
+  readonly losses: LossMonitor;
+  readonly purges: PurgeMonitor;
+  readonly evictions: EvictionMonitor;
+  readonly views: ViewMonitor;
   readonly marks: MarkTimes;
   /** The history of the keys that transactions use. */
   readonly serial: SerialOperation[] = [];
-  readonly updates = new UpdateWatch((operationId, version) =>
+  readonly updates = new UpdateMonitor((operationId, version) =>
     this.#writes.get(operationId)?.write.stamped(version, { isTry: true }),
   );
 
@@ -99,10 +99,10 @@ export class EvidenceCollector {
     this.#options = options;
     this.#recorder = recorder;
     this.#world = world;
-    this.losses = new LossWatch(this, world);
-    this.purges = new PurgeWatch(this, this.losses);
-    this.evictions = new EvictionWatch(this, recorder);
-    this.views = new ViewWatch(this, this);
+    this.losses = new LossMonitor(this, world);
+    this.purges = new PurgeMonitor(this, this.losses);
+    this.evictions = new EvictionMonitor(this, recorder);
+    this.views = new ViewMonitor(this, this);
     this.marks = new MarkTimes(world);
   }
 

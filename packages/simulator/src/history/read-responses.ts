@@ -7,7 +7,7 @@ import {
 } from '@kv/proto';
 import type { Level, ReadAnswer } from '@kv/testing/checkers';
 
-import { standsForNothing } from './update-watch.js';
+import { standsForNothing } from './update-monitor.js';
 
 /** The levels at which a client may coordinate a read itself. */
 const coordinatedLevels = [ConsistencyLevel.QUORUM, ConsistencyLevel.LINEARIZABLE];

@@ -28,10 +28,10 @@ const operationsLeast = 200;
 const faultsLeast = 5;
 const pairsLeast = 10;
 /**
- * The stricter checks apply from this many seeds on. A single seed may have only a few staged faults, and no
+ * The stricter checks apply from this many profiles on. A single profile may have only a few staged faults, and no
  * key that is used only at LINEARIZABLE.
  */
-const seedsForAverages = 10;
+const profilesForAverages = 10;
 
 export function summarise(
   reports: readonly SeedReport[],
@@ -57,17 +57,20 @@ export function summarise(
     seconds: rounded(seconds, 1),
     traceHash: trace.hash,
   };
-  const provesNothing = whyNothing(figures);
+  const provesNothing = whyNothing(
+    figures,
+    new Set(reports.map(({ profile }) => profile)).size >= profilesForAverages,
+  );
   return { ...figures, ...(provesNothing === undefined ? {} : { provesNothing }) };
 }
 
-function whyNothing(figures: Omit<Summary, 'provesNothing'>): string | undefined {
+function whyNothing(figures: Omit<Summary, 'provesNothing'>, isBroad: boolean): string | undefined {
   const { seeds, operations, faults, concurrentPairs, checkedReads, linearizableClusters } = figures;
   if (seeds === 0) return 'no seed was run';
   if (operations + figures.commits < seeds * operationsLeast) return `only ${operations} operations`;
   if (checkedReads === 0) return 'no read was answered';
-  if (faults < seeds * (seeds >= seedsForAverages ? faultsLeast : 1)) return `only ${faults} faults`;
-  if (seeds >= seedsForAverages && linearizableClusters === 0) return 'no register was judged';
+  if (faults < seeds * (isBroad ? faultsLeast : 1)) return `only ${faults} faults`;
+  if (isBroad && linearizableClusters === 0) return 'no register was judged';
   if (concurrentPairs + figures.commits < seeds * pairsLeast)
     return `only ${concurrentPairs} concurrent pairs`;
   return undefined;

@@ -46,7 +46,7 @@ export class AskedOwners implements Waiting {
     this.#beganAtMs = clock.monotonicMs();
     let count = first;
     if (joint === undefined) {
-      if (count < order.length) hedges.watch(this, this.#beganAtMs);
+      if (count < order.length) hedges.add(this, this.#beganAtMs);
     } else {
       // A joint partition gets no hedged request. A new owner would lack the records, and the write-backs would load a cluster that is
       // already slow.

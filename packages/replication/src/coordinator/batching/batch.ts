@@ -134,7 +134,7 @@ export abstract class Batch<Operation extends BatchedOperation<Answer>, Answer, 
     for (const operation of this.operations) operation.batch = this;
     this.#waiting = length;
     waiting.operations += length;
-    if (soonestMs - nowMs > options.softTimeoutMs) softTimeouts.watch(this, nowMs);
+    if (soonestMs - nowMs > options.softTimeoutMs) softTimeouts.add(this, nowMs);
     else this.#timeDeadline(soonestMs - nowMs);
     this.#owners.ask(this.replicaSet, { first: this.askedAtFirst(), operations: length });
   }

@@ -39,7 +39,7 @@ export class Commit extends Operation<never, never, CommitResult> {
     super(context, options, caller);
     this.#request = request;
     this.#written = request.keys.filter(({ write }) => write !== undefined);
-    this.watchTime();
+    this.startTimeout();
   }
 
   /** Resolves when nothing is left to do, which is after the caller has been answered. Never rejects. */

@@ -28,7 +28,7 @@ export class QueuedUpdate extends Operation<never, never, UpdateResult> {
     this.request = request;
     this.#queue = queue;
     queue.add(this);
-    this.watchTime();
+    this.startTimeout();
   }
 
   /** Returns whether the caller still waits. An update is not applied after its deadline, even if the timer is late (rule 4). */

@@ -56,7 +56,7 @@ export class Round<Answer extends Telling & { readonly kind: string }>
     const { owners } = this.#placed;
     const { first = owners } = question;
     this.spared = owners.filter((member) => !first.includes(member));
-    context.softTimeouts.watch(this, context.clock.monotonicMs());
+    context.softTimeouts.add(this, context.clock.monotonicMs());
     this.#ask(first);
     if (this.#answers.includes(notSent)) this.#judge();
   }

@@ -68,7 +68,7 @@ export class Reservation extends Operation<never, never, ReservationResult> {
       this.#onIssued(issued);
       return;
     }
-    this.watchTime();
+    this.startTimeout();
     issued.then(
       (result) => this.#onIssued(result),
       (error: unknown) => this.reject(thrownError(error, 'not-applied')),

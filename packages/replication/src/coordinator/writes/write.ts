@@ -74,7 +74,7 @@ export class Write extends Operation<WriteInput, WriteEffect, WriteResult> {
       this.#onIssued(issued, met);
       return;
     }
-    if (met === undefined) this.watchTime();
+    if (met === undefined) this.startTimeout();
     issued.then(
       (result) => {
         if (!this.isOver && !this.#isTooLate()) this.#onIssued(result, met);

@@ -14,7 +14,7 @@ const firstClient = 1_000;
  * Demands that only named keys are evicted, and records each eviction as a delete. The checkers of histories then object if an
  * evicted value comes back, or if a key vanishes in any other way.
  */
-export class EvictionWatch {
+export class EvictionMonitor {
   /** The number of evictions that were acknowledged. */
   evictions = 0;
   readonly #evidence: EvidenceCollector;

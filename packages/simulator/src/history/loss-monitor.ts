@@ -3,7 +3,7 @@ import type { Loss } from '@kv/testing/checkers';
 
 import type { Machine } from '../machines/machine.js';
 import { partitionOf } from './partition-of.js';
-import type { WatchPorts } from './watch-ports.js';
+import type { MonitorPorts } from './monitor-ports.js';
 
 /** The losses that `kv recover` announces before it asks for confirmation. */
 export interface Announcement {
@@ -22,14 +22,14 @@ export interface AllowedLoss extends Loss {
 const nothing: Announcement = { lostPartitions: [], doubtfulPartitions: [] };
 
 /** Knows which keys may have lost writes, and since when. Every other loss is a violation. */
-export class LossWatch {
+export class LossMonitor {
   readonly losses: AllowedLoss[] = [];
   recoveries = 0;
-  readonly #ports: WatchPorts;
+  readonly #ports: MonitorPorts;
   readonly #time: { readonly nowMs: number };
   #announcement = nothing;
 
-  constructor(ports: WatchPorts, time: { readonly nowMs: number }) {
+  constructor(ports: MonitorPorts, time: { readonly nowMs: number }) {
     this.#ports = ports;
     this.#time = time;
   }

@@ -2,9 +2,9 @@ import { describe, expect, it } from '@jest/globals';
 import { firstView, type View, withFactor } from '@kv/membership';
 
 import type { Machine } from '../machines/machine.js';
-import { LossWatch } from './loss-watch.js';
-import { PurgeWatch } from './purge-watch.js';
-import { ViewWatch } from './view-watch.js';
+import { LossMonitor } from './loss-monitor.js';
+import { PurgeMonitor } from './purge-monitor.js';
+import { ViewMonitor } from './view-monitor.js';
 
 const founders = ['a', 'b', 'c'].map((id) => ({ id, address: id }));
 const first = firstView(founders, { partitions: 4, replicationFactor: 3 });
@@ -26,8 +26,8 @@ function objections(knownToSurvivor: View): string[] {
   const [a, , c] = machines as [Machine, Machine, Machine];
   const messages: string[] = [];
   const ports = { machines, object: (_: unknown, __: unknown, message: string) => messages.push(message) };
-  const losses = new LossWatch(ports, { nowMs: 0 });
-  const views = new ViewWatch(ports, { losses, purges: new PurgeWatch(ports, losses) });
+  const losses = new LossMonitor(ports, { nowMs: 0 });
+  const views = new ViewMonitor(ports, { losses, purges: new PurgeMonitor(ports, losses) });
   for (const view of [first, joint, final]) views.adopted(a, view);
   views.adopted(c, knownToSurvivor);
   losses.announced({ lostPartitions: [], doubtfulPartitions: [0, 1, 2, 3] });

@@ -5,8 +5,8 @@ import { hashesOfPartition, partitionOfHash, type RecordView, type StorageEngine
 import { latin1 } from '../disk/record-scan.js';
 import type { Machine } from '../machines/machine.js';
 import { epochMs } from '../world/simulated-clock.js';
-import type { LossWatch } from './loss-watch.js';
-import type { WatchPorts } from './watch-ports.js';
+import type { LossMonitor } from './loss-monitor.js';
+import type { MonitorPorts } from './monitor-ports.js';
 
 interface Held {
   readonly partition: number;
@@ -23,11 +23,11 @@ const skewMsMax = 500;
  * Judges purging by the records themselves. It does not wait for clients, because they seldom read the one
  * key at the one replica where a broken rule shows.
  */
-export class PurgeWatch {
+export class PurgeMonitor {
   /** The number of deletes and expired puts that were proved safe to purge. */
   purged = 0;
-  readonly #ports: WatchPorts;
-  readonly #losses: LossWatch;
+  readonly #ports: MonitorPorts;
+  readonly #losses: LossMonitor;
   /**
    * The records that a member held below a floor when it entered that floor, by `member@floor`. A member
    * enters again after a failure or a lost disk, so there can be several lists.
@@ -38,7 +38,7 @@ export class PurgeWatch {
   /** The newest purged stamp of each key. */
   readonly #gone = new Map<string, Version>();
 
-  constructor(ports: WatchPorts, losses: LossWatch) {
+  constructor(ports: MonitorPorts, losses: LossMonitor) {
     this.#losses = losses;
     this.#ports = ports;
   }

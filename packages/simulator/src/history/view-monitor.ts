@@ -2,25 +2,25 @@ import { compareVersions, type Version } from '@kv/hlc';
 import { ownerLists, type View, type ViewMember } from '@kv/membership';
 
 import type { Machine } from '../machines/machine.js';
-import type { AllowedLoss, LossWatch } from './loss-watch.js';
+import type { AllowedLoss, LossMonitor } from './loss-monitor.js';
 import { partitionOf } from './partition-of.js';
-import type { PurgeWatch } from './purge-watch.js';
-import type { WatchPorts } from './watch-ports.js';
+import type { PurgeMonitor } from './purge-monitor.js';
+import type { MonitorPorts } from './monitor-ports.js';
 
 /**
  * Judges changes of members by the views that members adopt, and by what the newest view's owners have on
  * disk.
  */
-export class ViewWatch {
+export class ViewMonitor {
   /** The number of completed changes that moved partitions. */
   changes = 0;
   /** The newest view that any member has adopted. */
   newest: View | undefined;
   /** The lowest replication factor of any view so far. */
   copiesLeast = Infinity;
-  readonly #ports: WatchPorts;
-  readonly #purges: PurgeWatch;
-  readonly #losses: LossWatch;
+  readonly #ports: MonitorPorts;
+  readonly #purges: PurgeMonitor;
+  readonly #losses: LossMonitor;
   readonly #texts = new Map<number, string>();
   /** The view that each member adopted last, by member number. */
   readonly #views = new Map<number, View>();
@@ -29,8 +29,8 @@ export class ViewWatch {
   readonly #acknowledged = new Map<string, Version>();
 
   constructor(
-    ports: WatchPorts,
-    { purges, losses }: { readonly purges: PurgeWatch; readonly losses: LossWatch },
+    ports: MonitorPorts,
+    { purges, losses }: { readonly purges: PurgeMonitor; readonly losses: LossMonitor },
   ) {
     this.#losses = losses;
     this.#ports = ports;

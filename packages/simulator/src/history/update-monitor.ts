@@ -23,7 +23,7 @@ export interface TracedUpdate {
 }
 
 /** Records, for each update in the history, the tries that coordinators make of it. */
-export class UpdateWatch {
+export class UpdateMonitor {
   readonly #updates = new Map<string, TracedUpdate>();
   readonly #onSet: (operationId: string, version: Version) => void;
 
