@@ -119,7 +119,8 @@ export const transactionBugs: readonly DeliberateBug[] = [
     name: 'no-second-look',
     breaks: 'two checks pass that never held together',
     rule: '51',
-    ...races,
+    checker: 'serial-order',
+    profile: 'transactions-absence',
     composition: rememberingFirst('look'),
   },
   {

@@ -3,7 +3,7 @@ import { type CommitWrite, isKvError, type KvClient, type Transaction } from '@k
 import { createSeededRandom } from '@kv/testing';
 import type { SerialOperation, SerialRead, SerialWrite } from '@kv/testing/checkers';
 
-import { accounts, serialKeys } from '../plan/draw-transactions.js';
+import { accounts, serialKeys, twinOf } from '../plan/draw-transactions.js';
 import { keyUseOf, type PlannedOperation } from '../plan/plan.js';
 import type { World } from '../world/world.js';
 import type { Limits } from './client-updates.js';
@@ -162,7 +162,7 @@ function shapeOf({ id, kind, key, ttlMs }: PlannedOperation): { checked: string[
     value: random.float() < 0.1 ? undefined : `v${id}`,
     ttlMs,
   });
-  if (kind === 'check-absent') return { checked: serialKeys.slice(0, 2), writes: [] };
+  if (kind === 'check-absent') return { checked: [key, twinOf(key)], writes: [] };
   if (kind !== 'commit') return { checked: [key], writes: [writeOf(key)] };
   const written = serialKeys.filter((each) => random.float() < (each === key ? 0.9 : 0.5));
   if (random.float() < 0.3) written.push(`serial of ${id}`);

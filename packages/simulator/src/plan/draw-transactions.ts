@@ -5,6 +5,11 @@ import type { PlannedOperation } from './plan.js';
 export const serialKeys = ['serial0', 'serial1', 'serial2'];
 export const accounts = ['account0', 'account1', 'account2', 'account3'];
 
+/** Returns the second key that a `check-absent` of this key checks. */
+export function twinOf(key: string): string {
+  return `${key}-twin`;
+}
+
 const plainShare = 0.1;
 const accountsShare = 0.25;
 

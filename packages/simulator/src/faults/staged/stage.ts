@@ -1,5 +1,6 @@
 import { memberNamed, type View } from '@kv/membership';
 import type { Update } from '@kv/replication';
+import type { SerialOperation } from '@kv/testing/checkers';
 
 import type { Probes } from '../../history/probes.js';
 import type { SimulatedClient } from '../../history/simulated-client.js';
@@ -73,6 +74,11 @@ export class Stage {
   /** Reports a violation: something that this play demands did not happen. */
   object(checker: RunCheckerName, message: string): void {
     this.#surroundings.evidence.object(checker, undefined, message);
+  }
+
+  /** The history of the keys that transactions use. */
+  get serial(): readonly SerialOperation[] {
+    return this.#surroundings.evidence.serial;
   }
 
   /** The newest view that any member has adopted. */

@@ -1,5 +1,5 @@
 /** Staged faults that strike between the steps of a commit (rules 49 to 56). */
-import { serialKeys } from '../../plan/draw-transactions.js';
+import { twinOf } from '../../plan/draw-transactions.js';
 import type { Undo } from '../fault.js';
 import type { Stage } from './stage.js';
 
@@ -27,13 +27,15 @@ export async function slowSteps(stage: Stage): Promise<Undo> {
 
 /** Rule 51: one of two keys exists at every moment, while commits check slowly that both are absent. */
 export async function moveToken(stage: Stage): Promise<Undo> {
-  const [first, second] = serialKeys as [string, string];
-  await stage.probes.run([{ kind: 'put', key: first }]);
+  const first = `serial-${Math.round(stage.nowMs)}`;
+  const second = twinOf(first);
+  const failures = await stage.probes.run([{ kind: 'put', key: first }]);
   stage.delaySteps('look', stage.between(30, 150));
   const moving = async (): Promise<void> => {
     for (let move = 0; move < 16; move += 1) {
-      await stage.probes.run([{ kind: 'put', key: move % 2 === 0 ? second : first }]);
-      await stage.probes.run([{ kind: 'delete', key: move % 2 === 0 ? first : second }]);
+      const [from, to] = move % 2 === 0 ? [first, second] : [second, first];
+      failures.push(...(await stage.probes.run([{ kind: 'put', key: to }])));
+      failures.push(...(await stage.probes.run([{ kind: 'delete', key: from }])));
       await stage.sleep(10);
     }
   };
@@ -42,6 +44,10 @@ export async function moveToken(stage: Stage): Promise<Undo> {
     await stage.probes.run([{ kind: 'check-absent', key: first }]);
   });
   await Promise.all([moving(), ...checking]);
+  // The checker of histories places each absence by itself, so it cannot tell that two of them never coincide.
+  const passed = stage.serial.find(({ outcome, reads }) => outcome === 'ok' && reads[1]?.key === second);
+  if (passed !== undefined && failures.length === 0)
+    stage.object('serial-order', `${passed.name} passed, although one of the keys existed at every moment`);
   return stage.end;
 }
 
