@@ -1,4 +1,4 @@
-/** Tells whether the sources changed since the last build, in a few milliseconds. Asking turbo takes a second. */
+/** Tells whether the sources changed since the last build, in a few milliseconds. Asking the compiler takes a second. */
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -6,10 +6,10 @@ import { dirname, join } from 'node:path';
 import { filesBelow, root, workspacePackages } from './workspace.mjs';
 
 const stampFile = join(root, 'node_modules', '.kv-build');
-const rootInputs = ['pnpm-lock.yaml', 'turbo.json', 'tsconfig.base.json', 'tsconfig.cjs.json'];
-const notAnInput = /[\\/]test[\\/]|\.test\.\w+$|\.md$/;
+const rootInputs = ['pnpm-lock.yaml', 'tsconfig.base.json', 'tsconfig.cjs.json'];
+const notAnInput = /[\\/]test[\\/]|\.test\.\w+$|\.md$|\.tsbuildinfo$/;
 
-const builtFolders = () =>
+export const builtFolders = () =>
   workspacePackages()
     .filter(({ manifest }) => manifest.scripts?.build !== undefined)
     .map(({ folder }) => folder);

@@ -3,6 +3,9 @@ import { delimiter, join } from 'node:path';
 
 import { root } from './workspace.mjs';
 
+/** The compiler and jest make much short-lived garbage, and spend less time collecting it with this option of Node. */
+export const largeYoungHeap = '--max-semi-space-size=64';
+
 const forwarded = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
 /**
@@ -37,7 +40,7 @@ export function runChild(command, args, { stdout = 'inherit' } = {}) {
 
 /**
  * Without what npm added for this script (a child npm or pnpm would take it for its own configuration), and with
- * pnpm on the PATH, which turbo asks for.
+ * the pinned tools on the PATH.
  */
 function childEnvironment() {
   const kept = Object.entries(process.env).filter(([name]) => !/^(npm_|INIT_CWD$)/i.test(name));
@@ -45,6 +48,5 @@ function childEnvironment() {
   return {
     ...environment,
     PATH: [join(root, 'node_modules', '.bin'), environment.PATH].join(delimiter),
-    TURBO_TELEMETRY_DISABLED: '1',
   };
 }

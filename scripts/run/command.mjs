@@ -1,10 +1,11 @@
 import { endWithNpm } from './end-with-npm.mjs';
 import { runApp } from './run-app.mjs';
 import { runTests } from './run-tests.mjs';
-import { setUp, SetUpFailed } from './set-up.mjs';
+import { checkTypes, setUp, SetUpFailed } from './set-up.mjs';
 
 const commands = {
   setup: setUp,
+  typecheck: checkTypes,
   test: (words) => runTests('quick', words),
   'test:long': (words) => runTests('long', words),
   start: (words) => runApp('apps/local-cluster/dist/npm-start.js', words),

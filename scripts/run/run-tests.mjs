@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 
-import { runChild } from './child.mjs';
+import { largeYoungHeap, runChild } from './child.mjs';
 import { setUpIfStale } from './set-up.mjs';
 import { testFilesOf } from './test-files.mjs';
 import { readResult, summarize } from './test-results.mjs';
@@ -47,7 +47,7 @@ async function runJest(files, options) {
   process.env.KV_SKIP_SETUP = '1';
   try {
     const { exitCode } = await runChild(process.execPath, [
-      ...['--experimental-vm-modules', '--disable-warning=ExperimentalWarning'],
+      ...[largeYoungHeap, '--experimental-vm-modules', '--disable-warning=ExperimentalWarning'],
       ...['node_modules/jest/bin/jest.js', '--ci', ...options],
       ...['--json', `--outputFile=${resultFile}`, '--runTestsByPath', ...files],
     ]);

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 
-import { buildStamp, isBuilt, noteBuilt } from './build-stamp.mjs';
-import { runChild } from './child.mjs';
+import { buildStamp, builtFolders, isBuilt, noteBuilt } from './build-stamp.mjs';
+import { largeYoungHeap, runChild } from './child.mjs';
 import { root, rootManifest, workspacePackages } from './workspace.mjs';
 
 export class SetUpFailed extends Error {
@@ -14,6 +14,7 @@ export class SetUpFailed extends Error {
 }
 
 const stampFile = join(root, 'node_modules', '.kv-setup');
+const tsc = [largeYoungHeap, 'node_modules/typescript/lib/tsc.js'];
 
 /**
  * Installs and builds, unless the build is current. `KV_SKIP_SETUP=1` asks to use the build as it is: a rebuild would replace
@@ -39,14 +40,47 @@ export async function install() {
   writeFileSync(stampFile, stamp);
 }
 
-/** Builds every package; turbo skips those that did not change. Its output goes to stderr. */
+/** Builds every package; the compiler skips those that did not change. Its output goes to stderr. */
 export async function build() {
   // The stamp is taken first, so that a file that is saved during the build leads to another build.
   const stamp = buildStamp();
   process.stderr.write('building ...\n');
-  await setUpStep('turbo', ['run', 'build', '--output-logs=errors-only'], 'the build failed');
+  await compile(builtFolders());
   noteBuilt(stamp);
 }
+
+/**
+ * Does what the `build` scripts of these packages do, but in one compiler process and without checking types. That takes a
+ * quarter of the CPU time of `npm run build`.
+ */
+export async function compile(folders) {
+  const run = (...args) => setUpStep(process.execPath, args, 'the build failed');
+  const commonJs = filesIn(folders, 'tsconfig.cjs.json');
+  const modules = [...filesIn(folders, 'tsconfig.build.json'), ...filesIn(folders, 'crash/tsconfig.json')];
+  await run(...tsc, '-b', '--noCheck', ...modules, ...commonJs);
+  for (const config of filesIn(folders, 'vite.config.mjs')) {
+    await run('node_modules/vite/bin/vite.js', 'build', '--logLevel=warn', '--config', config);
+  }
+  for (const project of commonJs) {
+    copyFileSync(
+      join(root, 'scripts/packages/commonjs.json'),
+      join(dirname(project), 'dist/cjs/package.json'),
+    );
+  }
+}
+
+/** Checks the types of all sources and tests. The packages share a compiler process, which parses common declarations once. */
+export async function checkTypes() {
+  await setUpIfStale();
+  const run = (...args) => setUpStep(process.execPath, [...tsc, ...args], 'the type check failed');
+  const folders = [root, ...workspacePackages().map(({ folder }) => folder)];
+  // Without --force, the compiler would skip a package of which only a dependency has changed.
+  await run('-b', '--force', ...filesIn(folders, 'tsconfig.json'));
+  await run('-p', 'packages/storage/crash', '--noEmit', '--composite', 'false', '--tsBuildInfoFile', 'null');
+}
+
+const filesIn = (folders, name) =>
+  folders.map((folder) => join(folder, name)).filter((file) => existsSync(file));
 
 async function setUpStep(command, args, failure) {
   const { exitCode, interruptedBy } = await runChild(command, args, { stdout: 2 });
@@ -69,7 +103,7 @@ function isInstalled(stamp) {
   return (
     existsSync(stampFile) &&
     readFileSync(stampFile, 'utf8') === stamp &&
-    existsSync(join(root, 'node_modules', '.bin', 'turbo')) &&
+    existsSync(join(root, 'node_modules', 'typescript')) &&
     workspacePackages().every(
       ({ folder, manifest }) =>
         Object.keys({ ...manifest.dependencies, ...manifest.devDependencies }).length === 0 ||

@@ -1,4 +1,4 @@
-/** The real scripts in a workspace of one package, where a shell script stands in for the installer and for turbo. */
+/** The real scripts in a workspace of one package, where small scripts stand in for the installer and the compiler. */
 import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
@@ -14,8 +14,9 @@ function write(path: string, text: string): void {
   writeFileSync(join(clone, path), text, { mode: 0o755 });
 }
 
+const compiler = 'node_modules/typescript/lib/tsc.js';
 const edit = (word: string) => write('apps/cli/src/main.js', `console.log('${word}');`);
-const breakTheBuild = () => write('node_modules/.bin/turbo', '#!/bin/sh\nexit 1');
+const breakTheBuild = () => write(compiler, 'process.exit(1);');
 const kv = (skipSetUp = '') =>
   runIn(clone, process.execPath, ['scripts/run.mjs', 'kv'], { KV_SKIP_SETUP: skipSetUp });
 
@@ -27,7 +28,7 @@ beforeEach(async () => {
   write('pnpm-workspace.yaml', 'packages:\n  - apps/*\n');
   write('apps/cli/package.json', JSON.stringify({ type: 'module', scripts: { build: 'copy' } }));
   write('node_modules/.bin/npx', '#!/bin/sh');
-  write('node_modules/.bin/turbo', '#!/bin/sh\ncd apps/cli && mkdir -p dist && cp src/main.js dist');
+  write(compiler, "require('node:fs').cpSync('apps/cli/src', 'apps/cli/dist', { recursive: true });");
   edit('first');
   expect(await kv()).toBe('first\n');
 });
