@@ -23,13 +23,21 @@ export async function expectReleaseRefused(
     const node = released.cluster.createLocalNode({ id, port, dataDirectory, arguments: flags });
     stage.atEnd(() => node.kill());
     node.start();
+    const { exit } = node;
     await eventually(`its log says "${reason}"`, async () =>
       (await readFile(node.logPath, 'utf8')).includes(reason),
     );
     const own = stage.client([address], { ...credentials, timeoutMs: 300 });
-    await expect(own.put('refused', 'written', { consistency: 'one' })).rejects.toThrow();
+    // A timeout proves nothing, so the put is repeated until the node has answered or ended.
+    await eventually('it refuses a put, or has ended', async () => {
+      const put = own.put('refused', 'written', { consistency: 'one' });
+      await expect(put).rejects.toThrow();
+      return node.exit === undefined || (await put.then(() => '', String)).includes('no node is ready');
+    });
+    if (node.exit === undefined) expect((await exit)?.exitCode).toBeGreaterThan(0);
     await todaysClient.increment('without the older node');
     await node.kill();
   }
   expect(await todaysClient.get('without the older node')).toBe('3');
+  expect(await todaysClient.get('refused')).toBeUndefined();
 }

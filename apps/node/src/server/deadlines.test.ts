@@ -1,43 +1,67 @@
-import { Client, credentials, type ServiceError } from '@grpc/grpc-js';
-import { expect, it } from '@jest/globals';
-import { errorTrailerKey, kvErrorFromFailure, SessionRequest } from '@kv/proto';
+import { Client, credentials, Metadata, type ServiceError } from '@grpc/grpc-js';
+import { afterAll, expect, it } from '@jest/globals';
+import { KvError } from '@kv/errors';
+import { errorTrailerKey, kvErrorFromFailure } from '@kv/proto';
+import type { Caller, CallOptions, Coordinator } from '@kv/replication';
 import { systemClock, systemTimers } from '@kv/storage';
 import { createRecordingLogger } from '@kv/testing';
 
+import { CallMeter } from '../monitoring/call-meter.js';
 import { grpcTransport } from '../system/grpc-transport.adapter.js';
-import type { NodeServices, Session } from '../transport.js';
+import type { NodeServices } from '../transport.js';
+import { createLoadShedder } from './load-shedder.js';
+import { createSessionService } from './session-service.js';
 
+/** Stands in for an operation whose time runs out. Its error names the time that it was given. */
+function timeOut(_: unknown, { timeoutMs }: CallOptions, caller: Caller<never>) {
+  const error = new KvError('timeout', `no quorum in ${String(timeoutMs)} ms`, { outcome: 'unknown' });
+  setImmediate(() => caller.reject(error));
+  return { abandon: () => undefined };
+}
+
+const ports = { clock: systemClock(), timers: systemTimers(), logger: createRecordingLogger() };
+const submit = { put: timeOut, get: timeOut };
+const session = createSessionService(
+  { requestTimeoutMs: 5_000 },
+  {
+    ...ports,
+    coordinator: { submit } as unknown as Coordinator,
+    shedder: createLoadShedder({ bytesMax: 2 ** 20, delayMsMax: 1, retryAfterMs: 30 }, {}),
+    meter: new CallMeter({ slowMs: 0 }, ports),
+  },
+);
+const services = { kv: { session }, cluster: {}, replica: {} } as unknown as NodeServices;
+const listener = await grpcTransport(ports).listen({ host: '127.0.0.1', port: 0 }, services);
+const client = new Client(`127.0.0.1:${listener.port}`, credentials.createInsecure());
 const asIs = (bytes: Buffer): Buffer => bytes;
 
-it('the standard deadline of gRPC is the one to which a request is answered, and says what became of it', async () => {
-  const timeouts: number[] = [];
-  const session = (): Session => ({
-    underWay: 0,
-    receive: (message) =>
-      void timeouts.push(...SessionRequest.decode(message).operations.map(({ timeoutMs }) => timeoutMs)),
-    drained: () => Promise.resolve(),
-    close: () => undefined,
-  });
-  const services = { kv: { session }, cluster: {}, replica: {} } as unknown as NodeServices;
-  const ports = { clock: systemClock(), timers: systemTimers(), logger: createRecordingLogger() };
-  const listener = await grpcTransport(ports).listen({ host: '127.0.0.1', port: 0 }, services);
-  const client = new Client(`127.0.0.1:${listener.port}`, credentials.createInsecure());
-  const call = (method: string) =>
-    new Promise<ServiceError>((resolve) => {
-      const options = { deadline: Date.now() + 700 };
-      client.makeUnaryRequest(`/kv.v1.KV/${method}`, asIs, asIs, Buffer.alloc(0), options, (error) => resolve(error!)); // prettier-ignore
-    });
-  const failures = await Promise.all([call('Put'), call('Get')]);
-  const outcomes = failures.map(({ code: status, details, metadata }) => {
-    const [trailer] = metadata.get(errorTrailerKey);
-    // The client's own deadline may fire first, and then there is no trailer.
-    return trailer === undefined
-      ? undefined
-      : kvErrorFromFailure({ status, details, trailer: trailer as Buffer });
-  });
-  for (const outcome of outcomes) expect(outcome?.code ?? 'timeout').toBe('timeout');
-  expect(timeouts).toHaveLength(2);
-  for (const timeoutMs of timeouts) expect(timeoutMs).toBeLessThan(700);
+afterAll(async () => {
   client.close();
   await listener.close({ drainMs: 0 });
 });
+
+it.each([
+  ['Put', '700m', 650, 'unknown'],
+  ['Get', '2S', 1_950, undefined],
+])(
+  'a %s with the gRPC deadline %s gets %i ms, and its caller receives the node’s error',
+  async (method, deadline, timeoutMs, outcome) => {
+    // The client's own `deadline` option would also start a timer, which could fire before the answer arrives.
+    const headers = Metadata.fromHttp2Headers({ 'grpc-timeout': deadline });
+    const {
+      code: status,
+      details,
+      metadata,
+    } = await new Promise<ServiceError>((resolve) => {
+      client.makeUnaryRequest(`/kv.v1.KV/${method}`, asIs, asIs, Buffer.alloc(0), headers, (error) =>
+        resolve(error!),
+      );
+    });
+    const trailer = metadata.get(errorTrailerKey)[0] as Buffer;
+    expect(kvErrorFromFailure({ status, details, trailer })).toMatchObject({
+      code: 'timeout',
+      message: `no quorum in ${timeoutMs} ms`,
+      outcome,
+    });
+  },
+);
