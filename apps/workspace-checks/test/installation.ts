@@ -1,13 +1,14 @@
 /** An empty folder outside the workspace, into which a user installs the project. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cp, mkdir, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
+import { assembledFolder, copyBuiltPackages } from '../../../scripts/packages/assemble.mjs';
 import { javascriptBlocks } from './example.js';
 import { projectFiles, workspace } from './project-files.js';
 
@@ -81,15 +82,11 @@ export async function runReadmeExample(
   await application.run(runtime, ['example.mjs'], { KV_ENDPOINTS: endpoints });
 }
 
-/**
- * Makes the tarball of `npm pack` from an installed copy, without building again: npm has packed the same files to install them from the
- * git URL. The scripts are left out, because npm would run `prepare`.
- */
-export async function repackInstalled({ folder }: Installation, destination: string): Promise<string> {
+/** Makes the tarball of `npm pack` from the workspace's build. The scripts are left out, because `prepare` would build again. */
+export async function packExistingBuild(destination: string): Promise<string> {
   const copy = join(destination, 'kv');
-  await mkdir(copy);
-  await cp(join(folder, 'node_modules/kv/dist'), join(copy, 'dist'), { recursive: true });
-  const manifest = JSON.parse(await readFile(join(folder, 'node_modules/kv/package.json'), 'utf8')) as object;
+  await copyBuiltPackages(join(copy, assembledFolder));
+  const manifest = JSON.parse(await readFile(join(workspace, 'package.json'), 'utf8')) as object;
   await writeFile(join(copy, 'package.json'), JSON.stringify({ ...manifest, scripts: {} }));
   return join(copy, (await runIn(copy, 'npm', ['pack', '--silent'])).trim());
 }

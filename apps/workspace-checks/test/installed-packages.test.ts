@@ -13,7 +13,7 @@ import {
   copyAsRepository,
   emptyApplication,
   type Installation,
-  repackInstalled,
+  packExistingBuild,
   type RunningCluster,
   runReadmeExample,
   startInstalledCluster,
@@ -40,25 +40,32 @@ interface Tree {
   dependencies: Record<string, Tree>;
 }
 
+/** An install from git builds everything again, so `.ci/run` sets this variable if the packaging has not changed. */
+const isFromGit = process.env['KV_TEST_SKIP_GIT_INSTALL'] !== '1';
+
+const cleanUps: (() => Promise<unknown>)[] = [];
 let scratch: string;
+let tarball: string;
 let installation: Installation;
 let cluster: RunningCluster;
 let broughtAlong: string[];
 
-// This is the only build: the tarballs below are made of what it has installed.
 beforeAll(async () => {
   scratch = await temporaryFolder();
-  await copyAsRepository(join(scratch, 'clone'));
+  cleanUps.push(() => rm(scratch, { recursive: true, force: true }));
+  tarball = await packExistingBuild(scratch);
   installation = await emptyApplication();
-  await installation.add([`git+file://${join(scratch, 'clone')}#main`]);
+  cleanUps.push(() => installation.remove());
+  if (isFromGit) await copyAsRepository(join(scratch, 'clone'));
+  await installation.add([isFromGit ? `git+file://${join(scratch, 'clone')}#main` : tarball]);
   broughtAlong = libraries.filter((name) => existsSync(join(installation.folder, 'node_modules', name)));
   await installation.add(libraries.map((name) => `${name}@${dependencies[name]}`));
   cluster = await startInstalledCluster(installation, await findFreePorts(6));
+  cleanUps.push(() => cluster.stop());
 }, 1_200_000);
 
 afterAll(async () => {
-  await installation.remove();
-  await rm(scratch, { recursive: true, force: true });
+  for (const cleanUp of cleanUps.reverse()) await cleanUp();
 });
 
 async function runExample(file: string, source: string): Promise<void> {
@@ -71,7 +78,7 @@ describe('npm install kv-0.5.0.tgz in an empty folder', () => {
 
   beforeAll(async () => {
     application = await emptyApplication();
-    await application.add([await repackInstalled(installation, scratch)]);
+    await application.add([tarball]);
   }, 1_200_000);
 
   afterAll(() => application.remove());
@@ -123,7 +130,7 @@ describe('the tarball of one package in an empty folder', () => {
   });
 });
 
-describe('npm install git+file:///path/to/clone in an empty folder', () => {
+describe(`an install from ${isFromGit ? 'git+file:///path/to/clone' : 'the tarball'}`, () => {
   it('gives commands that work as the cluster prints them', async () => {
     const outputs: string[] = [];
     for (const command of cluster.commands) outputs.push(await installation.run('sh', ['-c', command]));
