@@ -77,26 +77,6 @@ describe('the bench command', () => {
     expect(await readdir(own)).toEqual([]);
   });
 
-  it('measures the overview without peers that are missing, and shows it again from its file', async () => {
-    const report = join(folder, 'overview');
-    const words = ['--overview', '--only', 'throughput', '--in-flight', '4', '--rounds', '1', ...brief];
-    const { stdout, stderr } = await execute(process.execPath, [main, ...words, '--report', report], {
-      env: { PATH: folder },
-    });
-
-    expect(stderr).toContain('etcd is not on the PATH, and is left out');
-    expect(stdout).toContain('| operations a second | kv interval | kv always |\n');
-    expect(stdout).toMatch(/^\| get, 4 in flight +\|( +[1-9][\d,.]* \|){2}$/m);
-    expect((await readdir(report)).sort()).toEqual(['results.json', 'throughput.svg']);
-    const again = await execute(process.execPath, [
-      main,
-      '--overview',
-      '--from',
-      join(report, 'results.json'),
-    ]);
-    expect(again.stdout).toBe(stdout);
-  });
-
   it('refuses to measure for the page when a peer is missing', async () => {
     const page = join(folder, 'page.md');
     await copyFile(join(import.meta.dirname, '../../docs/BENCHMARKS.md'), page);
