@@ -8,6 +8,25 @@ const nodeSources = 'apps/node/src/**/*.ts';
 const sources = ['packages/*/src/**/*.ts', 'proto/src/**/*.ts', nodeSources];
 /** Only adapters, tests and the process entry of `kv-node` may use real clocks, files and networks. */
 const edges = ['**/*.adapter.ts', '**/*.test.ts', 'apps/node/src/process/run-command.ts'];
+const tests = ['**/*.test.ts', '**/test/**/*.ts'];
+
+/** With `KV_LINT_QUICK=1`, tests are linted without the slow rules that need types. */
+const testsWithoutTypes = {
+  files: tests,
+  extends: [tseslint.configs.disableTypeChecked],
+  linterOptions: { reportUnusedDisableDirectives: 'off' },
+  rules: {
+    // This covers the worst case of `no-floating-promises`, which is an assertion that the test does not wait for.
+    'no-restricted-syntax': [
+      'error',
+      {
+        selector:
+          'ExpressionStatement > CallExpression > MemberExpression.callee Identifier.property[name=/^(rejects|resolves)$/]',
+        message: 'Await this assertion, or the test may end before it fails.',
+      },
+    ],
+  },
+};
 
 /** These functions of banned modules are deterministic, and do no I/O. */
 const pureImports = { 'node:crypto': ['createHash'], 'node:net': ['isIP'] };
@@ -62,7 +81,8 @@ export default tseslint.config(
       'no-console': 'error',
     },
   },
-  { files: ['**/*.test.ts', '**/test/**/*.ts'], rules: { 'max-lines-per-function': 'off' } },
+  { files: tests, rules: { 'max-lines-per-function': 'off' } },
+  process.env.KV_LINT_QUICK === '1' ? testsWithoutTypes : {},
   { files: sources, ignores: edges, rules: portsOnly },
   ...importDirection,
   {

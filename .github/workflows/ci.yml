@@ -4,25 +4,29 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  # Only runs of a pull request replace each other. A push is compared with the push before it, whose run must therefore finish.
+  group: ${{ github.workflow }}-${{ github.event.pull_request.number || github.run_id }}
   cancel-in-progress: true
 
 jobs:
   check:
     runs-on: ubuntu-latest
-    # .ci/run may take up to 90 minutes on a slow machine.
     timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
         # Lint and proofs run on one version of Node, the tests on each, and those of connections on the oldest supported release too.
         include:
-          - { node: 20, part: all }
+          - node: 20
+            part: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'nightly' || 'all' }}
           - { node: 20.19.0, part: connections }
           - { node: 22, part: tests }
           - { node: 24, part: tests }
@@ -44,3 +48,6 @@ jobs:
           redis-server --version
           promtool --version
       - run: bash .ci/run ${{ matrix.part }}
+        env:
+          # Scheduled and manual runs have no base commit, so they leave nothing out.
+          KV_CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before || 'none' }}
