@@ -1,7 +1,8 @@
 import type { Timestamp, Version } from '@kv/hlc';
 
-import { isIntent } from '../record/intent-layout.js';
+import { faultOfFields } from '../record/record.js';
 import {
+  batchContinuesFlag,
   expiryFlag,
   fixedBytes,
   intentFlag,
@@ -168,53 +169,29 @@ function usedBytesAt(words: Int32Array, record: number): number {
 
 /** Checks the remaining fields of a record whose length and checksum are right. */
 function fieldsAreRight(words: Int32Array, record: number): boolean {
+  if (isValidPlainRecord(words, record)) return true;
+  const bytes = new Uint8Array(words.buffer, words.byteOffset + (record << 2), lengthAt(words, record));
+  return faultOfFields(bytes, 0, bytes.length) === undefined;
+}
+
+/** This fast path accepts ordinary puts and deletes. It must accept no record that `faultOfFields` refuses. */
+function isValidPlainRecord(words: Int32Array, record: number): boolean {
   const flags = flagsAt(words, record);
-  const keyHash = xxh32Words(words, record + headerWords(flags), keyBytesAt(words, record));
-  if (keyHash !== words[record + keyHashWord]) return false;
-  if (words[record + timestampHighWord]! >>> 0 > 0x1f_ffff) return false;
-  if (
-    (flags & tombstoneFlag) !== 0 &&
-    (words[record + valueLengthWord] !== 0 || (flags & expiryFlag) !== 0)
-  ) {
-    return false;
-  }
-  if (
-    (flags & remainderFlag) !== 0 &&
-    (words[record + valueLengthWord] !== 0 || (flags & expiryFlag) === 0)
-  ) {
-    return false;
-  }
-  if ((flags & promiseFlag) !== 0 && (words[record + valueLengthWord] !== 0 || flags !== promiseFlag))
-    return false;
-  if ((flags & intentFlag) !== 0 && ((flags & expiryFlag) !== 0 || !isIntent(valueAt(words, record))))
-    return false;
-  if ((flags & renewedFlag) !== 0 && !versionIsRight(words, record)) return false;
-  if ((flags & expiryFlag) !== 0) {
+  const kind = flags & ~(operationIdFlag | batchContinuesFlag);
+  if (kind === expiryFlag) {
     const high = words[record + expiryWord + 1]! >>> 0;
     if (high > 0x1f_ffff || (high === 0 && words[record + expiryWord] === 0)) return false;
-  }
-  return paddingIsZero(words, record, { used: usedBytesAt(words, record), length: lengthAt(words, record) });
+  } else if (kind === tombstoneFlag) {
+    if (words[record + valueLengthWord] !== 0) return false;
+  } else if (kind !== 0) return false;
+  if (words[record + timestampHighWord]! >>> 0 > 0x1f_ffff) return false;
+  const keyHash = xxh32Words(words, record + headerWords(flags), keyBytesAt(words, record));
+  return keyHash === words[record + keyHashWord] && paddingIsZero(words, record);
 }
 
-/**
- * Checks that a renewed record's version, in the three words before the key, is in range and
- * differs from its stamp.
- */
-function versionIsRight(words: Int32Array, record: number): boolean {
-  const version = record + headerWords(flagsAt(words, record)) - 3;
-  const isStamp =
-    words[version] === words[record + timestampLowWord] &&
-    words[version + 1] === words[record + timestampHighWord] &&
-    words[version + 2] === words[record + nodeWord];
-  return !isStamp && words[version + 1]! >>> 0 <= 0x1f_ffff;
-}
-
-function paddingIsZero(
-  words: Int32Array,
-  record: number,
-  { used, length }: { readonly used: number; readonly length: number },
-): boolean {
-  const padding = length - used;
+function paddingIsZero(words: Int32Array, record: number): boolean {
+  const length = lengthAt(words, record);
+  const padding = length - usedBytesAt(words, record);
   if (padding === 0) return true;
   const last = record + (length >>> 2) - 1;
   if (padding < 4) return words[last]! >>> (32 - (padding << 3)) === 0;

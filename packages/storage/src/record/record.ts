@@ -345,10 +345,13 @@ export function partitionOfHash(keyHash: number, partitions: number): number {
 
 /** The record that begins at `start` has a consistent length already. */
 function faultOf(bytes: Uint8Array, start: number, length: number): string | undefined {
-  const end = start + length;
-  if (xxh32(bytes, start + totalLengthOffset, end) !== readU32(bytes, start + checksumOffset)) {
-    return 'checksum mismatch';
-  }
+  const checksum = xxh32(bytes, start + totalLengthOffset, start + length);
+  if (checksum !== readU32(bytes, start + checksumOffset)) return 'checksum mismatch';
+  return faultOfFields(bytes, start, length);
+}
+
+/** Defines which records are valid, given that their lengths and checksums are right. Returns what is wrong, if anything. */
+export function faultOfFields(bytes: Uint8Array, start: number, length: number): string | undefined {
   const format = bytes[start + formatOffset]!;
   if (format !== recordFormatVersion) return `format version ${format} is not known`;
   const flags = bytes[start + flagsOffset]!;
@@ -381,7 +384,7 @@ function faultOf(bytes: Uint8Array, start: number, length: number): string | und
   const keyStart = start + keyOffset(flags);
   const keyEnd = keyStart + readU16(bytes, start + keyLengthOffset);
   if (xxh32(bytes, keyStart, keyEnd) !== readU32(bytes, start + keyHashOffset)) return 'key hash mismatch';
-  for (let index = keyEnd + valueLength; index < end; index += 1) {
+  for (let index = keyEnd + valueLength; index < start + length; index += 1) {
     if (bytes[index] !== 0) return 'its padding is not zero';
   }
   return undefined;
