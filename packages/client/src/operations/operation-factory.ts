@@ -1,3 +1,5 @@
+import { Buffer } from 'node:buffer';
+
 import {
   beforeWrite,
   checkedBy,
@@ -56,7 +58,6 @@ import {
   type WriteResult,
 } from './entry.js';
 import { DeleteMessage, GetMessage, PutMessage } from './messages.js';
-import { createOperationIds } from './operation-id.js';
 import { decodePrevious, decodeReplaced, unknown } from './previous.js';
 import { Read, type ReadContext } from './read.js';
 import { Touch } from './touch.js';
@@ -305,4 +306,23 @@ function omitsPrevious({ previous = true }: WriteOptions): boolean {
 
 function isPair<K, V>(entry: PutEntry<K, V>): entry is readonly [K, V] {
   return Array.isArray(entry) && entry.length === 2;
+}
+
+/**
+ * Returns a generator of operation ids. An id has 16 bytes, which all attempts share: 8 random bytes of the client, then a
+ * counter.
+ */
+function createOperationIds(random: Random): () => Buffer<ArrayBuffer> {
+  const first = random.uint32();
+  const second = random.uint32();
+  let sequence = 0;
+  return () => {
+    sequence += 1;
+    const bytes = Buffer.allocUnsafe(16);
+    bytes.writeUInt32BE(first, 0);
+    bytes.writeUInt32BE(second, 4);
+    bytes.writeUInt32BE(Math.floor(sequence / 2 ** 32), 8);
+    bytes.writeUInt32BE(sequence % 2 ** 32, 12);
+    return bytes;
+  };
 }

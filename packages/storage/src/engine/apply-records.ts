@@ -1,7 +1,15 @@
 import { type ErrorCode, KvError } from '@kv/errors';
+import type { Timestamp } from '@kv/hlc';
 
 import { atomicBatchBytesMax, stagedBytesMax } from '../limits.js';
-import { lengthAt } from '../memory/record-words.js';
+import {
+  hasIntentAt,
+  keyBytesAt,
+  keyHashWord,
+  lengthAt,
+  timestampAt,
+  valueLengthWord,
+} from '../memory/record-words.js';
 import { type Segment, wordOf } from '../memory/segment.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { Logger } from '../ports.js';
@@ -10,8 +18,7 @@ import { flagsOffset, promiseFlag } from '../record/record-layout.js';
 import type { FormatLevel } from '../recovery/format-level.js';
 import { ResultColumns } from './apply-results.js';
 import type { CapacityCheck, Needs } from './capacity-check.js';
-import type { ApplyOptions, ApplyResults } from './engine.js';
-import { FactsCursor } from './facts-cursor.js';
+import type { ApplyOptions, ApplyResults, RecordFacts } from './engine.js';
 
 export interface ApplyParts {
   readonly memory: SegmentedMemory;
@@ -186,4 +193,25 @@ export function refuseTooLong(batchBytes: number): void {
       outcome: 'not-applied',
     },
   );
+}
+
+/**
+ * Exposes the facts of one record at a time. It is reused, because a gate is called too often to allocate an
+ * object each time.
+ */
+class FactsCursor implements RecordFacts {
+  timestamp = 0 as Timestamp;
+  keyHash = 0;
+  keyBytes = 0;
+  valueBytes = 0;
+  hasIntent = false;
+
+  of(words: Int32Array, record: number): RecordFacts {
+    this.timestamp = timestampAt(words, record) as Timestamp;
+    this.keyHash = words[record + keyHashWord]! >>> 0;
+    this.keyBytes = keyBytesAt(words, record);
+    this.valueBytes = words[record + valueLengthWord]! >>> 0;
+    this.hasIntent = hasIntentAt(words, record);
+    return this;
+  }
 }

@@ -22,7 +22,6 @@ import {
 } from './record-words.js';
 import { locationOf, type Segment, segmentBytesMax, slotOf, wordOf } from './segment.js';
 import { SegmentSpace } from './segment-space.js';
-import type { Offered, Staged } from './staged.js';
 import { sealRecord, writeRecord } from './write-record.js';
 import { remainderBytesOf, writeRemainder } from './write-remainder.js';
 import { assertLittleEndian } from './xxh32-words.js';
@@ -36,6 +35,25 @@ export interface RecordMemoryOptions {
   readonly retainTombstones: boolean;
   /** Whether a log takes the appended records. Default true. */
   readonly logged?: boolean | undefined;
+}
+
+/** The place of records that were copied to a segment but not yet accepted. */
+interface Staged {
+  readonly segment: Segment;
+  readonly start: number;
+  readonly end: number;
+  readonly records: number;
+  /** The union of the records' flags. */
+  readonly flags: number;
+}
+
+/** The result of the last `offer`. The object is reused, so do not keep it. */
+interface Offered {
+  readonly offer: 'stored' | 'already' | 'newer';
+  /** Location of the record of this key that was here, 0 if there was none. */
+  readonly present: number;
+  /** Is true if the stored record had the same stamp and different bytes, which must never happen. */
+  readonly isClash: boolean;
 }
 
 /**
