@@ -63,10 +63,10 @@ export class Waits {
         reject(reason);
       };
       const onAbort = (): void => fail(signal!.reason);
-      const watchDeadline = (): void => {
+      const checkDeadline = (): void => {
         const leftMs = endsAtMs() - clock.monotonicMs();
         if (leftMs <= 0) fail(lateError(lateness()));
-        else if (leftMs < Infinity) cancelTimer = timers.after(leftMs, watchDeadline);
+        else if (leftMs < Infinity) cancelTimer = timers.after(leftMs, checkDeadline);
       };
       const takeBack = waitable((value) => {
         end();
@@ -74,7 +74,7 @@ export class Waits {
       }, fail);
       this.#open.add(fail);
       if (signal !== undefined) listenToMany(signal, onAbort);
-      watchDeadline();
+      checkDeadline();
     });
   }
 

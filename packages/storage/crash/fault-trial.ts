@@ -16,7 +16,7 @@ import { choicesOf } from './choices.js';
 import { openForTest, turn } from './engine-ports.js';
 import { recoveredState } from './recovered-state.js';
 import { throwUnlessMet } from './requirement.js';
-import { watchFailures } from './watch-failures.js';
+import { reportFailures } from './report-failures.js';
 import { WriteHistory } from './write-history.js';
 
 /**
@@ -41,7 +41,7 @@ export class FaultTrial {
   readonly #random: SeededRandom;
   readonly #disk: MemoryFileSystem;
   readonly #faulty: FaultyFileSystem;
-  readonly #fileSystem: ReturnType<typeof watchFailures>;
+  readonly #fileSystem: ReturnType<typeof reportFailures>;
   readonly #history = new WriteHistory();
   readonly #background: Promise<void>[] = [];
   #engine: StorageEngine | undefined;
@@ -66,7 +66,7 @@ export class FaultTrial {
     this.#random = createSeededRandom(seed);
     this.#disk = createMemoryFileSystem({ listOperations: false });
     this.#faulty = createFaultyFileSystem(this.#disk, planOf(kind, nth));
-    this.#fileSystem = watchFailures(this.#faulty, () => (this.#acknowledgedBefore ??= this.#count()));
+    this.#fileSystem = reportFailures(this.#faulty, () => (this.#acknowledgedBefore ??= this.#count()));
   }
 
   /** @returns whether there was an operation to fail */

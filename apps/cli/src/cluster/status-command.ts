@@ -35,7 +35,7 @@ export function addStatusCommand(program: Command, act: Act): void {
     )
     .action(
       act(async (context: Context) => {
-        if (context.options.watch !== undefined) return watch(context.options.watch * 1_000, context);
+        if (context.options.watch !== undefined) return repeat(context.options.watch * 1_000, context);
         const survey = await takeSurvey(context);
         await print(survey, context);
         const allServe = survey.answers.every((answer) => 'status' in answer && answer.status.serving);
@@ -48,7 +48,7 @@ export function addStatusCommand(program: Command, act: Act): void {
  * Repeats the status until the user interrupts. A terminal shows only the latest table, and a pipe gets one after the
  * other.
  */
-async function watch(intervalMs: number, context: Context): Promise<ExitCode> {
+async function repeat(intervalMs: number, context: Context): Promise<ExitCode> {
   const { io, out, global, signal } = context;
   for (;;) {
     const survey = await takeSurvey(context);

@@ -33,7 +33,7 @@ export class Interpreter {
     this.machine = new Machine(binaries, () => timeLimit.check());
     this.stack = new Stack(this.machine, this.machine.c.luaL_newstate());
     this.openLibraries();
-    this.restore = this.machine.snapshot();
+    this.restore = this.machine.saveMemory();
   }
 
   /** The memory of WebAssembly cannot shrink, so only dropping the interpreter gives it back. */

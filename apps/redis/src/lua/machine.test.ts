@@ -20,7 +20,7 @@ function unrestricted(): { machine: Machine; run: (source: string) => void } {
 
 test("no byte of a script's values stays in the memory", () => {
   const { machine, run } = unrestricted();
-  const restore = machine.snapshot();
+  const restore = machine.saveMemory();
   // `rep` builds its result on the C stack, and the result makes the heap grow.
   run("kept = ('a secret'):rep(1e5)");
   expect(machine.memory.includes('a secret')).toBe(true);

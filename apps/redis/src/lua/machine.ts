@@ -40,7 +40,7 @@ const unusedStack = Buffer.alloc(16 * 1024);
  *     | static data | ← C stack | heap → |        free        |
  *     0          stackEnd   stackBase  heapEnd
  *
- * `snapshot` copies the static data and the heap, and returns a function that puts them back. That costs a few microseconds, and it leaves
+ * `saveMemory` copies the static data and the heap, and returns a function that puts them back. That costs a few microseconds, and it leaves
  * nothing of a script, whatever the script did to tables, metatables or the random generator.
  */
 export class Machine {
@@ -84,7 +84,7 @@ export class Machine {
     return this.c.__indirect_function_table.grow(1, (exports as { f: WasmFunction }).f);
   }
 
-  snapshot(): () => void {
+  saveMemory(): () => void {
     const { stackEnd, stackBase, heapEnd } = this;
     const staticData = Buffer.from(this.memory.subarray(0, stackEnd));
     const heap = Buffer.from(this.memory.subarray(stackBase, heapEnd));

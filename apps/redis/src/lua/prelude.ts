@@ -1,5 +1,5 @@
 /**
- * This Lua code runs once in each interpreter, before the snapshot. It gets the functions that are written in TypeScript, builds the
+ * This Lua code runs once in each interpreter, before its memory is saved. It gets the functions that are written in TypeScript, builds the
  * globals that scripts see, and returns the error handler for scripts and `string.format`.
  */
 export const prelude = `

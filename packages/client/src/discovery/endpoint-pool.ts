@@ -44,7 +44,7 @@ export class EndpointPool {
   readonly #search: Search;
   #cluster: Cluster | undefined;
   #current: number;
-  #watchAtMs = -Infinity;
+  #checkUnusedAtMs = -Infinity;
   #keepsProcessAlive = true;
   #isClosed = false;
 
@@ -147,9 +147,9 @@ export class EndpointPool {
   }
 
   /** Called when an operation begins. It checks unused endpoints now and then, since one may come up in another cluster. */
-  watch(nowMs: number): void {
-    if (nowMs < this.#watchAtMs || this.#cluster === undefined) return;
-    this.#watchAtMs = nowMs + memberRetryMsFirst;
+  checkUnused(nowMs: number): void {
+    if (nowMs < this.#checkUnusedAtMs || this.#cluster === undefined) return;
+    this.#checkUnusedAtMs = nowMs + memberRetryMsFirst;
     for (const member of this.#listed) this.reach(member);
   }
 

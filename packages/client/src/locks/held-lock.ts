@@ -40,7 +40,7 @@ export class HeldLock implements Lock {
   #failure: KvError | undefined;
   #isExtending = false;
   #cancelExtension = (): void => undefined;
-  #cancelWatch = (): void => undefined;
+  #cancelLeaseCheck = (): void => undefined;
 
   /** @param timeoutMs The time limit of each request. */
   constructor(claim: Claim, timeoutMs: number, ports: HeldLockPorts) {
@@ -49,7 +49,7 @@ export class HeldLock implements Lock {
     this.#timeoutMs = timeoutMs;
     this.#ports = ports;
     claim.grant();
-    this.#watchLease();
+    this.#scheduleLeaseCheck();
     this.#extendLater(0);
   }
 
@@ -73,9 +73,9 @@ export class HeldLock implements Lock {
   }
 
   /** Timers stand still while the machine is suspended, so one long timer would notice the end of the lease too late. */
-  #watchLease(): void {
+  #scheduleLeaseCheck(): void {
     const leftMs = this.#claim.leaseLeftMs;
-    this.#cancelWatch = this.#ports.timers.after(Math.max(0, Math.min(leftMs, leaseCheckMs)), () => {
+    this.#cancelLeaseCheck = this.#ports.timers.after(Math.max(0, Math.min(leftMs, leaseCheckMs)), () => {
       this.#checkLease();
       if (this.#state !== 'held') return;
       // A shorter suspend has used up a part of the lease, so the next extension is due earlier than its timer fires.
@@ -83,7 +83,7 @@ export class HeldLock implements Lock {
         this.#cancelExtension();
         this.#extendLater(0);
       }
-      this.#watchLease();
+      this.#scheduleLeaseCheck();
     });
   }
 
@@ -170,6 +170,6 @@ export class HeldLock implements Lock {
   #stop(state: 'lost' | 'released'): void {
     this.#state = state;
     this.#cancelExtension();
-    this.#cancelWatch();
+    this.#cancelLeaseCheck();
   }
 }

@@ -83,7 +83,7 @@ export class Attempts {
     this.#bytes += operation.bytes;
     this.#schedule.add(operation, nowMs);
     this.ports.busyPoll.expect(nowMs);
-    this.ports.endpoints.watch(nowMs);
+    this.ports.endpoints.checkUnused(nowMs);
     const { signal } = operation.bounds;
     if (signal !== undefined) {
       operation.onAbort = () => this.#giveUp(operation, () => signal.reason);

@@ -85,7 +85,7 @@ export class EmbeddedStore<
     this.#ranges = new RangeReader({
       codecs: this.#codecs,
       ...ports,
-      open: (scan) => engine.viewAt(engine.openSnapshot(), scan),
+      open: (scan) => engine.viewAt(engine.frozenState(), scan),
     });
     this.#updates = new EmbeddedUpdates(engine, this.#codecs, {
       find: (key) => {

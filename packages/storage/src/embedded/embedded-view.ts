@@ -1,7 +1,7 @@
 import { KvError } from '@kv/errors';
 
 import type { LocalEngine } from '../engine/local-engine.js';
-import type { Found, Snapshot } from '../memory/snapshot.js';
+import type { Found, FrozenState } from '../memory/frozen-state.js';
 import type { Clock, Timers } from '../ports.js';
 import { listOf } from './call-options.js';
 import type { AnyEncoding, DecodedBy, EncodableBy } from './encodings.js';
@@ -11,7 +11,7 @@ import type { StoreCodecs } from './store-codecs.js';
 import type { Entries } from './store-entries.js';
 import { entryAt } from './stored-entry.js';
 
-/** A snapshot of the engine with encodings and a clock. */
+/** A frozen state of the engine with encodings and a clock. */
 export class EmbeddedView<
   KeyEncoding extends AnyEncoding,
   ValueEncoding extends AnyEncoding,
@@ -20,7 +20,7 @@ export class EmbeddedView<
   readonly #codecs: StoreCodecs<KeyEncoding, ValueEncoding>;
   readonly #clock: Clock;
   readonly #ranges: RangeReader<KeyEncoding, ValueEncoding>;
-  #snapshot: Snapshot | undefined;
+  #state: FrozenState | undefined;
 
   constructor(
     engine: LocalEngine,
@@ -35,8 +35,8 @@ export class EmbeddedView<
       ...ports,
       open: (scan) => engine.viewAt(this.#opened(), scan),
     });
-    this.#snapshot = engine.openSnapshot();
-    this.#snapshot.retain();
+    this.#state = engine.frozenState();
+    this.#state.retain();
   }
 
   get(key: EncodableBy<KeyEncoding>): DecodedBy<ValueEncoding> | undefined {
@@ -72,8 +72,8 @@ export class EmbeddedView<
   }
 
   close(): void {
-    this.#snapshot?.release();
-    this.#snapshot = undefined;
+    this.#state?.release();
+    this.#state = undefined;
   }
 
   [Symbol.dispose](): void {
@@ -88,8 +88,8 @@ export class EmbeddedView<
     return expiresAtMs !== 0 && expiresAtMs <= this.#clock.nowMs() ? undefined : found;
   }
 
-  #opened(): Snapshot {
-    if (this.#snapshot === undefined) throw new KvError('closed', 'the view was closed');
-    return this.#snapshot;
+  #opened(): FrozenState {
+    if (this.#state === undefined) throw new KvError('closed', 'the view was closed');
+    return this.#state;
   }
 }

@@ -13,7 +13,7 @@ export interface RangeReaderParts<KeyEncoding extends AnyEncoding, ValueEncoding
   readonly codecs: StoreCodecs<KeyEncoding, ValueEncoding>;
   readonly clock: Clock;
   readonly timers: Timers;
-  /** Opens the snapshot that an iteration reads. It is called when the iteration begins. */
+  /** Opens the frozen state that an iteration reads. It is called when the iteration begins. */
   readonly open: (scan: ScanOptions) => KeyView;
 }
 

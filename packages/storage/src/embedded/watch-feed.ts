@@ -2,7 +2,7 @@
  * The pages of an embedded watch from one listing to the next gap, step by step:
  *
  * 1. listen: from then on a write only puts its key into the set of noted keys
- * 2. list: the entries, page by page. It holds no snapshot, which would grow with every write while the reader is away
+ * 2. list: the entries, page by page. It holds no frozen state, which would grow with every write while the reader is away
  * 3. follow: take noted keys out of the set and read them. A mark follows the keys that were noted before it
  *
  * Each step happens only when the reader asks for the next page. So a slow reader costs its noted keys and

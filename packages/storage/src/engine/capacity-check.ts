@@ -3,15 +3,15 @@ import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import type { Cleaner } from '../memory/cleaner.js';
 import type { ExpirySweep } from '../memory/expiry-sweep.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
-import type { Snapshots } from '../memory/snapshots.js';
+import type { FrozenStates } from '../memory/frozen-states.js';
 import type { Clock } from '../ports.js';
 import type { DiskReserve } from '../reserve/disk-reserve.js';
 import type { ApplyOptions, EngineStats, Headroom, RefusalCode } from './engine.js';
 
 export interface CapacityCheckParts {
   readonly memory: SegmentedMemory;
-  /** The records that are kept for snapshots count against the limit. */
-  readonly snapshots: Snapshots;
+  /** The records that are kept for frozen states count against the limit. */
+  readonly frozenStates: FrozenStates;
   readonly cleaner: Cleaner;
   /** The sweep exists only if this store is the only copy of its data. */
   readonly sweep: ExpirySweep | undefined;
@@ -55,11 +55,11 @@ export class CapacityCheck {
 
   /**
    * Live records count with 1.4 times their size, the most that they can occupy. The index and the records
-   * kept for snapshots are added.
+   * kept for frozen states are added.
    */
   get usedBytes(): number {
-    const { memory, snapshots, memoryBytesMax } = this.#parts;
-    const other = memory.bytes - memory.space.usedBytes + snapshots.bytes;
+    const { memory, frozenStates, memoryBytesMax } = this.#parts;
+    const other = memory.bytes - memory.space.usedBytes + frozenStates.bytes;
     const bytes = Math.ceil(memory.liveBytes * usedPerLiveBytesMax) + other;
     // A limit beyond what the segments can hold is reached when they run out.
     return memory.space.segmentsLeft < segmentsLeftForPutsMin ? Math.max(bytes, memoryBytesMax) : bytes;
@@ -151,8 +151,8 @@ export class CapacityCheck {
 
   /** Computes how much may be appended before the memory in use is checked again. */
   #renewCredit(bytes: number): boolean {
-    const { memory, snapshots, memoryBytesMax } = this.#parts;
-    const taken = memory.bytes * usedPerLiveBytesMax + snapshots.bytes + indexGrowthBytes;
+    const { memory, frozenStates, memoryBytesMax } = this.#parts;
+    const taken = memory.bytes * usedPerLiveBytesMax + frozenStates.bytes + indexGrowthBytes;
     this.#credit = 0;
     if (memory.space.segmentsLeft < segmentsLeftForPutsMin || taken + bytes > memoryBytesMax) return false;
     this.#credit = Math.min(creditBytes, (memoryBytesMax - taken - bytes) / 2);
@@ -170,9 +170,9 @@ export class CapacityCheck {
 
   /** Superseded records take memory until the log has written them and cleaning has come by. */
   #cleanDownTo(bytesMax: number): boolean {
-    const { memory, snapshots, cleaner, log, clock } = this.#parts;
+    const { memory, frozenStates, cleaner, log, clock } = this.#parts;
     const limits = { durableUpTo: log.written, nowMs: clock.nowMs(), eager: true };
-    while (memory.bytes + snapshots.bytes > bytesMax) {
+    while (memory.bytes + frozenStates.bytes > bytesMax) {
       if (!cleaner.clean(limits)) return false;
     }
     return true;

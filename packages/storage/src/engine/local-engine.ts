@@ -15,8 +15,8 @@ import { KeyRange } from '../memory/key-range.js';
 import { KeyView } from '../memory/key-view.js';
 import { wordOf } from '../memory/segment.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
-import type { Found, Snapshot } from '../memory/snapshot.js';
-import { Snapshots } from '../memory/snapshots.js';
+import type { Found, FrozenState } from '../memory/frozen-state.js';
+import { FrozenStates } from '../memory/frozen-states.js';
 import type { ResolvedEngineOptions } from '../options.js';
 import type { Clock, Logger, Timers } from '../ports.js';
 import { EnginePromises } from '../promises/engine-promises.js';
@@ -78,7 +78,7 @@ export class LocalEngine implements StorageEngine {
   readonly #log: WriteAheadLog;
   readonly #orders: KeyOrders;
   readonly #rangePages: RangePages;
-  readonly #snapshots: Snapshots;
+  readonly #frozenStates: FrozenStates;
   readonly #changes: KeyChanges;
   readonly #capacity: CapacityCheck;
   readonly #applier: RecordApplier;
@@ -98,7 +98,7 @@ export class LocalEngine implements StorageEngine {
     this.#log = log;
     this.#orders = new KeyOrders(memory);
     this.#rangePages = new RangePages({ memory, orders: this.#orders, timers: ports.timers });
-    this.#snapshots = new Snapshots(memory);
+    this.#frozenStates = new FrozenStates(memory);
     this.#changes = new KeyChanges(memory);
     this.purging = new LocalPurging({
       ...{ memory, log, checkpoints, floors: files.floors },
@@ -116,7 +116,7 @@ export class LocalEngine implements StorageEngine {
     const sweep = new ExpirySweep(memory);
     const { memoryBytes: memoryReserveBytes, disk: reserve } = options.reserves;
     this.#capacity = new CapacityCheck({
-      ...{ memory, snapshots: this.#snapshots, cleaner, log, memoryBytesMax },
+      ...{ memory, frozenStates: this.#frozenStates, cleaner, log, memoryBytesMax },
       memoryReserveBytes,
       diskReserve: reserve,
       sweep: memory.retainTombstones ? undefined : sweep,
@@ -275,16 +275,16 @@ export class LocalEngine implements StorageEngine {
     return this.memory.findLoaded();
   }
 
-  /** Works like `findLoaded`, in a snapshot. */
-  findLoadedAt(snapshot: Snapshot): Found | undefined {
+  /** Works like `findLoaded`, in a frozen state. */
+  findLoadedAt(state: FrozenState): Found | undefined {
     this.#throwUnlessServed();
-    return snapshot.findLoaded();
+    return state.findLoaded();
   }
 
-  /** Returns a snapshot of the current state, which can be read while writes continue. */
-  openSnapshot(): Snapshot {
+  /** Freezes the current state, so that it can be read while writes continue. */
+  frozenState(): FrozenState {
     this.throwIfClosed();
-    return this.#snapshots.now();
+    return this.#frozenStates.now();
   }
 
   scanPartition(partition: number, options: ScanOptions = {}): Iterable<StoredRecord> {
@@ -309,10 +309,10 @@ export class LocalEngine implements StorageEngine {
     return this.#changes.listen(selector, listener);
   }
 
-  /** The records of a snapshot in order. @throws KvError `corrupt` if a partition is not served */
-  viewAt(snapshot: Snapshot, options: ScanOptions): KeyView {
+  /** The records of a frozen state in order. @throws KvError `corrupt` if a partition is not served */
+  viewAt(state: FrozenState, options: ScanOptions): KeyView {
     this.throwUnlessAllServed();
-    return new KeyView(snapshot, () => this.#orders.whole(), new KeyRange(options));
+    return new KeyView(state, () => this.#orders.whole(), new KeyRange(options));
   }
 
   digest(partition: number): Uint32Array {
@@ -412,7 +412,8 @@ export class LocalEngine implements StorageEngine {
       promises: memory.promises.size,
       unsettled: memory.unsettled,
       suspectPartitions: this.suspectPartitions.size,
-      memoryBytes: memory.bytes + this.#orders.bytes + memory.promises.orders.bytes + this.#snapshots.bytes,
+      memoryBytes:
+        memory.bytes + this.#orders.bytes + memory.promises.orders.bytes + this.#frozenStates.bytes,
       ...this.#capacity.stats(),
       refusedRepairs: this.#applier.refusedRepairs,
       snapshotBytes: checkpoints.bytes,

@@ -1,5 +1,5 @@
 /**
- * An observer is told when a key is added, removed or changed. Ordered key lists, snapshots and
+ * An observer is told when a key is added, removed or changed. Ordered key lists, frozen states and
  * watches are observers.
  */
 export interface KeyObserver {

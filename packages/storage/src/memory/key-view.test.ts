@@ -8,7 +8,7 @@ import { KeyArena } from './key-arena.js';
 import { KeyOrders } from './key-orders.js';
 import { KeyRange } from './key-range.js';
 import { KeyView } from './key-view.js';
-import { Snapshots } from './snapshots.js';
+import { FrozenStates } from './frozen-states.js';
 import { OrderedKeys } from './ordered-keys.js';
 import { SegmentedMemory } from './segmented-memory.js';
 import { sortKeys } from './sort-keys.js';
@@ -122,9 +122,9 @@ describe('a view', () => {
         const memory = new SegmentedMemory({ partitions: 4, retainTombstones: false });
         const cleaner = new Cleaner(memory);
         const orders = new KeyOrders(memory);
-        const snapshots = new Snapshots(memory);
+        const frozenStates = new FrozenStates(memory);
         const viewOf = (range: ScanOptions) =>
-          new KeyView(snapshots.now(), () => orders.whole(), new KeyRange(range));
+          new KeyView(frozenStates.now(), () => orders.whole(), new KeyRange(range));
         const oracle = new Map<string, string>();
         const open: { view: KeyView; left: [string, string][] }[] = [];
         let order = 0;
@@ -167,7 +167,7 @@ describe('a view', () => {
         while (!now.done) all.push(...read(now, 100));
         expect(all).toEqual(expected(oracle, {}));
         // All were read to their ends, or closed.
-        expect(snapshots.bytes).toBe(0);
+        expect(frozenStates.bytes).toBe(0);
       }),
       { numRuns: 150 },
     );
@@ -181,7 +181,7 @@ describe('a view', () => {
       memory.put(keyOf(number), new Uint8Array(8), (order += 1), 0, 0);
     };
     for (let number = 0; number < 30_000; number += 1) put((number * 7919) % 30_000);
-    const view = new KeyView(new Snapshots(memory).now(), () => orders.whole(), new KeyRange({}));
+    const view = new KeyView(new FrozenStates(memory).now(), () => orders.whole(), new KeyRange({}));
     let slices = 0;
     for (; !view.prepare(); slices += 1) put(40_000 + slices);
     expect(slices).toBeGreaterThan(10);

@@ -2,25 +2,25 @@ import type { RecordView } from '../record/record.js';
 import { compareBytes } from '../record/compare-bytes.js';
 import type { KeyOrder } from './key-order.js';
 import type { KeyRange } from './key-range.js';
-import type { Snapshot } from './snapshot.js';
+import type { FrozenState } from './frozen-state.js';
 
 /**
- * A range of the records of a snapshot, read in order while writes go on: the keys that are there now, merged with those that
+ * A range of the records of a frozen state, read in order while writes go on: the keys that are there now, merged with those that
  * went since, each with the record that it had.
  */
 export class KeyView {
-  readonly #snapshot: Snapshot;
+  readonly #state: FrozenState;
   readonly #orderOf: () => KeyOrder;
   readonly #range: KeyRange;
   #last: Uint8Array | undefined;
   #done = false;
 
   /** @param orderOf the order of all keys, which may be made anew at any time */
-  constructor(snapshot: Snapshot, orderOf: () => KeyOrder, range: KeyRange) {
-    this.#snapshot = snapshot;
+  constructor(state: FrozenState, orderOf: () => KeyOrder, range: KeyRange) {
+    this.#state = state;
     this.#orderOf = orderOf;
     this.#range = range;
-    snapshot.retain();
+    state.retain();
   }
 
   get done(): boolean {
@@ -38,7 +38,7 @@ export class KeyView {
     const records: RecordView[] = [];
     let looked = 0;
     for (const key of this.#keys()) {
-      const found = this.#snapshot.find(key);
+      const found = this.#state.find(key);
       if (found !== undefined) records.push(found.memory.viewAt(found.location));
       looked += 1;
       if (records.length < count && looked < 4 * count) continue;
@@ -53,13 +53,13 @@ export class KeyView {
   close(): void {
     if (this.#done) return;
     this.#done = true;
-    this.#snapshot.release();
+    this.#state.release();
   }
 
-  /** Yields, in order, the keys that exist now and those that were removed since the snapshot. */
+  /** Yields, in order, the keys that exist now and those that were removed since the state was frozen. */
   *#keys(): Generator<Uint8Array, void> {
     const present = this.#range.in(this.#orderOf().keys(), this.#last);
-    const gone = this.#range.in(this.#snapshot.gone, this.#last);
+    const gone = this.#range.in(this.#state.gone, this.#last);
     const sign = this.#range.reverse ? -1 : 1;
     let a = present.next().value;
     let b = gone.next().value;

@@ -1,8 +1,8 @@
 import type { FileSystemShape } from '@kv/testing';
 
 /** Reports a failed write or sync before its caller learns of it. */
-export function watchFailures(inner: FileSystemShape, onFailed: () => void): FileSystemShape {
-  async function watched<Result>(task: () => Promise<Result>): Promise<Result> {
+export function reportFailures(inner: FileSystemShape, onFailed: () => void): FileSystemShape {
+  async function reported<Result>(task: () => Promise<Result>): Promise<Result> {
     try {
       return await task();
     } catch (error) {
@@ -12,12 +12,12 @@ export function watchFailures(inner: FileSystemShape, onFailed: () => void): Fil
   }
   return {
     ...inner,
-    syncDirectory: (path) => watched(() => inner.syncDirectory(path)),
+    syncDirectory: (path) => reported(() => inner.syncDirectory(path)),
     async create(path) {
       const file = await inner.create(path);
       return {
-        write: (bytes, position) => watched(() => file.write(bytes, position)),
-        writev: (parts, position) => watched(() => file.writev(parts, position)),
+        write: (bytes, position) => reported(() => file.write(bytes, position)),
+        writev: (parts, position) => reported(() => file.writev(parts, position)),
         writevAtOnce(parts, position) {
           try {
             return file.writevAtOnce(parts, position);
@@ -26,7 +26,7 @@ export function watchFailures(inner: FileSystemShape, onFailed: () => void): Fil
             throw error;
           }
         },
-        sync: () => watched(() => file.sync()),
+        sync: () => reported(() => file.sync()),
         close: () => file.close(),
       };
     },

@@ -18,24 +18,24 @@ export interface Found {
  * All records as they were at one moment, while writes go on. Only for a memory that keeps no tombstones.
  *
  * Nothing is copied when it is made. From then on, whenever a key changes for the first time, the record that it had is
- * copied to a memory of the snapshot's own, or a tombstone put there if it had none. A key that is there reads as noted, every
+ * copied to a separate memory, or a tombstone put there if it had none. A key that is there reads as noted, every
  * other one as it is now. A copy, and not a reference: references to a few records of each segment would keep all of
- * them. So what a snapshot takes is bounded by what there was and what there is, however much is written: a key that came
+ * them. So what a frozen state takes is bounded by what there was and what there is, however much is written: a key that came
  * and went again is forgotten.
  */
-export class Snapshot {
+export class FrozenState {
   readonly #memory: SegmentedMemory;
   readonly #onEnd: () => void;
   #uses = 0;
   #past: Past | undefined;
 
-  /** @param onEnd is called when the last reader has released the snapshot */
+  /** @param onEnd is called when the last reader has released the frozen state */
   constructor(memory: SegmentedMemory, onEnd: () => void) {
     this.#memory = memory;
     this.#onEnd = onEnd;
   }
 
-  /** Is true if no key has changed since the snapshot was made. */
+  /** Is true if no key has changed since the state was frozen. */
   get isPresent(): boolean {
     return this.#past === undefined || this.#past.records.entries === 0;
   }
@@ -44,7 +44,7 @@ export class Snapshot {
     return this.#past === undefined ? 0 : this.#past.records.bytes + this.#past.gone.bytes;
   }
 
-  /** The keys that were removed since the snapshot, in order. They may have been added again. */
+  /** The keys that were removed since the state was frozen, in order. They may have been added again. */
   get gone(): OrderedKeys {
     return this.#past?.gone ?? none;
   }
@@ -61,7 +61,7 @@ export class Snapshot {
     this.#onEnd();
   }
 
-  /** Finds the record that a key had when the snapshot was made. */
+  /** Finds the record that a key had when the state was frozen. */
   find(key: Uint8Array): Found | undefined {
     this.#memory.loadKey(key);
     return this.findLoaded();
