@@ -56,7 +56,7 @@ export type {
 export type { LogPosition, StoredRecord } from './log/log-position.js';
 export { type DamageMode, type Durability, type EngineOptions, type Reserves } from './options.js';
 export { digestBuckets } from './memory/digests.js';
-export { hashesOfPartition, type HashRange } from './memory/hash-range.js';
+export { hashesOfPartition, type HashRange } from './memory/index/hash-range.js';
 export { DiskReserve, type DiskReserveOptions } from './reserve/disk-reserve.js';
 export { drawingOnReserve } from './reserve/drawing-on-reserve.js';
 export type { Promises, StoredPromise } from './promises/promises.js';
@@ -76,7 +76,7 @@ export type {
 
 // The record format.
 export { encodePromise, encodeRecord, recordBytesOf, type RecordFields } from './record/encode-record.js';
-export { encodeRecordsInto } from './memory/encode-records.js';
+export { encodeRecordsInto } from './memory/records/encode-records.js';
 export {
   compareRecords,
   countRecords,

@@ -111,7 +111,7 @@ const mutants: readonly Mutant[] = [
   },
   {
     name: 'a long input that begins anew with each of its records',
-    file: 'memory/segment-space.js',
+    file: 'memory/records/segment-space.js',
     code: 'if (segment.usedBytes === 0 && segment === this.#long) {',
     instead: `if (segment === this.#long) {
             const used = segment.usedBytes;
@@ -123,7 +123,7 @@ const mutants: readonly Mutant[] = [
   },
   {
     name: 'a recovery that ignores the checksums of records',
-    file: 'memory/segment.js',
+    file: 'memory/records/segment.js',
     code: 'return verifyAt(this.words, offset >>> 2, end);',
     instead: 'return lengthAt(this.words, offset >>> 2);',
     words: 'damage --job 0',
@@ -187,7 +187,7 @@ const mutants: readonly Mutant[] = [
   },
   {
     name: 'a checkpoint without the promises',
-    file: 'memory/hash-order-cursor.js',
+    file: 'memory/index/hash-order-cursor.js',
     code: 'return first.done && second.done;',
     instead: 'return first.done;',
     words: 'sectors --job 0',

@@ -4,7 +4,7 @@ import { createManualClock, createMemoryFileSystem, type MemoryFileSystem } from
 import { batchHeaderBytes, fileHeaderBytes } from '../src/log/frame.js';
 import { openEngine } from '../src/engine/open-engine.js';
 import type { StorageEngine } from '../src/engine/engine.js';
-import { hashSliceBytes } from '../src/memory/record-words.js';
+import { hashSliceBytes } from '../src/memory/records/record-words.js';
 import { hashKey, partitionOfHash } from '../src/record/record.js';
 import { flagsOffset, keyOffset, totalLengthOffset } from '../src/record/record-layout.js';
 import type { Timers } from '../src/ports.js';

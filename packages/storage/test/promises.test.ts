@@ -3,7 +3,7 @@ import type { Version } from '@kv/hlc';
 import { createMemoryFileSystem, createSeededRandom } from '@kv/testing';
 
 import type { StorageEngine } from '../src/engine/engine.js';
-import { allHashes } from '../src/memory/hash-range.js';
+import { allHashes } from '../src/memory/index/hash-range.js';
 import type { EngineOptions } from '../src/options.js';
 import { encodePromise } from '../src/record/encode-record.js';
 import { hashKey, partitionOfHash, readRecords } from '../src/record/record.js';

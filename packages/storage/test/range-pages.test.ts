@@ -3,7 +3,7 @@ import { createMemoryFileSystem } from '@kv/testing';
 import fc from 'fast-check';
 
 import type { ScanOptions, StorageEngine } from '../src/engine/engine.js';
-import { KeyOrder } from '../src/memory/key-order.js';
+import { KeyOrder } from '../src/memory/key-order/key-order.js';
 import { readRecords } from '../src/record/record.js';
 import { bytesOf, openOn, recordOf, textOf } from './engine-harness.js';
 

@@ -3,7 +3,7 @@ import { zeroTimestamp } from '@kv/hlc';
 import { createMemoryFileSystem } from '@kv/testing';
 
 import type { StorageEngine } from '../src/engine/engine.js';
-import { encodeRecordsInto } from '../src/memory/encode-records.js';
+import { encodeRecordsInto } from '../src/memory/records/encode-records.js';
 import type { EngineOptions } from '../src/options.js';
 import { encodeRecord, type RecordFields } from '../src/record/encode-record.js';
 import { compareRecords, headOf, readRecord, readRecords } from '../src/record/record.js';

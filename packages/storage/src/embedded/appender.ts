@@ -4,8 +4,8 @@ import { maxTimestamp, physicalMs, type Timestamp, timestampOf, type Version, ze
 import { refuseTooLong } from '../engine/apply-records.js';
 import type { LocalEngine } from '../engine/local-engine.js';
 import { stampsPerReading } from '../limits.js';
-import { fetchedAhead } from '../memory/fetch-ahead.js';
-import type { KeyList } from '../memory/key-list.js';
+import { fetchedAhead } from '../memory/index/fetch-ahead.js';
+import type { KeyList } from '../memory/records/key-list.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { Clock } from '../ports.js';
 import { batchContinuesFlag, expiryFlag, recordBytes, tombstoneFlag } from '../record/record-layout.js';

@@ -4,8 +4,8 @@ import type { Watch, WatchOptions } from '@kv/watch';
 
 import type { EngineStats } from '../engine/engine.js';
 import type { LocalEngine } from '../engine/local-engine.js';
-import { fetchedAhead } from '../memory/fetch-ahead.js';
-import { KeyList } from '../memory/key-list.js';
+import { fetchedAhead } from '../memory/index/fetch-ahead.js';
+import { KeyList } from '../memory/records/key-list.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { Clock, Timers } from '../ports.js';
 import { tombstoneFlag } from '../record/record-layout.js';

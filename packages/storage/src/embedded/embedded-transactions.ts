@@ -17,7 +17,7 @@ import type { Version } from '@kv/hlc';
 
 import type { LocalEngine } from '../engine/local-engine.js';
 import { updateTimeoutMsDefault, updateTimeoutMsMax } from '../limits.js';
-import { KeyList } from '../memory/key-list.js';
+import { KeyList } from '../memory/records/key-list.js';
 import { integer } from '../options.js';
 import type { Clock, Timers } from '../ports.js';
 import { type Appender, deletion, type Mutation } from './appender.js';

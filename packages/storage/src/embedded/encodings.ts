@@ -9,7 +9,7 @@ import {
   type TypeBy,
 } from '@kv/arguments';
 
-import { copyOf } from '../memory/copies.js';
+import { copyOf } from '../memory/records/copies.js';
 
 /** The type that each named encoding returns. */
 export interface Decoded extends DecodedTypes {

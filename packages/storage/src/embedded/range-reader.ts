@@ -1,5 +1,5 @@
 import type { ScanOptions } from '../engine/engine.js';
-import type { KeyView } from '../memory/key-view.js';
+import type { KeyView } from '../memory/key-order/key-view.js';
 import { integer } from '../options.js';
 import type { Clock, Timers } from '../ports.js';
 import type { RecordView } from '../record/record.js';

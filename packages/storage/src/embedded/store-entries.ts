@@ -1,4 +1,4 @@
-import type { KeyView } from '../memory/key-view.js';
+import type { KeyView } from '../memory/key-order/key-view.js';
 import { entriesPerTurn } from '../limits.js';
 import type { Clock, Timers } from '../ports.js';
 import { isExpired, type RecordView } from '../record/record.js';

@@ -1,8 +1,8 @@
 import type { Version } from '@kv/hlc';
 
 import type { ReadableMemory } from '../memory/readable-memory.js';
-import { stampAt } from '../memory/record-words.js';
-import { wordOf } from '../memory/segment.js';
+import { stampAt } from '../memory/records/record-words.js';
+import { wordOf } from '../memory/records/segment.js';
 import type { AnyEncoding, DecodedBy } from './encodings.js';
 import type { ValueEntry } from './store.js';
 import type { ValueCodec } from './store-codecs.js';

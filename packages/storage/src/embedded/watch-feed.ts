@@ -28,7 +28,7 @@ import {
   watchPageBytesMax,
   watchPageKeysMax,
 } from '../limits.js';
-import { copyOf } from '../memory/copies.js';
+import { copyOf } from '../memory/records/copies.js';
 import type { Clock, Timers } from '../ports.js';
 import { isExpired, type RecordView, viewRecords } from '../record/record.js';
 

@@ -9,8 +9,8 @@ import {
   lengthAt,
   timestampAt,
   valueLengthWord,
-} from '../memory/record-words.js';
-import { type Segment, wordOf } from '../memory/segment.js';
+} from '../memory/records/record-words.js';
+import { type Segment, wordOf } from '../memory/records/segment.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import type { Logger } from '../ports.js';
 import { compareRecords, partitionOfHash, readRecords, type RecordView } from '../record/record.js';

@@ -2,7 +2,7 @@ import type { ErrorCode } from '@kv/errors';
 import type { Version } from '@kv/hlc';
 
 import { timestampOffset, versionBytes } from '../record/record-layout.js';
-import type { Segment } from '../memory/segment.js';
+import type { Segment } from '../memory/records/segment.js';
 import type { RecordView } from '../record/record.js';
 import type { ApplyOptions, ApplyResult, ApplyResults, RefusalCode } from './engine.js';
 import type { LogPosition } from '../log/log-position.js';

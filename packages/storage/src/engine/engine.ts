@@ -3,7 +3,7 @@ import type { Timestamp, Version } from '@kv/hlc';
 import type { KeySelector } from '@kv/watch';
 
 import type { LogPosition, StoredRecord } from '../log/log-position.js';
-import type { HashRange } from '../memory/hash-range.js';
+import type { HashRange } from '../memory/index/hash-range.js';
 import type { KeyListener } from '../memory/key-changes.js';
 import type { Promises } from '../promises/promises.js';
 import type { Purging } from '../purge/purging.js';

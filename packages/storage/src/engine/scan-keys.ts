@@ -1,6 +1,6 @@
 import type { StoredRecord } from '../log/log-position.js';
-import type { KeyOrder } from '../memory/key-order.js';
-import type { KeyRange } from '../memory/key-range.js';
+import type { KeyOrder } from '../memory/key-order/key-order.js';
+import type { KeyRange } from '../memory/key-order/key-range.js';
 import type { ReadableMemory } from '../memory/readable-memory.js';
 
 /**

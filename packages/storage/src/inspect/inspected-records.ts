@@ -1,4 +1,4 @@
-import { HashOrderCursor } from '../memory/hash-order-cursor.js';
+import { HashOrderCursor } from '../memory/index/hash-order-cursor.js';
 import type { ReadableMemory } from '../memory/readable-memory.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import { readIntent, resolveIntent } from '../record/intent.js';

@@ -1,9 +1,9 @@
 import type { LogPosition } from '../log/log-position.js';
 import { tombstoneFlag } from '../record/record-layout.js';
-import { fetchedAhead } from './fetch-ahead.js';
-import { expiryAt, flagsAt, isPromiseAt, keyHashWord, lengthAt } from './record-words.js';
-import { locationOf, type Segment } from './segment.js';
-import { segmentBytesMin } from './segment-space.js';
+import { fetchedAhead } from './index/fetch-ahead.js';
+import { expiryAt, flagsAt, isPromiseAt, keyHashWord, lengthAt } from './records/record-words.js';
+import { locationOf, type Segment } from './records/segment.js';
+import { segmentBytesMin } from './records/segment-space.js';
 import type { SegmentedMemory } from './segmented-memory.js';
 
 export interface CleanerOptions {

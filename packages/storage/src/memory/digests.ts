@@ -1,4 +1,4 @@
-import { keyHashWord, timestampLowWord, wholeChecksumAt } from './record-words.js';
+import { keyHashWord, timestampLowWord, wholeChecksumAt } from './records/record-words.js';
 
 const { imul } = Math;
 

@@ -1,6 +1,6 @@
 import type { CleaningLimits } from './cleaner.js';
-import { expiryAt, isRemainderAt, keyHashWord } from './record-words.js';
-import { locationOf, type Segment } from './segment.js';
+import { expiryAt, isRemainderAt, keyHashWord } from './records/record-words.js';
+import { locationOf, type Segment } from './records/segment.js';
 import type { SegmentedMemory } from './segmented-memory.js';
 
 /**

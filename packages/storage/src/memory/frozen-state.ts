@@ -2,10 +2,10 @@ import { zeroTimestamp } from '@kv/hlc';
 
 import { tombstoneFlag } from '../record/record-layout.js';
 import { Cleaner } from './cleaner.js';
-import { OrderedKeys } from './ordered-keys.js';
+import { OrderedKeys } from './key-order/ordered-keys.js';
 import type { ReadableMemory } from './readable-memory.js';
-import { flagsAt, keyAt, lengthAt } from './record-words.js';
-import { wordOf } from './segment.js';
+import { flagsAt, keyAt, lengthAt } from './records/record-words.js';
+import { wordOf } from './records/segment.js';
 import { SegmentedMemory } from './segmented-memory.js';
 
 /** Where a record lies. */

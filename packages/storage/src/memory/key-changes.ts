@@ -2,8 +2,8 @@ import { type KeyName, type KeySelector, nameOf, SelectorIndex } from '@kv/watch
 
 import type { KeyObserver } from './key-observers.js';
 import type { ReadableMemory } from './readable-memory.js';
-import { keyBytesAt } from './record-words.js';
-import { wordOf } from './segment.js';
+import { keyBytesAt } from './records/record-words.js';
+import { wordOf } from './records/segment.js';
 
 /** Is called in the midst of a change of the memory, so it must neither throw nor read or write records. It may remove itself. */
 export type KeyListener = (key: KeyName) => void;

@@ -9,8 +9,8 @@ import {
   isRemainderAt,
   lengthAt,
   valueAt,
-} from './record-words.js';
-import type { Segment } from './segment.js';
+} from './records/record-words.js';
+import type { Segment } from './records/segment.js';
 
 /** Counts the live records, per segment and in total, and maintains the digests if there are any. */
 export class LiveTally {

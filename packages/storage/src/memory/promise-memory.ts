@@ -1,13 +1,13 @@
 import type { Version } from '@kv/hlc';
 
 import { partitionOfHash } from '../record/record.js';
-import type { HashRange } from './hash-range.js';
-import { locationsIn } from './locations-in.js';
+import type { HashRange } from './index/hash-range.js';
+import { locationsIn } from './index/locations-in.js';
 import type { KeyObserver } from './key-observers.js';
-import { KeyOrders } from './key-orders.js';
+import { KeyOrders } from './key-order/key-orders.js';
 import { ReadableMemory } from './readable-memory.js';
-import { keyHashWord, lengthAt, stampAt } from './record-words.js';
-import { locationOf, type Segment, wordOf } from './segment.js';
+import { keyHashWord, lengthAt, stampAt } from './records/record-words.js';
+import { locationOf, type Segment, wordOf } from './records/segment.js';
 
 /**
  * The highest promise of each key. Promises lie in the records' segments, so the log and the cleaner treat both alike. They have

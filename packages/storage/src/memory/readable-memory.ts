@@ -3,12 +3,12 @@ import { compareBytes } from '../record/compare-bytes.js';
 import type { RecordView } from '../record/record.js';
 import { identityAt } from '../record/remainder.js';
 import type { Digests } from './digests.js';
-import { FetchAhead } from './fetch-ahead.js';
-import { HashIndex } from './hash-index.js';
-import { hashesOfPartition } from './hash-range.js';
-import type { HashTable } from './hash-table.js';
+import { FetchAhead } from './index/fetch-ahead.js';
+import { HashIndex } from './index/hash-index.js';
+import { hashesOfPartition } from './index/hash-range.js';
+import type { HashTable } from './index/hash-table.js';
 import { KeyObservers } from './key-observers.js';
-import { KeyWords } from './key-words.js';
+import { KeyWords } from './records/key-words.js';
 import {
   expiryAt,
   flagsAt,
@@ -22,9 +22,9 @@ import {
   timestampHighWord,
   timestampLowWord,
   valueLengthWord,
-} from './record-words.js';
-import { type Segment, slotOf, wordOf } from './segment.js';
-import type { SegmentSpace } from './segment-space.js';
+} from './records/record-words.js';
+import { type Segment, slotOf, wordOf } from './records/segment.js';
+import type { SegmentSpace } from './records/segment-space.js';
 
 export interface ReadableMemoryOptions {
   /** Several indexes may point into one space. */

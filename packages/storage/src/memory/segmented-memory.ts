@@ -5,7 +5,7 @@ import type { LogPosition } from '../log/log-position.js';
 import { expiryFlag, flagsOffset, promiseFlag, recordBytes, tombstoneFlag } from '../record/record-layout.js';
 import { readRecords, type RecordView } from '../record/record.js';
 import { Digests } from './digests.js';
-import { HashOrderCursor, oneAfterTheOther } from './hash-order-cursor.js';
+import { HashOrderCursor, oneAfterTheOther } from './index/hash-order-cursor.js';
 import { LiveTally } from './live-tally.js';
 import { PromiseMemory } from './promise-memory.js';
 import { ReadableMemory } from './readable-memory.js';
@@ -19,12 +19,12 @@ import {
   nodeWord,
   timestampAt,
   verifyAt,
-} from './record-words.js';
-import { locationOf, type Segment, segmentBytesMax, slotOf, wordOf } from './segment.js';
-import { SegmentSpace } from './segment-space.js';
-import { sealRecord, writeRecord } from './write-record.js';
-import { remainderBytesOf, writeRemainder } from './write-remainder.js';
-import { assertLittleEndian } from './xxh32-words.js';
+} from './records/record-words.js';
+import { locationOf, type Segment, segmentBytesMax, slotOf, wordOf } from './records/segment.js';
+import { SegmentSpace } from './records/segment-space.js';
+import { sealRecord, writeRecord } from './records/write-record.js';
+import { remainderBytesOf, writeRemainder } from './records/write-remainder.js';
+import { assertLittleEndian } from './records/xxh32-words.js';
 
 export interface RecordMemoryOptions {
   /** The number of partitions, a power of two. */

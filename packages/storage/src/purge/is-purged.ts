@@ -1,6 +1,6 @@
 import { physicalMs, type Timestamp } from '@kv/hlc';
 
-import { expiryAt, flagsAt, timestampAt } from '../memory/record-words.js';
+import { expiryAt, flagsAt, timestampAt } from '../memory/records/record-words.js';
 import { tombstoneFlag } from '../record/record-layout.js';
 
 /**

@@ -2,8 +2,8 @@ import type { Timestamp } from '@kv/hlc';
 
 import { purgeSliceRecords, purgeStepRecords } from '../limits.js';
 import { secondHashAt } from '../memory/digests.js';
-import { allHashes } from '../memory/hash-range.js';
-import { locationsIn } from '../memory/locations-in.js';
+import { allHashes } from '../memory/index/hash-range.js';
+import { locationsIn } from '../memory/index/locations-in.js';
 import type { KeyObserver } from '../memory/key-observers.js';
 import {
   hasIntentAt,
@@ -12,8 +12,8 @@ import {
   keyHashWord,
   timestampAt,
   wholeChecksumAt,
-} from '../memory/record-words.js';
-import { wordOf } from '../memory/segment.js';
+} from '../memory/records/record-words.js';
+import { wordOf } from '../memory/records/segment.js';
 import type { SegmentedMemory } from '../memory/segmented-memory.js';
 import { partitionOfHash } from '../record/record.js';
 import { isPurgedAt } from './is-purged.js';

@@ -1,5 +1,5 @@
 import { type BatchHeader, batchHeaderBytes } from '../log/frame.js';
-import { hashSliceBytes } from '../memory/record-words.js';
+import { hashSliceBytes } from '../memory/records/record-words.js';
 import type { RecoverySegment } from '../memory/record-memory.js';
 import type { Timers } from '../ports.js';
 import { batchContinuesFlag, fixedBytes, flagsOffset, totalLengthOffset } from '../record/record-layout.js';

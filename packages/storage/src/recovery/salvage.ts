@@ -1,4 +1,4 @@
-import { hashSliceBytes, verifyAt, verifyInSlices } from '../memory/record-words.js';
+import { hashSliceBytes, verifyAt, verifyInSlices } from '../memory/records/record-words.js';
 import { readU16, readU32 } from '../record/little-endian.js';
 import { partitionOfHash, recordLengthAt } from '../record/record.js';
 import {

@@ -1,5 +1,5 @@
 import type { RecoverySegment } from '../memory/record-memory.js';
-import { allocateMemory, Segment } from '../memory/segment.js';
+import { allocateMemory, Segment } from '../memory/records/segment.js';
 import type { ReaderMemory } from './file-reader.js';
 
 /** Provides temporary memory for examining records. */

@@ -1,6 +1,6 @@
-import type { LogPosition } from '../log/log-position.js';
-import { batchContinuesFlag } from '../record/record-layout.js';
-import type { AppendedBatch } from './record-memory.js';
+import type { LogPosition } from '../../log/log-position.js';
+import { batchContinuesFlag } from '../../record/record-layout.js';
+import type { AppendedBatch } from '../record-memory.js';
 import { flagsAt, lengthAt } from './record-words.js';
 import type { Segment } from './segment.js';
 

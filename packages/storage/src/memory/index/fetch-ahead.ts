@@ -1,9 +1,9 @@
-import { fixedBytes } from '../record/record-layout.js';
-import type { Digests } from './digests.js';
+import { fixedBytes } from '../../record/record-layout.js';
+import type { Digests } from '../digests.js';
 import type { HashIndex } from './hash-index.js';
 import type { HashTable } from './hash-table.js';
-import { keyHashWord, lengthAt, lengthWord } from './record-words.js';
-import { type Segment, slotOf, wordOf } from './segment.js';
+import { keyHashWord, lengthAt, lengthWord } from '../records/record-words.js';
+import { type Segment, slotOf, wordOf } from '../records/segment.js';
 
 /**
  * Prefetches what a group of lookups will need into the CPU cache, before the first of them is made.

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { keyBytesFormatMax } from '../limits.js';
+import { keyBytesFormatMax } from '../../limits.js';
 import { KeyArena } from './key-arena.js';
 
 function keyOf(bytes: number, fill: number): Uint8Array {

@@ -1,5 +1,5 @@
-import type { ScanOptions } from '../engine/engine.js';
-import { compareBytes } from '../record/compare-bytes.js';
+import type { ScanOptions } from '../../engine/engine.js';
+import { compareBytes } from '../../record/compare-bytes.js';
 import type { OrderedKeys } from './ordered-keys.js';
 
 /** Where a range begins or ends; the key itself belongs to it unless `open`. */

@@ -1,6 +1,6 @@
 import type { Timestamp, Version } from '@kv/hlc';
 
-import { faultOfFields } from '../record/record.js';
+import { faultOfFields } from '../../record/record.js';
 import {
   batchContinuesFlag,
   expiryFlag,
@@ -12,8 +12,8 @@ import {
   remainderFlag,
   renewedFlag,
   tombstoneFlag,
-} from '../record/record-layout.js';
-import { isStatusKey, statusKeyBytes } from '../record/status-key.js';
+} from '../../record/record-layout.js';
+import { isStatusKey, statusKeyBytes } from '../../record/status-key.js';
 import { PiecewiseXxh32, xxh32Words } from './xxh32-words.js';
 
 /**

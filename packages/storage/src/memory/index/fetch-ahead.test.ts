@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { encodeRecord } from '../record/encode-record.js';
+import { encodeRecord } from '../../record/encode-record.js';
 import { fetchedAhead, FetchAhead } from './fetch-ahead.js';
 import { HashIndex } from './hash-index.js';
-import { SegmentedMemory } from './segmented-memory.js';
+import { SegmentedMemory } from '../segmented-memory.js';
 
 const record = (number: number): Uint8Array =>
   encodeRecord({

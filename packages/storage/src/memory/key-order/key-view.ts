@@ -1,8 +1,8 @@
-import type { RecordView } from '../record/record.js';
-import { compareBytes } from '../record/compare-bytes.js';
+import type { RecordView } from '../../record/record.js';
+import { compareBytes } from '../../record/compare-bytes.js';
 import type { KeyOrder } from './key-order.js';
 import type { KeyRange } from './key-range.js';
-import type { FrozenState } from './frozen-state.js';
+import type { FrozenState } from '../frozen-state.js';
 
 /**
  * A range of the records of a frozen state, read in order while writes go on: the keys that are there now, merged with those that

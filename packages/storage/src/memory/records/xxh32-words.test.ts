@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 
-import { xxh32 } from '../record/xxh32.js';
+import { xxh32 } from '../../record/xxh32.js';
 import { KeyWords } from './key-words.js';
 import { PiecewiseXxh32, xxh32Words } from './xxh32-words.js';
 

@@ -1,9 +1,9 @@
-import { allHashes, hashesOfPartition } from './hash-range.js';
+import { allHashes, hashesOfPartition } from '../index/hash-range.js';
 import { KeyOrder } from './key-order.js';
-import type { KeyObserver } from './key-observers.js';
-import type { ReadableMemory } from './readable-memory.js';
-import { keyHashWord } from './record-words.js';
-import { wordOf } from './segment.js';
+import type { KeyObserver } from '../key-observers.js';
+import type { ReadableMemory } from '../readable-memory.js';
+import { keyHashWord } from '../records/record-words.js';
+import { wordOf } from '../records/segment.js';
 
 /** Holds the key orders that were requested, for the whole store or for single partitions. */
 export class KeyOrders implements KeyObserver {

@@ -1,9 +1,9 @@
 import { KeyArena } from './key-arena.js';
 import { OrderedKeys } from './ordered-keys.js';
-import { keyAt } from './record-words.js';
-import { wordOf } from './segment.js';
-import type { KeyObserver } from './key-observers.js';
-import type { ReadableMemory } from './readable-memory.js';
+import { keyAt } from '../records/record-words.js';
+import { wordOf } from '../records/segment.js';
+import type { KeyObserver } from '../key-observers.js';
+import type { ReadableMemory } from '../readable-memory.js';
 import { sortKeys } from './sort-keys.js';
 
 /**

@@ -1,6 +1,6 @@
 import type { HashIndex } from './hash-index.js';
 import type { HashRange } from './hash-range.js';
-import type { ReadableMemory } from './readable-memory.js';
+import type { ReadableMemory } from '../readable-memory.js';
 
 /**
  * Returns the locations of the first records of a range, in hash order. Records with the same hash are never

@@ -1,16 +1,16 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 
-import type { ScanOptions } from '../engine/engine.js';
-import { compareBytes } from '../record/compare-bytes.js';
-import { Cleaner } from './cleaner.js';
+import type { ScanOptions } from '../../engine/engine.js';
+import { compareBytes } from '../../record/compare-bytes.js';
+import { Cleaner } from '../cleaner.js';
 import { KeyArena } from './key-arena.js';
 import { KeyOrders } from './key-orders.js';
 import { KeyRange } from './key-range.js';
 import { KeyView } from './key-view.js';
-import { FrozenStates } from './frozen-states.js';
+import { FrozenStates } from '../frozen-states.js';
 import { OrderedKeys } from './ordered-keys.js';
-import { SegmentedMemory } from './segmented-memory.js';
+import { SegmentedMemory } from '../segmented-memory.js';
 import { sortKeys } from './sort-keys.js';
 
 const bytes = fc.uint8Array({ maxLength: 4, max: 3 });

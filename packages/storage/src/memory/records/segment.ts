@@ -1,6 +1,6 @@
-import { type RecordView, viewRecord } from '../record/record.js';
+import { type RecordView, viewRecord } from '../../record/record.js';
 import { copyOf, pooledBytesMax } from './copies.js';
-import type { RecoverySegment } from './record-memory.js';
+import type { RecoverySegment } from '../record-memory.js';
 import { expiryAt, isRemainderAt, lengthAt, verifyAt, verifyInSlices } from './record-words.js';
 
 /** The role of a segment. Only sealed segments may be cleaned. */

@@ -1,8 +1,8 @@
-import { compareBytes } from '../record/compare-bytes.js';
+import { compareBytes } from '../../record/compare-bytes.js';
 import type { KeyRange } from './key-range.js';
-import { flagsAt, headerWords, keyAt, keyBytesAt } from './record-words.js';
-import { wordOf } from './segment.js';
-import type { SegmentedMemory } from './segmented-memory.js';
+import { flagsAt, headerWords, keyAt, keyBytesAt } from '../records/record-words.js';
+import { wordOf } from '../records/segment.js';
+import type { SegmentedMemory } from '../segmented-memory.js';
 
 /**
  * Finds the few keys of a range by scanning all keys in slices. That is a tenth of the work of sorting them,

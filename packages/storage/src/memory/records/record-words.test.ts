@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 
-import { encodePromise, encodeRecord } from '../record/encode-record.js';
-import { encodeIntent } from '../record/intent.js';
-import { writeU32 } from '../record/little-endian.js';
-import { inspectRecord } from '../record/record.js';
+import { encodePromise, encodeRecord } from '../../record/encode-record.js';
+import { encodeIntent } from '../../record/intent.js';
+import { writeU32 } from '../../record/little-endian.js';
+import { inspectRecord } from '../../record/record.js';
 import {
   checksumOffset,
   flagsOffset,
@@ -13,8 +13,8 @@ import {
   valueLengthOffset,
   wholeBytes,
   wholeOffset,
-} from '../record/record-layout.js';
-import { xxh32 } from '../record/xxh32.js';
+} from '../../record/record-layout.js';
+import { xxh32 } from '../../record/xxh32.js';
 import { hashSliceBytes, verifyAt, verifyInSlices } from './record-words.js';
 
 describe('verifying a record over words', () => {

@@ -1,4 +1,4 @@
-import { expiryFlag, remainderFlag } from '../record/record-layout.js';
+import { expiryFlag, remainderFlag } from '../../record/record-layout.js';
 import {
   checksumWord,
   expiryWord,

@@ -1,4 +1,4 @@
-import { type RecordFields, writeFields } from '../record/encode-record.js';
+import { type RecordFields, writeFields } from '../../record/encode-record.js';
 import { flagsAt, headerWords, keyBytesAt, keyHashWord } from './record-words.js';
 import { sealRecord } from './write-record.js';
 import { xxh32Words } from './xxh32-words.js';

@@ -1,8 +1,8 @@
 import type { HashTable } from './hash-table.js';
-import type { LiveCursor, LiveSlice } from './record-memory.js';
-import { lengthAt } from './record-words.js';
-import { wordOf } from './segment.js';
-import type { ReadableMemory } from './readable-memory.js';
+import type { LiveCursor, LiveSlice } from '../record-memory.js';
+import { lengthAt } from '../records/record-words.js';
+import { wordOf } from '../records/segment.js';
+import type { ReadableMemory } from '../readable-memory.js';
 
 /**
  * Walks all records in hash order. Its position is a hash, so changes to the tables or segments between two
