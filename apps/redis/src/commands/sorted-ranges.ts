@@ -19,7 +19,7 @@ import { hints, nameOf, type Plan } from './step.js';
 
 type Order = 'byrank' | 'byscore' | 'bylex';
 
-/** What a command's name already says. ZRANGE and ZRANGESTORE leave both to their options. */
+/** A name such as ZREVRANGEBYSCORE fixes the order and the direction of a range. ZRANGE and ZRANGESTORE take both as options. */
 interface Given {
   readonly order?: Order;
   readonly isReversed?: boolean;

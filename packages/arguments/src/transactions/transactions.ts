@@ -24,7 +24,7 @@ export interface StepBounds {
 export interface TransactionPorts<Key, Value, Decoded, Version>
   extends Codecs<Key, Value, Decoded>, Pick<TimePorts, 'clock'> {
   readonly waits: Waits;
-  /** Without this port, pauses have their full length. */
+  /** Adds jitter to the pause before a commit is retried. Without it, each pause has its maximum length. */
   readonly random?: { float(): number };
   readonly timeoutMsDefault: number;
   /** Returns a copy of the options. @throws if they are wrong */

@@ -55,7 +55,7 @@ export function encodeIntent({ id, before, after }: Intent): Uint8Array {
   return bytes;
 }
 
-/** The values of the result are views of the record's. */
+/** Decodes the intent in a record. The old and the new value are not copied, and share the record's memory. */
 export function readIntent({ value: bytes, version }: Pick<RecordView, 'value' | 'version'>): Intent {
   const readEntry = (version: Version, offset: number, start: number): EntryState => {
     const length = readU32(bytes, offset + 8) - 1;

@@ -67,7 +67,7 @@ export class HashTable {
     return slot;
   }
 
-  /** Where the next table begins, given a hash of this one. Both are unsigned. */
+  /** Takes any hash in this table's range, and returns the first hash of the next table's range. Both are unsigned. */
   hashBehind(hash: number): number {
     const span = 2 ** (32 - this.depth);
     return hash + span - (hash % span);
@@ -143,7 +143,7 @@ export class HashTable {
   halves(): [HashTable, HashTable] {
     const bit = 31 - this.depth;
     let middle = 0;
-    // Entries are in order, with empty slots between them. Find the end of the last one without the bit.
+    // Entries are sorted by hash, so the lower half ends after the last entry whose hash has a 0 at `bit`.
     for (let word = 0; word < this.words.length; word += 2) {
       if (this.words[word + 1] !== 0 && ((this.words[word]! >>> bit) & 1) === 0) middle = word + 2;
     }
