@@ -21,7 +21,7 @@ export class Call<R> extends Operation<R, R> {
   readonly #send: CallRequest<R>['send'];
   readonly #isRetried: boolean;
   readonly #needs: Needs | undefined;
-  #controller: AbortController | undefined;
+  readonly #call = new UnaryCall(this);
 
   constructor(name: string, { send, first, isRetried = true, needs }: CallRequest<R>, bounds: Bounds) {
     super(noKey, 0, bounds);
@@ -41,23 +41,15 @@ export class Call<R> extends Operation<R, R> {
   }
 
   override start(contact: Contact): void {
-    const controller = new AbortController();
-    this.#controller = controller;
-    const { clock } = this.attempts!.ports;
-    this.#send(contact, { signal: controller.signal, timeoutMs: this.dueAtMs - clock.monotonicMs() }).then(
-      (response) => {
-        if (this.#controller === controller) this.complete(response, clock.monotonicMs());
-      },
-      (error: unknown) => {
-        if (this.#controller === controller) this.lost(toKvError(error), clock.monotonicMs());
-      },
+    const timeoutMs = this.dueAtMs - this.attempts!.ports.clock.monotonicMs();
+    this.#call.start(
+      (signal) => this.#send(contact, { signal, timeoutMs }),
+      (response, nowMs) => this.complete(response, nowMs),
     );
   }
 
   override end(end: AttemptEnd): void {
-    const controller = this.#controller;
-    this.#controller = undefined;
-    if (end !== 'answered') controller?.abort(end);
+    this.#call.end(end);
   }
 
   protected prepare(): number {
@@ -70,5 +62,39 @@ export class Call<R> extends Operation<R, R> {
 
   protected decode(response: R): R {
     return response;
+  }
+}
+
+/** Runs the gRPC call of an operation's current attempt, and ignores the late results of earlier attempts. */
+export class UnaryCall {
+  readonly #operation: Operation;
+  #controller: AbortController | undefined;
+
+  constructor(operation: Operation) {
+    this.#operation = operation;
+  }
+
+  get isInFlight(): boolean {
+    return this.#controller !== undefined;
+  }
+
+  start<R>(send: (signal: AbortSignal) => Promise<R>, answered: (response: R, nowMs: number) => void): void {
+    const controller = new AbortController();
+    this.#controller = controller;
+    const { clock } = this.#operation.attempts!.ports;
+    send(controller.signal).then(
+      (response) => {
+        if (this.#controller === controller) answered(response, clock.monotonicMs());
+      },
+      (error: unknown) => {
+        if (this.#controller === controller) this.#operation.lost(toKvError(error), clock.monotonicMs());
+      },
+    );
+  }
+
+  end(end: AttemptEnd): void {
+    const controller = this.#controller;
+    this.#controller = undefined;
+    if (end !== 'answered') controller?.abort(end);
   }
 }

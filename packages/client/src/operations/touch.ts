@@ -1,10 +1,10 @@
-import { toKvError } from '@kv/errors';
 import type { TouchRequest, TouchResponse } from '@kv/proto';
 
 import type { Contact } from '../discovery/member.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import type { AttemptEnd, Bounds } from './base-operation.js';
 import { BoundedWrite } from './bounded-write.js';
+import { UnaryCall } from './call.js';
 import { offered } from './offered.js';
 
 /** The only update that may be repeated. It travels in a call of its own, since sessions of released nodes do not know it. */
@@ -13,8 +13,7 @@ export class Touch extends BoundedWrite<boolean, TouchResponse> {
   readonly kind = 'write';
   protected readonly timestamps: TimestampBounds;
   readonly #request: TouchRequest;
-  /** Aborts the call in flight. */
-  #controller: AbortController | undefined;
+  readonly #call = new UnaryCall(this);
 
   constructor(request: TouchRequest, bounds: Bounds, timestamps: TimestampBounds) {
     super(request.key, 0, bounds);
@@ -27,33 +26,21 @@ export class Touch extends BoundedWrite<boolean, TouchResponse> {
   }
 
   override get isUnsent(): boolean {
-    return this.#controller === undefined;
+    return !this.#call.isInFlight;
   }
 
   override start({ connection }: Contact): void {
-    const { clock } = this.attempts!.ports;
-    if (!this.leaves(clock.monotonicMs())) return;
-    const controller = new AbortController();
-    this.#controller = controller;
-    const call = connection.touch?.(
-      { ...this.#request },
-      { signal: controller.signal, timeoutMs: this.timeoutMs },
-    );
-    offered(call, noTouch).then(
-      (response) => {
-        if (this.#controller === controller) this.#answered(response, clock.monotonicMs());
-      },
-      (error: unknown) => {
-        if (this.#controller === controller) this.lost(toKvError(error), clock.monotonicMs());
-      },
+    if (!this.leaves(this.attempts!.ports.clock.monotonicMs())) return;
+    const { timeoutMs } = this;
+    this.#call.start(
+      (signal) => offered(connection.touch?.({ ...this.#request }, { signal, timeoutMs }), noTouch),
+      (response, nowMs) => this.#answered(response, nowMs),
     );
   }
 
   override end(end: AttemptEnd): void {
     super.end(end);
-    const controller = this.#controller;
-    this.#controller = undefined;
-    if (end !== 'answered') controller?.abort(end);
+    this.#call.end(end);
   }
 
   protected prepare(nowMs: number): number {
