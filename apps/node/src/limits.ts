@@ -3,13 +3,16 @@
 const kibibyte = 1024;
 const mebibyte = 1024 * kibibyte;
 
-/** The largest request of a client. The largest value (1 MiB) and key (1 KiB) fit with ample room. */
+/** @limit The largest request message of a client. The largest key and value fit with ample room. */
 export const publicRequestBytesMax = 2 * mebibyte;
 
-/** The total size of the client requests in flight at a node. Further ones are refused as `overloaded`. */
+/** @limit The total size of the client requests in flight at a node. Further ones fail with `overloaded`. */
 export const inFlightBytesMax = 64 * mebibyte;
 
-/** The keys and values in flight on one connection. Further requests are refused as `overloaded`, to leave room for others. */
+/**
+ * @limit The keys and values in flight on one connection. Further requests fail with `overloaded`, which leaves room for other
+ * clients.
+ */
 export const clientBytesMax = 24 * mebibyte;
 
 /** A request counts this against `inFlightBytesMax`, beside its key and value. It is about the memory that it holds in flight. */
@@ -30,7 +33,7 @@ export const sessionBuildersIdleMax = 8;
 /** The operations in flight in one session. At this number the node stops reading, and the client's messages wait. */
 export const sessionOperationsMax = 16_384;
 
-/** The operations of all clients that a node begins or refuses in one turn of the event loop. Beyond this, connections take turns. */
+/** @limit The operations that a node begins or refuses in one turn of its event loop. If more are waiting, connections take turns. */
 export const operationsPerTurnMax = 2_048;
 
 /**
@@ -73,31 +76,44 @@ export const memberBytesMax = 32 * mebibyte;
 /** An operation counts this against `memberBytesMax`, beside its record or key. */
 export const operationOverheadBytes = 128;
 
-/** The client connections to the gRPC port. Calls on further ones are refused as `overloaded`. Members are not counted. */
+/**
+ * @limit The client connections to the gRPC port. Calls on further ones fail with `overloaded`. Other nodes are not counted.
+ * @setBy `--max-connections`
+ */
 export const connectionsMaxDefault = 10_000;
 
-/** A connection that has not finished its handshake within this time is closed. */
+/**
+ * @limit A connection that has not finished its handshake within this time is closed.
+ * @setBy `--handshake-timeout-ms`
+ */
 export const handshakeTimeoutMsDefault = 10_000;
 
-/** A connection without an open call is closed after this time. A session counts as a call. */
+/**
+ * @limit A connection without an open call is closed after this time. The `Session` stream of a client counts as a call.
+ * @setBy `--idle-timeout-ms`
+ */
 export const idleTimeoutMsDefault = 300_000;
 
-/** The requests in flight on one connection: half of what a node takes. Further ones are refused as `overloaded`. */
+/**
+ * @limit The requests in flight on one connection. Further ones fail with `overloaded`.
+ * @setBy `--max-client-requests`
+ * @remarks This is half of what a node takes.
+ */
 export const clientRequestsMaxDefault = 32_768;
 
 /**
- * The memory for the streams, unfinished requests and unread answers of all clients. Above it a node drops unauthenticated
- * clients first, and then the client that holds the most.
+ * @limit The memory for the streams, unfinished requests and unread replies of all clients. Beyond it a node drops unauthenticated
+ * clients first, and then the client that holds most.
  */
 export const connectionBytesMax = 256 * mebibyte;
 
-/** The bytes of answers that wait to be sent in a session. Above this, reads of large values are refused as `overloaded`. */
+/** @limit The replies that wait to be sent on one `Session` stream. Beyond this, reads of large values fail with `overloaded`. */
 export const answerBytesMax = 128 * mebibyte;
 
 /** The largest health check, which unauthenticated clients may send. It holds only the name of a service. */
 export const healthRequestBytesMax = 4 * kibibyte;
 
-/** The connections to the HTTP port, which serves scrapers, probes and a few browsers. */
+/** @limit The connections to the HTTP port, which serves metrics, health checks and the console. */
 export const httpConnectionsMax = 512;
 
 /** An HTTP connection with more unanswered requests than this is closed. Browsers and scrapers send one at a time. */
@@ -115,7 +131,10 @@ export const consolePageKeysMax = 20;
 /** The console's list shows at most this many bytes of each value. */
 export const consolePreviewBytesMax = 120;
 
-/** Lists that a node keeps live for consoles. Each holds a connection to the HTTP port. A further list is shown, but is not live. */
+/**
+ * @limit The lists of keys that a node keeps live for consoles. A further list is shown, but does not update itself.
+ * @remarks Each live list holds a connection to the HTTP port.
+ */
 export const consoleLiveListsMax = 64;
 
 /** A member that has not told its status within this time counts as down, for the console and for `/safe-to-restart`. */
@@ -137,10 +156,17 @@ export const clusterSecretLengthMin = 32;
 export const slowLinesPerSecondMax = 100;
 export const refusalLinesPerSecondMax = 2;
 
-/** The streams that one connection may have open. Further calls wait in the client. It is below the number that may be reset at once. */
+/**
+ * @limit The HTTP/2 streams that one connection may have open. Further calls wait in the client.
+ * @remarks This is below the number of streams that may be reset at once.
+ */
 export const concurrentStreamsMax = 512;
 
-/** After this many calls that were cancelled, or still may be, a client is told to reconnect. nghttp2 ends a connection at 1,000. */
+/**
+ * @limit A node counts the open and the cancelled calls of a connection, and the finished ones unless the client is `@kv/client`. The
+ * count of ended calls falls by 33 a second. At this limit the client is told to reconnect, because the HTTP/2 library ends a
+ * connection at 1,000.
+ */
 export const resetsPerConnectionMax = 900;
 
 /** The largest page of a partition, whatever a peer asks for, unless a single record is larger. */
@@ -251,17 +277,20 @@ export const replicationFactorMax = 9;
 /** The share of the memory limit that remainders may take before purging goes on without an owner that is away. */
 export const remainderShareMax = 0.1;
 
-/** How long a stopping node lets running requests finish. */
+/** @limit How long a stopping node lets requests in flight finish. */
 export const drainMs = 5_000;
 
-/** How long a stopping node then waits for its commits to settle their keys. */
+/** @limit How long a stopping node waits, after `drainMs`, for its commits to free their keys. */
 export const settlingMs = 1_000;
 
-/** How long a stop may take in all before the process ends regardless. */
+/** @limit How long a stop may take in all. Then the process exits regardless. */
 export const stopMs = 9_000;
 
 /** The characters of the log that may wait for standard output. Further lines are dropped, and counted. */
 export const logCharactersWaitingMax = mebibyte;
 
-/** The most prefixes of `--evict-prefix`. They travel with every answer to a probe, and each key that the hand passes is compared with all. */
+/**
+ * @limit The most prefixes that `--evict-prefix` may name.
+ * @remarks The prefixes travel with every answer to a probe, and eviction compares each key with all of them.
+ */
 export const evictPrefixesMax = 32;

@@ -1,2 +1,5 @@
-/** The most keys that one commit checks or writes. They are all blocked while it is in flight. */
+/**
+ * @limit The different keys that one commit or transaction reads, checks and writes, in a cluster and in an embedded store.
+ * @remarks All these keys are blocked while the commit is in flight.
+ */
 export const commitKeysMax = 128;

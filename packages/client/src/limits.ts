@@ -1,23 +1,35 @@
 /** Every limit of the client, with its reason. docs/LIMITS.md lists those that users can set or hit. */
 
-/** A key has 1 byte to 1 KiB, because it travels with every operation and is stored in every log record. */
+/**
+ * @limit The longest key. A key has at least one byte.
+ * @remarks A key travels with every operation, and is stored in every log record.
+ */
 export const keyBytesMax = 1024;
 
-/** A value has at most 1 MiB, because it is copied several times on its way. Larger data belongs in an object store. */
+/** @limit The largest value. A value is copied several times on its way, so keep larger data in an object store. */
 export const valueBytesMax = 1024 * 1024;
 
-/** The keys and values of a commit have at most this many bytes, so that it fits into a request of 2 MiB. */
+/**
+ * @limit The keys and values of one commit or transaction together.
+ * @remarks A commit must fit into a request of 2 MiB.
+ */
 export const commitBytesMax = 2_000_000;
 
-/** The longest time to live is 2^43 ms, or 278 years, so that the absolute expiry time stays exact. */
+/**
+ * @limit The longest time to live.
+ * @remarks Up to 2^43 ms, the absolute expiry time stays exact.
+ */
 export const ttlMsMax = 2 ** 43;
 
-/** The default time limit of a whole operation, retries included. */
+/**
+ * @limit The time-out of an operation, including its retries.
+ * @setBy `timeoutMs`
+ */
 export const timeoutMsDefault = 5_000;
 
 /**
- * The default time limit of each page of a scan. It is longer than an operation's, since nodes may have to sort all their keys
- * before they can answer.
+ * @limit The time-out for each page of a scan or a range. It is longer because a node may have to sort its keys first.
+ * @setBy `timeoutMs`
  */
 export const scanTimeoutMsDefault = 60_000;
 
@@ -80,8 +92,16 @@ export const queueBytesLeast = 32 * 1024;
  */
 export const lateAnswerMs = 200;
 
-/** The default limits on a client's pending operations and their bytes. Further operations fail with `overloaded`. */
+/**
+ * @limit The operations that one client may have in flight. Further ones fail with `overloaded`.
+ * @setBy `operationsMax`
+ */
 export const operationsMaxDefault = 65_536;
+
+/**
+ * @limit The total size of the operations that one client has in flight. Further ones fail with `overloaded`.
+ * @setBy `bytesMax`
+ */
 export const bytesMaxDefault = 128 * 1024 * 1024;
 
 /** The highest `busyPollMs`. A longer wait is not worth a busy CPU core. */
@@ -225,7 +245,7 @@ export const outageMs = 1_000;
 /** Replaces `outageMs` for a client that reaches only one node of a larger cluster, since that node may just be restarting. */
 export const loneEndpointOutageMs = 4_000;
 
-/** A node that has said nothing for this long must answer a status check before it gets an operation, since it may be frozen. */
+/** @limit A node that has said nothing for this long is checked before it gets an operation, since it may be frozen. */
 export const heardMsMax = 2_000;
 
 /** If a status check takes longer than this, operations go to other nodes until it is answered. */
@@ -242,9 +262,9 @@ export const backoffMsFirst = 25;
 export const backoffMsMax = 1_000;
 
 /**
- * How far ahead of the estimated server time the version of a write may lie. Narrower than the clocks' drift bound (500 ms), so
- * that a retry, which has to lie above it, is still within the bound (protocol rule 11). A link whose round trip
- * takes longer than this cannot be written over.
+ * @limit The longest round trip between a client and the nodes. Over a slower link, writes fail.
+ * @remarks The version of a write may lie this far ahead of the estimated server time. That is less than the clocks' drift bound (500
+ * ms), so that a retry, which has to lie above it, is still within the bound (protocol rule 11).
  */
 export const timestampWindowMs = 400;
 
@@ -278,16 +298,22 @@ export const ringLookOperations = 256;
 /** `update` sends no write in this last share of its time: one that is cut off by the deadline would end `unknown`. */
 export const updateReserveShare = 0.1;
 
-/** How long a lock outlives a holder that has died, unless the caller gives `ttlMs`. */
+/**
+ * @limit How long a lock outlives a holder that has died.
+ * @setBy `ttlMs` of `lock`
+ */
 export const lockTtlMsDefault = 10_000;
 
-/** A holder counts its lease shorter than the lock's time to live by this: twice the clocks' drift bound (protocol rule 34). */
+/**
+ * @limit A holder that cannot extend its lock gives it up this long before it expires, to allow for clock drift.
+ * @remarks The margin is twice the clocks' drift bound (protocol rule 34).
+ */
 export const leaseMarginMs = 1_000;
 
 /** A holder compares its lease with the wall clock this often, so it notices within a second that the lease ended during a suspend. */
 export const leaseCheckMs = 500;
 
-/** A shorter time to live would leave a lease that ends before a failed extension can be repeated. */
+/** @limit The shortest time to live of a lock. A shorter one would leave no time to retry a failed extension. */
 export const lockTtlMsMin = 2 * leaseMarginMs;
 
 /** A lock is extended this many times per lease, which leaves two thirds of the lease for retries. */
@@ -296,7 +322,7 @@ export const extensionsPerLease = 3;
 /** After a failed extension the holder waits this share of the remaining lease, so it asks more often towards the end. */
 export const extensionPauseShare = 1 / 16;
 
-/** A watch wakes the waiter for a lock. While that watch is stale or refused, the waiter asks for the lock at least this often. */
+/** @limit A client that waits for a lock polls at least this often while its watch of the lock is stale or refused. */
 export const lockPollMsMax = 500;
 
 /**
@@ -310,7 +336,10 @@ export const lockRequestsMax = 5;
 /** A request for a lock gets at least this time, even shortly before a deadline. With less it would probably end `unknown`. */
 export const lockRequestMsMin = 250;
 
-/** A watch that has waited this long for a mark is reported as stale, and calls another node. Marks come every second. */
+/**
+ * @limit A watch that gets no `synced` for this long reports `stale`, and connects to another node.
+ * @remarks Nodes send a mark every second.
+ */
 export const markSilenceMsMax = 5_000;
 
 /**
@@ -328,11 +357,18 @@ export const watchBackoffMsMax = 3_000;
  */
 export const connectionWatchesMax = 256;
 
-/** The default limit on the stored keys and values of a mirror. A mirror that stays beyond it ends with `memory-full`. */
+/**
+ * @limit The keys and values that a mirror may hold. A mirror that stays beyond this ends with `memory-full`. While it catches up it
+ * may hold twice as much.
+ * @setBy `bytesMax` of `mirror`
+ */
 export const mirrorBytesMaxDefault = 64 * 1024 * 1024;
 
 /** Each entry of a mirror counts this many extra bytes, which is about what its objects take. */
 export const mirrorEntryOverheadBytes = 384;
 
-/** By default `mirror` rejects if its first sync takes longer than this. */
+/**
+ * @limit How long `mirror()` waits for its first complete copy.
+ * @setBy `timeoutMs` of `mirror`
+ */
 export const mirrorTimeoutMsDefault = 30_000;

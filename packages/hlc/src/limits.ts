@@ -14,8 +14,8 @@ export const timestampsPerMs = 4_096;
 export const physicalMsMax = 2 ** 41 - 1;
 
 /**
- * Clocks may be this far apart by default. NTP keeps machines within tens of milliseconds, so half a second
- * means a fault.
+ * @limit How far the clocks of the nodes may differ. A node whose clock is further off stops coordinating.
+ * @remarks NTP keeps machines within tens of milliseconds, so half a second means a fault.
  */
 export const maxDriftMsDefault = 500;
 /** With a smaller bound, network latency would look like drift. */
@@ -24,8 +24,8 @@ export const maxDriftMsMin = 10;
 export const maxDriftMsMax = 3_600_000;
 
 /**
- * A time that a client chose can move a clock at most this far ahead. Sound clocks differ by less, and
- * clients allow their writes 400 ms.
+ * @limit How far ahead of its wall clock a timestamp from a client can move the logical clock of a node.
+ * @remarks Sound clocks differ by less, and clients allow their writes 400 ms.
  */
 export const followedMsMax = 20;
 

@@ -23,13 +23,16 @@ export const scanPageRecordsMax = 512;
 /** The most bytes in a replica's page of a scan, unless a single record is larger. */
 export const scanPageBytesMax = 256 * 1024;
 
-/** The most pages of scans and ranges that a node fetches at once, each of up to 1 MiB from each owner. Others wait for their turn. */
+/**
+ * @limit The pages of scans and ranges that a node fetches at once. Further ones wait.
+ * @remarks A page takes up to 1 MiB from each owner.
+ */
 export const pagesMax = 32;
 
-/** The most pages that a node fetches at once for one connection. It is twice what one scan fetches ahead. */
+/** @limit The pages that a node fetches at once for one connection. This is twice what one scan fetches ahead. */
 export const clientPagesMax = 16;
 
-/** The most bytes that all scans of a node hold before their readers ask for them. Beyond it scans fetch one page at a time. */
+/** @limit The records that all scans of a node may read ahead. Beyond this, scans fetch one page at a time. */
 export const readAheadBytesMax = 64 * 1024 * 1024;
 
 /** The most records that a range asks of one replica for one page. They take the replica about a millisecond. */
@@ -159,8 +162,9 @@ export const recordsReturnedMax = 64;
 export const staleTimeMsMax = 250;
 
 /**
- * After a promise, an owner refuses the ballots of other members for this long, unless the record arrives. The lease covers a slow sync. It is
- * also how long a key is blocked when its coordinator dies during a ballot.
+ * @limit How long the updates and strong reads of a key wait if a node dies in the midst of updating it.
+ * @remarks After a promise, an owner refuses the ballots of other members for this long, unless the record arrives. The lease covers a
+ * slow sync.
  */
 export const ballotLeaseMs = 500;
 
@@ -192,8 +196,9 @@ export const ticketGapTimestamps = 512;
 export const forwardedReadMs = 250;
 
 /**
- * The most keys in the commits that a node coordinates at a time. Each costs two ballots, so more would use up the time that
- * clients allow for timestamps (rule 11).
+ * @limit The keys of all commits on several keys that a node coordinates at a time. A key that an earlier one of them writes too
+ * counts eight times. Further commits are refused with `overloaded`, and the client retries.
+ * @remarks Each key costs two ballots, so more would use up the time that clients allow for timestamps (rule 11).
  */
 export const commitKeysInFlightMax = 1_024;
 
@@ -203,45 +208,57 @@ export const commitKeysInFlightMax = 1_024;
  */
 export const contendedKeyWeight = 8;
 
-/** A client whose commit is refused because too many keys are in flight is told to wait this long. */
+/** @limit How long a client is told to wait when its commit is refused because of `commitKeysInFlightMax`. */
 export const commitRetryMs = 50;
 
 /** No decision of a commit begins in this last share of its time, because one that the deadline cuts off would end `unknown`. */
 export const decisionReserveShare = 0.25;
 
-/** A transaction that is this old is closed by an operation that waits for it (rule 54). */
+/**
+ * @limit The age of a commit at which operations stop waiting for its keys. They then abort it if it is undecided, and otherwise apply
+ * its write themselves.
+ * @remarks Rule 54 says how they close the transaction.
+ */
 export const intentPatienceMs = 500;
 
-/** The leftovers of transactions that a member finishes at a time. */
+/** @limit The records of abandoned transactions that a node cleans up at a time. */
 export const leftoversAtOnce = 32;
 
 /** The most keys with open promises that one page names. If there are more, the page ends at the last one named. */
 export const pagePromisesMax = 256;
 
 /**
- * The most watches that one node serves at a time. Each holds an HTTP/2 stream and gets a mark every second. A further one is refused at once.
+ * @limit The watches that one node serves at a time. Further ones fail with `overloaded`. One user gets at most seven eighths of those
+ * that other users leave free.
+ * @remarks Each watch holds an HTTP/2 stream, and gets a mark every second.
  */
 export const watchesMax = 8_192;
 
-/** The most bytes of changed keys that one watch has not read yet. Beyond it the call ends, and the client lists again. */
+/** @limit The changed keys that one watch has yet to read. Beyond this it reports `stale`, and lists its keys again. */
 export const notedBytesMax = 16 * 1024 * 1024;
 
-/** The most bytes of changed keys that all watches of a node have not read yet. Beyond it the call of the watch that is furthest behind ends. */
+/**
+ * @limit The changed keys that all watches of a node have yet to read. Beyond this the watch that is furthest behind lists its keys
+ * again.
+ */
 export const allNotedBytesMax = 256 * 1024 * 1024;
 
-/** The most bytes of changed keys that an owner keeps until a watching node fetches them. Beyond it the watches of that node list again. */
+/**
+ * @limit The changed keys that a replica keeps for a watching node which has not fetched them. Beyond this the watches of that node
+ * list their keys again.
+ */
 export const unsentNoticeBytesMax = 16 * 1024 * 1024;
 
 /** The limits on changed keys count each key as this many bytes more than its length. */
 export const noticeOverheadBytes = 48;
 
-/** A node reads a key for its watches at most once in this time, so a key that changes faster skips states. */
+/** @limit A node reads a key for its watches at most once in this time, so watches skip states of a key that changes faster. */
 export const watchRestMs = 10;
 
 /** The time between two marks of a watch. */
 export const markIntervalMs = 1_000;
 
-/** An owner that takes longer to answer a ping ends the calls of the watches that rely on it. */
+/** @limit If a replica does not answer for this long, the watches that rely on it report `stale`. */
 export const sourceSilenceMsMax = 2_000;
 
 /** A call waits this long at an owner for a notice. Pings find a broken stream sooner. */

@@ -1,6 +1,10 @@
-/** The default number of partitions: 100 nodes still hold about 30 each at factor 3, and a digest per partition stays small. */
+/**
+ * @limit The number of partitions of a new cluster. It cannot be changed later.
+ * @setBy `--partitions`
+ * @remarks With three copies, 100 nodes still hold about 30 partitions each, and a digest per partition stays small.
+ */
 export const partitionsDefault = 1_024;
-/** More partitions would make every view, digest and metric large for nothing. */
+/** @limit The largest number of partitions. More would only make every view, digest and metric larger. */
 export const partitionsMax = 65_536;
 
 /** With more replicas, every write would wait for machines that add nothing. */

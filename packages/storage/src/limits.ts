@@ -19,13 +19,19 @@ export const partitionsMax = 65_536;
 /** By default an engine for replication has as many partitions as the default ring. */
 export const partitionsDefault = 1024;
 
-/** The default time between syncs at durability `interval`. */
+/**
+ * @limit The time between two fsyncs at durability `interval`.
+ * @setBy `durabilityIntervalMs`
+ */
 export const durabilityIntervalMsDefault = 100;
 
 /** An application that can lose more than a minute of writes should use durability `os`. */
 export const durabilityIntervalMsMax = 60_000;
 
-/** The default time between checkpoints. */
+/**
+ * @limit The time between two checkpoints.
+ * @setBy `snapshotIntervalMs`
+ */
 export const snapshotIntervalMsDefault = 300_000;
 
 /** For intervals longer than a day, set the option to 0 and schedule checkpoints yourself. */
@@ -56,7 +62,10 @@ export const shortLogBytesMax = mebibyte;
  */
 export const logBatchBytesMax = 8 * mebibyte;
 
-/** The largest atomic batch. Its length is a 32-bit field, and it is written in one piece. */
+/**
+ * @limit The largest `batch` of an embedded store.
+ * @remarks A batch's length is a 32-bit field, and it is written in one piece.
+ */
 export const atomicBatchBytesMax = 512 * mebibyte;
 
 /** While the disk is full, the log retries after this delay, which doubles each time. */
@@ -138,21 +147,22 @@ export const stampsPerReading = 64;
 export const stagedBytesMax = mebibyte;
 
 /**
- * Records may take this share of the available memory. The rest is for the runtime, copies in flight, and
- * other processes.
+ * @limit The share of the memory of the machine or container that records may take. Beyond it puts fail with `memory-full`.
+ * @setBy `memoryBytesMax`
+ * @remarks The rest is for the runtime, copies in flight, and other processes.
  */
 export const memoryShareDefault = 0.6;
 
-/** A replica may exceed its memory limit by this share, for records that another replica has stored. */
+/** @limit A full node still takes records that another replica has stored. The reserve for them is this share of its memory limit. */
 export const memoryReserveShare = 0.25;
 
 /**
- * The smallest memory reserve. Replicas that fill up together differ by all writes in flight,
- * however small the limit is.
+ * @limit The smallest size of a node's memory reserve.
+ * @remarks Replicas that fill up together differ by all writes in flight, however small the limit is.
  */
 export const memoryReserveBytesMin = 64 * mebibyte;
 
-/** The other owners refuse puts once those that a full replica has missed come to this share of its memory reserve. */
+/** @limit Once a full node has missed puts worth this share of its memory reserve, the other replicas refuse puts too. */
 export const missedReserveShare = 0.25;
 
 /**
@@ -170,10 +180,7 @@ export const diskReservePerLiveBytes = 1.25;
 /** The smallest disk reserve, which leaves room for the small files. */
 export const diskReserveBytesMin = 256 * 1024;
 
-/**
- * A replica keeps up to this much of its disk free for deletes, repairs and small files, once puts have
- * filled the rest.
- */
+/** @limit The most disk space that a node keeps back for deletes, repairs and small files, in case puts fill the disk. */
 export const diskReserveBytesMax = 64 * mebibyte;
 
 /** A checkpoint leaves this much of the reserve to the log, or reads would fail while it is written. */
@@ -206,10 +213,17 @@ export const roomCheckpointDeadBytesMin = 32 * 1024;
 /** An embedded store has this many partitions, so that damage costs only a part of its keys. */
 export const storePartitions = 64;
 
-/** The default limit on an embedded store's keys. Longer keys are mostly values in disguise. */
+/**
+ * @limit The longest key of an embedded store.
+ * @setBy `keyBytesMax`
+ * @remarks Longer keys are mostly values in disguise.
+ */
 export const keyBytesMaxDefault = 1024;
 
-/** The default limit on an embedded store's values. A value is written and held in one piece. */
+/**
+ * @limit The largest value of an embedded store. A value is written and held in one piece.
+ * @setBy `valueBytesMax`
+ */
 export const valueBytesMaxDefault = 16 * mebibyte;
 
 /**
@@ -217,7 +231,7 @@ export const valueBytesMaxDefault = 16 * mebibyte;
  */
 export const valueBytesFormatMax = recordBytesMax - mebibyte;
 
-/** A time to live of more than a hundred years is probably in the wrong unit. */
+/** @limit The longest time to live in an embedded store. A longer one is probably in the wrong unit. */
 export const ttlMsMax = 3_155_760_000_000;
 
 /** An asynchronous iteration yields to the event loop after this many entries. */
@@ -251,8 +265,9 @@ export const purgeSliceRecords = 2_048;
 export const purgeStepRecords = 256;
 
 /**
- * The default timeout for the asynchronous function of an embedded `update`. Without it, a function that
- * never returns would block all updates of its key.
+ * @limit How long the asynchronous function of an embedded `update` may run. Other updates of the key wait for it. It is also the
+ * time-out of an embedded `transaction`.
+ * @setBy `timeoutMs` of `update`
  */
 export const updateTimeoutMsDefault = 5_000;
 
@@ -262,10 +277,7 @@ export const updateTimeoutMsMax = 2 ** 31 - 1;
 /** The time between two `synced` events of an embedded watch, as in a cluster. */
 export const watchMarkIntervalMs = 1_000;
 
-/**
- * The memory for changed keys that an embedded watch has not read yet. Beyond it the watch reports `stale`,
- * and lists again.
- */
+/** @limit The changed keys that an embedded watch has yet to read. Beyond this it reports `stale`, and lists its keys again. */
 export const watchNotedBytesMax = 16 * mebibyte;
 
 /**

@@ -1,8 +1,9 @@
 /** Every limit of this package, with its reason. */
 
 /**
- * The most bytes of changes that a client keeps for the reader of one watch. Beyond it the client stops receiving, and the node
- * notes the changed keys.
+ * @limit The changes that a client keeps for the busy reader of one watch, with the last state of each key. Beyond this it stops
+ * receiving until the reader has taken some.
+ * @remarks The node notes the changed keys meanwhile.
  */
 export const backlogBytesMax = 16 * 1024 * 1024;
 
