@@ -191,3 +191,19 @@ it.each([1, 2, 3, 4])(
     expect(await readFrom(network, new KvClient(['a:1', 'b:1'], {}, network.ports))).toEqual(['b:1']);
   },
 );
+
+it.each([
+  ['is skipped while a member answers', [], ['b:1']],
+  ['is followed if the whole cluster was wiped', ['b:1'], ['a:1']],
+])(
+  'a first server that starts empty, and is still a member for the client, %s',
+  async (_title, gone, used) => {
+    const network = createFakeCluster();
+    start(network, 'real', ['a:1', 'b:1'], { epoch: 5 });
+    const client = new KvClient(['a:1'], {}, network.ports);
+    await readFrom(network, client);
+    stop(network, ...gone);
+    start(network, 'real', ['a:1']);
+    expect(await readFrom(network, client)).toEqual(used);
+  },
+);

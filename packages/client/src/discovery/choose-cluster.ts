@@ -28,12 +28,13 @@ export function chooseCluster(current: Cluster | undefined, sightings: Sightings
 
 /**
  * Whether a node that describes `found` belongs to the client's cluster. A first server whose `--peers` names only itself creates the
- * same cluster id again when it is started empty after its removal. It is known by being alone in epoch 1, outside of a later view.
+ * same cluster id again when it is started empty after its removal. It is known by being alone in epoch 1 after a later view,
+ * which may still list it.
  */
 export function belongsTo(found: Cluster, own: Cluster | undefined): boolean {
   if (found.id !== own?.id) return false;
   const isAlone = found.epoch === 1 && found.addresses.length === 1;
-  return !isAlone || own.epoch <= 1 || own.addresses.includes(found.addresses[0]!);
+  return !isAlone || own.epoch <= 1;
 }
 
 /** Rule 3, for an endpoint of another cluster. A node without keys hides nothing, and must not stop a running application. */
@@ -76,7 +77,8 @@ function clustersOf(members: readonly Member[]): Cluster[] {
 
 /** Rule 4. Nodes of the current cluster that are only restarting must not look replaced. */
 function replaces(found: Cluster, current: Cluster, { listed, named }: Sightings): boolean {
-  if ([...listed, ...named].some(({ health }) => health?.cluster.id === current.id)) return false;
+  if ([...listed, ...named].some(({ health }) => health && belongsTo(health.cluster, current))) return false;
+  if (found.id === current.id && !current.addresses.includes(found.addresses[0]!)) return false;
   const isTakenOver = ({ health, base }: Member): boolean =>
     health?.cluster.id === found.id || found.addresses.includes(base.endpoint);
   // A lone node is a stray if it ran beside the cluster, or stands at an address that the cluster has left.

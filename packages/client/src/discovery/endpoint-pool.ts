@@ -212,7 +212,7 @@ export class EndpointPool {
 
   /** Changes to this cluster, or to none. */
   #use(cluster: Cluster | undefined): void {
-    if (cluster?.id === this.#cluster?.id) return;
+    if (cluster === this.#cluster) return;
     this.#cluster = cluster;
     this.onClusterLeft();
     for (const member of this.#members.values()) {
