@@ -118,6 +118,18 @@ describe('rule 26: one queue, one ballot', () => {
     },
   );
 
+  it('rule 29: a batch whose first read is lost takes a ballot, which frees the key', async () => {
+    const { cluster, a, b, c } = await start();
+    b.link = c.link = 'hangs';
+    void update(a, { kind: 'read' });
+    await cluster.timers.advanceAsync(250);
+    b.link = c.link = 'up';
+    let sum;
+    void update(a, increment).then((result) => (sum = sumOf(result)));
+    await cluster.timers.advanceAsync(roundResendMs);
+    expect(sum).toBe(1);
+  });
+
   it('rule 26: an update counts once if the first copy of its record is stored and the second is refused', async () => {
     const { cluster, a } = await start();
     const setWrites = (state: Member['link']) =>

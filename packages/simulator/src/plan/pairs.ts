@@ -7,8 +7,10 @@ export type Pair = readonly [profile: ProfileName, seed: number];
 export const pastFailures: readonly Pair[] = [
   ['lost-majority', 2396],
   ['lost-majority', 5052],
+  ['short-faults', 100566],
   ['transactions-crashes', 1803],
   ['transactions-sick', 134],
+  ['upkeep', 100619],
 ];
 
 /** Takes the profiles in turn. Each gets consecutive seeds of its own, because seeds take purging modes and watchers in turn. */

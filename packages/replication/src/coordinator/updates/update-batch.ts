@@ -18,7 +18,7 @@ import { physicalMs, type Timestamp, zeroTimestamp } from '@kv/hlc';
 import type { RecordView, TransactionId } from '@kv/storage';
 
 import { quorumError } from '../../errors.js';
-import { ballotLeaseMs, ballotPauseMsMax } from '../../limits.js';
+import { ballotLeaseMs, ballotPauseMsMax, roundResendMs } from '../../limits.js';
 import { isShown, type ReadAnswer, tellsVersion, type WriteAnswer } from '../../messages/replies.js';
 import { type Context, ownCopy, reportDefect, serverTime } from '../context.js';
 import type { GetResult } from '../requests.js';
@@ -105,7 +105,9 @@ export class UpdateBatch {
   }
 
   async #answerByRead(): Promise<boolean> {
-    const timeoutMs = this.#deadlineAtMs - this.#ports.newest().clock.monotonicMs();
+    const leftMs = this.#deadlineAtMs - this.#ports.newest().clock.monotonicMs();
+    // A read asks no owner twice, so a ballot takes over if its messages seem lost.
+    const timeoutMs = Math.min(leftMs, roundResendMs);
     const read = await this.#ports.read(this.#key, timeoutMs).catch(() => undefined);
     const state = read && this.#stateShownBy(read);
     const run = state && this.#dryRun(state);
