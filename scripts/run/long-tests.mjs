@@ -44,6 +44,7 @@ export const longTests = [
   'packages/simulator/test/hard-days.test.ts',
   'packages/simulator/test/large-clusters.test.ts',
   'packages/simulator/test/same-modules.test.ts',
+  'packages/simulator/test/scenarios.test.ts',
   'packages/simulator/test/watchdog.test.ts',
 ];
 

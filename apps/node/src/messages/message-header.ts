@@ -18,7 +18,7 @@ export interface HeaderOptions {
   purgeFloor(): Timestamp;
   /** Returns the error, if any, for a member of an older release. By default such members are accepted. */
   readonly olderMemberRefusal?: ((member: number, release: Release) => KvError | undefined) | undefined;
-  /** Returns the level of the data directory. Requests tell it, so that no owner refuses an intent only because no probe has told it yet (rule 57). */
+  /** Returns the level of the data directory. Requests tell it, so that no owner refuses an intent only because no probe has told it yet (rule 36). */
   readonly formatLevel?: (() => number) | undefined;
 }
 
@@ -71,7 +71,7 @@ export interface CheckedHeader extends Pick<RequestHeader, 'epoch' | 'from' | 'd
 /**
  * Refuses a message from another cluster before it is processed, because it would store keys where nobody looks for them.
  *
- * @throws KvError `wrong-epoch`, or `unimplemented` for a member that is too old (rule 33); not applied
+ * @throws KvError `wrong-epoch`, or `unimplemented` for a member that is too old (rule 36); not applied
  */
 export function checkedHeader(
   header: RequestHeader | undefined,
@@ -113,7 +113,7 @@ export function replyHeader(
  * Checks the header of a reply, and returns its facts.
  *
  * @throws ReplicaUnreachable with `sent` if the reply comes from another member than the one asked, or from one that is too
- *   old (rule 33). Such a reply counts neither as an answer nor as a refusal.
+ *   old (rule 36). Such a reply counts neither as an answer nor as a refusal.
  */
 export function openReplyHeader(
   header: ReplyHeader | undefined,
