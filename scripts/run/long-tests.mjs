@@ -42,6 +42,7 @@ export const longTests = [
   'packages/simulator/test/determinism.test.ts',
   'packages/simulator/test/failing-seed.test.ts',
   'packages/simulator/test/hard-days.test.ts',
+  'packages/simulator/test/invariants.test.ts',
   'packages/simulator/test/large-clusters.test.ts',
   'packages/simulator/test/same-modules.test.ts',
   'packages/simulator/test/scenarios.test.ts',

@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals';
 
+import { bugSeeds } from '../src/bugs/bug-seeds.js';
 import { bugNamed, drawPlan, runPlan } from '../src/index.js';
 
 it.each([
@@ -8,7 +9,8 @@ it.each([
 ])(
   'the bug %s breaks an invariant, which is logged and fails the run',
   async (name, invariant) => {
-    const plan = { ...drawPlan(1, { profile: 'transactions-races', nodes: 3 }), safetyMs: 8_000 };
+    const [profile, seed] = bugSeeds[name]!;
+    const plan = drawPlan(seed, { profile });
     const bug = { ...bugNamed(name)!, checker: 'defect' } as const;
     const { violations, trace } = await runPlan(plan, { bug, readable: true });
     expect(violations[0]).toMatchObject({ checker: 'defect', message: expect.stringContaining(invariant) });

@@ -182,6 +182,7 @@ function createContext(
     health: ports.health,
     random: ports.random,
     observer: ports.observer,
+    onDefect: ports.onDefect,
     peek: ports.peek?.bind(ports),
     ownership: new Ownership(placement, options.partitions),
     decisions: ports.decisions ?? soundDecisions,
