@@ -13,7 +13,7 @@ async function scenario({ client, sleep, nowMs }: Surroundings) {
     try {
       await kv.transaction((tx) => keys.forEach((key) => tx.put(key, '1')));
       const found = [];
-      for await (const { key } of kv.range()) found.push(key);
+      for await (const key of kv.keys()) found.push(key);
       if (nowMs() > 8_000) return found;
     } catch (error) {
       if (!isKvError(error) || error.code === 'internal') throw error;

@@ -69,7 +69,8 @@ function drawCluster(
     evictPrefixes: profile.hasCache === true ? prefixesOfNodes(nodes, profile) : undefined,
     lacksDiskReserve: profile.lacksDiskReserve,
     losesMajorities: profile.losesMajorities,
-    replicationFactor: (founders ?? nodes) >= 5 && random.float() < 0.25 ? 5 : Math.min(3, nodes),
+    replicationFactor:
+      (founders ?? nodes) >= 5 && random.float() < 0.25 && nodes >= 5 ? 5 : Math.min(3, nodes),
     partitions: profile.partitions ?? 16,
     durability: random.pick(profile.durabilities ?? ['always']),
     snapshotIntervalMs: random.float() < 0.7 ? 2_000 + random.below(15_000) : 0,
