@@ -39,7 +39,9 @@ describe('a seed that never ends', () => {
     const main = new URL('spinning-worker.mjs', import.meta.url);
     const workers = startWorkers(1, { main, missedHeartbeatsMax: 4 });
     const reports = await Promise.all(
-      [7, 8, 9].map((seed) => workers.run({ seed, nodes: undefined, bug: undefined, twice: false })),
+      [7, 8, 9].map((seed) =>
+        workers.run({ profile: 'mixed', seed, nodes: undefined, bug: undefined, twice: false }),
+      ),
     ).finally(() => workers.close());
     const told = reports.map(({ seed, violations }) => [seed, ...violations.map(({ message }) => message)]);
     expect(told).toEqual([

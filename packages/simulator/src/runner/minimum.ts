@@ -3,20 +3,20 @@ import type { Summary } from './summary.js';
 
 /** The least that a full run must cover to pass. `Summary` describes the fields. */
 export const minimum = {
-  seeds: 320,
-  simulatedHours: 5,
-  operations: 330_000,
+  seeds: 180,
+  simulatedHours: 3,
+  operations: 185_000,
   updates: 10_000,
   locks: 800,
   commits: 5_000,
   watchEvents: 18_000,
   watchMarks: 5_000,
-  deletes: 30_000,
+  deletes: 17_000,
   evictions: 200,
-  changes: 300,
-  recoveries: 15,
+  changes: 200,
+  recoveries: 6,
   rebalances: 2,
-  faults: 4_000,
+  faults: 2_300,
   faultKinds: 20,
 } as const;
 

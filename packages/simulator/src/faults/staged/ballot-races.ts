@@ -91,11 +91,11 @@ export function touchLate(stage: Stage): Promise<Undo | undefined> {
     await via(first, { kind: 'put', level: 'all', ttlMs: skewMs });
     for (const other of [second, third]) stage.slow(first, other, 3 * skewMs);
     const touch = via(first, { kind: 'touch' });
-    // The coordinator asks the spare owner after 50 ms, and that request has to be delayed too.
-    await stage.sleep(100);
+    // The coordinator asks the spare owner after 50 ms, and both owners again half a second later. Those requests have to be delayed too.
+    await stage.sleep(2 * skewMs);
     await stage.end();
     stage.slow(first, second, skewMs);
-    await stage.sleep(2 * skewMs);
+    await stage.sleep(100);
     await Promise.all([touch, via(second, { kind: 'get' })]);
   });
 }
