@@ -283,10 +283,11 @@ describe('files that change', () => {
     copyFileSync(path('users.yaml'), usersFile);
     await runKv(['users', 'remove', usersFile, 'ops']);
     await eventually('the node has read it', () => node.log().includes('read again'));
-    await expect(client.put('a', '2')).rejects.toMatchObject({
-      code: 'unauthenticated',
-      outcome: 'not-applied',
-    });
+    // The node also ends the session, once. A put that crosses that end gets no answer, so its outcome is unknown.
+    const put = () => client.put('a', '2').catch((error: unknown) => error);
+    const refusals = [await put(), await put()];
+    expect(refusals).toMatchObject([{ code: 'unauthenticated' }, { code: 'unauthenticated' }]);
+    expect(refusals).toContainEqual(expect.objectContaining({ outcome: 'not-applied' }));
     expect(node.log()).not.toContain(token.trim());
   });
 });
