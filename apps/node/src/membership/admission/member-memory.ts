@@ -137,7 +137,7 @@ export class MemberMemory {
   async close(): Promise<void> {
     this.#cancelTimer?.();
     this.#closed = true;
-    if (this.#cancelTimer !== undefined) this.#changes += 1;
+    if (this.#cancelTimer !== undefined || this.#writing !== undefined) this.#changes += 1;
     await this.#durable();
   }
 
@@ -160,25 +160,28 @@ export class MemberMemory {
       .map(({ member, incarnation }) => ({ member, incarnation }));
   }
 
+  /** This write does not count as a change. Answers to probes would wait for it, and a slow write would make this member seem frozen. */
   #writeLater(): void {
     if (this.#closed || this.#directory === undefined) return;
     this.#cancelTimer ??= this.#ports.timers.after(memberMemoryIntervalMs, () => {
       this.#cancelTimer = undefined;
-      this.#changes += 1;
       // A failure loses only recent lengths of logs, and the next write tries again.
-      this.#durable().catch(() => undefined);
+      if (this.#writing === undefined) this.#sharedWrite().catch(() => undefined);
+      else this.#writeLater();
     });
   }
 
   /** Resolves once every earlier change is on disk. One write runs at a time, and waiting callers share the next one. */
   async #durable(): Promise<void> {
     const changes = this.#changes;
-    while (this.#durableChanges < changes) {
-      this.#writing ??= this.#write().finally(() => {
-        this.#writing = undefined;
-      });
-      await this.#writing;
-    }
+    while (this.#durableChanges < changes) await this.#sharedWrite();
+  }
+
+  #sharedWrite(): Promise<void> {
+    this.#writing ??= this.#write().finally(() => {
+      this.#writing = undefined;
+    });
+    return this.#writing;
   }
 
   async #write(): Promise<void> {
