@@ -402,7 +402,10 @@ describe('rule 31: repetition', () => {
   it('rule 31: an update whose forwarding has no answer is not sent to another owner', async () => {
     const { cluster, a, b, c } = await start();
     a.link = 'lost';
-    await expect(update(c, increment)).rejects.toMatchObject({ outcome: 'unknown' });
+    await expect(update(c, increment)).rejects.toMatchObject({
+      outcome: 'unknown',
+      message: 'the owner of the key did not answer (lost); whether it takes effect is unknown',
+    });
     await cluster.settle();
     expect(b.coordinator.counters().ballots).toBe(0);
   });

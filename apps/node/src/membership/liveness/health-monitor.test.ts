@@ -6,7 +6,11 @@ import { PeerStates } from './peer-state.js';
 
 it.each([
   ['a probe that is refused at once leaves a forwarded update waiting', 5, 'answered'],
-  ['a probe that times out gives a forwarded update up', 1_000, 'given up'],
+  [
+    'a probe that times out gives a forwarded update up',
+    1_000,
+    'member 2 is sick: it has not answered a probe within 1000 ms',
+  ],
 ])('%s', async (_, probeMs, expected) => {
   const clock = createManualClock();
   const views = {
@@ -16,7 +20,9 @@ it.each([
   };
   const peerStates = new PeerStates();
   const health = new HealthMonitor(undefined, { clock, views, peerStates } as unknown as HealthMonitorPorts);
-  const update = health.unlessSick(2, Promise.resolve('answered')).catch(() => 'given up');
+  const update = health
+    .unlessSick(2, Promise.resolve('answered'))
+    .catch((error: unknown) => (error as Error).message);
   health.missed(2, { sentAtMs: clock.monotonicMs() - probeMs, timeoutMs: 1_000 });
   expect(await update).toBe(expected);
   expect([...health.avoided]).toEqual([2]);

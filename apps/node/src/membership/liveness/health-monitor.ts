@@ -35,7 +35,7 @@ export class HealthMonitor implements Health {
   /** The replica sets to which this member belongs. */
   #ownSets: readonly (readonly number[])[] = [];
   /** For each member, the functions that give up the calls which wait for it. */
-  readonly #calls = new Map<number, Set<() => void>>();
+  readonly #calls = new Map<number, Set<(reason: string) => void>>();
   readonly #beingProbed = new Set<number>();
   #probedAtMs = -Infinity;
 
@@ -63,7 +63,7 @@ export class HealthMonitor implements Health {
     state.answeredAtMs = this.#ports.clock.monotonicMs();
     state.isSilent = false;
     state.isDiskSlow = isDiskSlow === true;
-    if (isSick === true) this.#avoid(member);
+    if (isSick === true) this.#avoid(member, 'it says that it is cut off or that its disk hangs');
     else this.avoided.delete(member);
     this.#judge();
   }
@@ -78,7 +78,7 @@ export class HealthMonitor implements Health {
     state.isSilent = true;
     // A member that stops gracefully refuses probes at once, and still answers the calls that it has begun.
     const isTimedOut = this.#ports.clock.monotonicMs() - sentAtMs >= 0.9 * timeoutMs;
-    if (isTimedOut) this.#avoid(member);
+    if (isTimedOut) this.#avoid(member, `it has not answered a probe within ${timeoutMs} ms`);
     else this.avoided.add(member);
     this.#judge();
   }
@@ -105,7 +105,8 @@ export class HealthMonitor implements Health {
     const calls = this.#calls.get(member) ?? new Set();
     this.#calls.set(member, calls);
     return new Promise((resolve, reject) => {
-      const giveUp = (): void => reject(new ReplicaUnreachable(`member ${member} is sick`, { sent: true }));
+      const giveUp = (reason: string): void =>
+        reject(new ReplicaUnreachable(`member ${member} is sick: ${reason}`, { sent: true }));
       calls.add(giveUp);
       void call.then(resolve, reject).then(() => {
         calls.delete(giveUp);
@@ -119,9 +120,9 @@ export class HealthMonitor implements Health {
     await this.#disk?.close();
   }
 
-  #avoid(member: number): void {
+  #avoid(member: number, reason: string): void {
     this.avoided.add(member);
-    for (const giveUp of this.#calls.get(member) ?? []) giveUp();
+    for (const giveUp of this.#calls.get(member) ?? []) giveUp(reason);
   }
 
   #probePeer(member: number): void {

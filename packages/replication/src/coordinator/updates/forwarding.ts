@@ -1,5 +1,5 @@
 /** Brings an update to the first owner of its key that answers, so that one queue serves the whole cluster (rules 26 and 31). */
-import { isKvError, KvError } from '@kv/errors';
+import { isKvError, KvError, toKvError } from '@kv/errors';
 
 import { updateError } from '../../errors.js';
 import { forwardedReadMs } from '../../limits.js';
@@ -68,9 +68,7 @@ export class ForwardedUpdate extends Operation<never, never, UpdateResult> {
     const { request } = this.#route;
     const isAnswer = isKvError(thrown);
     const isTraceless = isAnswer ? thrown.outcome === 'not-applied' : !mayHaveBeenSent(thrown);
-    const error = isAnswer
-      ? thrown
-      : new KvError('unavailable', 'the owner of the key did not answer', { cause: thrown });
+    const error = isAnswer ? thrown : unanswered(thrown);
     const isResent = this.context.decisions.forwardsAgain({ isTraceless }) && isOfThatMember(error);
     const mayGoOn = traitsOf(request).resentAfter !== 'never' || isResent;
     if (mayGoOn && !this.isOver && !this.isLate()) this.#ask(place + 1);
@@ -80,6 +78,12 @@ export class ForwardedUpdate extends Operation<never, never, UpdateResult> {
   #fail(error: KvError, outcome: 'not-applied' | 'unknown'): void {
     this.reject(updateError(error, this.#route.request, outcome));
   }
+}
+
+/** The message names the cause, because an error's `cause` does not travel to the client. */
+function unanswered(cause: unknown): KvError {
+  const message = `the owner of the key did not answer (${toKvError(cause).message})`;
+  return new KvError('unavailable', message, { cause });
 }
 
 /**
