@@ -18,6 +18,12 @@ export interface DiskProbePorts {
 
 export const diskProbeFileName = 'disk-probe';
 
+/**
+ * `diskHangsMs` passes in this many timers, one after the other, so a long turn of the event loop counts as only one step. A write and
+ * its sync take several turns. With a single timer, a node that is short of CPU time would blame its disk.
+ */
+const waitSteps = 10;
+
 export class DiskProbe {
   hangs = false;
   readonly #directory: string;
@@ -57,7 +63,12 @@ export class DiskProbe {
   }
 
   async #await(work: Promise<void>): Promise<void> {
-    const cancelTimer = this.#ports.timers.after(diskHangsMs, () => this.#conclude(true));
+    let cancelTimer = (): void => undefined;
+    const wait = (steps: number): void => {
+      if (steps === 0) this.#conclude(true);
+      else cancelTimer = this.#ports.timers.after(diskHangsMs / waitSteps, () => wait(steps - 1));
+    };
+    wait(waitSteps);
     // A disk that fails or is full has answered. The engine reports that itself.
     await work.catch(() => undefined);
     cancelTimer();
