@@ -4,13 +4,13 @@ import { KvClient } from '@kv/client';
 import type { LocalNode } from '../src/index.js';
 import { countDuring, failuresOf } from './counting.js';
 import { range } from './in-flight.js';
+import { createMemoryStage } from './memory-stage.js';
 import { type SecuredCluster, startSecuredCluster } from './secured-cluster.js';
-import { createStage } from './stage.js';
 import { transferDuring } from './transferring.js';
 
 jest.setTimeout(300_000);
 
-const stage = createStage();
+const stage = createMemoryStage();
 let cluster: SecuredCluster;
 let counters: KvClient[];
 
