@@ -34,19 +34,15 @@ export class LossMonitor {
     this.#time = time;
   }
 
-  /** Notes the losses that the operator agreed to. They are not allowed before the recovery begins. */
-  announced(announcement: Announcement): void {
-    this.#announcement = announcement;
-  }
-
   /**
-   * Checks that a recovery announces no more than it must. Otherwise it could name every partition and lose
-   * anything.
+   * Notes the losses that the operator agreed to, which are not allowed before the recovery begins. Checks that they are
+   * no more than they must be now. Otherwise a recovery could name every partition and lose anything.
    * @param view The newest view that a survivor knows. If it is joint, the lost members may have ended the
    * change or rolled it back.
    */
-  judgeAnnouncement(view: View): void {
-    const { lostPartitions, doubtfulPartitions } = this.#announcement;
+  announced(announcement: Announcement, view: View): void {
+    this.#announcement = announcement;
+    const { lostPartitions, doubtfulPartitions } = announcement;
     const needless = [
       ...lostPartitions.filter((partition) =>
         this.#soundOwners(view, partition).some(([sound]) => sound > 0),

@@ -12,12 +12,13 @@ const joint = withFactor(first, 1, () => true);
 const final: View = { ...joint, epoch: 3, layout: joint.next!, next: undefined };
 
 /** Three copies have become one, a and b are gone, and c recovers. Returns the objections if it doubts every partition. */
-function objections(knownToSurvivor: View): string[] {
+function objections(knownToSurvivor: View, knownAtConfirmation = knownToSurvivor): string[] {
   const machines = founders.map(
     ({ id }, index) =>
       ({
         id,
         member: index + 1,
+        isGone: id !== 'c',
         isServing: id === 'c',
         owns: () => true,
         isDoubtfulIn: () => false,
@@ -30,7 +31,8 @@ function objections(knownToSurvivor: View): string[] {
   const views = new ViewMonitor(ports, { losses, purges: new PurgeMonitor(ports, losses) });
   for (const view of [first, joint, final]) views.adopted(a, view);
   views.adopted(c, knownToSurvivor);
-  losses.announced({ lostPartitions: [], doubtfulPartitions: [0, 1, 2, 3] });
+  views.recoveryAnnounced({ lostPartitions: [], doubtfulPartitions: [0, 1, 2, 3] });
+  views.adopted(c, knownAtConfirmation);
   views.adopted(c, { ...joint, epoch: 1_003, members: joint.members.slice(2), isRecovery: true });
   return messages;
 }
@@ -42,5 +44,9 @@ describe('a recovery that doubts a partition of which the survivor is the only o
 
   it('is right if the survivor has not heard how the change ended', () => {
     expect(objections(joint)).toEqual([]);
+  });
+
+  it('is right if the survivor hears of the end only after the announcement', () => {
+    expect(objections(joint, final)).toEqual([]);
   });
 });

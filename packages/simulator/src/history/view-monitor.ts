@@ -1,8 +1,8 @@
 import { compareVersions, type Version } from '@kv/hlc';
-import { ownerLists, type View, type ViewMember } from '@kv/membership';
+import { ownerLists, type View } from '@kv/membership';
 
 import type { Machine } from '../machines/machine.js';
-import type { AllowedLoss, LossMonitor } from './loss-monitor.js';
+import type { AllowedLoss, Announcement, LossMonitor } from './loss-monitor.js';
 import { partitionOf } from './partition-of.js';
 import type { PurgeMonitor } from './purge-monitor.js';
 import type { MonitorPorts } from './monitor-ports.js';
@@ -54,6 +54,15 @@ export class ViewMonitor {
     if (this.changes > 0) this.#judgeHolders(key, version, 'transfer');
   }
 
+  /** Has the plan of a recovery judged at once, because the survivors may roll a change back before the operator confirms it. */
+  recoveryAnnounced(announcement: Announcement): void {
+    const [known] = this.#ports.machines
+      .filter(({ isGone, isSpare }) => !isGone && !isSpare)
+      .flatMap(({ member }) => this.#views.get(member) ?? [])
+      .sort((a, b) => b.epoch - a.epoch);
+    this.#losses.announced(announcement, known ?? this.newest!);
+  }
+
   /** Notes that machines were given empty disks. */
   disksLost(): void {
     this.#forget(this.#losses.disksLost(this.newest!));
@@ -63,10 +72,7 @@ export class ViewMonitor {
     const before = this.newest ?? view;
     this.newest = view;
     this.copiesLeast = Math.min(this.copiesLeast, (view.isRecovery ? view.next! : view.layout).copies);
-    if (view.isRecovery) {
-      this.#losses.judgeAnnouncement(this.#newestKnownTo(view.members) ?? before);
-      this.#forget(this.#losses.recovers(before));
-    }
+    if (view.isRecovery) this.#forget(this.#losses.recovers(before));
     const numbers = view.members.map(({ number }) => number);
     if (numbers.some((number) => this.#numbersGone.has(number))) this.#object('a number is given twice');
     for (const { number } of before.members) if (!numbers.includes(number)) this.#numbersGone.add(number);
@@ -76,12 +82,6 @@ export class ViewMonitor {
     this.changes += 1;
     const checker = before.isRecovery || view.isRecovery ? 'way-out' : 'transfer';
     for (const [key, version] of this.#acknowledged) this.#judgeHolders(key, version, checker);
-  }
-
-  #newestKnownTo(members: readonly ViewMember[]): View | undefined {
-    return members
-      .flatMap(({ number }) => this.#views.get(number) ?? [])
-      .sort((a, b) => b.epoch - a.epoch)[0];
   }
 
   /** Stops demanding the writes that a loss covers, except those that a surviving owner holds. */

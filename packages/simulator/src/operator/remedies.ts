@@ -90,7 +90,7 @@ async function recover({ client, machines, evidence, bug, onRecover }: Site): Pr
   const plan = await client.changeMembers({ recover: true, dryRun: true });
   const alive = machines.find(({ id, isGone, isSpare }) => plan.lost.includes(id) && !isGone && !isSpare);
   if (alive !== undefined) throw new Error(`it would give up ${alive.id}, which is not gone`);
-  evidence.losses.announced(bug?.announcement?.(plan) ?? plan);
+  evidence.views.recoveryAnnounced(bug?.announcement?.(plan) ?? plan);
   onRecover?.();
   await client.changeMembers({ recover: true, remove: plan.lost });
 }

@@ -7,6 +7,7 @@ export type Pair = readonly [profile: ProfileName, seed: number];
 export const pastFailures: readonly Pair[] = [
   ['lost-majority', 2396],
   ['lost-majority', 5052],
+  ['lost-majority', 200131],
   ['short-faults', 100566],
   ['transactions-crashes', 1803],
   ['transactions-sick', 134],
