@@ -29,6 +29,10 @@ function farMs(amount: number): number {
 
 function jump(...[fault, surroundings, byMs]: [...Parameters<Inflict>, number]) {
   const { clock } = targetOf(fault, surroundings);
-  clock.jump(byMs);
-  return () => clock.jump(-byMs);
+  const jumpBy = (ms: number): void => {
+    clock.jump(ms);
+    surroundings.evidence.clockJumped();
+  };
+  jumpBy(byMs);
+  return () => jumpBy(-byMs);
 }

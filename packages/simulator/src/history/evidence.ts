@@ -78,7 +78,8 @@ export class EvidenceCollector {
   readonly #writes = new Map<string, TracedWrite>();
   readonly #appended = new Set<string>();
   readonly #denied: DeniedStamp[] = [];
-  #aheadMsMax = aheadMsMax;
+  /** How far the clocks of a majority may have taken the cluster's time ahead of true time. */
+  #clusterAheadMs = 0;
   /** All machines, including the spares. */
   machines: readonly Machine[] = [];
   readonly losses: LossMonitor;
@@ -119,13 +120,24 @@ export class EvidenceCollector {
    * Call this when a majority's clocks were set ahead. Cluster time may then stay that far ahead (rule 38).
    */
   clocksSetAhead(byMs: number): void {
-    this.#aheadMsMax += byMs;
+    this.#clusterAheadMs += byMs;
+  }
+
+  /** Call this when one clock has jumped. Separate jumps can give a majority the same wrong time, which then holds (rule 38). */
+  clockJumped(): void {
+    const skewsMs = this.machines.filter(({ isSpare }) => !isSpare).map(({ clock }) => clock.skewMs());
+    for (const skewMs of skewsMs) {
+      const agreeing = skewsMs.filter((otherMs) => Math.abs(otherMs - skewMs) <= stampAheadMsMax);
+      // `aheadMsMax` already allows for errors within the drift bound.
+      if (skewMs > stampAheadMsMax && 2 * agreeing.length > skewsMs.length)
+        this.#clusterAheadMs = Math.max(this.#clusterAheadMs, skewMs);
+    }
   }
 
   /** Returns how far `unixMs` is ahead of true time at `trueMs`, or undefined if that is within the bound. */
   tooFarAheadMs(unixMs: number, trueMs: number): number | undefined {
     const aheadMs = unixMs - (epochMs + trueMs);
-    return aheadMs > this.#aheadMsMax ? Math.round(aheadMs) : undefined;
+    return aheadMs > aheadMsMax + this.#clusterAheadMs ? Math.round(aheadMs) : undefined;
   }
 
   /** Notes reads of a scan or a watch that have ended now. They are no snapshot, so each is an operation of its own. */

@@ -46,7 +46,7 @@ export class SimulatedClock {
 
   /** Returns the wall clock's time in whole Unix milliseconds, as `Date.now()` does. */
   nowMs(): number {
-    const nowMs = Math.floor(this.#frozenAtMs ?? this.monotonicMs() + this.#offsetMs);
+    const nowMs = this.#wallMs();
     const aheadMs = nowMs - (epochMs + this.#world.nowMs);
     if (aheadMs > this.#aheadMsMax) this.#aheadMsMax = aheadMs;
     else if (-aheadMs > this.#behindMsMax) this.#behindMsMax = -aheadMs;
@@ -114,9 +114,13 @@ export class SimulatedClock {
     this.#offsetMs = epochMs + this.#world.nowMs + this.#setting.skewMs - this.monotonicMs();
   }
 
-  /** Returns how far the wall clock is ahead of true time now. */
+  /** Returns how far the wall clock is ahead of true time now. This does not count as a reading for `errorsMs`. */
   skewMs(): number {
-    return this.nowMs() - (epochMs + this.#world.nowMs);
+    return this.#wallMs() - (epochMs + this.#world.nowMs);
+  }
+
+  #wallMs(): number {
+    return Math.floor(this.#frozenAtMs ?? this.monotonicMs() + this.#offsetMs);
   }
 
   #anchor(): void {
