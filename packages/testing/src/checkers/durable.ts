@@ -60,5 +60,5 @@ function checkKept(
   if (kept !== undefined && compareVersions(kept, version) >= 0) return;
   if (kept === undefined && history.history.purges === true && key.mayBeHidden(version, Infinity)) return;
   const left = kept === undefined ? 'nothing' : textOfVersion(kept);
-  findings.report(key.key, [operation], () => `lost, ${left} is left: ${describeOperation(operation)}`);
+  findings.reportOperations(`lost, ${left} is left`, [operation]);
 }

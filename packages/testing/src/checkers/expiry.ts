@@ -1,4 +1,3 @@
-import { describeOperation } from './describe-operation.js';
 import type { Findings } from './findings.js';
 import type { ReadOperation, WriteOperation } from './history.js';
 import type { IndexedHistory } from './indexed-history.js';
@@ -23,9 +22,7 @@ export function checkExpiry(history: IndexedHistory, findings: Findings): void {
       findings.judged += 1;
       const wrong = wrongTime(put, { read, toleranceMs });
       if (wrong === undefined) continue;
-      const tell = (): string =>
-        `${wrong}, lives for ${put.ttlMs} ms: ${describeOperation(put)}; ${describeOperation(read)}`;
-      findings.report(key.key, [put, read], tell);
+      findings.reportOperations(`${wrong}, lives for ${put.ttlMs} ms`, [put, read]);
     }
   }
 }

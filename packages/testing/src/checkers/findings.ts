@@ -1,3 +1,4 @@
+import { describeOperation } from './describe-operation.js';
 import type { Operation } from './history.js';
 import type { CheckerName, Violation } from './verdict.js';
 
@@ -12,6 +13,15 @@ export class Findings {
   constructor(checker: CheckerName, violationsMax: number) {
     this.#checker = checker;
     this.#violationsMax = violationsMax;
+  }
+
+  /** Reports operations on one key, and describes each of them after the reason. */
+  reportOperations(why: string, operations: readonly Operation[]): void {
+    this.report(
+      operations[0]?.key,
+      operations,
+      () => `${why}: ${operations.map(describeOperation).join('; ')}`,
+    );
   }
 
   report(key: string | undefined, operations: readonly Pick<Operation, 'id'>[], message: () => string): void {

@@ -1,4 +1,3 @@
-import { describeOperation } from './describe-operation.js';
 import type { Findings } from './findings.js';
 import type { WriteOperation } from './history.js';
 import type { Version } from './basic-types.js';
@@ -21,7 +20,7 @@ export function checkHonestOutcome(history: IndexedHistory, findings: Findings):
       const isPartlyDenied = write.outcome === 'not-applied' || write.stamps.some(({ disowned }) => disowned);
       if (isPartlyDenied) denied.add(write);
       if (isPartlyDenied || write.outcome === 'ok') findings.judged += 1;
-      if (write.outcome === 'ok') checkVersion(key, write, findings);
+      if (write.outcome === 'ok') checkVersion(write, findings);
     }
   }
   if (denied.size === 0) return;
@@ -35,19 +34,14 @@ export function checkHonestOutcome(history: IndexedHistory, findings: Findings):
     if (writer === undefined || !denied.has(writer)) continue;
     const { version } = appended[index]!;
     if (!isDenied(writer, version)) continue;
-    findings.report(
-      writer.key,
-      [writer],
-      () => `answered "not applied", but ${textOfVersion(version)} was stored: ${describeOperation(writer)}`,
-    );
+    findings.reportOperations(`answered "not applied", but ${textOfVersion(version)} was stored`, [writer]);
   }
 }
 
-function checkVersion(key: KeyHistory, write: WriteOperation, findings: Findings): void {
+function checkVersion(write: WriteOperation, findings: Findings): void {
   const { stamps, version } = write;
   if (stamps.some((stamp) => !stamp.disowned && isSameVersion(stamp.version, version!))) return;
-  const tell = (): string => `told a version that is not its own: ${describeOperation(write)}`;
-  findings.report(key.key, [write], tell);
+  findings.reportOperations('told a version that is not its own', [write]);
 }
 
 type Denied = ReadonlySet<WriteOperation>;
@@ -66,12 +60,7 @@ function checkPreviousReport(
     !writers.every((each) => denied.has(each) && isDenied(each, previous.version))
   )
     return;
-  findings.report(
-    key.key,
-    [replaced, write],
-    () =>
-      `answered "not applied", but reported as replaced: ${describeOperation(replaced)}; ${describeOperation(write)}`,
-  );
+  findings.reportOperations('answered "not applied", but reported as replaced', [replaced, write]);
 }
 
 function checkRead(
@@ -91,11 +80,7 @@ function checkRead(
         ? byValue
         : undefined;
   if (writer === undefined) return;
-  findings.report(
-    key.key,
-    [writer, read],
-    () => `answered "not applied", but read: ${describeOperation(writer)}; ${describeOperation(read)}`,
-  );
+  findings.reportOperations('answered "not applied", but read', [writer, read]);
 }
 
 function isDenied({ outcome, stamps }: WriteOperation, version: Version | undefined): boolean {

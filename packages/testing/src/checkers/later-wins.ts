@@ -1,7 +1,6 @@
-import { describeOperation } from './describe-operation.js';
 import type { Findings } from './findings.js';
 import { Floor, versionRead } from './floor.js';
-import type { Operation, WriteOperation } from './history.js';
+import type { WriteOperation } from './history.js';
 import type { IndexedHistory } from './indexed-history.js';
 import { isStrong, isWrite, type KeyHistory } from './key-history.js';
 import { sweep } from './sweep.js';
@@ -51,7 +50,8 @@ function checkKey(key: KeyHistory, findings: Findings): void {
       const winner = [beaten, own].find(
         (floor) => floor?.version !== undefined && compareVersions(write.version!, floor.version) <= 0,
       );
-      if (winner !== undefined) report(key, { earlier: winner.operation!, later: write }, findings);
+      if (winner !== undefined)
+        findings.reportOperations('the later one does not win', [winner.operation!, write]);
     },
   });
 }
@@ -60,16 +60,4 @@ function floorOf(abandoned: Map<number, Floor>, { client }: WriteOperation): Flo
   let floor = abandoned.get(client);
   if (floor === undefined) abandoned.set(client, (floor = new Floor()));
   return floor;
-}
-
-function report(
-  { key }: KeyHistory,
-  { earlier, later }: { earlier: Operation; later: WriteOperation },
-  findings: Findings,
-): void {
-  findings.report(
-    key,
-    [earlier, later],
-    () => `the later one does not win: ${describeOperation(earlier)}; ${describeOperation(later)}`,
-  );
 }

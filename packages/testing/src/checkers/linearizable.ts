@@ -2,7 +2,7 @@ import { describeOperation } from './describe-operation.js';
 import type { Findings } from './findings.js';
 import type { IndexedHistory } from './indexed-history.js';
 import { isStrong, type KeyHistory } from './key-history.js';
-import { type Cluster, type Contradiction, registerClusters } from './register-clusters.js';
+import { type Cluster, registerClusters } from './register-clusters.js';
 import type { RegisterFigures } from './verdict.js';
 import { untoldConflicts, zoneConflicts } from './zones.js';
 
@@ -59,7 +59,7 @@ function checkKey(key: KeyHistory, { purges, figures, findings }: KeyContext): v
   figures.violatingClusters += violating;
   if (violating > 0) figures.violatingKeys += 1;
   if (findings === undefined) return;
-  for (const contradiction of contradictions) reportContradiction(key, contradiction, findings);
+  for (const { why, operations } of contradictions) findings.reportOperations(why, operations);
   for (const { cluster, within } of conflicts) {
     const operations = [...boundsOf(within), ...boundsOf(cluster)];
     const tell = (): string =>
@@ -74,21 +74,6 @@ function checkKey(key: KeyHistory, { purges, figures, findings }: KeyContext): v
         `nothing was found while a value was there: ${describeCluster(within)}, and ${describeOperation(read)}`,
     );
   }
-}
-
-const why: Record<Contradiction['why'], string> = {
-  'read-before-write': 'read before it was written',
-  'alive-after-expiry': 'alive after it had expired',
-  'never-written': 'never written',
-};
-
-function reportContradiction(key: KeyHistory, contradiction: Contradiction, findings: Findings): void {
-  const { operations } = contradiction;
-  findings.report(
-    key.key,
-    operations,
-    () => `${why[contradiction.why]}: ${operations.map(describeOperation).join('; ')}`,
-  );
 }
 
 /** The operations that span a zone. */

@@ -1,4 +1,3 @@
-import { describeOperation } from './describe-operation.js';
 import type { Findings } from './findings.js';
 import { Floor, isReadBelow, versionRead } from './floor.js';
 import type { Operation, ReadOperation } from './history.js';
@@ -39,12 +38,7 @@ function checkKey(history: IndexedHistory, key: KeyHistory, findings: Findings):
       if (!isTold(read) || seen.version === undefined) return;
       findings.judged += 1;
       if (isReadBelow(read, seen.version, { history, key })) {
-        const before = seen.operation!;
-        findings.report(
-          key.key,
-          [before, read],
-          () => `older than what was read before: ${describeOperation(before)}; ${describeOperation(read)}`,
-        );
+        findings.reportOperations('older than what was read before', [seen.operation!, read]);
         return;
       }
       const { answer } = read;
@@ -52,13 +46,7 @@ function checkKey(history: IndexedHistory, key: KeyHistory, findings: Findings):
         answer?.kind === 'value' &&
         hidden.version !== undefined &&
         isSameVersion(answer.version, hidden.version);
-      if (!isBack) return;
-      const before = hidden.operation!;
-      findings.report(
-        key.key,
-        [before, read],
-        () => `expired, then alive again: ${describeOperation(before)}; ${describeOperation(read)}`,
-      );
+      if (isBack) findings.reportOperations('expired, then alive again', [hidden.operation!, read]);
     },
   });
 }

@@ -15,10 +15,7 @@ import { textOfVersion } from './version-order.js';
  */
 export function checkNoPhantom(history: IndexedHistory, findings: Findings): void {
   for (const key of history.keys.values()) {
-    for (const clash of key.clashes) {
-      const tell = (): string => `one version, two writes: ${clash.map(describeOperation).join('; ')}`;
-      findings.report(key.key, clash, tell);
-    }
+    for (const clash of key.clashes) findings.reportOperations('one version, two writes', clash);
     for (let index = 0; index < key.reads.length; index += 1) checkRead(key, index, findings);
   }
   const { appended = [], finals = [] } = history.history.evidence;

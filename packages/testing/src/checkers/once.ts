@@ -1,4 +1,3 @@
-import { describeOperation } from './describe-operation.js';
 import { EarliestOthers } from './earliest-others.js';
 import type { Findings } from './findings.js';
 import { versionRead } from './floor.js';
@@ -66,7 +65,7 @@ function checkVersions(key: KeyHistory, stored: StoredVersions, findings: Findin
     const second = versions?.second;
     if (versions === undefined || second === undefined) continue;
     const both = `${textOfVersion(versions.first)} and ${textOfVersion(second)}`;
-    findings.report(key.key, [write], () => `took effect as ${both}: ${describeOperation(write)}`);
+    findings.reportOperations(`took effect as ${both}`, [write]);
   }
 }
 
@@ -95,8 +94,7 @@ function checkReturns(key: KeyHistory, findings: Findings): number {
       continue;
     }
     const story = [write, key.reads[firstRead[index]!]!, overwritten, last];
-    const tell = (): string => `seen, overwritten, seen again: ${story.map(describeOperation).join('; ')}`;
-    findings.report(key.key, story, tell);
+    findings.reportOperations('seen, overwritten, seen again', story);
   }
   return returns;
 }

@@ -1,4 +1,3 @@
-import { describeOperation } from './describe-operation.js';
 import type { Findings } from './findings.js';
 import { Floor, versionRead } from './floor.js';
 import type { WriteOperation } from './history.js';
@@ -46,7 +45,7 @@ function checkKey(key: KeyHistory, purges: boolean, findings: Findings): void {
           ? wrongValue(key, { write, value: previous.value, version: previous.version, floor })
           : wrongNone(write, floor, { hiding: (hiding ??= hidingStamps(key)), purges });
       if (because === undefined) return;
-      findings.report(key.key, [write], () => `${because}: ${describeOperation(write)}`);
+      findings.reportOperations(because, [write]);
     },
   });
 }

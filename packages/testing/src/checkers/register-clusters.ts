@@ -38,7 +38,7 @@ export interface RegisterClusters {
 }
 
 export interface Contradiction {
-  readonly why: 'read-before-write' | 'alive-after-expiry' | 'never-written';
+  readonly why: 'read before it was written' | 'alive after it had expired' | 'never written';
   readonly operations: readonly (WriteOperation | ReadOperation)[];
 }
 
@@ -63,7 +63,7 @@ export function registerClusters(key: KeyHistory, { purges }: { purges: boolean 
       continue;
     }
     const found = kind === 'nothing' ? initial : byWrite[writeSeenBy(key, index)];
-    if (found === undefined) contradictions.push({ why: 'never-written', operations: [read] });
+    if (found === undefined) contradictions.push({ why: 'never written', operations: [read] });
     else add(found, read);
   }
   const clusters: Cluster[] = initial.reads > 0 ? [initial] : [];
@@ -119,9 +119,9 @@ function contradictionsIn(cluster: Building, found: Contradiction[]): void {
   const { write, firstEnded, firstEndedMs, hiddenFirst, aliveLast } = cluster;
   if (write === undefined || firstEnded === undefined) return;
   if (firstEndedMs < write.beganMs) {
-    found.push({ why: 'read-before-write', operations: [write, firstEnded] });
+    found.push({ why: 'read before it was written', operations: [write, firstEnded] });
   }
   if (hiddenFirst !== undefined && aliveLast !== undefined && hiddenFirst.endedMs < aliveLast.beganMs) {
-    found.push({ why: 'alive-after-expiry', operations: [write, hiddenFirst, aliveLast] });
+    found.push({ why: 'alive after it had expired', operations: [write, hiddenFirst, aliveLast] });
   }
 }

@@ -1,4 +1,3 @@
-import { describeOperation } from './describe-operation.js';
 import type { Findings } from './findings.js';
 import { Floor, isReadBelow } from './floor.js';
 import type { IndexedHistory } from './indexed-history.js';
@@ -27,11 +26,7 @@ export function checkVisible(history: IndexedHistory, findings: Findings): void 
         if (version === undefined) return;
         findings.judged += 1;
         if (!isReadBelow(read, version, { history, key })) return;
-        findings.report(
-          key.key,
-          [write!, read],
-          () => `acknowledged, then not seen: ${describeOperation(write!)}; ${describeOperation(read)}`,
-        );
+        findings.reportOperations('acknowledged, then not seen', [write!, read]);
       },
     });
   }

@@ -5,7 +5,6 @@
  * "Not found" often does not tell its version. It gets the lowest place that it can have: every rule here is a lower bound, so
  * if any choice fits, that one does.
  */
-import { describeOperation } from '../describe-operation.js';
 import type { Findings } from '../findings.js';
 import { versionRead } from '../floor.js';
 import type { Operation, ReadOperation, WriteOperation } from '../history.js';
@@ -37,10 +36,7 @@ export function checkRealTime(key: KeyHistory, facts: RegisterFacts, findings: F
       // A write of unknown outcome may take effect long after its end.
       if (!isWrite(operation) || operation.outcome === 'ok') placed.set(operation, place);
       const other = place < least ? reached?.by : places.skipping(place);
-      if (other === undefined) return;
-      const tell = (): string =>
-        `no order fits: ${describeOperation(other)}; ${describeOperation(operation)}`;
-      findings.report(key.key, [other, operation], tell);
+      if (other !== undefined) findings.reportOperations('no order fits', [other, operation]);
     },
     ended: (operation) => {
       const place = placed.get(operation) ?? initial;
