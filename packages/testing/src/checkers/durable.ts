@@ -1,9 +1,9 @@
 import { describeOperation } from './describe-operation.js';
 import type { Findings } from './findings.js';
-import { Floor, versionRead } from './floor.js';
+import { Floor } from './floor.js';
 import type { Version } from './basic-types.js';
 import type { IndexedHistory } from './indexed-history.js';
-import { isStrong, isWrite, type KeyHistory } from './key-history.js';
+import type { KeyHistory } from './key-history.js';
 import { compareVersions, textOfVersion } from './version-order.js';
 
 /**
@@ -45,15 +45,7 @@ function checkKept(
   findings: Findings,
 ): void {
   const known = new Floor();
-  for (const operation of key.ended) {
-    if (!isStrong(operation)) continue;
-    const version = isWrite(operation)
-      ? operation.outcome === 'ok'
-        ? operation.version
-        : undefined
-      : versionRead(operation);
-    if (version !== undefined) known.raise(version, operation);
-  }
+  for (const operation of key.ended) known.raiseByAnswer(operation);
   const { version, operation } = known;
   if (version === undefined || operation === undefined) return;
   findings.judged += 1;

@@ -1,3 +1,4 @@
+import { firstIndexWhere } from './binary-search.js';
 import type { ReadOperation } from './history.js';
 import { isStrong, type KeyHistory } from './key-history.js';
 
@@ -38,13 +39,7 @@ export class EarliestOthers {
   }
 
   endedFirst(afterMs: number, write: number): ReadOperation | undefined {
-    let low = 0;
-    let high = this.#reads.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#reads[middle]!.beganMs > afterMs) high = middle;
-      else low = middle + 1;
-    }
+    const low = firstIndexWhere(this.#reads, ({ beganMs }) => beganMs > afterMs);
     const best = this.#first[low]!;
     if (best < 0) return undefined;
     return this.#reads[this.#seen[best] === write ? this.#second[low]! : best];

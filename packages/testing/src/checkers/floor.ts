@@ -1,7 +1,7 @@
 import type { Operation, ReadOperation, WriteOperation } from './history.js';
 import type { Version } from './basic-types.js';
 import type { IndexedHistory } from './indexed-history.js';
-import type { KeyHistory } from './key-history.js';
+import { isStrong, isWrite, type KeyHistory } from './key-history.js';
 import { compareVersions } from './version-order.js';
 
 /** Tracks the newest version seen so far, and the operation that it comes from. */
@@ -13,6 +13,13 @@ export class Floor {
     if (this.version !== undefined && compareVersions(version, this.version) <= 0) return;
     this.version = version;
     this.operation = operation;
+  }
+
+  /** Raises the floor to the version that a strong operation has read, or was acknowledged with. */
+  raiseByAnswer(operation: Operation): void {
+    if (!isStrong(operation) || (isWrite(operation) && operation.outcome !== 'ok')) return;
+    const version = isWrite(operation) ? operation.version : versionRead(operation);
+    if (version !== undefined) this.raise(version, operation);
   }
 
   /** Raises the floor to the newest version of the write that a replica may hold. */

@@ -1,3 +1,4 @@
+import { firstIndexWhere } from './binary-search.js';
 import type { WriteOperation } from './history.js';
 import type { Version } from './basic-types.js';
 import { compareVersions } from './version-order.js';
@@ -21,13 +22,6 @@ export class HidingWrites {
   }
 
   newestBefore(ms: number): Version | undefined {
-    let low = 0;
-    let high = this.#beganMs.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#beganMs[middle]! <= ms) low = middle + 1;
-      else high = middle;
-    }
-    return this.#newest[low - 1];
+    return this.#newest[firstIndexWhere(this.#beganMs, (beganMs) => beganMs > ms) - 1];
   }
 }

@@ -7,7 +7,6 @@ import type {
   ReadAnswer,
   ReadOperation,
   Scan,
-  ScannedRange,
   ScannedEntry,
   Stamp,
   WriteOperation,
@@ -20,12 +19,10 @@ import {
   UpdateRecorder,
   type UpdateStart,
 } from './updates/update-recorder.js';
+import { isSameVersion } from './version-order.js';
 import { type RecordedWatch, WatchRecorder, type WatchStart } from './watches/watch-recorder.js';
 
-export interface WriteStart {
-  readonly client: number;
-  readonly key: string;
-  readonly level: Level;
+export interface WriteStart extends ReadStart {
   /** The value is undefined for a delete. */
   readonly value: string | undefined;
   /** Is true for a put with a time to live. */
@@ -39,6 +36,8 @@ export interface ReadStart {
   readonly key: string;
   readonly level: Level;
 }
+
+type ScanStart = Pick<Scan, 'client' | 'level' | 'range'>;
 
 /**
  * A write that is being recorded. An operation that is never ended counts as one whose client got no answer.
@@ -74,7 +73,7 @@ export interface HistoryRecorder {
   lock(start: LockStart): RecordedLock;
   watch(start: WatchStart): RecordedWatch;
   /** Begins a scan of a range, or of all keys. A scan that is never ended is left out of the history. */
-  scan(start: { client: number; level: Level; range?: ScannedRange | undefined }): RecordedScan;
+  scan(start: ScanStart): RecordedScan;
   acknowledged(acknowledgement: Acknowledgement): void;
   appended(appended: Appended): void;
   final(state: FinalState): void;
@@ -152,12 +151,12 @@ class Recorder implements HistoryRecorder {
       id: operation.id,
       stamped: ({ timestamp, node }, facts) => {
         const version = { timestamp, node };
-        if (!stamps.some((stamp) => isSame(stamp.version, version)))
+        if (!stamps.some((stamp) => isSameVersion(stamp.version, version)))
           stamps.push({ version, disowned: false, ...facts });
       },
       disown: (versions) => {
         for (const stamp of stamps) {
-          if (versions.some((version) => isSame(version, stamp.version))) stamp.disowned = true;
+          if (versions.some((version) => isSameVersion(version, stamp.version))) stamp.disowned = true;
         }
       },
       ended: ({ outcome, version, previous = { kind: 'not-asked' } }) => {
@@ -202,15 +201,7 @@ class Recorder implements HistoryRecorder {
     return this.#watches.watch(start);
   }
 
-  scan({
-    client,
-    level,
-    range,
-  }: {
-    client: number;
-    level: Level;
-    range?: ScannedRange | undefined;
-  }): RecordedScan {
+  scan({ client, level, range }: ScanStart): RecordedScan {
     const beganMs = this.#moment();
     const entries: ScannedEntry[] = [];
     return {
@@ -268,8 +259,4 @@ class Recorder implements HistoryRecorder {
     this.#lastMs = Math.max(this.#clock.nowMs(), this.#lastMs + tieMs);
     return this.#lastMs;
   }
-}
-
-function isSame(a: Version, b: Version): boolean {
-  return a.timestamp === b.timestamp && a.node === b.node;
 }

@@ -1,5 +1,5 @@
 import type { Findings } from './findings.js';
-import { Floor, versionRead } from './floor.js';
+import { Floor } from './floor.js';
 import type { WriteOperation } from './history.js';
 import type { IndexedHistory } from './indexed-history.js';
 import { isStrong, isWrite, type KeyHistory } from './key-history.js';
@@ -31,16 +31,10 @@ function checkKey(key: KeyHistory, findings: Findings): void {
   const abandoned = new Map<number, Floor>();
   sweep(key, {
     ended: (operation) => {
-      if (!isStrong(operation)) return;
-      if (!isWrite(operation)) {
-        const version = versionRead(operation);
-        if (version !== undefined) beaten.raise(version, operation);
-      } else if (operation.outcome === 'ok') {
-        beaten.raise(operation.version!, operation);
-        beaten.raiseByStamps(operation);
-      } else if (operation.outcome === 'unknown') {
-        floorOf(abandoned, operation).raiseByStamps(operation);
-      }
+      beaten.raiseByAnswer(operation);
+      if (!isWrite(operation) || !isStrong(operation)) return;
+      if (operation.outcome === 'ok') beaten.raiseByStamps(operation);
+      else if (operation.outcome === 'unknown') floorOf(abandoned, operation).raiseByStamps(operation);
     },
     began: (write) => {
       if (!isWrite(write) || !isStrong(write) || write.outcome !== 'ok') return;

@@ -1,5 +1,5 @@
 import type { Findings } from './findings.js';
-import { Floor, isReadBelow, versionRead } from './floor.js';
+import { Floor, isReadBelow } from './floor.js';
 import type { Operation, ReadOperation } from './history.js';
 import type { IndexedHistory } from './indexed-history.js';
 import { isStrong, isWrite, type KeyHistory } from './key-history.js';
@@ -29,10 +29,8 @@ function checkKey(history: IndexedHistory, key: KeyHistory, findings: Findings):
   sweep(key, {
     ended: (operation) => {
       if (!isTold(operation)) return;
-      const version = versionRead(operation);
-      if (version === undefined) return;
-      seen.raise(version, operation);
-      if (operation.answer?.kind === 'hidden') hidden.raise(version, operation);
+      seen.raiseByAnswer(operation);
+      if (operation.answer?.kind === 'hidden') hidden.raiseByAnswer(operation);
     },
     began: (read) => {
       if (!isTold(read) || seen.version === undefined) return;

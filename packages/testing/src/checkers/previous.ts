@@ -1,5 +1,6 @@
+import { firstIndexWhere } from './binary-search.js';
 import type { Findings } from './findings.js';
-import { Floor, versionRead } from './floor.js';
+import { Floor } from './floor.js';
 import type { WriteOperation } from './history.js';
 import type { Version } from './basic-types.js';
 import type { IndexedHistory } from './indexed-history.js';
@@ -25,15 +26,7 @@ function checkKey(key: KeyHistory, purges: boolean, findings: Findings): void {
   const certain = new Floor();
   let hiding: HidingStamp[] | undefined;
   sweep(key, {
-    ended: (operation) => {
-      if (!isStrong(operation)) return;
-      const version = isWrite(operation)
-        ? operation.outcome === 'ok'
-          ? operation.version
-          : undefined
-        : versionRead(operation);
-      if (version !== undefined) certain.raise(version, operation);
-    },
+    ended: (operation) => certain.raiseByAnswer(operation),
     began: (write) => {
       if (!isWrite(write) || write.outcome !== 'ok') return;
       const { previous } = write;
@@ -92,13 +85,7 @@ function wrongNone(
   { hiding, purges }: { readonly hiding: readonly HidingStamp[]; readonly purges: boolean },
 ): string | undefined {
   if (floor === undefined) return undefined;
-  let low = 0;
-  let high = hiding.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (compareVersions(hiding[middle]!.version, floor) < 0) low = middle + 1;
-    else high = middle;
-  }
+  let low = firstIndexWhere(hiding, ({ version }) => compareVersions(version, floor) >= 0);
   // Only stamps of this very write are passed over, and it has few. An earlier attempt that was purged cannot be recognised.
   while (!purges && hiding[low]?.write === write) low += 1;
   const found = hiding[low];

@@ -1,9 +1,9 @@
 import { describeScan } from './describe-operation.js';
 import type { Findings } from './findings.js';
-import { Floor, versionRead } from './floor.js';
-import type { ReadOperation, Scan, ScannedEntry, ScannedRange } from './history.js';
+import { Floor } from './floor.js';
+import type { Scan, ScannedEntry, ScannedRange } from './history.js';
 import type { IndexedHistory } from './indexed-history.js';
-import { isStrong, isWrite, type KeyHistory } from './key-history.js';
+import { isWrite, type KeyHistory } from './key-history.js';
 import { compareVersions, isSameVersion, textOfVersion } from './version-order.js';
 
 /**
@@ -92,12 +92,8 @@ function checkKey(key: KeyHistory, scans: readonly JudgedScan[], findings: Findi
     if (scan.level === 'one') continue;
     for (; next < key.ended.length && key.ended[next]!.endedMs < scan.beganMs; next += 1) {
       const operation = key.ended[next]!;
-      if (!isStrong(operation)) continue;
-      if (!isWrite(operation)) {
-        const version = versionRead(operation);
-        if (version !== undefined) known.raise(version, operation);
-        if (version !== undefined && isHidden(operation)) hidden.raise(version, operation);
-      } else if (operation.outcome === 'ok') known.raise(operation.version!, operation);
+      known.raiseByAnswer(operation);
+      if (!isWrite(operation) && operation.answer?.kind === 'hidden') hidden.raiseByAnswer(operation);
     }
     if (known.version === undefined) continue;
     const entry = entries.get(key.key);
@@ -119,10 +115,6 @@ function checkKey(key: KeyHistory, scans: readonly JudgedScan[], findings: Findi
       return `${wrong} (${textOfVersion(known.version!)}): ${shown}`;
     });
   }
-}
-
-function isHidden({ answer }: ReadOperation): boolean {
-  return answer?.kind === 'hidden';
 }
 
 function describeEntry(scan: Scan, { key, value, version }: ScannedEntry): string {

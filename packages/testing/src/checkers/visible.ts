@@ -16,9 +16,7 @@ export function checkVisible(history: IndexedHistory, findings: Findings): void 
     const acknowledged = new Floor();
     sweep(key, {
       ended: (operation) => {
-        if (isWrite(operation) && isStrong(operation) && operation.outcome === 'ok') {
-          acknowledged.raise(operation.version!, operation);
-        }
+        if (isWrite(operation)) acknowledged.raiseByAnswer(operation);
       },
       began: (read) => {
         if (isWrite(read) || !isStrong(read) || read.answer === undefined) return;

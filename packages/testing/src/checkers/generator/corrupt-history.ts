@@ -1,8 +1,7 @@
 import type { SeededRandom } from '../../seeded-random.js';
 import type { FinalState, History, Operation, ReadOperation, Scan, WriteOperation } from '../history.js';
-import type { Version } from '../basic-types.js';
 import { isStrong, isWrite } from '../key-history.js';
-import { compareVersions } from '../version-order.js';
+import { compareVersions, isSameVersion } from '../version-order.js';
 
 export interface Corruption {
   readonly name: string;
@@ -38,30 +37,21 @@ const corruptions = {
     return read && other && withOperation(history, { ...read, answer: other.answer });
   },
   'nothing found': (history: History, random: SeededRandom) => {
-    const read = pick(
-      reads(history).filter(({ answer }) => answer?.kind === 'value'),
-      random,
-    );
+    const read = pick(readsOf(history, 'value'), random);
     return read && withOperation(history, { ...read, answer: { kind: 'nothing' } });
   },
   'another value': (history: History, random: SeededRandom) => {
-    const read = pick(
-      reads(history).filter(({ answer }) => answer?.kind === 'value'),
-      random,
-    );
+    const read = pick(readsOf(history, 'value'), random);
     if (read?.answer?.kind !== 'value') return undefined;
     const { version } = read.answer;
     return withOperation(history, { ...read, answer: { kind: 'value', value: 'garbage', version } });
   },
   'alive again': (history: History, random: SeededRandom) => {
-    const read = pick(
-      reads(history).filter(({ answer }) => answer?.kind === 'hidden'),
-      random,
-    );
+    const read = pick(readsOf(history, 'hidden'), random);
     if (read?.answer?.kind !== 'hidden') return undefined;
     const { version } = read.answer;
     const value = writes(history).find(({ stamps }) =>
-      stamps.some((stamp) => isSame(stamp.version, version)),
+      stamps.some((stamp) => isSameVersion(stamp.version, version)),
     )?.value;
     return value === undefined
       ? undefined
@@ -87,20 +77,14 @@ const corruptions = {
     return withOperation(history, { ...write, stamps: [...write.stamps, { version, disowned: false }] });
   },
   'another previous value': (history: History, random: SeededRandom) => {
-    const write = pick(
-      acknowledged(history).filter(({ previous }) => previous.kind === 'value'),
-      random,
-    );
+    const write = pick(replacing(history), random);
     const values = writes(history).filter(({ key, value }) => key === write?.key && value !== undefined);
     const value = pick(values, random)?.value;
     if (write === undefined || value === undefined) return undefined;
     return withOperation(history, { ...write, previous: { kind: 'value', value, version: undefined } });
   },
   'no previous value': (history: History, random: SeededRandom) => {
-    const write = pick(
-      acknowledged(history).filter(({ previous }) => previous.kind === 'value'),
-      random,
-    );
+    const write = pick(replacing(history), random);
     return write && withOperation(history, { ...write, previous: { kind: 'none' } });
   },
   'a holder less': (history: History, random: SeededRandom) => {
@@ -164,12 +148,20 @@ function reads({ operations }: History): ReadOperation[] {
   );
 }
 
+function readsOf(history: History, kind: 'value' | 'hidden'): ReadOperation[] {
+  return reads(history).filter(({ answer }) => answer?.kind === kind);
+}
+
 function writes({ operations }: History): WriteOperation[] {
   return operations.filter(isWrite);
 }
 
 function acknowledged(history: History): WriteOperation[] {
   return writes(history).filter((write) => isStrong(write) && write.outcome === 'ok');
+}
+
+function replacing(history: History): WriteOperation[] {
+  return acknowledged(history).filter(({ previous }) => previous.kind === 'value');
 }
 
 function tell(read: ReadOperation | undefined): string {
@@ -180,10 +172,6 @@ function isOlder({ answer }: ReadOperation, than: ReadOperation | undefined): bo
   if (answer === undefined || !('version' in answer)) return false;
   const newer = than?.answer;
   return newer !== undefined && 'version' in newer && compareVersions(answer.version, newer.version) < 0;
-}
-
-function isSame(a: Version, b: Version): boolean {
-  return compareVersions(a, b) === 0;
 }
 
 function withOperation(history: History, changed: Operation): History {

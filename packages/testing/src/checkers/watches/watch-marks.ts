@@ -1,9 +1,9 @@
 import { describeOperation } from '../describe-operation.js';
 import type { Findings } from '../findings.js';
-import { Floor, versionRead } from '../floor.js';
+import { Floor } from '../floor.js';
 import type { Operation } from '../history.js';
 import type { IndexedHistory } from '../indexed-history.js';
-import { isStrong, isWrite, type KeyHistory } from '../key-history.js';
+import type { KeyHistory } from '../key-history.js';
 import { compareVersions, isSameVersion } from '../version-order.js';
 import { describeChange, describeMark, describeWatch } from './describe-watch.js';
 import { selects, type WatchedChange, type WatchedMark, type WatchHistory } from './watch-history.js';
@@ -44,11 +44,8 @@ function checkKey(watch: WatchHistory, surroundings: Surroundings, findings: Fin
   for (const event of watch.events) {
     if (event.kind === 'change' && event.key === key.key) last = event;
     if (event.kind !== 'synced') continue;
-    for (; next < key.ended.length && key.ended[next]!.endedMs < event.vouchedMs; next += 1) {
-      const operation = key.ended[next]!;
-      const version = isWrite(operation) ? operation.version : versionRead(operation);
-      if (version !== undefined && isStrong(operation)) known.raise(version, operation);
-    }
+    for (; next < key.ended.length && key.ended[next]!.endedMs < event.vouchedMs; next += 1)
+      known.raiseByAnswer(key.ended[next]!);
     if (known.version === undefined) continue;
     findings.judged += 1;
     const copy = { entry: last?.entry, mark: event };
