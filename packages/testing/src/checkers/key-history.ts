@@ -1,7 +1,6 @@
 import { HidingWrites } from './hiding-writes.js';
 import type { Operation, ReadOperation, WriteOperation } from './history.js';
 import type { Version } from './basic-types.js';
-import { inOrderOfEnd } from './order-of-ends.js';
 import { isTried } from './updates/plain-operations.js';
 import { compareVersions } from './version-order.js';
 import { VersionIndex } from './version-index.js';
@@ -34,7 +33,7 @@ export class KeyHistory {
 
   constructor(key: string, operations: Operation[]) {
     this.key = key;
-    this.began = inOrderOfBeginning(operations);
+    this.began = operations.toSorted((a, b) => a.beganMs - b.beganMs);
     const writes: WriteOperation[] = [];
     const reads: ReadOperation[] = [];
     let stamps = 0;
@@ -46,7 +45,9 @@ export class KeyHistory {
     }
     this.writes = writes;
     this.reads = reads;
-    this.ended = inOrderOfEnd(this.began);
+    this.ended = this.began
+      .filter(({ endedMs }) => endedMs !== Infinity)
+      .sort((a, b) => a.endedMs - b.endedMs);
     this.#byVersion = new VersionIndex(stamps);
     for (let index = 0; index < this.writes.length; index += 1) this.#index(this.writes[index]!, index);
     this.versionsRead = new Integers(this.reads.length).fill(-1);
@@ -113,14 +114,4 @@ export function isWrite(operation: Operation): operation is WriteOperation {
 /** Returns whether the level is above ONE. The guarantees hold among such operations (rule 23). */
 export function isStrong({ level }: Pick<Operation, 'level'>): boolean {
   return level !== 'one';
-}
-
-/** Sorts only if necessary, because histories usually arrive sorted. */
-function inOrderOfBeginning(operations: Operation[]): Operation[] {
-  for (let index = 1; index < operations.length; index += 1) {
-    if (operations[index]!.beganMs < operations[index - 1]!.beganMs) {
-      return [...operations].sort((a, b) => a.beganMs - b.beganMs);
-    }
-  }
-  return operations;
 }
