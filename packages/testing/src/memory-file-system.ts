@@ -266,11 +266,6 @@ function kept({ keep, keepName, keepSize }: CrashOptions, change: UnsyncedChange
       : kind === 'name'
         ? keepName?.(path)
         : keepSize?.(path);
-  return asked === undefined
-    ? 0
-    : typeof asked === 'number'
-      ? Math.min(asked, versions)
-      : asked
-        ? versions
-        : 0;
+  if (typeof asked === 'number') return Math.min(asked, versions);
+  return asked ? versions : 0;
 }

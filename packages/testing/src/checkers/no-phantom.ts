@@ -1,6 +1,6 @@
 import { describeOperation } from './describe-operation.js';
 import type { Findings } from './findings.js';
-import type { FinalRecord } from './history.js';
+import type { FinalRecord, ReadOperation, WriteOperation } from './history.js';
 import type { IndexedHistory } from './indexed-history.js';
 import { hides, type KeyHistory } from './key-history.js';
 import { textOfVersion } from './version-order.js';
@@ -41,21 +41,20 @@ function checkRead(key: KeyHistory, index: number, findings: Findings): void {
   findings.judged += 1;
   if (answer?.kind !== 'value' && answer?.kind !== 'hidden') return;
   const writer = key.writes[key.versionsRead[index]!];
-  const because =
-    writer === undefined
-      ? 'nobody wrote it'
-      : writer.beganMs > read.endedMs
-        ? 'it was not yet written'
-        : answer.kind === 'hidden'
-          ? hides(writer)
-            ? undefined
-            : 'that write hides nothing'
-          : writer.value === answer.value
-            ? undefined
-            : `that version is of ${describeOperation(writer)}`;
+  const because = wrongWriter(writer, read);
   if (because === undefined) return;
   const operations = writer === undefined ? [read] : [writer, read];
   findings.report(key.key, operations, () => `${because}: ${describeOperation(read)}`);
+}
+
+function wrongWriter(
+  writer: WriteOperation | undefined,
+  { answer, endedMs }: ReadOperation,
+): string | undefined {
+  if (writer === undefined) return 'nobody wrote it';
+  if (writer.beganMs > endedMs) return 'it was not yet written';
+  if (answer?.kind !== 'value') return hides(writer) ? undefined : 'that write hides nothing';
+  return writer.value === answer.value ? undefined : `that version is of ${describeOperation(writer)}`;
 }
 
 function wrongRecord(
