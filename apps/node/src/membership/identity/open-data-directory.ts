@@ -15,6 +15,8 @@ import {
   type Resolved,
 } from './resolve-identity.js';
 
+type Ports = IdentityPorts & { readonly fileSystem: FileSystem };
+
 const storeName = 'store';
 /** The storage engine's first file, which exists before any record does. */
 const storeManifestName = 'MANIFEST';
@@ -32,10 +34,7 @@ export interface DataDirectory extends Resolved {
  * @throws StartFailure `data-directory` if it is in use, damaged or not writable, or belongs to another node or cluster.
  *   Errors of `findCluster` are passed on.
  */
-export async function openDataDirectory(
-  options: NodeOptions,
-  ports: IdentityPorts & { readonly fileSystem: FileSystem },
-): Promise<DataDirectory> {
+export async function openDataDirectory(options: NodeOptions, ports: Ports): Promise<DataDirectory> {
   const { dataDirectory: directory } = options;
   if (directory === memoryDirectory) {
     const resolved = await createIdentity(options, ports);
@@ -54,10 +53,7 @@ export async function openDataDirectory(
   }
 }
 
-async function identify(
-  options: NodeOptions,
-  ports: IdentityPorts & { readonly fileSystem: FileSystem },
-): Promise<Resolved> {
+async function identify(options: NodeOptions, ports: Ports): Promise<Resolved> {
   const { fileSystem } = ports;
   const { dataDirectory: directory } = options;
   const stored = await readNodeFile(directory, fileSystem);
@@ -89,11 +85,7 @@ async function identify(
 }
 
 /** Gives a premature founder a new identity. Its store is empty, and its files describe the cluster that it gives up. */
-async function joinAnew(
-  options: NodeOptions,
-  { id, peers }: NodeIdentity,
-  ports: IdentityPorts & { readonly fileSystem: FileSystem },
-): Promise<Resolved> {
+async function joinAnew(options: NodeOptions, { id, peers }: NodeIdentity, ports: Ports): Promise<Resolved> {
   const { fileSystem } = ports;
   const { dataDirectory: directory } = options;
   const store = `${directory}/${storeName}`;
