@@ -8,8 +8,7 @@
 import type { RecordView } from '@kv/storage';
 
 import { compareHeld } from '../quorum/newest-record.js';
-
-const compareBytes = (a: Uint8Array, b: Uint8Array): number => Buffer.compare(a, b);
+import { nextAfter } from './pages.js';
 
 /** A page of records in key order, with one record for each key. */
 export interface CopyPage {
@@ -30,14 +29,14 @@ export interface PageDifference {
 export function comparePages(theirs: CopyPage, ours: CopyPage): PageDifference {
   const keep: RecordView[] = [];
   const send: RecordView[] = [];
-  const horizon = smaller(lastKey(theirs), lastKey(ours));
+  const horizon = smaller(nextAfter(theirs), nextAfter(ours));
   let there = 0;
   let here = 0;
   for (;;) {
     const a = within(theirs.records[there], horizon);
     const b = within(ours.records[here], horizon);
     if (a === undefined && b === undefined) return { keep, send, next: horizon };
-    const order = a === undefined ? 1 : b === undefined ? -1 : compareBytes(a.key, b.key);
+    const order = a === undefined ? 1 : b === undefined ? -1 : Buffer.compare(a.key, b.key);
     if (order <= 0) there += 1;
     if (order >= 0) here += 1;
     const newer = order !== 0 ? -order : compareHeld(a!, b!);
@@ -46,17 +45,12 @@ export function comparePages(theirs: CopyPage, ours: CopyPage): PageDifference {
   }
 }
 
-/** Returns the last key that the page covers, or undefined if it covers all remaining keys. */
-function lastKey({ records, more }: CopyPage): Uint8Array | undefined {
-  return more ? records.at(-1)?.key : undefined;
-}
-
 function smaller(a: Uint8Array | undefined, b: Uint8Array | undefined): Uint8Array | undefined {
   if (a === undefined || b === undefined) return a ?? b;
-  return compareBytes(a, b) <= 0 ? a : b;
+  return Buffer.compare(a, b) <= 0 ? a : b;
 }
 
 function within(record: RecordView | undefined, horizon: Uint8Array | undefined): RecordView | undefined {
   if (record === undefined || horizon === undefined) return record;
-  return compareBytes(record.key, horizon) <= 0 ? record : undefined;
+  return Buffer.compare(record.key, horizon) <= 0 ? record : undefined;
 }

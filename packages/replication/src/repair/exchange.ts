@@ -6,7 +6,7 @@ import { type Evidence, evidenceOf } from '../quorum/evidence.js';
 import { type Background, ownEvidence } from './background.js';
 import { comparePages, type CopyPage } from './compare-pages.js';
 import { differencesWith, fetchRecords } from './differences.js';
-import { bytesOf, fetchPage, nextAfter, type PagePlace, takeIn } from './pages.js';
+import { bytesOf, fetchPage, type PagePlace, takeIn } from './pages.js';
 
 export interface ExchangeOptions {
   readonly partition: number;
@@ -48,11 +48,7 @@ export class Exchange {
       const place = { partition, member, after };
       const theirs = await fetchPage(this.#background, place, () => this.#options.isWanted());
       if (theirs === undefined) return false;
-      const more = nextAfter(theirs) !== undefined;
-      const { keep, send, next } = comparePages(
-        { records: theirs.records, more },
-        ownPage(this.#background, place),
-      );
+      const { keep, send, next } = comparePages(theirs, ownPage(this.#background, place));
       const isKept = this.#keep(keep, evidenceOf(member, theirs));
       if (!(await this.#send(send, ownEvidence(this.#background))) || !isKept) return false;
       after = next;
