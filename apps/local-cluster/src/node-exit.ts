@@ -1,6 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 
-import { logTail } from './log-tail.js';
+import { logTailBytes, logTailLines } from './limits.js';
 
 /** How a node process ended. */
 export interface NodeExit {
@@ -30,4 +31,24 @@ export function exitOf(child: ChildProcess, log: { path: string; start: number }
 export function describeExit(id: string, { exitCode, signal, log }: NodeExit): string {
   const how = signal === null ? `ended with exit code ${exitCode ?? 'none'}` : `was ended by ${signal}`;
   return log === '' ? `${id} ${how}` : `${id} ${how}; its log ends:\n${log}`;
+}
+
+/**
+ * Returns the last lines that were written to a log at or after a byte position. The result is empty if there
+ * are none or the log cannot be read: it only explains another failure, and must not hide that by throwing.
+ */
+function logTail(path: string, from: number): string {
+  let file: number | undefined;
+  try {
+    file = openSync(path, 'r');
+    const { size } = fstatSync(file);
+    const start = Math.max(from, size - logTailBytes);
+    const bytes = Buffer.alloc(Math.max(0, size - start));
+    const length = readSync(file, bytes, 0, bytes.length, start);
+    return bytes.toString('utf8', 0, length).trimEnd().split('\n').slice(-logTailLines).join('\n');
+  } catch {
+    return '';
+  } finally {
+    if (file !== undefined) closeSync(file);
+  }
 }
