@@ -1,7 +1,6 @@
 /** The options of conditional writes. The client and the embedded store read them alike. */
-import { KvError } from '@kv/errors';
-
 import { nameOfType } from './bytes.js';
+import { refused } from './not-applied.js';
 
 /** A version as callers hand it in, also after a trip through JSON. */
 export interface VersionFields {
@@ -84,8 +83,4 @@ export function checkedVersion(version: unknown, option: string): VersionFields 
   }
   if (Number.isSafeInteger(timestamp) && timestamp > 0 && node === node >>> 0) return { timestamp, node };
   throw refused(`${option}: { timestamp: ${timestamp}, node: ${node} } is not a version that a store issues`);
-}
-
-function refused(message: string): KvError {
-  return new KvError('invalid-argument', message, { outcome: 'not-applied' });
 }

@@ -15,3 +15,7 @@ export function beforeWrite<T>(step: () => T): T {
     throw notApplied(error);
   }
 }
+
+export function refused(message: string): KvError {
+  return new KvError('invalid-argument', message, { outcome: 'not-applied' });
+}

@@ -1,9 +1,8 @@
 /** The argument and the result of `commit`. The client and the embedded store read them alike. */
-import { KvError } from '@kv/errors';
-
 import { nameOfType } from '../bytes.js';
 import { conditionOf, type VersionFields } from '../conditions.js';
 import { commitKeysMax } from '../limits.js';
+import { refused } from '../not-applied.js';
 import { checkNames, namesOf } from '../option-names.js';
 
 /** The key must have this version, or be absent, deleted or expired. */
@@ -142,8 +141,4 @@ function* itemsOf<Item>(items: Iterable<Item> | undefined = [], name: string): I
 
 function isObject(value: unknown): boolean {
   return typeof value === 'object' && value !== null;
-}
-
-function refused(message: string): KvError {
-  return new KvError('invalid-argument', message, { outcome: 'not-applied' });
 }

@@ -1,7 +1,6 @@
 /** What the function of a transaction is given. It notes what the function reads and writes, which makes up one commit. */
-import { KvError } from '@kv/errors';
-
 import type { VersionFields } from '../conditions.js';
+import { refused } from '../not-applied.js';
 import { checkNames } from '../option-names.js';
 import {
   CommitKeys,
@@ -131,10 +130,8 @@ export class Attempt<Key, Value, Decoded, Version extends VersionFields> {
 
   #checkOpen(): void {
     if (!this.#isOver) return;
-    throw new KvError(
-      'invalid-argument',
+    throw refused(
       'the transaction has ended: use it only inside its function, and await every read before that returns',
-      { outcome: 'not-applied' },
     );
   }
 }
