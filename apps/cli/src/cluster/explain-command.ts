@@ -4,6 +4,7 @@ import type { Command } from 'commander';
 import { bytesOfArgument } from '../bytes.js';
 import { type Act, base64Option } from '../command.js';
 import { exitCodes } from '../exit-code.js';
+import { formatVersion } from '../keys/key-version.js';
 import { formatTime, shown } from '../terminal/format.js';
 import { formatTable } from '../terminal/table.js';
 
@@ -41,7 +42,7 @@ function rowOf({
     shown(member),
     shown(state),
     wins ? 'yes' : 'no',
-    `${version.timestamp}-${version.node}`,
+    formatVersion(version),
     versionDate(version).toISOString(),
     shown(issuedBy),
     valueBytes,

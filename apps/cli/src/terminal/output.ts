@@ -20,24 +20,23 @@ export interface Output {
   flushed(): Promise<void>;
   /** Rejects with the first error of the stream. It never causes an unhandled rejection. */
   readonly broken: Promise<never>;
-  readonly failure: Error | undefined;
 }
 
 const erasures = { line: '\r\u001b[K', screen: '\u001b[H\u001b[J' } as const;
 
 export function createOutput(stream: Writable & { readonly isTTY?: boolean }): Output {
   const isTerminal = stream.isTTY === true;
-  const state: { failure?: Error } = {};
+  let failure: Error | undefined;
   const broken = new Promise<never>((_, reject) => {
     stream.on('error', (error: NodeJS.ErrnoException) => {
-      state.failure ??= error.code === 'EPIPE' ? new BrokenPipeError('the reader went away') : error;
-      reject(state.failure);
+      failure ??= error.code === 'EPIPE' ? new BrokenPipeError('the reader went away') : error;
+      reject(failure);
     });
   });
   broken.catch(() => undefined);
 
   async function send(chunk: string | Uint8Array): Promise<void> {
-    if (state.failure !== undefined) throw state.failure;
+    if (failure !== undefined) throw failure;
     if (stream.write(chunk)) return;
     const controller = new AbortController();
     try {
@@ -55,14 +54,11 @@ export function createOutput(stream: Writable & { readonly isTTY?: boolean }): O
     line: (text) => send(`${escapedLines(text)}\n`),
     erase: (what) => (isTerminal ? send(erasures[what]) : Promise.resolve()),
     async flushed() {
-      if (state.failure !== undefined) throw state.failure;
+      if (failure !== undefined) throw failure;
       if (stream.writableLength === 0) return;
       await Promise.race([new Promise<void>((resolve) => stream.write('', () => resolve())), broken]);
     },
     broken,
-    get failure() {
-      return state.failure;
-    },
   };
 }
 
