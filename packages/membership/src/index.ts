@@ -4,13 +4,12 @@ export {
   isStandby,
   memberNamed,
   memberNumbered,
-  type MemberRole,
   roleOf,
   type View,
   type ViewMember,
 } from './view.js';
 export { hasQuorums, type Layout, majorityOf, ownerLists, partitionsOf } from './layout.js';
-export { type Spread, spreadAfterRebalance, spreadOf } from './spread.js';
+export { spreadAfterRebalance, spreadOf } from './spread.js';
 export {
   defendedAddress,
   type MemberAddress,
@@ -27,7 +26,6 @@ export {
   type QuorumState,
   type ReplicaSets,
   replicaSetsOf,
-  type Standing,
   standingOf,
   type Standings,
 } from './quorum.js';
@@ -57,7 +55,7 @@ export {
   withinRoom,
 } from './capacity.js';
 export { planRecovery } from './recovery.js';
-export { forecast, type Forecast } from './forecast.js';
+export { forecast } from './forecast.js';
 
 // Consensus on the next view.
 export {
