@@ -1,3 +1,4 @@
+import { hasCode } from '@kv/errors';
 import { createSeededRandom, type SeededRandom } from '@kv/testing';
 
 export interface Target {
@@ -35,7 +36,7 @@ export async function fuzz(target: Target, first: number): Promise<Tally> {
 }
 
 /** Returns undefined if the decoder refuses the input as it promises to, and rethrows any other error. */
-export function unlessRefused<T>(decode: () => T, isRefusal: (error: unknown) => boolean): T | undefined {
+export function unlessRefused<T>(decode: () => T, isRefusal = isInvalidArgument): T | undefined {
   try {
     return decode();
   } catch (error) {
@@ -43,3 +44,5 @@ export function unlessRefused<T>(decode: () => T, isRefusal: (error: unknown) =>
     throw error;
   }
 }
+
+const isInvalidArgument = (error: unknown): boolean => hasCode(error, 'invalid-argument');

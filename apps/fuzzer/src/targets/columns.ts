@@ -1,7 +1,6 @@
 /** Keys and answers as members send them to each other. */
 import { deepEqual } from 'node:assert/strict';
 
-import { hasCode } from '@kv/errors';
 import { zeroTimestamp } from '@kv/hlc';
 import { ReadResponse, ReplyHeader } from '@kv/proto/internal';
 import { type ReadAnswer, readAnswersOf, type WriteAnswer, writeAnswersOf } from '@kv/replication';
@@ -27,10 +26,7 @@ export const keys: Target = {
   cases: 30_000,
   run(random) {
     const bytes = mutate(fromKeys(some(random, () => someBytes(random))), random);
-    const read = unlessRefused(
-      () => toKeys(bytes),
-      (error) => hasCode(error, 'invalid-argument'),
-    );
+    const read = unlessRefused(() => toKeys(bytes));
     if (read !== undefined) deepEqual(fromKeys(read), bytes);
     return read !== undefined;
   },

@@ -1,7 +1,6 @@
 /** The messages of watches and of their notices: each reader is compared with the generated one. */
 import { deepEqual } from 'node:assert/strict';
 
-import { hasCode } from '@kv/errors';
 import { WatchRequest, WatchResponse } from '@kv/proto';
 import { NoticesRequest, NoticesResponse } from '@kv/proto/internal';
 
@@ -65,10 +64,7 @@ export const noticesResponse: Target = {
     });
     const read = readAlike(NoticesResponse, mutate(NoticesResponse.encode(sent).finish(), random));
     if (read === undefined) return false;
-    const notices = unlessRefused(
-      () => toNotices(read),
-      (error) => hasCode(error, 'invalid-argument'),
-    );
+    const notices = unlessRefused(() => toNotices(read));
     if (notices !== undefined) deepEqual(fromNotices(notices, read.header!), { ...read });
     return notices !== undefined;
   },
