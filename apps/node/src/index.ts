@@ -10,7 +10,7 @@ export { softwareVersion } from './version.js';
 
 // For simulators.
 export { memberMemoryIntervalMs } from './limits.js';
-export { scatteredFounding } from './membership/identity/founding.js';
+export { scatteredFounding } from './membership/identity/cluster-identity.js';
 export { writeNodeFile } from './membership/identity/node-file.js';
 export type { NodeComposition, NodeObserver, NodeWatchesPorts, OpenedEvent } from './simulator-hooks.js';
 export type { FixedPlacement } from './membership/views/placement.js';

@@ -16,8 +16,7 @@ import type { NodePorts } from '../../ports.js';
 import { refusalIn } from '../../security/refusals.js';
 import type { ConnectOptions, NodeTransport } from '../../transport.js';
 import { rulesKnown } from '../admission/shared-rules.js';
-import type { ClusterShape } from './cluster-identity.js';
-import { type Founding, foundingOf } from './founding.js';
+import { type ClusterShape, type Founding, foundingOf } from './cluster-identity.js';
 import { listenFor } from './lobby.js';
 import { checkOwnAddress } from './own-address.js';
 

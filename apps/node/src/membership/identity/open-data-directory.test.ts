@@ -9,8 +9,7 @@ import {
 } from '@kv/testing';
 
 import type { NodeOptions } from '../../options.js';
-import type { ClusterShape } from './cluster-identity.js';
-import { newFounding } from './founding.js';
+import { type ClusterShape, newFounding } from './cluster-identity.js';
 import { openDataDirectory } from './open-data-directory.js';
 
 const peers = ['a', 'b', 'c'].map((id, index) => ({ id, address: `h:${index + 1}` }));
