@@ -15,6 +15,11 @@ it('a full run has the past failures, and four seeds of every profile in turn', 
   expect(new Set(others.map(([, seed]) => seed)).size).toBe(others.length);
 });
 
+it('half a full run has the past failures, and the first two seeds of every profile', () => {
+  const count = pastFailures.length + 2 * profileNames.length;
+  expect(read('--full --half').pairs).toEqual(read('--full').pairs.slice(0, count));
+});
+
 it('--profile runs consecutive seeds of one profile, and lists the profiles if it is mistyped', () => {
   expect(read('--profile disks --from 58 --seeds 2').pairs.join(' ')).toBe('disks,58 disks,59');
   expect(() => read('--profile disk')).toThrow(/expected one of mixed, .*; got disk$/);

@@ -87,7 +87,7 @@ async function runMany(command: Command, { workers, own }: Surroundings): Promis
     own.stderr.write(`sim: this run proves nothing: ${summary.provesNothing}\n`);
     return exitCodes.failed;
   }
-  const short = command.full ? shortOfMinimum(summary) : undefined;
+  const short = command.full ? shortOfMinimum(summary, command) : undefined;
   if (short !== undefined) {
     own.stderr.write(`sim: below the minimum of a full run: ${short}\n`);
     return exitCodes.failed;
@@ -125,12 +125,14 @@ async function explainSeed({ profile, seed, violations }: SeedReport, command: C
   return `${size}seed ${seed}: ${explain(result, violation)}`;
 }
 
-async function proveBugs(
-  { bugs = [], tries, store }: Command,
-  { workers, own }: Surroundings,
-): Promise<number> {
+async function proveBugs(command: Command, { workers, own }: Surroundings): Promise<number> {
+  const { bugs = [], tries, store } = command;
   const startedMs = realPerformance.now();
-  const run = sharingSoundRuns((task) => workers.run(task));
+  const failing: SeedReport[] = [];
+  const run = sharingSoundRuns(
+    (task) => workers.run(task),
+    (report) => failing.push(report),
+  );
   const verdicts = await Promise.all(
     bugs.map(async (bug) => {
       const verdict = await searchBug(bug, run, { triesMax: tries });
@@ -138,13 +140,14 @@ async function proveBugs(
       return verdict;
     }),
   );
+  for (const report of failing) own.stdout.write(`${tell(report, command)}\n`);
   if (store) storeSeeds(verdicts);
   const missed = verdicts.filter(({ pair }) => pair === undefined).map(({ bug }) => bug);
   const seconds = Number(((realPerformance.now() - startedMs) / 1_000).toFixed(1));
   own.stdout.write(
     `${JSON.stringify({ bugs: verdicts.length, caught: verdicts.length - missed.length, missed, seconds })}\n`,
   );
-  return missed.length > 0 ? exitCodes.failed : exitCodes.ok;
+  return missed.length > 0 || failing.length > 0 ? exitCodes.failed : exitCodes.ok;
 }
 
 function sentenceOf({ bug, checker, pair, tried }: BugVerdict): string {

@@ -14,6 +14,11 @@ describe('the minimum of a full run', () => {
     }
   });
 
+  it('is lower for half a run, but never zero', () => {
+    const summary = { ...minimum, seeds: minimum.seeds / 2, rebalances: 0 };
+    expect(shortOfMinimum(summary, { half: true })).toBe('rebalances 0 of 1');
+  });
+
   it('is within reach of the seeds of a full run', () => {
     expect(seedsOfFullRun).toBeGreaterThanOrEqual(minimum.seeds);
   });

@@ -24,9 +24,18 @@ export const minimum = {
 export const seedsOfFullRun = 4 * profileNames.length;
 
 /** Describes where a run falls short of the minimum. Returns undefined if it does not. */
-export function shortOfMinimum(summary: Pick<Summary, keyof typeof minimum>): string | undefined {
+export function shortOfMinimum(
+  summary: Pick<Summary, keyof typeof minimum>,
+  { half = false } = {},
+): string | undefined {
+  // Rare events are spread unevenly, so half of the seeds need to cover only a third.
+  const divisor = half ? 3 : 1;
   const short = Object.entries(minimum)
-    .map(([name, least]) => ({ name, least, seen: summary[name as keyof typeof minimum] }))
+    .map(([name, least]) => ({
+      name,
+      least: Math.ceil(least / divisor),
+      seen: summary[name as keyof typeof minimum],
+    }))
     .filter(({ least, seen }) => seen < least)
     .map(({ name, least, seen }) => `${name} ${seen} of ${least}`);
   return short.length === 0 ? undefined : short.join(', ');

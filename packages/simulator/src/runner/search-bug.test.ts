@@ -58,6 +58,17 @@ describe('the search for a seed that shows a bug', () => {
     expect(tasks.map((task) => task.bug)).toEqual([bug.name, bug.name, undefined]);
   });
 
+  it('reports a seed that fails without a bug', async () => {
+    const failing: number[] = [];
+    const planted = bug.checker;
+    const run = sharingSoundRuns(
+      reporting({ 1: { planted, sound: 'liveness' }, 2: { planted } }),
+      ({ seed }) => failing.push(seed),
+    );
+    await searchBug(bug, run, { triesMax: 3 });
+    expect(failing).toEqual([1]);
+  });
+
   it('has a stored seed for each bug', () => {
     expect(Object.keys(bugSeeds).sort()).toEqual(deliberateBugs.map(({ name }) => name).sort());
   });

@@ -45,13 +45,21 @@ export async function searchBug(
   return { bug: name, checker, pair: undefined, tried };
 }
 
-/** Caches the runs without a bug, because one seed often catches many bugs. */
-export function sharingSoundRuns(run: Run): Run {
+/**
+ * Caches the runs without a bug, because one seed often catches many bugs.
+ * @param onFailure Receives each such run that fails, because it has found a real fault.
+ */
+export function sharingSoundRuns(run: Run, onFailure?: (report: SeedReport) => void): Run {
   const sound = new Map<string, Promise<SeedReport>>();
+  const runSound: Run = async (task) => {
+    const report = await run(task);
+    if (report.violations.length > 0) onFailure?.(report);
+    return report;
+  };
   return (task) => {
     if (task.bug !== undefined) return run(task);
     const name = `${task.profile} ${task.seed}`;
-    const report = sound.get(name) ?? run(task);
+    const report = sound.get(name) ?? runSound(task);
     sound.set(name, report);
     return report;
   };
