@@ -45,6 +45,8 @@ async function runJest(files, options) {
   const resultFile = join(scratch, 'result.json');
   // A test that starts `npm run kv` must not rebuild beside the other tests.
   process.env.KV_SKIP_SETUP = '1';
+  // Node parses these certificates at the start of each process, and the tests bring their own.
+  delete process.env.NODE_EXTRA_CA_CERTS;
   try {
     const { exitCode } = await runChild(process.execPath, [
       ...[largeYoungHeap, '--experimental-vm-modules', '--disable-warning=ExperimentalWarning'],
