@@ -1,7 +1,10 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+
 import { expect } from '@jest/globals';
 import type { KvClient } from '@kv/client';
 
 import { range } from './in-flight.js';
+import { isLight } from './stage.js';
 
 interface Load {
   readonly client: Pick<KvClient, 'get' | 'put'>;
@@ -22,6 +25,8 @@ export async function keepWritingDuring<Result>(
       await client.put(key, String(round));
       acknowledged.set(key, String(round));
       expect(await client.get(key)).toBe(String(round));
+      // Without a pause, the writers take much of the CPU time that the change needs.
+      if (isLight) await sleep(100);
     }
   });
   const [result] = await Promise.all([change().finally(() => (load.isOver = true)), ...writing]);

@@ -16,6 +16,9 @@ import {
 
 const { env } = process;
 
+/** Continuous integration makes a few costly tests smaller, except in its nightly run. */
+export const isLight = env['KV_TEST_LIGHT'] === '1';
+
 /** Creates directories, nodes and clients for a test, and cleans them up whether or not it passes. */
 export interface Stage {
   /** A new directory, deleted at the end unless KV_TEST_KEEP is set. */

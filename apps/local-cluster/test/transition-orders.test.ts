@@ -5,7 +5,7 @@ import type { NodeOptions } from '@kv/node';
 import { findFreePorts } from '../src/index.js';
 import { eventually } from './eventually.js';
 import { startInProcess } from './node-in-process.js';
-import { createStage } from './stage.js';
+import { createStage, isLight } from './stage.js';
 import { trialSecurity } from './trial-security.js';
 
 jest.setTimeout(120_000);
@@ -41,6 +41,10 @@ const steps = states.flatMap((before) =>
     .map((after) => ({ before, after })),
 );
 
+const firstAndLastSteps = steps.filter(
+  ({ before, after }) => before.length === 0 || after.length === all.length,
+);
+
 /** Members that have users alone cannot prove themselves, so they stay in transition until they get a secret or TLS. */
 const lasting = (guards: readonly Guard[]): Partial<NodeOptions> => ({
   ...nodeOptions(guards),
@@ -48,7 +52,7 @@ const lasting = (guards: readonly Guard[]): Partial<NodeOptions> => ({
 });
 
 // Two members show every pair of settings that meet, and a write to all fails unless both accept each other.
-it.each(steps)(
+it.each(isLight ? firstAndLastSteps : steps)(
   'members and clients are served all the way from $before to $after',
   async ({ before, after }) => {
     const port = await findFreePorts(2);

@@ -10,8 +10,10 @@ const suite = join(import.meta.dirname, 'suite.mjs');
 /** The suite's own count: a suite that ends early, or skips what the manifest leaves out, has fewer. */
 const assertionsMin = 5_000;
 
+const isLight = process.env['KV_TEST_LIGHT'] === '1';
+
 describe("abstract-level's suite, unmodified", () => {
-  it.each(['disk', 'memory'])('passes over a store: %s', async (place) => {
+  it.each(isLight ? ['disk'] : ['disk', 'memory'])('passes over a store: %s', async (place) => {
     const { stdout } = await execute(process.execPath, [suite, place], { maxBuffer: 64 * 1024 * 1024 });
     expect(stdout).not.toMatch(/^not ok/m);
     const closing = /\n1\.\.(\d+)\n# tests (\d+)\n# pass {2}(\d+)\n\n# ok\s*$/.exec(stdout);

@@ -20,6 +20,9 @@ import { World } from '../src/world/world.js';
 const path = /\/(replication\/dist\/(?:coordinator|replica)\/.*|storage\/dist\/engine\/apply-records)\.js$/;
 const afterwards = /deferred-replication|comparisons|rate-limiter|onSpared/;
 
+const isLight = process.env['KV_TEST_LIGHT'] === '1';
+const bugs = deliberateBugs.filter((_, index) => !isLight || index % 4 === 0);
+
 const session = new Session();
 
 /** Three nodes whose clocks and network are as they should be. */
@@ -111,7 +114,7 @@ describe('a deliberate bug', () => {
     expect(files).toContain('storage/dist/engine/apply-records');
   });
 
-  it.each(deliberateBugs.map((bug) => [bug.name, bug] as const))(
+  it.each(bugs.map((bug) => [bug.name, bug] as const))(
     '%s leaves operations on the path that users take',
     async (_name, bug) => {
       const planted = await functionsRun(bug);

@@ -3,6 +3,9 @@ import { isKvError } from '@kv/client';
 
 import { profileNames, simulate, type Surroundings } from '../src/index.js';
 
+const isLight = process.env['KV_TEST_LIGHT'] === '1';
+const profiles = profileNames.filter((_, index) => !isLight || index % 4 === 0);
+
 /** Most of these names have a meaning in the simulator's own workload. */
 const keys = ['account', 'ada', 'cache', 'cold', 'counter', 'lock', 'serial'];
 
@@ -21,7 +24,7 @@ async function scenario({ client, sleep, nowMs }: Surroundings) {
   }
 }
 
-it.each(profileNames)(
+it.each(profiles)(
   'a scenario commits on any keys, and finds only those, under the faults of %s',
   async (profile) => {
     expect((await simulate({ seed: 1, profile, faults: true, scenario })).result).toEqual(keys);

@@ -37,7 +37,7 @@ function crash(folder: string, words: string): Promise<Outcome> {
 }
 
 describe('the crash loops', () => {
-  // `npm run crash` runs all jobs of all loops, and continuous integration calls it.
+  // `npm run crash` runs all jobs of all loops, and the nightly run of continuous integration calls it.
   it('find nothing in this engine', async () => {
     const { exitCode, text } = await crash(packageFolder, 'damage --job 80');
     expect(text).toContain('1 loops passed, 0 failed');
