@@ -70,7 +70,10 @@ export interface NodeOptions extends SecurityOptions {
   readonly durabilityIntervalMs?: number | undefined;
   /** The time between two checkpoints, or 0 for none. The default is 300,000. */
   readonly snapshotIntervalMs?: number | undefined;
-  /** Above this limit puts are refused with `memory-full`. The default is 60 % of the memory of the machine or container. */
+  /**
+   * Above this limit puts are refused with `memory-full`. The default is 60 % of the memory of the machine or container.
+   * A limit above 24 GiB is cut to that.
+   */
   readonly memoryBytesMax?: number | undefined;
   /**
    * From 70 % of the memory limit on, keys with these prefixes that were not used lately are deleted. All members need the same

@@ -78,7 +78,19 @@ export const diskFullRetryMsMax = 5_000;
 export const checkpointLogBytesMin = 256 * mebibyte;
 
 /** A log triggers a checkpoint only if it is more than this many times the size of the live records. */
-export const checkpointLogRatio = 3;
+export const checkpointLogRatio = 2.5;
+
+/**
+ * A checkpoint aims to end before the log has grown by this share of the live records. With `checkpointLogRatio`, the old
+ * checkpoint and the new one, the files then stay below five times the live records.
+ */
+export const checkpointGrowthShare = 0.4;
+
+/** The log may always grow by this much during a checkpoint, so that a small store need not hurry. */
+export const checkpointGrowthBytesMin = 32 * mebibyte;
+
+/** A checkpoint that is behind the log takes up to this many slices in one turn of the event loop. */
+export const catchUpSlicesMax = 64;
 
 /**
  * Opening, and dropping expired records, take a checkpoint if the log exceeds both this size and
@@ -90,7 +102,7 @@ export const openedLogBytesMax = 16 * mebibyte;
  * Opening takes a checkpoint only if the log is more than this many times the size of the live records. Short
  * runs would otherwise never take one.
  */
-export const openedLogRatio = 2 * checkpointLogRatio;
+export const openedLogRatio = 6;
 
 /**
  * A replica that drops records replaces large files at this multiple of the live bytes, so a cache's disk use
@@ -152,6 +164,12 @@ export const stagedBytesMax = mebibyte;
  * @remarks The rest is for the runtime, copies in flight, and other processes.
  */
 export const memoryShareDefault = 0.6;
+
+/**
+ * @limit The highest memory limit of one node or embedded store. A higher one is cut to this, with a warning.
+ * @remarks The index addresses 32 GiB, which must also hold the reserve for repairs and the unused ends of segments.
+ */
+export const memoryLimitBytesMax = 24 * 1024 * mebibyte;
 
 /** @limit A full node still takes records that another replica has stored. The reserve for them is this share of its memory limit. */
 export const memoryReserveShare = 0.25;

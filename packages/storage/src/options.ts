@@ -3,6 +3,7 @@ import { KvError } from '@kv/errors';
 import {
   durabilityIntervalMsDefault,
   durabilityIntervalMsMax,
+  memoryLimitBytesMax,
   memoryReserveBytesMin,
   memoryReserveShare,
   partitionsDefault,
@@ -47,7 +48,7 @@ export interface EngineOptions {
   readonly snapshotIntervalMs?: number | undefined;
   /**
    * The memory limit in bytes, above which puts are refused. Default 60 % of the machine's or
-   * container's memory.
+   * container's memory. A limit above 24 GiB is cut to that.
    */
   readonly memoryBytesMax?: number | undefined;
   /** Room that a replica keeps for repairs once it is full. Default: none. */
@@ -94,10 +95,11 @@ export function resolveEngineOptions(
     max: partitionsMax,
   });
   if ((partitions & (partitions - 1)) !== 0) refuse('partitions', `${partitions} is not a power of two`);
-  const memoryBytesMax = integer('memoryBytesMax', options.memoryBytesMax ?? defaults.memoryBytesMax(), {
+  const memoryBytesAsked = integer('memoryBytesMax', options.memoryBytesMax ?? defaults.memoryBytesMax(), {
     min: 1,
     max: Number.MAX_SAFE_INTEGER,
   });
+  const memoryBytesMax = Math.min(memoryBytesAsked, memoryLimitBytesMax);
   return {
     directory: directoryOption(options.directory),
     partitions,

@@ -87,7 +87,7 @@ export const settings = {
   ),
   memoryBytesMax: setting(
     'memory-limit BYTES',
-    'refuse puts above this memory use',
+    'refuse puts above this memory use, at most 24 GiB',
     whole(1_048_576, Number.MAX_SAFE_INTEGER),
     '60 % of the memory',
   ),

@@ -1,6 +1,6 @@
 import type { Timestamp } from '@kv/hlc';
 
-import { checkpointSliceBytes, checkpointUnsyncedBytesMax } from '../limits.js';
+import { catchUpSlicesMax, checkpointSliceBytes, checkpointUnsyncedBytesMax } from '../limits.js';
 import { encodeBatchHeader, encodeFileHeader } from '../log/frame.js';
 import type { FilePlace } from '../log/log-writer.js';
 import { createWhole, writePartsFully } from '../log/write-file.js';
@@ -8,11 +8,14 @@ import type { LiveCursor } from '../memory/record-memory.js';
 import type { Timers, WritableFile } from '../ports.js';
 import { checkpointName } from '../recovery/file-names.js';
 import { bytesOfParts } from '../system/parts.js';
+import type { CheckpointPace } from './checkpoint-pace.js';
 import { verifyCheckpoint } from './verify-checkpoint.js';
 
 export interface CheckpointTask {
   readonly place: FilePlace;
   readonly timers: Pick<Timers, 'nextTurn'>;
+  /** A backup has no pace, because no log waits for its end. */
+  readonly pace?: CheckpointPace | undefined;
   readonly sequence: number;
   readonly cursor: LiveCursor;
   /** The approximate current numbers of records and promises, and their bytes. */
@@ -34,7 +37,7 @@ export interface CheckpointTask {
  * @returns the checkpoint's size in bytes
  */
 export async function writeCheckpoint(task: CheckpointTask): Promise<number> {
-  const { place, sequence, timers } = task;
+  const { place, sequence, timers, pace } = task;
   const { fileSystem, directory, partitions } = place;
   const { file, result } = await createWhole(
     fileSystem,
@@ -42,7 +45,7 @@ export async function writeCheckpoint(task: CheckpointTask): Promise<number> {
     async (created, temporaryPath) => {
       const { bytes, records } = await writeRecords(created, task);
       await created.sync();
-      await verifyCheckpoint(temporaryPath, { fileSystem, timers, partitions, records });
+      await verifyCheckpoint(temporaryPath, { fileSystem, timers, pace, partitions, records });
       await task.beforeNaming();
       return bytes;
     },
@@ -56,9 +59,9 @@ async function writeRecords(
   file: WritableFile,
   task: CheckpointTask,
 ): Promise<{ readonly bytes: number; readonly records: number }> {
-  const { place, sequence, cursor, keys, promises, liveBytes, ceiling, timers } = task;
+  const { place, sequence, cursor, keys, promises, ceiling, timers } = task;
   const { partitions } = place;
-  const into = new Uint8Array(Math.min(checkpointSliceBytes, Math.max(liveBytes, 4096)));
+  const buffers: Uint8Array[] = [];
   const header = {
     kind: 'snapshot',
     partitions,
@@ -73,20 +76,20 @@ async function writeRecords(
   let batch = 0;
   // The file header is written with the first batch.
   let begin: readonly Uint8Array[] = [encodeFileHeader(header)];
-  const write = async (parts: readonly Uint8Array[], records: number): Promise<void> => {
-    batch += 1;
-    const batchHeader = encodeBatchHeader({
-      sequence: batch,
-      ceiling,
-      syncedThrough: 0,
-      payloadBytes: bytesOfParts(parts),
-      records,
-    });
-    const all = [...begin, batchHeader, ...parts];
+  const write = async (batches: readonly Batch[]): Promise<void> => {
+    const all = [...begin];
+    for (const { parts, records } of batches) {
+      batch += 1;
+      total += records;
+      const payloadBytes = bytesOfParts(parts);
+      all.push(
+        encodeBatchHeader({ sequence: batch, ceiling, syncedThrough: 0, payloadBytes, records }),
+        ...parts,
+      );
+    }
     begin = [];
     await writePartsFully(file, all, bytes);
     bytes += bytesOfParts(all);
-    total += records;
     if (bytes - syncedBytes < checkpointUnsyncedBytesMax) return;
     await file.sync();
     syncedBytes = bytes;
@@ -98,10 +101,38 @@ async function writeRecords(
       });
     }
     task.beforeSlice();
-    const slice = cursor.next(into);
-    if (slice.records > 0) await write([into.subarray(0, slice.bytes)], slice.records);
-    for (const view of slice.views) await write([view.bytes], 1);
+    const batches = nextBatches(task, buffers);
+    if (batches.length > 0) await write(batches);
   }
-  await write([], 0);
+  await write([{ parts: [], records: 0 }]);
   return { bytes, records: total };
+}
+
+interface Batch {
+  readonly parts: readonly Uint8Array[];
+  readonly records: number;
+}
+
+/**
+ * Takes one slice, or several while the checkpoint is behind. A write takes a turn of the event loop, in which a busy log
+ * grows by more than a slice.
+ *
+ * @param buffers the memory of the slices, which the next call uses again
+ */
+function nextBatches({ cursor, liveBytes, pace }: CheckpointTask, buffers: Uint8Array[]): Batch[] {
+  const batches: Batch[] = [];
+  const add = (bytes: Uint8Array, records: number): void => {
+    batches.push({ parts: [bytes], records });
+    pace?.advance(bytes.length);
+  };
+  for (let index = 0; index < catchUpSlicesMax; index += 1) {
+    const into = (buffers[index] ??= new Uint8Array(
+      Math.min(checkpointSliceBytes, Math.max(liveBytes, 4096)),
+    ));
+    const slice = cursor.next(into);
+    if (slice.records > 0) add(into.subarray(0, slice.bytes), slice.records);
+    for (const view of slice.views) add(view.bytes, 1);
+    if (cursor.done || pace?.isBehind !== true) break;
+  }
+  return batches;
 }

@@ -8,6 +8,7 @@ import { releaseOldFiles } from '../recovery/old-files.js';
 import { inChain, type ManifestFile } from '../recovery/manifest.js';
 import { isDiskFull, isSystemError } from '../system/file-errors.js';
 import { BackgroundTurns } from './background-turns.js';
+import { CheckpointPace } from './checkpoint-pace.js';
 import { type CheckpointTask, writeCheckpoint } from './checkpoint-writer.js';
 import type { Checkpoints } from './checkpoints.js';
 
@@ -73,8 +74,9 @@ class DirectoryCheckpoints implements Checkpoints {
 
   take({ inBackground = false } = {}): Promise<void> {
     if (this.#running === undefined) {
-      this.#turns = new BackgroundTurns(this.#parts);
-      this.#running = this.#takeOne(this.#turns).finally(() => {
+      const pace = new CheckpointPace(this.#parts.memory);
+      this.#turns = new BackgroundTurns(this.#parts, pace);
+      this.#running = this.#takeOne(this.#turns, pace).finally(() => {
         this.#running = undefined;
       });
     }
@@ -88,13 +90,13 @@ class DirectoryCheckpoints implements Checkpoints {
     await this.#running?.catch(() => undefined);
   }
 
-  async #takeOne(timers: BackgroundTurns): Promise<void> {
+  async #takeOne(timers: BackgroundTurns, pace: CheckpointPace): Promise<void> {
     const { memory, clock } = this.#parts;
     const { appended } = memory;
     const beforeSlice = (): void => {
       if (this.#stopped) throw new KvError('closed', 'the store was closed: the snapshot is given up');
     };
-    this.#bytes = await replaceChain(this.#parts, { timers, beforeSlice });
+    this.#bytes = await replaceChain(this.#parts, { timers, pace, beforeSlice });
     this.#bytesWritten += this.#bytes;
     this.#lastAtMs = clock.nowMs();
     this.#coveredUpTo = appended;
@@ -104,12 +106,12 @@ class DirectoryCheckpoints implements Checkpoints {
 /** @returns the new checkpoint's size in bytes */
 async function replaceChain(
   { place, memory, log, manifest }: DirectoryCheckpointsParts,
-  { timers, beforeSlice }: Pick<CheckpointTask, 'timers' | 'beforeSlice'>,
+  { timers, pace, beforeSlice }: Pick<CheckpointTask, 'timers' | 'pace' | 'beforeSlice'>,
 ): Promise<number> {
   const { sequence, firstBatch } = await log.rotate();
   try {
     const bytes = await writeCheckpoint({
-      ...{ place, timers, sequence, beforeSlice },
+      ...{ place, timers, pace, sequence, beforeSlice },
       cursor: memory.liveRecords(),
       keys: memory.entries,
       promises: memory.promises.size,

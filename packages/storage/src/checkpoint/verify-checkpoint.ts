@@ -1,6 +1,7 @@
 import type { FileSystem, Timers } from '../ports.js';
 import { FileWalk } from '../recovery/file-walk.js';
 import { recycledMemory } from '../recovery/scratch-memory.js';
+import type { CheckpointPace } from './checkpoint-pace.js';
 
 /** Reads a newly written checkpoint back from the file system, and verifies every checksum. */
 export async function verifyCheckpoint(
@@ -8,11 +9,13 @@ export async function verifyCheckpoint(
   {
     fileSystem,
     timers,
+    pace,
     partitions,
     records: expected,
   }: {
     readonly fileSystem: FileSystem;
     readonly timers: Pick<Timers, 'nextTurn'>;
+    readonly pace: CheckpointPace | undefined;
     readonly partitions: number;
     readonly records: number;
   },
@@ -28,7 +31,7 @@ export async function verifyCheckpoint(
       { fileBytes, partitions },
       {
         header: () => true,
-        batch: () => undefined,
+        batch: ({ payloadBytes }) => pace?.advance(payloadBytes),
         record: () => {
           records += 1;
         },

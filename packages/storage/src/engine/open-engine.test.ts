@@ -4,7 +4,9 @@ import { join } from 'node:path';
 
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { timestampOf } from '@kv/hlc';
+import { createRecordingLogger } from '@kv/testing';
 
+import { memoryLimitBytesMax } from '../limits.js';
 import { encodeRecord } from '../record/encode-record.js';
 import { nodeFileSystem } from '../system/node-file-system.adapter.js';
 import { openEngine } from './open-engine.js';
@@ -56,4 +58,15 @@ describe('engine on the real file system', () => {
       await engine.close();
     }
   });
+});
+
+it.each([
+  [memoryLimitBytesMax, []],
+  [2 ** 40, [{ level: 'warn', message: expect.stringContaining('run more nodes') }]],
+])('holds a memory limit of %d to what one store can address', async (memoryBytesMax, logged) => {
+  const logger = createRecordingLogger();
+  const engine = await openEngine({ directory: ':memory:', memoryBytesMax }, { ...ports(), logger });
+  expect(engine.stats().memoryBytesMax).toBe(memoryLimitBytesMax);
+  expect(logger.entries).toMatchObject(logged);
+  await engine.close();
 });

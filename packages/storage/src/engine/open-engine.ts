@@ -34,6 +34,12 @@ export async function openLocalEngine(options: EngineOptions, ports: EnginePorts
   const resolved = resolveEngineOptions(options, { memoryBytesMax: memoryBytesMaxDefault });
   const memory = new SegmentedMemory(resolved);
   const { clock, timers, logger } = ports;
+  if ((options.memoryBytesMax ?? 0) > resolved.memoryBytesMax) {
+    logger?.warn(
+      { askedBytes: options.memoryBytesMax, memoryBytesMax: resolved.memoryBytesMax },
+      'the memory limit is cut to the most that one store can hold: run more nodes or stores to use more memory',
+    );
+  }
   const files =
     resolved.directory === ':memory:'
       ? noFiles(resolved, ports, memory)

@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { posix } from 'node:path';
 
-import { memoryShareDefault } from '../limits.js';
+import { memoryLimitBytesMax, memoryShareDefault } from '../limits.js';
 
 /**
  * Returns 60 % of the memory that this process may use, in bytes: the machine's, or its container's if that
- * is less. Records lie outside of V8's heap, so the heap limit does not matter.
+ * is less. The result is at most 24 GiB. Records lie outside of V8's heap, so the heap limit does not matter.
  */
 export function memoryBytesMaxDefault(): number {
   // Without a limit Node returns 0, or on some systems a number larger than any memory.
@@ -16,7 +16,7 @@ export function memoryBytesMaxDefault(): number {
     limit,
     controlGroupBytes((path) => readFileSync(path, 'utf8')),
   );
-  return Math.floor(memory * memoryShareDefault);
+  return Math.min(Math.floor(memory * memoryShareDefault), memoryLimitBytesMax);
 }
 
 /**
