@@ -65,6 +65,8 @@ export interface Eviction {
   readonly evictedKeys: number;
   /** Is true while keys that may not be evicted leave the cache no room. */
   readonly isExhausted: boolean;
+  /** Is true while eviction is exhausted and the owners name different prefixes. */
+  readonly doPrefixesDiffer?: boolean | undefined;
 }
 
 export interface Purging {
@@ -79,6 +81,12 @@ export interface Activity {
   readonly reads: number;
   readonly writes: number;
   readonly errors: number;
+  readonly getHits: number;
+  readonly getMisses: number;
+  /** The number of calls that were refused for load. */
+  readonly refusals: number;
+  /** The kinds of operation that were refused for load within the last minute. */
+  readonly recentlyRefused: readonly string[];
   /** A count for each of `latencyBoundsMs`, and one for what took longer. */
   readonly latencies: readonly number[];
   readonly repairPasses: number;

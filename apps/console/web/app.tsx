@@ -59,6 +59,7 @@ const charts: Readonly<Record<string, readonly Line[]>> = {
     ['reads', blue],
     ['writes', green],
     ['errors', red],
+    ['refused', amber],
   ],
   'Latency in the nodes, ms': [
     ['p50', blue],

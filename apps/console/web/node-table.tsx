@@ -99,7 +99,7 @@ function Figures({ status, clock }: { readonly status: StatusView; readonly cloc
   );
 }
 
-function stateOf({ status, role, partitionsLeft = 0 }: NodeView): {
+function stateOf({ status, activity, role, partitionsLeft = 0 }: NodeView): {
   readonly tone: string;
   readonly text: string;
 } {
@@ -109,7 +109,9 @@ function stateOf({ status, role, partitionsLeft = 0 }: NodeView): {
     return { tone: 'warn', text: `${role ?? 'merging'}, ${formatCount(partitionsLeft)} partitions to go` };
   if (role !== undefined) return { tone: 'warn', text: role };
   const { length } = status.damagedPartitions;
-  return length > 0
-    ? { tone: 'warn', text: `rebuilding ${formatCount(length)}` }
+  if (length > 0) return { tone: 'warn', text: `rebuilding ${formatCount(length)}` };
+  const refused = activity?.recentlyRefused ?? [];
+  return refused.length > 0
+    ? { tone: 'warn', text: `overloaded: ${refused.join(', ')}` }
     : { tone: 'good', text: 'serving' };
 }

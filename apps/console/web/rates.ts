@@ -3,7 +3,20 @@ import type { Activity, Overview } from '../src/api.js';
 
 /** The whole cluster's counts per second and latencies in milliseconds. Null is a gap in a chart. */
 export interface Sample extends Readonly<
-  Record<'reads' | 'writes' | 'errors' | 'repaired' | 'purged' | 'p50' | 'p95' | 'p99', number | null>
+  Record<
+    | 'reads'
+    | 'writes'
+    | 'errors'
+    | 'refused'
+    | 'hits'
+    | 'misses'
+    | 'repaired'
+    | 'purged'
+    | 'p50'
+    | 'p95'
+    | 'p99',
+    number | null
+  >
 > {
   readonly atMs: number;
 }
@@ -31,12 +44,23 @@ export function sampleBetween(before: Overview, now: Overview): Sample {
     reads: rate(({ reads }) => reads),
     writes: rate(({ writes }) => writes),
     errors: rate(({ errors }) => errors),
+    refused: rate(({ refusals }) => refusals),
+    hits: rate(({ getHits }) => getHits),
+    misses: rate(({ getMisses }) => getMisses),
     repaired: rate(({ repairedRecords }) => repairedRecords),
     purged: sum(spans.map(({ purged, seconds }) => purged / seconds)),
     p50: quantile(0.5, { counts, bounds }),
     p95: quantile(0.95, { counts, bounds }),
     p99: quantile(0.99, { counts, bounds }),
   };
+}
+
+/** Returns the share of the last minute's gets that found a value, or undefined if there were no gets. */
+export function hitRateOf(samples: readonly Sample[]): number | undefined {
+  const recent = samples.filter(({ atMs }) => atMs > samples.at(-1)!.atMs - 60_000);
+  const hits = sum(recent.map((sample) => sample.hits ?? 0));
+  const gets = hits + sum(recent.map((sample) => sample.misses ?? 0));
+  return gets === 0 ? undefined : hits / gets;
 }
 
 /** Interpolates the quantile within its bucket, as Prometheus does. */

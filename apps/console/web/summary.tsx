@@ -1,9 +1,9 @@
 import type { Overview } from '../src/api.js';
 import { formatBytes, formatCount, formatDuration } from './format.js';
-import { sum } from './rates.js';
+import { hitRateOf, sum } from './rates.js';
 import type { Cluster } from './use-cluster.js';
 
-export function Summary({ overview: { nodes, partitions }, ring }: Cluster) {
+export function Summary({ overview: { nodes, partitions }, ring, samples }: Cluster) {
   const serving = new Set(nodes.filter(({ status }) => status?.serving).map(({ number }) => number));
   const { withoutQuorum: lost, lackingCopy: short } = partitions;
   const missing = nodes.filter(({ number }) => !serving.has(number)).map(({ id }) => id);
@@ -36,6 +36,8 @@ export function Summary({ overview: { nodes, partitions }, ring }: Cluster) {
       />
       <PurgingTile nodes={nodes} />
       <EvictionTile nodes={nodes} />
+      <HitRateTile samples={samples} />
+      <OverloadTile nodes={nodes} />
     </dl>
   );
 }
@@ -55,15 +57,39 @@ function EvictionTile({ nodes }: Pick<Overview, 'nodes'>) {
   const all = nodes.flatMap(({ status }) => status?.eviction ?? []);
   if (all.length === 0) return null;
   const isExhausted = all.some((eviction) => eviction.isExhausted);
+  const obstacle = all.some((eviction) => eviction.doPrefixesDiffer)
+    ? 'the nodes name different prefixes'
+    : 'other keys leave the cache no room';
   const prefixes = [...new Set(all.flatMap((eviction) => eviction.prefixes))];
   return (
     <Tile
       name="Eviction"
       tone={isExhausted ? 'warn' : ''}
       figure={`${formatCount(sum(all.map(({ evictedKeys }) => evictedKeys)))} evicted`}
-      note={isExhausted ? 'other keys leave the cache no room' : `under ${someOf(prefixes)}`}
+      note={isExhausted ? obstacle : `under ${someOf(prefixes)}`}
     />
   );
+}
+
+function HitRateTile({ samples }: Pick<Cluster, 'samples'>) {
+  const rate = hitRateOf(samples);
+  const figure = rate === undefined ? '–' : `${(100 * rate).toFixed(1)} %`;
+  return (
+    <Tile
+      name="Hit rate"
+      tone=""
+      figure={figure}
+      note={rate === undefined ? 'no recent gets' : 'of recent gets found a value'}
+    />
+  );
+}
+
+function OverloadTile({ nodes }: Pick<Overview, 'nodes'>) {
+  const ids = nodes.filter(({ activity }) => activity?.recentlyRefused.length).map(({ id }) => id);
+  if (ids.length === 0) return null;
+  const kinds = [...new Set(nodes.flatMap(({ activity }) => activity?.recentlyRefused ?? []))];
+  const note = `${kinds.join(', ')} refused in the last minute. If that lasts, send less or add nodes.`;
+  return <Tile name="Overload" tone="warn" figure={someOf(ids)} note={note} />;
 }
 
 function Tile({ name, tone, figure, note }: Readonly<Record<'name' | 'tone' | 'figure' | 'note', string>>) {

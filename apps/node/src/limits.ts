@@ -24,6 +24,9 @@ export const loopDelayMsMax = 500;
 /** An overloaded node tells the clients that it refuses to wait this long. */
 export const overloadedRetryMs = 100;
 
+/** The console and `kv doctor` show a refusal for load for this long. */
+export const recentRefusalMs = 60_000;
+
 /** A session's message ends with the result that reaches this size. A client reads up to 16 MiB, but gets small messages sooner. */
 export const sessionMessageBytesMax = mebibyte;
 

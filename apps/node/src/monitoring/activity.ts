@@ -21,7 +21,8 @@ const shares: Readonly<Record<string, Share>> = {
 
 const needs: Readonly<Record<string, string>> = actions;
 
-export function activityOf({ clock, operations, repairPasses, repairedRecords }: VitalsResponse): Activity {
+export function activityOf(vitals: VitalsResponse): Activity {
+  const { clock, operations, repairPasses, repairedRecords, getHits = 0, getMisses = 0 } = vitals;
   const total = (count: (calls: OperationTotals, share: Share) => number): number =>
     sum(operations.map((calls) => count(calls, shares[calls.name] ?? whole)));
   const needing = (...rights: string[]): number =>
@@ -33,6 +34,10 @@ export function activityOf({ clock, operations, repairPasses, repairedRecords }:
     reads: needing('read'),
     writes: needing('write', 'read-write'),
     errors: total(({ errors }, { failed }) => errors * failed),
+    getHits,
+    getMisses,
+    refusals: total(({ refusals = 0 }) => refusals),
+    recentlyRefused: operations.filter((calls) => calls.wasRefusedRecently).map(({ name }) => name),
     // Every call counts here, because a slow ticket, or one slow owner of two, makes its operation slow.
     latencies: [...latencyBoundsMs, Infinity].map((_, bucket) =>
       total(({ latencies }) => latencies[bucket] ?? 0),

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { createManualClock, createRecordingLogger } from '@kv/testing';
 
-import { slowLinesPerSecondMax } from '../limits.js';
+import { recentRefusalMs, slowLinesPerSecondMax } from '../limits.js';
 import { CallMeter, latencyBoundsMs } from './call-meter.js';
 
 it('logs each slow operation without its key, and counts those that would flood the log', () => {
@@ -24,4 +24,16 @@ it('logs each slow operation without its key, and counts those that would flood 
     keyHash: '32d153ff',
     linesLeftOut: 7,
   });
+});
+
+it('counts refusals for load by kind of operation, and calls them recent for a minute', () => {
+  const clock = createManualClock();
+  const meter = new CallMeter({ slowMs: 0 }, { clock, logger: createRecordingLogger() });
+  meter.record(meter.totalsOf('kv', 'commit'), { beganAtMs: 0 }, 'overloaded');
+  meter.record(meter.totalsOf('kv', 'put'), { beganAtMs: 0 }, 'memory-full');
+  const recent = () => meter.all().filter((totals) => meter.wasRefusedRecently(totals));
+  expect(recent()).toMatchObject([{ name: 'commit' }]);
+  clock.advance(recentRefusalMs);
+  expect(recent()).toEqual([]);
+  expect(meter.all().map(({ refusals }) => refusals)).toEqual([1, 0]);
 });

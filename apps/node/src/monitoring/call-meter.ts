@@ -5,7 +5,7 @@
 import { type ErrorCode, toKvError } from '@kv/errors';
 import { hashKey } from '@kv/storage';
 
-import { slowLinesPerSecondMax } from '../limits.js';
+import { recentRefusalMs, slowLinesPerSecondMax } from '../limits.js';
 import type { NodePorts } from '../ports.js';
 import type { Principal } from '../security/principal.js';
 import { throttledWarnings } from './throttled-log.js';
@@ -22,6 +22,9 @@ export interface CallTotals {
   readonly latencies: Float64Array;
   sumMs: number;
   readonly errors: Map<ErrorCode, number>;
+  /** The number of calls that were refused for load. */
+  refusals: number;
+  lastRefusalAtMs: number;
 }
 
 export interface MeteredCall {
@@ -31,6 +34,8 @@ export interface MeteredCall {
 }
 
 export class CallMeter {
+  /** Counts the gets that found a value, and those that found none. */
+  readonly gets = { hits: 0, misses: 0 };
   readonly #totals = new Map<string, CallTotals>();
   readonly #slowMs: number;
   readonly #clock;
@@ -59,6 +64,8 @@ export class CallMeter {
       latencies: new Float64Array(latencyBoundsMs.length + 1),
       sumMs: 0,
       errors: new Map(),
+      refusals: 0,
+      lastRefusalAtMs: -Infinity,
     };
     this.#totals.set(id, totals);
     return totals;
@@ -72,7 +79,24 @@ export class CallMeter {
     totals.latencies[bucket]! += 1;
     totals.sumMs += durationMs;
     if (code !== undefined) totals.errors.set(code, (totals.errors.get(code) ?? 0) + 1);
+    if (code === 'overloaded') this.countRefusal(totals);
     if (durationMs >= this.#slowMs) this.#logSlow(totals, call, { durationMs: Math.round(durationMs), code });
+  }
+
+  /** Counts a refusal for load. `record` does so for every call that ends as `overloaded`. */
+  countRefusal(totals: CallTotals): void {
+    totals.refusals += 1;
+    totals.lastRefusalAtMs = this.nowMs();
+  }
+
+  wasRefusedRecently({ lastRefusalAtMs }: CallTotals): boolean {
+    return this.nowMs() - lastRefusalAtMs < recentRefusalMs;
+  }
+
+  /** @param isHit undefined for an operation that does not count as a get */
+  countGet(isHit: boolean | undefined): void {
+    if (isHit === true) this.gets.hits += 1;
+    else if (isHit === false) this.gets.misses += 1;
   }
 
   /** Measures the work, and returns the work's own promise, so that measuring does not delay the caller. */

@@ -66,6 +66,13 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
     'member',
   ],
 
+  kv_get_hits_total: ['Counts the gets that found a value.', (f) => f.vitals.getHits],
+  kv_get_misses_total: ['Counts the gets that found no value.', (f) => f.vitals.getMisses],
+  kv_overload_refusals_total: [
+    'Counts the operations of clients that were refused for load.',
+    (f) => Object.fromEntries(f.vitals.operations.map(({ name, refusals = 0 }) => [name, refusals])),
+    'call',
+  ],
   kv_queued_requests: ['The number of client requests in flight.', (f) => f.inFlight.requests],
   kv_queued_request_bytes: [
     'The size of the client requests in flight, as it counts against their limit.',

@@ -1,5 +1,5 @@
 /** How the node carries out each operation of a session. The compiler demands a handler for every request that `kv.proto` gives a session. */
-import { type Version, zeroTimestamp } from '@kv/hlc';
+import { physicalMs, type Version, zeroTimestamp } from '@kv/hlc';
 import {
   isReadOnly,
   type OperationFields,
@@ -21,6 +21,7 @@ import type {
   UpdateResult,
   WriteResult,
 } from '@kv/replication';
+import { isExpired } from '@kv/storage';
 
 import { refused } from '../messages/invalid-request.js';
 import { toIncrement, toWrite } from '../messages/update-messages.js';
@@ -40,6 +41,7 @@ type ResultOf<Name extends SessionOperationName> = Pick<OperationResult, 'id'> &
 
 const handlers: { readonly [Name in SessionOperationName]: OperationHandler<ResultOf<Name>> } = {
   get: {
+    isHit: (result: GetResult) => result.found,
     valueBytes: (result: GetResult) => (result.found ? result.value.length : 0),
     submit: (operation, submit) => submit.get(operation, operation, operation),
     result: (result: GetResult, { id, omitsValue }) => ({ id, get: fromGetResult(result, omitsValue) }),
@@ -126,6 +128,11 @@ const handlers: { readonly [Name in SessionOperationName]: OperationHandler<Resu
     }),
   },
   replicaRead: {
+    isHit: ({ record, serverTime }: ReplicaReadResult) => {
+      if (record === undefined) return false;
+      // A client that is shown an expired record asks a coordinator, which counts the miss.
+      return isExpired(record, physicalMs(serverTime)) ? undefined : !record.tombstone;
+    },
     valueBytes: ({ record }: ReplicaReadResult) => record?.bytes.length ?? 0,
     submit: (operation, submit) => submit.replicaRead(operation, operation, operation),
     result: (result: ReplicaReadResult, { id, omitsValue }) => ({
@@ -148,8 +155,8 @@ const handlers: { readonly [Name in SessionOperationName]: OperationHandler<Resu
 /** The same handlers with one hidden class for all, so that reading their properties stays monomorphic. */
 export const operationKinds = Object.fromEntries(
   sessionOperationNames.map((name) => {
-    const { updateOf, submit, valueBytes, result } = handlers[name];
-    return [name, { isRead: isReadOnly(name), updateOf, submit, valueBytes, result }];
+    const { updateOf, submit, valueBytes, isHit, result } = handlers[name];
+    return [name, { isRead: isReadOnly(name), updateOf, submit, valueBytes, isHit, result }];
   }),
 ) as Readonly<Record<SessionOperationName, OperationKind>>;
 

@@ -14,7 +14,7 @@ import type {
 
 import { requestOverheadBytes } from '../limits.js';
 import { refused } from '../messages/invalid-request.js';
-import type { MeteredCall } from '../monitoring/call-meter.js';
+import type { CallMeter, MeteredCall } from '../monitoring/call-meter.js';
 import { authorize, type Principal } from '../security/principal.js';
 import { answerWithinMs, toConsistency, toVersion } from './call-options.js';
 import type { LoadShedder } from './load-shedder.js';
@@ -44,6 +44,7 @@ export interface OperationHost {
   readonly submit: Submissions;
   readonly shedder: LoadShedder;
   readonly principal: Principal;
+  readonly meter: CallMeter | undefined;
   /** The batch that is being read. */
   readonly batch: ReceivedBatch;
   /** Returns an error if the node has no room to send a value of this size. */
@@ -62,6 +63,8 @@ export interface OperationHandler<Result extends OperationResult = OperationResu
   readonly submit: (operation: Submitted, submit: Submissions) => RunningOperation;
   /** Returns the size of the value in the answer. If the node has no room to send it, the operation fails. */
   readonly valueBytes?: ((result: never) => number) | undefined;
+  /** Returns whether a get has found a value. Of two owners, only the one that is asked for the value counts it. */
+  readonly isHit?: ((result: never) => boolean | undefined) | undefined;
   readonly result: (result: never, operation: Submitted) => Result;
 }
 
@@ -187,6 +190,8 @@ export class Submitted implements SessionOperation, PutRequest, CallOptions, Cal
     const valueBytes = this.omitsValue ? 0 : (this.#kind.valueBytes?.(result as never) ?? 0);
     // The load shedder has counted a small value already.
     const refusal = valueBytes > requestOverheadBytes ? this.#host.refusalOfValue(valueBytes) : undefined;
+    if (this.isRead && !this.omitsValue && refusal === undefined)
+      this.#host.meter?.countGet(this.#kind.isHit?.(result as never));
     if (refusal === undefined) this.#host.end(this)?.add(this.#kind.result(result as never, this));
     else this.#host.fail(this, refusal);
   }

@@ -66,6 +66,7 @@ class CoordinatedSession implements Session, OperationHost {
   readonly submit: Submissions;
   readonly shedder: LoadShedder;
   readonly principal: Principal;
+  readonly meter: CallMeter | undefined;
   batch: ReceivedBatch = { receivedAtMs: 0, awaited: 0 };
   readonly #ports: CoordinatedSessionPorts;
   readonly #underWay = new UnderWay<SessionOperation>();
@@ -87,6 +88,7 @@ class CoordinatedSession implements Session, OperationHost {
     this.submit = ports.coordinator.submit;
     this.shedder = ports.shedder;
     this.principal = ports.principal ?? localPrincipal;
+    this.meter = ports.meter;
     this.#ports = ports;
   }
 

@@ -127,6 +127,8 @@ export interface Eviction {
   evictedKeys: number;
   /** The keys that may not be evicted take so much memory that they leave the cache no room. */
   isExhausted: boolean;
+  /** While `is_exhausted`: some keys may not be evicted only because their owners name different prefixes. */
+  doPrefixesDiffer?: boolean | undefined;
 }
 
 /** What decides, beside `damaged_partitions`, whether the copies of a member count in quorums. */
@@ -1022,6 +1024,7 @@ class EvictionFields implements Eviction {
   prefixes: Eviction["prefixes"] = [];
   evictedKeys: Eviction["evictedKeys"] = 0;
   isExhausted: Eviction["isExhausted"] = false;
+  doPrefixesDiffer: Eviction["doPrefixesDiffer"] = undefined;
 }
 
 function createBaseEviction(): Eviction {
@@ -1038,6 +1041,9 @@ export const Eviction = {
     }
     if (message.isExhausted !== false) {
       writer.uint32(24).bool(message.isExhausted);
+    }
+    if (message.doPrefixesDiffer !== undefined) {
+      writer.uint32(32).bool(message.doPrefixesDiffer);
     }
     return writer;
   },
@@ -1070,6 +1076,13 @@ export const Eviction = {
 
           message.isExhausted = reader.bool();
           continue;
+        case 4:
+          if (tag !== 32) {
+            break;
+          }
+
+          message.doPrefixesDiffer = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1087,6 +1100,7 @@ export const Eviction = {
     message.prefixes = object.prefixes?.map((e) => e) || [];
     message.evictedKeys = object.evictedKeys ?? 0;
     message.isExhausted = object.isExhausted ?? false;
+    message.doPrefixesDiffer = object.doPrefixesDiffer ?? undefined;
     return message;
   },
 };

@@ -36,7 +36,15 @@ export interface VitalsResponse {
     | SecurityVitals
     | undefined;
   /** Why the node refuses conditional writes, counters, locks and watches, if it does: above all during an upgrade. */
-  updatesRefusal?: string | undefined;
+  updatesRefusal?:
+    | string
+    | undefined;
+  /** The gets that found a value. Of two owners that a client asks directly, only one counts the get. */
+  getHits?:
+    | number
+    | undefined;
+  /** The gets that found no value. */
+  getMisses?: number | undefined;
 }
 
 export interface OperationTotals {
@@ -44,6 +52,12 @@ export interface OperationTotals {
   errors: number;
   /** The number of operations in each latency bucket, failed ones included. */
   latencies: number[];
+  /** The operations that were refused for load. */
+  refusals?:
+    | number
+    | undefined;
+  /** An operation was refused for load within the last minute. */
+  wasRefusedRecently?: boolean | undefined;
 }
 
 export interface SecurityVitals {
@@ -134,6 +148,8 @@ class VitalsResponseFields implements VitalsResponse {
   versionClashes: VitalsResponse["versionClashes"] = 0;
   security: VitalsResponse["security"] = undefined;
   updatesRefusal: VitalsResponse["updatesRefusal"] = undefined;
+  getHits: VitalsResponse["getHits"] = undefined;
+  getMisses: VitalsResponse["getMisses"] = undefined;
 }
 
 function createBaseVitalsResponse(): VitalsResponse {
@@ -173,6 +189,12 @@ export const VitalsResponse = {
     }
     if (message.updatesRefusal !== undefined) {
       writer.uint32(82).string(message.updatesRefusal);
+    }
+    if (message.getHits !== undefined) {
+      writer.uint32(88).uint64(message.getHits);
+    }
+    if (message.getMisses !== undefined) {
+      writer.uint32(96).uint64(message.getMisses);
     }
     return writer;
   },
@@ -264,6 +286,20 @@ export const VitalsResponse = {
 
           message.updatesRefusal = reader.string();
           continue;
+        case 11:
+          if (tag !== 88) {
+            break;
+          }
+
+          message.getHits = longToNumber(reader.uint64() as Long);
+          continue;
+        case 12:
+          if (tag !== 96) {
+            break;
+          }
+
+          message.getMisses = longToNumber(reader.uint64() as Long);
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -290,6 +326,8 @@ export const VitalsResponse = {
       ? SecurityVitals.fromPartial(object.security)
       : undefined;
     message.updatesRefusal = object.updatesRefusal ?? undefined;
+    message.getHits = object.getHits ?? undefined;
+    message.getMisses = object.getMisses ?? undefined;
     return message;
   },
 };
@@ -298,6 +336,8 @@ class OperationTotalsFields implements OperationTotals {
   name: OperationTotals["name"] = "";
   errors: OperationTotals["errors"] = 0;
   latencies: OperationTotals["latencies"] = [];
+  refusals: OperationTotals["refusals"] = undefined;
+  wasRefusedRecently: OperationTotals["wasRefusedRecently"] = undefined;
 }
 
 function createBaseOperationTotals(): OperationTotals {
@@ -317,6 +357,12 @@ export const OperationTotals = {
       writer.uint64(v);
     }
     writer.ldelim();
+    if (message.refusals !== undefined) {
+      writer.uint32(32).uint64(message.refusals);
+    }
+    if (message.wasRefusedRecently !== undefined) {
+      writer.uint32(40).bool(message.wasRefusedRecently);
+    }
     return writer;
   },
 
@@ -358,6 +404,20 @@ export const OperationTotals = {
           }
 
           break;
+        case 4:
+          if (tag !== 32) {
+            break;
+          }
+
+          message.refusals = longToNumber(reader.uint64() as Long);
+          continue;
+        case 5:
+          if (tag !== 40) {
+            break;
+          }
+
+          message.wasRefusedRecently = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -375,6 +435,8 @@ export const OperationTotals = {
     message.name = object.name ?? "";
     message.errors = object.errors ?? 0;
     message.latencies = object.latencies?.map((e) => e) || [];
+    message.refusals = object.refusals ?? undefined;
+    message.wasRefusedRecently = object.wasRefusedRecently ?? undefined;
     return message;
   },
 };

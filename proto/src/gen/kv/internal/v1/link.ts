@@ -28,6 +28,8 @@ import {
   RoundResponse,
   ScanPartitionRequest,
   ScanPartitionResponse,
+  UsageRequest,
+  UsageResponse,
   VoteRequest,
   VoteResponse,
   WriteRequest,
@@ -90,6 +92,10 @@ export interface LinkRequest {
   notices?:
     | NoticesRequest
     | undefined;
+  /** Asks which of the keys that the sender would evict were used at the receiver. */
+  usage?:
+    | UsageRequest
+    | undefined;
   /**
    * How long the caller still waits, in milliseconds; 0 = no bound. Work that cannot be done by then is not begun. The field is
    * last and has a fixed size, so that a queued message can get a new deadline without being encoded again.
@@ -114,6 +120,7 @@ export interface LinkResponse {
   join?: JoinResponse | undefined;
   update?: UpdateResponse | undefined;
   notices?: NoticesResponse | undefined;
+  usage?: UsageResponse | undefined;
 }
 
 class LinkRequestFields implements LinkRequest {
@@ -131,6 +138,7 @@ class LinkRequestFields implements LinkRequest {
   join: LinkRequest["join"] = undefined;
   update: LinkRequest["update"] = undefined;
   notices: LinkRequest["notices"] = undefined;
+  usage: LinkRequest["usage"] = undefined;
   deadlineMs: LinkRequest["deadlineMs"] = 0;
 }
 
@@ -181,6 +189,9 @@ export const LinkRequest = {
     }
     if (message.notices !== undefined) {
       NoticesRequest.encode(message.notices, writer.uint32(114).fork()).ldelim();
+    }
+    if (message.usage !== undefined) {
+      UsageRequest.encode(message.usage, writer.uint32(130).fork()).ldelim();
     }
     if (message.deadlineMs !== 0) {
       writer.uint32(125).fixed32(message.deadlineMs);
@@ -293,6 +304,13 @@ export const LinkRequest = {
 
           message.notices = NoticesRequest.decode(reader, reader.uint32());
           continue;
+        case 16:
+          if (tag !== 130) {
+            break;
+          }
+
+          message.usage = UsageRequest.decode(reader, reader.uint32());
+          continue;
         case 15:
           if (tag !== 125) {
             break;
@@ -354,6 +372,9 @@ export const LinkRequest = {
     message.notices = (object.notices !== undefined && object.notices !== null)
       ? NoticesRequest.fromPartial(object.notices)
       : undefined;
+    message.usage = (object.usage !== undefined && object.usage !== null)
+      ? UsageRequest.fromPartial(object.usage)
+      : undefined;
     message.deadlineMs = object.deadlineMs ?? 0;
     return message;
   },
@@ -375,6 +396,7 @@ class LinkResponseFields implements LinkResponse {
   join: LinkResponse["join"] = undefined;
   update: LinkResponse["update"] = undefined;
   notices: LinkResponse["notices"] = undefined;
+  usage: LinkResponse["usage"] = undefined;
 }
 
 function createBaseLinkResponse(): LinkResponse {
@@ -427,6 +449,9 @@ export const LinkResponse = {
     }
     if (message.notices !== undefined) {
       NoticesResponse.encode(message.notices, writer.uint32(122).fork()).ldelim();
+    }
+    if (message.usage !== undefined) {
+      UsageResponse.encode(message.usage, writer.uint32(130).fork()).ldelim();
     }
     return writer;
   },
@@ -543,6 +568,13 @@ export const LinkResponse = {
 
           message.notices = NoticesResponse.decode(reader, reader.uint32());
           continue;
+        case 16:
+          if (tag !== 130) {
+            break;
+          }
+
+          message.usage = UsageResponse.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -597,6 +629,9 @@ export const LinkResponse = {
       : undefined;
     message.notices = (object.notices !== undefined && object.notices !== null)
       ? NoticesResponse.fromPartial(object.notices)
+      : undefined;
+    message.usage = (object.usage !== undefined && object.usage !== null)
+      ? UsageResponse.fromPartial(object.usage)
       : undefined;
     return message;
   },

@@ -363,6 +363,30 @@ export interface CompareResponse {
   heads: Buffer;
 }
 
+export interface UsageRequest {
+  header:
+    | RequestHeader
+    | undefined;
+  /** The hashes of the keys that the sender would evict. */
+  candidates: number[];
+  /** The hashes that the sender's hands have passed. The receiver answers first, and then forgets their use. */
+  passed: HashRange[];
+}
+
+/** Both ends are included. */
+export interface HashRange {
+  first: number;
+  last: number;
+}
+
+export interface UsageResponse {
+  header:
+    | ReplyHeader
+    | undefined;
+  /** The candidates that were read or written since a hand last passed them. */
+  used: number[];
+}
+
 /** Asks a member to enter a purge round, unless it has, and for its report. */
 export interface RoundRequest {
   header: RequestHeader | undefined;
@@ -2849,6 +2873,229 @@ export const CompareResponse = {
     message.leaves = object.leaves?.map((e) => e) || [];
     message.keys = object.keys ?? noBytes;
     message.heads = object.heads ?? noBytes;
+    return message;
+  },
+};
+
+class UsageRequestFields implements UsageRequest {
+  header: UsageRequest["header"] = undefined;
+  candidates: UsageRequest["candidates"] = [];
+  passed: UsageRequest["passed"] = [];
+}
+
+function createBaseUsageRequest(): UsageRequest {
+  return new UsageRequestFields();
+}
+
+export const UsageRequest = {
+  encode(message: UsageRequest, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.header !== undefined) {
+      RequestHeader.encode(message.header, writer.uint32(10).fork()).ldelim();
+    }
+    writer.uint32(18).fork();
+    for (const v of message.candidates) {
+      writer.uint32(v);
+    }
+    writer.ldelim();
+    for (const v of message.passed) {
+      HashRange.encode(v!, writer.uint32(26).fork()).ldelim();
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): UsageRequest {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseUsageRequest();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.header = RequestHeader.decode(reader, reader.uint32());
+          continue;
+        case 2:
+          if (tag === 16) {
+            message.candidates.push(reader.uint32());
+
+            continue;
+          }
+
+          if (tag === 18) {
+            const end2 = reader.uint32() + reader.pos;
+            while (reader.pos < end2) {
+              message.candidates.push(reader.uint32());
+            }
+
+            continue;
+          }
+
+          break;
+        case 3:
+          if (tag !== 26) {
+            break;
+          }
+
+          message.passed.push(HashRange.decode(reader, reader.uint32()));
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<UsageRequest>): UsageRequest {
+    return UsageRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<UsageRequest>): UsageRequest {
+    const message = createBaseUsageRequest();
+    message.header = (object.header !== undefined && object.header !== null)
+      ? RequestHeader.fromPartial(object.header)
+      : undefined;
+    message.candidates = object.candidates?.map((e) => e) || [];
+    message.passed = object.passed?.map((e) => HashRange.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+class HashRangeFields implements HashRange {
+  first: HashRange["first"] = 0;
+  last: HashRange["last"] = 0;
+}
+
+function createBaseHashRange(): HashRange {
+  return new HashRangeFields();
+}
+
+export const HashRange = {
+  encode(message: HashRange, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.first !== 0) {
+      writer.uint32(13).fixed32(message.first);
+    }
+    if (message.last !== 0) {
+      writer.uint32(21).fixed32(message.last);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): HashRange {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseHashRange();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 13) {
+            break;
+          }
+
+          message.first = reader.fixed32();
+          continue;
+        case 2:
+          if (tag !== 21) {
+            break;
+          }
+
+          message.last = reader.fixed32();
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<HashRange>): HashRange {
+    return HashRange.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<HashRange>): HashRange {
+    const message = createBaseHashRange();
+    message.first = object.first ?? 0;
+    message.last = object.last ?? 0;
+    return message;
+  },
+};
+
+class UsageResponseFields implements UsageResponse {
+  header: UsageResponse["header"] = undefined;
+  used: UsageResponse["used"] = [];
+}
+
+function createBaseUsageResponse(): UsageResponse {
+  return new UsageResponseFields();
+}
+
+export const UsageResponse = {
+  encode(message: UsageResponse, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.header !== undefined) {
+      ReplyHeader.encode(message.header, writer.uint32(10).fork()).ldelim();
+    }
+    writer.uint32(18).fork();
+    for (const v of message.used) {
+      writer.uint32(v);
+    }
+    writer.ldelim();
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): UsageResponse {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseUsageResponse();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.header = ReplyHeader.decode(reader, reader.uint32());
+          continue;
+        case 2:
+          if (tag === 16) {
+            message.used.push(reader.uint32());
+
+            continue;
+          }
+
+          if (tag === 18) {
+            const end2 = reader.uint32() + reader.pos;
+            while (reader.pos < end2) {
+              message.used.push(reader.uint32());
+            }
+
+            continue;
+          }
+
+          break;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<UsageResponse>): UsageResponse {
+    return UsageResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<UsageResponse>): UsageResponse {
+    const message = createBaseUsageResponse();
+    message.header = (object.header !== undefined && object.header !== null)
+      ? ReplyHeader.fromPartial(object.header)
+      : undefined;
+    message.used = object.used?.map((e) => e) || [];
     return message;
   },
 };
