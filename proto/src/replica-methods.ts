@@ -18,6 +18,8 @@ import {
   RoundResponse,
   ScanPartitionRequest,
   ScanPartitionResponse,
+  UsageRequest,
+  UsageResponse,
   VoteRequest,
   VoteResponse,
   WriteRequest,
@@ -43,6 +45,7 @@ export const replicaMethods = {
   join: method('Join', JoinRequest, JoinResponse),
   update: method('Update', UpdateRequest, UpdateResponse),
   notices: method('Notices', NoticesRequest, NoticesResponse),
+  usage: method('Usage', UsageRequest, UsageResponse),
 } as const;
 
 function method<RequestType, ResponseType>(

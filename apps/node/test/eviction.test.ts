@@ -1,7 +1,13 @@
 import { afterEach, expect, it } from '@jest/globals';
+import { ChangeRequest } from '@kv/proto';
 
-import type { NodeOptions } from '../src/index.js';
-import { createInMemoryCluster, type InMemoryCluster, until } from './in-memory-cluster.js';
+import type { NodeComposition, NodeOptions } from '../src/index.js';
+import {
+  createInMemoryCluster,
+  type InMemoryCluster,
+  startInMemoryCluster,
+  until,
+} from './in-memory-cluster.js';
 import { sleep } from './virtual-time.js';
 
 const memoryBytesMax = 1_000_000;
@@ -58,6 +64,55 @@ it('takes three times what fits, and keeps the other keys and the cached keys th
   }
 });
 
+it.each(['quorum', 'one'] as const)(
+  'keeps the keys that are read at %s through one node, until they are no longer read',
+  async (consistency) => {
+    await start();
+    const hot = keysOf('cache:hot', 30);
+    const read = (key: string) => cluster.node('b').coordinator.get({ ...request(key), consistency });
+    await put([...hot, ...keysOf('cache:', 700)], () => Promise.all(hot.map(read)));
+    expect(await present(hot)).toEqual(hot);
+    await put(keysOf('cache:more', 600));
+    expect(await present(hot)).toEqual([]);
+  },
+);
+
+it('goes on while the other owners do not say which keys they have served', async () => {
+  const unanswered: NodeComposition = {
+    evictorPorts: (ports) => ({
+      ...ports,
+      askForUsage: (_member, _question, timeoutMs) =>
+        sleep(timeoutMs).then(() => Promise.reject(new Error('no answer'))),
+    }),
+  };
+  cluster = createInMemoryCluster(3);
+  await Promise.all(ids.map(async (id) => (await cluster.start(id, evicting, unanswered)).serving()));
+  await put(keysOf('cache:', 700));
+  expect(await present(keysOf('cache:', 100))).toEqual([]);
+});
+
+const remove = (...members: string[]) => cluster.node('a').change(ChangeRequest.create({ remove: members }));
+
+it.each(['running', 'dead'])(
+  'shrinks a full cache so that a %s member can be removed, while puts go on',
+  async (state) => {
+    cluster = await startInMemoryCluster(4, evicting);
+    const sessions = keysOf('session:', 40);
+    await put([...sessions, ...keysOf('cache:', 800)]);
+    if (state === 'dead') await cluster.node('d').stop({ drainMs: 0 });
+    await Promise.all([remove('d'), put(keysOf('cache:more', 500))]);
+    await until(() => cluster.node('a').members().length === 3);
+    expect(await present(sessions)).toEqual(sessions);
+    expect((await cluster.status('a')).keys).toBeGreaterThan(150);
+  },
+);
+
+it('refuses a removal for which eviction cannot make room', async () => {
+  cluster = await startInMemoryCluster(5, evicting);
+  await put([...keysOf('session:', 370), ...keysOf('cache:', 10)]);
+  await expect(remove('d', 'e')).rejects.toThrow('raise its --memory-limit, or delete keys');
+});
+
 it('makes room for the member with the lowest limit', async () => {
   await start({ memoryBytesMax: 10 * memoryBytesMax }, { memoryBytesMax: 10 * memoryBytesMax });
   await put(keysOf('cache:', 600));
@@ -87,6 +142,7 @@ it('lets other keys use the whole limit, and then says that nothing is left to e
     message: expect.stringContaining('nothing is left to evict'),
   });
   expect(await present(keysOf('cache:', 100))).toEqual([]);
+  expect((await cluster.status('a')).eviction?.doPrefixesDiffer).toBe(false);
   expect(await present(keysOf('session:', 300))).toHaveLength(300);
 });
 
@@ -95,6 +151,7 @@ it('evicts nothing while one owner lacks the flag', async () => {
   await expect(put(keysOf('cache:', 400))).rejects.toMatchObject({ code: 'memory-full' });
   await sleep(5_000);
   expect(await Promise.all(ids.map(evictedKeys))).toEqual([0, 0, 0]);
+  await until(async () => (await cluster.status('a')).eviction?.doPrefixesDiffer === true);
   expect((await cluster.status('c')).eviction).toBeUndefined();
 });
 

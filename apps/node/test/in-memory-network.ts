@@ -72,6 +72,7 @@ export function createInMemoryNetwork(): InMemoryNetwork {
       vote: call(methods.vote, ({ replica }) => replica.vote),
       join: call(methods.join, ({ replica }) => replica.join),
       update: call(methods.update, ({ replica }) => replica.update),
+      usage: call(methods.usage, ({ replica }) => replica.usage),
       notices: call(methods.notices, ({ replica }) => replica.notices),
       describe: call(ClusterDefinition.methods.describe, ({ cluster }) => cluster.describe),
       status: call(ClusterDefinition.methods.status, ({ cluster }) => cluster.status),

@@ -31,6 +31,41 @@ export function shortagesOf(
 }
 
 /**
+ * Lists the members whose cache should shrink before the change begins. Evicting during the change would come too late, because a
+ * transfer is faster than eviction, and the tombstones of joint partitions are not purged.
+ */
+export function crowdedCachesOf(
+  change: Parameters<typeof shortagesOf>[0],
+  heartbeats: Heartbeats,
+): Shortage[] {
+  const limits = [...heartbeats]
+    .filter(([, { eviction }]) => eviction !== undefined)
+    .map(([member, each]) => [member, { memoryBytesMax: each.memoryBytesMax * cacheShareMax }] as const);
+  return shortagesOf(change, heartbeats, new Map(limits));
+}
+
+/** This share of the memory limit lies above the threshold of eviction, and leaves room for the tombstones of the change. */
+const cacheShareMax = 0.85;
+
+/**
+ * Returns the memory limit at which a member's partitions are as large as the growing members can hold after the change. It is
+ * Infinity without a change, and while the member receives partitions, because its memory then tells nothing about their size.
+ */
+export function cacheBytesMaxOf(member: number, view: View, heartbeats: Heartbeats): number {
+  const { layout, planned, next = planned } = view;
+  if (next === undefined || (view.next !== undefined && receivedBy(layout, next, member) > 0))
+    return Infinity;
+  const share = shareOf(layout, member);
+  if (share === 0) return Infinity;
+  const limits = growingMembers(layout, next).map((growing) => {
+    const heartbeat = heartbeats.get(growing);
+    if (heartbeat?.eviction === undefined) return Infinity;
+    return Math.floor((heartbeat.memoryBytesMax * share) / shareOf(next, growing));
+  });
+  return Math.min(...limits);
+}
+
+/**
  * The members that have no room for what they receive while they still hold what they give away, which they do until the change ends.
  *
  * @param joint a change that has not begun

@@ -47,6 +47,8 @@ export {
 export { type Heartbeat, type Heartbeats } from './heartbeat.js';
 export { canBegin, canBeginAfterDrops, Planner, proposerOf, readinessOf } from './planner.js';
 export {
+  cacheBytesMaxOf,
+  crowdedCachesOf,
   fullDisksIn,
   growingMembers,
   type Shortage,

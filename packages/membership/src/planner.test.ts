@@ -161,6 +161,32 @@ describe('a member with too little memory', () => {
   });
 });
 
+describe('a removal that waits for a cache to shrink', () => {
+  const planned = postponed(without(founded('abcd'), ['d']));
+  const holding = (memoryBytes: number) => {
+    const eviction = { prefixes: ['cache:'], keptBytes: memoryBytes, memoryBytesMax: 1_000, isReady: true };
+    const state = { memoryBytes, memoryBytesMax: 1_000, eviction };
+    return beating([1, 2, 3, 4], { 1: state, 2: state, 3: state, 4: state });
+  };
+  const longMs = 1_000_000;
+
+  it('waits as long as the cache shrinks, and begins once there is room to spare', () => {
+    const planner = plannerOf(planned);
+    expect(planner.step(holding(900), 0)).toBeUndefined();
+    expect(planner.step(holding(700), longMs)).toBeUndefined();
+    expect(planner.step(holding(600), longMs)?.next).toEqual(planned.planned);
+  });
+
+  it.each([
+    ['begins if it just fits', 700, planned.planned],
+    ['is given up if it does not fit', 900, undefined],
+  ])('%s when the cache has stopped shrinking', (_, memoryBytes, next) => {
+    const planner = plannerOf(planned);
+    planner.step(holding(memoryBytes), 0);
+    expect(planner.step(holding(memoryBytes - 1), longMs)).toMatchObject({ next, planned: undefined });
+  });
+});
+
 it('the first voter that counts proposes', () => {
   expect(proposerOf(founded('abc'), beating([2, 3], { 2: { isAdmitted: false } }))).toBe(3);
 });

@@ -2,7 +2,7 @@
  * Decides, without I/O, what a cluster does next by itself (rule 20): admit newcomers, begin or end a change,
  * or give it up.
  */
-import { growingMembers, type Shortage, shortagesOf, withinRoom } from './capacity.js';
+import { crowdedCachesOf, growingMembers, type Shortage, shortagesOf, withinRoom } from './capacity.js';
 import type { ViewDecisions } from './decisions.js';
 import type { Heartbeat, Heartbeats } from './heartbeat.js';
 import { hasQuorums, type Layout, ownerLists } from './layout.js';
@@ -28,6 +28,7 @@ export class Planner {
   readonly #progress = new Map<number, number>();
   #quorumAtMs: number;
   #progressAtMs: number;
+  #cacheBytesLowest = Infinity;
 
   constructor(view: View, options: PlannerOptions, nowMs: number) {
     this.#view = view;
@@ -79,8 +80,17 @@ export class Planner {
 
   #waiting(heartbeats: Heartbeats, nowMs: number): View | undefined {
     const joint = begun(this.#view);
-    if (canBegin(joint, heartbeats)) return joint;
-    return this.#isStalled(nowMs) ? viewBack(this.#view) : undefined;
+    const change = { view: this.#view, next: joint.next! };
+    const [crowded] = crowdedCachesOf(change, heartbeats);
+    // Only a clear fall is progress, because the size of a cache in use goes up and down.
+    if (crowded !== undefined && crowded.bytesNeeded < 0.99 * this.#cacheBytesLowest) {
+      this.#cacheBytesLowest = crowded.bytesNeeded;
+      this.#progressAtMs = nowMs;
+    }
+    const isStalled = this.#isStalled(nowMs);
+    const hasRoom = crowded === undefined || (isStalled && shortagesOf(change, heartbeats).length === 0);
+    if (hasRoom && canBegin(joint, heartbeats)) return joint;
+    return isStalled ? viewBack(this.#view) : undefined;
   }
 
   #ending(next: Layout, heartbeats: Heartbeats, nowMs: number): View | undefined {

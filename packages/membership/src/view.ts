@@ -15,7 +15,8 @@ export interface View {
   /** The layout after the change. Only a joint view has it. */
   readonly next?: Layout | undefined;
   /**
-   * The layout of a change that waits until members have dropped the partitions that it gives back to them.
+   * The layout of a change that waits until members have dropped the partitions that it gives back to them,
+   * or until a cache has shrunk.
    */
   readonly planned?: Layout | undefined;
   /**

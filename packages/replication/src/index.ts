@@ -110,7 +110,7 @@ export { type Evidence, weakestEvidence } from './quorum/evidence.js';
 export type { Report } from './purge/proof.js';
 export { Purger, type ReportRequest } from './purge/purger.js';
 export { Evictor, type EvictorPorts } from './eviction/evictor.js';
-export { KeyUsage } from './eviction/key-usage.js';
+export { KeyUsage, type UsageQuestion } from './eviction/key-usage.js';
 export { createDigestBatcher } from './repair/digest-batcher.js';
 export { createPacer } from './repair/pacer.js';
 

@@ -294,6 +294,9 @@ export const remainderWeight = 1 / 16;
 /** The pause after a turn that had more records to look at. It keeps a search among keys that cannot be evicted to a small share of a core. */
 export const evictionRestMs = 10;
 
+/** A turn of eviction waits this long to hear which keys the other owners have served. Meanwhile the memory goes on filling. */
+export const usageTimeoutMs = 300;
+
 /** The time between two turns while nothing is left to evict. */
 export const evictionIdleMs = 1_000;
 

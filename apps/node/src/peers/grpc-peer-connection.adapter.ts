@@ -77,6 +77,7 @@ export function connectGrpc(
     round: callOn(cluster, 'round'),
     vote: callOn(cluster, 'vote'),
     join: callOn(cluster, 'join'),
+    usage: callOn(cluster, 'usage'),
     update: callOn(updates, 'update'),
     notices: callOn(notices, 'notices'),
     describe: publicCall(ClusterDefinition.methods.describe, { connection, address }),

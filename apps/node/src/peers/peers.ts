@@ -10,6 +10,7 @@ import {
   type ReportRequest,
   type UpdateRequest,
   type UpdateResult,
+  type UsageQuestion,
 } from '@kv/replication';
 
 import type { ProbedPeer } from '../membership/liveness/probe.js';
@@ -165,6 +166,16 @@ export class Peers {
     const { epoch } = openReplyHeader(response.header, member, this.#options);
     if (epoch > this.#options.epoch()) void this.catchUp(member, epoch);
     return { ...toNotices(response), epoch };
+  }
+
+  /** Asks a peer which candidates for eviction it has served. It rejects as described at `PeerConnection`. */
+  async askForUsage(member: number, question: UsageQuestion, timeoutMs: number): Promise<number[]> {
+    const header = requestHeader(this.#options, this.#ports, { deadlineMs: timeoutMs });
+    const request = { header, candidates: [...question.candidates], passed: [...question.passed] };
+    const response = await this.connectionTo(member).usage?.(request, { timeoutMs });
+    if (response === undefined) return [];
+    openReplyHeader(response.header, member, this.#options);
+    return response.used;
   }
 
   async askForVote(member: number, epoch: number, { ballot, value }: Ballot): Promise<VoteReply> {

@@ -132,6 +132,7 @@ function statusOf(
       prefixes: [...evictor.report().prefixes],
       evictedKeys: evictor.evictedKeys,
       isExhausted: evictor.isExhausted,
+      doPrefixesDiffer: evictor.doPrefixesDiffer,
     },
   };
 }

@@ -1,4 +1,4 @@
-/** The calls that members make to each other beside those to a replica: probes, purge rounds, votes, joins, updates and notices. */
+/** The calls that members make to each other beside those to a replica: probes, purge rounds, votes, joins, updates, notices and usage. */
 import { KvError } from '@kv/errors';
 import { memberOf } from '@kv/hlc';
 import { movedAddresses } from '@kv/membership';
@@ -27,7 +27,10 @@ import type { Clock } from '../ports.js';
 import type { NodeParts } from '../start/parts.js';
 import type { ReplicaService } from '../transport.js';
 
-export type MemberService = Pick<ReplicaService, 'ping' | 'round' | 'vote' | 'join' | 'update' | 'notices'>;
+export type MemberService = Pick<
+  ReplicaService,
+  'ping' | 'round' | 'vote' | 'join' | 'update' | 'notices' | 'usage'
+>;
 
 const refoundedMessage =
   'an earlier release has founded the cluster of these peers: this node joins it when it starts again';
@@ -101,6 +104,11 @@ export function createMemberService(
       checkedHeader(request.header, options);
       return fromNotices(await parts.notifier.answer(request), reply());
     },
+    usage: (request) =>
+      new Promise((resolve) => {
+        checkedHeader(request.header, options);
+        resolve({ header: reply(), used: parts.usage?.answer(request) ?? [] });
+      }),
   };
 }
 

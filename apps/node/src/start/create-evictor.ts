@@ -1,3 +1,4 @@
+import { cacheBytesMaxOf } from '@kv/membership';
 import { Evictor, type EvictorPorts, type KeyUsage } from '@kv/replication';
 
 import type { NodeOptions } from '../options.js';
@@ -13,7 +14,10 @@ export function createEvictor(
   const placement = () => parts.epochs.current.placement;
   const evictorPorts: EvictorPorts = {
     ...{ engine, usage, placement, coordinator, timers, random, logger },
+    clock: parts.clock,
     answerOf: (member) => peers.heartbeats.get(member),
+    askForUsage: (member, question, timeoutMs) => peers.askForUsage(member, question, timeoutMs),
+    bytesMaxForChange: () => cacheBytesMaxOf(parts.views.self, parts.views.view, peers.heartbeats),
     isReady: () =>
       membership.isAdmitted() &&
       clockFence.verdict() === 'ok' &&

@@ -156,7 +156,7 @@ async function openParts(
   // 7. Watches.
   const watching = createWatches({ ...shared, peers, health, coordinator }, composition);
   const parts = { header, peers, health, epochs, coordinator, evictor, changer, heartbeat, viewDecisions };
-  return { ...stores, ...clocks, ...watching, ...parts, peerStates };
+  return { ...stores, ...clocks, ...watching, ...parts, peerStates, usage };
 }
 
 async function bringOnline(

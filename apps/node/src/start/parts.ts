@@ -1,5 +1,5 @@
 import type { Heartbeat, ViewDecisions } from '@kv/membership';
-import type { Coordinator, Evictor, Notifier, Watches } from '@kv/replication';
+import type { Coordinator, Evictor, KeyUsage, Notifier, Watches } from '@kv/replication';
 
 import type { Epochs } from '../epochs/epochs.js';
 import type { ViewChanger } from '../membership/changes/view-changer.js';
@@ -21,6 +21,7 @@ export interface NodeParts extends Stores, Clocks {
   readonly coordinator: Coordinator;
   /** A node without `--evict-prefix` has no evictor. */
   readonly evictor: Evictor | undefined;
+  readonly usage: KeyUsage | undefined;
   readonly changer: ViewChanger;
   readonly heartbeat: () => Heartbeat;
   readonly viewDecisions: ViewDecisions;

@@ -102,6 +102,8 @@ export interface EvictionStatus {
   readonly evictedKeys: number;
   /** Whether the keys that may not be evicted take so much memory that they leave the cache no room. */
   readonly isExhausted: boolean;
+  /** Is true while eviction is exhausted and the owners name different prefixes. */
+  readonly doPrefixesDiffer?: boolean | undefined;
 }
 
 export function clusterDescriptionOf(response: DescribeResponse): ClusterDescription {

@@ -8,19 +8,32 @@
  *
  * 1. judge: the owners' reports say who evicts, under which prefixes, and how large the excess is (`verdict.ts`)
  * 2. move: the hand passes as large a share of its keys as the excess is of the memory (`hand.ts`)
- * 3. delete: the evictable keys among them that were not used since the previous lap are deleted
+ * 3. ask: the other owners say which of these keys they have served since the previous lap (`key-usage.ts`)
+ * 4. delete: the evictable keys that no owner has seen used are deleted
  *
  * The excess sets the speed of a hand, and not a number of bytes to free. So all hands circle equally fast, and a key stays equally
  * long in every partition. With quotas of bytes, the member that reacts first would empty its partitions.
  */
-import type { StorageEngine } from '@kv/storage';
+import { hashesOfPartition, type StorageEngine } from '@kv/storage';
 
 import type { Coordinator } from '../coordinator/coordinator.js';
-import { evictionIdleMs, evictionIntervalMs, evictionRecordsMax, evictionRestMs } from '../limits.js';
-import type { Placement, Random, Timers } from '../ports.js';
+import {
+  evictionIdleMs,
+  evictionIntervalMs,
+  evictionRecordsMax,
+  evictionRestMs,
+  usageTimeoutMs,
+} from '../limits.js';
+import type { Clock, Placement, Random, Timers } from '../ports.js';
 import { Hand, type Moved } from './hand.js';
-import type { KeyUsage } from './key-usage.js';
-import { type AnsweringOwner, type EvictionReport, judgeEviction, matcherOf } from './verdict.js';
+import type { KeyUsage, UsageQuestion } from './key-usage.js';
+import {
+  type AnsweringOwner,
+  commonPrefixes,
+  type EvictionReport,
+  judgeEviction,
+  matcherOf,
+} from './verdict.js';
 
 export interface EvictorOptions {
   readonly prefixes: readonly string[];
@@ -35,7 +48,16 @@ export interface EvictorPorts {
   readonly answerOf: (member: number) => { readonly eviction?: EvictionReport | undefined } | undefined;
   /** Returns this member's `EvictionReport.isReady`. */
   readonly isReady: () => boolean;
+  /** Returns the lower memory limit that a change of members asks of the cache, or Infinity. */
+  readonly bytesMaxForChange: () => number;
+  /** Resolves with the result of `KeyUsage.answer` at a peer. */
+  readonly askForUsage: (
+    member: number,
+    question: UsageQuestion,
+    timeoutMs: number,
+  ) => Promise<readonly number[]>;
   readonly coordinator: Pick<Coordinator, 'delete'>;
+  readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
   readonly logger: { warn(fields: object, message: string): void };
@@ -47,16 +69,22 @@ interface Circle {
   readonly hand: Hand;
 }
 
+type CircleMoved = Moved & Pick<Circle, 'owners'>;
+
 export class Evictor {
   /** The number of keys that this member has evicted since it started. */
   evictedKeys = 0;
   /** Is true while evicting all that may be evicted would not bring the memory down to the threshold. */
   isExhausted = false;
+  /** Is true while eviction is exhausted and the owners name different prefixes. */
+  doPrefixesDiffer = false;
   readonly #options: EvictorOptions;
   readonly #ports: EvictorPorts;
   #view: { readonly placement: Placement; readonly circles: readonly Circle[] } | undefined;
   /** This member's `keptBytes` at the time when it first saw each report. */
   readonly #keptBytesAt = new WeakMap<EvictionReport, number>();
+  /** The peers that have left their last question about usage unanswered. */
+  readonly #silent = new Set<number>();
   #cancelTimer: () => void = () => undefined;
   #isStopped = false;
 
@@ -75,12 +103,37 @@ export class Evictor {
   }
 
   report(): EvictionReport {
-    const { engine, isReady } = this.#ports;
-    return { ...this.#options, keptBytes: engine.keptBytes, isReady: isReady() };
+    const { engine, isReady, bytesMaxForChange } = this.#ports;
+    const memoryBytesMax = Math.min(this.#options.memoryBytesMax, bytesMaxForChange());
+    return { ...this.#options, memoryBytesMax, keptBytes: engine.keptBytes, isReady: isReady() };
+  }
+
+  /**
+   * Estimates the share of the stored bytes that neither eviction nor purging can free, from the first records of each partition.
+   *
+   * @param named the prefixes that each member names
+   */
+  pinnedShare(named: readonly (readonly string[])[]): number {
+    const { engine } = this.#ports;
+    const prefixes = named.reduce(commonPrefixes, this.#options.prefixes);
+    if (prefixes.length === 0) return 1;
+    const isEvictable = matcherOf(prefixes);
+    const recordsMax = Math.ceil(evictionRecordsMax / engine.partitions);
+    let [bytes, pinnedBytes] = [0, 0];
+    for (let partition = 0; partition < engine.partitions; partition += 1) {
+      const { records } = engine.readHashes(hashesOfPartition(partition, engine.partitions), recordsMax);
+      for (const record of records) {
+        bytes += record.bytes.length;
+        if (!record.tombstone && !record.isRemainder && !isEvictable(record.key))
+          pinnedBytes += record.bytes.length;
+      }
+    }
+    return bytes === 0 ? 1 : pinnedBytes / bytes;
   }
 
   /** Returns why a put may have found no room, as part of a sentence. */
   whyNoRoom(): string {
+    if (this.doPrefixesDiffer) return 'nothing is left to evict, and the owners differ in --evict-prefix';
     return this.isExhausted
       ? 'nothing is left to evict'
       : 'eviction or the purging of evicted keys has not kept up (see kv doctor)';
@@ -102,7 +155,9 @@ export class Evictor {
   /** @returns the pause before the next turn */
   async #turn(): Promise<number> {
     const moves = this.#moveHands();
-    const victims = moves.flatMap((moved) => moved.victims);
+    const askedAtMs = this.#ports.clock.monotonicMs();
+    const victims = await this.#victimsOf(moves.filter((moved) => moved.hasSeenEvictable));
+    const waitedMs = this.#ports.clock.monotonicMs() - askedAtMs;
     // A key whose delete fails is still there in the next lap.
     const outcomes = await Promise.allSettled(
       victims.map((key) =>
@@ -113,10 +168,43 @@ export class Evictor {
     this.evictedKeys += evicted;
     if (this.isExhausted && !moves.some((moved) => moved.hasSeenEvictable)) return evictionIdleMs;
     const isBehind = evicted === victims.length && moves.some((moved) => moved.hasStoppedEarly);
-    return isBehind ? evictionRestMs : evictionIntervalMs;
+    // The wait for the peers counts as part of the pause, so that asking does not slow the hands.
+    return Math.max(1, (isBehind ? evictionRestMs : evictionIntervalMs) - waitedMs);
   }
 
-  #moveHands(): Moved[] {
+  async #victimsOf(moves: readonly CircleMoved[]): Promise<Uint8Array[]> {
+    const { placement, usage } = this.#ports;
+    const peers = new Set(moves.flatMap(({ owners }) => owners));
+    peers.delete(placement().self);
+    const answers = await Promise.all([...peers].map((member) => this.#usedAt(member, moves)));
+    const used = new Set(answers.flat());
+    // A key may have been used here while the peers were asked.
+    return moves
+      .flatMap(({ candidates }) => candidates)
+      .filter(({ keyHash }) => !used.has(keyHash) && !usage.has(keyHash))
+      .map(({ key }) => key);
+  }
+
+  /** A silent peer is still asked, but no turn waits for it. Otherwise a frozen one would slow eviction until the memory is full. */
+  async #usedAt(member: number, moves: readonly CircleMoved[]): Promise<readonly number[]> {
+    if (this.#ports.answerOf(member) === undefined) return [];
+    const shared = moves.filter(({ owners }) => owners.includes(member));
+    const candidates = shared.flatMap((moved) => moved.candidates.map(({ keyHash }) => keyHash));
+    const passed = shared.flatMap((moved) => moved.passed);
+    const answer = this.#ports.askForUsage(member, { candidates, passed }, usageTimeoutMs).then(
+      (used) => {
+        this.#silent.delete(member);
+        return used;
+      },
+      () => {
+        this.#silent.add(member);
+        return [];
+      },
+    );
+    return this.#silent.has(member) ? [] : await answer;
+  }
+
+  #moveHands(): CircleMoved[] {
     const placement = this.#ports.placement();
     const own = this.report();
     const due = this.#circlesOf(placement).flatMap(({ owners, hand }) => {
@@ -124,16 +212,18 @@ export class Evictor {
         member === placement.self ? { member, report: own } : this.#asAnswering(member, own),
       );
       const verdict = judgeEviction(answering, owners.length);
-      if (verdict?.leader === placement.self && verdict.excessShare > 0) return { hand, ...verdict };
+      if (verdict?.leader === placement.self && verdict.excessShare > 0) return { owners, hand, ...verdict };
       hand.rest();
       return [];
     });
     const recordsMax = Math.ceil(evictionRecordsMax / due.length);
-    const moves = due.map(({ hand, excessShare, prefixes }) =>
-      hand.move({ share: excessShare, recordsMax, isEvictable: matcherOf(prefixes) }),
-    );
+    const moves = due.map(({ owners, hand, excessShare, prefixes }) => ({
+      owners,
+      ...hand.move({ share: excessShare, recordsMax, isEvictable: matcherOf(prefixes) }),
+    }));
     this.isExhausted =
       due.length > 0 && due.every(({ hand, excessShare }) => (hand.evictableShare ?? 1) < excessShare);
+    this.doPrefixesDiffer = this.isExhausted && due.some((verdict) => verdict.doPrefixesDiffer);
     return moves;
   }
 

@@ -1,4 +1,4 @@
-import { hashesOfPartition, type StorageEngine } from '@kv/storage';
+import { hashesOfPartition, type HashRange, type StorageEngine } from '@kv/storage';
 
 import { remainderWeight } from '../limits.js';
 import type { KeyUsage } from './key-usage.js';
@@ -16,9 +16,15 @@ export interface Move {
   readonly isEvictable: (key: Uint8Array) => boolean;
 }
 
+export interface Candidate {
+  readonly key: Uint8Array;
+  readonly keyHash: number;
+}
+
 export interface Moved {
-  /** The evictable keys that were not used since the previous lap. */
-  readonly victims: readonly Uint8Array[];
+  /** The evictable keys that were not used at this member since the previous lap. */
+  readonly candidates: readonly Candidate[];
+  readonly passed: readonly HashRange[];
   readonly hasSeenEvictable: boolean;
   readonly hasStoppedEarly: boolean;
 }
@@ -50,11 +56,12 @@ export class Hand {
 
   move({ share, recordsMax, isEvictable }: Move): Moved {
     const { usage } = this.#ports;
-    const victims: Uint8Array[] = [];
+    const candidates: Candidate[] = [];
+    const passed: HashRange[] = [];
     let hasSeenEvictable = false;
     let hashesLeft = Math.ceil(share * this.#hashesPerLap);
     for (let recordsLeft = recordsMax; hashesLeft > 0 && recordsLeft > 0;) {
-      const { records, passed } = this.#read(hashesLeft, recordsLeft);
+      const { records, range } = this.#read(hashesLeft, recordsLeft);
       for (const record of records) {
         const isRemainder = record.tombstone || record.isRemainder;
         recordsLeft -= isRemainder ? remainderWeight : 1;
@@ -64,15 +71,16 @@ export class Hand {
         if (record.hasIntent || !isEvictable(record.key)) continue;
         this.#lap.evictableBytes += record.bytes.length;
         hasSeenEvictable = true;
-        if (!usage.has(record.keyHash)) victims.push(record.key);
+        if (!usage.has(record.keyHash)) candidates.push({ key: record.key, keyHash: record.keyHash });
       }
-      usage.clear(passed);
-      const hashes = passed.last + 1 - passed.first;
+      usage.clear(range);
+      passed.push(range);
+      const hashes = range.last + 1 - range.first;
       this.#advance(hashes);
       hashesLeft -= hashes;
       if (records.length === 0) recordsLeft -= 1;
     }
-    return { victims, hasSeenEvictable, hasStoppedEarly: hashesLeft > 0 };
+    return { candidates, passed, hasSeenEvictable, hasStoppedEarly: hashesLeft > 0 };
   }
 
   /** Forgets what the laps have found, because the keys may be others when the hand moves again. */
@@ -89,7 +97,7 @@ export class Hand {
     const first = whole.first + (this.#position % this.#hashesPerPartition);
     const last = Math.min(whole.last, first + hashesMax - 1);
     const { records, rest } = engine.readHashes({ first, last }, recordsMax);
-    return { records, passed: { first, last: rest.first - 1 } };
+    return { records, range: { first, last: rest.first - 1 } };
   }
 
   #advance(hashes: number): void {

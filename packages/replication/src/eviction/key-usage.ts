@@ -2,6 +2,13 @@ import type { HashRange } from '@kv/storage';
 
 import { memoryBytesPerUsageByte, usageBytesMax, usageBytesMin } from '../limits.js';
 
+/** The evicting owner asks the others, because a read does not reach every owner. */
+export interface UsageQuestion {
+  /** The hashes of the keys that the evicting owner has not seen used. */
+  readonly candidates: readonly number[];
+  readonly passed: readonly HashRange[];
+}
+
 /**
  * Remembers which keys were used since the hand last passed them. It has one bit for each small range of hashes, so a key may
  * pass for used because of a neighbour. The bits are kept in memory only.
@@ -26,6 +33,13 @@ export class KeyUsage {
   has(keyHash: number): boolean {
     const bit = keyHash >>> this.#shift;
     return (this.#bytes[bit >>> 3]! & (1 << (bit & 7))) !== 0;
+  }
+
+  /** Returns the candidates that were used here, and lets the hand of the evicting owner pass. */
+  answer({ candidates, passed }: UsageQuestion): number[] {
+    const used = candidates.filter((keyHash) => this.has(keyHash));
+    for (const range of passed) this.clear(range);
+    return used;
   }
 
   /** Clears whole bytes. A byte that reaches beyond the range is left to the next range, whose keys are not judged yet. */

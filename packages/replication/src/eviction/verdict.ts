@@ -23,6 +23,8 @@ export interface EvictionVerdict {
   readonly leader: number;
   /** The prefixes that all these owners name. */
   readonly prefixes: readonly string[];
+  /** Is true if an owner names keys that another does not. */
+  readonly doPrefixesDiffer: boolean;
   /** The share of its memory that the fullest owner holds above the threshold. It is negative below the threshold. */
   readonly excessShare: number;
 }
@@ -39,13 +41,15 @@ export function judgeEviction(
 ): EvictionVerdict | undefined {
   const leader = answering.find(({ report }) => report?.isReady === true)?.member;
   if (leader === undefined || answering.length < quorumOf(owners)) return undefined;
-  const prefixes = answering.map(({ report }) => report?.prefixes ?? []).reduce(commonPrefixes);
+  const named = answering.map(({ report }) => report?.prefixes ?? []);
+  const prefixes = named.reduce(commonPrefixes);
+  const doPrefixesDiffer = !named.flat().every((prefix) => prefixes.includes(prefix));
   const shares = answering.flatMap(({ report }) => (report?.isReady === true ? excessShareOf(report) : []));
-  return { leader, prefixes, excessShare: Math.max(...shares) };
+  return { leader, prefixes, doPrefixesDiffer, excessShare: Math.max(...shares) };
 }
 
 /** Returns the prefixes of the keys that both lists match. Those of `a` and `a:b` are the keys of `a:b`. */
-function commonPrefixes(some: readonly string[], others: readonly string[]): readonly string[] {
+export function commonPrefixes(some: readonly string[], others: readonly string[]): readonly string[] {
   const within = (prefixes: readonly string[], wider: readonly string[]): string[] =>
     prefixes.filter((prefix) => wider.some((each) => prefix.startsWith(each)));
   return [...new Set([...within(some, others), ...within(others, some)])];

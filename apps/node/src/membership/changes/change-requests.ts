@@ -3,6 +3,7 @@ import { KvError } from '@kv/errors';
 import {
   canBegin,
   canBeginAfterDrops,
+  crowdedCachesOf,
   entering,
   forecast,
   fullDisksIn,
@@ -31,6 +32,7 @@ import {
 } from '@kv/membership';
 import { type ChangeRequest, ChangeResponse } from '@kv/proto';
 import type { JoinRequest } from '@kv/proto/internal';
+import type { Evictor } from '@kv/replication';
 
 import { adoptionLookMs, adoptionMsMax, replicationFactorMax } from '../../limits.js';
 import type { Peers } from '../../peers/peers.js';
@@ -48,6 +50,7 @@ export interface ChangePorts {
   readonly changer: ViewChanger;
   readonly peers: Peers;
   readonly membership: MembershipStatus;
+  readonly evictor: Evictor | undefined;
   readonly transport: NodeTransport;
   readonly timers: Timers;
   readonly decisions: ViewDecisions;
@@ -99,8 +102,9 @@ export class ChangeRequests {
       return ChangeResponse.create({ epoch: view.epoch, ...forecast(view, view, heartbeats) });
     // A member of an older release would not begin a change that was postponed.
     const mayPostpone = membership.rules.olderMembers('updates').length === 0;
-    const first = beginning(view, successor, { heartbeats, mayPostpone });
-    this.#refuseShortage(successor);
+    let first = beginning(view, successor, { heartbeats, mayPostpone });
+    if (mayPostpone && this.#evictsFirst(successor, heartbeats)) first = postponed(successor);
+    else this.#refuseShortage(successor);
     if (!request.dryRun) {
       const occupant = request.add && (await occupantAt(request.add.address, transport));
       if (occupant !== undefined)
@@ -199,6 +203,16 @@ export class ChangeRequests {
       partitionsLost: losses.lostPartitions.length,
       partitionsInDoubt: losses.doubtfulPartitions.length,
     });
+  }
+
+  /** Returns whether the change needs room that eviction can make (rule 60). Otherwise a cache would be emptied in vain. */
+  #evictsFirst({ next }: View, heartbeats: Heartbeats): boolean {
+    const { views, evictor } = this.#ports;
+    if (next === undefined || evictor === undefined) return false;
+    const crowded = crowdedCachesOf({ view: views.view, next }, heartbeats);
+    if (crowded.length === 0) return false;
+    const share = evictor.pinnedShare([...heartbeats.values()].map((each) => each.eviction?.prefixes ?? []));
+    return crowded.every(({ bytesNeeded, bytesMax }) => bytesNeeded * share <= bytesMax);
   }
 
   /** @param limits the memory limit of a newcomer, which is used instead of a limit from a heartbeat */
