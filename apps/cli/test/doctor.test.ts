@@ -41,6 +41,8 @@ const noObstacles = { attemptsGivenUp: 0, shortages: [], filledUp: [] };
 
 const cache = { prefixes: ['cache:'], evictedKeys: 7, isExhausted: false };
 
+const commits = { name: 'commit', errors: 9, latencies: [9], refusals: 9 };
+
 type Symptom = Partial<NodeStatus & NodeVitals & NonNullable<NodeVitals['security']>>;
 
 /** Returns a cluster in which node2 has the symptom. node1 is healthy, and runs a release that reports no vitals. */
@@ -79,6 +81,17 @@ describe('kv doctor', () => {
     [{ eviction: { ...cache, isExhausted: true } }, 0, 'leave the cache of node2 no room'],
     [{ eviction: { ...cache, isExhausted: true }, memoryBytes: 90 }, 0, 'warning: node2 uses 90 B'],
     [{ eviction: cache, memoryBytes: 100 }, 3, 'purging of evicted keys does not keep up'],
+    [
+      { eviction: { ...cache, isExhausted: true, doPrefixesDiffer: true } },
+      0,
+      'node2 cannot make room, because the owners',
+    ],
+    [{ operations: [commits] }, 0, 'nothing is wrong'],
+    [
+      { operations: [{ ...commits, wasRefusedRecently: true }] },
+      0,
+      'node2 has refused load within the last minute: commit',
+    ],
     [{ diskFull: true }, 3, 'the disk of node2 is full'],
     [{ clusterId: 'other' }, 3, 'different clusters: node2 at b:1 to cluster other'],
     [{ changeObstacles: { ...noObstacles, attemptsGivenUp: 1 } }, 0, 'was given up once'],

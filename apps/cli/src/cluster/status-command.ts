@@ -157,8 +157,11 @@ function purgingLinesOf(answer: Answer): string[] {
 
 function evictionLinesOf(answer: Answer): string[] {
   if (!('status' in answer) || answer.status.eviction === undefined) return [];
-  const { prefixes, evictedKeys, isExhausted } = answer.status.eviction;
-  const exhausted = isExhausted ? '; other keys leave the cache no room' : '';
+  const { prefixes, evictedKeys, isExhausted, doPrefixesDiffer = false } = answer.status.eviction;
+  const obstacle = doPrefixesDiffer
+    ? 'the nodes name different prefixes'
+    : 'other keys leave the cache no room';
+  const exhausted = isExhausted ? `; ${obstacle}` : '';
   return [shown(`${answer.status.id}: evicted ${evictedKeys} keys under ${prefixes.join(', ')}${exhausted}`)];
 }
 

@@ -56,6 +56,13 @@ export function* nodeFindings({ status, vitals }: Examined): Generator<Finding> 
       'Give it a CPU core of its own, or less load.',
     );
   }
+  const refused = vitals.operations.filter((calls) => calls.wasRefusedRecently);
+  if (refused.length > 0) {
+    yield warning(
+      `${id} has refused load within the last minute: ${refused.map(({ name }) => name).join(', ')}`,
+      'After a burst that needs no action. If it lasts, keep fewer of these operations in flight, give each node a CPU core of its own, or add nodes.',
+    );
+  }
   yield* securityFindings(status, vitals);
 }
 
@@ -73,7 +80,12 @@ function* memoryFindings({ id, memoryBytes, memoryBytesMax, eviction }: NodeStat
       remedies,
     );
   }
-  if (eviction?.isExhausted === true) {
+  if (eviction?.doPrefixesDiffer === true) {
+    yield warning(
+      `${id} cannot make room, because the owners of its keys name different prefixes to evict`,
+      'Give every node the same --evict-prefix, and upgrade the nodes of older releases.',
+    );
+  } else if (eviction?.isExhausted === true) {
     yield warning(
       `keys that may not be evicted leave the cache of ${id} no room`,
       'Cached keys are evicted at once. Delete other keys, add a node, or raise --memory-limit.',
