@@ -25,7 +25,7 @@ import { fromUpdateResult, toUpdateRequest } from '../messages/update-messages.j
 import { fromHeartbeat, fromView, fromVotes, toView } from '../messages/view-messages.js';
 import type { Clock } from '../ports.js';
 import type { NodeParts } from '../start/parts.js';
-import type { ReplicaService } from '../transport.js';
+import type { ReplicaRequest, ReplicaService } from '../transport.js';
 
 export type MemberService = Pick<
   ReplicaService,
@@ -104,12 +104,14 @@ export function createMemberService(
       checkedHeader(request.header, options);
       return fromNotices(await parts.notifier.answer(request), reply());
     },
-    usage: (request) =>
-      new Promise((resolve) => {
-        checkedHeader(request.header, options);
-        resolve({ header: reply(), used: parts.usage?.answer(request) ?? [] });
-      }),
+    usage: (request) => new Promise((resolve) => resolve({ header: reply(), used: usedOf(parts, request) })),
   };
+}
+
+/** A member without `--evict-prefix` does not track which keys are used. */
+function usedOf({ header, usage }: NodeParts, request: ReplicaRequest<'usage'>): number[] {
+  checkedHeader(request.header, header);
+  return usage?.answer(request) ?? [];
 }
 
 /** A second process of a member is neither judged nor believed (rule 46). */
