@@ -6,6 +6,7 @@ import type {
   CoordinatorObserver,
   Decisions,
   EvictorPorts,
+  Health,
   LocalReplicaPorts,
   Replica,
   ReplicaObserver,
@@ -68,4 +69,5 @@ export interface OpenedEvent {
   readonly engine: StorageEngine;
   readonly hlc: HybridLogicalClock;
   readonly placement: FixedPlacement;
+  readonly health: Health;
 }

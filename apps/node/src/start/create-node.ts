@@ -125,7 +125,7 @@ async function openParts(
     { ...shared, peers, decisions, observer, onLeftovers, usage },
     composition,
   );
-  observer?.opened?.({ engine, hlc: clocks.hlc, placement: epochs.current.placement });
+  observer?.opened?.({ engine, health, hlc: clocks.hlc, placement: epochs.current.placement });
   observer?.adopted?.(views.view);
   views.listen({ onView: (view) => observer?.adopted?.(view) });
 

@@ -9,6 +9,7 @@ import {
   type NodeComposition,
   type NodeOptions,
 } from '@kv/node';
+import type { Health } from '@kv/replication';
 import type { StorageEngine } from '@kv/storage';
 import type { MemoryFileSystem, SeededRandom } from '@kv/testing';
 
@@ -17,6 +18,7 @@ import type { FoundRecord } from '../disk/record-scan.js';
 import type { Network } from '../network/network.js';
 import { createNodeTransport, type Answered } from '../network/node-transport.js';
 import { SimulatedClock, type ClockSetting } from '../world/simulated-clock.js';
+import { type SimulatedCpu, simulatedLoopDelay } from '../world/simulated-cpu.js';
 import { createSimulatedProcess, type SimulatedProcess } from '../world/simulated-process.js';
 import { createSimulatedTimers } from '../world/simulated-timers.js';
 import { labels, type World } from '../world/world.js';
@@ -48,6 +50,7 @@ export interface MachinePorts {
   /** Is called again for every start of the node. */
   readonly composition: (machine: Machine) => NodeComposition;
   readonly disksLie: boolean;
+  readonly cpu?: SimulatedCpu | undefined;
 }
 
 /** A process that fails to start, or has to stop, is restarted after this delay. */
@@ -70,6 +73,7 @@ export class Machine {
   /** The node's member number, which is 0 until the node has opened its data for the first time. */
   member = 0;
   view: View | undefined;
+  health: Health | undefined;
   /** A spare machine is not a member, and is not started before `join`. */
   isSpare: boolean;
   /** A machine that is gone never runs again, and its peers get no connection reset. */
@@ -102,7 +106,7 @@ export class Machine {
     this.id = options.id;
     this.#nodeOptions = options.node;
     this.isSpare = options.node.peers?.some(({ id }) => id === options.id) === false;
-    this.clock = new SimulatedClock(ports.world, options.clock);
+    this.clock = new SimulatedClock(ports.world, options.clock, ports.cpu);
     this.disk = new SimulatedDisk(ports);
   }
 
@@ -224,7 +228,7 @@ export class Machine {
     const { world, network } = this.#ports;
     this.#runs += 1;
     network.setPower(this.host, true);
-    const process = createSimulatedProcess(`${this.id}#${this.#runs}`);
+    const process = createSimulatedProcess(`${this.id}#${this.#runs}`, this.#ports.cpu);
     this.#process = process;
     this.#node = undefined;
     this.#engine = undefined;
@@ -422,6 +426,7 @@ export class Machine {
           if (process.isAlive) {
             this.#engine = event.engine;
             this.#hlc = event.hlc;
+            this.health = event.health;
             this.member = event.placement.self;
           }
           composition.observer?.opened?.(event);
@@ -442,6 +447,7 @@ export class Machine {
       clock: this.clock,
       timers,
       random,
+      loopDelay: process.cpu && simulatedLoopDelay({ clock: this.clock, timers }),
       bootId: `${this.id}-${this.#boots}`,
       logger: createTraceLogger(world, process.name),
       transport: createNodeTransport(this.host, { network, process, timers, onAnswered: answered }),

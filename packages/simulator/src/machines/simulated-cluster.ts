@@ -10,6 +10,7 @@ import { SimulatedClient } from '../history/simulated-client.js';
 import { Network } from '../network/network.js';
 import { Operator } from '../operator/operator.js';
 import type { ClientPlan, Plan } from '../plan/plan.js';
+import { SimulatedCpu } from '../world/simulated-cpu.js';
 import type { World } from '../world/world.js';
 import { firstPort, Machine, type MachineFlags, secondPort } from './machine.js';
 import { writeReleasedDirectory } from './released-directory.js';
@@ -121,7 +122,7 @@ function createMachines(
   plan: Plan,
   { world, network, evidence, stepDelays, bug, randomOf }: MachinesPorts,
 ): Machine[] {
-  const { cluster } = plan;
+  const { cluster, overload } = plan;
   const ids = Array.from(
     { length: cluster.nodes },
     (_, index) => String.fromCharCode(97 + (index % 26)) + (index < 26 ? '' : String(Math.floor(index / 26))),
@@ -146,7 +147,9 @@ function createMachines(
         {
           ...{ world, network },
           random: randomOf(100 + index),
-          onAppended: evidence.appended,
+          cpu: overload && new SimulatedCpu(world),
+          // The history lacks the operations of a burst, so it must lack their records too.
+          onAppended: overload === undefined ? evidence.appended : () => undefined,
           onAnswered: evidence.answered,
           composition: (machine): NodeComposition => ({
             ...evidence.evictions.observed(
@@ -181,7 +184,7 @@ function endpointsOf({ endpoint }: ClientPlan, all: readonly string[]): readonly
 }
 
 function nodeOptions(
-  { cluster }: Plan,
+  { cluster, overload }: Plan,
   id: string,
   peers: readonly { readonly id: string; readonly address: string }[],
 ): MachineFlags {
@@ -197,7 +200,7 @@ function nodeOptions(
     snapshotIntervalMs: cluster.snapshotIntervalMs,
     requestTimeoutMs: cluster.requestTimeoutMs,
     memoryBytesMax: cluster.memoryBytesMax ?? memoryBytesMax,
-    antiEntropyIntervalMs,
+    antiEntropyIntervalMs: overload === undefined ? antiEntropyIntervalMs : undefined,
     changeNoQuorumMs: 2_000,
     changeNoProgressMs: 4_000,
     ...(cluster.purging === 'never' ? noPurging : quickPurging),

@@ -315,11 +315,11 @@ export class Connection {
     this.#in(this.owner, act);
   }
 
-  /** Runs `act` in the process: at once, or when its pause ends, or never if it has ended. */
+  /** Runs `act` in the process: at once, or when it is no longer paused or busy, or never if it has ended. */
   #in(process: SimulatedProcess, act: () => void): void {
     const { world } = this.#network;
     if (!process.isAlive) return;
-    if (process.pausedUntilMs <= world.nowMs) act();
+    if (process.pausedUntilMs <= world.nowMs && process.cpu === undefined) act();
     else world.after(0, { process, label: labels.packet }, act);
   }
 

@@ -5,6 +5,7 @@ import type { SimulatedProcess } from '../world/simulated-process.js';
 import type { SimulatedTimers } from '../world/simulated-timers.js';
 import { asBuffer } from './bytes.js';
 import { Connection } from './connection.js';
+import { costsMs, requestCostMs } from './cpu-costs.js';
 import type { Listening, Network } from './network.js';
 import { OpenCalls } from './open-calls.js';
 import { type Answered, type CallFailure, kvErrorOf, type Method } from './rpc.js';
@@ -28,7 +29,7 @@ export function createNodeTransport(host: string, ports: NodeTransportPorts): No
         return Promise.reject(new StartFailure('address', `cannot listen on ${host}: in use`));
       }
       const calls = new OpenCalls();
-      const handle = serve(services, onAnswered);
+      const handle = serve(services, { onAnswered, cpu: process.cpu });
       const listening: Listening = {
         host,
         process,
@@ -74,12 +75,15 @@ const noMetadata: ReadonlyMap<string, string> = new Map();
 function peerCall(connection: Connection, { method, path, timers }: PeerMethod) {
   return (request: unknown, { timeoutMs }: { readonly timeoutMs: number }): Promise<unknown> =>
     new Promise((resolve, reject) => {
+      const { cpu } = connection.owner;
+      cpu?.spend(requestCostMs(path, request));
       const bytes = method.requestType.encode(request).finish();
       const call = connection.call({
         method: path,
         request: bytes,
         metadata: noMetadata,
         onReply: (response) => {
+          cpu?.spend(costsMs.message);
           cancelTimer();
           resolve(method.responseType.decode(asBuffer(response)));
         },

@@ -8,7 +8,9 @@ import {
   SessionResponse,
 } from '@kv/proto';
 
+import type { SimulatedCpu } from '../world/simulated-cpu.js';
 import { asBuffer } from './bytes.js';
+import { costsMs, resultsCostMs } from './cpu-costs.js';
 import { type Answered, failureAnswerOf, type IncomingCall, operationPath } from './rpc.js';
 
 export const sessionPath = 'kv.Session';
@@ -33,19 +35,22 @@ export function responseOf(
   return undefined;
 }
 
-interface Served {
-  readonly call: IncomingCall;
+export interface ServePorts {
+  readonly cpu: SimulatedCpu | undefined;
   readonly onAnswered: (answered: Answered) => void;
 }
 
 /** One batch of a session is one call here, so that faults hit single batches; its results are answers of that call. */
-export function serveSession(kv: KvService, { call, onAnswered }: Served): void {
+export function serveSession(kv: KvService, call: IncomingCall, { onAnswered, cpu }: ServePorts): void {
   try {
     const request = SessionRequest.decode(asBuffer(call.request));
+    cpu?.spend(costsMs.message + request.operations.length * costsMs.decoding);
     const operations = new Map(request.operations.map((operation) => [operation.id, operation]));
     const session = kv.session({
       emit: (message) => {
-        for (const result of SessionResponse.decode(message).results) tell(result);
+        const { results } = SessionResponse.decode(message);
+        cpu?.spend(resultsCostMs(results));
+        for (const result of results) tell(result);
         call.reply(message, { isLast: unanswered === 0 });
       },
     });

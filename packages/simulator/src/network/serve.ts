@@ -3,9 +3,10 @@ import { replicaMethods } from '@kv/proto/internal';
 import type { NodeServices } from '@kv/node';
 
 import { asBuffer } from './bytes.js';
+import { costsMs, requestCostMs } from './cpu-costs.js';
 import { SenderWindow } from './flow-control.js';
-import { type Answered, failureAnswerOf, type Handler, type IncomingCall, type Method } from './rpc.js';
-import { serveSession, sessionPath } from './serve-session.js';
+import { failureAnswerOf, type Handler, type IncomingCall, type Method } from './rpc.js';
+import { type ServePorts, serveSession, sessionPath } from './serve-session.js';
 
 type Methods = Readonly<Record<string, Method>>;
 
@@ -38,17 +39,17 @@ const entries: ReadonlyMap<string, Entry> = new Map(
 type AnyHandler = (request: unknown, context: object) => unknown;
 
 /** Serves a node's services on the simulated network. Messages are decoded and encoded as on a real one. */
-export function serve(services: NodeServices, onAnswered: (answered: Answered) => void): Handler {
+export function serve(services: NodeServices, ports: ServePorts): Handler {
   return (call) => {
     if (call.method === sessionPath) {
-      serveSession(services.kv, { call, onAnswered });
+      serveSession(services.kv, call, ports);
       return;
     }
     const entry = entries.get(call.method);
     if (entry === undefined) throw new Error(`there is no method ${call.method}`);
     const handler = (services[entry.service] as unknown as Record<string, AnyHandler>)[entry.key];
     if (handler === undefined) throw new Error(`the node does not offer ${call.method}`);
-    void answer(call, { method: entry.method, handler, onAnswered });
+    void answer(call, { method: entry.method, handler, ...ports });
   };
 }
 
@@ -69,25 +70,27 @@ class Context {
   }
 }
 
-interface Service {
+interface Service extends ServePorts {
   readonly method: Method;
   readonly handler: AnyHandler;
-  readonly onAnswered: (answered: Answered) => void;
 }
 
-async function answer(call: IncomingCall, { method, handler, onAnswered }: Service): Promise<void> {
+async function answer(call: IncomingCall, { method, handler, onAnswered, cpu }: Service): Promise<void> {
   try {
     const request = method.requestType.decode(asBuffer(call.request));
+    cpu?.spend(requestCostMs(call.method, request));
     const result = handler(request, new Context(call));
     if (!method.responseStream) {
       const response = await result;
       onAnswered({ method: call.method, request, response });
+      cpu?.spend(costsMs.message);
       call.reply(method.responseType.encode(response).finish(), { isLast: true });
       return;
     }
     const window = new SenderWindow(call);
     for await (const message of result as AsyncIterable<unknown>) {
       const response = method.responseType.encode(message).finish();
+      cpu?.spend(costsMs.message);
       call.reply(response, { isLast: false });
       window.sent(response.length);
       if (window.isClosed) await window.opened();

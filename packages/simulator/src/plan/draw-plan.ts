@@ -4,6 +4,7 @@ import { drawDefaultProfile } from './default-profile.js';
 import { evictPrefixes, mistypedPrefixes } from './draw-cache.js';
 import { drawFaults } from './draw-faults.js';
 import { drawOperations } from './draw-operations.js';
+import { drawOverload } from './draw-overload.js';
 import { drawWatchers, hasWatchers } from './draw-watchers.js';
 import type { ClientPlan, ClusterPlan, Plan } from './plan.js';
 import type { Profile } from './profile.js';
@@ -27,6 +28,8 @@ export function drawPlan(seed: number, options: DrawOptions = {}): Plan {
   const profileName = options.profile ?? drawn;
   const profile: Profile = profiles[profileName];
   const cluster = { ...drawCluster(random, profile, options), purging: profile.purging ?? purgingOf(seed) };
+  if (profile.overload !== undefined)
+    return drawOverload(random, { seed, profile: profileName, cluster }, profile.overload.nodesDown);
   const clients = drawClients(random, profile, cluster);
   const count = profile.hasTransactions === true ? operationsWithTransactions : operationsPerRun;
   const operations = drawOperations(random, { clients, safetyMs, count, profile });

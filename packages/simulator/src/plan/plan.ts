@@ -16,7 +16,22 @@ export interface Plan {
   readonly faults: readonly PlannedFault[];
   /** The length of the safety phase. At its end all faults stop, and the remaining operations are skipped. */
   readonly safetyMs: number;
+  /** If this is set, the nodes' work takes time, and a burst replaces the safety and liveness phases. */
+  readonly overload?: OverloadPlan | undefined;
 }
+
+export interface OverloadPlan {
+  readonly kind: LoadKind;
+  readonly nodesDown: number;
+  readonly clients: number;
+  /** So many operations in flight saturate the cluster. The burst has `factor` times as many. */
+  readonly calmInFlight: number;
+  readonly factor: number;
+  /** In a closed loop each operation is followed by another. Otherwise the burst is one `Promise.all`. */
+  readonly isClosedLoop: boolean;
+}
+
+export type LoadKind = 'put' | 'get' | 'increment' | 'transaction' | 'large-commit' | 'mix';
 
 export interface ClusterPlan {
   readonly nodes: number;

@@ -71,4 +71,6 @@ export interface Profile {
   readonly hasCache?: boolean;
   /** The second node names a wider prefix than the others. */
   readonly hasMistypedPrefix?: boolean;
+  /** Clients offer far more than the nodes can do, and no fault strikes meanwhile. */
+  readonly overload?: { readonly nodesDown: number };
 }

@@ -21,6 +21,8 @@ const sick = {
   stagesLong: true,
 } as const;
 
+const overloaded = { faults: {}, nodes: [3], isLocal: true, waitsLong: true, purging: 'never' } as const;
+
 export const profiles = {
   mixed: { faults: {} },
   network: { faults: { network: 6 } },
@@ -268,6 +270,8 @@ export const profiles = {
     coldShare: 0.2,
     staged: ['staged-watch-race'],
   },
+  overload: { ...overloaded, overload: { nodesDown: 0 } },
+  'overload-node-down': { ...overloaded, overload: { nodesDown: 1 } },
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;

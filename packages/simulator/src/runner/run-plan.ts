@@ -12,6 +12,8 @@ import type { DeliberateBug } from '../bugs/deliberate-bug.js';
 import type { FaultKind } from '../faults/fault-kinds.js';
 import { isScattered } from '../faults/staged/rebalance.js';
 import { createSimulatedCluster } from '../machines/simulated-cluster.js';
+import { judgeOverload, type OverloadFigures } from '../overload/judge-overload.js';
+import { runOverload } from '../overload/run-overload.js';
 import type { Plan } from '../plan/plan.js';
 import type { TraceLine } from '../world/trace.js';
 import { EndlessRun, type RunBounds } from '../world/watchdog.js';
@@ -51,6 +53,8 @@ export interface RunResult {
   /** Is 1 if the partitions were scattered at the start and in groups at the end, and otherwise 0. */
   readonly rebalances: number;
   readonly faultsByKind: Readonly<Partial<Record<FaultKind, number>>>;
+  /** Only the profiles of overload measure these figures. */
+  readonly overload?: OverloadFigures | undefined;
   readonly traceHash: string;
   readonly events: number;
   readonly simulatedMs: number;
@@ -65,7 +69,10 @@ const bounds: RunBounds = { eventsMax: 3_000_000, timeMsMax: 600_000, eventsAtOn
 
 /** Runs a plan, from the first node's start to the verdict. A plan gives the same result on every machine. */
 export async function runPlan(plan: Plan, options: RunOptions = {}): Promise<RunResult> {
-  const { world, cluster, problems, faultsByKind, history, wasScattered } = await perform(plan, options);
+  const { world, cluster, problems, faultsByKind, history, wasScattered, overload } = await perform(
+    plan,
+    options,
+  );
   const verdicts = erasOf(history, cluster.evidence.losses.losses).map((era) => check(era));
   const { serial, expiryToleranceMs: toleranceMs } = cluster.evidence;
   problems.push(
@@ -86,6 +93,7 @@ export async function runPlan(plan: Plan, options: RunOptions = {}): Promise<Run
     recoveries: cluster.evidence.losses.recoveries,
     rebalances: Number(wasScattered && !isScattered(cluster.evidence.views.newest!)),
     faultsByKind,
+    overload,
     traceHash: world.trace.hash,
     events: world.events,
     simulatedMs: world.nowMs,
@@ -105,10 +113,17 @@ async function perform(plan: Plan, options: RunOptions) {
   const problems: RunViolation[] = [];
   const faultsByKind: Partial<Record<FaultKind, number>> = {};
   let wasScattered = false as boolean;
+  let overload: OverloadFigures | undefined;
   const main = async (): Promise<void> => {
     const started = await startCluster(cluster.machines, world);
     if (!started) {
       problems.push(violationOf('liveness', 'the cluster did not start'));
+      return;
+    }
+    if (plan.overload !== undefined) {
+      overload = await runOverload(plan.seed, plan.overload, { ...cluster, world, bug: options.bug });
+      problems.push(...judgeOverload(overload).map((message) => violationOf('overload', message)));
+      problems.push(...(await stopCluster(cluster, world)));
       return;
     }
     wasScattered = isScattered(cluster.evidence.views.newest!);
@@ -138,5 +153,5 @@ async function perform(plan: Plan, options: RunOptions) {
   cluster.recorder.expiresWithin(cluster.evidence.expiryToleranceMs);
   const history = cluster.recorder.history();
   world.trace.text(JSON.stringify(history.operations.map(({ endedMs }) => endedMs)));
-  return { world, cluster, problems, faultsByKind, history, wasScattered };
+  return { world, cluster, problems, faultsByKind, history, wasScattered, overload };
 }

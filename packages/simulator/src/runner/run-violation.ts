@@ -26,6 +26,7 @@ export type RunCheckerName =
  * - `eviction`: a key is evicted only if a majority of its owners names its prefix
  * - `serial-order`: one order of all operations on the keys of transactions explains what clients saw
  * - `accounts`: transfers never change the sum of the accounts
+ * - `overload`: a burst slows the cluster down, and breaks nothing
  * - `way-out`: the advice of `kv doctor` leads back to full service, and loses only what `kv recover` announced
  */
 export type EvidenceCheckerName =
@@ -39,6 +40,7 @@ export type EvidenceCheckerName =
   | 'eviction'
   | 'serial-order'
   | 'accounts'
+  | 'overload'
   | 'way-out';
 
 export interface RunViolation {

@@ -2,6 +2,7 @@ import type { FaultKind } from '../faults/fault-kinds.js';
 import { type Counts, sumOfCounts } from './counts.js';
 import type { SeedReport } from './run-seed.js';
 import type { RunCheckerName } from './run-violation.js';
+import { profiles } from '../plan/profiles.js';
 import { Trace } from '../world/trace.js';
 
 /** The totals of many seeds. The command prints them as its last line. */
@@ -57,8 +58,11 @@ export function summarise(
     seconds: rounded(seconds, 1),
     traceHash: trace.hash,
   };
+  // A run of overload has neither faults nor a history, so it owes nothing to the averages.
+  const seeds = reports.filter(({ profile }) => !('overload' in profiles[profile])).length;
+  if (seeds === 0 && reports.length > 0) return figures;
   const provesNothing = whyNothing(
-    figures,
+    { ...figures, seeds },
     new Set(reports.map(({ profile }) => profile)).size >= profilesForAverages,
   );
   return { ...figures, ...(provesNothing === undefined ? {} : { provesNothing }) };

@@ -1,18 +1,15 @@
-import { type AnyEncoding, KvClient, type KvClientOptions } from '@kv/client';
+import type { AnyEncoding, KvClient, KvClientOptions } from '@kv/client';
 import { createSeededRandom, type SeededRandom } from '@kv/testing';
 
 import type { FaultKind } from '../faults/fault-kinds.js';
+import { connectClient } from '../machines/connect-client.js';
 import { createSimulatedCluster, type SimulatedCluster } from '../machines/simulated-cluster.js';
-import { createClientTransport } from '../network/client-transport.js';
 import { type DrawOptions, drawPlan } from '../plan/draw-plan.js';
 import type { Plan } from '../plan/plan.js';
 import type { ProfileName } from '../plan/profiles.js';
 import { Bursts } from '../runner/bursts.js';
 import { runFaults } from '../runner/run-faults.js';
 import { startCluster, stopCluster } from '../runner/start-and-stop.js';
-import { SimulatedClock } from '../world/simulated-clock.js';
-import { createSimulatedProcess } from '../world/simulated-process.js';
-import { createSimulatedTimers } from '../world/simulated-timers.js';
 import type { TraceLine } from '../world/trace.js';
 import { World } from '../world/world.js';
 import { createSimulatedNodes, type SimulatedNode } from './simulated-node.js';
@@ -149,7 +146,7 @@ function planOf(seed: number, options: DrawOptions): Plan {
     evictPrefixes: undefined,
     losesMajorities: false,
   };
-  return { ...drawn, cluster, operations: [], clients: [], watchers: [], faults };
+  return { ...drawn, cluster, operations: [], clients: [], watchers: [], faults, overload: undefined };
 }
 
 function surroundingsOf(
@@ -164,19 +161,7 @@ function surroundingsOf(
     client: <K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'>(
       options: KvClientOptions<K, V> = {},
     ) => {
-      const host = `client${clients.length + 1}`;
-      const process = createSimulatedProcess(host);
-      const clock = new SimulatedClock(world, { skewMs: 0, rate: 1 });
-      const client = new KvClient<K, V>(
-        machines.map((machine) => machine.host),
-        options,
-        {
-          transport: createClientTransport(host, { network, process }),
-          timers: createSimulatedTimers(world, { process, clock }),
-          random: createSeededRandom(plan.seed * 1_000 + 500 + clients.length),
-          clock,
-        },
-      );
+      const client = connectClient({ seed: plan.seed, number: clients.length }, cluster, options);
       clients.push(client);
       return client;
     },

@@ -1,3 +1,4 @@
+import type { SimulatedCpu } from './simulated-cpu.js';
 import type { World } from './world.js';
 
 export interface ClockSetting {
@@ -17,6 +18,7 @@ export const epochMs = 1_767_225_600_000;
 export class SimulatedClock {
   readonly #world: World;
   readonly #setting: ClockSetting;
+  readonly #cpu: SimulatedCpu | undefined;
   #rate: number;
   /** The monotonic clock showed `#anchorLocalMs` at `#anchorTrueMs`. */
   #anchorTrueMs: number;
@@ -29,10 +31,11 @@ export class SimulatedClock {
   #aheadMsMax = 0;
   #behindMsMax = 0;
 
-  constructor(world: World, setting: ClockSetting) {
+  constructor(world: World, setting: ClockSetting, cpu?: SimulatedCpu) {
     const { skewMs, rate } = setting;
     this.#world = world;
     this.#setting = setting;
+    this.#cpu = cpu;
     this.#rate = rate;
     this.#anchorTrueMs = world.nowMs;
     this.#anchorLocalMs = 1_000;
@@ -40,7 +43,7 @@ export class SimulatedClock {
   }
 
   monotonicMs(): number {
-    const nowMs = this.#suspendedAtMs ?? this.#world.nowMs;
+    const nowMs = this.#suspendedAtMs ?? this.#world.nowMs + (this.#cpu?.aheadMs ?? 0);
     return this.#anchorLocalMs + (nowMs - this.#anchorTrueMs) * this.#rate;
   }
 

@@ -1,3 +1,5 @@
+import type { SimulatedCpu } from './simulated-cpu.js';
+
 /** One run of one program on one machine. A restart makes another one. */
 export interface SimulatedProcess {
   readonly name: string;
@@ -5,8 +7,10 @@ export interface SimulatedProcess {
   isAlive: boolean;
   /** The process does not run before this virtual time, as after SIGSTOP or in a VM or GC pause. */
   pausedUntilMs: number;
+  /** Without a CPU, the work of the process takes no time. */
+  readonly cpu: SimulatedCpu | undefined;
 }
 
-export function createSimulatedProcess(name: string): SimulatedProcess {
-  return { name, isAlive: true, pausedUntilMs: 0 };
+export function createSimulatedProcess(name: string, cpu?: SimulatedCpu): SimulatedProcess {
+  return { name, isAlive: true, pausedUntilMs: 0, cpu };
 }

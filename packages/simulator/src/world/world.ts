@@ -124,10 +124,12 @@ export class World {
     this.#watchdog.count(this.#nowMs, event.process?.name);
     this.trace.number(event.atMs);
     this.trace.word(event.label);
-    const { callback } = event;
-    event.callback = undefined;
+    const { callback, process } = event;
     try {
-      callback?.();
+      if (process?.cpu === undefined) {
+        event.callback = undefined;
+        callback?.();
+      } else process.cpu.enqueue(event);
     } catch (error) {
       this.caught(error);
     }

@@ -1,0 +1,34 @@
+import { type AnyEncoding, KvClient, type KvClientOptions } from '@kv/client';
+import { createSeededRandom } from '@kv/testing';
+
+import type { DeliberateBug } from '../bugs/deliberate-bug.js';
+import { createClientTransport } from '../network/client-transport.js';
+import { SimulatedClock } from '../world/simulated-clock.js';
+import { createSimulatedProcess } from '../world/simulated-process.js';
+import { createSimulatedTimers } from '../world/simulated-timers.js';
+import type { World } from '../world/world.js';
+import type { SimulatedCluster } from './simulated-cluster.js';
+
+export interface ConnectPorts extends Pick<SimulatedCluster, 'network' | 'machines'> {
+  readonly world: World;
+  readonly bug?: DeliberateBug | undefined;
+}
+
+/** Creates a client on a machine of its own. No history records its operations. */
+export function connectClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'utf8'>(
+  { seed, number }: { readonly seed: number; readonly number: number },
+  { world, network, machines, bug }: ConnectPorts,
+  options: KvClientOptions<K, V> = {},
+): KvClient<K, V> {
+  const host = `client${number + 1}`;
+  const process = createSimulatedProcess(host);
+  const clock = new SimulatedClock(world, { skewMs: 0, rate: 1 });
+  const sound = createClientTransport(host, { network, process });
+  const endpoints = machines.map((machine) => machine.host);
+  return new KvClient<K, V>(endpoints, options, {
+    transport: bug?.clientTransport?.(sound) ?? sound,
+    timers: createSimulatedTimers(world, { process, clock }),
+    random: createSeededRandom(seed * 1_000 + 500 + number),
+    clock,
+  });
+}

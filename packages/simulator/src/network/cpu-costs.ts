@@ -1,0 +1,37 @@
+/**
+ * The CPU time that messages cost a node. The figures make it about five times slower than a real node, so that a run needs fewer
+ * operations. They keep the real proportions: an update comes to about five puts, and a commit of two keys to about thirty.
+ */
+import type { OperationResult } from '@kv/proto';
+import type { ReadRequest, WriteRequest } from '@kv/proto/internal';
+
+import { scanRecords } from '../disk/record-scan.js';
+
+export const costsMs = {
+  message: 0.03,
+  /** A node pays this for each operation of a client that it receives. A refusal costs nothing more. */
+  decoding: 0.02,
+  operation: 0.3,
+  read: 0.15,
+  record: 0.2,
+  ballot: 1.2,
+} as const;
+
+/** Returns the cost of a request outside a session. Between nodes, the sender and the receiver each pay it. */
+export function requestCostMs(path: string, request: unknown): number {
+  let costMs = costsMs.message;
+  if (path === 'replica.Write' || path === 'replica.Repair')
+    scanRecords((request as WriteRequest).records, () => (costMs += costsMs.record));
+  if (path === 'replica.Read') {
+    const { keys, ballots } = request as ReadRequest;
+    // Each key follows its length of two bytes.
+    for (let at = 0; at < keys.length; at += 2 + keys.readUInt16LE(at))
+      costMs += ballots === undefined ? costsMs.read : costsMs.ballot;
+  }
+  return costMs;
+}
+
+export function resultsCostMs(results: readonly OperationResult[]): number {
+  const done = results.filter(({ error }) => error === undefined);
+  return costsMs.message + done.length * costsMs.operation;
+}

@@ -1,0 +1,39 @@
+import { expect, it } from '@jest/globals';
+
+import { judgeOverload, type OverloadFigures } from './judge-overload.js';
+import type { LoadFigures } from './load.js';
+
+const refusal = { outcome: 'not-applied', message: 'the cluster is overloaded' };
+const calm: LoadFigures = { inFlight: 10, succeeded: 99, failures: [], perSecond: 100, latencyMsMax: 20 };
+const burst: LoadFigures = { ...calm, inFlight: 263, failures: [refusal], perSecond: 70 };
+const sound: OverloadFigures = {
+  ...{ before: calm, calm, burst, bystander: calm, after: { ...calm, latencyMsMax: 40 } },
+  ...{ reruns: 0, wrongKeys: [], incidents: [] },
+};
+
+it('accepts a cluster that refuses the excess, and just keeps every bound', () => {
+  expect(judgeOverload(sound)).toEqual([]);
+});
+
+it.each<[string, Partial<OverloadFigures>]>([
+  [
+    '1 of 100 operations ended unknown',
+    { burst: { ...burst, failures: [{ ...refusal, outcome: 'unknown' }] } },
+  ],
+  [
+    'without saying "overloaded", such as: late',
+    { burst: { ...burst, failures: [{ ...refusal, message: 'late' }] } },
+  ],
+  ['from 100.0 a second with 10 in flight to 69.0', { burst: { ...burst, perSecond: 69 } }],
+  ['fits into 3743 ms', { burst: { ...burst, inFlight: 262 } }],
+  ['failed on the idle cluster', { before: burst }],
+  ['failed in the calm phase', { calm: { ...calm, failures: [refusal] } }],
+  ['of the bystander failed', { bystander: burst }],
+  ['failed after the burst', { after: burst }],
+  ['20 ms before the burst, and 41 ms', { after: { ...calm, latencyMsMax: 41 } }],
+  ['ran again 2 times', { reruns: 2 }],
+  ['a holds 2 instead of 1', { wrongKeys: ['a holds 2 instead of 1'] }],
+  ['lost its lock', { incidents: ['the bystander lost its lock'] }],
+])('objects with "%s"', (message, change) => {
+  expect(judgeOverload({ ...sound, ...change })).toEqual([expect.stringContaining(message)]);
+});

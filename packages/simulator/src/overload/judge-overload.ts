@@ -1,0 +1,62 @@
+import type { LoadFigures } from './load.js';
+
+export interface OverloadFigures {
+  /** `before` and `after` are the same few operations, on the idle cluster and one second after the burst. */
+  readonly before: LoadFigures;
+  readonly after: LoadFigures;
+  /** The calm phase has just enough operations in flight to saturate the cluster. */
+  readonly calm: LoadFigures;
+  readonly burst: LoadFigures;
+  /** The bystander is a client with one operation in flight during the burst. */
+  readonly bystander: LoadFigures;
+  readonly reruns: number;
+  readonly wrongKeys: readonly string[];
+  /** Describes the locks that were lost, the watches that went stale, and the running nodes that were taken for sick. */
+  readonly incidents: readonly string[];
+}
+
+const rateShareMin = 0.7;
+/** This is three quarters of the default time-out. */
+const fittingMs = 3_750;
+const latencyFactorMax = 2;
+
+/** The checker `overload`. Returns a message for each broken promise. */
+export function judgeOverload(figures: OverloadFigures): string[] {
+  const { before, after, calm, burst, bystander, reruns, wrongKeys, incidents } = figures;
+  const messages: string[] = [];
+  const forbid = (what: string, { succeeded, failures }: LoadFigures, found = failures): void => {
+    if (found.length > 0)
+      messages.push(
+        `${found.length} of ${succeeded + failures.length} operations ${what}, such as: ${found[0]!.message}`,
+      );
+  };
+  const unknown = burst.failures.filter(({ outcome }) => outcome !== 'not-applied');
+  const unexplained = burst.failures.filter(
+    ({ outcome, message }) => outcome === 'not-applied' && !message.includes('overloaded'),
+  );
+  forbid('ended unknown', burst, unknown);
+  forbid('failed without saying "overloaded"', burst, unexplained);
+  if (wrongKeys.length > 0)
+    messages.push(`${wrongKeys.length} keys contradict their outcomes, such as: ${wrongKeys[0]!}`);
+
+  const perSecondMin = rateShareMin * calm.perSecond;
+  if (burst.perSecond < perSecondMin) {
+    const rateOf = ({ perSecond, inFlight }: LoadFigures): string =>
+      `${perSecond.toFixed(1)} a second with ${inFlight} in flight`;
+    messages.push(`the rate fell from ${rateOf(calm)} to ${rateOf(burst)}`);
+  }
+  const neededMs = (burst.inFlight * 1_000) / perSecondMin;
+  if (neededMs <= fittingMs) forbid(`failed in a burst that fits into ${Math.round(neededMs)} ms`, burst);
+
+  forbid('failed on the idle cluster', before);
+  forbid('failed in the calm phase', calm);
+  forbid('of the bystander failed', bystander);
+  forbid('failed after the burst', after);
+  if (after.latencyMsMax > latencyFactorMax * before.latencyMsMax) {
+    messages.push(
+      `the worst latency was ${Math.round(before.latencyMsMax)} ms before the burst, and ${Math.round(after.latencyMsMax)} ms a second after it`,
+    );
+  }
+  if (reruns > 0) messages.push(`functions of transactions without conflicts ran again ${reruns} times`);
+  return [...messages, ...incidents];
+}

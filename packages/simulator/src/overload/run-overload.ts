@@ -1,0 +1,143 @@
+/**
+ * Measures a cluster while it is idle, then just saturated, then under a burst, and one second after that. `judgeOverload` compares
+ * the figures.
+ */
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+
+import type { KvClient, RetryEvent } from '@kv/client';
+
+import { connectClient, type ConnectPorts } from '../machines/connect-client.js';
+import type { OverloadPlan } from '../plan/plan.js';
+import type { OverloadFigures } from './judge-overload.js';
+import { Load } from './load.js';
+
+/** Within this time the nodes agree on their level, or notice that one of them is down. */
+const settleMs = 4_000;
+const calmMsMin = 1_500;
+/** A closed loop that is large enough outlasts the time-out, so that callers who have failed come again. */
+const closedLoopMs = { min: 3_000, max: 6_000 };
+const recoveryMs = 1_000;
+const bystanderPauseMs = 50;
+const probeOperations = 8;
+const lookEveryMs = 10;
+
+export async function runOverload(
+  seed: number,
+  plan: OverloadPlan,
+  ports: ConnectPorts,
+): Promise<OverloadFigures> {
+  const { world, machines } = ports;
+  const { kind, calmInFlight } = plan;
+  await world.sleep(settleMs);
+  for (const machine of machines.slice(0, plan.nodesDown)) await machine.kill();
+  await world.sleep(settleMs);
+
+  // The burst comes from new clients, as after a restart of an application, which have learnt nothing from the calm phase.
+  const clients = Array.from({ length: 1 + 2 * plan.clients }, (_, number) =>
+    connectClient({ seed, number }, ports),
+  );
+  await Promise.all(clients.map((client) => client.ready()));
+  const [bystander, bursting] = [clients[0]!, clients.slice(1, 1 + plan.clients)];
+  const observers = { 'the bystander': bystander, 'a bursting client': bursting[0]! };
+  const [load, sideLoad] = [new Load('load:', world), new Load('side:', world)];
+  const probe = () =>
+    sideLoad.run(Object.values(observers), {
+      kind: 'mix',
+      inFlight: 2,
+      goesOn: (begun) => begun < probeOperations,
+    });
+  const until = (endMs: number) => () => world.nowMs < endMs;
+
+  const incidents = new Set<string>();
+  const end = new AbortController();
+  const observing = { report: (incident: string) => void incidents.add(incident), signal: end.signal };
+  try {
+    // The watches follow only puts, because their reads could conflict with the transactions of a slow network.
+    for (const [name, client] of Object.entries(observers))
+      await holdLockAndWatch(client, { name, prefix: `${sideLoad.prefix}put:` }, observing);
+    void observeHealth(ports, observing);
+    const before = await probe();
+    const calmMs = calmMsMin + 2 * before.latencyMsMax;
+    const calm = await load.run(clients.slice(-plan.clients), {
+      kind,
+      inFlight: calmInFlight,
+      goesOn: until(world.nowMs + calmMs),
+    });
+    await world.sleep(recoveryMs);
+
+    let isBursting = true;
+    const inFlight = calmInFlight * plan.factor;
+    const loopMs = plan.factor > 10 ? closedLoopMs.max : closedLoopMs.min;
+    const goesOn = plan.isClosedLoop ? until(world.nowMs + loopMs) : (begun: number) => begun < inFlight;
+    const beside = sideLoad.run([bystander], {
+      kind: 'mix',
+      inFlight: 1,
+      goesOn: () => isBursting,
+      pauseMs: bystanderPauseMs,
+    });
+    const burst = await load.run(bursting, { kind, inFlight, goesOn });
+    isBursting = false;
+    await world.sleep(recoveryMs);
+    const after = await probe();
+
+    // A write that was reported as not applied gets time to take effect late.
+    await world.sleep(settleMs);
+    const wrongKeys = await load
+      .wrongKeys(bystander)
+      .catch((error: unknown) => [`no key can be read: ${String(error)}`]);
+    const phases = { before, calm, burst, bystander: await beside, after };
+    return { ...phases, wrongKeys, reruns: load.reruns + sideLoad.reruns, incidents: [...incidents] };
+  } finally {
+    end.abort();
+    await Promise.all(clients.map((client) => client.close()));
+  }
+}
+
+interface Observing {
+  readonly report: (incident: string) => void;
+  readonly signal: AbortSignal;
+}
+
+async function holdLockAndWatch(
+  client: KvClient,
+  { name, prefix }: { readonly name: string; readonly prefix: string },
+  { report, signal }: Observing,
+): Promise<void> {
+  const lock = await client
+    .lock(`lock of ${name}`)
+    .catch((error: unknown) => report(`${name} got no lock: ${String(error)}`));
+  lock?.signal.addEventListener('abort', () =>
+    report(`${name} lost its lock: ${String(lock.signal.reason)}`),
+  );
+  const follow = async (): Promise<void> => {
+    for await (const event of client.watch({ prefix, signal }))
+      if (event.type === 'stale') report(`the watch of ${name} went stale: ${event.error.message}`);
+  };
+  follow().catch((error: unknown) => report(`the watch of ${name} failed: ${String(error)}`));
+}
+
+/** Reports each running node that a client, a peer or the node itself takes for sick. */
+async function observeHealth(
+  { world, machines }: ConnectPorts,
+  { report, signal }: Observing,
+): Promise<void> {
+  const live = machines.filter(({ node }) => node !== undefined);
+  const onRetry = (event: unknown): void => {
+    const { endpoint, error } = event as RetryEvent;
+    const machine = live.find(({ host }) => host === endpoint);
+    // Only the message tells a failed check of the node from any other failed attempt.
+    if (machine !== undefined && error.message.includes('the node has not answered'))
+      report(`a client took node ${machine.id} for silent`);
+  };
+  subscribe('kv:client:retry', onRetry);
+  signal.addEventListener('abort', () => unsubscribe('kv:client:retry', onRetry));
+  while (!signal.aborted) {
+    for (const { id, health } of live) {
+      if (health?.sickness !== undefined) report(`node ${id} took itself for sick: ${health.sickness}`);
+      for (const peer of live)
+        if (peer.id !== id && health?.isSilent(peer.member) === true)
+          report(`node ${id} took node ${peer.id} for silent`);
+    }
+    await world.sleep(lookEveryMs);
+  }
+}
