@@ -9,10 +9,9 @@
  * @quick --loads mixed@8 --turns 3 --run-in-ms 500
  */
 import { resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 
-import { inTurns, printRatio, temporaryDirectory } from '../dist/harness/index.js';
+import { importFrom, inTurns, printRatio, temporaryDirectory } from '../dist/harness/index.js';
 import { serveParent, startWorker } from '../dist/harness/worker-process.js';
 import { preload, runLoad } from '../dist/load/driver.js';
 import { defaultLoad, getShares } from '../dist/load/load.js';
@@ -108,8 +107,4 @@ function serveLoads() {
     preload: async (request) => preload(request.load, (await connectionsFor(request))[0]),
     measure: async (request) => runLoad(request.load, await connectionsFor(request)),
   });
-}
-
-function importFrom(root, path) {
-  return import(pathToFileURL(resolve(root, path, 'dist/index.js')).href);
 }

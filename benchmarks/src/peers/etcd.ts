@@ -64,6 +64,9 @@ export const openEtcd: OpenConnection = async (endpoints) => {
 export interface EtcdTransactions {
   /** Expects the revision of the key's last change, or without one that the key is absent. Returns the new revision, or throws. */
   putIfUnchanged(key: string, value: string, revision?: number): Promise<number>;
+  put(key: string, value: string): Promise<void>;
+  /** etcd has no increment, so this is a get and a transaction. */
+  increment(key: string): Promise<void>;
   /** Moves 1 between two numbers by two gets and one transaction, and begins again after a conflict. */
   transfer(from: string, to: string): Promise<void>;
   close(): void;
@@ -77,9 +80,37 @@ interface TxnResponse {
 /** This value of `Compare.target` compares the revision of the key's last change. */
 const modRevisionTarget = 2;
 
-/** Runs etcd's transactions on one connection to the leader. */
-export async function openEtcdTransactions(endpoints: readonly string[]): Promise<EtcdTransactions> {
+/** Runs etcd's transactions on one connection to the leader. The time-out covers all calls of a put, an increment or a transfer. */
+export async function openEtcdTransactions(
+  endpoints: readonly string[],
+  timeoutMs = Infinity,
+): Promise<EtcdTransactions> {
   const client = await connectToLeader(endpoints);
+  async function add(amounts: Readonly<Record<string, number>>): Promise<void> {
+    const deadline = Date.now() + timeoutMs;
+    const keys = Object.keys(amounts).map((name) => Buffer.from(name));
+    const read = async (key: Buffer) =>
+      (await call<RangeResponse>(client, { ...range, deadline }, { key })).kvs[0];
+    for (let succeeded = false; !succeeded;) {
+      const found = await Promise.all(keys.map(read));
+      const balanceAfter = (index: number): number =>
+        Number(found[index]?.value.toString() ?? 0) + Object.values(amounts)[index]!;
+      ({ succeeded } = await call<TxnResponse>(
+        client,
+        { ...txn, deadline },
+        {
+          compare: keys.map((key, index) => ({
+            target: modRevisionTarget,
+            key,
+            mod_revision: found[index]?.mod_revision ?? 0,
+          })),
+          success: keys.map((key, index) => ({
+            request_put: { key, value: Buffer.from(String(balanceAfter(index))) },
+          })),
+        },
+      ));
+    }
+  }
   return {
     async putIfUnchanged(name, value, revision = 0) {
       const key = Buffer.from(name);
@@ -90,25 +121,14 @@ export async function openEtcdTransactions(endpoints: readonly string[]): Promis
       if (!succeeded) throw new Error(`etcd: the condition on ${name} was refused`);
       return Number(header.revision.toString());
     },
-    async transfer(...names) {
-      const keys = names.map((name) => Buffer.from(name));
-      const read = async (key: Buffer) => (await call<RangeResponse>(client, range, { key })).kvs[0];
-      for (let succeeded = false; !succeeded;) {
-        const found = await Promise.all(keys.map(read));
-        const balanceAfter = (index: number): number =>
-          Number(found[index]?.value.toString() ?? 0) + (index === 0 ? -1 : 1);
-        ({ succeeded } = await call<TxnResponse>(client, txn, {
-          compare: keys.map((key, index) => ({
-            target: modRevisionTarget,
-            key,
-            mod_revision: found[index]?.mod_revision ?? 0,
-          })),
-          success: keys.map((key, index) => ({
-            request_put: { key, value: Buffer.from(String(balanceAfter(index))) },
-          })),
-        }));
-      }
-    },
+    put: (key, value) =>
+      call(
+        client,
+        { ...put, deadline: Date.now() + timeoutMs },
+        { key: Buffer.from(key), value: Buffer.from(value) },
+      ),
+    increment: (key) => add({ [key]: 1 }),
+    transfer: (from, to) => add({ [from]: -1, [to]: 1 }),
     close: () => client.close(),
   };
 }
@@ -158,16 +178,21 @@ async function leads(client: Client): Promise<boolean> {
 
 function call<Response>(
   client: Client,
-  { path, serialize, deserialize }: Method,
+  { path, serialize, deserialize, deadline = Infinity }: Method & { readonly deadline?: number },
   fields: object,
 ): Promise<Response> {
   return new Promise((resolve, reject) => {
     const done = (error: ServiceError | null, response?: unknown): void => {
       if (error === null) resolve(response as Response);
-      else reject(error);
+      else reject(Object.assign(error, { outcome: outcomeOf(error, path) }));
     };
-    client.makeUnaryRequest(path, serialize, deserialize, fields, done);
+    client.makeUnaryRequest(path, serialize, deserialize, fields, { deadline }, done);
   });
+}
+
+/** etcd refuses a write before it proposes it, if too many are waiting. After any other failure the caller cannot know. */
+function outcomeOf({ details }: ServiceError, path: string): 'not-applied' | 'unknown' {
+  return path === range.path || details.includes('too many requests') ? 'not-applied' : 'unknown';
 }
 
 function method(path: string, requestName: string, responseName: string): Method {
