@@ -9,7 +9,8 @@ import {
   withClients,
 } from './rolling-upgrade.js';
 import { startSecuredCluster } from './secured-cluster.js';
-import { createStage, type Stage } from './stage.js';
+import { createMemoryStage } from './memory-stage.js';
+import type { Stage } from './stage.js';
 import { startAgain } from './start-again.js';
 import { transferDuring } from './transferring.js';
 import { useEverything } from './use-everything.js';
@@ -24,7 +25,7 @@ const features = { hasUpdates: true, hasTransactions: true };
   ['in plain text', (stage: Stage, released: Released) => startReleasedCluster(stage, released, features)],
   ['with TLS and users', startSecured],
 ])('beside release 25cd7a15, %s (needs the git history)', (_, start) => {
-  const stage = createStage();
+  const stage = createMemoryStage();
   let cluster: ReleasedCluster;
   let upgraded: UpgradedNode;
 
