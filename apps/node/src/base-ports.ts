@@ -11,7 +11,7 @@ export interface BasePorts {
   readonly logger: Logger;
 }
 
-/** Measures the recent delay of the event loop. The load shedder may read it for every request. */
+/** Measures the recent delay of the event loop. It may be read for every request. */
 export interface LoopDelay {
   currentMs(): number;
 }

@@ -18,8 +18,44 @@ export const clientBytesMax = 24 * mebibyte;
 /** A request counts this against `inFlightBytesMax`, beside its key and value. It is about the memory that it holds in flight. */
 export const requestOverheadBytes = 1_024;
 
-/** A node refuses clients while its event loop is delayed longer than this on average, because it answers nobody in time. */
-export const loopDelayMsMax = 500;
+/**
+ * @limit A node takes on less work while its event loop is delayed longer than this on average, and more while the delay is shorter.
+ * @remarks A commit waits for a loop some twenty times.
+ */
+export const loopDelayMsTarget = 25;
+
+/** @limit The work that a node always lets clients have in flight. A get or a put counts 1, an update 5, and a commit of two keys 30. */
+export const workLimitMin = 256;
+
+/** The work limit after a quiet second. */
+export const workLimitFirst = 384;
+
+/** The work limit is adjusted at this interval, at which the delay of the event loop is measured. It grows by `workGrowthMax` at most. */
+export const workLimitIntervalMs = 100;
+export const workGrowthMax = 1.5;
+
+/** This share of a delay still counts at the next adjustment. */
+export const delayFading = 0.5;
+
+/** A connection that has sent only one or two operations at a time for `lightAfterMs` gets its turn this many times sooner. */
+export const lightClaimFactor = 8;
+export const lightAfterMs = 10_000;
+
+/** One operation counts as this share of the work limit at most, so that it can run at all, and small ones can run beside it. */
+export const workShareMax = 3 / 4;
+
+/** A waiting connection begins this much work in its turn, so that its small operations share their messages. */
+export const workPerTurn = 30;
+
+/** An operation of up to this work, such as the extension of a lock, passes the queue if it is the only one of its connection. */
+export const smallWork = 5;
+
+/**
+ * @limit How long a write of `@kv/client` waits at a busy node before it is refused with `overloaded`, and sent again. Other operations
+ * wait for half of their time-out.
+ * @remarks The write needs most of the 400 ms that its timestamp may take (rule 11) for its way to the key's first owner.
+ */
+export const boundedWaitMs = 150;
 
 /** An overloaded node tells the clients that it refuses to wait this long. */
 export const overloadedRetryMs = 100;

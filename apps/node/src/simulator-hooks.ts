@@ -47,6 +47,8 @@ export interface NodeComposition {
   readonly memoryReserveBytes?: number | undefined;
   /** The most disk space that is kept back for a full disk, or 0 for none. The default is 64 MiB. */
   readonly diskReserveBytesMax?: number | undefined;
+  /** Replaces the least work that clients may have in flight. */
+  readonly workLimitMin?: number | undefined;
   readonly observer?: NodeObserver | undefined;
 }
 

@@ -192,27 +192,21 @@ export const ticketHeadStartMs = 100;
  */
 export const ticketGapTimestamps = 512;
 
+/**
+ * Under load, hedges and soft time-outs come later by this multiple of the event loop's delay, up to `loadGraceMsMax`. All answers are late
+ * then, and asking further owners would only add to the load.
+ */
+export const loadGraceFactor = 6;
+export const loadGraceMsMax = 250;
+
 /** A read waits this long for the queue of another owner before it asks the next one. */
 export const forwardedReadMs = 250;
 
-/**
- * @limit The keys of all commits on several keys that a node coordinates at a time. A key that an earlier one of them writes too
- * counts eight times. Further commits are refused with `overloaded`, and the client retries.
- * @remarks Each key costs two ballots, so more would use up the time that clients allow for timestamps (rule 11).
- */
-export const commitKeysInFlightMax = 1_024;
-
-/**
- * A key that another undecided commit of the node writes too counts as this many. Its prepare waits, and runs again after every settle.
- * Otherwise large commits on the same keys would keep each other waiting until none has time left.
- */
-export const contendedKeyWeight = 8;
-
-/** @limit How long a client is told to wait when its commit is refused because of `commitKeysInFlightMax`. */
-export const commitRetryMs = 50;
-
 /** No decision of a commit begins in this last share of its time, because one that the deadline cuts off would end `unknown`. */
 export const decisionReserveShare = 0.25;
+
+/** Nor does a decision begin with less time than the steps before it have taken, up to this. */
+export const decisionReserveMsMax = 1_000;
 
 /**
  * @limit The age of a commit at which operations stop waiting for its keys. They then abort it if it is undecided, and otherwise apply

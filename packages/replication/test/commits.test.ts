@@ -1,9 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { commitKeysMax } from '@kv/arguments';
 import type { KvError } from '@kv/errors';
 import { timestampOf } from '@kv/hlc';
 
-import { commitKeysInFlightMax, commitRetryMs, intentPatienceMs } from '../src/limits.js';
+import { intentPatienceMs } from '../src/limits.js';
 import { bytes, inTime, type Member, textOf } from './model/cluster.js';
 import { type CommittingCluster, createCommittingCluster, requestOf } from './model/committing-cluster.js';
 
@@ -253,25 +252,5 @@ describe('rules 49 and 53: a full store', () => {
       true,
       true,
     ]);
-  });
-});
-
-describe('load shedding', () => {
-  it('counts each key of a commit until it is settled', async () => {
-    const cluster = await createCommittingCluster();
-    const keysOf = (name: string) => Array.from({ length: commitKeysMax }, (_, index) => `${name} ${index}`);
-    const stopped = [];
-    for (let keys = 0; keys < commitKeysInFlightMax; keys += commitKeysMax) {
-      const writes = Object.fromEntries(keysOf(`${keys}`).map((key) => [key, 'v']));
-      stopped.push(await cluster.stopBefore('settle', { writes }));
-      expect(await stopped.at(-1)!.result).toMatchObject({ applied: true });
-    }
-    await expect(cluster.commit(both)).rejects.toMatchObject({
-      code: 'overloaded',
-      outcome: 'not-applied',
-      retryAfterMs: commitRetryMs,
-    });
-    await stopped[0]!.resume();
-    expect(await cluster.commit(both)).toMatchObject({ applied: true });
   });
 });

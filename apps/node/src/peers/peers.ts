@@ -20,6 +20,7 @@ import { toReport } from '../messages/reply-messages.js';
 import { fromUpdateRequest, toUpdateResult } from '../messages/update-messages.js';
 import { fromView, toVotes } from '../messages/view-messages.js';
 import { answerWithinMs } from '../server/call-options.js';
+import type { WorkLimit } from '../server/work-limit.js';
 import type { NodeTransport, PeerConnection } from '../transport.js';
 import { type ChannelPorts, createMemberChannel } from './member-channel.js';
 import { type ExchangeOptions, type ExchangePorts, ProbeExchange } from './probe-exchange.js';
@@ -27,6 +28,7 @@ import { createRemoteReplica } from './remote-replica.js';
 
 export interface PeersPorts extends ExchangePorts, ChannelPorts {
   readonly transport: NodeTransport;
+  readonly workLimit: Pick<WorkLimit, 'heard'>;
 }
 
 export interface VoteReply extends Vote {
@@ -152,6 +154,7 @@ export class Peers {
       throw error;
     });
     openReplyHeader(response.header, member, this.#options);
+    this.#ports.workLimit.heard(response.loopDelayMs ?? 0);
     return toUpdateResult(response);
   }
 

@@ -11,6 +11,7 @@ import { grpcTransport } from '../system/grpc-transport.adapter.js';
 import type { NodeServices } from '../transport.js';
 import { createLoadShedder } from './load-shedder.js';
 import { createSessionService } from './session-service.js';
+import { WorkLimit } from './work-limit.js';
 
 /** Stands in for an operation whose time runs out. Its error names the time that it was given. */
 function timeOut(_: unknown, { timeoutMs }: CallOptions, caller: Caller<never>) {
@@ -26,7 +27,8 @@ const session = createSessionService(
   {
     ...ports,
     coordinator: { submit } as unknown as Coordinator,
-    shedder: createLoadShedder({ bytesMax: 2 ** 20, delayMsMax: 1, retryAfterMs: 30 }, {}),
+    shedder: createLoadShedder({ bytesMax: 2 ** 20, retryAfterMs: 30 }),
+    workLimit: new WorkLimit(ports),
     meter: new CallMeter({ slowMs: 0 }, ports),
   },
 );

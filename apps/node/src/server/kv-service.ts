@@ -9,12 +9,13 @@ import { rangeReadable, scanReadable } from '../security/readable-keys.js';
 import type { KvService } from '../transport.js';
 import { scanOptions, toConsistency } from './call-options.js';
 import { createSessionService, type SessionServicePorts } from './session-service.js';
+import { workOf } from './work-limit.js';
 
 export function createKvService(
   options: { readonly requestTimeoutMs: number },
   ports: SessionServicePorts & { readonly coordinator: Coordinator },
 ): Omit<KvService, 'watch'> {
-  const { coordinator, shedder } = ports;
+  const { coordinator, shedder, workLimit } = ports;
   return {
     session: createSessionService(options, ports),
     touch: async ({ key, ttlMs, stampAbove: lowerBound, stampNotAfter: upperBound }, context) => {
@@ -29,11 +30,13 @@ export function createKvService(
         shedder.take(bytes, principal.client);
         taken = bytes;
       };
+      const { timeoutMs = options.requestTimeoutMs, signal } = scanOptions(context);
       reserveBytes(0);
       try {
-        return await coordinator.touchEntry(
-          { key, ttlMs, lowerBound, upperBound, reserveBytes },
-          scanOptions(context),
+        const request = { key, ttlMs, lowerBound, upperBound, reserveBytes };
+        return await workLimit.within(
+          { work: workOf(true, 0), isBounded: Boolean(upperBound), timeoutMs, client: principal.client },
+          (leftMs) => coordinator.touchEntry(request, { timeoutMs: leftMs, signal }),
         );
       } finally {
         if (taken > 0) shedder.give(taken, principal.client);

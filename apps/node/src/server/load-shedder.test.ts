@@ -1,20 +1,21 @@
 import { describe, expect, it } from '@jest/globals';
 import { ScanRequest } from '@kv/proto';
 import type { Coordinator } from '@kv/replication';
-import { systemTimers } from '@kv/storage';
+import { systemClock, systemTimers } from '@kv/storage';
 import { createRecordingLogger } from '@kv/testing';
 
 import { inFlightBytesMax, clientBytesMax, requestOverheadBytes } from '../limits.js';
 import { systemLoopDelay } from '../system/loop-delay.adapter.js';
 import { createKvService } from './kv-service.js';
 import { createLoadShedder } from './load-shedder.js';
+import { WorkLimit } from './work-limit.js';
 
-const options = { bytesMax: 100, delayMsMax: 200, retryAfterMs: 30 };
+const options = { bytesMax: 100, retryAfterMs: 30 };
 const overloaded = { code: 'overloaded', outcome: 'not-applied', retryAfterMs: 30 };
 
 describe('load shedding', () => {
   it('takes bytes up to its bound, and again once they were given back', () => {
-    const shedder = createLoadShedder(options, {});
+    const shedder = createLoadShedder(options);
     shedder.take(60);
     shedder.take(40);
     expect(() => shedder.take(1)).toThrow(expect.objectContaining(overloaded));
@@ -23,7 +24,7 @@ describe('load shedding', () => {
   });
 
   it('leaves room for others beside a client that sends large values', () => {
-    const shedder = createLoadShedder({ ...options, bytesMax: inFlightBytesMax }, {});
+    const shedder = createLoadShedder({ ...options, bytesMax: inFlightBytesMax });
     const [greedy, other] = [1, 2].map(() => ({ requestsUnderWay: 0, bytesUnderWay: 0 }));
     const large = requestOverheadBytes + clientBytesMax;
     shedder.take(large, greedy);
@@ -34,43 +35,9 @@ describe('load shedding', () => {
   });
 
   it('takes a single request however large it is', () => {
-    const shedder = createLoadShedder(options, {});
+    const shedder = createLoadShedder(options);
     shedder.take(1_000);
     expect(() => shedder.take(1)).toThrow(expect.objectContaining(overloaded));
-  });
-
-  it('refuses while turns take too long, unless the node has nothing to do', () => {
-    let delayMs = 201;
-    const shedder = createLoadShedder(options, { loopDelay: { currentMs: () => delayMs } });
-    shedder.take(10);
-    expect(() => shedder.take(1)).toThrow(expect.objectContaining(overloaded));
-    delayMs = 200;
-    shedder.take(1);
-  });
-
-  it('looks at turns now and then while all is well, and with each request once they take too long', () => {
-    let delayMs = 0;
-    let looks = 0;
-    const currentMs = (): number => {
-      looks += 1;
-      return delayMs;
-    };
-    const shedder = createLoadShedder({ ...options, bytesMax: 1_000 }, { loopDelay: { currentMs } });
-    for (let request = 0; request < 100; request += 1) shedder.take(1);
-    expect(looks).toBeLessThan(20);
-    delayMs = 201;
-    let refused = 0;
-    for (let request = 0; request < 100; request += 1) {
-      try {
-        shedder.take(1);
-      } catch {
-        refused += 1;
-      }
-    }
-    // At most sixteen requests are admitted before the shedder checks the delay again.
-    expect(refused).toBeGreaterThanOrEqual(84);
-    delayMs = 0;
-    shedder.take(1);
   });
 });
 
@@ -80,8 +47,9 @@ it('a scan counts for as long as somebody reads it', async () => {
     yield { entries: [], next: undefined };
   };
   const coordinator = { submit: {}, scan, check: { scan: () => undefined } } as unknown as Coordinator;
-  const shedder = createLoadShedder({ ...options, bytesMax: requestOverheadBytes }, {});
-  const ports = { coordinator, shedder, timers: systemTimers(), logger: createRecordingLogger() };
+  const shedder = createLoadShedder({ ...options, bytesMax: requestOverheadBytes });
+  const workLimit = new WorkLimit({ clock: systemClock(), timers: systemTimers() });
+  const ports = { coordinator, shedder, workLimit, timers: systemTimers(), logger: createRecordingLogger() };
   const kv = createKvService({ requestTimeoutMs: 1_000 }, ports);
   const context = { signal: new AbortController().signal, metadata: new Map<string, string>() };
   const begin = () => kv.scan(ScanRequest.fromPartial({}), context)[Symbol.asyncIterator]();

@@ -1,13 +1,11 @@
 import { KvError } from '@kv/errors';
 
 import { clientBytesMax, requestOverheadBytes } from '../limits.js';
-import type { LoopDelay } from '../ports.js';
 import type { Principal } from '../security/principal.js';
 
 /**
- * Load shedding: decides whether this node takes on another request of a client. A request holds memory until it is answered, so
- * one that cannot be carried out in time is refused before any work is done: refusing costs a hundredth of the work, and the caller learns
- * when to come again. Messages between nodes are exempt: a node that refused them would hold up the other nodes' clients.
+ * Bounds the memory of clients' requests, which they hold until they are answered. A request beyond the bounds is refused at once, and the
+ * caller learns when to come again. Messages between nodes are exempt: a node that refused them would hold up the other nodes' clients.
  */
 export interface LoadShedder {
   /**
@@ -29,39 +27,24 @@ export interface LoadShedderOptions {
    * is no limit.
    */
   readonly clientRequestsMax?: number;
-  /** The node refuses requests while its event loop is delayed by more than this. */
-  readonly delayMsMax: number;
   /** How long refused clients are told to wait. */
   readonly retryAfterMs: number;
 }
 
-export function createLoadShedder(
-  { bytesMax, clientRequestsMax = Infinity, delayMsMax, retryAfterMs }: LoadShedderOptions,
-  { loopDelay }: { readonly loopDelay?: LoopDelay | undefined },
-): LoadShedder {
+export function createLoadShedder({
+  bytesMax,
+  clientRequestsMax = Infinity,
+  retryAfterMs,
+}: LoadShedderOptions): LoadShedder {
   let taken = 0;
   let requests = 0;
-  let untilAsked = 0;
-  let isBehind = false;
-  /** Reading the delay costs more than all the rest. So while all is well, only one in `requestsPerLook` requests reads it. */
-  const looksBehind = (delay: LoopDelay): boolean => {
-    if (isBehind || untilAsked === 0) {
-      isBehind = delay.currentMs() > delayMsMax;
-      untilAsked = requestsPerLook;
-    }
-    untilAsked -= 1;
-    return isBehind;
-  };
   const refuse = (why: string): never => {
     throw new KvError('overloaded', why, { outcome: 'not-applied', retryAfterMs });
   };
   return {
     take: (bytes, client) => {
-      // An idle node takes any request, because its clients are not the cause of other work in the process.
-      if (taken > 0) {
-        if (taken + bytes > bytesMax) refuse('too many bytes of requests are in flight on this node');
-        if (loopDelay !== undefined && looksBehind(loopDelay)) refuse('this node is behind with its work');
-      }
+      if (taken > 0 && taken + bytes > bytesMax)
+        refuse('too many bytes of requests are in flight on this node');
       if (client !== undefined) {
         if (client.requestsUnderWay >= clientRequestsMax)
           refuse('too many requests of this client are in flight');
@@ -88,6 +71,3 @@ export function createLoadShedder(
     load: () => ({ requests, bytes: taken }),
   };
 }
-
-/** This is fewer requests than a busy node gets in one turn of the event loop. */
-const requestsPerLook = 16;

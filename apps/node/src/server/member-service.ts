@@ -23,7 +23,7 @@ import { fromNotices } from '../messages/notice-messages.js';
 import { fromReport } from '../messages/reply-messages.js';
 import { fromUpdateResult, toUpdateRequest } from '../messages/update-messages.js';
 import { fromHeartbeat, fromView, fromVotes, toView } from '../messages/view-messages.js';
-import type { Clock } from '../ports.js';
+import type { NodePorts } from '../ports.js';
 import type { NodeParts } from '../start/parts.js';
 import type { ReplicaRequest, ReplicaService } from '../transport.js';
 
@@ -37,7 +37,11 @@ const refoundedMessage =
 
 export function createMemberService(
   parts: NodeParts,
-  { changes, clock }: { readonly changes: ChangeRequests; readonly clock: Clock },
+  {
+    changes,
+    clock,
+    loopDelay,
+  }: Pick<NodePorts, 'clock' | 'loopDelay'> & { readonly changes: ChangeRequests },
 ): MemberService {
   const { header: options, identity, engine, hlc, membership, views, peers, epochs, changer } = parts;
   const reply = (): ReplyHeader => replyHeader(options, { hlc, clock }, options.purgeFloor());
@@ -98,7 +102,8 @@ export function createMemberService(
       const result = await new Promise<UpdateResult>((resolve, reject) => {
         parts.coordinator.submit.forwarded(request, call, { resolve, reject });
       });
-      return { header: reply(), ...fromUpdateResult(result, request) };
+      const loopDelayMs = Math.round(loopDelay?.currentMs() ?? 0);
+      return { header: reply(), loopDelayMs, ...fromUpdateResult(result, request) };
     },
     notices: async (request) => {
       checkedHeader(request.header, options);

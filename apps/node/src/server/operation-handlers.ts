@@ -4,6 +4,7 @@ import {
   isReadOnly,
   type OperationFields,
   type OperationResult,
+  operations,
   type PutIfResponse,
   type ResponseOf,
   type SessionOperationName,
@@ -25,7 +26,7 @@ import { isExpired } from '@kv/storage';
 
 import { refused } from '../messages/invalid-request.js';
 import { toIncrement, toWrite } from '../messages/update-messages.js';
-import { fromCommitResult, toCommitRequest } from './commit-messages.js';
+import { fromCommitResult } from './commit-messages.js';
 import {
   fromConditionalResult,
   fromGetResult,
@@ -108,8 +109,7 @@ const handlers: { readonly [Name in SessionOperationName]: OperationHandler<Resu
     result: (result: WriteResult, { id }) => ({ id, set: fromWriteResult(result, undefined) }),
   },
   commit: {
-    submit: (operation, submit) =>
-      submit.commit(toCommitRequest(operation.value, operation.principal), operation, operation),
+    submit: (operation, submit) => submit.commit(operation.commit!, operation, operation),
     result: (result: CommitResult, { id }) => ({ id, commit: fromCommitResult(result) }),
   },
   fence: {
@@ -156,7 +156,8 @@ const handlers: { readonly [Name in SessionOperationName]: OperationHandler<Resu
 export const operationKinds = Object.fromEntries(
   sessionOperationNames.map((name) => {
     const { updateOf, submit, valueBytes, isHit, result } = handlers[name];
-    return [name, { isRead: isReadOnly(name), updateOf, submit, valueBytes, isHit, result }];
+    const isUpdate = operations[name].kind === 'update';
+    return [name, { isRead: isReadOnly(name), isUpdate, updateOf, submit, valueBytes, isHit, result }];
   }),
 ) as Readonly<Record<SessionOperationName, OperationKind>>;
 

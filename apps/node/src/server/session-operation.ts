@@ -1,10 +1,11 @@
 import { refusalOf } from '@kv/access';
-import type { KvError } from '@kv/errors';
+import { hasCode, KvError } from '@kv/errors';
 import type { Version } from '@kv/hlc';
 import type { OperationFields, OperationResult, SessionOperationName } from '@kv/proto';
 import type {
   Caller,
   CallOptions,
+  CommitRequest,
   ConsistencyLevel,
   PutRequest,
   RunningOperation,
@@ -17,8 +18,10 @@ import { refused } from '../messages/invalid-request.js';
 import type { CallMeter, MeteredCall } from '../monitoring/call-meter.js';
 import { authorize, type Principal } from '../security/principal.js';
 import { answerWithinMs, toConsistency, toVersion } from './call-options.js';
+import { toCommitRequest } from './commit-messages.js';
 import type { LoadShedder } from './load-shedder.js';
 import type { ResultMessages } from './result-messages.js';
+import { type LimitedOperation, type WorkLimit, workOf } from './work-limit.js';
 
 /** The operations of one message of a client. */
 export interface ReceivedBatch {
@@ -43,6 +46,7 @@ export interface OperationHost {
   readonly requestTimeoutMs: number;
   readonly submit: Submissions;
   readonly shedder: LoadShedder;
+  readonly workLimit: WorkLimit;
   readonly principal: Principal;
   readonly meter: CallMeter | undefined;
   /** The batch that is being read. */
@@ -70,6 +74,7 @@ export interface OperationHandler<Result extends OperationResult = OperationResu
 
 export interface OperationKind extends OperationHandler {
   readonly isRead: boolean;
+  readonly isUpdate: boolean;
 }
 
 /** @param kind undefined if the operation has no request that this node knows */
@@ -104,12 +109,15 @@ export function createOperation(
  * One object serves an operation from its bytes to its result: it is the request, its options, the caller and the handle that abandons it.
  * Allocating an object for each of these would be most of the work of a small operation, and most of its garbage.
  */
-export class Submitted implements SessionOperation, PutRequest, CallOptions, Caller<unknown> {
+export class Submitted
+  implements SessionOperation, LimitedOperation, PutRequest, CallOptions, Caller<unknown>
+{
   readonly id: number;
   readonly name: SessionOperationName;
   readonly batch: ReceivedBatch;
   readonly isRead: boolean;
-  readonly timeoutMs: number;
+  timeoutMs: number;
+  work = 0;
   readonly key: Uint8Array;
   readonly value: Uint8Array;
   readonly isTombstone: boolean;
@@ -124,11 +132,15 @@ export class Submitted implements SessionOperation, PutRequest, CallOptions, Cal
   readonly leads: boolean;
   readonly secondReplica: number;
   readonly update: Update | undefined;
+  commit: CommitRequest | undefined = undefined;
   readonly #reserves: boolean;
   readonly #kind: OperationKind;
   readonly #host: OperationHost;
   /** The bytes that the load shedder counts for this operation. They are 0 before it begins, and after it has ended. */
   #takenBytes = 0;
+  #hasRun = false;
+  /** When an update began to run. */
+  #ranAtMs: number | undefined = undefined;
   /** This is undefined until `submit` returns, and the operation may be answered before that. */
   #running: RunningOperation | undefined;
 
@@ -172,15 +184,47 @@ export class Submitted implements SessionOperation, PutRequest, CallOptions, Cal
     return this.#host.principal;
   }
 
+  get client(): Principal['client'] {
+    return this.principal.client;
+  }
+
+  /** The bounds of a fence are those of an earlier update. */
+  get isBounded(): boolean {
+    return (this.commit ?? this).upperBound !== 0 && this.name !== 'fence';
+  }
+
+  get isOver(): boolean {
+    return this.#takenBytes === 0;
+  }
+
   begin(): void {
-    const { shedder, submit } = this.#host;
+    const { shedder, workLimit } = this.#host;
     const bytes = requestOverheadBytes + this.key.length + this.value.length;
+    if (this.name === 'commit') this.commit = toCommitRequest(this.value, this.principal);
+    const keys = this.commit && Math.max(this.commit.checks.length, this.commit.writes.length);
+    this.work = workOf(this.#kind.isUpdate, bytes, keys);
     shedder.take(bytes, this.principal.client);
     this.#takenBytes = bytes;
-    this.#running = this.#kind.submit(this, submit);
+    workLimit.enter(this);
+  }
+
+  run(waitedMs: number): void {
+    this.#hasRun = true;
+    if (this.#kind.isUpdate) this.#ranAtMs = this.#host.workLimit.nowMs();
+    this.timeoutMs -= Math.floor(waitedMs);
+    try {
+      this.#running = this.#kind.submit(this, this.#host.submit);
+    } catch (error) {
+      this.reject(error);
+    }
+  }
+
+  refuse(error: KvError): void {
+    this.reject(error);
   }
 
   abandon(): void {
+    if (!this.#hasRun) this.reject(new KvError('timeout', 'the caller gave up', { outcome: 'not-applied' }));
     this.#giveBack();
     this.#running?.abandon();
   }
@@ -197,6 +241,10 @@ export class Submitted implements SessionOperation, PutRequest, CallOptions, Cal
   }
 
   reject(error: unknown): void {
+    const { workLimit } = this.#host;
+    // Updates that wait for each other's keys delay no event loop, but their timestamp bounds pass, long before their deadlines.
+    const waitedMs = this.#ranAtMs === undefined ? 0 : workLimit.nowMs() - this.#ranAtMs;
+    if (hasCode(error, 'timeout') && waitedMs < this.timeoutMs / 2) workLimit.heard(waitedMs);
     this.#giveBack();
     this.#host.fail(this, error);
   }
@@ -214,5 +262,6 @@ export class Submitted implements SessionOperation, PutRequest, CallOptions, Cal
     if (this.#takenBytes === 0) return;
     this.#host.shedder.give(this.#takenBytes, this.principal.client);
     this.#takenBytes = 0;
+    if (this.#hasRun) this.#host.workLimit.leave(this);
   }
 }

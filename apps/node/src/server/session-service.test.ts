@@ -25,10 +25,11 @@ import type {
 import { encodeRecord, readRecord } from '@kv/storage';
 import { createManualClock, createManualTimers, createRecordingLogger } from '@kv/testing';
 
-import { heldOperationsMin, requestOverheadBytes, resultsHeldMs } from '../limits.js';
+import { heldOperationsMin, requestOverheadBytes, resultsHeldMs, workLimitFirst } from '../limits.js';
 import { CallMeter } from '../monitoring/call-meter.js';
 import { createLoadShedder } from './load-shedder.js';
 import { createSessionService } from './session-service.js';
+import { WorkLimit } from './work-limit.js';
 
 interface Asked {
   readonly key: string;
@@ -47,7 +48,8 @@ interface Submitted {
 function openSession({ inFlightBytesMax = 2 ** 20 } = {}) {
   const asked: Asked[] = [];
   const messages: (readonly OperationResult[])[] = [];
-  const timers = createManualTimers(createManualClock());
+  const clock = createManualClock();
+  const timers = createManualTimers(clock);
   const logger = createRecordingLogger();
   const common = {
     serverTime: timestampOf(2 ** 41),
@@ -88,9 +90,10 @@ function openSession({ inFlightBytesMax = 2 ** 20 } = {}) {
       reserveAhead: () => reserved.shift(),
     },
   } as unknown as Coordinator;
-  const shedder = createLoadShedder({ bytesMax: inFlightBytesMax, delayMsMax: 1, retryAfterMs: 30 }, {});
+  const shedder = createLoadShedder({ bytesMax: inFlightBytesMax, retryAfterMs: 30 });
+  const workLimit = new WorkLimit({ clock, timers, loopDelay: { currentMs: () => 100 } });
   const meter = new CallMeter({ slowMs: 0 }, { clock: createManualClock(), logger });
-  const ports = { coordinator, shedder, timers, logger, meter };
+  const ports = { coordinator, shedder, workLimit, timers, logger, meter };
   const session = createSessionService(
     { requestTimeoutMs: 1_000 },
     ports,
@@ -122,6 +125,18 @@ const idsOf = (messages: readonly (readonly OperationResult[])[]): number[][] =>
   messages.map((results) => results.map(({ id }) => id));
 
 describe('a session', () => {
+  it('gives an operation that has waited only the rest of its time, and never begins one that was cancelled meanwhile', async () => {
+    const { session, send, asked, messages, timers, turn } = openSession();
+    send(...Array.from({ length: workLimitFirst }, (_, index) => get(10 + index)));
+    send(get(3), get(4));
+    session.receive(encoded({ operations: [], cancelled: [3] }));
+    await timers.advanceAsync(300);
+    for (const { found } of [...asked]) found();
+    await turn();
+    expect(asked.slice(workLimitFirst)).toMatchObject([{ key: 'k4', options: { timeoutMs: 700 } }]);
+    expect(idsOf(messages)[0]).toEqual([3]);
+  });
+
   it('answers at once when nothing else is under way', async () => {
     const { send, asked, messages } = openSession();
     send(get(1), get(2));

@@ -32,11 +32,13 @@ import {
   type SessionOperation,
 } from './session-operation.js';
 import { readPath, toldError } from './told-error.js';
+import type { WorkLimit } from './work-limit.js';
 
 export interface SessionServicePorts {
-  /** The coordinator refuses nothing for load, because each operation asks `shedder` itself. */
+  /** The coordinator refuses nothing for load, because each operation asks `shedder` and `workLimit` itself. */
   readonly coordinator: Pick<Coordinator, 'submit'>;
   readonly shedder: LoadShedder;
+  readonly workLimit: WorkLimit;
   readonly meter?: CallMeter | undefined;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -65,6 +67,7 @@ class CoordinatedSession implements Session, OperationHost {
   readonly requestTimeoutMs: number;
   readonly submit: Submissions;
   readonly shedder: LoadShedder;
+  readonly workLimit: WorkLimit;
   readonly principal: Principal;
   readonly meter: CallMeter | undefined;
   batch: ReceivedBatch = { receivedAtMs: 0, awaited: 0 };
@@ -87,6 +90,7 @@ class CoordinatedSession implements Session, OperationHost {
     this.requestTimeoutMs = requestTimeoutMs;
     this.submit = ports.coordinator.submit;
     this.shedder = ports.shedder;
+    this.workLimit = ports.workLimit;
     this.principal = ports.principal ?? localPrincipal;
     this.meter = ports.meter;
     this.#ports = ports;

@@ -4,7 +4,7 @@ import { defaults, type NodeOptions } from '../options.js';
 import type { NodeComposition } from '../simulator-hooks.js';
 import type { Sources } from './parts.js';
 
-type CoordinatorSources = Sources<'peers' | 'health' | 'epochs'> &
+type CoordinatorSources = Sources<'peers' | 'health' | 'epochs' | 'workLimit'> &
   Pick<NodeComposition, 'observer'> & {
     readonly decisions: Decisions;
     readonly whyNoRoom: () => string | undefined;
@@ -26,6 +26,7 @@ export function createNodeCoordinator(
       },
       forwarder: parts.peers,
       health: parts.health,
+      load: parts.workLimit,
       whyNoRoom: parts.whyNoRoom,
       featureRefusal: (feature) => membership.rules.refusalOf(feature),
       peek: (key) => engine.peek(key),

@@ -29,6 +29,7 @@ import { Peers } from '../peers/peers.js';
 import type { NodePorts } from '../ports.js';
 import { warnIfOpen } from '../security/check-options.js';
 import { openSecurity, type Security } from '../security/security.js';
+import { WorkLimit } from '../server/work-limit.js';
 import type { NodeComposition } from '../simulator-hooks.js';
 import type { NodeTransport } from '../transport.js';
 import { createClocks } from './create-clocks.js';
@@ -94,7 +95,8 @@ async function openParts(
   // 3. The connections to the other members, and the verdict on who is sick.
   const header = headerOptionsOf(stores);
   const peerStates = new PeerStates();
-  const shared = { ...ports, ...stores, ...clocks, peerStates, flusher: new Flusher(ports) };
+  const workLimit = new WorkLimit({ ...ports, clock: clocks.instantClock }, composition.workLimitMin);
+  const shared = { ...ports, ...stores, ...clocks, peerStates, workLimit, flusher: new Flusher(ports) };
   const health = new HealthMonitor(
     options.dataDirectory === memoryDirectory ? undefined : options.dataDirectory,
     {
@@ -156,7 +158,7 @@ async function openParts(
   // 7. Watches.
   const watching = createWatches({ ...shared, peers, health, coordinator }, composition);
   const parts = { header, peers, health, epochs, coordinator, evictor, changer, heartbeat, viewDecisions };
-  return { ...stores, ...clocks, ...watching, ...parts, peerStates, usage };
+  return { ...stores, ...clocks, ...watching, ...parts, peerStates, usage, workLimit };
 }
 
 async function bringOnline(

@@ -1,5 +1,5 @@
 /** Puts a node's services together from its parts. */
-import { overloadedRetryMs, inFlightBytesMax, loopDelayMsMax } from '../limits.js';
+import { overloadedRetryMs, inFlightBytesMax } from '../limits.js';
 import { ChangeRequests } from '../membership/changes/change-requests.js';
 import type { Member } from '../membership/views/members.js';
 import { CallMeter } from '../monitoring/call-meter.js';
@@ -42,7 +42,7 @@ export interface Served {
 export function createServices(options: NodeOptions, ports: NodePorts, sources: ServiceSources): Served {
   const { clock, timers, logger, loopDelay } = ports;
   const { parts, members, isServing } = sources;
-  const { identity, header, coordinator } = parts;
+  const { identity, header, coordinator, workLimit } = parts;
   const changes = new ChangeRequests({
     ...parts,
     decisions: parts.viewDecisions,
@@ -57,15 +57,11 @@ export function createServices(options: NodeOptions, ports: NodePorts, sources: 
     slowMs === 0 && options.httpPort === undefined
       ? undefined
       : new CallMeter({ slowMs }, { clock: parts.instantClock, logger });
-  const shedder = createLoadShedder(
-    {
-      bytesMax: inFlightBytesMax,
-      clientRequestsMax,
-      delayMsMax: loopDelayMsMax,
-      retryAfterMs: overloadedRetryMs,
-    },
-    { loopDelay },
-  );
+  const shedder = createLoadShedder({
+    bytesMax: inFlightBytesMax,
+    clientRequestsMax,
+    retryAfterMs: overloadedRetryMs,
+  });
   const vitals = () => vitalsOf({ ...sources, meter, loopDelay });
   const explain = createExplainer(parts, ports);
   const cluster = createClusterService(
@@ -74,13 +70,13 @@ export function createServices(options: NodeOptions, ports: NodePorts, sources: 
   );
   const services = {
     kv: {
-      ...createKvService({ requestTimeoutMs }, { coordinator, shedder, meter, timers, logger }),
+      ...createKvService({ requestTimeoutMs }, { coordinator, shedder, workLimit, meter, timers, logger }),
       ...createWatchService(parts),
     },
     cluster,
     replica: {
       ...createReplicaService(header, { ...parts, clock }),
-      ...createMemberService(parts, { changes, clock }),
+      ...createMemberService(parts, { changes, clock, loopDelay }),
     },
   };
   return {

@@ -8,6 +8,7 @@ import type { PeerStates } from '../membership/liveness/peer-state.js';
 import type { HeaderOptions } from '../messages/message-header.js';
 import type { Peers } from '../peers/peers.js';
 import type { NodePorts } from '../ports.js';
+import type { WorkLimit } from '../server/work-limit.js';
 import type { Clocks } from './create-clocks.js';
 import type { Stores } from './open-stores.js';
 
@@ -17,6 +18,7 @@ export interface NodeParts extends Stores, Clocks {
   readonly peers: Peers;
   readonly peerStates: PeerStates;
   readonly health: HealthMonitor;
+  readonly workLimit: WorkLimit;
   readonly epochs: Epochs;
   readonly coordinator: Coordinator;
   /** A node without `--evict-prefix` has no evictor. */

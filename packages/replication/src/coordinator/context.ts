@@ -54,6 +54,8 @@ export interface CoordinatorPorts {
   readonly timers: Timers;
   /** The default is `soundDecisions`. */
   readonly decisions?: Decisions | undefined;
+  /** Says how long messages wait for an event loop because of load. */
+  readonly load?: { readonly delayMs: number } | undefined;
   /** Is told of a broken invariant or another unexpected exception, even if no client waits for the operation that it fails. */
   readonly onDefect?: ((error: unknown) => void) | undefined;
   readonly observer?: CoordinatorObserver | undefined;

@@ -180,6 +180,7 @@ function createContext(
     whyNoRoom: ports.whyNoRoom,
     forwarder: ports.forwarder,
     health: ports.health,
+    load: ports.load,
     random: ports.random,
     observer: ports.observer,
     onDefect: ports.onDefect,
@@ -187,8 +188,8 @@ function createContext(
     ownership: new Ownership(placement, options.partitions),
     decisions: ports.decisions ?? soundDecisions,
     readRepair: new ReadRepair({ options, replica, counters }),
-    softTimeouts: new SoftTimeouts(options.softTimeoutMs, { clock, timers }),
-    hedges: new SoftTimeouts(options.hedgeAfterMs, { clock, timers }),
+    softTimeouts: new SoftTimeouts(options.softTimeoutMs, ports),
+    hedges: new SoftTimeouts(options.hedgeAfterMs, ports),
     deferred: {
       soon: new DeferredReplication(deferredSoonMs, sending),
       later: new DeferredReplication(deferredLaterMs, sending),

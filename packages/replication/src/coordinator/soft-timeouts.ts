@@ -1,4 +1,11 @@
+import { loadGraceFactor, loadGraceMsMax } from '../limits.js';
 import type { Clock, Timers } from '../ports.js';
+
+interface SoftTimeoutsPorts {
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly load?: { readonly delayMs: number } | undefined;
+}
 
 /** Something that waits for answers. `onSoftTimeout` is called only if it is not over by then. */
 export interface Waiting {
@@ -15,13 +22,15 @@ export class SoftTimeouts {
   readonly #afterMs: number;
   readonly #clock: Clock;
   readonly #timers: Timers;
+  readonly #load: SoftTimeoutsPorts['load'];
   #waiting: Waiting[] = [];
   #dueAtMs: number[] = [];
   #first = 0;
   #cancelTimer: (() => void) | undefined;
   #isClosed = false;
 
-  constructor(afterMs: number, { clock, timers }: { readonly clock: Clock; readonly timers: Timers }) {
+  constructor(afterMs: number, { clock, timers, load }: SoftTimeoutsPorts) {
+    this.#load = load;
     this.#afterMs = afterMs;
     this.#clock = clock;
     this.#timers = timers;
@@ -48,7 +57,8 @@ export class SoftTimeouts {
   }
 
   #onTime(): void {
-    const nowMs = this.#clock.monotonicMs();
+    const graceMs = Math.min(loadGraceMsMax, loadGraceFactor * (this.#load?.delayMs ?? 0));
+    const nowMs = this.#clock.monotonicMs() - graceMs;
     while (this.#first < this.#waiting.length && this.#dueAtMs[this.#first]! <= nowMs) {
       const waiting = this.#waiting[this.#first]!;
       this.#first += 1;

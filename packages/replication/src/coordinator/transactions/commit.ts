@@ -17,7 +17,7 @@ import { compareVersions, type Version } from '@kv/hlc';
 import { type TransactionId, transactionIdNear } from '@kv/storage';
 
 import { errorWithOutcome, untimedError } from '../../errors.js';
-import { decisionReserveShare } from '../../limits.js';
+import { decisionReserveMsMax, decisionReserveShare } from '../../limits.js';
 import type { Caller } from '../caller.js';
 import { type Context, issueTimestamp, reportDefect, serverTime, versionOf } from '../context.js';
 import { Operation } from '../operation.js';
@@ -33,6 +33,8 @@ type Finding = Version | 'check-failed' | 'disturbed' | KvError;
 export class Commit extends Operation<never, never, CommitResult> {
   readonly #request: CheckedCommit;
   readonly #written: readonly CommitKey[];
+  /** The steps before the decision end this long before the deadline, so that the caller learns `not-applied` in time. */
+  readonly #reserveMs: number;
   #isDeciding = false;
 
   constructor(context: Context, request: CheckedCommit, options: CallOptions, caller: Caller<CommitResult>) {
@@ -40,6 +42,7 @@ export class Commit extends Operation<never, never, CommitResult> {
     this.#request = request;
     this.#written = request.keys.filter(({ write }) => write !== undefined);
     this.startTimeout();
+    this.#reserveMs = request.keys.length === 1 ? 0 : Math.floor(this.timeLeftMs() * decisionReserveShare);
   }
 
   /** Resolves when nothing is left to do, which is after the caller has been answered. Never rejects. */
@@ -128,8 +131,7 @@ export class Commit extends Operation<never, never, CommitResult> {
   async #decide(id: TransactionId, versions: readonly Version[]): Promise<boolean> {
     const areWritesFirst = this.#written.every((key, index) => key === this.#request.keys[index]);
     this.context.decisions.assert(areWritesFirst, 'the versions of a commit begin with those of its writes');
-    const leftMs = this.timeLeftMs();
-    if (leftMs < (leftMs + this.elapsedMs()) * decisionReserveShare)
+    if (this.timeLeftMs() < Math.max(this.#reserveMs, Math.min(this.elapsedMs(), decisionReserveMsMax)))
       this.#fail(new KvError('timeout', 'too little time is left to decide the commit'));
     // A caller that has given up by now was told `not-applied`, so nothing may be awaited between this test and the next line.
     if (this.isOver) return false;
@@ -168,7 +170,8 @@ export class Commit extends Operation<never, never, CommitResult> {
   /** The client's bounds limit every step that makes a version (rule 11). */
   #step(key: Uint8Array, update: Update): ReturnType<typeof runStep> {
     const { lowerBound, upperBound } = 'value' in update ? this.#request : unbound;
-    return runStep(this.context, { key, update, lowerBound, upperBound }, { timeoutMs: this.timeLeftMs() });
+    const timeoutMs = Math.max(1, this.timeLeftMs() - this.#reserveMs);
+    return runStep(this.context, { key, update, lowerBound, upperBound }, { timeoutMs });
   }
 
   /** Returns the versions that a step has found, or undefined if the commit has ended. */

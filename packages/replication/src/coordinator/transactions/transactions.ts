@@ -1,9 +1,7 @@
-/** Where commits enter a coordinator. It bounds those in flight, and finishes the transactions that others have left (rule 56). */
-import { KvError } from '@kv/errors';
+/** Where commits enter a coordinator. It also finishes the transactions that others have left (rule 56). */
 import { isStatusKey } from '@kv/storage';
-import { nameOf } from '@kv/watch';
 
-import { commitKeysInFlightMax, commitRetryMs, contendedKeyWeight, leftoversAtOnce } from '../../limits.js';
+import { leftoversAtOnce } from '../../limits.js';
 import type { Caller, RunningOperation } from '../caller.js';
 import type { Context } from '../context.js';
 import type { CallOptions } from '../requests.js';
@@ -13,10 +11,8 @@ import { finishFound, runStep } from './status.js';
 
 export class Transactions {
   readonly #newest: () => Context;
-  /** A commit counts until its keys are settled, so that work behind the answers cannot pile up. */
-  #keysInFlight = 0;
-  /** The last commit in flight that writes each key. */
-  readonly #writers = new Map<string, Commit>();
+  /** A commit counts until its keys are settled. */
+  #inFlight = 0;
   #onIdle: (() => void) | undefined;
   #isSweeping = false;
 
@@ -25,30 +21,19 @@ export class Transactions {
     this.#newest = newest;
   }
 
-  /** @throws KvError `overloaded`, not applied */
   commit(request: CheckedCommit, options: CallOptions, caller: Caller<CommitResult>): RunningOperation {
-    const counted = request.keys.length === 1 ? [] : request.keys;
-    const written = counted.filter(({ write }) => write !== undefined).map(({ key }) => nameOf(key));
-    const contended = written.filter((name) => this.#writers.get(name)?.isOver === false).length;
-    const keys = counted.length + contended * (contendedKeyWeight - 1);
-    if (this.#keysInFlight + keys > commitKeysInFlightMax) {
-      const facts = { outcome: 'not-applied', retryAfterMs: commitRetryMs } as const;
-      throw new KvError('overloaded', 'too many keys of commits are in flight on this node', facts);
-    }
-    this.#keysInFlight += keys;
+    this.#inFlight += 1;
     const commit = new Commit(this.#newest(), request, options, caller);
-    for (const name of written) this.#writers.set(name, commit);
     void commit.run().then(() => {
-      for (const name of written) if (this.#writers.get(name) === commit) this.#writers.delete(name);
-      this.#keysInFlight -= keys;
-      if (this.#keysInFlight === 0) this.#onIdle?.();
+      this.#inFlight -= 1;
+      if (this.#inFlight === 0) this.#onIdle?.();
     });
     return commit;
   }
 
   /** Resolves once all commits have settled their keys, or after this time. A node that stops would otherwise leave those keys blocked. */
   drain(atMostMs: number): Promise<void> {
-    if (this.#keysInFlight === 0 || atMostMs <= 0) return Promise.resolve();
+    if (this.#inFlight === 0 || atMostMs <= 0) return Promise.resolve();
     return new Promise((resolve) => {
       const cancel = this.#newest().timers.after(atMostMs, resolve);
       this.#onIdle = () => {

@@ -83,7 +83,11 @@ export interface UpdateResponse {
     | KeyState
     | undefined;
   /** Absent if the update has changed nothing. */
-  after: KeyState | undefined;
+  after:
+    | KeyState
+    | undefined;
+  /** The recent delay of this member's event loop. The sender takes on less work while it is long. */
+  loopDelayMs?: number | undefined;
 }
 
 class UpdateRequestFields implements UpdateRequest {
@@ -525,6 +529,7 @@ class UpdateResponseFields implements UpdateResponse {
   header: UpdateResponse["header"] = undefined;
   before: UpdateResponse["before"] = undefined;
   after: UpdateResponse["after"] = undefined;
+  loopDelayMs: UpdateResponse["loopDelayMs"] = undefined;
 }
 
 function createBaseUpdateResponse(): UpdateResponse {
@@ -541,6 +546,9 @@ export const UpdateResponse = {
     }
     if (message.after !== undefined) {
       KeyState.encode(message.after, writer.uint32(26).fork()).ldelim();
+    }
+    if (message.loopDelayMs !== undefined) {
+      writer.uint32(32).uint32(message.loopDelayMs);
     }
     return writer;
   },
@@ -573,6 +581,13 @@ export const UpdateResponse = {
 
           message.after = KeyState.decode(reader, reader.uint32());
           continue;
+        case 4:
+          if (tag !== 32) {
+            break;
+          }
+
+          message.loopDelayMs = reader.uint32();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -596,6 +611,7 @@ export const UpdateResponse = {
     message.after = (object.after !== undefined && object.after !== null)
       ? KeyState.fromPartial(object.after)
       : undefined;
+    message.loopDelayMs = object.loopDelayMs ?? undefined;
     return message;
   },
 };

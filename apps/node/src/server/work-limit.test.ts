@@ -1,0 +1,110 @@
+import { describe, expect, it } from '@jest/globals';
+import type { KvError } from '@kv/errors';
+import { createManualClock, createManualTimers } from '@kv/testing';
+
+import { boundedWaitMs, workLimitFirst } from '../limits.js';
+import { type LimitedOperation, WorkLimit } from './work-limit.js';
+
+function openLimit() {
+  const clock = createManualClock();
+  const timers = createManualTimers(clock);
+  const loop = { delayMs: 100, currentMs: () => loop.delayMs };
+  const limit = new WorkLimit({ clock, timers, loopDelay: loop }, workLimitFirst);
+  const running: LimitedOperation[] = [];
+  const refusals: KvError[] = [];
+  /** Sends operations on a new connection. */
+  const send = (count: number, facts: Partial<LimitedOperation> = {}) => {
+    const client = { requestsUnderWay: count, bytesUnderWay: 0 };
+    for (let sent = 0; sent < count; sent += 1) {
+      const operation: LimitedOperation = {
+        ...{ work: workLimitFirst / 8, isBounded: false, timeoutMs: 60_000, isOver: false, client, ...facts },
+        run: () => running.push(operation),
+        refuse: (error) => refusals.push(error),
+      };
+      limit.enter(operation);
+    }
+    return client;
+  };
+  const finish = async (count = running.length) => {
+    for (const operation of running.splice(0, count)) limit.leave(operation);
+    await Promise.resolve();
+  };
+  return { limit, timers, loop, running, refusals, send, finish };
+}
+
+describe('the work limit', () => {
+  it('lets waiting connections take turns', async () => {
+    const { send, finish, running } = openLimit();
+    const [greedy, modest] = [send(100), send(2)];
+    expect(running).toHaveLength(8);
+    await finish(5);
+    expect(running.slice(3).map(({ client }) => client)).toEqual([greedy, modest, greedy, modest, greedy]);
+  });
+
+  it('serves a connection that sends little before those that have sent much', async () => {
+    const { send, finish, running, timers } = openLimit();
+    for (let connection = 0; connection < 20; connection += 1) send(10);
+    timers.advance(100);
+    const light = send(1);
+    timers.advance(50);
+    await finish(1);
+    expect(running.at(-1)!.client).toBe(light);
+  });
+
+  it('refuses a write before its timestamp bound passes, and others after half of their time', () => {
+    const { send, timers, running, refusals } = openLimit();
+    send(9, { timeoutMs: 1_000 });
+    send(2, { isBounded: true });
+    timers.advance(1.5 * boundedWaitMs);
+    const refusal = { code: 'overloaded', outcome: 'not-applied', retryAfterMs: 100 };
+    expect(refusals).toMatchObject([refusal, refusal]);
+    timers.advance(400);
+    expect([running.length, refusals.length]).toEqual([8, 3]);
+  });
+
+  it('lets the only operation of a connection pass if it is small, up to twice the limit', () => {
+    const { send, running } = openLimit();
+    send(9);
+    send(1, { work: 30 });
+    for (let connection = 0; connection < workLimitFirst; connection += 1) send(1, { work: 4 });
+    expect(running).toHaveLength(8 + workLimitFirst / 4);
+  });
+
+  it('runs an operation that is larger than the limit, and small ones beside it', async () => {
+    const { send, running, finish } = openLimit();
+    send(1, { work: 10 * workLimitFirst });
+    send(20);
+    expect(running).toHaveLength(3);
+    await finish();
+    expect(running).toHaveLength(8);
+  });
+
+  it.each(['this node', 'a member that runs its updates'])(
+    'grows while the event loops are prompt, and shrinks when that of %s is delayed',
+    async (slow) => {
+      const { limit, send, timers, loop, running, finish } = openLimit();
+      loop.delayMs = 0;
+      send(1_000);
+      timers.advance(1_000);
+      expect(running.length).toBeGreaterThan(64);
+      for (let interval = 0; interval < 7; interval += 1) {
+        if (slow === 'this node') loop.delayMs = 100;
+        else limit.heard(100);
+        timers.advance(100);
+      }
+      await finish();
+      expect(running).toHaveLength(8);
+    },
+  );
+
+  it('begins low again after a quiet time', async () => {
+    const { send, timers, loop, running, finish } = openLimit();
+    loop.delayMs = 0;
+    send(50);
+    timers.advance(1_000);
+    await finish();
+    timers.advance(2_000);
+    send(50);
+    expect(running).toHaveLength(8);
+  });
+});
