@@ -39,9 +39,6 @@ export const timeoutMsMax = 2_147_483_647;
 /** The most attempts after errors that another node is unlikely to avoid. Transient errors are retried until the deadline. */
 export const fewAttempts = 3;
 
-/** The most retries that one client has in flight. Later ones wait for their turn. */
-export const retriesUnderWayMax = 512;
-
 /**
  * With less time left than this (or than a tenth of the operation's own, if that is shorter) no further attempt is
  * started: it could hardly be answered, and would only turn a certain outcome into `unknown`.
@@ -72,25 +69,44 @@ export const queueBatchesMax = 4;
  */
 export const slowBatchMs = 20;
 
-/**
- * The initial and the highest limit on operations in flight to one node. The highest is what a node serves at once per session.
- */
-export const queueRequestsFirst = 1_024;
-export const queueRequestsMax = 16_384;
-
 /** The most bytes in flight to one node, unless a single operation is larger. */
 export const queueBytesMax = 4 * 1024 * 1024;
 
-/**
- * This many bytes may be in flight to one node however late it answers. Fewer would not relieve it, and a backlog would never
- * drain.
- */
-export const queueBytesLeast = 32 * 1024;
+/** The initial sizes of the windows, and their largest size, which is what a node serves at once in a session. */
+export const plainWindowFirst = 256;
+export const updateWindowFirst = 32;
+export const windowMax = 16_384;
+
+/** The first reads of transactions widen the window of updates by only this share, since they say little about the commits that follow. */
+export const firstReadGain = 1 / 8;
+
+/** In a window, an operation counts once more for each multiple of this size. */
+export const weightBytes = 1_024;
+
+/** Congestion leaves a window this share of its size. For `congestedMs` it then takes about `windowDoublingMs` to double. */
+export const windowCut = 3 / 4;
+export const windowDoublingMs = 1_500;
+export const congestedMs = 2_000;
+
+/** The longest pause after a refusal for load, of the operation and of its window. */
+export const refusedPauseMsMax = 500;
+
+/** An answer counts as late after this time. It is half of `timestampWindowMs`, so that the window shrinks before writes fail. */
+export const lateAnswerMs = 200;
 
 /**
- * An answer counts as late after this time. It is half of `timestampWindowMs`, so that the queue slows down before writes fail.
+ * Under overload no operation is sent in the last `reserveShare` of its time, nor with less than `reserveLatencies` times the recent latency.
+ * A latency above `reserveLatencyMsMax` comes from a fault or from distance.
  */
-export const lateAnswerMs = 200;
+export const reserveShare = 1 / 4;
+export const reserveLatencies = 3;
+export const reserveLatencyMsMax = 750;
+
+/** An operation with little time, such as a transaction's commit, keeps only this share of it in reserve, but at least half of the usual reserve. */
+export const reserveShareMax = 0.6;
+
+/** While a client sheds operations, it takes the latency to be at least this, because its own event loop is busy with their callers. */
+export const sheddingLatencyMsMin = 350;
 
 /**
  * @limit The operations that one client may have in flight. Further ones fail with `overloaded`.
@@ -142,7 +158,7 @@ export const groupOperations = 128;
 /** A write is hot if this many writes of its key are in flight already. With fewer, an occasional second timestamp costs less than extra messages. */
 export const hotKeyWrites = 3;
 
-/** The size of the table of hot keys. It is a power of two, and equals the most operations in flight to one node. */
+/** The size of the table of hot keys. It is a power of two, and equals the most operations that a node serves at once in a session. */
 export const hotKeySlots = 16_384;
 
 /**
@@ -253,6 +269,12 @@ export const statusOverdueMs = 30;
 
 /** An operation that has waited this long has its node checked, and again after each further wait of this length. */
 export const lateOperationMs = 150;
+
+/**
+ * Replaces `lateOperationMs` under overload, where the checks of many clients would take more of a node's time than their operations. Up to
+ * this time an operation is also not late while it has taken less than twice the recent latency.
+ */
+export const lateUnderLoadMs = 600;
 
 /**
  * Pauses between attempts double from the first to the maximum. Each is cut by up to half at random, so clients do not retry in

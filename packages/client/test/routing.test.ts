@@ -152,7 +152,7 @@ describe('routing', () => {
     // Warm up until the client starts this many reads at once.
     for (let round = 0; round < 4; round += 1) await cluster.settle(client.getMany(keys));
     const from = cluster.messages.length;
-    const many = Array.from({ length: 1_000 }, (_, index) => `burst${index}`);
+    const many = Array.from({ length: 800 }, (_, index) => `burst${index}`);
     await cluster.settle(client.getMany(many));
     const messages = cluster.messages.slice(from);
     expect(messages).toHaveLength(4);

@@ -19,6 +19,8 @@ export interface TransactionOptions {
 export interface StepBounds {
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
+  /** A step is `later` once a read of its call has been answered. A busy store should finish such calls before it begins others. */
+  readonly stage?: 'first' | 'later';
 }
 
 export interface TransactionPorts<Key, Value, Decoded, Version>
@@ -27,6 +29,8 @@ export interface TransactionPorts<Key, Value, Decoded, Version>
   /** Adds jitter to the pause before a commit is retried. Without it, each pause has its maximum length. */
   readonly random?: { float(): number };
   readonly timeoutMsDefault: number;
+  /** Returns a remark on the store's load for the message of a time-out, or an empty string. */
+  loadRemark?(): string;
   /** Returns a copy of the options. @throws if they are wrong */
   checkOptions(options: TransactionOptions): TransactionOptions;
   /** Makes a strong read. */
@@ -39,6 +43,7 @@ export interface TransactionPorts<Key, Value, Decoded, Version>
 interface Call extends WaitBounds {
   readonly timeoutMs: number;
   conflicts: number;
+  stage: 'first' | 'later';
   /** The key on which the call has its turn, or waits for it. */
   turn: KeyName | undefined;
 }
@@ -132,7 +137,9 @@ export class Transactions<Key, Value, Decoded, Version extends VersionFields> {
 
   async #read(key: Buffer, call: Call): Promise<StoredEntry<Version> | undefined> {
     try {
-      return await this.#ports.read(key, this.#boundsOf(call));
+      const entry = await this.#ports.read(key, this.#boundsOf(call));
+      call.stage = 'later';
+      return entry;
     } catch (error) {
       throw error === call.signal?.reason ? error : notApplied(error);
     }
@@ -159,7 +166,7 @@ export class Transactions<Key, Value, Decoded, Version extends VersionFields> {
     const timeoutMs = ownMs ?? timeoutMsDefault;
     let fromMs = clock.monotonicMs();
     const call: Call = {
-      ...{ timeoutMs, signal, conflicts: 0, turn: undefined },
+      ...{ timeoutMs, signal, conflicts: 0, stage: 'first', turn: undefined },
       endsAtMs: () => {
         if (ownMs === undefined && call.turn !== undefined)
           fromMs = Math.max(fromMs, this.#queues.advancedAtMs(call.turn));
@@ -167,15 +174,15 @@ export class Transactions<Key, Value, Decoded, Version extends VersionFields> {
       },
       lateness: () => {
         const cause = call.conflicts === 0 ? '' : `: other writes came in between ${call.conflicts} times`;
-        return `the transaction did not succeed within ${timeoutMs} ms${cause}`;
+        return `the transaction did not succeed within ${timeoutMs} ms${cause}${this.#ports.loadRemark?.() ?? ''}`;
       },
     };
     return call;
   }
 
-  #boundsOf({ endsAtMs, lateness, timeoutMs, signal }: Call): StepBounds {
+  #boundsOf({ endsAtMs, lateness, timeoutMs, signal, stage }: Call): StepBounds {
     const leftMs = endsAtMs() - this.#ports.clock.monotonicMs();
-    if (leftMs > timeoutMs * reserveShare) return { timeoutMs: Math.ceil(leftMs), signal };
+    if (leftMs > timeoutMs * reserveShare) return { timeoutMs: Math.ceil(leftMs), signal, stage };
     throw lateError(lateness());
   }
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
-import { type Operation, type OperationResult, OutcomeMessage } from '@kv/proto';
-import { createManualClock, createManualTimers } from '@kv/testing';
+import type { Operation } from '@kv/proto';
+import { createManualClock, createManualTimers, createSeededRandom } from '@kv/testing';
 
 import type { ClientConnection, ExchangeSink } from '../transport/transport.js';
 import { RequestQueue } from './request-queue.js';
@@ -29,7 +29,7 @@ function openQueue() {
       return { cancel: (index: number) => cancelled.push(index) };
     },
   } as unknown as ClientConnection;
-  const queue = new RequestQueue(connection, { clock, timers });
+  const queue = new RequestQueue(connection, { clock, timers, random: createSeededRandom(1) });
   const submit = (count: number, bytes = 100): Waiting[] => {
     const requests = Array.from({ length: count }, () => new Waiting(bytes));
     for (const request of requests) queue.add(request);
@@ -62,17 +62,6 @@ class Waiting extends QueuedRequest {
 }
 
 const sizes = (messages: readonly Message[]): number[] => messages.map(({ operations }) => operations.length);
-const tooLate: OperationResult = {
-  id: 0,
-  error: {
-    code: 'timeout',
-    outcome: OutcomeMessage.NOT_APPLIED,
-    required: 0,
-    received: 0,
-    retryAfterMs: 0,
-    message: '',
-  },
-};
 
 describe('a request queue', () => {
   it('sends what was submitted in one turn as one message', async () => {
@@ -146,64 +135,12 @@ describe('a request queue', () => {
     const { submit, messages, turn } = openQueue();
     submit(1_030);
     await turn();
-    expect(sizes(messages)).toEqual([1_024]);
+    expect(sizes(messages)).toEqual([1_024, 6]);
     messages[0]!.answer(...Array.from({ length: 1_024 }, (_, index) => index));
     submit(4, 250_000);
     submit(1, 1_000_000);
     await turn();
-    expect(sizes(messages)).toEqual([1_024, 8, 2, 1]);
-  });
-
-  it('halves what may be under way after answers that came late, once for all of them, and widens it again', async () => {
-    const { queue, submit, messages, turn, timers } = openQueue();
-    submit(600);
-    await turn();
-    submit(424);
-    await turn();
-    expect(queue.requestsMax).toBe(1_024);
-    timers.advance(300);
-    messages[0]!.sink.onResult(0, tooLate);
-    messages[0]!.sink.onResultsEnd();
-    messages[1]!.sink.onResult(0, tooLate);
-    messages[1]!.sink.onResultsEnd();
-    expect(queue.requestsMax).toBe(512);
-    submit(600);
-    await turn();
-    expect(messages).toHaveLength(2);
-    messages[0]!.answer(...Array.from({ length: 599 }, (_, index) => index + 1));
-    messages[1]!.answer(...Array.from({ length: 423 }, (_, index) => index + 1));
-    await turn();
-    expect(queue.requestsMax).toBe(767);
-    expect(sizes(messages)).toEqual([600, 424, 600]);
-  });
-
-  it.each([
-    ['is slow, but in time', 300, { id: 0 }],
-    ['tells at once that the time was over', 1, tooLate],
-    ['had no more time than it took', 1_000, tooLate],
-  ])('sends no fewer to a node that %s', async (_, afterMs, result) => {
-    const { queue, submit, messages, turn, timers } = openQueue();
-    submit(1);
-    await turn();
-    timers.advance(afterMs);
-    messages[0]!.sink.onResult(0, result);
-    messages[0]!.sink.onResultsEnd();
-    expect(queue.requestsMax).toBe(1_024);
-  });
-
-  it('keeps sending small requests together, however often answers came late', async () => {
-    const { queue, submit, messages, turn, timers } = openQueue();
-    while (queue.requestsMax > 1) {
-      submit(1);
-      await turn();
-      timers.advance(300);
-      const { sink } = messages.pop()!;
-      sink.onResult(0, tooLate);
-      sink.onResultsEnd();
-    }
-    submit(1_000, 128);
-    await turn();
-    expect(sizes(messages)).toEqual([256]);
+    expect(sizes(messages)).toEqual([1_024, 6, 2, 2, 1]);
   });
 
   it('does not send what nobody waits for, and tells the node of what has left', async () => {

@@ -2,34 +2,32 @@
  * Collects the requests for one node into batches. An idle queue sends as soon as the running code has finished, and a busy one
  * sends once per turn of the event loop. While `queueBatchesMax` batches are in flight, later requests wait. So batches grow with
  * the load, and without load a request waits for nothing.
- *
- * The right number of requests in flight depends on the machines and on their other clients, so the limit adapts like TCP's
- * congestion window. It halves when answers come late. Each round that comes in time raises it by one, or by a quarter while it
- * is below its initial value. Without this, a burst of ten thousand puts would use up their timestamp windows in socket buffers.
  */
 import type { KvError } from '@kv/errors';
-import { type OperationResult, OutcomeMessage } from '@kv/proto';
+import type { OperationResult } from '@kv/proto';
 
 import {
   batchBytesMax,
-  queueBytesLeast,
   queueBytesMax,
   queueBatchesMax,
-  queueRequestsFirst,
-  queueRequestsMax,
-  lateAnswerMs,
   operationsPerBatchMax,
+  plainWindowFirst,
   slowBatchMs,
+  updateWindowFirst,
 } from '../limits.js';
-import type { TimePorts } from '../ports.js';
+import type { SystemPorts } from '../ports.js';
 import type { ClientConnection, Exchange, ExchangeSink } from '../transport/transport.js';
 import type { Batch, QueuedRequest } from './request.js';
+import { Window } from './window.js';
 
 export class RequestQueue {
   /** When the node last answered anything, by the monotonic clock. */
   heardAtMs = -Infinity;
+  /** Operations pass a window before they are added. Updates have their own, so that they hold up no gets and puts. */
+  readonly plainWindow: Window;
+  readonly updateWindow: Window;
   readonly #connection: ClientConnection;
-  readonly #ports: TimePorts;
+  readonly #ports: SystemPorts;
   /** A withdrawn request leaves a gap in this list. */
   #waiting: (QueuedRequest | undefined)[] = [];
   /** The position in `#waiting` of the first request that has not been sent. */
@@ -41,23 +39,18 @@ export class RequestQueue {
   #batches: QueuedBatch[] = [];
   #underWay = 0;
   #bytes = 0;
-  #requestsMax = queueRequestsFirst;
-  #narrowedAtMs = -Infinity;
   #cancelLook: (() => void) | undefined;
 
-  constructor(connection: ClientConnection, ports: TimePorts) {
+  constructor(connection: ClientConnection, ports: SystemPorts) {
     this.#connection = connection;
     this.#ports = ports;
-  }
-
-  /** The current limit on requests in flight. */
-  get requestsMax(): number {
-    return Math.floor(this.#requestsMax);
+    this.plainWindow = new Window({ firstSize: plainWindowFirst, judgesLatency: true }, ports);
+    this.updateWindow = new Window({ firstSize: updateWindowFirst, judgesLatency: false }, ports);
   }
 
   /** The number of requests that are waiting or in flight. */
   get load(): number {
-    return this.#underWay + this.#waiting.length - this.#first;
+    return this.#underWay + this.#waiting.length - this.#first + this.plainWindow.waiting;
   }
 
   /** @param isPart The request belongs with one to another node. Both are sent as soon as the running code has finished. */
@@ -128,7 +121,6 @@ export class RequestQueue {
       const isFirst = requests.length === 0;
       if (requests.length === operationsPerBatchMax) break;
       if (!isFirst && bytes + request.bytes > batchBytesMax) break;
-      if (this.#underWay >= this.requestsMax && this.#bytes + request.bytes > queueBytesLeast) break;
       // A request that is larger than the limit is sent when nothing else is in flight.
       if (this.#underWay > 0 && this.#bytes + request.bytes > queueBytesMax) break;
       if (!request.leaves(nowMs)) continue;
@@ -175,25 +167,13 @@ export class RequestQueue {
     if (at >= 0) this.#batches.splice(at, 1);
   }
 
-  /** Adapts the limit and resumes sending after some requests of a batch have ended. */
-  settled(batch: QueuedBatch, { count, isLate }: { readonly count: number; readonly isLate: boolean }): void {
-    if (count > 0) this.heardAtMs = this.#ports.clock.monotonicMs();
-    if (isLate) this.#narrow(batch);
-    else {
-      const gain = this.#requestsMax < queueRequestsFirst ? count / 4 : count / this.#requestsMax;
-      this.#requestsMax = Math.min(queueRequestsMax, this.#requestsMax + gain);
-    }
+  /** Resumes sending after some requests of a batch have ended. */
+  settled(answers: number): void {
+    if (answers > 0) this.heardAtMs = this.#ports.clock.monotonicMs();
     if (this.#first === this.#waiting.length) {
       this.#cancelLook?.();
       this.#cancelLook = undefined;
     } else this.#scheduleFlush();
-  }
-
-  /** Halves the limit. Batches that were in flight together are late for the same reason, so they halve it only once. */
-  #narrow({ sentAtMs }: QueuedBatch): void {
-    if (sentAtMs < this.#narrowedAtMs) return;
-    this.#narrowedAtMs = this.#ports.clock.monotonicMs();
-    this.#requestsMax = Math.max(1, this.#requestsMax / 2);
   }
 
   nowMs(): number {
@@ -211,7 +191,6 @@ class QueuedBatch implements ExchangeSink, Batch {
   /** The number of results since the last `onResultsEnd`. */
   #answers = 0;
   #answersAtMs = 0;
-  #hasTimedOut = false;
   #holdsBack = true;
 
   constructor(requests: readonly QueuedRequest[], sentAtMs: number, queue: RequestQueue) {
@@ -231,32 +210,24 @@ class QueuedBatch implements ExchangeSink, Batch {
     if (request === undefined) return;
     if (this.#answers === 0) this.#answersAtMs = this.#queue.nowMs();
     this.#answers += 1;
-    // A request that left a backlog just before its deadline says nothing about the node's speed.
-    if (cameTooLate(result) && this.#answersAtMs - this.sentAtMs < request.timeoutMs)
-      this.#hasTimedOut = true;
     request.answered(result, this.#answersAtMs);
   }
 
   onResultsEnd(): void {
-    const isSlow = this.#queue.nowMs() - this.sentAtMs > lateAnswerMs;
-    // A node may be slow for reasons other than load. So slowness alone does not push the limit below its initial value.
-    const isLate = isSlow && (this.#hasTimedOut || this.#queue.requestsMax > queueRequestsFirst);
-    const count = this.#answers;
+    this.#queue.settled(this.#answers);
     this.#answers = 0;
-    this.#hasTimedOut = false;
-    this.#queue.settled(this, { count, isLate });
   }
 
   onFailure(error: KvError): void {
     const nowMs = this.#queue.nowMs();
     for (let index = 0; index < this.#requests.length; index += 1) this.#take(index)?.lost(error, nowMs);
-    this.#queue.settled(this, { count: 0, isLate: false });
+    this.#queue.settled(0);
   }
 
   withdraw(index: number): void {
     if (this.#take(index) === undefined) return;
     this.exchange?.cancel(index);
-    this.#queue.settled(this, { count: 0, isLate: false });
+    this.#queue.settled(0);
   }
 
   #take(index: number): QueuedRequest | undefined {
@@ -273,9 +244,4 @@ class QueuedBatch implements ExchangeSink, Batch {
     }
     return request;
   }
-}
-
-/** Returns whether the request's timestamp window had passed when the node got to it. */
-function cameTooLate({ error }: OperationResult): boolean {
-  return error?.code === 'timeout' && error.outcome === OutcomeMessage.NOT_APPLIED;
 }

@@ -15,23 +15,30 @@ import type {
  * object serves both purposes to save an allocation per operation.
  */
 export abstract class QueuedRequest implements Operation {
+  // The fields are only declared, and set in the constructor. V8 defines the fields of a class with many subclasses far more slowly.
   /** The transport assigns the id. */
-  id = 0;
+  declare id: number;
   /** The time limit that is sent to the node. */
-  timeoutMs = 0;
-  get: GetRequest | undefined = undefined;
-  put: PutRequest | undefined = undefined;
-  delete: DeleteRequest | undefined = undefined;
-  ticket: TicketRequest | undefined = undefined;
-  replicaRead: ReplicaReadRequest | undefined = undefined;
-  replicaWrite: ReplicaWriteRequest | undefined = undefined;
+  declare timeoutMs: number;
+  declare get: GetRequest | undefined;
+  declare put: PutRequest | undefined;
+  declare delete: DeleteRequest | undefined;
+  declare ticket: TicketRequest | undefined;
+  declare replicaRead: ReplicaReadRequest | undefined;
+  declare replicaWrite: ReplicaWriteRequest | undefined;
   /** The batch that carries the request, while it is in flight. */
-  batch: Batch | undefined = undefined;
+  declare batch: Batch | undefined;
   /** The request's position in its batch, or in the queue until it is sent. */
-  index = 0;
+  declare index: number;
+  /** The approximate size of the request in a message. */
+  declare readonly bytes: number;
 
-  /** @param bytes The approximate size of the request in a message. */
-  constructor(readonly bytes: number) {}
+  constructor(bytes: number) {
+    this.id = this.timeoutMs = this.index = 0;
+    this.get = this.put = this.delete = this.ticket = undefined;
+    this.replicaRead = this.replicaWrite = this.batch = undefined;
+    this.bytes = bytes;
+  }
 
   /**
    * Called just before the request is sent, which is the last moment to set its time limit and timestamp bounds. If it returns

@@ -106,6 +106,12 @@ export class EndpointPool {
     if (member.contact === contact) this.#lose(member);
   }
 
+  /** Returns whether the node has failed since this contact was chosen, and has passed no health check yet. */
+  hasFailed(contact: Contact): boolean {
+    const member = this.member(contact.endpoint);
+    return member.contact === undefined && contact !== member.base;
+  }
+
   /** Returns another node that is known to answer and is not sick, if there is one. */
   alternativeTo({ queue }: Contact): Contact | undefined {
     for (const member of this.#members.values()) {

@@ -96,7 +96,7 @@ export class NodeChecks {
         connection.status({ probe }, call),
       );
       queue.heardAtMs = clock.monotonicMs();
-      if (serving) timestamps.observe(serverTime, queue.heardAtMs);
+      if (serving) timestamps.observe(serverTime, queue.heardAtMs, beganAtMs);
       if (sick === true) this.#leave(contact, 'the node is cut off from its peers, or its disk hangs');
     } catch {
       if (this.#isClosed || queue.heardAtMs > beganAtMs) return;

@@ -113,6 +113,7 @@ export class HeldLock implements Lock {
       const holder = await this.#claim.put({
         timeoutMs: Math.min(this.#timeoutMs, shareMs),
         signal: undefined,
+        isUrgent: true,
       });
       this.#failure = undefined;
       if (holder.is === 'other') {
@@ -159,7 +160,7 @@ export class HeldLock implements Lock {
   async #remove(): Promise<void> {
     for (let requests = 1; ; requests += 1) {
       try {
-        await this.#claim.remove({ timeoutMs: this.#timeoutMs, signal: undefined });
+        await this.#claim.remove({ timeoutMs: this.#timeoutMs, signal: undefined, isUrgent: true });
         return;
       } catch (error) {
         if (!isKvError(error) || !mayHaveApplied(error) || requests === lockRequestsMax) throw error;

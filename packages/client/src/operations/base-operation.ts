@@ -2,20 +2,24 @@
  * One operation: its wire message and the state of its attempts. It is a single object without a timer, a signal or a promise of
  * its own, since every operation would pay for each of them. Its steps, in order:
  *
- * 1. `Attempts.begin` chooses an owner of the key (`routing/`), and `start` puts the operation into that node's queue (`batching/`).
+ * 1. `Attempts.begin` chooses an owner of the key (`routing/`). Once that node's window has room, `start` puts the operation into
+ *    its queue (`batching/`).
  * 2. The queue calls `leaves` just before it sends. Under light load two owners are asked instead (`routing/two-owners.ts`).
  *    Otherwise `prepare` fills in the message, such as the bounds of a write's timestamp (`retries/timestamp-bounds.ts`).
  * 3. In `answered`, `take` reads the result, and `decode` turns it into what the caller gets.
  * 4. `lost` or `expire` ends a failed attempt, and `Attempts` tries again until the deadline.
  */
+import type { StepBounds } from '@kv/arguments';
 import { KvError, type Outcome, toKvError } from '@kv/errors';
 import { kvErrorFromMessage, type OperationResult } from '@kv/proto';
 
 import { QueuedRequest } from '../batching/request.js';
+import type { Place } from '../batching/waiting-line.js';
+import type { Window, Windowed } from '../batching/window.js';
 import type { Contact } from '../discovery/member.js';
-import { operationOverheadBytes, twoOwnersTimeoutMs } from '../limits.js';
+import { lateAnswerMs, operationOverheadBytes, twoOwnersTimeoutMs, weightBytes } from '../limits.js';
 import type { Attempts } from '../retries/attempts.js';
-import { outcomeOf } from '../retries/failure.js';
+import { outcomeOf, untraced } from '../retries/failure.js';
 import type { Routed } from '../routing/router.js';
 import { Pair, type PairOwner, type Question } from '../routing/two-owners.js';
 
@@ -26,9 +30,9 @@ export interface Waiter<T> {
 }
 
 /** The time limit and the abort signal of a whole operation. */
-export interface Bounds {
-  readonly timeoutMs: number;
-  readonly signal: AbortSignal | undefined;
+export interface Bounds extends StepBounds {
+  /** An urgent operation does not wait in a window. */
+  readonly isUrgent?: boolean;
 }
 
 /** An operation is `seeking` while it waits for a usable node, and `pausing` while it waits for its next attempt. */
@@ -46,7 +50,7 @@ export type Needs = 'patience' | 'any-cluster';
  */
 export abstract class Operation<T = unknown, R = unknown>
   extends QueuedRequest
-  implements Routed, PairOwner<R>
+  implements Routed, Windowed, PairOwner<R>
 {
   readonly key: Buffer;
   readonly bounds: Bounds;
@@ -75,7 +79,14 @@ export abstract class Operation<T = unknown, R = unknown>
   failures = 0;
   /** The most informative failure so far. */
   failure: KvError | undefined = undefined;
-  isRetry = false;
+  /** The window that the current attempt waits in, or has passed. */
+  window: Window | undefined = undefined;
+  place: Place | undefined = undefined;
+  sentAtMs = 0;
+  /** Whether the current attempt has waited in its window, or long in its queue. */
+  hasWaited = false;
+  /** Whether the operation only waits to be rejected. */
+  isShed = false;
   /** Set while two owners are asked directly. */
   #pair: Pair<R> | undefined = undefined;
   #isCoordinated = false;
@@ -125,6 +136,27 @@ export abstract class Operation<T = unknown, R = unknown>
     return undefined;
   }
 
+  isUnderLoad(nowMs: number): boolean {
+    const { window } = this;
+    return (
+      window !== undefined &&
+      (this.hasWaited || window.waiting > 0 || this.attempts!.overload.wasSeenLately(nowMs))
+    );
+  }
+
+  get weight(): number {
+    return 1 + Math.floor(this.bytes / weightBytes);
+  }
+
+  /**
+   * Returns the window for the next attempt, if it needs one. An open outcome must be settled without delay. The first reads of a transaction
+   * wait with the updates, or a burst would spend the cluster's time on reads whose commits can never follow.
+   */
+  windowAt({ queue }: Contact): Window | undefined {
+    if (this.bounds.isUrgent === true || this.outcome === 'unknown') return undefined;
+    return this.isUpdate || this.bounds.stage === 'first' ? queue.updateWindow : queue.plainWindow;
+  }
+
   /** Fills in the message. Returns how many milliseconds the operation has to wait before it can be sent. */
   protected abstract prepare(nowMs: number): number;
   /**
@@ -147,14 +179,25 @@ export abstract class Operation<T = unknown, R = unknown>
     this.#reject(reason, this.#place);
   }
 
+  released(nowMs: number): void {
+    const attempts = this.attempts!;
+    if (attempts.ports.endpoints.hasFailed(this.contact!)) attempts.postpone(this, 0, nowMs);
+    else attempts.send(this, this.contact!, nowMs);
+  }
+
   /** Starts an attempt at this node. */
   start(contact: Contact): void {
     contact.queue.add(this);
   }
 
   leaves(nowMs: number): boolean {
-    this.timeoutMs = Math.max(1, Math.ceil(this.dueAtMs - nowMs));
-    if (this.isForTwo && !this.#isCoordinated && this.#askTwo(nowMs)) return false;
+    // The event loop may have been busy since the operation left its window.
+    this.hasWaited ||= nowMs - this.sentAtMs > lateAnswerMs;
+    if (this.attempts!.shedIfLate(this, nowMs)) return false;
+    this.sentAtMs = nowMs;
+    const isUnderLoad = this.isUnderLoad(nowMs);
+    this.timeoutMs = Math.max(1, Math.ceil((isUnderLoad ? this.endsAtMs : this.dueAtMs) - nowMs));
+    if (this.isForTwo && !this.#isCoordinated && !isUnderLoad && this.#askTwo(nowMs)) return false;
     let waitMs: number;
     try {
       waitMs = this.prepare(nowMs);
@@ -191,7 +234,10 @@ export abstract class Operation<T = unknown, R = unknown>
 
   answered(result: OperationResult, nowMs: number): void {
     if (result.error !== undefined) {
-      this.lost(kvErrorFromMessage(result.error), nowMs);
+      this.lost(
+        untraced(() => kvErrorFromMessage(result.error!)),
+        nowMs,
+      );
       return;
     }
     let response: R | undefined;
@@ -235,15 +281,19 @@ export abstract class Operation<T = unknown, R = unknown>
       return;
     }
     const { queue } = this.contact!;
+    const isWaiting = this.place !== undefined || queue.isWaiting(this);
     const isAnswering = nowMs - queue.heardAtMs < this.bounds.timeoutMs / 4;
     // A retry would blame a node that is only busy, and begin at the end of another queue.
-    if (isAnswering && queue.isWaiting(this) && nowMs < this.endsAtMs) {
+    if (nowMs < this.endsAtMs && ((isWaiting && isAnswering) || this.isUnderLoad(nowMs))) {
       this.attempts!.extend(this, nowMs);
       return;
     }
     const outcome = this.isUnsent ? 'not-applied' : undefined;
     const timeoutMs = Math.round(nowMs - this.beganAtMs);
-    this.lost(new KvError('timeout', `no answer within ${timeoutMs} ms`, { outcome }), nowMs);
+    this.lost(
+      untraced(() => new KvError('timeout', `no answer within ${timeoutMs} ms`, { outcome })),
+      nowMs,
+    );
   }
 
   /** Falls back to a coordinator when asking two owners has not settled the operation. */

@@ -40,6 +40,11 @@ export class Call<R> extends Operation<R, R> {
     return this.#needs;
   }
 
+  /** The pages of listings wait in a queue of the node, and an operator's calls must get through under load. */
+  override windowAt(): undefined {
+    return undefined;
+  }
+
   override start(contact: Contact): void {
     const timeoutMs = this.dueAtMs - this.attempts!.ports.clock.monotonicMs();
     this.#call.start(

@@ -91,7 +91,7 @@ export class Read<T> extends Operation<T, GetResponse> implements Divided {
   protected take({ get }: OperationResult, nowMs: number): GetResponse {
     const response = answered(get);
     const { hedges, timestamps } = this.#context.ports;
-    timestamps.observe(response.serverTime, nowMs);
+    timestamps.observe(response.serverTime, nowMs, this.sentAtMs);
     hedges.record(nowMs - this.beganAtMs);
     return response;
   }

@@ -145,7 +145,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
     const { timestamps } = this.#context.ports;
     if (this.kind === 'ticket') {
       const { ticket, serverTime, contended } = answered(result.ticket);
-      timestamps.observe(serverTime, nowMs);
+      timestamps.observe(serverTime, nowMs, this.sentAtMs);
       if (contended === true) this.set = new SetMessage(this.#request);
       else {
         this.#request.ticket = versionOf(ticket);
@@ -163,7 +163,7 @@ export class Write<T> extends BoundedWrite<T, WriteResponse> {
 
   protected override complete(response: WriteResponse, nowMs: number): void {
     const { timestamps } = this.#context.ports;
-    timestamps.observe(response.serverTime, nowMs);
+    timestamps.observe(response.serverTime, nowMs, this.sentAtMs);
     // A write at ONE does not lift the key's lower bound, because the next coordinator may not ask the one replica that has it.
     const { consistency, ticket } = this.#request;
     const version = ticket ?? response.version;

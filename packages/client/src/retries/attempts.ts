@@ -10,21 +10,16 @@ import { channels, type OperationEvent, type RetryEvent } from '../diagnostics.j
 import type { EndpointPool } from '../discovery/endpoint-pool.js';
 import type { Contact } from '../discovery/member.js';
 import type { NodeChecks } from '../discovery/node-checks.js';
-import {
-  attemptMsMin,
-  backoffMsFirst,
-  backoffMsMax,
-  overloadedRetryMs,
-  retriesUnderWayMax,
-} from '../limits.js';
+import { attemptMsMin, backoffMsMax, overloadedRetryMs, refusedPauseMsMax, reserveShare } from '../limits.js';
 import type { AttemptEnd, Operation, Waiter } from '../operations/base-operation.js';
 import type { Pace } from '../operations/pace.js';
 import type { SystemPorts } from '../ports.js';
 import type { Router } from '../routing/router.js';
 import type { TwoOwners } from '../routing/two-owners.js';
 import { backoffMs } from './backoff.js';
-import { attemptsMax, closedError, failedAt } from './failure.js';
+import { attemptsMax, closedError, failedAt, untraced } from './failure.js';
 import { checkLateNodes, failAttemptsAt } from './late-operations.js';
+import { Overload } from './overload.js';
 import { Schedule } from './schedule.js';
 
 export interface AttemptsOptions {
@@ -46,9 +41,8 @@ export class Attempts {
   readonly #options: AttemptsOptions;
   readonly ports: AttemptsPorts;
   readonly #schedule: Schedule<Operation>;
+  readonly overload = new Overload();
   #bytes = 0;
-  /** The number of retries in flight. It is limited, so that thousands at once do not flood a cluster that is in trouble. */
-  #retries = 0;
   #isClosed = false;
 
   constructor(options: AttemptsOptions, ports: AttemptsPorts) {
@@ -96,16 +90,28 @@ export class Attempts {
   send(operation: Operation, contact: Contact, nowMs: number): void {
     const { bounds, endsAtMs } = operation;
     const leftMs = endsAtMs - nowMs;
-    // It could hardly be answered, and would only turn a certain outcome into `unknown`.
-    if (leftMs < Math.min(attemptMsMin, bounds.timeoutMs / 10)) {
-      this.#pause(operation, leftMs, nowMs);
-      return;
-    }
     operation.contact = contact;
     operation.endpoint ??= contact.endpoint;
     operation.state = 'sent';
+    operation.sentAtMs = nowMs;
     this.extend(operation, nowMs);
-    operation.start(contact);
+    if (operation.window === undefined && !this.#enterWindow(operation, contact, nowMs)) return;
+    if (operation.hasWaited && this.shedIfLate(operation, nowMs)) return;
+    // An attempt with too little time could hardly be answered, and would only turn a certain outcome into `unknown`.
+    if (leftMs < Math.min(attemptMsMin, bounds.timeoutMs / 10)) this.postpone(operation, leftMs, nowMs);
+    else operation.start(contact);
+  }
+
+  /**
+   * Gives up an unsent operation if overload has left it too little time. It is rejected at a random moment before its deadline. If a whole
+   * burst failed at once, its callers would keep the event loop from the answers of those that were sent last.
+   */
+  shedIfLate(operation: Operation, nowMs: number): boolean {
+    if (!this.overload.sheds(operation, nowMs)) return false;
+    operation.isShed = true;
+    const spreadMs = (operation.endsAtMs - nowMs) * (1 - reserveShare);
+    this.postpone(operation, spreadMs * this.ports.random.float(), nowMs);
+    return true;
   }
 
   /** Makes the attempt expire after `afterMs`, if that is earlier than planned. */
@@ -134,8 +140,9 @@ export class Attempts {
 
   /** Handles a failed attempt: ends the operation, or tries again after a pause. */
   failed(operation: Operation, error: KvError, nowMs: number): void {
-    const { contact, kind, needsFence: wasFence } = operation;
-    const { endpoints, router } = this.ports;
+    const { contact, kind, needsFence: wasFence, hasWaited } = operation;
+    const { endpoints, router, checks } = this.ports;
+    const isBusy = this.overload.failed(operation, error, nowMs);
     this.#endAttempt(operation, error);
     const failure = contact === undefined ? error : failedAt(contact, error);
     const { code } = failure;
@@ -144,7 +151,11 @@ export class Attempts {
     operation.failures += 1;
     if (!wasFence && (failuresMax < Infinity || saysMore(failure, operation.failure)))
       operation.failure = failure;
-    if (contact !== undefined && failuresMax > 1) endpoints.blame(contact);
+    if (contact !== undefined && failuresMax > 1 && !isBusy) endpoints.blame(contact);
+    // The bound may also have passed because this client's estimate of the node's time is behind.
+    if (isBusy && code === 'timeout') void checks.check(contact!, { probe: false });
+    // The router avoids the node of the last attempt, but another one would only forward an update to it.
+    if (isBusy && operation.isUpdate) operation.contact = undefined;
     if (code === 'unavailable' || code === 'wrong-epoch') router.doubt();
     const isInOutage = operation.needs !== 'patience' && endpoints.outage.covers(operation.beganAtMs);
     if (
@@ -162,7 +173,9 @@ export class Attempts {
     }
     // Updates that failed together are fenced together. Otherwise the first one to be repeated would leave the others of its key in doubt.
     const isUrgent = operation.needsFence && !wasFence;
-    this.#pause(operation, isUrgent ? 0 : this.#pauseMs(operation, failure), nowMs);
+    // A full window holds its operations back already, so their pauses need not grow.
+    const pacedMs = isBusy && hasWaited ? (failure.retryAfterMs ?? overloadedRetryMs) : undefined;
+    this.#pause(operation, isUrgent ? 0 : (pacedMs ?? this.#pauseMs(operation, failure)), nowMs);
   }
 
   /** Ends the operation with the failure of its attempts so far. */
@@ -173,6 +186,7 @@ export class Attempts {
 
   /** Removes a finished operation. The caller has to resolve or reject it. */
   settle(operation: Operation, error: unknown, nowMs: number): void {
+    if (error === undefined) this.overload.answered(operation, nowMs);
     this.#endAttempt(operation, error === undefined ? 'answered' : 'given-up');
     const { name, key, endpoint, beganAtMs, onAbort } = operation;
     this.ports.pace.observe(beganAtMs, nowMs);
@@ -205,16 +219,15 @@ export class Attempts {
     return new KvError('overloaded', message, { outcome, retryAfterMs: overloadedRetryMs });
   }
 
-  /** Starts the next attempt, or pauses if too many retries are in flight. */
+  /** Returns whether the attempt may be sent at once. */
+  #enterWindow(operation: Operation, contact: Contact, nowMs: number): boolean {
+    const goesAhead = operation.failures > 0 || operation.bounds.stage === 'later';
+    operation.window = operation.windowAt(contact);
+    operation.hasWaited = operation.window?.enter(operation, goesAhead, nowMs) === false;
+    return !operation.hasWaited;
+  }
+
   #next(operation: Operation, nowMs: number): void {
-    if (operation.failures > 0) {
-      if (this.#retries >= retriesUnderWayMax) {
-        this.#pause(operation, backoffMsFirst, nowMs);
-        return;
-      }
-      this.#retries += 1;
-      operation.isRetry = true;
-    }
     const { first } = operation;
     operation.first = undefined;
     if (first === undefined) this.#route(operation, nowMs);
@@ -264,31 +277,42 @@ export class Attempts {
   #pauseMs({ failures }: Operation, { code, retryAfterMs = 0 }: KvError): number {
     const { random, router } = this.ports;
     // A node that is overloaded speaks for its cluster; one that cannot serve yet speaks for itself.
-    const isOfAll = code === 'overloaded' || !router.hasAlternatives;
-    return Math.max(isOfAll ? retryAfterMs : 0, backoffMs(failures - 1, { maxMs: backoffMsMax, random }));
+    if (code === 'overloaded')
+      return Math.max(retryAfterMs, backoffMs(failures + 1, { maxMs: refusedPauseMsMax, random }));
+    const pauseMs = backoffMs(failures - 1, { maxMs: backoffMsMax, random });
+    return router.hasAlternatives ? pauseMs : Math.max(retryAfterMs, pauseMs);
   }
 
   #due(operation: Operation, nowMs: number): void {
     if (operation.state === 'sent') operation.expire(nowMs);
-    else if (nowMs < operation.endsAtMs) this.#next(operation, nowMs);
+    else if (nowMs < operation.endsAtMs && !operation.isShed) this.#next(operation, nowMs);
     else this.stop(operation, nowMs);
   }
 
   #endAttempt(operation: Operation, end: AttemptEnd): void {
     if (operation.state === 'sent') operation.end(end);
-    if (operation.isRetry) this.#retries -= 1;
-    operation.isRetry = false;
+    operation.window?.leave(operation);
+    operation.window = undefined;
+    operation.hasWaited = false;
     this.ports.router.over(operation);
     operation.state = 'over';
   }
 
   /** Rejects the operation with an error that sums up all its attempts. */
   #conclude(operation: Operation, nowMs: number): void {
-    const { name, bounds, failure, failures, outcome } = operation;
-    const late = new KvError('timeout', `${name} took longer than ${bounds.timeoutMs} ms`);
-    const { code, message, required, received, retryAfterMs, cause = failure } = failure ?? late;
+    const { name, bounds, failures, outcome } = operation;
+    const failure = this.overload.explain(operation, nowMs);
+    const {
+      code,
+      message,
+      required,
+      received,
+      retryAfterMs,
+      cause = failure,
+    } = failure ?? new KvError('timeout', `${name} took longer than ${bounds.timeoutMs} ms`);
     const text = failures > 1 ? `${message} (${failures} attempts)` : message;
-    const error = new KvError(code, text, { outcome, required, received, retryAfterMs, cause });
+    const make = (): KvError => new KvError(code, text, { outcome, required, received, retryAfterMs, cause });
+    const error = code === 'overloaded' ? untraced(make) : make();
     this.settle(operation, error, nowMs);
     operation.reject(error);
   }

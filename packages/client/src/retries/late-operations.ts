@@ -3,7 +3,7 @@ import { KvError } from '@kv/errors';
 
 import type { Contact } from '../discovery/member.js';
 import type { NodeChecks } from '../discovery/node-checks.js';
-import { lateOperationMs } from '../limits.js';
+import { lateOperationMs, lateUnderLoadMs } from '../limits.js';
 import type { Operation } from '../operations/base-operation.js';
 import type { Schedule } from './schedule.js';
 
@@ -15,8 +15,19 @@ export function checkLateNodes(schedule: Schedule<Operation>, checks: NodeChecks
     each !== undefined && each.beganAtMs <= nowMs - lateOperationMs;
     each = each.after
   )
-    if (each.state === 'sent') contacts.add(each.contact!);
+    if (isLate(each, nowMs)) contacts.add(each.contact!);
   for (const contact of contacts) void checks.check(contact, { probe: true });
+}
+
+function isLate(operation: Operation, nowMs: number): boolean {
+  const { place, state, window, contact, sentAtMs } = operation;
+  if (place !== undefined || state !== 'sent') return false;
+  const waitedMs = nowMs - sentAtMs;
+  if (!operation.isUnderLoad(nowMs))
+    return waitedMs >= Math.min(lateUnderLoadMs, 2 * (window?.slowestMs(nowMs) ?? 0));
+  // A node whose disk hangs still answers reads, so it is checked too, but later.
+  const isAnswering = nowMs - contact!.queue.heardAtMs < 2 * lateOperationMs;
+  return waitedMs >= lateUnderLoadMs * (isAnswering ? 2 : 1);
 }
 
 /** Gives up the attempts that wait at a sick node, so that the next ones go to other nodes. */

@@ -14,6 +14,7 @@ import {
   expiryClockMsMax,
   fastestClockKeptMs,
   fastestClockShareMax,
+  lateAnswerMs,
   reservedKeptMs,
   reservedVersionsMax,
   timestampWindowMs,
@@ -49,10 +50,13 @@ export class TimestampBounds {
 
   /**
    * Records a server's time. The latest one counts and not the highest, or the bounds would be too far ahead for a node whose
-   * clock is behind.
+   * clock is behind. But a late answer never sets the estimate back. It may have waited in the socket while this process was busy, and the
+   * next bounds would have passed before they are sent.
    */
-  observe(serverTime: number, nowMs: number): void {
+  observe(serverTime: number, nowMs: number, askedAtMs = nowMs): void {
     if (!(serverTime > 0 && isTimestamp(serverTime))) return;
+    const isLate = nowMs - askedAtMs > lateAnswerMs && this.#serverTime !== undefined;
+    if (isLate && serverTime < this.serverTime(nowMs)) return;
     this.#serverTime = serverTime;
     this.#toldAtMs = nowMs;
     const offsetMs = serverTime / timestampsPerMs - nowMs;

@@ -12,6 +12,7 @@ import { hotKeySlots, hotKeyWrites, hotSampleOperations, hotShareMax, hotShareMi
 
 export class HotKeys {
   readonly #writesInFlight = new Uint32Array(hotKeySlots);
+  #writes = 0;
   #operationsInSample = 0;
   #hotOperationsInSample = 0;
   #goHome = false;
@@ -19,7 +20,10 @@ export class HotKeys {
   /** Returns whether an operation goes home. Call it once per operation, since it counts them. */
   goesHome(slot: number, isWrite: boolean): boolean {
     this.#operationsInSample += 1;
-    if (this.#writesInFlight[slot]! >= (isWrite ? hotKeyWrites : 1)) this.#hotOperationsInSample += 1;
+    // A burst fills all slots, and must not send all its operations to one node for that.
+    const byChance = Math.floor((4 * this.#writes) / hotKeySlots);
+    if (this.#writesInFlight[slot]! - byChance >= (isWrite ? hotKeyWrites : 1))
+      this.#hotOperationsInSample += 1;
     if (this.#operationsInSample === hotSampleOperations) {
       const share = this.#hotOperationsInSample / hotSampleOperations;
       this.#goHome = share > (this.#goHome ? hotShareMin : hotShareMax);
@@ -36,10 +40,12 @@ export class HotKeys {
 
   beginWrite(slot: number): void {
     this.#writesInFlight[slot]! += 1;
+    this.#writes += 1;
   }
 
   endWrite(slot: number): void {
     this.#writesInFlight[slot]! -= 1;
+    this.#writes -= 1;
   }
 }
 

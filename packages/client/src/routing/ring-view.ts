@@ -38,18 +38,13 @@ export function ringViewOf(response: DescribeResponse): RingView | undefined {
   if (partitions.length !== 2 ** (32 - shift)) return undefined;
   const placeOf = new Map(members.map(({ number }, place) => [number, place]));
   const numbers = new Map(members.map(({ number, address }) => [address, number]));
+  // This avoids `flatMap`, which would take most of the time here.
+  const placesOf = (list: readonly number[]): number[] =>
+    list.map((number) => placeOf.get(number)).filter((place) => place !== undefined);
   // Equal lists are shared, so a cluster of three has one list and not a thousand.
-  const owners = sharedLists(
-    partitions.map((partition) =>
-      coordinatorsOf(partition)
-        .flatMap((number) => placeOf.get(number) ?? [])
-        .sort((a, b) => a - b),
-    ),
-  );
+  const owners = sharedLists(partitions.map((each) => placesOf(coordinatorsOf(each)).sort((a, b) => a - b)));
   const preferenceLists = sharedLists(
-    partitions.map(({ members = [] }: Partial<PartitionOwners>) =>
-      members.flatMap((number) => placeOf.get(number) ?? []),
-    ),
+    partitions.map(({ members = [] }: Partial<PartitionOwners>) => placesOf(members)),
   );
   const partitionOf = (hash: number): number => (shift === 32 ? 0 : hash >>> shift);
   return {

@@ -5,7 +5,7 @@ import { timeoutMsMax } from '../limits.js';
 import type { Clock, Random, Timers } from '../ports.js';
 
 /** The real timers are captured here. Fake timers that an application's test installs later would stop every operation. */
-const { setTimeout, clearTimeout, setImmediate } = globalThis;
+const { setTimeout, clearTimeout, setImmediate, clearImmediate } = globalThis;
 const monotonicMs = performance.now.bind(performance);
 
 export function systemClock(): Required<Clock> {
@@ -13,14 +13,36 @@ export function systemClock(): Required<Clock> {
   return { monotonicMs, nowMs: () => Date.now() };
 }
 
+/** Fires only after the sockets have been read. After a long turn of the event loop, a time-out must not overtake an answer that has arrived. */
+class Timer {
+  readonly #timeout: NodeJS.Timeout;
+  #immediate: NodeJS.Immediate | undefined;
+
+  constructor(delayMs: number, callback: () => void) {
+    // A delay above the maximum would fire at once. Capping it costs only a fraction of a millisecond.
+    this.#timeout = setTimeout(
+      () => (this.#immediate = setImmediate(callback)),
+      Math.min(delayMs, timeoutMsMax),
+    );
+  }
+
+  unref(): void {
+    this.#timeout.unref();
+  }
+
+  cancel(): void {
+    clearTimeout(this.#timeout);
+    clearImmediate(this.#immediate);
+  }
+}
+
 /** @param options.keepAlive Whether a pending timer keeps the process alive. */
 export function systemTimers({ keepAlive = true }: { readonly keepAlive?: boolean } = {}): Timers {
   return {
     after(delayMs, callback) {
-      // A delay above the maximum would fire at once. Capping it costs only a fraction of a millisecond.
-      const timer = setTimeout(callback, Math.min(delayMs, timeoutMsMax));
+      const timer = new Timer(delayMs, callback);
       if (!keepAlive) timer.unref();
-      return () => clearTimeout(timer);
+      return () => timer.cancel();
     },
     nextTurn: (callback) => void setImmediate(callback),
   };
@@ -28,20 +50,20 @@ export function systemTimers({ keepAlive = true }: { readonly keepAlive?: boolea
 
 /** Returns timers that keep the process alive until `unref()` is called, which also applies to those already pending. */
 export function backgroundTimers(): Timers & { unref(): void } {
-  const waiting = new Set<NodeJS.Timeout>();
+  const waiting = new Set<Timer>();
   let keepsAlive = true;
   return {
     ...systemTimers(),
     after(delayMs, callback) {
       const cancel = (): void => {
-        clearTimeout(timer);
+        timer.cancel();
         waiting.delete(timer);
       };
       const fire = (): void => {
         cancel();
         callback();
       };
-      const timer = setTimeout(fire, Math.min(delayMs, timeoutMsMax));
+      const timer = new Timer(delayMs, fire);
       if (keepsAlive) waiting.add(timer);
       else timer.unref();
       return cancel;

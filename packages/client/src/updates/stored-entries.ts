@@ -52,6 +52,12 @@ export class StoredEntries {
     return this.#run(new Commit(commit, bounds, this.#writeContext.timestamps));
   }
 
+  /** Explains a time-out between two operations, if those before it may have waited for the cluster. */
+  loadRemark(): string {
+    const { overload, ports } = this.#attempts;
+    return overload.wasSeenLately(ports.clock.monotonicMs()) ? '; the cluster is overloaded' : '';
+  }
+
   #run<T>(operation: Operation<T>): Promise<T> {
     return new Promise((resolve, reject) => this.#attempts.begin(operation, { resolve, reject }));
   }

@@ -157,7 +157,9 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
     if (leftMs > timeoutMs * updateReserveShare) return { timeoutMs: Math.ceil(leftMs), signal };
     const cause =
       conflicts === 0 ? '' : `: the key changed ${conflicts} times between its read and its write`;
-    throw lateError(`update did not succeed within ${timeoutMs} ms${cause}`);
+    throw lateError(
+      `update did not succeed within ${timeoutMs} ms${cause}${this.#ports.entries.loadRemark()}`,
+    );
   }
 }
 

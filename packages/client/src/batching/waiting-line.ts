@@ -1,0 +1,49 @@
+export interface Placed {
+  readonly endsAtMs: number;
+  /** The line sets this while the item waits. */
+  place: Place | undefined;
+}
+
+/** A link of a circular list. The link that marks both ends has no item. */
+export class Place {
+  before: Place = this;
+  after: Place = this;
+
+  constructor(readonly item?: Placed) {}
+}
+
+/** A queue from which any item can leave at any time. An item in its second lane overtakes those whose deadlines are later. */
+export class WaitingLine<Item extends Placed> {
+  length = 0;
+  readonly #ahead = new Place();
+  readonly #behind = new Place();
+
+  add(item: Item, goesAhead: boolean): void {
+    const end = goesAhead ? this.#ahead : this.#behind;
+    const place = new Place(item);
+    place.before = end.before;
+    place.after = end;
+    end.before.after = place;
+    end.before = place;
+    item.place = place;
+    this.length += 1;
+  }
+
+  remove(item: Item): void {
+    const { before, after } = item.place!;
+    before.after = after;
+    after.before = before;
+    item.place = undefined;
+    this.length -= 1;
+  }
+
+  /** The line must not be empty. */
+  takeFirst(): Item {
+    const [ahead, behind] = [this.#ahead.after.item, this.#behind.after.item];
+    // Deadlines that are computed from the time left are rounded up.
+    const isAhead = ahead !== undefined && ahead.endsAtMs - 2 <= (behind?.endsAtMs ?? Infinity);
+    const item = (isAhead ? ahead : behind) as Item;
+    this.remove(item);
+    return item;
+  }
+}

@@ -1,0 +1,77 @@
+/** Decides which operations an overloaded client gives up unsent, and what their callers are told (protocol rule 65). */
+import { KvError } from '@kv/errors';
+
+import {
+  congestedMs,
+  firstReadGain,
+  lateAnswerMs,
+  overloadedRetryMs,
+  reserveLatencies,
+  reserveLatencyMsMax,
+  reserveShare,
+  reserveShareMax,
+  sheddingLatencyMsMin,
+} from '../limits.js';
+import type { Operation } from '../operations/base-operation.js';
+
+export class Overload {
+  #seenAtMs = -Infinity;
+  #shedAtMs = -Infinity;
+
+  answered(operation: Operation, nowMs: number): void {
+    const isFirstRead = operation.bounds.stage === 'first' && !operation.isWrite;
+    operation.window?.answered(operation, isFirstRead ? firstReadGain : 1, nowMs);
+    if (operation.hasWaited && operation.sentAtMs - operation.beganAtMs > lateAnswerMs)
+      this.#seenAtMs = nowMs;
+  }
+
+  /** Notes a failed attempt, and returns whether it has failed only because its node is busy. */
+  failed(operation: Operation, error: KvError, nowMs: number): boolean {
+    if (operation.place !== undefined || !isOfLoad(operation, error, nowMs)) return false;
+    operation.window?.refused(operation, nowMs);
+    this.#seenAtMs = nowMs;
+    return true;
+  }
+
+  /** Returns whether a node has lately refused an operation for load, or has answered one that had to wait long. */
+  wasSeenLately(nowMs: number): boolean {
+    return nowMs - this.#seenAtMs < congestedMs;
+  }
+
+  /** Returns whether the operation has so little time left that it might end `unknown` if it were sent. */
+  sheds(operation: Operation, nowMs: number): boolean {
+    if (!operation.isUnderLoad(nowMs)) return false;
+    const { bounds, window, endsAtMs } = operation;
+    const isShedding = nowMs - this.#shedAtMs < congestedMs;
+    const latencyMs = Math.max(window!.slowestMs(nowMs), isShedding ? sheddingLatencyMsMin : 0);
+    const usualMs = reserveLatencies * Math.min(latencyMs, reserveLatencyMsMax);
+    const reserveMs = Math.min(usualMs, Math.max(bounds.timeoutMs * reserveShareMax, usualMs / 2));
+    if (endsAtMs - nowMs >= Math.max(bounds.timeoutMs * reserveShare, reserveMs)) return false;
+    // Only a long wait renews this state. Otherwise operations with short time-outs could keep it up for ever.
+    if (nowMs - operation.beganAtMs > reserveLatencyMsMax) this.#shedAtMs = nowMs;
+    return true;
+  }
+
+  /** Returns the failure to report. One that counts replicas, or leaves the outcome open, says more than that there is overload. */
+  explain({ failure, outcome, isShed }: Operation, nowMs: number): KvError | undefined {
+    if (outcome === 'unknown' || failure?.required !== undefined) return failure;
+    const isTimedOut = failure === undefined || failure.code === 'timeout';
+    return isShed || (isTimedOut && this.wasSeenLately(nowMs)) ? overloaded : failure;
+  }
+}
+
+function isOfLoad(operation: Operation, error: KvError, nowMs: number): boolean {
+  const { code, outcome, required, retryAfterMs } = error;
+  // A node that has too many connections names no `retryAfterMs`.
+  if (code === 'overloaded') return retryAfterMs !== undefined;
+  if (code !== 'timeout' || outcome !== 'not-applied' || required !== undefined) return false;
+  // The write has waited until its timestamp bound had passed. An update may have waited for its key.
+  const isLate = operation.window !== undefined && nowMs - operation.sentAtMs > lateAnswerMs;
+  return operation.isUnderLoad(nowMs) || (isLate && !operation.isUpdate);
+}
+
+const overloaded = new KvError(
+  'overloaded',
+  'the cluster is overloaded, so the operation could not be done in time; send fewer at once, or raise timeoutMs',
+  { retryAfterMs: overloadedRetryMs },
+);

@@ -1,0 +1,134 @@
+/** What a client does when it has more work than its node can take (protocol rule 65). */
+import { describe, expect, it } from '@jest/globals';
+import { KvError } from '@kv/errors';
+
+import { KvClient } from '../src/index.js';
+import { updateWindowFirst as firstIncrements } from '../src/limits.js';
+import { TimestampBounds } from '../src/retries/timestamp-bounds.js';
+import { HotKeys, slotOf } from '../src/routing/hot-keys.js';
+import { createFakeCluster, type Fault } from './fake-cluster.js';
+
+const refusal = { fail: new KvError('overloaded', 'busy', { outcome: 'not-applied', retryAfterMs: 100 }) };
+
+async function openClient() {
+  const cluster = createFakeCluster();
+  const client = new KvClient('a:1', {}, cluster.ports);
+  await cluster.settle(client.ready());
+  const sent = (method: string) => cluster.calls.filter((call) => call.method === method).length;
+  const meet = (count: number, fault: Fault) =>
+    cluster.faults.increment.push(...new Array<Fault>(count).fill(fault));
+  /** Resolves to the errors. */
+  const burst = async (count: number) => {
+    const ends = await Promise.allSettled(
+      Array.from({ length: count }, (_, key) => client.increment(`${key}`)),
+    );
+    return ends.flatMap((end) => (end.status === 'rejected' ? [end.reason as KvError] : []));
+  };
+  return { cluster, client, sent, meet, burst };
+}
+
+describe('a burst', () => {
+  it('doubles its window with each round trip, however long that takes', async () => {
+    const { cluster, sent, meet, burst } = await openClient();
+    meet(1_000, { slowMs: 500 });
+    const errors = burst(1_000);
+    await cluster.timers.advanceAsync(400);
+    expect(sent('increment')).toBe(firstIncrements);
+    await cluster.timers.advanceAsync(1_000);
+    expect(sent('increment')).toBe(7 * firstIncrements);
+    expect(await cluster.settle(errors)).toEqual([]);
+  });
+
+  it('sends nothing that could not be answered in time, and says why', async () => {
+    const { cluster, sent, meet, burst } = await openClient();
+    meet(2_000, { slowMs: 1_300 });
+    const errors = await cluster.settle(burst(2_000));
+    expect(errors).toHaveLength(2_000 - sent('increment'));
+    expect(new Set(errors.map(({ code, outcome }) => `${code} ${outcome}`))).toEqual(
+      new Set(['overloaded not-applied']),
+    );
+    expect(errors[0]!.message).toContain('the cluster is overloaded');
+  });
+
+  it('all but stops while the node refuses it, and does not take that node for sick', async () => {
+    const { cluster, sent, meet, burst } = await openClient();
+    const checks = sent('status');
+    meet(5_000, refusal);
+    expect(await cluster.settle(burst(500))).toHaveLength(500);
+    expect(sent('increment')).toBeLessThan(3 * firstIncrements);
+    expect(sent('status')).toBe(checks);
+  });
+
+  it('holds up neither reads nor the extensions of a lock', async () => {
+    const { cluster, client, sent, meet, burst } = await openClient();
+    const lock = await cluster.settle(client.lock('lock', { ttlMs: 2_000 }));
+    meet(200, { slowMs: 4_000 });
+    const errors = burst(200);
+    void client.get('k');
+    await cluster.timers.advanceAsync(3_000);
+    expect([sent('increment'), sent('get'), lock.signal.aborted]).toEqual([firstIncrements, 1, false]);
+    await cluster.settle(errors);
+  });
+
+  it('does not go on to a node that has failed meanwhile', async () => {
+    const { cluster, sent, meet, burst } = await openClient();
+    meet(firstIncrements, { slowMs: 50 });
+    const errors = burst(200);
+    await cluster.timers.advanceAsync(10);
+    cluster.node('a:1').disconnect();
+    cluster.faults.status.push({ slowMs: 200 });
+    await cluster.timers.advanceAsync(100);
+    expect(sent('increment')).toBe(firstIncrements);
+    expect(await cluster.settle(errors)).toEqual([]);
+  });
+
+  it('ends not-applied as far as it was waiting when the client is closed', async () => {
+    const { cluster, client, sent, meet, burst } = await openClient();
+    meet(200, 'hang');
+    const errors = burst(200);
+    await cluster.timers.advanceAsync(10);
+    await client.close();
+    expect((await errors).filter(({ outcome }) => outcome === 'unknown')).toHaveLength(firstIncrements);
+    expect(sent('increment')).toBe(firstIncrements);
+  });
+});
+
+it('a burst of transactions reads little more than it can commit', async () => {
+  const { cluster, client, sent } = await openClient();
+  cluster.faults.commit.push(...new Array<Fault>(2_000).fill({ slowMs: 1_000 }));
+  const count = (key: string) => client.transaction(async (tx) => tx.put(key, `${await tx.has(key)}`));
+  await cluster.settle(Promise.allSettled(Array.from({ length: 2_000 }, (_, key) => count(`${key}`))));
+  expect(sent('commit')).toBeGreaterThan(2 * firstIncrements);
+  expect(sent('get')).toBeLessThan(2 * sent('commit'));
+});
+
+it('a commit that was refused for load is sent again, and its function runs once', async () => {
+  const { cluster, client, sent } = await openClient();
+  cluster.faults.commit.push(refusal, refusal);
+  let runs = 0;
+  await cluster.settle(
+    client.transaction((tx) => {
+      runs += 1;
+      for (const key of ['a', 'b']) tx.put(key, 'v');
+    }),
+  );
+  expect([runs, sent('commit')]).toEqual([1, 3]);
+});
+
+it('an answer that was read late does not set the server time back', () => {
+  const timestamps = new TimestampBounds();
+  timestamps.observe(2 ** 50, 0);
+  const estimate = timestamps.serverTime(600);
+  timestamps.observe(2 ** 50, 600, 0);
+  expect(timestamps.serverTime(600)).toBe(estimate);
+});
+
+it('a burst on different keys does not count as hot', () => {
+  const hotKeys = new HotKeys();
+  const verdicts = new Set<boolean>();
+  for (let key = 0; key < 65_000; key += 1) {
+    verdicts.add(hotKeys.goesHome(slotOf(key), true));
+    hotKeys.beginWrite(slotOf(key));
+  }
+  expect([...verdicts]).toEqual([false]);
+});
