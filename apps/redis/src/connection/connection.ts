@@ -1,17 +1,25 @@
 import type { Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { isKvError } from '@kv/client';
 
 import type { Words } from '../commands/arguments.js';
 import { answer, type Plan } from '../commands/step.js';
-import { checkTimeoutMs, sliceMs, unauthenticatedBytesMax, unreadBytesMax } from '../limits.js';
+import {
+  checkTimeoutMs,
+  fewKeys,
+  manyKeysMsMin,
+  sliceMs,
+  unauthenticatedBytesMax,
+  unreadBytesMax,
+} from '../limits.js';
 import { CommandError, ProtocolError } from '../resp/errors.js';
 import { Parser } from '../resp/parser.js';
 import type { ErrorReply, Reply } from '../resp/reply.js';
 import type { Action, Alone } from '../session/command.js';
 import { actionOf } from '../session/dispatch.js';
 import { Session, type Shared } from '../session/session.js';
-import { failureReply } from '../store/failures.js';
+import { crowdedOut, failureReply } from '../store/failures.js';
 import { isRequestLine, isTlsHandshake } from './foreign-protocols.js';
 import type { MemoryGuard } from './memory-guard.js';
 import { Output } from './output.js';
@@ -156,6 +164,7 @@ export class Connection {
   }
 
   get #isBackedUp(): boolean {
+    if (!this.#pipeline.isEmpty && this.#session.store.backlog.isFull) return true;
     if (this.isAuthenticated) return this.#pipeline.isFull || this.#output.heldBytes > unreadBytesMax;
     // A socket emits `drain` only after it has reached its high-water mark, so the limit must not be lower.
     const bytesMax = this.#socket.writableHighWaterMark;
@@ -202,7 +211,7 @@ export class Connection {
     const action = this.#actionOf(words);
     // EXEC takes over the memory of its transaction.
     const bytes = commandBytes + Math.max(0, queuedBytes - transaction.heldBytes);
-    if (typeof action === 'function' || this.#needsAdmission(action)) {
+    if (typeof action === 'function' || this.#needsAdmission(action) || this.#needsRoom(action)) {
       this.#alone = typeof action === 'function' ? action : () => Promise.resolve(action);
       this.#aloneBytes = bytes;
       return;
@@ -215,6 +224,10 @@ export class Connection {
   /** Each key in flight holds memory, so the cluster is asked about an unauthenticated client once, instead of refusing every key. */
   #needsAdmission(plan: Plan): boolean {
     return !this.isAuthenticated && keyCountOf(plan) > 1;
+  }
+
+  #needsRoom({ steps }: Plan): boolean {
+    return steps.length > fewKeys && this.#session.store.backlog.isCrowded;
   }
 
   #actionOf(words: Words): Action {
@@ -234,6 +247,11 @@ export class Connection {
     try {
       plan = await action(slot);
       if (this.#needsAdmission(plan)) await this.#session.admit(slot);
+      while (this.#needsRoom(plan)) {
+        await sleep(sliceMs);
+        if (slot.deadlineMs - this.#shared.ports.clock.monotonicMs() < manyKeysMsMin)
+          plan = answer(crowdedOut);
+      }
     } catch (error) {
       plan = answer(this.#replyTo(error));
     }

@@ -21,7 +21,12 @@ const codes: Readonly<Record<ErrorCode, string>> = {
 };
 
 export const overdue: ErrorReply = {
-  error: 'TRYAGAIN the command was not carried out, because it has waited too long for others',
+  error:
+    'TRYAGAIN the command was not carried out, because it has waited too long for others; the cluster is overloaded or slow',
+};
+
+export const crowdedOut: ErrorReply = {
+  error: 'TRYAGAIN the command was not carried out, because the cluster is overloaded',
 };
 
 export function beyondCommit(cause: string): CommandError {

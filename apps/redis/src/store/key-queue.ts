@@ -1,6 +1,7 @@
 import { isKvError, KvError } from '@kv/client';
 
 import type { GatewayPorts } from '../ports.js';
+import type { Backlog } from './backlog.js';
 import type { Answers } from './draft.js';
 import { failureReply, isPassing, overdue } from './failures.js';
 import { isOverdue, type Job } from './job.js';
@@ -8,6 +9,7 @@ import { isOverdue, type Job } from './job.js';
 export interface KeyQueuePorts extends Pick<GatewayPorts, 'clock' | 'report'> {
   /** A job that is missing from the result has had no effect. @throws KvError */
   readonly carryOut: (jobs: readonly Job[]) => Promise<Answers>;
+  readonly backlog: Backlog;
   readonly onEnd: (queue: KeyQueue) => void;
   readonly onSuccess: () => void;
   readonly onFailure: (error: KvError) => void;
@@ -69,11 +71,14 @@ export class KeyQueue {
     this.#state = 'running';
     for (let jobs = this.#nextBatch(); jobs !== undefined; jobs = this.#nextBatch()) {
       let answers;
+      const leaveBacklog = this.#ports.backlog.add(jobs[0]!);
       try {
         answers = await this.#ports.carryOut(jobs);
       } catch (error) {
         this.#fail(jobs, error);
         continue;
+      } finally {
+        leaveBacklog();
       }
       if (answers.jobs.length > 0) this.#ports.onSuccess();
       if (answers.jobs.length < jobs.length) {

@@ -3,6 +3,7 @@ import { isKvError, type KvError } from '@kv/client';
 import type { Database } from '../database.js';
 import { checkIntervalMs, checkTimeoutMs, outageMs } from '../limits.js';
 import type { Client, Clock, GatewayPorts } from '../ports.js';
+import { Backlog } from './backlog.js';
 import { isPassing } from './failures.js';
 import { Queues } from './queues.js';
 import { Usage } from './usage.js';
@@ -11,6 +12,7 @@ import { Usage } from './usage.js';
 export class Store {
   readonly client: Client;
   readonly queues: Queues;
+  readonly backlog: Backlog;
   readonly usage: Usage;
   readonly #clock: Clock;
   #isAccepted = false;
@@ -25,7 +27,9 @@ export class Store {
     this.client = client;
     this.usage = new Usage(client, databases, ports);
     this.#clock = clock;
+    this.backlog = new Backlog(clock);
     this.queues = new Queues({
+      backlog: this.backlog,
       client,
       clock,
       report,
