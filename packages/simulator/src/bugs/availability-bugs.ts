@@ -44,4 +44,12 @@ export const availabilityBugs: readonly DeliberateBug[] = [
       status: async (request, options) => ({ ...(await sound.status(request, options)), sick: false }),
     })),
   },
+  {
+    name: 'work-is-not-limited',
+    breaks: 'nodes begin all work at once, so a burst ends unknown and makes them seem sick',
+    rule: '64',
+    checker: 'overload',
+    profile: 'overload',
+    composition: () => ({ workLimitMin: Infinity }),
+  },
 ];

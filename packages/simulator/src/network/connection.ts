@@ -42,6 +42,7 @@ export class Connection {
   readonly owner: SimulatedProcess;
   /** Is called when an established connection is lost, whether or not a call is in flight. */
   onDisconnect: (() => void) | undefined;
+  readonly #principal = { identity: () => trusted, client: { requestsUnderWay: 0, bytesUnderWay: 0 } };
   readonly #network: Network;
   /** `#there` leads to the server, and `#back` leads from it. */
   readonly #there: Link;
@@ -70,7 +71,7 @@ export class Connection {
   }
 
   call(outgoing: OutgoingCall): OwnCall {
-    const call = new RunningCall(outgoing);
+    const call = new RunningCall(outgoing, this.#principal);
     const { nowMs } = this.#network.world;
     if (this.#state === 'ready' && this.#running.size > 0 && nowMs - this.#heardAtMs > silenceMsMax) {
       this.break('no sign of life');
@@ -332,3 +333,5 @@ export class Connection {
 function hasUpdates({ outgoing }: RunningCall): boolean {
   return outgoing.hasUpdates ?? isUpdateCall(outgoing.method);
 }
+
+const trusted = { kind: 'trusted' } as const;

@@ -45,6 +45,10 @@ class WatchedCall implements IncomingCall {
     this.#open = open;
   }
 
+  get principal(): IncomingCall['principal'] {
+    return this.#call.principal;
+  }
+
   get signal(): AbortSignal {
     return this.#call.signal;
   }

@@ -1,4 +1,5 @@
 import { KvError, toKvError } from '@kv/errors';
+import type { CallContext } from '@kv/node';
 import {
   grpcStatusOf,
   kvErrorFromFailure,
@@ -23,6 +24,8 @@ interface MessageType {
 
 /** A call as it arrives: `method` is `Service.Method`. */
 export interface IncomingCall {
+  /** All calls of one connection have the same principal. */
+  readonly principal: CallContext['principal'];
   readonly method: string;
   readonly request: Uint8Array;
   readonly signal: AbortSignal;

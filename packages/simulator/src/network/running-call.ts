@@ -26,7 +26,10 @@ export class RunningCall {
   #isHandingOver = false;
   readonly #early = new Map<number, () => void>();
 
-  constructor(outgoing: OutgoingCall) {
+  constructor(
+    outgoing: OutgoingCall,
+    readonly principal?: IncomingCall['principal'],
+  ) {
     this.outgoing = outgoing;
   }
 
@@ -89,16 +92,18 @@ export class Delivery implements IncomingCall {
   readonly method: string;
   readonly request: Uint8Array;
   readonly metadata: ReadonlyMap<string, string>;
+  readonly principal: IncomingCall['principal'];
   readonly #serverSide: ServerSide;
   readonly #way: Way;
   #sequence = 0;
 
-  constructor({ outgoing, serverSide }: RunningCall, answering: Answering, way: Way) {
+  constructor({ outgoing, serverSide, principal }: RunningCall, answering: Answering, way: Way) {
     this.method = outgoing.method;
     this.request = outgoing.request;
     this.metadata = outgoing.metadata;
     // A copy whose answer is lost has no caller that could cancel it.
     this.#serverSide = answering === 'returned' ? serverSide : new ServerSide();
+    this.principal = principal;
     this.#way = way;
   }
 

@@ -47,6 +47,7 @@ export function serveSession(kv: KvService, call: IncomingCall, { onAnswered, cp
     cpu?.spend(costsMs.message + request.operations.length * costsMs.decoding);
     const operations = new Map(request.operations.map((operation) => [operation.id, operation]));
     const session = kv.session({
+      principal: call.principal,
       emit: (message) => {
         const { results } = SessionResponse.decode(message);
         cpu?.spend(resultsCostMs(results));

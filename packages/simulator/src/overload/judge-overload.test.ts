@@ -5,7 +5,7 @@ import type { LoadFigures } from './load.js';
 
 const refusal = { outcome: 'not-applied', message: 'the cluster is overloaded' };
 const calm: LoadFigures = { inFlight: 10, succeeded: 99, failures: [], perSecond: 100, latencyMsMax: 20 };
-const burst: LoadFigures = { ...calm, inFlight: 263, failures: [refusal], perSecond: 70 };
+const burst: LoadFigures = { ...calm, inFlight: 263, succeeded: 262, failures: [refusal], perSecond: 70 };
 const sound: OverloadFigures = {
   ...{ before: calm, calm, burst, bystander: calm, after: { ...calm, latencyMsMax: 40 } },
   ...{ reruns: 0, wrongKeys: [], incidents: [] },
@@ -17,15 +17,15 @@ it('accepts a cluster that refuses the excess, and just keeps every bound', () =
 
 it.each<[string, Partial<OverloadFigures>]>([
   [
-    '1 of 100 operations ended unknown',
+    '1 of 263 operations ended unknown',
     { burst: { ...burst, failures: [{ ...refusal, outcome: 'unknown' }] } },
   ],
   [
     'without saying "overloaded", such as: late',
     { burst: { ...burst, failures: [{ ...refusal, message: 'late' }] } },
   ],
-  ['from 100.0 a second with 10 in flight to 69.0', { burst: { ...burst, perSecond: 69 } }],
-  ['fits into 3743 ms', { burst: { ...burst, inFlight: 262 } }],
+  ['from 100.0 a second with 10 in flight to 66.0', { burst: { ...burst, perSecond: 66 } }],
+  ['fits into 3743 ms', { burst: { ...burst, succeeded: 261 } }],
   ['failed on the idle cluster', { before: burst }],
   ['failed in the calm phase', { calm: { ...calm, failures: [refusal] } }],
   ['of the bystander failed', { bystander: burst }],

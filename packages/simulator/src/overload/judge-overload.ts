@@ -18,6 +18,8 @@ export interface OverloadFigures {
 const rateShareMin = 0.7;
 /** This is three quarters of the default time-out. */
 const fittingMs = 3_750;
+/** A burst may take this much longer, because its new clients have to fetch the ring, and the nodes to measure their delay. */
+const startMs = 200;
 const latencyFactorMax = 2;
 
 /** The checker `overload`. Returns a message for each broken promise. */
@@ -40,12 +42,13 @@ export function judgeOverload(figures: OverloadFigures): string[] {
     messages.push(`${wrongKeys.length} keys contradict their outcomes, such as: ${wrongKeys[0]!}`);
 
   const perSecondMin = rateShareMin * calm.perSecond;
-  if (burst.perSecond < perSecondMin) {
+  const lateMs = 1_000 * burst.succeeded * (1 / burst.perSecond - 1 / perSecondMin);
+  if (burst.succeeded === 0 || lateMs > startMs) {
     const rateOf = ({ perSecond, inFlight }: LoadFigures): string =>
       `${perSecond.toFixed(1)} a second with ${inFlight} in flight`;
     messages.push(`the rate fell from ${rateOf(calm)} to ${rateOf(burst)}`);
   }
-  const neededMs = (burst.inFlight * 1_000) / perSecondMin;
+  const neededMs = ((burst.succeeded + burst.failures.length) * 1_000) / perSecondMin;
   if (neededMs <= fittingMs) forbid(`failed in a burst that fits into ${Math.round(neededMs)} ms`, burst);
 
   forbid('failed on the idle cluster', before);

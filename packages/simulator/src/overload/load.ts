@@ -16,7 +16,7 @@ export interface LoadFigures {
   readonly succeeded: number;
   /** A failed read counts as `not-applied`. */
   readonly failures: readonly { readonly outcome: string; readonly message: string }[];
-  /** Counts the successes from the start until the last operation has ended. */
+  /** Counts the successes from the start until the last of them. */
   readonly perSecond: number;
   readonly latencyMsMax: number;
 }
@@ -54,9 +54,9 @@ export class Load {
         begun += 1;
         const beganMs = world.nowMs;
         const failure = await this.#operate(client, kind === 'mix' ? mixed[begun % mixed.length]! : kind);
-        endMs = world.nowMs;
-        latencyMsMax = Math.max(latencyMsMax, endMs - beganMs);
-        if (failure !== undefined) failures.push(failure);
+        latencyMsMax = Math.max(latencyMsMax, world.nowMs - beganMs);
+        if (failure === undefined) endMs = world.nowMs;
+        else failures.push(failure);
         const waitMs = failure === undefined ? pauseMs : failurePauseMs;
         if (waitMs > 0 && goesOn(begun)) await world.sleep(waitMs);
       }

@@ -9,7 +9,7 @@ const saturating: Readonly<Record<LoadKind, { readonly local: number; readonly w
   increment: { local: 48, wide: 200 },
   transaction: { local: 16, wide: 100 },
   'large-commit': { local: 3, wide: 8 },
-  mix: { local: 32, wide: 200 },
+  mix: { local: 32, wide: 140 },
 };
 
 /** Draws a run that has a burst in place of planned operations and faults. Consecutive seeds take the kinds of load in turn. */

@@ -9,6 +9,7 @@ export const pastFailures: readonly Pair[] = [
   ['lost-majority', 2396],
   ['lost-majority', 5052],
   ['lost-majority', 200131],
+  ['overload-node-down', 300242],
   ['short-faults', 100566],
   ['transactions-crashes', 1803],
   ['transactions-sick', 134],
