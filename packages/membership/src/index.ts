@@ -4,12 +4,13 @@ export {
   isStandby,
   memberNamed,
   memberNumbered,
+  type MemberRole,
   roleOf,
   type View,
   type ViewMember,
 } from './view.js';
 export { hasQuorums, type Layout, majorityOf, ownerLists, partitionsOf } from './layout.js';
-export { spreadAfterRebalance, spreadOf } from './spread.js';
+export { type Spread, spreadAfterRebalance, spreadOf } from './spread.js';
 export {
   defendedAddress,
   type MemberAddress,
@@ -26,6 +27,7 @@ export {
   type QuorumState,
   type ReplicaSets,
   replicaSetsOf,
+  type Standing,
   standingOf,
   type Standings,
 } from './quorum.js';
@@ -57,7 +59,7 @@ export {
   withinRoom,
 } from './capacity.js';
 export { planRecovery } from './recovery.js';
-export { forecast } from './forecast.js';
+export { forecast, type Forecast } from './forecast.js';
 
 // Consensus on the next view.
 export {

@@ -16,13 +16,17 @@ export type {
   PutRequest,
   RangeRequest,
   RangeResult,
+  ReplicaReadRequest,
   ReplicaReadResult,
   ReplicaWriteRequest,
   ReplicaWriteResult,
+  ReservationRequest,
   ReservationResult,
   ScanEntry,
   ScanPage,
   ScanRequest,
+  SetRequest,
+  TouchResult,
   WriteResult,
 } from './coordinator/requests.js';
 export {
@@ -41,7 +45,13 @@ export { Watches, type WatchesPorts } from './watches/watches.js';
 export { type ConsistencyLevel, quorumOf } from './quorum/consistency-level.js';
 
 // The replicas and their messages, for the node's transport adapter and internal service.
-export { type KeyBounds, type Replica, ReplicaUnreachable } from './messages/replica.js';
+export {
+  type DigestOperation,
+  type KeyBounds,
+  type Replica,
+  ReplicaUnreachable,
+  type ScanOperation,
+} from './messages/replica.js';
 export { PageOfBytes } from './messages/page-of-bytes.js';
 export { bitAt, type Bits, countBits, noBits } from './messages/bits.js';
 export {
@@ -105,7 +115,8 @@ export { Transfer } from './rebuild/transfer.js';
 export { incarnationOf, Incarnations } from './quorum/incarnations.js';
 export { AntiEntropy, type AntiEntropyCounters } from './repair/anti-entropy.js';
 export { type Background, partitionsWhere } from './repair/background.js';
-export { createExpiredValues } from './purge/expired-values.js';
+export { createExpiredValues, type ExpiredValues } from './purge/expired-values.js';
+export type { PurgeBlocker } from './purge/attendance.js';
 export { type Evidence, weakestEvidence } from './quorum/evidence.js';
 export type { Report } from './purge/proof.js';
 export { Purger, type ReportRequest } from './purge/purger.js';
