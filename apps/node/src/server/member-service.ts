@@ -35,13 +35,13 @@ export type MemberService = Pick<
 const refoundedMessage =
   'an earlier release has founded the cluster of these peers: this node joins it when it starts again';
 
+interface MemberServicePorts extends Pick<NodePorts, 'clock' | 'loopDelay'> {
+  readonly changes: ChangeRequests;
+}
+
 export function createMemberService(
   parts: NodeParts,
-  {
-    changes,
-    clock,
-    loopDelay,
-  }: Pick<NodePorts, 'clock' | 'loopDelay'> & { readonly changes: ChangeRequests },
+  { changes, clock, loopDelay }: MemberServicePorts,
 ): MemberService {
   const { header: options, identity, engine, hlc, membership, views, peers, epochs, changer } = parts;
   const reply = (): ReplyHeader => replyHeader(options, { hlc, clock }, options.purgeFloor());

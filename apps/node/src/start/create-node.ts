@@ -97,13 +97,11 @@ async function openParts(
   const peerStates = new PeerStates();
   const workLimit = new WorkLimit({ ...ports, clock: clocks.instantClock }, composition.workLimitMin);
   const shared = { ...ports, ...stores, ...clocks, peerStates, workLimit, flusher: new Flusher(ports) };
-  const health = new HealthMonitor(
-    options.dataDirectory === memoryDirectory ? undefined : options.dataDirectory,
-    {
-      ...shared,
-      probePeer: (member) => peers.refresh(({ number }) => number === member),
-    },
-  );
+  const directory = options.dataDirectory === memoryDirectory ? undefined : options.dataDirectory;
+  const health = new HealthMonitor(directory, {
+    ...shared,
+    probePeer: (member) => peers.refresh(({ number }) => number === member),
+  });
   teardown.defer(() => health.close());
   const peers: Peers = new Peers(
     { ...header, timeoutMs: timing.probeTimeoutMs },
