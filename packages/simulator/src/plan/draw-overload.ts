@@ -2,7 +2,7 @@ import type { SeededRandom } from '@kv/testing';
 
 import type { LoadKind, Plan } from './plan.js';
 
-/** So many operations in flight keep three nodes busy, on a local network and with a round trip of 100 ms. */
+/** These are the numbers of operations in flight that keep three nodes busy, on a local network and with a round trip of 100 ms. */
 const saturating: Readonly<Record<LoadKind, { readonly local: number; readonly wide: number }>> = {
   put: { local: 128, wide: 600 },
   get: { local: 128, wide: 600 },

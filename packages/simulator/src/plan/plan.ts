@@ -24,7 +24,7 @@ export interface OverloadPlan {
   readonly kind: LoadKind;
   readonly nodesDown: number;
   readonly clients: number;
-  /** So many operations in flight saturate the cluster. The burst has `factor` times as many. */
+  /** This is the number of operations in flight that saturates the cluster. The burst has `factor` times as many. */
   readonly calmInFlight: number;
   readonly factor: number;
   /** In a closed loop each operation is followed by another. Otherwise the burst is one `Promise.all`. */
