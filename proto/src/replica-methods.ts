@@ -25,7 +25,12 @@ import {
   WriteRequest,
   WriteResponse,
 } from './gen/kv/internal/v1/replica.js';
-import { UpdateRequest, UpdateResponse } from './gen/kv/internal/v1/update.js';
+import {
+  ProgressRequest,
+  ProgressResponse,
+  UpdateRequest,
+  UpdateResponse,
+} from './gen/kv/internal/v1/update.js';
 
 /**
  * The calls that a link carries, each under the name of its field in LinkRequest and LinkResponse, in the shape that
@@ -46,6 +51,7 @@ export const replicaMethods = {
   update: method('Update', UpdateRequest, UpdateResponse),
   notices: method('Notices', NoticesRequest, NoticesResponse),
   usage: method('Usage', UsageRequest, UsageResponse),
+  progress: method('Progress', ProgressRequest, ProgressResponse),
 } as const;
 
 function method<RequestType, ResponseType>(

@@ -152,7 +152,7 @@ export type Call<Request, Response> = (request: Request, options: { timeoutMs: n
  * `sent` is false only if the request certainly never left. A call is given up after its `timeoutMs`.
  */
 export type PeerConnection = {
-  readonly [Name in Exclude<ReplicaCall, 'update' | 'notices' | 'usage'>]: Call<
+  readonly [Name in Exclude<ReplicaCall, 'update' | 'notices' | 'usage' | 'progress'>]: Call<
     ReplicaRequest<Name>,
     ReplicaResponse<Name>
   >;
@@ -163,6 +163,8 @@ export type PeerConnection = {
   readonly notices?: Call<ReplicaRequest<'notices'>, ReplicaResponse<'notices'>>;
   /** Without this call, keys that only the peer has served may be evicted. */
   readonly usage?: Call<ReplicaRequest<'usage'>, ReplicaResponse<'usage'>>;
+  /** Without this call, a slow commit of the peer is aborted by the operations that wait for it. */
+  readonly progress?: Call<ReplicaRequest<'progress'>, ReplicaResponse<'progress'>>;
   readonly describe: Call<DescribeRequest, DescribeResponse>;
   /** The HTTP port uses `status` and `vitals`. A founder also uses `status`, to find a peer that serves another cluster. */
   readonly status?: Call<StatusRequest, StatusResponse>;

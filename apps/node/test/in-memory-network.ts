@@ -73,6 +73,7 @@ export function createInMemoryNetwork(): InMemoryNetwork {
       join: call(methods.join, ({ replica }) => replica.join),
       update: call(methods.update, ({ replica }) => replica.update),
       usage: call(methods.usage, ({ replica }) => replica.usage),
+      progress: call(methods.progress, ({ replica }) => replica.progress),
       notices: call(methods.notices, ({ replica }) => replica.notices),
       describe: call(ClusterDefinition.methods.describe, ({ cluster }) => cluster.describe),
       status: call(ClusterDefinition.methods.status, ({ cluster }) => cluster.status),

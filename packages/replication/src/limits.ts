@@ -209,11 +209,17 @@ export const decisionReserveShare = 0.25;
 export const decisionReserveMsMax = 1_000;
 
 /**
- * @limit The age of a commit at which operations stop waiting for its keys. They then abort it if it is undecided, and otherwise apply
- * its write themselves.
+ * @limit The age of a commit at which operations that wait for its keys ask its node about it. Unless it is making progress, they abort
+ * it if it is undecided, and otherwise apply its write themselves.
  * @remarks Rule 54 says how they close the transaction.
  */
 export const intentPatienceMs = 500;
+
+/** @limit A commit is making progress if it has finished a step on one of its keys within this time. */
+export const commitStallMs = 1_000;
+
+/** A coordinator has this long to say whether its commit is making progress. No write succeeds over a longer round trip. */
+export const progressAnswerMs = 400;
 
 /** @limit The records of abandoned transactions that a node cleans up at a time. */
 export const leftoversAtOnce = 32;

@@ -44,6 +44,8 @@ export interface Forwarder {
   answers(member: number): boolean;
   /** Settles within about the time given, and sooner if the member turns out to be sick. Rejects with the member's KvError, or with `ReplicaUnreachable`. */
   forward(member: number, request: UpdateRequest, timeoutMs: number): Promise<UpdateResult>;
+  /** Returns the member's `transactions.patienceMs` for one of its commits. It rejects like `forward`. */
+  askForPatience?(member: number, timestamp: number, timeoutMs: number): Promise<number>;
 }
 
 export interface Clock {

@@ -156,6 +156,19 @@ describe('rule 51: a key that is only checked', () => {
   });
 });
 
+describe('rule 54: a reader of a slow commit', () => {
+  it.each([
+    ['waits while the commit makes progress', 700, 'new'],
+    ['aborts the commit once it has stalled', 1_200, undefined],
+  ])('%s', async (_, stepMs, value) => {
+    const cluster = await createCommittingCluster({ stepMs });
+    const result = cluster.send(requestOf(both));
+    await cluster.pass(stepMs + 30);
+    expect(await cluster.get('x')).toBe(value);
+    expect(await inTime(cluster, result)).toMatchObject({ applied: value === 'new' });
+  });
+});
+
 describe('rule 54: a coordinator that vanishes', () => {
   it.each([
     ['before it confirms', 'confirm', 'old'],

@@ -78,6 +78,7 @@ export function connectGrpc(
     vote: callOn(cluster, 'vote'),
     join: callOn(cluster, 'join'),
     usage: callOn(cluster, 'usage'),
+    progress: callOn(cluster, 'progress'),
     update: callOn(updates, 'update'),
     notices: callOn(notices, 'notices'),
     describe: publicCall(ClusterDefinition.methods.describe, { connection, address }),

@@ -158,6 +158,14 @@ export class Peers {
     return toUpdateResult(response);
   }
 
+  async askForPatience(member: number, timestamp: number, timeoutMs: number): Promise<number> {
+    const header = requestHeader(this.#options, this.#ports, { deadlineMs: timeoutMs });
+    const response = await this.connectionTo(member).progress?.({ header, timestamp }, { timeoutMs });
+    if (response === undefined) return 0;
+    openReplyHeader(response.header, member, this.#options);
+    return response.patienceMs;
+  }
+
   /** Asks a peer for the next notices of this node's stream. It rejects as described at `PeerConnection`. */
   async askForNotices(member: number, request: NoticesRequest, timeoutMs: number): Promise<NoticesReply> {
     const header = requestHeader(this.#options, this.#ports, { deadlineMs: timeoutMs });

@@ -1,4 +1,4 @@
-/** The calls that members make to each other beside those to a replica: probes, purge rounds, votes, joins, updates, notices and usage. */
+/** The calls that members make to each other beside those to a replica: probes, purge rounds, votes, joins, updates, notices, usage and progress. */
 import { KvError } from '@kv/errors';
 import { memberOf } from '@kv/hlc';
 import { movedAddresses } from '@kv/membership';
@@ -29,7 +29,7 @@ import type { ReplicaRequest, ReplicaService } from '../transport.js';
 
 export type MemberService = Pick<
   ReplicaService,
-  'ping' | 'round' | 'vote' | 'join' | 'update' | 'notices' | 'usage'
+  'ping' | 'round' | 'vote' | 'join' | 'update' | 'notices' | 'usage' | 'progress'
 >;
 
 const refoundedMessage =
@@ -45,6 +45,14 @@ export function createMemberService(
 ): MemberService {
   const { header: options, identity, engine, hlc, membership, views, peers, epochs, changer } = parts;
   const reply = (): ReplyHeader => replyHeader(options, { hlc, clock }, options.purgeFloor());
+  const answer = <Body>(
+    { header }: Pick<PingRequest, 'header'>,
+    bodyOf: () => Body,
+  ): Promise<Body & { header: ReplyHeader }> =>
+    new Promise((resolve) => {
+      checkedHeader(header, options);
+      resolve({ header: reply(), ...bodyOf() });
+    });
 
   return {
     ping: async (request) => {
@@ -90,33 +98,38 @@ export function createMemberService(
       const { view, hasLostDisk } = await changes.join(request);
       return { clusterId: identity.clusterId, view: fromView(view), hasLostDisk };
     },
-    // An update is forwarded to the first owner of its key that answers (rule 26).
     update: async (message) => {
-      const { epoch, from, deadlineMs } = checkedHeader(message.header, options);
-      const request = toUpdateRequest(message);
-      if (epoch > options.epoch()) await peers.catchUp(memberOf(from), epoch);
-      // A forwarded update proves that all members know updates. If that cannot be stored, the other owners form the quorum.
-      const level = Math.max(formatLevels.updates, toFormatLevel(message.header));
-      if (engine.formatLevel < level) await engine.raiseFormat(level).catch(() => undefined);
-      const call = { timeoutMs: deadlineMs === 0 ? undefined : deadlineMs };
-      const result = await new Promise<UpdateResult>((resolve, reject) => {
-        parts.coordinator.submit.forwarded(request, call, { resolve, reject });
-      });
+      const result = await runForwarded(parts, message);
       const loopDelayMs = Math.round(loopDelay?.currentMs() ?? 0);
-      return { header: reply(), loopDelayMs, ...fromUpdateResult(result, request) };
+      return { header: reply(), loopDelayMs, ...result };
     },
     notices: async (request) => {
       checkedHeader(request.header, options);
       return fromNotices(await parts.notifier.answer(request), reply());
     },
-    usage: (request) => new Promise((resolve) => resolve({ header: reply(), used: usedOf(parts, request) })),
+    // A member without `--evict-prefix` does not track which keys are used.
+    usage: (request) => answer(request, () => ({ used: parts.usage?.answer(request) ?? [] })),
+    progress: (request) =>
+      answer(request, () => ({ patienceMs: parts.coordinator.transactions.patienceMs(request.timestamp) })),
   };
 }
 
-/** A member without `--evict-prefix` does not track which keys are used. */
-function usedOf({ header, usage }: NodeParts, request: ReplicaRequest<'usage'>): number[] {
-  checkedHeader(request.header, header);
-  return usage?.answer(request) ?? [];
+/** An update is forwarded to the first owner of its key that answers (rule 26). */
+async function runForwarded(
+  { header: options, peers, engine, coordinator }: NodeParts,
+  message: ReplicaRequest<'update'>,
+): Promise<ReturnType<typeof fromUpdateResult>> {
+  const { epoch, from, deadlineMs } = checkedHeader(message.header, options);
+  const request = toUpdateRequest(message);
+  if (epoch > options.epoch()) await peers.catchUp(memberOf(from), epoch);
+  // A forwarded update proves that all members know updates. If that cannot be stored, the other owners form the quorum.
+  const level = Math.max(formatLevels.updates, toFormatLevel(message.header));
+  if (engine.formatLevel < level) await engine.raiseFormat(level).catch(() => undefined);
+  const call = { timeoutMs: deadlineMs === 0 ? undefined : deadlineMs };
+  const result = await new Promise<UpdateResult>((resolve, reject) => {
+    coordinator.submit.forwarded(request, call, { resolve, reject });
+  });
+  return fromUpdateResult(result, request);
 }
 
 /** A second process of a member is neither judged nor believed (rule 46). */

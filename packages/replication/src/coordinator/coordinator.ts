@@ -42,7 +42,7 @@ export interface Coordinator extends Promises {
    * have many operations in flight.
    */
   readonly submit: Submissions;
-  readonly transactions: Pick<Transactions, 'sweep' | 'drain'>;
+  readonly transactions: Pick<Transactions, 'sweep' | 'drain' | 'patienceMs'>;
   /** The checks that operations begin with, for callers that narrow a request or answer it themselves. They throw as the operations do. */
   readonly check: {
     readonly key: (key: Uint8Array) => void;
@@ -88,7 +88,10 @@ export function createCoordinator(options: CoordinatorOptions, ports: Coordinato
   const promises = promisesOf(submit);
   const lasting: Lasting = {
     ...{ counters, pages: new PageQueue(ports), readAhead: { bytes: 0 } },
-    updates: new Updates(() => current.batcher),
+    updates: new Updates(
+      () => current.batcher,
+      (id) => transactions.askForPatience(id),
+    ),
     get: (request, call) => promises.get(request, call),
   };
   let current = openEpoch(createContext(options, ports, lasting));

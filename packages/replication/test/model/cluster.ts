@@ -142,6 +142,12 @@ export async function inTime<T>({ timers }: Cluster, promise: Promise<T>): Promi
 function forwarderTo(members: readonly Member[], timers: ManualTimers): Forwarder {
   return {
     answers: (member) => members[member - 1]!.link !== 'down',
+    askForPatience: (member, timestamp, timeoutMs) =>
+      new Promise((resolve, reject) => {
+        const { coordinator, link } = members[member - 1]!;
+        if (link === 'up') resolve(coordinator.transactions.patienceMs(timestamp));
+        else timers.after(timeoutMs, () => reject(new ReplicaUnreachable('late', { sent: true })));
+      }),
     forward: (member, request, timeoutMs) =>
       new Promise((resolve, reject) => {
         const { coordinator, link } = members[member - 1]!;

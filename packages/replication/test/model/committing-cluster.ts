@@ -33,7 +33,7 @@ export function requestOf({ checks = {}, writes = {}, ttlMs = 0 }: Plan): Commit
 }
 
 /** A cluster whose commits can be stopped between their steps. The second member coordinates them, and the first keeps the queues. */
-export async function createCommittingCluster(options: ClusterOptions = {}) {
+export async function createCommittingCluster(options: ClusterOptions & { readonly stepMs?: number } = {}) {
   const steps: UpdateRequest[] = [];
   let gate: { readonly kind: Update['kind']; readonly opened: Promise<void>; passing: number } | undefined;
   const cluster = await createWatchingCluster({
@@ -43,6 +43,9 @@ export async function createCommittingCluster(options: ClusterOptions = {}) {
       runStep: async (step, submit) => {
         steps.push(step);
         if (step.update.kind === gate?.kind && gate.passing-- <= 0) await gate.opened;
+        const { stepMs } = options;
+        if (stepMs !== undefined && ['prepare', 'confirm', 'decide'].includes(step.update.kind))
+          await new Promise<void>((resolve) => cluster.timers.after(stepMs, resolve));
         return submit(step);
       },
     },

@@ -12,6 +12,7 @@ export const pastFailures: readonly Pair[] = [
   ['overload-node-down', 300242],
   ['short-faults', 100566],
   ['transactions-crashes', 1803],
+  ['transactions-crashes', 400196],
   ['transactions-sick', 134],
   ['upkeep', 100619],
 ];

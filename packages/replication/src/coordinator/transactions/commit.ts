@@ -31,6 +31,10 @@ import { decide, finish, runStep, settle } from './status.js';
 type Finding = Version | 'check-failed' | 'disturbed' | KvError;
 
 export class Commit extends Operation<never, never, CommitResult> {
+  /** A commit on one key gets no id. */
+  id: TransactionId | undefined = undefined;
+  /** When the first step began or the latest one ended, by the monotonic clock. */
+  progressedAtMs = 0;
   readonly #request: CheckedCommit;
   readonly #written: readonly CommitKey[];
   /** The steps before the decision end this long before the deadline, so that the caller learns `not-applied` in time. */
@@ -79,6 +83,8 @@ export class Commit extends Operation<never, never, CommitResult> {
   async #runSteps(id: TransactionId): Promise<void> {
     const { context } = this;
     const { keys } = this.#request;
+    this.id = id;
+    this.progressedAtMs = context.clock.monotonicMs();
     const prepares = keys.map((key) => this.#prepare(id, key));
     const prepared = await this.#unlessRefused(prepares);
     const confirmed =
@@ -162,7 +168,10 @@ export class Commit extends Operation<never, never, CommitResult> {
 
   #find(key: Uint8Array, update: Update, judge: (state: KeyState) => Finding): Promise<Finding> {
     return this.#step(key, update).then(
-      ({ before, after }) => judge(after ?? before),
+      ({ before, after }) => {
+        this.progressedAtMs = this.context.clock.monotonicMs();
+        return judge(after ?? before);
+      },
       (error: unknown) => errorWithOutcome(error, 'not-applied'),
     );
   }

@@ -1,7 +1,8 @@
 /** Where commits enter a coordinator. It also finishes the transactions that others have left (rule 56). */
-import { isStatusKey } from '@kv/storage';
+import { memberOf } from '@kv/hlc';
+import { isStatusKey, type TransactionId } from '@kv/storage';
 
-import { leftoversAtOnce } from '../../limits.js';
+import { commitStallMs, leftoversAtOnce, progressAnswerMs } from '../../limits.js';
 import type { Caller, RunningOperation } from '../caller.js';
 import type { Context } from '../context.js';
 import type { CallOptions } from '../requests.js';
@@ -12,7 +13,9 @@ import { finishFound, runStep } from './status.js';
 export class Transactions {
   readonly #newest: () => Context;
   /** A commit counts until its keys are settled. */
-  #inFlight = 0;
+  readonly #inFlight = new Set<Commit>();
+  /** When each member last left a question about progress unanswered. */
+  readonly #silentAtMs = new Map<number, number>();
   #onIdle: (() => void) | undefined;
   #isSweeping = false;
 
@@ -22,18 +25,42 @@ export class Transactions {
   }
 
   commit(request: CheckedCommit, options: CallOptions, caller: Caller<CommitResult>): RunningOperation {
-    this.#inFlight += 1;
     const commit = new Commit(this.#newest(), request, options, caller);
+    this.#inFlight.add(commit);
     void commit.run().then(() => {
-      this.#inFlight -= 1;
-      if (this.#inFlight === 0) this.#onIdle?.();
+      this.#inFlight.delete(commit);
+      if (this.#inFlight.size === 0) this.#onIdle?.();
     });
     return commit;
   }
 
+  /** Returns how long others should still wait for this member's commit whose id has this timestamp (rule 54). */
+  patienceMs(timestamp: number): number {
+    const { clock, health } = this.#newest();
+    const commit = [...this.#inFlight].find(({ id }) => id?.timestamp === timestamp);
+    if (commit === undefined || commit.isOver || health?.sickness !== undefined) return 0;
+    return Math.max(0, Math.floor(commit.progressedAtMs + commitStallMs - clock.monotonicMs()));
+  }
+
+  /** Asks the transaction's coordinator for its `patienceMs`. One that does not answer gets none. */
+  async askForPatience({ node, timestamp }: TransactionId): Promise<number> {
+    const { placement, forwarder, health, clock } = this.#newest();
+    const member = memberOf(node);
+    if (member === placement.self) return this.patienceMs(timestamp);
+    // Without this test, each further key of a dead coordinator would wait for an answer again.
+    const wasSilent = clock.monotonicMs() - (this.#silentAtMs.get(member) ?? -Infinity) < commitStallMs;
+    if (wasSilent || health?.avoided.has(member) === true) return 0;
+    try {
+      return (await forwarder?.askForPatience?.(member, timestamp, progressAnswerMs)) ?? 0;
+    } catch {
+      this.#silentAtMs.set(member, clock.monotonicMs());
+      return 0;
+    }
+  }
+
   /** Resolves once all commits have settled their keys, or after this time. A node that stops would otherwise leave those keys blocked. */
   drain(atMostMs: number): Promise<void> {
-    if (this.#inFlight === 0 || atMostMs <= 0) return Promise.resolve();
+    if (this.#inFlight.size === 0 || atMostMs <= 0) return Promise.resolve();
     return new Promise((resolve) => {
       const cancel = this.#newest().timers.after(atMostMs, resolve);
       this.#onIdle = () => {

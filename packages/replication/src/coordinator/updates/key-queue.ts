@@ -2,7 +2,7 @@
  * The updates of one key. One batch runs at a time, and what comes meanwhile is the next batch (rule 26).
  *
  * Updates that meet another transaction's intent wait here until a settle comes, and then run again ahead of those that came later. If
- * that transaction is too old, or a waiting one is older, the queue closes it and makes the settle itself (rule 54).
+ * that transaction has stalled, or a waiting one is older, the queue closes it and makes the settle itself (rule 54).
  */
 import { compareVersions, physicalMs } from '@kv/hlc';
 import type { TransactionId } from '@kv/storage';
@@ -16,6 +16,8 @@ import { traitsOf, type UpdateRequest, type UpdateResult } from './update.js';
 import { type BatchPorts, UpdateBatch } from './update-batch.js';
 
 export interface QueuePorts extends BatchPorts {
+  /** Returns how long the transaction should still be waited for, as its coordinator says. Never rejects. */
+  askForPatience(id: TransactionId): Promise<number>;
   /** Closes the transaction's status if it is open, and returns whether the transaction is committed. */
   close(id: TransactionId): Promise<boolean>;
 }
@@ -91,12 +93,21 @@ export class KeyQueue {
     }
     if (this.#awaited === undefined || compareVersions(this.#awaited.id, id) !== 0) {
       const ageMs = Math.max(0, physicalMs(serverTime({ hlc })) - physicalMs(id.timestamp));
-      const cancelTimer = timers.after(Math.max(0, intentPatienceMs - ageMs), () => this.#close());
+      const cancelTimer = timers.after(Math.max(0, intentPatienceMs - ageMs), () => void this.#ask(id));
       this.#awaited?.cancelTimer();
       this.#awaited = { id, isClosing: false, cancelTimer };
     }
     if (updates.some(({ request: { update } }) => 'id' in update && compareVersions(update.id, id) < 0))
       this.#close();
+  }
+
+  async #ask(id: TransactionId): Promise<void> {
+    const awaited = this.#awaited;
+    const patienceMs = Math.min(intentPatienceMs, await this.#ports.askForPatience(id));
+    if (awaited === undefined || awaited !== this.#awaited || awaited.isClosing) return;
+    awaited.cancelTimer();
+    if (patienceMs === 0) this.#close();
+    else awaited.cancelTimer = this.#ports.newest().timers.after(patienceMs, () => void this.#ask(id));
   }
 
   #close(): void {

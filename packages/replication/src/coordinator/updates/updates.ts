@@ -17,7 +17,7 @@ export class Updates {
   readonly #queues = new Map<string, KeyQueue>();
 
   /** @param current returns the batcher of the newest view */
-  constructor(current: () => Batcher) {
+  constructor(current: () => Batcher, askForPatience: QueuePorts['askForPatience']) {
     this.#current = current;
     this.#ports = {
       newest: () => current().context,
@@ -32,6 +32,7 @@ export class Updates {
         return queueOwnersOf(context, key)[0] !== context.placement.self;
       },
       random: () => current().context.random?.float() ?? 1,
+      askForPatience,
       close: (id) => closeStatus(current().context, id),
     };
   }

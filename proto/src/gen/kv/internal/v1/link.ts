@@ -35,7 +35,7 @@ import {
   WriteRequest,
   WriteResponse,
 } from "./replica.js";
-import { UpdateRequest, UpdateResponse } from "./update.js";
+import { ProgressRequest, ProgressResponse, UpdateRequest, UpdateResponse } from "./update.js";
 
 export interface LinkRequest {
   /** The caller chooses the number. It must be unique among the unanswered calls of the stream. */
@@ -96,6 +96,10 @@ export interface LinkRequest {
   usage?:
     | UsageRequest
     | undefined;
+  /** Asks the coordinator of a commit whether that commit is making progress. */
+  progress?:
+    | ProgressRequest
+    | undefined;
   /**
    * How long the caller still waits, in milliseconds; 0 = no bound. Work that cannot be done by then is not begun. The field is
    * last and has a fixed size, so that a queued message can get a new deadline without being encoded again.
@@ -121,6 +125,7 @@ export interface LinkResponse {
   update?: UpdateResponse | undefined;
   notices?: NoticesResponse | undefined;
   usage?: UsageResponse | undefined;
+  progress?: ProgressResponse | undefined;
 }
 
 class LinkRequestFields implements LinkRequest {
@@ -139,6 +144,7 @@ class LinkRequestFields implements LinkRequest {
   update: LinkRequest["update"] = undefined;
   notices: LinkRequest["notices"] = undefined;
   usage: LinkRequest["usage"] = undefined;
+  progress: LinkRequest["progress"] = undefined;
   deadlineMs: LinkRequest["deadlineMs"] = 0;
 }
 
@@ -192,6 +198,9 @@ export const LinkRequest = {
     }
     if (message.usage !== undefined) {
       UsageRequest.encode(message.usage, writer.uint32(130).fork()).ldelim();
+    }
+    if (message.progress !== undefined) {
+      ProgressRequest.encode(message.progress, writer.uint32(138).fork()).ldelim();
     }
     if (message.deadlineMs !== 0) {
       writer.uint32(125).fixed32(message.deadlineMs);
@@ -311,6 +320,13 @@ export const LinkRequest = {
 
           message.usage = UsageRequest.decode(reader, reader.uint32());
           continue;
+        case 17:
+          if (tag !== 138) {
+            break;
+          }
+
+          message.progress = ProgressRequest.decode(reader, reader.uint32());
+          continue;
         case 15:
           if (tag !== 125) {
             break;
@@ -375,6 +391,9 @@ export const LinkRequest = {
     message.usage = (object.usage !== undefined && object.usage !== null)
       ? UsageRequest.fromPartial(object.usage)
       : undefined;
+    message.progress = (object.progress !== undefined && object.progress !== null)
+      ? ProgressRequest.fromPartial(object.progress)
+      : undefined;
     message.deadlineMs = object.deadlineMs ?? 0;
     return message;
   },
@@ -397,6 +416,7 @@ class LinkResponseFields implements LinkResponse {
   update: LinkResponse["update"] = undefined;
   notices: LinkResponse["notices"] = undefined;
   usage: LinkResponse["usage"] = undefined;
+  progress: LinkResponse["progress"] = undefined;
 }
 
 function createBaseLinkResponse(): LinkResponse {
@@ -452,6 +472,9 @@ export const LinkResponse = {
     }
     if (message.usage !== undefined) {
       UsageResponse.encode(message.usage, writer.uint32(130).fork()).ldelim();
+    }
+    if (message.progress !== undefined) {
+      ProgressResponse.encode(message.progress, writer.uint32(138).fork()).ldelim();
     }
     return writer;
   },
@@ -575,6 +598,13 @@ export const LinkResponse = {
 
           message.usage = UsageResponse.decode(reader, reader.uint32());
           continue;
+        case 17:
+          if (tag !== 138) {
+            break;
+          }
+
+          message.progress = ProgressResponse.decode(reader, reader.uint32());
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -632,6 +662,9 @@ export const LinkResponse = {
       : undefined;
     message.usage = (object.usage !== undefined && object.usage !== null)
       ? UsageResponse.fromPartial(object.usage)
+      : undefined;
+    message.progress = (object.progress !== undefined && object.progress !== null)
+      ? ProgressResponse.fromPartial(object.progress)
       : undefined;
     return message;
   },

@@ -90,6 +90,22 @@ export interface UpdateResponse {
   loopDelayMs?: number | undefined;
 }
 
+export interface ProgressRequest {
+  header:
+    | RequestHeader
+    | undefined;
+  /** The timestamp of the transaction's id. */
+  timestamp: number;
+}
+
+export interface ProgressResponse {
+  header:
+    | ReplyHeader
+    | undefined;
+  /** How long the sender should still wait for the commit. It is 0 if the commit has stalled or ended. */
+  patienceMs: number;
+}
+
 class UpdateRequestFields implements UpdateRequest {
   header: UpdateRequest["header"] = undefined;
   kind: UpdateRequest["kind"] = 0;
@@ -612,6 +628,132 @@ export const UpdateResponse = {
       ? KeyState.fromPartial(object.after)
       : undefined;
     message.loopDelayMs = object.loopDelayMs ?? undefined;
+    return message;
+  },
+};
+
+class ProgressRequestFields implements ProgressRequest {
+  header: ProgressRequest["header"] = undefined;
+  timestamp: ProgressRequest["timestamp"] = 0;
+}
+
+function createBaseProgressRequest(): ProgressRequest {
+  return new ProgressRequestFields();
+}
+
+export const ProgressRequest = {
+  encode(message: ProgressRequest, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.header !== undefined) {
+      RequestHeader.encode(message.header, writer.uint32(10).fork()).ldelim();
+    }
+    if (message.timestamp !== 0) {
+      writer.uint32(17).fixed64(message.timestamp);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): ProgressRequest {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseProgressRequest();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.header = RequestHeader.decode(reader, reader.uint32());
+          continue;
+        case 2:
+          if (tag !== 17) {
+            break;
+          }
+
+          message.timestamp = longToNumber(reader.fixed64() as Long);
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<ProgressRequest>): ProgressRequest {
+    return ProgressRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ProgressRequest>): ProgressRequest {
+    const message = createBaseProgressRequest();
+    message.header = (object.header !== undefined && object.header !== null)
+      ? RequestHeader.fromPartial(object.header)
+      : undefined;
+    message.timestamp = object.timestamp ?? 0;
+    return message;
+  },
+};
+
+class ProgressResponseFields implements ProgressResponse {
+  header: ProgressResponse["header"] = undefined;
+  patienceMs: ProgressResponse["patienceMs"] = 0;
+}
+
+function createBaseProgressResponse(): ProgressResponse {
+  return new ProgressResponseFields();
+}
+
+export const ProgressResponse = {
+  encode(message: ProgressResponse, writer: _m0.Writer = _m0.Writer.create()): _m0.Writer {
+    if (message.header !== undefined) {
+      ReplyHeader.encode(message.header, writer.uint32(10).fork()).ldelim();
+    }
+    if (message.patienceMs !== 0) {
+      writer.uint32(16).uint32(message.patienceMs);
+    }
+    return writer;
+  },
+
+  decode(input: _m0.Reader | Uint8Array, length?: number): ProgressResponse {
+    const reader = input instanceof _m0.Reader ? input : _m0.Reader.create(input);
+    let end = length === undefined ? reader.len : reader.pos + length;
+    const message = createBaseProgressResponse();
+    while (reader.pos < end) {
+      const tag = reader.uint32();
+      switch (tag >>> 3) {
+        case 1:
+          if (tag !== 10) {
+            break;
+          }
+
+          message.header = ReplyHeader.decode(reader, reader.uint32());
+          continue;
+        case 2:
+          if (tag !== 16) {
+            break;
+          }
+
+          message.patienceMs = reader.uint32();
+          continue;
+      }
+      if ((tag & 7) === 4 || tag === 0) {
+        break;
+      }
+      reader.skipType(tag & 7);
+    }
+    return message;
+  },
+
+  create(base?: DeepPartial<ProgressResponse>): ProgressResponse {
+    return ProgressResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ProgressResponse>): ProgressResponse {
+    const message = createBaseProgressResponse();
+    message.header = (object.header !== undefined && object.header !== null)
+      ? ReplyHeader.fromPartial(object.header)
+      : undefined;
+    message.patienceMs = object.patienceMs ?? 0;
     return message;
   },
 };
