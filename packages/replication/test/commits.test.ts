@@ -156,6 +156,13 @@ describe('rule 51: a key that is only checked', () => {
   });
 });
 
+it('rule 52: a commit is not decided with less time left than its steps have taken', async () => {
+  const cluster = await createCommittingCluster({ stepMs: 300 });
+  const result = inTime(cluster, cluster.send(requestOf(both), { timeoutMs: 1_000 }));
+  await expect(result).rejects.toMatchObject({ code: 'timeout', outcome: 'not-applied' });
+  expect(await cluster.get('x')).toBeUndefined();
+});
+
 describe('rule 54: a reader of a slow commit', () => {
   it.each([
     ['waits while the commit makes progress', 700, 'new'],

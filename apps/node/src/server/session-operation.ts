@@ -200,11 +200,16 @@ export class Submitted
   begin(): void {
     const { shedder, workLimit } = this.#host;
     const bytes = requestOverheadBytes + this.key.length + this.value.length;
-    if (this.name === 'commit') this.commit = toCommitRequest(this.value, this.principal);
-    const keys = this.commit && Math.max(this.commit.checks.length, this.commit.writes.length);
-    this.work = workOf(this.#kind.isUpdate, bytes, keys);
     shedder.take(bytes, this.principal.client);
     this.#takenBytes = bytes;
+    try {
+      if (this.name === 'commit') this.commit = toCommitRequest(this.value, this.principal);
+    } catch (error) {
+      this.#giveBack();
+      throw error;
+    }
+    const keys = this.commit && Math.max(this.commit.checks.length, this.commit.writes.length);
+    this.work = workOf(this.#kind.isUpdate, bytes, keys);
     workLimit.enter(this);
   }
 
@@ -224,6 +229,8 @@ export class Submitted
   }
 
   abandon(): void {
+    // The wait of an update that its caller has ended says nothing about the load.
+    this.#ranAtMs = undefined;
     if (!this.#hasRun) this.reject(new KvError('timeout', 'the caller gave up', { outcome: 'not-applied' }));
     this.#giveBack();
     this.#running?.abandon();

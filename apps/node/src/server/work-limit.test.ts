@@ -70,6 +70,23 @@ describe('the work limit', () => {
     expect(running).toHaveLength(8 + workLimitFirst / 4);
   });
 
+  it('serves its queue however many single operations pass it', async () => {
+    const { send, running, finish } = openLimit();
+    const client = send(9);
+    for (let connection = 0; connection < workLimitFirst; connection += 1) send(1, { work: 4 });
+    await finish(1);
+    expect(running.at(-1)!.client).toBe(client);
+  });
+
+  it('forgets a delay after a quiet time', async () => {
+    const { limit, send, timers, finish } = openLimit();
+    send(9);
+    expect(limit.delayMs).toBe(100);
+    await finish(2);
+    timers.advance(2_000);
+    expect(limit.delayMs).toBe(0);
+  });
+
   it('runs an operation that is larger than the limit, and small ones beside it', async () => {
     const { send, running, finish } = openLimit();
     send(1, { work: 10 * workLimitFirst });

@@ -51,6 +51,9 @@ export interface WorkLimitPorts {
   readonly loopDelay?: LoopDelay | undefined;
 }
 
+/** After this many intervals without an adjustment, the limit and the delay are out of date. */
+const quietIntervals = 10;
+
 interface Waiting {
   readonly operation: LimitedOperation;
   readonly sinceMs: number;
@@ -85,6 +88,9 @@ export class WorkLimit {
   #queues = new Set<Queue>();
   #limit: number;
   #inFlight = 0;
+  /** The operations in flight that have passed the queue, and their work. */
+  readonly #passed = new Set<LimitedOperation>();
+  #passedWork = 0;
   #adjustedAtMs = -Infinity;
   /** The most work that was in flight lately. It fades with each adjustment. */
   #peak = 0;
@@ -102,7 +108,8 @@ export class WorkLimit {
 
   /** The delay that the limit follows, or 0 while the node has little work. */
   get delayMs(): number {
-    return this.#inFlight > this.#limitMin / 2 ? this.#delayMs : 0;
+    const isRecent = this.nowMs() - this.#adjustedAtMs <= quietIntervals * workLimitIntervalMs;
+    return isRecent && this.#inFlight > this.#limitMin / 2 ? this.#delayMs : 0;
   }
 
   nowMs(): number {
@@ -113,9 +120,7 @@ export class WorkLimit {
   enter(operation: LimitedOperation): void {
     const { work, client } = operation;
     if (this.#inFlight + work > this.#limitMin) this.#adjust();
-    const isAlone = client?.requestsUnderWay === 1;
-    const passes = isAlone && work <= smallWork && this.#inFlight < 2 * this.#limit;
-    if (passes || (this.#queues.size === 0 && this.#fits(operation))) {
+    if ((this.#queues.size === 0 && this.#fits(operation)) || this.#letPass(operation)) {
       this.#run(operation, 0);
       return;
     }
@@ -131,8 +136,9 @@ export class WorkLimit {
     this.#sweepLater();
   }
 
-  leave({ work }: LimitedOperation): void {
-    this.#inFlight -= work;
+  leave(operation: LimitedOperation): void {
+    this.#inFlight -= operation.work;
+    if (this.#passedWork > 0 && this.#passed.delete(operation)) this.#passedWork -= operation.work;
     if (this.#queues.size === 0 || this.#isServingDue) return;
     // The operations of a batch end together, and those that take their places should form a batch again.
     this.#isServingDue = true;
@@ -158,7 +164,16 @@ export class WorkLimit {
   }
 
   #fits(operation: LimitedOperation): boolean {
-    return this.#inFlight + this.#countedWork(operation) <= this.#limit;
+    return this.#inFlight - this.#passedWork + this.#countedWork(operation) <= this.#limit;
+  }
+
+  /** A connection's only operation passes the queue if it is small. Such operations have a limit of their own, or they could starve the queue. */
+  #letPass(operation: LimitedOperation): boolean {
+    const { work, client } = operation;
+    if (client?.requestsUnderWay !== 1 || work > smallWork || this.#passedWork >= this.#limit) return false;
+    this.#passed.add(operation);
+    this.#passedWork += work;
+    return true;
   }
 
   #countedWork({ work }: LimitedOperation): number {
@@ -229,7 +244,7 @@ export class WorkLimit {
     const factor = Math.max(1 / 2, Math.min(workGrowthMax, loopDelayMsTarget / this.#delayMs));
     // A limit that was not used lately says nothing about what the node can do.
     const proven = this.#queues.size > 0 ? Infinity : Math.max(workLimitFirst, 2 * this.#peak);
-    const limit = intervals > 10 ? workLimitFirst : Math.min(this.#limit * factor, proven);
+    const limit = intervals > quietIntervals ? workLimitFirst : Math.min(this.#limit * factor, proven);
     this.#limit = Math.max(this.#limitMin, limit);
     this.#adjustedAtMs = nowMs;
     this.#peak = Math.max(this.#inFlight, this.#peak * 0.9);

@@ -3,10 +3,10 @@ import { createManualClock, createManualTimers } from '@kv/testing';
 
 import { SoftTimeouts, type Waiting } from './soft-timeouts.js';
 
-function setUp() {
+function setUp(delayMs = 0) {
   const clock = createManualClock();
   const timers = createManualTimers(clock);
-  const softTimeouts = new SoftTimeouts(50, { clock, timers });
+  const softTimeouts = new SoftTimeouts(50, { clock, timers, load: { delayMs } });
   const over: number[] = [];
   const watch = (number: number): { isOver: boolean } & Waiting => {
     const waiting = { isOver: false, onSoftTimeout: () => void over.push(number) };
@@ -31,6 +31,18 @@ describe('softTimeouts', () => {
     timers.advance(20);
     expect(over).toEqual([1, 2, 3]);
     expect(timers.pending).toBe(0);
+  });
+
+  it.each([
+    [10, 110],
+    [1_000, 300],
+  ])('waits longer while the event loop is delayed by %d ms', (delayMs, afterMs) => {
+    const { timers, over, watch } = setUp(delayMs);
+    watch(1);
+    timers.advance(afterMs - 1);
+    expect(over).toEqual([]);
+    timers.advance(1);
+    expect(over).toEqual([1]);
   });
 
   it('says nothing of those that ended, and sets no timer again for them', () => {
