@@ -23,7 +23,7 @@ export {
   type VersionFields,
 } from './conditions.js';
 export { checkedSignal, listenToMany } from './signals.js';
-export { beforeWrite, notApplied } from './not-applied.js';
+export { beforeWrite, notApplied, untraced } from './not-applied.js';
 export { lateError, type WaitBounds, Waits } from './waits.js';
 export { KeyQueues } from './key-queues.js';
 export { commitKeysMax } from './limits.js';

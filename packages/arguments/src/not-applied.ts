@@ -3,8 +3,24 @@ import { isKvError, KvError } from '@kv/errors';
 /** Marks a KvError as `not-applied`. Use it for failures before a write is sent. */
 export function notApplied(error: unknown): unknown {
   if (!isKvError(error)) return error;
-  const { code, message, cause } = error;
-  return new KvError(code, message, { outcome: 'not-applied', cause });
+  const { code, message, cause, retryAfterMs } = error;
+  const make = (): KvError => new KvError(code, message, { outcome: 'not-applied', retryAfterMs, cause });
+  return code === 'overloaded' ? untraced(make) : make();
+}
+
+/**
+ * Makes an error without a stack trace, which would only lead to a socket or a timer. A trace costs more than an operation, so the failures
+ * of a burst would keep the client from reading its answers.
+ */
+export function untraced(make: () => KvError): KvError {
+  const { stackTraceLimit } = Error;
+  // An assignment would throw in a process with frozen intrinsics.
+  Reflect.set(Error, 'stackTraceLimit', 0);
+  try {
+    return make();
+  } finally {
+    Reflect.set(Error, 'stackTraceLimit', stackTraceLimit);
+  }
 }
 
 /** Runs a step that precedes a write, so that its errors say `not-applied`. */

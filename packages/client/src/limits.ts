@@ -126,9 +126,9 @@ export const busyPollMsMax = 100;
 /** The `retryAfterMs` of an operation that the client itself refuses as `overloaded`. */
 export const overloadedRetryMs = 50;
 
-/** Deadlines are checked at most once in `sweepMsMin`. With many operations the pause is 1 ms for every `sweptPerMs` of them. */
+/** The pause between two checks of the deadlines is the square root of the number of operations, within these bounds. */
 export const sweepMsMin = 5;
-export const sweptPerMs = 1_000;
+export const sweepMsMax = 100;
 
 /** The most operations that one `getMany`, `putMany` or `deleteMany` has in flight. Its other keys wait their turn. */
 export const manyUnderWayMax = 4_096;

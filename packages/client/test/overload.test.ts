@@ -1,6 +1,7 @@
 /** What a client does when it has more work than its node can take (protocol rule 65). */
 import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
+import type { ManualClock } from '@kv/testing';
 
 import { KvClient } from '../src/index.js';
 import { updateWindowFirst as firstIncrements } from '../src/limits.js';
@@ -91,6 +92,29 @@ describe('a burst', () => {
     expect((await errors).filter(({ outcome }) => outcome === 'unknown')).toHaveLength(firstIncrements);
     expect(sent('increment')).toBe(firstIncrements);
   });
+});
+
+it.each([
+  ['succeeds if the event loop has stalled meanwhile', 1_000, 0],
+  ['ends unknown otherwise', 0, firstIncrements],
+])('a write of a burst that is answered just after its deadline %s', async (_, stallMs, unknown) => {
+  const { cluster, meet, burst } = await openClient();
+  meet(200, { slowMs: 5_500 });
+  const ended = burst(200);
+  await cluster.timers.advanceAsync(100);
+  (cluster.ports.clock as ManualClock).advance(stallMs);
+  const errors = await cluster.settle(ended);
+  expect(errors.filter(({ outcome }) => outcome === 'unknown')).toHaveLength(unknown);
+});
+
+it('a burst that stalls the event loop until its deadline is told of the overload', async () => {
+  const { cluster, burst } = await openClient();
+  const ended = burst(200);
+  (cluster.ports.clock as ManualClock).advance(6_000);
+  const errors = await cluster.settle(ended);
+  expect(new Set(errors.map(({ code, outcome }) => `${code} ${outcome}`))).toEqual(
+    new Set(['overloaded not-applied']),
+  );
 });
 
 it('a burst of transactions reads little more than it can commit', async () => {

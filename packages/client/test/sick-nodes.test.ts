@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
+import type { ManualClock } from '@kv/testing';
 
 import { routed } from './routed-client.js';
 import { answerLost, refused, requestLost, twoClients } from './two-clients.js';
@@ -51,6 +52,17 @@ describe('a sick node (rule 59)', () => {
     for (const endpoint of ['a:1', 'b:1', 'c:1']) freeze(endpoint);
     cluster.faults.increment.push({ slowMs: 3_000 });
     expect(await cluster.settle(client.increment('n'))).toBe(1);
+  });
+
+  it("is not assumed because the client's own event loop has stalled during a check", async () => {
+    const { cluster, client, asked } = await timedCluster();
+    cluster.node('a:1').faults.status.push('hang');
+    cluster.faults.increment.push({ slowMs: 1_500 });
+    const count = client.increment('n');
+    await cluster.timers.advanceAsync(200);
+    (cluster.ports.clock as ManualClock).advance(800);
+    expect(await cluster.settle(count)).toBe(1);
+    expect(asked()).toEqual([{ method: 'increment', endpoint: 'a:1' }]);
   });
 
   it('does not hide by its refusals that it has stored an earlier attempt', async () => {

@@ -28,6 +28,8 @@ interface Check {
 export class NodeChecks {
   /** Called when a node is sick and another one is not, so that the operations at the sick one should go elsewhere. */
   onSick: (contact: Contact, reason: string) => void = () => undefined;
+  /** The total time for which this process's event loop has stood still. It does not count as the silence of a node. */
+  stalledMs = 0;
   readonly #ports: NodeChecksPorts;
   readonly #calls: TimedCalls;
   readonly #running = new Map<Contact['queue'], Check>();
@@ -91,6 +93,7 @@ export class NodeChecks {
   ): Promise<void> {
     const { endpoints, timestamps, clock } = this.#ports;
     const { connection, queue } = contact;
+    const stalledBeforeMs = this.stalledMs;
     try {
       const { sick, serving, serverTime } = await this.#calls.run((call) =>
         connection.status({ probe }, call),
@@ -101,8 +104,9 @@ export class NodeChecks {
     } catch {
       if (this.#isClosed || queue.heardAtMs > beganAtMs) return;
       const waitedMs = clock.monotonicMs() - beganAtMs;
+      const listenedMs = waitedMs - (this.stalledMs - stalledBeforeMs);
       // A timer that comes very late shows that this process stood still. The answer may be waiting in the socket.
-      const isSilent = waitedMs > contactTimeoutMs / 2 && waitedMs < contactTimeoutMs * 1.5;
+      const isSilent = listenedMs > contactTimeoutMs * 0.75 && waitedMs < contactTimeoutMs * 1.5;
       if (isSilent) this.#leave(contact, `the node has not answered for ${contactTimeoutMs} ms`);
       endpoints.blame(contact);
     }

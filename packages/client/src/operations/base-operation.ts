@@ -9,7 +9,7 @@
  * 3. In `answered`, `take` reads the result, and `decode` turns it into what the caller gets.
  * 4. `lost` or `expire` ends a failed attempt, and `Attempts` tries again until the deadline.
  */
-import type { StepBounds } from '@kv/arguments';
+import { type StepBounds, untraced } from '@kv/arguments';
 import { KvError, type Outcome, toKvError } from '@kv/errors';
 import { kvErrorFromMessage, type OperationResult } from '@kv/proto';
 
@@ -19,7 +19,7 @@ import type { Window, Windowed } from '../batching/window.js';
 import type { Contact } from '../discovery/member.js';
 import { lateAnswerMs, operationOverheadBytes, twoOwnersTimeoutMs, weightBytes } from '../limits.js';
 import type { Attempts } from '../retries/attempts.js';
-import { outcomeOf, untraced } from '../retries/failure.js';
+import { outcomeOf } from '../retries/failure.js';
 import type { Routed } from '../routing/router.js';
 import { Pair, type PairOwner, type Question } from '../routing/two-owners.js';
 
@@ -136,11 +136,12 @@ export abstract class Operation<T = unknown, R = unknown>
     return undefined;
   }
 
-  isUnderLoad(nowMs: number): boolean {
+  /** An operation that has begun under load stays so, because it has to get through the work that the burst has left behind. */
+  get isUnderLoad(): boolean {
     const { window } = this;
     return (
       window !== undefined &&
-      (this.hasWaited || window.waiting > 0 || this.attempts!.overload.wasSeenLately(nowMs))
+      (this.hasWaited || window.waiting > 0 || this.attempts!.overload.wasSeenLately(this.beganAtMs))
     );
   }
 
@@ -195,7 +196,7 @@ export abstract class Operation<T = unknown, R = unknown>
     this.hasWaited ||= nowMs - this.sentAtMs > lateAnswerMs;
     if (this.attempts!.shedIfLate(this, nowMs)) return false;
     this.sentAtMs = nowMs;
-    const isUnderLoad = this.isUnderLoad(nowMs);
+    const { isUnderLoad } = this;
     this.timeoutMs = Math.max(1, Math.ceil((isUnderLoad ? this.endsAtMs : this.dueAtMs) - nowMs));
     if (this.isForTwo && !this.#isCoordinated && !isUnderLoad && this.#askTwo(nowMs)) return false;
     let waitMs: number;
@@ -284,7 +285,7 @@ export abstract class Operation<T = unknown, R = unknown>
     const isWaiting = this.place !== undefined || queue.isWaiting(this);
     const isAnswering = nowMs - queue.heardAtMs < this.bounds.timeoutMs / 4;
     // A retry would blame a node that is only busy, and begin at the end of another queue.
-    if (nowMs < this.endsAtMs && ((isWaiting && isAnswering) || this.isUnderLoad(nowMs))) {
+    if (nowMs < this.endsAtMs && ((isWaiting && isAnswering) || this.isUnderLoad)) {
       this.attempts!.extend(this, nowMs);
       return;
     }

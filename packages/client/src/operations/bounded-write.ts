@@ -72,7 +72,7 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> implements Divi
     // Nodes before release 0.4 refuse a fence, and the outcome stays unknown then too.
     else if (result?.fence?.notApplied !== true) attempts.stop(this, nowMs);
     else {
-      this.timestamps.observe(result.fence.serverTime, nowMs);
+      this.timestamps.observe(result.fence.serverTime, nowMs, this.sentAtMs);
       this.#fence = undefined;
       this.mayHaveEffect = false;
       this.failure = undefined;

@@ -64,7 +64,7 @@ export class Commit extends BoundedWrite<CommitResult<string, Version>, CommitRe
     const response = answered(commit);
     const { applied, versions, serverTime } = response;
     if (applied && versions.length !== this.#writes.length) throw noAnswer();
-    this.timestamps.observe(serverTime, nowMs);
+    this.timestamps.observe(serverTime, nowMs, this.sentAtMs);
     if (applied)
       this.#writes.forEach(({ key }, index) => this.timestamps.acknowledge(key, versions[index]!.timestamp));
     return response;

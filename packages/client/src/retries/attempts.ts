@@ -2,7 +2,7 @@
  * Runs the attempts of all operations in flight, one at a time for each. A failure that another node or a later moment may mend
  * is retried until the deadline, with growing pauses.
  */
-import { listenToMany } from '@kv/arguments';
+import { listenToMany, untraced } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
 import type { BusyPoll } from '../batching/busy-poll.js';
@@ -17,10 +17,10 @@ import type { SystemPorts } from '../ports.js';
 import type { Router } from '../routing/router.js';
 import type { TwoOwners } from '../routing/two-owners.js';
 import { backoffMs } from './backoff.js';
-import { attemptsMax, closedError, failedAt, untraced } from './failure.js';
+import { attemptsMax, closedError, failedAt } from './failure.js';
 import { checkLateNodes, failAttemptsAt } from './late-operations.js';
 import { Overload } from './overload.js';
-import { Schedule } from './schedule.js';
+import { Schedule, type Stall } from './schedule.js';
 
 export interface AttemptsOptions {
   /** The most operations that may be in flight or waiting. */
@@ -51,7 +51,11 @@ export class Attempts {
     const { checks, clock } = ports;
     const onDue = (operation: Operation, nowMs: number): void => this.#due(operation, nowMs);
     const onTick = (nowMs: number): void => checkLateNodes(this.#schedule, checks, nowMs);
-    this.#schedule = new Schedule({ onDue, onTick }, ports);
+    const onStall = (stall: Stall, nowMs: number): void => {
+      checks.stalledMs += stall.stallMs;
+      this.overload.stalled(stall, nowMs);
+    };
+    this.#schedule = new Schedule({ onDue, onTick, onStall }, ports);
     checks.onSick = (contact, reason) =>
       failAttemptsAt(this.#schedule, { contact, reason }, clock.monotonicMs());
   }
@@ -284,7 +288,9 @@ export class Attempts {
   }
 
   #due(operation: Operation, nowMs: number): void {
-    if (operation.state === 'sent') operation.expire(nowMs);
+    const graceMs = this.overload.graceMs(operation, nowMs);
+    if (graceMs > 0) this.#schedule.set(operation, nowMs + graceMs, nowMs);
+    else if (operation.state === 'sent') operation.expire(nowMs);
     else if (nowMs < operation.endsAtMs && !operation.isShed) this.#next(operation, nowMs);
     else this.stop(operation, nowMs);
   }

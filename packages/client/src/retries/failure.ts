@@ -1,3 +1,4 @@
+import { untraced } from '@kv/arguments';
 import { type ErrorCode, KvError, type Outcome, toKvError } from '@kv/errors';
 
 import { fewAttempts } from '../limits.js';
@@ -40,21 +41,6 @@ export function failedAt({ endpoint }: { readonly endpoint: string }, error: unk
   const facts = { outcome, required, received, retryAfterMs, cause: failure.cause ?? failure };
   const text = message.startsWith(endpoint) ? message : `${endpoint}: ${message}`;
   return untraced(() => new KvError(code, text, facts));
-}
-
-/**
- * Makes an error without a stack trace, which would only lead to a socket or a timer. A trace costs more than an operation, so the failures
- * of a burst would keep the client from reading its answers.
- */
-export function untraced(make: () => KvError): KvError {
-  const { stackTraceLimit } = Error;
-  // An assignment would throw in a process with frozen intrinsics.
-  Reflect.set(Error, 'stackTraceLimit', 0);
-  try {
-    return make();
-  } finally {
-    Reflect.set(Error, 'stackTraceLimit', stackTraceLimit);
-  }
 }
 
 /** Returns the outcome of a failed write. It is `unknown` unless the node or the transport is certain. */

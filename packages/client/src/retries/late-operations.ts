@@ -23,7 +23,7 @@ function isLate(operation: Operation, nowMs: number): boolean {
   const { place, state, window, contact, sentAtMs } = operation;
   if (place !== undefined || state !== 'sent') return false;
   const waitedMs = nowMs - sentAtMs;
-  if (!operation.isUnderLoad(nowMs))
+  if (!operation.isUnderLoad)
     return waitedMs >= Math.min(lateUnderLoadMs, 2 * (window?.slowestMs(nowMs) ?? 0));
   // A node whose disk hangs still answers reads, so it is checked too, but later.
   const isAnswering = nowMs - contact!.queue.heardAtMs < 2 * lateOperationMs;

@@ -5,18 +5,24 @@ import {
   congestedMs,
   firstReadGain,
   lateAnswerMs,
+  lateUnderLoadMs,
   overloadedRetryMs,
   reserveLatencies,
   reserveLatencyMsMax,
   reserveShare,
   reserveShareMax,
   sheddingLatencyMsMin,
+  updateWindowFirst,
 } from '../limits.js';
 import type { Operation } from '../operations/base-operation.js';
+import type { Stall } from './schedule.js';
 
 export class Overload {
   #seenAtMs = -Infinity;
   #shedAtMs = -Infinity;
+  /** The longest recent stall of this process's event loop, and when the latest one ended. */
+  #stallMs = 0;
+  #stalledAtMs = -Infinity;
 
   answered(operation: Operation, nowMs: number): void {
     const isFirstRead = operation.bounds.stage === 'first' && !operation.isWrite;
@@ -33,14 +39,14 @@ export class Overload {
     return true;
   }
 
-  /** Returns whether a node has lately refused an operation for load, or has answered one that had to wait long. */
+  /** Returns whether a node has lately refused an operation for load, or there was another sign of it. */
   wasSeenLately(nowMs: number): boolean {
     return nowMs - this.#seenAtMs < congestedMs;
   }
 
   /** Returns whether the operation has so little time left that it might end `unknown` if it were sent. */
   sheds(operation: Operation, nowMs: number): boolean {
-    if (!operation.isUnderLoad(nowMs)) return false;
+    if (!operation.isUnderLoad) return false;
     const { bounds, window, endsAtMs } = operation;
     const isShedding = nowMs - this.#shedAtMs < congestedMs;
     const latencyMs = Math.max(window!.slowestMs(nowMs), isShedding ? sheddingLatencyMsMin : 0);
@@ -50,6 +56,26 @@ export class Overload {
     // Only a long wait renews this state. Otherwise operations with short time-outs could keep it up for ever.
     if (nowMs - operation.beganAtMs > reserveLatencyMsMax) this.#shedAtMs = nowMs;
     return true;
+  }
+
+  /** Notes a stall of the event loop. No refusal can be read meanwhile, so a long one with many operations counts as a sign of load itself. */
+  stalled({ stallMs, operations }: Stall, nowMs: number): void {
+    if (stallMs > lateUnderLoadMs && (operations > updateWindowFirst || this.wasSeenLately(nowMs - stallMs)))
+      this.#seenAtMs = nowMs;
+    const isInSeries = nowMs - stallMs - this.#stalledAtMs < congestedMs;
+    this.#stallMs = Math.max(stallMs, isInSeries ? this.#stallMs : 0);
+    this.#stalledAtMs = nowMs;
+  }
+
+  /**
+   * Returns how much longer a write should wait for its answer although its deadline has passed. A burst can stall this process's event
+   * loop, once before the request leaves and once before the answer is read. That must not make the outcome `unknown`.
+   */
+  graceMs(operation: Operation, nowMs: number): number {
+    const { state, isWrite, sentAtMs, endsAtMs } = operation;
+    if (nowMs < endsAtMs || this.#stalledAtMs < sentAtMs || state !== 'sent' || !isWrite) return 0;
+    if (operation.isUnsent || !operation.isUnderLoad) return 0;
+    return Math.max(0, endsAtMs + 2 * this.#stallMs - nowMs);
   }
 
   /** Returns the failure to report. One that counts replicas, or leaves the outcome open, says more than that there is overload. */
@@ -67,7 +93,7 @@ function isOfLoad(operation: Operation, error: KvError, nowMs: number): boolean 
   if (code !== 'timeout' || outcome !== 'not-applied' || required !== undefined) return false;
   // The write has waited until its timestamp bound had passed. An update may have waited for its key.
   const isLate = operation.window !== undefined && nowMs - operation.sentAtMs > lateAnswerMs;
-  return operation.isUnderLoad(nowMs) || (isLate && !operation.isUpdate);
+  return operation.isUnderLoad || (isLate && !operation.isUpdate);
 }
 
 const overloaded = new KvError(

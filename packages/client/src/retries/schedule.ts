@@ -2,7 +2,7 @@
  * Holds all operations in flight, with one timer for the earliest that is due. When operations have similar time limits, the
  * timer is set only now and then, and not once for each.
  */
-import { idleTimerMsMax, lateOperationMs, sweepMsMin, sweptPerMs } from '../limits.js';
+import { idleTimerMsMax, lateOperationMs, sweepMsMax, sweepMsMin } from '../limits.js';
 import type { TimePorts } from '../ports.js';
 
 export interface Scheduled {
@@ -13,10 +13,17 @@ export interface Scheduled {
   after: this | undefined;
 }
 
+/** The event loop has stood still, and the timer has fired `stallMs` too late. */
+export interface Stall {
+  readonly stallMs: number;
+  readonly operations: number;
+}
+
 export interface ScheduleListener<Entry> {
   onDue(entry: Entry, nowMs: number): void;
   /** Called every `lateOperationMs` while the schedule has entries. */
   onTick(nowMs: number): void;
+  onStall(stall: Stall, nowMs: number): void;
 }
 
 export class Schedule<Entry extends Scheduled> {
@@ -73,7 +80,7 @@ export class Schedule<Entry extends Scheduled> {
 
   #sweepBy(atMs: number, nowMs: number): void {
     // A sweep visits every entry, so sweeps become rarer as the list grows.
-    const pauseMs = Math.max(sweepMsMin, this.#size / sweptPerMs);
+    const pauseMs = Math.max(sweepMsMin, Math.min(Math.sqrt(this.#size), sweepMsMax));
     const sweepAtMs = Math.max(atMs, this.#sweptAtMs + pauseMs);
     if (sweepAtMs >= this.#sweepAtMs) return;
     this.#cancelSweep?.();
@@ -90,8 +97,10 @@ export class Schedule<Entry extends Scheduled> {
   }
 
   readonly #sweep = (): void => {
-    this.rest();
     const nowMs = this.#ports.clock.monotonicMs();
+    const stallMs = nowMs - this.#sweepAtMs;
+    if (stallMs > lateOperationMs) this.#listener.onStall({ stallMs, operations: this.#size }, nowMs);
+    this.rest();
     this.#sweptAtMs = nowMs;
     if (this.#size > 0 && nowMs >= this.#tickAtMs) {
       this.#tickAtMs = nowMs + lateOperationMs;

@@ -10,6 +10,7 @@ export const pastFailures: readonly Pair[] = [
   ['lost-majority', 5052],
   ['lost-majority', 200131],
   ['overload-node-down', 300242],
+  ['overload-node-down', 600041],
   ['short-faults', 100566],
   ['transactions-crashes', 1803],
   ['transactions-crashes', 400196],

@@ -1,0 +1,23 @@
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
+import { expect, it } from '@jest/globals';
+
+import { systemTimers } from './system.adapter.js';
+
+it('a time-out does not overtake an answer that arrived while the event loop stood still', async () => {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const socket = connect((server.address() as AddressInfo).port, '127.0.0.1').resume();
+  const [[peer]] = await Promise.all([once(server, 'connection'), once(socket, 'connect')]);
+  await nextTurn();
+  const first = new Promise((resolve) => {
+    systemTimers().after(1, () => resolve('time-out'));
+    socket.on('data', () => resolve('answer'));
+  });
+  (peer as Socket).end('answer');
+  server.close();
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
+  expect(await first).toBe('answer');
+});
