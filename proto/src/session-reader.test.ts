@@ -191,6 +191,7 @@ const defaults = {
   ifAbsent: false,
   ifVersion: undefined,
   keepTtl: false,
+  urgent: false,
   by: none,
 };
 
@@ -227,6 +228,7 @@ function plain({ id, timeoutMs, request, ...asked }: OperationFields): Operation
     ifAbsent: asked.ifAbsent,
     ifVersion: asked.ifVersion,
     keepTtl: asked.keepTtl,
+    urgent: asked.urgent,
     by: Uint8Array.from(Buffer.from(textOf(asked.by))),
   };
 }

@@ -47,8 +47,11 @@ export const workShareMax = 3 / 4;
 /** A waiting connection begins this much work in its turn, so that its small operations share their messages. */
 export const workPerTurn = 30;
 
-/** An operation of up to this work, such as the extension of a lock, passes the queue if it is the only one of its connection. */
+/** An operation of up to this work, such as an increment, passes the queue if it is the only one of its connection. */
 export const smallWork = 5;
+
+/** If its connection has been light, a commit of up to four keys passes the queue too. */
+export const smallCommitWork = 50;
 
 /**
  * @limit How long a write of `@kv/client` waits at a busy node before it is refused with `overloaded`, and sent again. Other operations

@@ -47,6 +47,7 @@ export interface OperationFields {
   readonly ifAbsent: boolean;
   readonly ifVersion: Readonly<Version> | undefined;
   readonly keepTtl: boolean;
+  readonly urgent: boolean;
   readonly by: Uint8Array;
 }
 
@@ -101,6 +102,7 @@ class OperationReader implements OperationFields {
   ifAbsent: boolean = false;
   ifVersion: Readonly<Version> | undefined = undefined;
   keepTtl: boolean = false;
+  urgent: boolean = false;
   by: Uint8Array = noBytes;
   readonly #wire: WireReader;
 
@@ -187,6 +189,7 @@ class OperationReader implements OperationFields {
     this.ifAbsent = false;
     this.ifVersion = undefined;
     this.keepTtl = false;
+    this.urgent = false;
     this.by = noBytes;
   }
 
@@ -412,6 +415,9 @@ class OperationReader implements OperationFields {
           break;
         case 72:
           this.keepTtl = wire.bool();
+          break;
+        case 80:
+          this.urgent = wire.bool();
           break;
         default:
           wire.skip(tag);

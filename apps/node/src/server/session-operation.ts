@@ -118,6 +118,7 @@ export class Submitted
   readonly isRead: boolean;
   timeoutMs: number;
   work = 0;
+  readonly isUrgent: boolean;
   readonly key: Uint8Array;
   readonly value: Uint8Array;
   readonly isTombstone: boolean;
@@ -155,6 +156,7 @@ export class Submitted
     this.isRead = kind.isRead;
     this.timeoutMs =
       timeoutMs === 0 ? requestTimeoutMs : Math.min(requestTimeoutMs, answerWithinMs(timeoutMs));
+    this.isUrgent = fields.urgent;
     this.key = fields.key;
     this.value = fields.value;
     this.isTombstone = fields.tombstone;

@@ -45,7 +45,7 @@ describe('the work limit', () => {
     const { send, finish, running, timers } = openLimit();
     for (let connection = 0; connection < 20; connection += 1) send(10);
     timers.advance(100);
-    const light = send(1);
+    const light = send(2);
     timers.advance(50);
     await finish(1);
     expect(running.at(-1)!.client).toBe(light);
@@ -65,9 +65,24 @@ describe('the work limit', () => {
   it('lets the only operation of a connection pass if it is small, up to twice the limit', () => {
     const { send, running } = openLimit();
     send(9);
-    send(1, { work: 30 });
+    send(1, { work: 60 });
     for (let connection = 0; connection < workLimitFirst; connection += 1) send(1, { work: 4 });
     expect(running).toHaveLength(8 + workLimitFirst / 4);
+  });
+
+  it('lets a small commit pass only if its connection has been light', () => {
+    const { send, running } = openLimit();
+    const heavy = Object.assign(send(9), { requestsUnderWay: 1 });
+    send(1, { work: 30, client: heavy });
+    const light = send(1, { work: 30 });
+    expect(running).toHaveLength(9);
+    expect(running[8]!.client).toBe(light);
+  });
+
+  it("lets the extension of a lock pass its connection's burst", () => {
+    const { send, running } = openLimit();
+    send(1, { work: 5, isUrgent: true, client: send(100) });
+    expect(running.at(-1)!.isUrgent).toBe(true);
   });
 
   it('serves its queue however many single operations pass it', async () => {

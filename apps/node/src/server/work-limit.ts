@@ -14,6 +14,7 @@ import {
   lightClaimFactor,
   loopDelayMsTarget,
   overloadedRetryMs,
+  smallCommitWork,
   smallWork,
   workGrowthMax,
   workLimitFirst,
@@ -36,6 +37,8 @@ export interface LimitedOperation {
   work: number;
   /** Whether its client has set an upper bound for its timestamp (rule 11), which allows only a short wait. */
   readonly isBounded: boolean;
+  /** Whether it extends a lock. */
+  readonly isUrgent?: boolean;
   readonly timeoutMs: number;
   readonly client: ClientLoad | undefined;
   /** Whether its caller has given up. Neither `run` nor `refuse` is called then. */
@@ -70,9 +73,13 @@ class Queue {
 
   constructor(public servedAtMs: number) {}
 
+  isLightAt(nowMs: number): boolean {
+    return nowMs - this.crowdedAtMs > lightAfterMs;
+  }
+
   /** A queue's claim grows with the time since it was served, but more slowly if its next operation is large. */
   claimAt(nowMs: number): number {
-    const factor = nowMs - this.crowdedAtMs > lightAfterMs ? lightClaimFactor : 1;
+    const factor = this.isLightAt(nowMs) ? lightClaimFactor : 1;
     return (
       (factor * (nowMs - this.servedAtMs)) / Math.max(workPerTurn, this.waiting[this.first]!.operation.work)
     );
@@ -167,10 +174,16 @@ export class WorkLimit {
     return this.#inFlight - this.#passedWork + this.#countedWork(operation) <= this.#limit;
   }
 
-  /** A connection's only operation passes the queue if it is small. Such operations have a limit of their own, or they could starve the queue. */
+  /**
+   * A connection's only operation passes the queue if it is small. Such operations have a limit of their own, or they could starve the queue.
+   * Half of it is kept for the extensions of locks, and for light connections, whose small commits pass too.
+   */
   #letPass(operation: LimitedOperation): boolean {
-    const { work, client } = operation;
-    if (client?.requestsUnderWay !== 1 || work > smallWork || this.#passedWork >= this.#limit) return false;
+    const { work, client, isUrgent = false } = operation;
+    if (!isUrgent && client?.requestsUnderWay !== 1) return false;
+    const isPreferred = isUrgent || this.#queuesOf.get(client!)?.bounded.isLightAt(this.nowMs()) !== false;
+    if (work > (isPreferred ? smallCommitWork : smallWork)) return false;
+    if (this.#passedWork + work > this.#limit / (isPreferred ? 1 : 2)) return false;
     this.#passed.add(operation);
     this.#passedWork += work;
     return true;

@@ -43,6 +43,7 @@ export function conditionalWrite<T>(
     ifAbsent,
     ifVersion,
     keepTtl,
+    urgent: bounds.isUrgent,
     stampAbove: 0,
     stampNotAfter: 0,
   };

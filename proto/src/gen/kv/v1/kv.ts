@@ -166,6 +166,8 @@ export interface PutIfRequest {
     | undefined;
   /** The new value expires exactly when the replaced one would have. Goes with if_version, and without ttl_ms. */
   keepTtl: boolean;
+  /** The write extends a lock. An overloaded node lets a limited number of such small writes pass its queue. */
+  urgent?: boolean | undefined;
 }
 
 export interface PutIfResponse {
@@ -1491,6 +1493,7 @@ class PutIfRequestFields implements PutIfRequest {
   ifAbsent: PutIfRequest["ifAbsent"] = false;
   ifVersion: PutIfRequest["ifVersion"] = undefined;
   keepTtl: PutIfRequest["keepTtl"] = false;
+  urgent: PutIfRequest["urgent"] = undefined;
 }
 
 function createBasePutIfRequest(): PutIfRequest {
@@ -1525,6 +1528,9 @@ export const PutIfRequest = {
     }
     if (message.keepTtl !== false) {
       writer.uint32(72).bool(message.keepTtl);
+    }
+    if (message.urgent !== undefined) {
+      writer.uint32(80).bool(message.urgent);
     }
     return writer;
   },
@@ -1599,6 +1605,13 @@ export const PutIfRequest = {
 
           message.keepTtl = reader.bool();
           continue;
+        case 10:
+          if (tag !== 80) {
+            break;
+          }
+
+          message.urgent = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -1624,6 +1637,7 @@ export const PutIfRequest = {
       ? Version.fromPartial(object.ifVersion)
       : undefined;
     message.keepTtl = object.keepTtl ?? false;
+    message.urgent = object.urgent ?? undefined;
     return message;
   },
 };
