@@ -37,4 +37,9 @@ export {
   type WriteLifetime,
 } from './transactions/commit.js';
 export type { Transaction, TransactionEntry } from './transactions/transaction.js';
-export { type StepBounds, type TransactionOptions, Transactions } from './transactions/transactions.js';
+export {
+  overtimeMsOf,
+  type StepBounds,
+  type TransactionOptions,
+  Transactions,
+} from './transactions/transactions.js';

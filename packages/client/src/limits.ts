@@ -80,6 +80,12 @@ export const windowMax = 16_384;
 /** The first reads of transactions widen the window of updates by only this share, since they say little about the commits that follow. */
 export const firstReadGain = 1 / 8;
 
+/**
+ * In a window, a commit and each first read of a transaction count as this many updates. With less, many clients begin far more transactions
+ * than they can commit. With more, the window of a single distant client opens too slowly.
+ */
+export const transactionWeight = 1.5;
+
 /** In a window, an operation counts once more for each multiple of this size. */
 export const weightBytes = 1_024;
 

@@ -117,6 +117,23 @@ it('a burst that stalls the event loop until its deadline is told of the overloa
   );
 });
 
+it.each([
+  ['the default time-out gives it overtime', undefined, 'applied'],
+  ["a time-out of the call's own does not", 5_000, 'unknown'],
+])('a commit under load is answered just after its deadline: %s', async (_, timeoutMs, end) => {
+  const { cluster, client } = await openClient();
+  cluster.faults.commit.push(refusal, { slowMs: 5_200 });
+  const done = client.transaction((tx) => ['x', 'y'].forEach((key) => tx.put(key, 'v')), { timeoutMs });
+  expect(
+    await cluster.settle(
+      done.then(
+        () => 'applied',
+        (error: KvError) => error.outcome,
+      ),
+    ),
+  ).toBe(end);
+});
+
 it('a burst of transactions reads little more than it can commit', async () => {
   const { cluster, client, sent } = await openClient();
   cluster.faults.commit.push(...new Array<Fault>(2_000).fill({ slowMs: 1_000 }));

@@ -21,6 +21,8 @@ export interface StepBounds {
   readonly signal: AbortSignal | undefined;
   /** A step is `later` once a read of its call has been answered. A busy store should finish such calls before it begins others. */
   readonly stage?: 'first' | 'later';
+  /** Under load, a write that was sent in time may take this much longer, so that the deadline does not leave its outcome unknown. */
+  readonly overtimeMs?: number;
 }
 
 export interface TransactionPorts<Key, Value, Decoded, Version>
@@ -42,6 +44,7 @@ export interface TransactionPorts<Key, Value, Decoded, Version>
 /** One call of `commit` or `transaction`. */
 interface Call extends WaitBounds {
   readonly timeoutMs: number;
+  readonly overtimeMs: number;
   conflicts: number;
   stage: 'first' | 'later';
   /** The key on which the call has its turn, or waits for it. */
@@ -53,6 +56,11 @@ const reserveShare = 0.1;
 
 /** The longest pause after a commit that was disturbed, as a multiple of the time that this commit took. */
 const pauseFactorMax = 3;
+
+/** Returns the overtime of a call that has the default time-out. A time-out that is given with the call allows none. */
+export function overtimeMsOf(timeoutMs: number): number {
+  return Math.min(1_000, Math.floor(timeoutMs / 5));
+}
 
 export class Transactions<Key, Value, Decoded, Version extends VersionFields> {
   readonly #ports: TransactionPorts<Key, Value, Decoded, Version>;
@@ -167,6 +175,7 @@ export class Transactions<Key, Value, Decoded, Version extends VersionFields> {
     let fromMs = clock.monotonicMs();
     const call: Call = {
       ...{ timeoutMs, signal, conflicts: 0, stage: 'first', turn: undefined },
+      overtimeMs: ownMs === undefined ? overtimeMsOf(timeoutMs) : 0,
       endsAtMs: () => {
         if (ownMs === undefined && call.turn !== undefined)
           fromMs = Math.max(fromMs, this.#queues.advancedAtMs(call.turn));
@@ -180,9 +189,9 @@ export class Transactions<Key, Value, Decoded, Version extends VersionFields> {
     return call;
   }
 
-  #boundsOf({ endsAtMs, lateness, timeoutMs, signal, stage }: Call): StepBounds {
+  #boundsOf({ endsAtMs, lateness, timeoutMs, signal, stage, overtimeMs }: Call): StepBounds {
     const leftMs = endsAtMs() - this.#ports.clock.monotonicMs();
-    if (leftMs > timeoutMs * reserveShare) return { timeoutMs: Math.ceil(leftMs), signal, stage };
+    if (leftMs > timeoutMs * reserveShare) return { timeoutMs: Math.ceil(leftMs), signal, stage, overtimeMs };
     throw lateError(lateness());
   }
 }

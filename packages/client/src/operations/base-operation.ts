@@ -17,7 +17,13 @@ import { QueuedRequest } from '../batching/request.js';
 import type { Place } from '../batching/waiting-line.js';
 import type { Window, Windowed } from '../batching/window.js';
 import type { Contact } from '../discovery/member.js';
-import { lateAnswerMs, operationOverheadBytes, twoOwnersTimeoutMs, weightBytes } from '../limits.js';
+import {
+  lateAnswerMs,
+  operationOverheadBytes,
+  transactionWeight,
+  twoOwnersTimeoutMs,
+  weightBytes,
+} from '../limits.js';
 import type { Attempts } from '../retries/attempts.js';
 import { outcomeOf } from '../retries/failure.js';
 import type { Routed } from '../routing/router.js';
@@ -145,8 +151,13 @@ export abstract class Operation<T = unknown, R = unknown>
     );
   }
 
+  get overtimeMs(): number {
+    return this.isWrite ? (this.bounds.overtimeMs ?? 0) : 0;
+  }
+
   get weight(): number {
-    return 1 + Math.floor(this.bytes / weightBytes);
+    const isStep = this.bounds.stage === 'first' || this.name === 'commit';
+    return (isStep ? transactionWeight : 1) + Math.floor(this.bytes / weightBytes);
   }
 
   /**
@@ -197,7 +208,10 @@ export abstract class Operation<T = unknown, R = unknown>
     if (this.attempts!.shedIfLate(this, nowMs)) return false;
     this.sentAtMs = nowMs;
     const { isUnderLoad } = this;
-    this.timeoutMs = Math.max(1, Math.ceil((isUnderLoad ? this.endsAtMs : this.dueAtMs) - nowMs));
+    this.timeoutMs = Math.max(
+      1,
+      Math.ceil((isUnderLoad ? this.endsAtMs + this.overtimeMs : this.dueAtMs) - nowMs),
+    );
     if (this.isForTwo && !this.#isCoordinated && !isUnderLoad && this.#askTwo(nowMs)) return false;
     let waitMs: number;
     try {

@@ -316,7 +316,8 @@ export class Attempts {
       retryAfterMs,
       cause = failure,
     } = failure ?? new KvError('timeout', `${name} took longer than ${bounds.timeoutMs} ms`);
-    const text = failures > 1 ? `${message} (${failures} attempts)` : message;
+    const remark = code === 'timeout' || code === 'unavailable' ? this.overload.remark(nowMs) : '';
+    const text = `${message}${remark}${failures > 1 ? ` (${failures} attempts)` : ''}`;
     const make = (): KvError => new KvError(code, text, { outcome, required, received, retryAfterMs, cause });
     const error = code === 'overloaded' ? untraced(make) : make();
     this.settle(operation, error, nowMs);

@@ -44,6 +44,11 @@ export class Overload {
     return nowMs - this.#seenAtMs < congestedMs;
   }
 
+  /** Returns a remark for the message of a failure that load may have caused, or an empty string. */
+  remark(nowMs: number): string {
+    return this.wasSeenLately(nowMs) ? '; the cluster is overloaded' : '';
+  }
+
   /** Returns whether the operation has so little time left that it might end `unknown` if it were sent. */
   sheds(operation: Operation, nowMs: number): boolean {
     if (!operation.isUnderLoad) return false;
@@ -68,14 +73,15 @@ export class Overload {
   }
 
   /**
-   * Returns how much longer a write should wait for its answer although its deadline has passed. A burst can stall this process's event
-   * loop, once before the request leaves and once before the answer is read. That must not make the outcome `unknown`.
+   * Returns how much longer a write should wait for its answer although its deadline has passed. That is its overtime, and twice a stall
+   * of this process's event loop, which can hold up both the request and the answer.
    */
   graceMs(operation: Operation, nowMs: number): number {
     const { state, isWrite, sentAtMs, endsAtMs } = operation;
-    if (nowMs < endsAtMs || this.#stalledAtMs < sentAtMs || state !== 'sent' || !isWrite) return 0;
+    if (nowMs < endsAtMs || state !== 'sent' || !isWrite) return 0;
     if (operation.isUnsent || !operation.isUnderLoad) return 0;
-    return Math.max(0, endsAtMs + 2 * this.#stallMs - nowMs);
+    const stallMs = this.#stalledAtMs < sentAtMs ? 0 : this.#stallMs;
+    return Math.max(0, endsAtMs + operation.overtimeMs + 2 * stallMs - nowMs);
   }
 
   /** Returns the failure to report. One that counts replicas, or leaves the outcome open, says more than that there is overload. */

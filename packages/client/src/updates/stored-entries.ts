@@ -55,7 +55,7 @@ export class StoredEntries {
   /** Explains a time-out between two operations, if those before it may have waited for the cluster. */
   loadRemark(): string {
     const { overload, ports } = this.#attempts;
-    return overload.wasSeenLately(ports.clock.monotonicMs()) ? '; the cluster is overloaded' : '';
+    return overload.remark(ports.clock.monotonicMs());
   }
 
   #run<T>(operation: Operation<T>): Promise<T> {

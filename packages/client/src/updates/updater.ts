@@ -7,6 +7,7 @@ import {
   lateError,
   nameOfType,
   notApplied,
+  overtimeMsOf,
   type WaitBounds,
   type Waits,
 } from '@kv/arguments';
@@ -45,6 +46,7 @@ interface UpdateCall<V extends AnyEncoding> {
   /** The new expiry. Without it the key keeps its current one. */
   readonly lifetime: Lifetime | undefined;
   readonly timeoutMs: number;
+  readonly overtimeMs: number;
   readonly signal: AbortSignal | undefined;
   readonly endsAtMs: () => number;
 }
@@ -99,7 +101,8 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
     const endsAtMs = (): number =>
       Math.max(calledAtMs, ownTimeoutMs === undefined ? this.#queues.advancedAtMs(name) : calledAtMs) +
       timeoutMs;
-    return { key, name, change, lifetime, timeoutMs, signal: checkedSignal(signal), endsAtMs };
+    const overtimeMs = ownTimeoutMs === undefined ? overtimeMsOf(timeoutMs) : 0;
+    return { key, name, change, lifetime, timeoutMs, overtimeMs, signal: checkedSignal(signal), endsAtMs };
   }
 
   /**
@@ -152,9 +155,9 @@ export class Updater<K extends AnyEncoding, V extends AnyEncoding> {
   }
 
   /** @throws KvError `timeout` if so little time is left that a write would probably end `unknown` */
-  #boundsOf({ endsAtMs, timeoutMs, signal }: UpdateCall<V>, conflicts: number): Bounds {
+  #boundsOf({ endsAtMs, timeoutMs, overtimeMs, signal }: UpdateCall<V>, conflicts: number): Bounds {
     const leftMs = endsAtMs() - this.#ports.clock.monotonicMs();
-    if (leftMs > timeoutMs * updateReserveShare) return { timeoutMs: Math.ceil(leftMs), signal };
+    if (leftMs > timeoutMs * updateReserveShare) return { timeoutMs: Math.ceil(leftMs), overtimeMs, signal };
     const cause =
       conflicts === 0 ? '' : `: the key changed ${conflicts} times between its read and its write`;
     throw lateError(
