@@ -111,6 +111,9 @@ export const reserveLatencyMsMax = 750;
 /** An operation with little time, such as a transaction's commit, keeps only this share of it in reserve, but at least half of the usual reserve. */
 export const reserveShareMax = 0.6;
 
+/** A longer stall of the event loop, as in a suspended machine, prolongs a write by no more than one of this length. */
+export const stallMsMax = 3_000;
+
 /** While a client sheds operations, it takes the latency to be at least this, because its own event loop is busy with their callers. */
 export const sheddingLatencyMsMin = 350;
 

@@ -107,6 +107,17 @@ it.each([
   expect(errors.filter(({ outcome }) => outcome === 'unknown')).toHaveLength(unknown);
 });
 
+it('a write does not wait for hours because its machine was suspended', async () => {
+  const { cluster, meet, burst } = await openClient();
+  meet(200, 'hang');
+  let errors: KvError[] = [];
+  void burst(200).then((all) => (errors = all));
+  await cluster.timers.advanceAsync(100);
+  (cluster.ports.clock as ManualClock).advance(3_600_000);
+  await cluster.timers.advanceAsync(100);
+  expect(errors).toHaveLength(200);
+});
+
 it('a burst that stalls the event loop until its deadline is told of the overload', async () => {
   const { cluster, burst } = await openClient();
   const ended = burst(200);

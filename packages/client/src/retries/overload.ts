@@ -12,6 +12,7 @@ import {
   reserveShare,
   reserveShareMax,
   sheddingLatencyMsMin,
+  stallMsMax,
   updateWindowFirst,
 } from '../limits.js';
 import type { Operation } from '../operations/base-operation.js';
@@ -68,7 +69,7 @@ export class Overload {
     if (stallMs > lateUnderLoadMs && (operations > updateWindowFirst || this.wasSeenLately(nowMs - stallMs)))
       this.#seenAtMs = nowMs;
     const isInSeries = nowMs - stallMs - this.#stalledAtMs < congestedMs;
-    this.#stallMs = Math.max(stallMs, isInSeries ? this.#stallMs : 0);
+    this.#stallMs = Math.min(stallMsMax, Math.max(stallMs, isInSeries ? this.#stallMs : 0));
     this.#stalledAtMs = nowMs;
   }
 
@@ -79,7 +80,9 @@ export class Overload {
   graceMs(operation: Operation, nowMs: number): number {
     const { state, isWrite, sentAtMs, endsAtMs } = operation;
     if (nowMs < endsAtMs || state !== 'sent' || !isWrite) return 0;
-    if (operation.isUnsent || !operation.isUnderLoad) return 0;
+    // The load may be over by now, but the node still goes by the time that it was told.
+    const wasGivenOvertime = sentAtMs + operation.timeoutMs > endsAtMs + 1;
+    if (operation.isUnsent || !(operation.isUnderLoad || wasGivenOvertime)) return 0;
     const stallMs = this.#stalledAtMs < sentAtMs ? 0 : this.#stallMs;
     return Math.max(0, endsAtMs + operation.overtimeMs + 2 * stallMs - nowMs);
   }
