@@ -101,7 +101,12 @@ async function measureCurve({ name, root }, load) {
   const longMs = Number(options.seconds) * 1_000;
   try {
     await worker.call('connect', { root, endpoints: servers.endpoints });
-    await worker.call('measure', { load, inFlight: saturating[load], forMs: longMs });
+    // V8 needs about half a minute to compile the nodes' code on two cores.
+    await worker.call('measure', {
+      load,
+      inFlight: saturating[load],
+      forMs: longMs * (root === undefined ? 1 : 5),
+    });
     const curve = [];
     for (const inFlight of inFlightOf(load)) {
       // Only a load beyond saturation has to outlast the time-out.
