@@ -100,8 +100,7 @@ export function createMemberService(
     },
     update: async (message) => {
       const result = await runForwarded(parts, message);
-      const loopDelayMs = Math.round(loopDelay?.currentMs() ?? 0);
-      return { header: reply(), loopDelayMs, ...result };
+      return { header: reply(), loopDelayMs: Math.round(loopDelay?.currentMs() ?? 0), ...result };
     },
     notices: async (request) => {
       checkedHeader(request.header, options);
