@@ -31,6 +31,7 @@ function item(random: SeededRandom) {
     consistency: random.below(5),
     ttlMs: random.pick(edges),
     omitPrevious: random.below(2) === 0,
+    urgent: random.below(2) === 0 ? true : undefined,
     stampAbove: time,
     serverTime: time,
     version,
@@ -46,6 +47,8 @@ function item(random: SeededRandom) {
     [random.pick(sessionOperationNames)]: fields,
   };
 }
+
+const optionalDefaults: Readonly<Record<string, unknown>> = { ttlMs: 0, urgent: false };
 
 /** The decoder of ts-proto must read the same fields from every message that the session reader accepts. */
 export const sessionRequest: Target = {
@@ -88,10 +91,10 @@ export const sessionRequest: Target = {
         fields.request === undefined ? {} : operation[fields.request]!,
       )) {
         const own = fields[(name === 'version' ? 'ticket' : name) as keyof OperationFields];
-        // The reader gives text as its bytes, and an absent time to live as 0.
+        // The reader gives text as its bytes, and an absent optional field as its default.
         const asGenerated = own instanceof Uint8Array ? Buffer.from(own) : own;
         const told = typeof value === 'string' ? Buffer.from(own as Uint8Array).toString() : asGenerated;
-        equal(JSON.stringify(told), JSON.stringify(name === 'ttlMs' ? (value ?? 0) : value), name);
+        equal(JSON.stringify(told), JSON.stringify(value ?? optionalDefaults[name]), name);
       }
     }
     return true;
