@@ -202,7 +202,8 @@ function flat({ id, timeoutMs, ...requests }: Operation): OperationFields {
   const ticket = requests.put?.ticket ?? requests.delete?.ticket ?? requests.replicaWrite?.version;
   const { ttlMs = 0 } = asked as { ttlMs?: number };
   const by = Buffer.from(requests.increment?.by ?? '');
-  return plain({ ...defaults, ...asked, ttlMs, by, ticket, id, timeoutMs, request });
+  const urgent = requests.putIf?.urgent ?? false;
+  return plain({ ...defaults, ...asked, urgent, ttlMs, by, ticket, id, timeoutMs, request });
 }
 
 /** Fields and nothing else, to be compared. */
