@@ -94,6 +94,10 @@ export const windowCut = 3 / 4;
 export const windowDoublingMs = 1_500;
 export const congestedMs = 2_000;
 
+/** An operation that has failed `starvingFailures` times waits in no window that holds less than `fewOperations`. */
+export const starvingFailures = 3;
+export const fewOperations = 8;
+
 /** The longest pause after a refusal for load, of the operation and of its window. */
 export const refusedPauseMsMax = 500;
 

@@ -7,9 +7,11 @@
  */
 import {
   congestedMs,
+  fewOperations,
   lateAnswerMs,
   overloadedRetryMs,
   refusedPauseMsMax,
+  starvingFailures,
   windowCut,
   windowDoublingMs,
   windowMax,
@@ -20,6 +22,7 @@ import { type Placed, WaitingLine } from './waiting-line.js';
 export interface Windowed extends Placed {
   /** How many small operations this one counts as. */
   readonly weight: number;
+  readonly failures: number;
   /** When the attempt was sent, by the monotonic clock. */
   readonly sentAtMs: number;
   /** Called when an operation that has waited may be sent. It leaves at once if it has too little time left. */
@@ -68,7 +71,10 @@ export class Window {
    * @param goesAhead Whether it has had its turn in the line already.
    */
   enter(operation: Windowed, goesAhead: boolean, nowMs: number): boolean {
-    if (this.waiting > 0 || this.#inFlight >= this.#size) {
+    // A window of one could keep a much refused operation behind a few slow ones until its deadline, although this client causes no burst.
+    const isStarving =
+      operation.failures >= starvingFailures && this.waiting + this.#inFlight < fewOperations;
+    if (!isStarving && (this.waiting > 0 || this.#inFlight >= this.#size)) {
       this.#line.add(operation, goesAhead);
       return false;
     }

@@ -57,7 +57,9 @@ export class Overload {
     const isShedding = nowMs - this.#shedAtMs < congestedMs;
     const latencyMs = Math.max(window!.slowestMs(nowMs), isShedding ? sheddingLatencyMsMin : 0);
     const usualMs = reserveLatencies * Math.min(latencyMs, reserveLatencyMsMax);
-    const reserveMs = Math.min(usualMs, Math.max(bounds.timeoutMs * reserveShareMax, usualMs / 2));
+    // Giving up a commit would waste its transaction's reads, so its overtime counts towards the reserve.
+    const neededMs = usualMs - (bounds.stage === 'later' ? operation.overtimeMs : 0);
+    const reserveMs = Math.max(usualMs / 2, Math.min(neededMs, bounds.timeoutMs * reserveShareMax));
     if (endsAtMs - nowMs >= Math.max(bounds.timeoutMs * reserveShare, reserveMs)) return false;
     // Only a long wait renews this state. Otherwise operations with short time-outs could keep it up for ever.
     if (nowMs - operation.beganAtMs > reserveLatencyMsMax) this.#shedAtMs = nowMs;
