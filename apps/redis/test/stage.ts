@@ -38,7 +38,7 @@ export function createStage(clusterOptions: Parameters<typeof testCluster>[0] = 
   });
   afterEach(async () => {
     for (const act of acts.splice(0).reverse()) await act();
-    await cluster.client().clear();
+    await cluster.client({ timeoutMs: patient.timeoutMs }).clear();
     expect(defects.splice(0)).toEqual([]);
   });
   afterAll(() => cluster.stop());

@@ -145,6 +145,16 @@ it.each([
   ).toBe(end);
 });
 
+it('a much refused operation is not held up by a slow one in a small window', async () => {
+  const { cluster, client, meet } = await openClient();
+  meet(3, refusal);
+  meet(1, { slowMs: 4_500 });
+  const refused = client.increment('refused');
+  while (cluster.faults.increment.length > 1) await cluster.timers.advanceAsync(5);
+  const slow = client.increment('slow').catch(() => undefined);
+  expect(await cluster.settle(Promise.race([refused.then(() => 'refused'), slow]))).toBe('refused');
+});
+
 it('a burst of transactions reads little more than it can commit', async () => {
   const { cluster, client, sent } = await openClient();
   cluster.faults.commit.push(...new Array<Fault>(2_000).fill({ slowMs: 1_000 }));
