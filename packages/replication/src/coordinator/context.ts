@@ -40,6 +40,11 @@ export interface CoordinatorPorts {
    * offered.
    */
   readonly featureRefusal?: ((feature: Feature) => KvError | undefined) | undefined;
+  /**
+   * Returns whether every member's last statement names the fourth level of rule 36, which allows homes, the next stamp and large
+   * commits. Without this port none of them is used.
+   */
+  readonly isAtFourthLevel?: (() => boolean) | undefined;
   /** Returns why eviction has made no room, for the message of `memory-full`. It returns undefined if this member evicts nothing. */
   readonly whyNoRoom?: (() => string | undefined) | undefined;
   /** Without a forwarder, this member queues all its updates itself. */

@@ -180,6 +180,7 @@ function createContext(
     timestamps: ports.timestamps,
     purgeFloor: ports.purgeFloor,
     featureRefusal: ports.featureRefusal,
+    isAtFourthLevel: ports.isAtFourthLevel,
     whyNoRoom: ports.whyNoRoom,
     forwarder: ports.forwarder,
     health: ports.health,
