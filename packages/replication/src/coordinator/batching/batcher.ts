@@ -2,9 +2,11 @@ import { batchBytesMax, batchOperationsMax, recordsReturnedMax } from '../../lim
 import { type Context, partitionOfKey, requiredFor } from '../context.js';
 import type { Comparisons } from '../reads/comparisons.js';
 import type { Read } from '../reads/read.js';
+import type { Round } from '../updates/round.js';
 import type { Write } from '../writes/write.js';
 import { ReadBatch } from './read-batch.js';
 import type { ReplicaSet } from './replica-set.js';
+import { RoundBatch } from './round-batch.js';
 import { canExpect, WriteBatch } from './write-batch.js';
 
 interface ReplicaSetWithBatches extends ReplicaSet {
@@ -13,6 +15,7 @@ interface ReplicaSetWithBatches extends ReplicaSet {
   /** The open batches of writes whose callers want the previous value. */
   readonly replacements: Open<WriteBatch>;
   readonly reads: Open<ReadBatch>;
+  readonly rounds: Open<RoundBatch>;
 }
 
 /** Open batches, indexed by the number of replies that they require. */
@@ -72,6 +75,15 @@ export class Batcher {
     batch.add(read, key.length);
   }
 
+  round(round: Round): void {
+    const bytes = round.question.bytesOf(round.ballot);
+    const replicaSet = this.#replicaSetOf(round.ballot.key);
+    let batch = replicaSet.rounds[requiredFor(this.context, 'quorum')];
+    if (batch === undefined || !batch.isLike(round) || !hasRoom(batch, bytes, true))
+      batch = this.#begun(replicaSet.rounds, new RoundBatch(this.context, replicaSet));
+    batch.add(round, bytes);
+  }
+
   /** Registers a new batch, which is flushed as soon as the code that runs now has finished. */
   #begun<Batch extends Flushing>(open: Open<Batch>, batch: Batch): Batch {
     open[batch.required] = batch;
@@ -102,7 +114,7 @@ export class Batcher {
         members,
         joint,
         hasSelf: (joint?.old ?? members).includes(this.context.placement.self),
-        ...{ writes: [], replacements: [], reads: [] },
+        ...{ writes: [], replacements: [], reads: [], rounds: [] },
       };
       this.#replicaSets.set(name, replicaSet);
       this.#byOwners.set(owners, replicaSet);

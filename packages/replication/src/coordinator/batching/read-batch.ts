@@ -13,8 +13,8 @@ import type { ReplicaSet } from './replica-set.js';
 
 /**
  * A batch of reads. A read is done once enough owners show the same live record, or all show none. One owner sends the whole
- * record, and the others only its head. A record that is deleted, has expired by any clock, has an intent or lies below a
- * promise is left to the read's core.
+ * record, and the others only its head. A record that is deleted, has expired by any clock, or lies below a promise is left
+ * to the read's core. So is an intent, unless the queue of its key reads it.
  */
 export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
   readonly #comparisons: Comparisons;
@@ -71,7 +71,7 @@ export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
     const whole = this.#whole;
     if (whole === undefined || whole.answers.isNone) return true;
     const record = whole.answers.recordAt(whole.first + index);
-    if (record === undefined ? !whole.answers.isAbsent(whole.first + index) : !this.#isAlive(record))
+    if (record === undefined ? !whole.answers.isAbsent(whole.first + index) : !this.#isResult(record, read))
       return false;
     const { isShownToo } = this.context.decisions;
     for (const heard of this.heard) {
@@ -84,10 +84,11 @@ export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
   }
 
   /**
-   * Returns whether the record is alive by the read's time, this member's wall clock and the time of every reply (rules 16, 38).
+   * Returns whether the read may return the record. An entry must be alive by the read's time, this member's wall clock and the time of every reply (rules 16, 38).
    */
-  #isAlive(record: RecordView): boolean {
-    if (record.tombstone || record.hasIntent) return false;
+  #isResult(record: RecordView, read: Read): boolean {
+    if (record.hasIntent) return read.isOfQueue;
+    if (record.tombstone) return false;
     if (record.expiresAtMs === 0) return true;
     let latest = (this.#time ??= serverTime(this.context));
     if (this.#request!.at > latest) latest = this.#request!.at;
@@ -101,6 +102,7 @@ export class ReadBatch extends Batch<Read, ReadAnswer, ReadAnswers> {
     // A purged record has a version too, and only the core looks for that.
     if (record === undefined && (read.wantsVersion || read.isOfQueue)) return false;
     if (record === undefined) read.resolve({ serverTime: this.#time, found: false, version: undefined });
+    else if (record.hasIntent) read.meetIntent(record, this.#time);
     else {
       const { value, expiresAtMs } = record;
       const version = read.wantsVersion ? record.stamp : record.version;

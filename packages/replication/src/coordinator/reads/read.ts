@@ -183,13 +183,13 @@ export class Read extends Operation<ReadInput, ReadEffect, GetResult> {
     }
     const { record } = result;
     const { value, version, expiresAtMs } = record;
-    if (record.hasIntent) this.#meetIntent(record, time);
+    if (record.hasIntent) this.meetIntent(record, time);
     else if (isOutlived(this.context, [record], this.elapsedMs())) this.reject(staleTimeError());
     else this.resolve({ serverTime: time, found: true, value, version, expiresAtMs });
   }
 
   /** A strong read waits for the transaction, and a read at ONE shows the old entry (rules 54 and 55). */
-  #meetIntent(record: RecordView, time: Timestamp): void {
+  meetIntent(record: RecordView, time: Timestamp): void {
     if (this.isOfQueue) {
       const { value, version } = record;
       this.resolve({ serverTime: time, found: true, value, version, expiresAtMs: 0, hasIntent: true });

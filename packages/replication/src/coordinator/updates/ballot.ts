@@ -1,9 +1,8 @@
-/** The messages of one ballot (rules 26 and 27). They travel in the batches of reads and writes, with those of other keys. */
-import { compareVersions, type Timestamp, type Version, zeroTimestamp } from '@kv/hlc';
-import { encodeIntent, type RecordFields } from '@kv/storage';
+/** The messages of one ballot (rules 26 and 27). */
+import { compareVersions, type Timestamp, zeroTimestamp } from '@kv/hlc';
+import { encodeIntent, recordBytesOf, type RecordFields } from '@kv/storage';
 
-import { ballotLeaseMs } from '../../limits.js';
-import type { ReadRequest } from '../../messages/channel.js';
+import { ballotLeaseMs, batchBytesMax, recordsReturnedMax } from '../../limits.js';
 import {
   heldBy,
   isShown,
@@ -12,85 +11,77 @@ import {
   tellsVersion,
   type WriteAnswer,
 } from '../../messages/replies.js';
-import { type Context, ownersOf, partitionOfKey, readTime, requiredFor } from '../context.js';
-import { type Question, Round } from './round.js';
+import { type Context, latestTime, partitionOfKey } from '../context.js';
+import type { Ballot, Question } from './round.js';
 import type { KeyState } from './update.js';
 
-export interface Ballot {
-  readonly key: Uint8Array;
-  readonly stamp: Version;
-  /** The deadline on the monotonic clock. */
-  readonly deadlineAtMs: number;
-}
+/** Asks the owners to promise ballots, and to show the heads of their records. */
+export const promising = askingForPromises({ wantValues: false });
+export const promisingWithValues = askingForPromises({ wantValues: true });
 
-type Asking = Pick<Question<unknown>, 'first'>;
-
-/**
- * Returns this member and just enough other owners for a quorum, because messages and syncs are most of a ballot's cost. All keys of
- * a turn choose the same owners. Returns undefined if all owners are to be asked.
- */
-export function leastOwners(context: Context, key: Uint8Array): readonly number[] | undefined {
-  const { placement, ownerOrder } = context;
-  const { owners, joint } = ownersOf(context, partitionOfKey(context, key));
-  const required = requiredFor(context, 'quorum');
-  if (joint !== undefined || owners.length <= required || !owners.includes(placement.self)) return undefined;
-  const members = owners.toSorted((a, b) => a - b);
-  return ownerOrder.of({ members, hasSelf: true, joint }, placement.self, 1).slice(0, required);
-}
-
-/** Asks the owners to promise the ballot. Unless `wantValues` is set, they show only the heads of their records. */
-export function askForPromises(
-  context: Context,
-  ballot: Ballot,
-  { first, wantValues }: Asking & { readonly wantValues: boolean },
-): Round<ReadAnswer> {
-  const request = promiseRequest(context, ballot, wantValues);
-  return new Round<ReadAnswer>(context, ballot.key, {
-    first,
-    send: (channel, receiver) => channel.read(request, receiver),
-    agrees: (answer) => isPromised(ballot, answer),
-    objects: (answer) => isShown(answer) && !isPromised(ballot, answer),
-    patienceMs: context.options.softTimeoutMs,
-  });
-}
-
-/**
- * Asks the owners to store the state under the ballot. Owners that the quorum did not need get the record a moment later, as with a
- * plain write.
- */
-export function askToAccept(
-  context: Context,
-  ballot: Ballot,
-  { first, state }: Asking & { readonly state: KeyState },
-): Round<WriteAnswer> {
-  const { key, stamp, deadlineAtMs } = ballot;
-  const records = context.records.encodeAll([recordOf(state, { key, stamp })]);
-  const request = {
-    records,
-    count: 1,
-    wantPrevious: false,
-    expected: undefined,
-    deadlineAtMs,
-    isAlone: false,
+function askingForPromises({ wantValues }: { readonly wantValues: boolean }): Question<ReadAnswer> {
+  return {
+    message(context, ballots) {
+      const request = {
+        keys: ballots.map(({ key }) => key),
+        ballots: ballots.map(({ stamp }) => stamp),
+        at: latestTime(context),
+        wantValues,
+        deadlineAtMs: latestDeadline(ballots),
+        isAlone: false,
+      };
+      return { send: (channel, receiver) => channel.read(request, receiver) };
+    },
+    bytesOf: ({ key }) => (wantValues ? batchBytesMax / recordsReturnedMax : key.length),
+    agrees: (answer, ballot) => isPromised(ballot, answer),
+    objects: (answer, ballot) => isShown(answer) && !isPromised(ballot, answer),
+    patienceMs: ({ options }) => options.softTimeoutMs,
   };
-  const round = new Round<WriteAnswer>(context, key, {
-    first,
-    send: (channel, receiver) => channel.write(request, receiver),
-    agrees: tellsVersion,
-    objects: ({ kind }) => kind === 'promised' || kind === 'below-floor',
-    // An owner that is only slow still holds the lease, and its answer saves the batch from a race with another coordinator.
-    patienceMs: ballotLeaseMs,
-  });
-  void round.isAgreed.then(() => context.deferred.soon.add(records, 1, round.spared));
-  return round;
 }
+
+/** A ballot with the record that it writes. */
+export interface Proposal extends Ballot {
+  readonly record: RecordFields;
+  /** Is false for a write without promises (rule 61). */
+  readonly hasLeases: boolean;
+}
+
+export function proposalOf(ballot: Ballot, state: KeyState, hasLeases: boolean): Proposal {
+  const { key, stamp, deadlineAtMs } = ballot;
+  return { key, stamp, deadlineAtMs, record: recordOf(state, ballot), hasLeases };
+}
+
+/** Asks the owners to store the records of ballots. */
+export const accepting: Question<WriteAnswer, Proposal> = {
+  message(context, proposals) {
+    const request = {
+      records: context.records.encodeAll(proposals.map(({ record }) => record)),
+      count: proposals.length,
+      wantPrevious: false,
+      expected: undefined,
+      deadlineAtMs: latestDeadline(proposals),
+      isAlone: false,
+    };
+    return {
+      send: (channel, receiver) => channel.write(request, receiver),
+      defer: (members) => context.deferred.soon.add(request.records, request.count, members),
+    };
+  },
+  bytesOf: ({ record }) => recordBytesOf(record),
+  agrees: tellsVersion,
+  objects: ({ kind }) => kind === 'promised' || kind === 'below-floor',
+  // An owner that is only slow still holds the lease, and its answer saves the batch from a race with another coordinator.
+  patienceMs: ({ options }, { hasLeases }) => (hasLeases ? ballotLeaseMs : options.softTimeoutMs),
+};
 
 /** Ends the leases of a ballot that was given up, by sending a ballot too low for any owner to promise. The answers are ignored. */
 export function withdraw(context: Context, ballot: Ballot): void {
   const stamp = { timestamp: zeroTimestamp, node: ballot.stamp.node };
-  const request = promiseRequest(context, { ...ballot, stamp }, false);
-  for (const member of context.placement.owners(partitionOfKey(context, ballot.key)))
-    context.replica(member)?.read(request, { onAnswers: () => undefined });
+  const message = promising.message(context, [{ ...ballot, stamp }]);
+  for (const member of context.placement.owners(partitionOfKey(context, ballot.key))) {
+    const channel = context.replica(member);
+    if (channel !== undefined) message.send(channel, { onAnswers: () => undefined });
+  }
 }
 
 export function isPromised({ stamp }: Ballot, answer: ReadAnswer): boolean {
@@ -124,9 +115,8 @@ function recordOf(state: KeyState, { key, stamp }: Pick<Ballot, 'key' | 'stamp'>
   return { key, value: both, version: after.version, stamp, operationId, hasIntent: true };
 }
 
-function promiseRequest(context: Context, ballot: Ballot, wantValues: boolean): ReadRequest {
-  const { key, stamp, deadlineAtMs } = ballot;
-  return { keys: [key], ballots: [stamp], at: readTime(context), wantValues, deadlineAtMs, isAlone: false };
+function latestDeadline(ballots: readonly Ballot[]): number {
+  return ballots.reduce((latestMs, { deadlineAtMs }) => Math.max(latestMs, deadlineAtMs), 0);
 }
 
 const noBytes = new Uint8Array(0);

@@ -1,4 +1,9 @@
-/** One request to the owners of a key, either to promise a ballot or to accept a record. */
+/**
+ * One question to the owners of a key, either to promise a ballot or to accept a record. The first request travels with those of other keys
+ * (`round-batch.ts`).
+ */
+import type { Version } from '@kv/hlc';
+
 import { roundResendMs } from '../../limits.js';
 import type { Answers, AnswersReceiver } from '../../messages/answers.js';
 import type { ReplicaChannel } from '../../messages/channel.js';
@@ -6,59 +11,86 @@ import { notSent, perhapsSent, type Unreachable } from '../../messages/replies.j
 import { countOwners } from '../../quorum/consistency-level.js';
 import { type Failure, judgeFailure } from '../../quorum/failure.js';
 import { incarnationOf, Incarnations, type Telling } from '../../quorum/incarnations.js';
-import { type Context, ownersOf, partitionOfKey, requiredFor } from '../context.js';
-import type { Waiting } from '../soft-timeouts.js';
+import type { ReplicaSet } from '../batching/replica-set.js';
+import { type Context, requiredFor } from '../context.js';
 
-export interface Question<Answer> {
-  send(channel: ReplicaChannel, receiver: AnswersReceiver<Answers<Answer>>): void;
-  /**
-   * These owners are asked at once, and the others only if one of them is late or does not agree. If it is undefined,
-   * all are asked at once.
-   */
-  readonly first: readonly number[] | undefined;
-  /** Returns whether the answer counts towards the quorum. */
-  agrees(answer: Answer | Unreachable): boolean;
-  /** Returns whether the answer shows something newer in the way, so that another ballot may do better. */
-  objects(answer: Answer | Unreachable): boolean;
-  /** How long the round waits for silent owners after an objection, or once no quorum can agree. */
-  readonly patienceMs: number;
+export interface Ballot {
+  readonly key: Uint8Array;
+  readonly stamp: Version;
+  /** The deadline on the monotonic clock. */
+  readonly deadlineAtMs: number;
 }
 
-export class Round<Answer extends Telling & { readonly kind: string }>
-  implements Waiting, AnswersReceiver<Answers<Answer>>
-{
-  /** Whether a quorum has agreed. Never rejects. */
+export type AnyAnswer = Telling & { readonly kind: string };
+
+/** The owners that are asked at once. The others are asked only if one of these is late or does not agree. */
+export type AskedFirst = 'all' | 'quorum' | readonly number[];
+
+export interface Question<Answer, Asked extends Ballot = Ballot> {
+  /** Builds one request for all these ballots. */
+  message(context: Context, ballots: readonly Asked[]): Message<Answer>;
+  /** Returns how much of a message the ballot, or the answer to it, may fill. */
+  bytesOf(ballot: Asked): number;
+  /** Returns whether the answer counts towards the quorum. */
+  agrees(answer: Answer | Unreachable, ballot: Asked): boolean;
+  /** Returns whether the answer shows something newer in the way, so that another ballot may do better. */
+  objects(answer: Answer | Unreachable, ballot: Asked): boolean;
+  /** Returns how long the round waits for silent owners after an objection, or once no quorum can agree. */
+  patienceMs(context: Context, ballot: Asked): number;
+}
+
+export interface Message<Answer> {
+  send(channel: ReplicaChannel, receiver: AnswersReceiver<Answers<Answer>>): void;
+  /** Sends the request a moment later to the owners that the quorum did not need. */
+  defer?(members: readonly number[]): void;
+}
+
+export class Round<
+  Answer extends AnyAnswer = AnyAnswer,
+  Asked extends Ballot = Ballot,
+> implements AnswersReceiver<Answers<Answer>> {
+  readonly question: Question<Answer, Asked>;
+  readonly ballot: Asked;
+  readonly first: AskedFirst;
+  /** Whether a quorum has agreed. Rejects only if the request cannot be encoded. */
   readonly isAgreed: Promise<boolean>;
+  reject!: (error: unknown) => void;
+  asked: readonly number[] = nobody;
   /** The owners that were not asked. */
-  spared: readonly number[];
+  spared: readonly number[] = nobody;
   /** Is true if an owner was asked twice. Its refusal then does not prove that it stored nothing. */
   wasResent = false;
   readonly #context: Context;
-  readonly #question: Question<Answer>;
-  readonly #placed: ReturnType<typeof ownersOf>;
   readonly #required: number;
+  #owners!: ReplicaSet;
   /** The answers in the order of the owners, with undefined for an owner that has not answered. */
-  readonly #answers: (Answer | Unreachable | undefined)[];
+  #answers!: (Answer | Unreachable | undefined)[];
   readonly #incarnations: Incarnations;
+  #message: Message<Answer> | undefined;
   #decide: ((isAgreed: boolean) => void) | undefined;
   #cancelTimer: (() => void) | undefined;
   #cancelResend: (() => void) | undefined;
   #onComplete: (() => void) | undefined;
 
-  constructor(context: Context, key: Uint8Array, question: Question<Answer>) {
+  constructor(context: Context, question: Question<Answer, Asked>, ballot: Asked, first: AskedFirst) {
     this.#context = context;
-    this.#question = question;
-    this.#placed = ownersOf(context, partitionOfKey(context, key));
-    this.#answers = this.#placed.owners.map(() => undefined);
+    this.question = question;
+    this.ballot = ballot;
+    this.first = first;
     this.#required = requiredFor(context, 'quorum');
     this.#incarnations = new Incarnations(context.decisions);
-    this.isAgreed = new Promise((resolve) => (this.#decide = resolve));
-    const { owners } = this.#placed;
-    const { first = owners } = question;
-    this.spared = owners.filter((member) => !first.includes(member));
-    context.softTimeouts.add(this, context.clock.monotonicMs());
-    this.#ask(first);
-    if (this.#answers.includes(notSent)) this.#judge();
+    this.isAgreed = new Promise((resolve, reject) => {
+      this.#decide = resolve;
+      this.reject = reject;
+    });
+  }
+
+  /** The batch calls this just before it sends the first request. */
+  begin(owners: ReplicaSet, { asked, spared }: Pick<Round, 'asked' | 'spared'>): void {
+    this.#owners = owners;
+    this.#answers = owners.members.map(() => undefined);
+    this.asked = asked;
+    this.spared = spared;
   }
 
   get isOver(): boolean {
@@ -75,7 +107,7 @@ export class Round<Answer extends Telling & { readonly kind: string }>
   }
 
   get isContended(): boolean {
-    return this.answers.some((answer) => this.#question.objects(answer));
+    return this.answers.some((answer) => this.question.objects(answer, this.ballot));
   }
 
   /** Resolves once every owner has answered, or has failed to. */
@@ -89,17 +121,17 @@ export class Round<Answer extends Telling & { readonly kind: string }>
    */
   failure(
     required = this.#required,
-    counts = (answer: Answer | Unreachable): boolean => this.#question.agrees(answer),
+    counts = (answer: Answer | Unreachable): boolean => this.#agrees(answer),
   ): Failure | undefined {
     const received = this.#count((answer) => answer !== undefined && counts(answer));
     if (received >= required) return undefined;
-    const owners = this.#placed.owners.length;
+    const owners = this.#owners.members.length;
     return judgeFailure({ why: 'no-quorum', owners, required, received, answers: this.answers });
   }
 
   onAnswers(from: number, answers: Answers<Answer>, first: number): void {
     const answer = answers.answerAt(first);
-    this.#answers[this.#placed.owners.indexOf(from)] ??= answer;
+    this.#answers[this.#owners.members.indexOf(from)] ??= answer;
     if (answers.isNone) this.#context.ownerOrder.wasLate(from);
     if (this.#incarnations.hear(answer)) this.#sift();
     if (this.#decide !== undefined) this.#judge();
@@ -124,29 +156,31 @@ export class Round<Answer extends Telling & { readonly kind: string }>
   }
 
   #silentOwners(): number[] {
-    return this.#placed.owners.filter(
+    return this.#owners.members.filter(
       (member, place) => this.#answers[place] === undefined && !this.spared.includes(member),
     );
   }
 
   #askSpared(): void {
     const { spared } = this;
-    this.spared = [];
+    this.asked = this.#owners.members;
+    this.spared = nobody;
     this.#ask(spared);
     if (!this.isOver) this.#judge();
   }
 
   #ask(members: readonly number[]): void {
+    this.#message ??= this.question.message(this.#context, [this.ballot]);
     for (const member of members) {
       const channel = this.#context.replica(member);
-      if (channel !== undefined) this.#question.send(channel, this);
-      else this.#answers[this.#placed.owners.indexOf(member)] = notSent;
+      if (channel !== undefined) this.#message.send(channel, this);
+      else this.#answers[this.#owners.members.indexOf(member)] = notSent;
     }
   }
 
   /** Rule 15: the answer of an older incarnation counts for nothing. */
   #sift(): void {
-    for (const [place, member] of this.#placed.owners.entries()) {
+    for (const [place, member] of this.#owners.members.entries()) {
       const answer: Telling | undefined = this.#answers[place];
       if (
         answer?.incarnations !== undefined &&
@@ -157,19 +191,22 @@ export class Round<Answer extends Telling & { readonly kind: string }>
   }
 
   #judge(): void {
-    const question = this.#question;
-    if (this.#count((answer) => answer !== undefined && question.agrees(answer)) >= this.#required)
-      this.#end(true);
+    if (this.#count((answer) => this.#agrees(answer)) >= this.#required) this.#end(true);
     else if (this.isComplete) this.#end(false);
     else if (this.spared.length > 0) {
-      if (this.answers.some((answer) => !question.agrees(answer))) this.#askSpared();
+      if (this.#answers.some((answer) => answer !== undefined && !this.#agrees(answer))) this.#askSpared();
     } else if (this.#isInDoubt()) {
-      this.#cancelTimer ??= this.#context.timers.after(question.patienceMs, () => this.#end(false));
+      const patienceMs = this.question.patienceMs(this.#context, this.ballot);
+      this.#cancelTimer ??= this.#context.timers.after(patienceMs, () => this.#end(false));
     }
   }
 
+  #agrees(answer: Answer | Unreachable | undefined): boolean {
+    return answer !== undefined && this.question.agrees(answer, this.ballot);
+  }
+
   #isInDoubt(): boolean {
-    const hopeful = this.#count((answer) => answer === undefined || this.#question.agrees(answer));
+    const hopeful = this.#count((answer) => answer === undefined || this.#agrees(answer));
     return hopeful < this.#required || this.isContended;
   }
 
@@ -181,10 +218,12 @@ export class Round<Answer extends Telling & { readonly kind: string }>
   }
 
   #count(counts: (answer: Answer | Unreachable | undefined) => boolean): number {
-    const { owners, joint } = this.#placed;
+    const { members, joint } = this.#owners;
     return countOwners(
-      owners.filter((_, place) => counts(this.#answers[place])),
+      members.filter((_, place) => counts(this.#answers[place])),
       joint,
     );
   }
 }
+
+const nobody: readonly number[] = [];

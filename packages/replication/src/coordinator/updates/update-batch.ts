@@ -23,17 +23,18 @@ import { isShown, type ReadAnswer, tellsVersion, type WriteAnswer } from '../../
 import { type Context, ownCopy, reportDefect, serverTime } from '../context.js';
 import type { GetResult } from '../requests.js';
 import {
-  askForPromises,
-  askToAccept,
-  type Ballot,
+  accepting,
   highestTold,
   isPromised,
-  leastOwners,
+  promising,
+  promisingWithValues,
+  type Proposal,
+  proposalOf,
   withdraw,
 } from './ballot.js';
 import { chooseBase } from './base.js';
 import type { QueuedUpdate } from './queued-update.js';
-import type { Round } from './round.js';
+import { type AskedFirst, type Ballot, Round } from './round.js';
 import { assertChanges, runUpdates, runUpdatesUpTo } from './run-updates.js';
 import { type Timestamps, timestampUpdates } from './timestamps.js';
 import { Tries, type Try } from './tries.js';
@@ -44,6 +45,10 @@ export interface BatchPorts {
   newest(): Context;
   /** A strong read that shows intents, and fails where it would have to join the queue. */
   read(key: Uint8Array, timeoutMs: number): Promise<GetResult>;
+  /** Sends the first request of a round of the newest view. */
+  send(round: Round): void;
+  /** Returns whether only a few keys have updates in flight. */
+  isQuiet(): boolean;
   /** Returns whether an owner that answers comes before this member for the key's queue. */
   hasBetterOwner(key: Uint8Array): boolean;
   /** Returns a number from 0 to 1. */
@@ -145,12 +150,14 @@ export class UpdateBatch {
     );
     this.#meet(ballot.stamp.timestamp);
     context.counters.ballots += 1;
-    const first = isFirst && !this.#updates.some(waitsForAll) ? leastOwners(context, this.#key) : undefined;
-    const round = askForPromises(context, ballot, { first, wantValues: this.#wantsValues });
+    const first = isFirst && !this.#updates.some(waitsForAll) ? 'quorum' : 'all';
+    const round = new Round(context, this.#wantsValues ? promisingWithValues : promising, ballot, first);
+    this.#ports.send(round);
     const base = (await round.isAgreed) ? this.#baseOf(round, ballot, timestamps) : undefined;
     const run = base && this.#apply(base, timestamps);
-    const promisers = round.spared.length > 0 && context === this.#ports.newest() ? first : undefined;
-    if (run !== undefined && (await this.#accept(ballot, run, promisers))) return true;
+    const promisers = context === this.#ports.newest() ? round.asked : 'all';
+    if (run !== undefined && (await this.#accept(proposalOf(ballot, run.state, true), run, promisers)))
+      return true;
     const mayHaveLeases = !round.isComplete || round.answers.some((answer) => isPromised(ballot, answer));
     if (run === undefined && mayHaveLeases) withdraw(context, ballot);
     for (const answer of round.answers) this.#meet(highestTold(answer));
@@ -235,18 +242,19 @@ export class UpdateBatch {
   // Accept
 
   /**
-   * @param promisers the owners that were asked for their promises, unless all were
-   * @returns whether the updates are answered
+   * Returns whether the updates are answered. A busy node asks all owners at once, because its next read may go to any of them, and one
+   * that lacks the record would cost a second round.
    */
-  async #accept(ballot: Ballot, run: Try, promisers: readonly number[] | undefined): Promise<boolean> {
+  async #accept(proposal: Proposal, run: Try, ifQuiet: AskedFirst): Promise<boolean> {
     let context = this.#ports.newest();
     if (!context.decisions.writesState({ isChanged: run.changes.length > 0 })) {
       for (const update of this.#updates) this.#answer(update, run);
       return true;
     }
     let isTraceless = true;
-    for (let first = promisers; ; first = undefined) {
-      const round = askToAccept(context, ballot, { first, state: run.state });
+    for (let first = this.#ports.isQuiet() ? ifQuiet : 'all'; ; first = 'all') {
+      const round = new Round(context, accepting, proposal, first);
+      this.#ports.send(round);
       if (await round.isAgreed) {
         this.#release(run, round, context);
         return true;

@@ -1,6 +1,7 @@
 /** Where updates enter a coordinator. It outlasts the epochs, so that a change of members never gives a key two queues here. */
 import { nameOf } from '@kv/watch';
 
+import { fewOperations } from '../../limits.js';
 import type { Batcher } from '../batching/batcher.js';
 import { type Caller, promised, type RunningOperation, started } from '../caller.js';
 import { Read } from '../reads/read.js';
@@ -27,6 +28,8 @@ export class Updates {
             started(new Read(current(), { key, level: 'quorum', onPromise: 'fail' }, { timeoutMs }, caller)),
           undefined,
         ),
+      send: (round) => current().round(round),
+      isQuiet: () => this.#queues.size <= fewOperations,
       hasBetterOwner: (key) => {
         const { context } = current();
         return queueOwnersOf(context, key)[0] !== context.placement.self;
