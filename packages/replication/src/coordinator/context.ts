@@ -72,7 +72,9 @@ export interface Lasting {
   readonly pages: PageQueue;
   /** The bytes that all scans together have read ahead. */
   readonly readAhead: { bytes: number };
-  readonly updates: Record<'submit' | 'queue', Submit<UpdateRequest, UpdateResult>>;
+  readonly updates: Record<'submit' | 'queue', Submit<UpdateRequest, UpdateResult>> & {
+    isBusy(key: Uint8Array): boolean;
+  };
   /** Reads a key in the newest view. */
   readonly get: (request: GetRequest, options?: CallOptions) => Promise<GetResult>;
 }

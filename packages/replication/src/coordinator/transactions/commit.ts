@@ -1,7 +1,8 @@
 /**
  * A commit of checks and writes on several keys, step by step (rules 50 to 53). Each step is an update in the queue of its key.
  *
- * 1. prepare: each written key gets an intent if its check holds. Keys that are only checked are looked at
+ * 1. prepare: each written key gets an intent if its check holds. Keys that are only checked are looked at. If a check is in
+ *    doubt, all checks are looked at beforehand
  * 2. confirm: every key is read again. The intents must still be there, and the other keys must be unchanged
  * 3. decide: one conditional write of the transaction's status commits it, and the caller is answered
  * 4. settle: the intents become entries, and the status is deleted (`status.ts`)
@@ -13,17 +14,25 @@
  * one moment. The transaction takes effect at that moment, and a plain write that replaces an intent later is ordered after it.
  */
 import { isKvError, KvError } from '@kv/errors';
-import { compareVersions, type Version } from '@kv/hlc';
+import { compareVersions, physicalMs, type Version } from '@kv/hlc';
 import { type TransactionId, transactionIdNear } from '@kv/storage';
 
 import { errorWithOutcome, untimedError } from '../../errors.js';
 import { decisionReserveMsMax, decisionReserveShare } from '../../limits.js';
 import type { Caller } from '../caller.js';
-import { type Context, issueTimestamp, reportDefect, serverTime, versionOf } from '../context.js';
+import {
+  type Context,
+  issueTimestamp,
+  ownCopy,
+  partitionOfKey,
+  reportDefect,
+  serverTime,
+  versionOf,
+} from '../context.js';
 import { Operation } from '../operation.js';
 import type { CallOptions } from '../requests.js';
 import { queueOwnersOf } from '../updates/forwarding.js';
-import { hasIntentOf, holds, type KeyState, type Update } from '../updates/update.js';
+import { hasIntentOf, holds, type KeyState, stateOf, type Update } from '../updates/update.js';
 import type { CheckedCommit, CommitKey, CommitResult } from './commit-request.js';
 import { decide, finish, runStep, settle } from './status.js';
 
@@ -85,6 +94,11 @@ export class Commit extends Operation<never, never, CommitResult> {
     const { keys } = this.#request;
     this.id = id;
     this.progressedAtMs = context.clock.monotonicMs();
+    if (this.#written.length > 0 && keys.some((key) => isDoubtful(context, key))) {
+      // Looking at the other checks too costs no further round, and lets a refusal name every key that fails.
+      const looks = keys.map(async (key) => (key.condition === undefined ? id : this.#look(id, key)));
+      if ((await this.#unlessRefused(looks)) === undefined) return;
+    }
     const prepares = keys.map((key) => this.#prepare(id, key));
     const prepared = await this.#unlessRefused(prepares);
     const confirmed =
@@ -208,6 +222,17 @@ export class Commit extends Operation<never, never, CommitResult> {
   #fail(error: unknown): void {
     this.reject(errorWithOutcome(error, this.#isDeciding ? 'unknown' : 'not-applied'));
   }
+}
+
+/** A commit that is bound to fail would block its other keys in vain. This member's copy may be stale, so it only raises the doubt (rule 50). */
+function isDoubtful(context: Context, { key, condition }: CommitKey): boolean {
+  if (condition === undefined) return false;
+  if (context.updates.isBusy(key)) return true;
+  const own = ownCopy(context, key);
+  if (own !== undefined)
+    return own.hasIntent || !holds(condition, stateOf(own, physicalMs(serverTime(context))));
+  const { placement } = context;
+  return condition !== 'absent' && placement.owners(partitionOfKey(context, key)).includes(placement.self);
 }
 
 function isVersion(finding: Finding): finding is Version {

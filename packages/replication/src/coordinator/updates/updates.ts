@@ -49,6 +49,11 @@ export class Updates {
     return new ForwardedUpdate(context, { request, owners }, options, caller);
   }
 
+  /** Returns whether this member's own queue has updates of the key in flight. */
+  isBusy(key: Uint8Array): boolean {
+    return this.#queues.has(nameOf(key));
+  }
+
   /** Adds an update to this member's own queue. */
   queue(request: UpdateRequest, options: CallOptions, caller: Caller<UpdateResult>): RunningOperation {
     const name = nameOf(request.key);
