@@ -18,7 +18,7 @@ const lastKey = new Uint8Array(keyBytesMax).fill(0xff);
 /** The commit has settled its keys, and stops before it deletes its status. */
 async function withStatus(partitions = 1) {
   const cluster = await createCommittingCluster({ partitions });
-  const { statusKey } = await cluster.stopBefore('write', both);
+  const { statusKey } = await cluster.stopBefore('deletion', both);
   expect(cluster.unsettled()).toEqual([1, 1, 1]);
   return { cluster, statusKey };
 }
@@ -120,7 +120,7 @@ describe('the status of a transaction', () => {
       closes: false,
     };
     const { stream } = await notifier.answer({ ...request, stream: 0 });
-    await cluster.stopBefore('write', both);
+    await cluster.stopBefore('deletion', both);
     expect([...(await notifier.answer({ ...request, stream })).keys].sort()).toEqual(['x', 'y']);
   });
 

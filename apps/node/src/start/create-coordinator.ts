@@ -30,6 +30,7 @@ export function createNodeCoordinator(
       whyNoRoom: parts.whyNoRoom,
       featureRefusal: (feature) => membership.rules.refusalOf(feature),
       peek: (key) => engine.peek(key),
+      peekPromise: (key) => engine.promises.get(key)?.ballot,
       purgeFloor: () => engine.purging.floor,
       timestamps: createTimestampIssuer({
         ...{ hlc, fence: clockFence, ceilings: engine, decisions },

@@ -33,6 +33,8 @@ export interface CoordinatorPorts {
    * it. An exception counts as no record. Without this port, replicas send every previous record.
    */
   readonly peek?: ((key: Uint8Array) => RecordView | undefined) | undefined;
+  /** Returns the local replica's promise for the key. It only saves writes that are bound to fail (rule 61). */
+  readonly peekPromise?: ((key: Uint8Array) => Version | undefined) | undefined;
   /** Returns the floor of the newest purge round that this member entered. By default there was no round. */
   readonly purgeFloor?: (() => Timestamp) | undefined;
   /**
@@ -166,7 +168,7 @@ export function reserveAhead(context: Context): Version | undefined {
   }
 }
 
-const unbound: TimestampRange = { lowerBound: undefined, upperBound: undefined };
+export const unbound: TimestampRange = { lowerBound: undefined, upperBound: undefined };
 
 /**
  * Takes the node number as it is now, because a loss may have begun a new incarnation while the timestamp was issued (rule 17).

@@ -189,6 +189,7 @@ function createContext(
     observer: ports.observer,
     onDefect: ports.onDefect,
     peek: ports.peek?.bind(ports),
+    peekPromise: ports.peekPromise,
     ownership: new Ownership(placement, options.partitions),
     decisions: ports.decisions ?? soundDecisions,
     readRepair: new ReadRepair({ options, replica, counters }),

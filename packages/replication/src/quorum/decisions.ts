@@ -5,6 +5,7 @@
 import type { Timestamp, Version } from '@kv/hlc';
 import { headOf, type RecordView } from '@kv/storage';
 
+import { withoutPromises } from '../coordinator/updates/next-stamp.js';
 import {
   applyUpdate,
   type UpdateRequest,
@@ -110,6 +111,8 @@ export interface Decisions {
   readonly applyUpdate: typeof applyUpdate;
   /** Rule 54: whether an update waits for the intent of its key. */
   readonly waitsForIntent: typeof waitsForIntent;
+  /** Rule 61: whether a batch writes without promises, and under which stamp. */
+  readonly withoutPromises: typeof withoutPromises;
   /** Rules 50 to 53: each step of a transaction is submitted as it is, once. */
   readonly runStep: (
     step: UpdateRequest,
@@ -187,5 +190,6 @@ export const soundDecisions: Decisions = {
 
   applyUpdate,
   waitsForIntent,
+  withoutPromises,
   runStep: (step, submit) => submit(step),
 };

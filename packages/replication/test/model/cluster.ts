@@ -17,6 +17,7 @@ import {
   createTimestampIssuer,
   type Decisions,
   type Forwarder,
+  type Health,
   LeaseDrain,
   type Replica,
   ReplicaUnreachable,
@@ -68,6 +69,9 @@ export interface ClusterOptions extends Partial<CoordinatorOptions> {
   readonly memoryBytesMax?: number;
   readonly damage?: 'rebuild';
   readonly decisions?: Decisions;
+  /** The default is true. */
+  readonly isAtFourthLevel?: boolean;
+  readonly health?: Health;
 }
 
 /** Real engines, clocks, replicas and coordinators in one process; only the links between them are made up. */
@@ -118,6 +122,10 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
         clock,
         timers,
         ...(options.updates && { featureRefusal: () => undefined, peek: (key) => engine.peek(key), random }),
+        peekPromise: (key) => engine.promises.get(key)?.ballot,
+        purgeFloor: () => engine.purging.floor,
+        isAtFourthLevel: () => options.isAtFourthLevel ?? true,
+        health: options.health,
         decisions: options.decisions,
         forwarder: options.updates === 'forwarded' ? forwarderTo(members, timers) : undefined,
       },

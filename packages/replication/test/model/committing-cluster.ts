@@ -32,10 +32,13 @@ export function requestOf({ checks = {}, writes = {}, ttlMs = 0 }: Plan): Commit
   };
 }
 
+/** A commit can stop before a kind of step, or before the deletion of its status. */
+type Stop = Update['kind'] | 'deletion';
+
 /** A cluster whose commits can be stopped between their steps. The second member coordinates them, and the first keeps the queues. */
 export async function createCommittingCluster(options: ClusterOptions & { readonly stepMs?: number } = {}) {
   const steps: UpdateRequest[] = [];
-  let gate: { readonly kind: Update['kind']; readonly opened: Promise<void>; passing: number } | undefined;
+  let gate: { readonly kind: Stop; readonly opened: Promise<void>; passing: number } | undefined;
   const cluster = await createWatchingCluster({
     ...options,
     decisions: {
@@ -46,7 +49,9 @@ export async function createCommittingCluster(options: ClusterOptions & { readon
         const { stepMs } = options;
         if (stepMs !== undefined && ['prepare', 'confirm', 'decide'].includes(step.update.kind))
           await new Promise<void>((resolve) => cluster.timers.after(stepMs, resolve));
-        return submit(step);
+        const result = await submit(step);
+        if (step.update.kind === 'settle' && gate?.kind === 'deletion') await gate.opened;
+        return result;
       },
     },
   });
@@ -59,7 +64,7 @@ export async function createCommittingCluster(options: ClusterOptions & { readon
    *
    * @param passing the number of such steps that are let through first
    */
-  async function stopBefore(kind: Update['kind'], plan: Plan, passing = 0) {
+  async function stopBefore(kind: Stop, plan: Plan, passing = 0) {
     let open = (): void => undefined;
     gate = { kind, passing, opened: new Promise((resolve) => (open = resolve)) };
     const first = steps.length;

@@ -27,6 +27,7 @@ import {
   partitionOfKey,
   reportDefect,
   serverTime,
+  unbound,
   versionOf,
 } from '../context.js';
 import { Operation } from '../operation.js';
@@ -117,7 +118,7 @@ export class Commit extends Operation<never, never, CommitResult> {
   /** The status goes where this node keeps the queue, if it does so for any written key. */
   async #issueId(): Promise<TransactionId> {
     const { context } = this;
-    const issued = await issueTimestamp(context, { lowerBound: undefined, upperBound: undefined }, undefined);
+    const issued = await issueTimestamp(context, unbound, undefined);
     if (issued.kind === 'refused') throw untimedError(issued.reason, context.hlc);
     const isLocal = ({ key }: CommitKey): boolean =>
       queueOwnersOf(context, key)[0] === context.placement.self;
@@ -238,5 +239,3 @@ function isDoubtful(context: Context, { key, condition }: CommitKey): boolean {
 function isVersion(finding: Finding): finding is Version {
   return typeof finding !== 'string' && !isKvError(finding);
 }
-
-const unbound = { lowerBound: undefined, upperBound: undefined };

@@ -2,7 +2,7 @@
 import { statusKeyOf, type TransactionId, transactionOfStatus } from '@kv/storage';
 
 import { promised } from '../caller.js';
-import type { Context } from '../context.js';
+import { type Context, issueTimestamp, partitionOfKey, unbound, versionOf } from '../context.js';
 import type { CallOptions } from '../requests.js';
 import type { KeyState, TransactionStep, Update, UpdateRequest, UpdateResult } from '../updates/update.js';
 
@@ -49,25 +49,39 @@ export function settle(
   );
 }
 
-/** Settles all keys of a committed transaction, and then deletes its status. Never rejects: a purge round finds what is left. */
+/**
+ * Settles all keys of a committed transaction, and then deletes its status by a plain tombstone, for which nobody waits. A purge round
+ * finds what is left.
+ */
 export async function finish(
   context: Context,
   id: TransactionId,
   { keys, status }: { readonly keys: readonly Uint8Array[]; readonly status: KeyState },
 ): Promise<void> {
-  const settled = await Promise.all(
-    keys.map((key) => settle(context, key, { kind: 'settle', id, isCommitted: true })),
-  );
-  if (settled.includes(false)) return;
-  const update: Update = { kind: 'write', value: undefined, ttlMs: 0, condition: status.version };
-  await runStep(context, { key: statusKeyOf(id), update, isRepeatable: true }).catch(() => undefined);
+  if (!(await settleAll(context, id, keys))) return;
+  const issued = await issueTimestamp(context, unbound, status.version.timestamp);
+  if (issued.kind === 'refused') return;
+  const key = statusKeyOf(id);
+  const tombstone = { key, value: noBytes, version: versionOf(context, issued.timestamp), tombstone: true };
+  const owners = context.placement.owners(partitionOfKey(context, key));
+  context.deferred.later.add(context.records.encodeAll([tombstone]), 1, owners);
 }
 
-/** Finishes a transaction whose status an owner has found. That owner's copy may never have taken effect, so the status is read first. */
+/**
+ * Finishes a transaction whose status an owner has found. That owner's copy may never have taken effect, so the status is read first. It
+ * is deleted by an update, because a plain tombstone could lie below its stamp every time.
+ */
 export async function finishFound(context: Context, key: Uint8Array): Promise<void> {
   const { before: status } = await runStep(context, { key, update: { kind: 'read' }, omitPrevious: false });
-  if (status.value !== undefined)
-    await finish(context, transactionOfStatus(key), { keys: keysIn(status.value), status });
+  if (status.value === undefined) return;
+  if (!(await settleAll(context, transactionOfStatus(key), keysIn(status.value)))) return;
+  const update: Update = { kind: 'write', value: undefined, ttlMs: 0, condition: status.version };
+  await runStep(context, { key, update, isRepeatable: true });
+}
+
+async function settleAll(context: Context, id: TransactionId, keys: readonly Uint8Array[]): Promise<boolean> {
+  const update = { kind: 'settle', id, isCommitted: true } as const;
+  return !(await Promise.all(keys.map((key) => settle(context, key, update)))).includes(false);
 }
 
 /** Every update of a status lies above the id. Otherwise a slow clock would leave it open. */
@@ -86,3 +100,5 @@ export function keysIn(list: Uint8Array): Uint8Array[] {
     keys.push(list.slice(start, start + list[start - 2]! + (list[start - 1]! << 8)));
   return keys;
 }
+
+const noBytes = new Uint8Array(0);

@@ -46,7 +46,11 @@ export interface Proposal extends Ballot {
   readonly hasLeases: boolean;
 }
 
-export function proposalOf(ballot: Ballot, state: KeyState, hasLeases: boolean): Proposal {
+export function proposalOf(
+  ballot: Ballot,
+  state: KeyState,
+  { hasLeases }: Pick<Proposal, 'hasLeases'>,
+): Proposal {
   const { key, stamp, deadlineAtMs } = ballot;
   return { key, stamp, deadlineAtMs, record: recordOf(state, ballot), hasLeases };
 }

@@ -2,7 +2,7 @@
 import type { Timestamp, Version } from '@kv/hlc';
 
 import { untimedError } from '../../errors.js';
-import { type Context, issueTimestamp, type TimestampRange, versionOf } from '../context.js';
+import { type Context, issueTimestamp, type TimestampRange, unbound, versionOf } from '../context.js';
 import { countRefusal, type TimestampResult } from '../writes/timestamp-issuer.js';
 import type { QueuedUpdate } from './queued-update.js';
 import type { Step } from './run-updates.js';
@@ -51,7 +51,7 @@ export async function timestampUpdates(
 }
 
 async function bareBallot(context: Context, above: Timestamp): Promise<Version> {
-  const issued = await issue(context, { lowerBound: undefined, upperBound: undefined }, above);
+  const issued = await issue(context, unbound, above);
   if (issued.kind === 'refused') throw untimedError(issued.reason, context.hlc);
   return versionOf(context, issued.timestamp);
 }

@@ -7,6 +7,8 @@
  * 4. apply: the functions run on the base, in order (`run-updates.ts`)
  * 5. accept: the last state is written, stamped with the ballot. A quorum that stores it releases all results
  *
+ * The decision of a commit and its settles begin at step 4, and take a ballot only if that fails (`next-stamp.ts`).
+ *
  * The promise: updates and strong reads of a key are linearizable, and no update is applied twice.
  *
  * The simple version repeats a ballot that failed. It breaks because a record that one owner accepted may be the next ballot's base,
@@ -21,6 +23,7 @@ import { quorumError } from '../../errors.js';
 import { ballotLeaseMs, ballotPauseMsMax, roundResendMs } from '../../limits.js';
 import { isShown, type ReadAnswer, tellsVersion, type WriteAnswer } from '../../messages/replies.js';
 import { type Context, ownCopy, reportDefect, serverTime } from '../context.js';
+import { checkCanRead } from '../health.js';
 import type { GetResult } from '../requests.js';
 import {
   accepting,
@@ -33,12 +36,21 @@ import {
   withdraw,
 } from './ballot.js';
 import { chooseBase } from './base.js';
+import { isOvertaken } from './next-stamp.js';
 import type { QueuedUpdate } from './queued-update.js';
 import { type AskedFirst, type Ballot, Round } from './round.js';
 import { assertChanges, runUpdates, runUpdatesUpTo } from './run-updates.js';
 import { type Timestamps, timestampUpdates } from './timestamps.js';
 import { Tries, type Try } from './tries.js';
-import { isFence, type KeyState, stateOf, stateOfIntent, tombstoneOf, traitsOf } from './update.js';
+import {
+  isFence,
+  type KeyState,
+  nothingKnown,
+  stateOf,
+  stateOfIntent,
+  tombstoneOf,
+  traitsOf,
+} from './update.js';
 
 export interface BatchPorts {
   /** Returns the context of the newest view. */
@@ -84,15 +96,34 @@ export class UpdateBatch {
     try {
       for (let failures = 0; this.#isAwaited(); failures += 1) {
         if (failures > 0) await this.#pause(failures);
-        const own = ownCopy(this.#ports.newest(), this.#key);
+        const context = this.#ports.newest();
+        // A member that sends but hears nothing would block the key by its leases (rule 59).
+        if (this.#tries.isEmpty) checkCanRead(context, 'quorum', this.#key);
+        const own = ownCopy(context, this.#key);
         this.#meet(own?.stamp.timestamp ?? zeroTimestamp);
-        if (this.#readsFirst(own) && (await this.#answerByRead())) return;
-        if (await this.#tryBallot({ isFirst: failures === 0 })) return;
+        const isFirst = failures === 0;
+        const writing = isFirst ? this.#writeWithoutPromises(context, own) : undefined;
+        if (writing === undefined && this.#readsFirst(own) && (await this.#answerByRead())) return;
+        if (await (writing ?? this.#tryBallot({ isFirst }))) return;
       }
     } catch (error) {
       reportDefect(this.#ports.newest(), error);
       for (const update of this.#updates) update.fail(error);
     }
+  }
+
+  /** Returns undefined unless rule 61 applies. The promise says whether the update is answered. */
+  #writeWithoutPromises(context: Context, own: RecordView | undefined): Promise<boolean> | undefined {
+    const start = context.decisions.withoutPromises(this.#updates, own);
+    if (start === undefined || context.isAtFourthLevel?.() !== true) return undefined;
+    const { stamp, base } = start;
+    if (isOvertaken(context, this.#key, stamp)) return undefined;
+    const steps = this.#updates.map((caller) => ({ caller, version: stamp }));
+    const run = this.#apply(base, { steps, ballot: stamp });
+    const ballot = { key: this.#key, stamp, deadlineAtMs: this.#deadlineAtMs };
+    // An update that has just timed out changes nothing, and the next stamp must never hold anything but the change.
+    if (run === undefined || run.changes.length === 0) return undefined;
+    return this.#accept(proposalOf(ballot, run.state, { hasLeases: false }), run, 'quorum');
   }
 
   // Read
@@ -156,7 +187,10 @@ export class UpdateBatch {
     const base = (await round.isAgreed) ? this.#baseOf(round, ballot, timestamps) : undefined;
     const run = base && this.#apply(base, timestamps);
     const promisers = context === this.#ports.newest() ? round.asked : 'all';
-    if (run !== undefined && (await this.#accept(proposalOf(ballot, run.state, true), run, promisers)))
+    if (
+      run !== undefined &&
+      (await this.#accept(proposalOf(ballot, run.state, { hasLeases: true }), run, promisers))
+    )
       return true;
     const mayHaveLeases = !round.isComplete || round.answers.some((answer) => isPromised(ballot, answer));
     if (run === undefined && mayHaveLeases) withdraw(context, ballot);
@@ -203,7 +237,7 @@ export class UpdateBatch {
   // Apply
 
   /** Returns the state to write and the results that writing it would release, or undefined if this ballot writes nothing. */
-  #apply(base: KeyState, { steps, ballot }: Timestamps): Try | undefined {
+  #apply(base: KeyState, { steps, ballot }: Omit<Timestamps, 'first'>): Try | undefined {
     const { decisions, observer } = this.#ports.newest();
     const fate = this.#tries.fateBy(base.version);
     if (typeof fate !== 'string') return { state: base, results: fate.results, changes: [] };
@@ -337,5 +371,3 @@ function isAwaited(update: QueuedUpdate): boolean {
 function waitsForAll({ request }: QueuedUpdate): boolean {
   return request.waitsForAll === true;
 }
-
-const nothingKnown = tombstoneOf({ timestamp: zeroTimestamp, node: 0 });

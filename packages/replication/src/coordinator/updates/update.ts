@@ -1,6 +1,6 @@
 /** The updates that are built into a node: pure functions from the state of a key to its next one (rule 27). */
 import { addToCounter } from '@kv/arguments';
-import { compareVersions, physicalMs, type Version } from '@kv/hlc';
+import { compareVersions, physicalMs, type Version, zeroTimestamp } from '@kv/hlc';
 import { type EntryState, isExpired, readIntent, type RecordView, type TransactionId } from '@kv/storage';
 
 export interface KeyState extends EntryState {
@@ -125,8 +125,11 @@ export function applyUpdate(update: Update, state: KeyState, version: Version): 
       return withIntent(state, { id: update.id, after: changed(state, update, version) });
     case 'decide':
       return isOpen(update.id, state) ? { value: update.value, version, expiresAtMs: 0 } : undefined;
-    case 'close':
-      return isOpen(update.id, state) ? tombstoneOf(version) : undefined;
+    case 'close': {
+      // The id lies below every try of `decide`, which thus learns that it has not taken effect (rule 52).
+      const { timestamp, node } = update.id;
+      return isOpen(update.id, state) ? tombstoneOf({ timestamp, node }) : undefined;
+    }
     case 'settle':
       if (!hasIntentOf(update.id, state)) return undefined;
       return update.isCommitted ? state.intent!.after : withIntent(state, undefined);
@@ -155,7 +158,7 @@ export function stateOf(record: RecordView, atMs: number): KeyState {
   return { value: record.value, version, expiresAtMs, operationId };
 }
 
-/** Both entries are judged for expiry, so a settle never leaves one that has expired (rule 53). */
+/** Both entries are judged for expiry, so an update that has waited for the settle never sees one that has expired (rule 53). */
 export function stateOfIntent(
   record: Pick<RecordView, 'value' | 'version'> & Pick<KeyState, 'operationId'>,
   atMs: number,
@@ -176,6 +179,8 @@ export function stateOfIntent(
 export function tombstoneOf(version: Version, operationId?: Uint8Array): KeyState {
   return { value: undefined, version, expiresAtMs: 0, operationId };
 }
+
+export const nothingKnown = tombstoneOf({ timestamp: zeroTimestamp, node: 0 });
 
 export function holds(condition: Condition | undefined, { value, version }: EntryState): boolean {
   if (condition === undefined) return true;

@@ -1,0 +1,39 @@
+/**
+ * The updates that need no promises (rule 61). A ballot asks for promises to learn what lies below its stamp. Members issue stamps only in
+ * odd incarnations, so nothing can lie between an issued stamp and its *next stamp*, which has the following incarnation.
+ */
+import { compareVersions, incarnationOf, type Version } from '@kv/hlc';
+import type { RecordView } from '@kv/storage';
+
+import type { Context } from '../context.js';
+import { hasIntentOf, type KeyState, nothingKnown, stateOfIntent, type UpdateRequest } from './update.js';
+
+/**
+ * Returns the stamp under which the batch may write at once, and the state that it builds on. Returns undefined if it needs a ballot.
+ *
+ * @param own this member's copy of the key
+ */
+export function withoutPromises(
+  batch: readonly { readonly request: UpdateRequest }[],
+  own: RecordView | undefined,
+): { readonly stamp: Version; readonly base: KeyState } | undefined {
+  // Any other update would be answered from a copy that no quorum has confirmed.
+  if (batch.length !== 1) return undefined;
+  const { update } = batch[0]!.request;
+  if (update.kind === 'decide' && own === undefined)
+    return { stamp: nextStamp(update.id), base: nothingKnown };
+  if (update.kind !== 'settle' || !update.isCommitted) return undefined;
+  if (own?.hasIntent !== true || incarnationOf(own.stamp.node) % 2 === 0) return undefined;
+  // Nothing has expired at the time 0, so all members that settle this intent write the same bytes.
+  const base = stateOfIntent(own, 0);
+  return hasIntentOf(update.id, base) ? { stamp: nextStamp(own.stamp), base } : undefined;
+}
+
+/** Returns whether this member's own replica would object to the stamp, so that the write would only make a try in vain. */
+export function isOvertaken({ peekPromise, purgeFloor }: Context, key: Uint8Array, stamp: Version): boolean {
+  return compareVersions(peekPromise?.(key) ?? stamp, stamp) > 0 || (purgeFloor?.() ?? 0) > stamp.timestamp;
+}
+
+function nextStamp({ timestamp, node }: Version): Version {
+  return { timestamp, node: node + 1 };
+}
