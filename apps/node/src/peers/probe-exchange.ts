@@ -120,7 +120,8 @@ export class ProbeExchange {
     }
     // This comes before admission, so that this member takes updates as soon as it serves.
     const formatLevel = toFormatLevel(response);
-    await membership.rules.hear(member, { epoch, rules: response.rules, formatLevel });
+    const { rules, isAtFourthLevel } = response;
+    await membership.rules.hear(member, { epoch, rules, formatLevel, isAtFourthLevel });
     const answer = toJudgedAnswer(response);
     await membership.judged(member, shown, answer);
     if (response.view !== undefined) await this.#learner.learnView(toView(response.view));

@@ -75,6 +75,7 @@ export function createMemberService(
         silent: peers.failing(),
         ...report,
         ...fromFormatLevel(engine.formatLevel),
+        isAtFourthLevel: membership.rules.isAtFourthLevel,
       };
     },
     round: async ({ header, floor, incarnations }) => {

@@ -29,6 +29,7 @@ export function createNodeCoordinator(
       load: parts.workLimit,
       whyNoRoom: parts.whyNoRoom,
       featureRefusal: (feature) => membership.rules.refusalOf(feature),
+      isAtFourthLevel: () => membership.rules.isAtFourthLevel,
       peek: (key) => engine.peek(key),
       peekPromise: (key) => engine.promises.get(key)?.ballot,
       purgeFloor: () => engine.purging.floor,

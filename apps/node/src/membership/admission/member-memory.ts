@@ -2,8 +2,8 @@
  * What this member durably remembers of every member's data directory. Only peers can notice that a disk was wiped, or that
  * an old copy of it was restored (protocol rules 14, 15).
  *
- * Incarnations and directories are on disk before anybody is told that they are remembered. The length of a log may lag: it
- * is written with the next other change, or after a while. A lost or damaged file counts as an empty memory, and this member
+ * Incarnations and directories are on disk before anybody is told that they are remembered. The length of a log and the level of a
+ * release may lag: they are written with the next other change, or after a while. A lost or damaged file counts as an empty memory, and this member
  * must then be admitted again before it can be a witness.
  */
 import { type Directory, type Incarnation, judgeDirectory, newerDirectory } from '@kv/replication';
@@ -18,6 +18,8 @@ interface Content {
   readonly admitted: number;
   readonly rules: number;
   readonly remembered: readonly Directory[];
+  /** The level that each peer last stated, by member number. Older releases ignore this field, and drop it. */
+  readonly statedRules?: Readonly<Record<number, number>> | undefined;
 }
 
 interface MemoryPorts {
@@ -44,6 +46,7 @@ export class MemberMemory {
   readonly #directory: string | undefined;
   readonly #ports: MemoryPorts;
   readonly #remembered: Map<number, Directory>;
+  readonly #statedRules: Record<number, number>;
   #admitted: number;
   #rules: number;
   /** The level that the next write stores. */
@@ -61,6 +64,7 @@ export class MemberMemory {
     this.#admitted = content?.admitted ?? 0;
     this.#rules = this.#rulesWanted = content?.rules ?? 0;
     this.#remembered = new Map(content?.remembered.map((entry) => [entry.member, entry]));
+    this.#statedRules = { ...content?.statedRules };
     this.#list();
   }
 
@@ -94,6 +98,17 @@ export class MemberMemory {
     this.#changes += 1;
     await this.#durable();
     this.#rules = rules;
+  }
+
+  /** Returns the level of rules that the member last stated, or undefined if none is remembered. */
+  statedRules(member: number): number | undefined {
+    return this.#statedRules[member];
+  }
+
+  noteStatedRules(member: number, rules: number): void {
+    if (this.#statedRules[member] === rules) return;
+    this.#statedRules[member] = rules;
+    this.#writeLater();
   }
 
   get(member: number): Directory | undefined {
@@ -165,7 +180,7 @@ export class MemberMemory {
     if (this.#closed || this.#directory === undefined) return;
     this.#cancelTimer ??= this.#ports.timers.after(memberMemoryIntervalMs, () => {
       this.#cancelTimer = undefined;
-      // A failure loses only recent lengths of logs, and the next write tries again.
+      // A failure loses only what may lag, and the next write tries again.
       if (this.#writing === undefined) this.#sharedWrite().catch(() => undefined);
       else this.#writeLater();
     });
@@ -189,7 +204,13 @@ export class MemberMemory {
     const directory = this.#directory;
     if (directory !== undefined) {
       const rules = this.#rulesWanted === 0 ? {} : { rules: this.#rulesWanted };
-      const fields = { format, admitted: this.#admitted, ...rules, remembered: this.all() };
+      const fields = {
+        format,
+        admitted: this.#admitted,
+        ...rules,
+        remembered: this.all(),
+        statedRules: this.#statedRules,
+      };
       await writeWholeFile({ directory, name: memberMemoryName }, sealJson(fields), this.#ports.fileSystem);
     }
     this.#durableChanges = changes;
@@ -199,9 +220,14 @@ export class MemberMemory {
 function decode(bytes: Uint8Array): Content | undefined {
   const fields = openSealedJson(bytes);
   if (fields?.['format'] !== format) return undefined;
-  const { admitted, rules = 0, remembered } = fields as unknown as Omit<Content, 'rules'> & Partial<Content>;
+  const {
+    admitted,
+    rules = 0,
+    remembered,
+    statedRules,
+  } = fields as unknown as Omit<Content, 'rules'> & Partial<Content>;
   // Older releases remembered no openings. The length that they stored may belong to the running process, so it says
   // nothing about earlier ones.
   const complete = remembered.map((entry) => ({ ...{ openingId: 0, openedSequence: 0 }, ...entry }));
-  return { admitted, rules, remembered: complete };
+  return { admitted, rules, remembered: complete, statedRules };
 }

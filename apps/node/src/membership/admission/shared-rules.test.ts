@@ -7,10 +7,12 @@ import {
   createRecordingLogger,
 } from '@kv/testing';
 
+import { memberMemoryIntervalMs } from '../../limits.js';
 import { openMemberMemory } from './member-memory.js';
 import { rulesKnown, SharedRules } from './shared-rules.js';
 
 const current = { epoch: 1, rules: rulesKnown };
+const withoutHomes = { epoch: 1, rules: 3 };
 const withoutTransactions = { epoch: 1, rules: 2 };
 const withoutUpdates = { epoch: 1, rules: 1 };
 const firstRelease = { epoch: 1, rules: 0 };
@@ -38,7 +40,7 @@ async function setUp(fileSystem = createMemoryFileSystem()) {
   const memory = await openMemberMemory('data', { fileSystem, timers });
   const logger = createRecordingLogger();
   const rules = new SharedRules({ self: 1, view: () => state.view }, { engine, memory, logger });
-  return { rules, state, fileSystem };
+  return { rules, state, fileSystem, engine, timers };
 }
 
 const refused = (code: string, ending: string) => ({
@@ -130,5 +132,53 @@ describe('what a node allows during an upgrade', () => {
     rules.refusalOf('updates');
     await Promise.resolve();
     expect(rules.refusalOf('updates')).toBeUndefined();
+  });
+});
+
+describe('rule 36: the fourth level', () => {
+  it('waits for every member, falls when one is rolled back, and shuts nobody out', async () => {
+    const { rules, engine } = await setUp();
+    await rules.hear(2, current);
+    expect(rules.isAtFourthLevel).toBe(false);
+    await rules.hear(3, current);
+    expect(rules.isAtFourthLevel).toBe(true);
+    expect(engine.formatLevel).toBe(3);
+    expect(rules.olderMemberRefusal(3, withoutHomes)).toBeUndefined();
+    expect(rules.olderNodeRefusal('d', withoutHomes)).toBeUndefined();
+    await rules.hear(3, withoutHomes);
+    expect(rules.isAtFourthLevel).toBe(false);
+    expect(rules.refusalOf('transactions')).toBeUndefined();
+  });
+
+  it('holds during a join until the newcomer states an older release, and returns when that one is removed', async () => {
+    const { rules, state } = await setUp();
+    for (const member of [2, 3]) await rules.hear(member, current);
+    state.view = viewOf(['a', 'b', 'c', 'd'], 2);
+    await rules.agree();
+    expect(rules.isAtFourthLevel).toBe(true);
+    await rules.hear(4, withoutHomes);
+    expect(rules.isAtFourthLevel).toBe(false);
+    state.view = viewOf(['a', 'b', 'c'], 3);
+    await rules.agree();
+    expect(rules.isAtFourthLevel).toBe(true);
+  });
+
+  it.each([
+    [withoutHomes, current, true],
+    [current, withoutHomes, false],
+  ])('keeps the last statement of a silent member across a crash: %j, then %j', async (first, last, isOn) => {
+    const { rules, fileSystem, timers } = await setUp();
+    await rules.hear(2, current);
+    for (const statement of [first, last]) await rules.hear(3, statement);
+    await timers.advanceAsync(memberMemoryIntervalMs);
+    const again = await setUp(fileSystem.crash());
+    await again.rules.hear(2, { ...current, isAtFourthLevel: !isOn });
+    expect(again.rules.isAtFourthLevel).toBe(isOn);
+  });
+
+  it('is reached on a new disk beside a silent member, by the word of a peer', async () => {
+    const { rules } = await setUp();
+    await rules.hear(2, { ...current, isAtFourthLevel: true });
+    expect(rules.isAtFourthLevel).toBe(true);
   });
 });

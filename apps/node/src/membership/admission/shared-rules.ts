@@ -6,8 +6,10 @@
  *     1      remainders, purging, comparisons by leaves, views, leads     members.json, or an epoch above 1
  *     2      updates, watches                                             the format of the store, which older releases refuse to open
  *     3      transactions                                                 likewise
+ *     4      homes, next stamps, large commits                            each peer's last statement in members.json
  *
- * A member of an older release would ignore promises, or serve an intent as a value. So from the second level on its requests are refused and its replies ignored.
+ * A member of an older release would ignore promises, or serve an intent as a value. So at the second and third level its requests are refused and its replies ignored.
+ * Safety does not depend on the fourth level. That level refuses nobody, and falls again when a member states a lower one.
  */
 import { type ErrorCode, KvError } from '@kv/errors';
 import { memberNumbered, type View, type ViewMember } from '@kv/membership';
@@ -17,7 +19,7 @@ import { formatLevels, type StorageEngine } from '@kv/storage';
 import type { Logger } from '../../ports.js';
 import type { MemberMemory } from './member-memory.js';
 
-const levels = { views: 1, ...formatLevels } as const;
+const levels = { views: 1, ...formatLevels, homes: 4 } as const;
 const featureNames: Record<Feature, string> = {
   updates: 'conditional writes, counters, locks and watches',
   transactions: 'transactions',
@@ -33,6 +35,8 @@ export interface RulesStatement {
   readonly rules?: number | undefined;
   /** The level of the peer's data directory. It proves that every member has said that it knows this level. */
   readonly formatLevel?: number;
+  /** Whether the peer uses the fourth level. Only answers tell it. */
+  readonly isAtFourthLevel?: boolean | undefined;
 }
 
 export type Release = Pick<RulesStatement, 'rules'>;
@@ -44,7 +48,7 @@ export interface SharedRulesOptions {
 
 export interface SharedRulesPorts {
   readonly engine: Pick<StorageEngine, 'formatLevel' | 'raiseFormat'>;
-  readonly memory: Pick<MemberMemory, 'rules' | 'agreeOn'>;
+  readonly memory: Pick<MemberMemory, 'rules' | 'agreeOn' | 'statedRules' | 'noteStatedRules'>;
   readonly logger: Logger;
 }
 
@@ -55,10 +59,16 @@ export class SharedRules {
   readonly #statements = new Map<number, RulesStatement>();
   /** The members whose refusal has been logged. */
   readonly #refused = new Set<number>();
+  #isAtFourthLevel = false;
 
   constructor(options: SharedRulesOptions, ports: SharedRulesPorts) {
     this.#options = options;
     this.#ports = ports;
+  }
+
+  /** Whether every member's last statement names the fourth level. Every update asks, so `agree` computes the answer in advance. */
+  get isAtFourthLevel(): boolean {
+    return this.#isAtFourthLevel;
   }
 
   areViewsAllowed(): boolean {
@@ -75,12 +85,15 @@ export class SharedRules {
     const rules = statement.rules ?? Math.min(this.#statements.get(member)?.rules ?? 0, levels.views);
     this.#statements.set(member, { ...statement, rules });
     this.#refused.delete(member);
+    this.#ports.memory.noteStatedRules(member, rules);
+    if (statement.isAtFourthLevel === true) this.#presumeFourthLevel();
     return this.agree();
   }
 
   /** Makes the level durable that the peers' statements prove. Never rejects: the next probe or update tries again. */
   async agree(): Promise<void> {
     const { engine, memory } = this.#ports;
+    this.#judgeFourthLevel();
     const due = Object.values(formatLevels).filter(
       (level) => level > engine.formatLevel && this.#isProven(level),
     );
@@ -136,6 +149,27 @@ export class SharedRules {
     return knows(release, this.#ports.engine.formatLevel)
       ? undefined
       : olderReleaseError('unimplemented', id);
+  }
+
+  #judgeFourthLevel(): void {
+    const { memory, logger } = this.#ports;
+    if (this.#isAtFourthLevel) this.#presumeFourthLevel();
+    const older = this.#peers().filter(({ number }) => (memory.statedRules(number) ?? 0) < levels.homes);
+    const isReached = older.length === 0;
+    if (isReached === this.#isAtFourthLevel) return;
+    this.#isAtFourthLevel = isReached;
+    if (isReached) logger.info({}, 'homes and large commits are on: every member knows them');
+    else logger.warn({}, `homes and large commits are off: an older release runs on ${idsOf(older)}`);
+  }
+
+  /**
+   * Where the fourth level is in use, a member that this node has never heard counts as knowing it. Otherwise every join would move all
+   * queues twice, and a node with a new disk would choose other queues than its peers for as long as any member is down.
+   */
+  #presumeFourthLevel(): void {
+    const { memory } = this.#ports;
+    for (const { number } of this.#peers())
+      if (memory.statedRules(number) === undefined) memory.noteStatedRules(number, levels.homes);
   }
 
   #isProven(level: number): boolean {

@@ -278,7 +278,8 @@ export interface PingResponse {
   confirmed: boolean;
   /**
    * What the receiver knows beyond the first release. 1: remainders of expired records, purging, comparisons, views and leads.
-   * 2: updates. 3: transactions. Nothing of it is stored or sent before all members have said that they know it.
+   * 2: updates. 3: transactions. 4: homes, next stamps and large commits.
+   * Nothing of it is stored or sent before all members have said that they know it.
    */
   rules: number;
   /** By how much the receiver's time is ahead of its wall clock, in milliseconds. */
@@ -309,7 +310,11 @@ export interface PingResponse {
     | boolean
     | undefined;
   /** Every member has said that it knows transactions. Members of older releases are refused from then on. */
-  areTransactionsAllowed?: boolean | undefined;
+  areTransactionsAllowed?:
+    | boolean
+    | undefined;
+  /** Every member's last statement names the fourth level. The sender believes this of the members that it has never heard. */
+  isAtFourthLevel?: boolean | undefined;
 }
 
 export interface DigestRequest {
@@ -2228,6 +2233,7 @@ class PingResponseFields implements PingResponse {
   isSick: PingResponse["isSick"] = undefined;
   isDiskSlow: PingResponse["isDiskSlow"] = undefined;
   areTransactionsAllowed: PingResponse["areTransactionsAllowed"] = undefined;
+  isAtFourthLevel: PingResponse["isAtFourthLevel"] = undefined;
 }
 
 function createBasePingResponse(): PingResponse {
@@ -2285,6 +2291,9 @@ export const PingResponse = {
     }
     if (message.areTransactionsAllowed !== undefined) {
       writer.uint32(128).bool(message.areTransactionsAllowed);
+    }
+    if (message.isAtFourthLevel !== undefined) {
+      writer.uint32(136).bool(message.isAtFourthLevel);
     }
     return writer;
   },
@@ -2418,6 +2427,13 @@ export const PingResponse = {
 
           message.areTransactionsAllowed = reader.bool();
           continue;
+        case 17:
+          if (tag !== 136) {
+            break;
+          }
+
+          message.isAtFourthLevel = reader.bool();
+          continue;
       }
       if ((tag & 7) === 4 || tag === 0) {
         break;
@@ -2452,6 +2468,7 @@ export const PingResponse = {
     message.isSick = object.isSick ?? undefined;
     message.isDiskSlow = object.isDiskSlow ?? undefined;
     message.areTransactionsAllowed = object.areTransactionsAllowed ?? undefined;
+    message.isAtFourthLevel = object.isAtFourthLevel ?? undefined;
     return message;
   },
 };
