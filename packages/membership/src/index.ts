@@ -10,6 +10,7 @@ export {
   type ViewMember,
 } from './view.js';
 export { hasQuorums, type Layout, majorityOf, ownerLists, partitionsOf } from './layout.js';
+export { homeOrders } from './homes.js';
 export { type Spread, spreadAfterRebalance, spreadOf } from './spread.js';
 export {
   defendedAddress,

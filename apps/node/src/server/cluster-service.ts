@@ -12,6 +12,7 @@ import type { Evictor, Health } from '@kv/replication';
 import { type Durability, formatLevels, type StorageEngine } from '@kv/storage';
 
 import type { Epochs } from '../epochs/epochs.js';
+import type { SharedRules } from '../membership/admission/shared-rules.js';
 import type { ChangeRequests } from '../membership/changes/change-requests.js';
 import type { ViewChanger } from '../membership/changes/view-changer.js';
 import type { NodeIdentity } from '../membership/identity/node-file.js';
@@ -36,6 +37,7 @@ export interface ClusterServicePorts {
   readonly clock: Clock;
   readonly views: ViewKeeper;
   readonly epochs: Epochs;
+  readonly membership: { readonly rules: SharedRules };
   readonly changes: ChangeRequests;
   readonly changer: ViewChanger;
   readonly heartbeat: () => Heartbeat;
@@ -88,7 +90,7 @@ export function createClusterService(
           partitionsLeft,
           isVoter: views.view.layout.voters.includes(member.number),
         })),
-        partitions: ownersIn(epochs.current.placement),
+        partitions: ownersIn(epochs.current.placement, ports.membership.rules),
         keyHash: { algorithm: 'xxh32', seed: 0, shift },
       }),
     status: ({ probe }) => {
@@ -137,8 +139,10 @@ function statusOf(
   };
 }
 
-function ownersIn(placement: FixedPlacement): PartitionOwners[] {
-  return placement.lists.map((owners, partition) => {
+/** Clients of every release send an update to the first owner that is listed, so the order is that of forwarding (rule 26). */
+function ownersIn(placement: FixedPlacement, { isAtFourthLevel }: SharedRules): PartitionOwners[] {
+  return placement.lists.map((old, partition) => {
+    const owners = isAtFourthLevel ? placement.homeOrder(partition).slice(0, old.length) : old;
     const next = placement.joint?.(partition)?.next ?? owners;
     return {
       members: [...owners],

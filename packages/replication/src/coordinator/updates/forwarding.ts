@@ -1,4 +1,4 @@
-/** Brings an update to the first owner of its key that answers, so that one queue serves the whole cluster (rules 26 and 31). */
+/** Brings an update to the home of its key, or to the next owner that answers, so that one queue serves the whole cluster (rules 26 and 31). */
 import { isKvError, KvError, toKvError } from '@kv/errors';
 
 import { updateError } from '../../errors.js';
@@ -13,8 +13,9 @@ import { traitsOf, type UpdateRequest, type UpdateResult } from './update.js';
 /** The owners that may keep the key's queue, the best first. If none of them takes an update, this member runs it by itself. */
 export function queueOwnersOf(context: Context, key: Uint8Array): readonly number[] {
   const { placement, forwarder, health } = context;
-  const owners = placement
-    .owners(partitionOfKey(context, key))
+  const partition = partitionOfKey(context, key);
+  const homeOrder = context.isAtFourthLevel?.() === true ? placement.homeOrder?.(partition) : undefined;
+  const owners = (homeOrder ?? placement.owners(partition))
     .filter((member) => member === placement.self || forwarder?.answers(member) === true)
     .filter((member) => health?.avoided.has(member) !== true);
   return owners.includes(placement.self) ? owners : [...owners, placement.self];
