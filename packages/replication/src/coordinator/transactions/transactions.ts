@@ -16,6 +16,8 @@ export class Transactions {
   readonly #inFlight = new Set<Commit>();
   /** When each member last left a question about progress unanswered. */
   readonly #silentAtMs = new Map<number, number>();
+  /** The questions about progress that are in flight. All keys of a large commit share one. */
+  readonly #questions = new Map<string, Promise<number>>();
   #onIdle: (() => void) | undefined;
   #isSweeping = false;
 
@@ -43,7 +45,14 @@ export class Transactions {
   }
 
   /** Asks the transaction's coordinator for its `patienceMs`. One that does not answer gets none. */
-  async askForPatience({ node, timestamp }: TransactionId): Promise<number> {
+  askForPatience(id: TransactionId): Promise<number> {
+    const name = `${id.timestamp}@${id.node}`;
+    const question = this.#questions.get(name) ?? this.#ask(id).finally(() => this.#questions.delete(name));
+    this.#questions.set(name, question);
+    return question;
+  }
+
+  async #ask({ node, timestamp }: TransactionId): Promise<number> {
     const { placement, forwarder, health, clock } = this.#newest();
     const member = memberOf(node);
     if (member === placement.self) return this.patienceMs(timestamp);
