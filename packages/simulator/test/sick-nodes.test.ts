@@ -2,14 +2,14 @@ import { describe, expect, it } from '@jest/globals';
 
 import { simulate, type Surroundings } from '../src/index.js';
 
-const faults: Record<string, (surroundings: Surroundings) => unknown> = {
-  killed: ({ nodes }) => nodes[0]!.kill(),
-  frozen: ({ nodes }) => nodes[0]!.pause(14_000),
-  'cut off': ({ partition }) => partition(['a'], ['b', 'c']),
-  'waiting for its disk': ({ nodes }) => nodes[0]!.hangDisk(14_000),
+const ids = ['a', 'b', 'c'];
+const faults: Record<string, (surroundings: Surroundings, index: number) => unknown> = {
+  killed: ({ nodes }, index) => nodes[index]!.kill(),
+  frozen: ({ nodes }, index) => nodes[index]!.pause(14_000),
+  'cut off': ({ partition }, index) => partition([ids[index]!], ids.toSpliced(index, 1)),
+  'waiting for its disk': ({ nodes }, index) => nodes[index]!.hangDisk(14_000),
 };
 
-/** Enough keys that each node is the first owner of some. */
 const keys = Array.from({ length: 12 }, (_, index) => `key${index}`);
 
 /** Tells the result, and how much virtual time it took. */
@@ -19,7 +19,10 @@ async function timed<T>({ nowMs }: Surroundings, operation: Promise<T>) {
   return { result, tookMs: nowMs() - beganAtMs };
 }
 
-describe('beside a node that is', () => {
+describe.each([
+  ['the home', 0],
+  ['another owner', 1],
+])('while %s is', (_, place) => {
   it.each(Object.keys(faults))(
     '%s, locks survive, updates in flight count once, and later operations are quick',
     async (fault) => {
@@ -33,7 +36,8 @@ describe('beside a node that is', () => {
           await sleep(1_500);
           await busy.getMany(keys);
 
-          await faults[fault]!(surroundings);
+          const { partitions } = await busy.describe();
+          await faults[fault]!(surroundings, partitions[0]![place]! - 1);
           const inFlight = timed(surroundings, Promise.all(keys.map((key) => busy.increment(key))));
           await sleep(2_500);
           expect((await inFlight).result).toEqual(keys.map(() => 4));

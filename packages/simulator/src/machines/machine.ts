@@ -23,6 +23,7 @@ import { createSimulatedProcess, type SimulatedProcess } from '../world/simulate
 import { createSimulatedTimers } from '../world/simulated-timers.js';
 import { labels, type World } from '../world/world.js';
 import { textOfAnswer } from './text-of-answer.js';
+import { atThirdLevel } from './third-level.js';
 import { createTraceLogger } from './trace-logger.js';
 
 /** A node starts on the first port. Each change of its address switches between the two. */
@@ -78,6 +79,8 @@ export class Machine {
   isSpare: boolean;
   /** A machine that is gone never runs again, and its peers get no connection reset. */
   isGone = false;
+  /** Whether the node stands in for one of release 0.4. A change takes effect at its next start. */
+  hasOlderRelease = false;
   /** A stray machine is a spare that runs as a cluster of its own. No checker observes that cluster. */
   #isStray = false;
   #hasLostDisk = false;
@@ -233,7 +236,7 @@ export class Machine {
     this.#node = undefined;
     this.#engine = undefined;
     this.#hlc = undefined;
-    this.#note('starts');
+    this.#note(this.hasOlderRelease ? 'starts as release 0.4' : 'starts');
     // The node starts in an event of its process, so that anything it throws is reported.
     world.after(0, { process, label: labels.world }, () => {
       createNode(this.#nodeOptions, this.#nodePorts(process), this.#composition(process)).then(
@@ -442,6 +445,7 @@ export class Machine {
       world.trace.line(world.nowMs, process.name, () => textOfAnswer(facts));
       onAnswered(facts);
     };
+    const transport = createNodeTransport(this.host, { network, process, timers, onAnswered: answered });
     return {
       fileSystem: this.disk.fileSystemFor(process),
       clock: this.clock,
@@ -450,7 +454,7 @@ export class Machine {
       loopDelay: process.cpu && simulatedLoopDelay({ clock: this.clock, timers }),
       bootId: `${this.id}-${this.#boots}`,
       logger: createTraceLogger(world, process.name),
-      transport: createNodeTransport(this.host, { network, process, timers, onAnswered: answered }),
+      transport: this.hasOlderRelease ? atThirdLevel(transport) : transport,
       onFatal: (error: Error) => {
         this.#note(`has to stop: ${error.message}`);
         world.after(0, { label: labels.world }, () => this.#endAndRestart(process));

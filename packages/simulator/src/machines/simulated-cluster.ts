@@ -169,6 +169,7 @@ function createMachines(
         },
       ),
   );
+  for (const machine of machines) machine.hasOlderRelease = cluster.hasOlderRelease === true;
   return machines;
 }
 

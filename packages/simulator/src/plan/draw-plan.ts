@@ -68,6 +68,7 @@ function drawCluster(
     nodes,
     founders,
     isScattered: profile.isScattered,
+    hasOlderRelease: profile.hasOlderRelease,
     memoryBytesMax: profile.memoryBytesMax,
     evictPrefixes: profile.hasCache === true ? prefixesOfNodes(nodes, profile) : undefined,
     lacksDiskReserve: profile.lacksDiskReserve,

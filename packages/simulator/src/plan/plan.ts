@@ -39,6 +39,8 @@ export interface ClusterPlan {
   readonly founders?: number | undefined;
   /** Whether the founders start from directories of release 0.1, whose partitions are scattered. */
   readonly isScattered?: boolean | undefined;
+  /** Whether all machines, the spares too, run release 0.4 until a fault upgrades them. */
+  readonly hasOlderRelease?: boolean | undefined;
   /** The memory limit of each node. The default is never reached. */
   readonly memoryBytesMax?: number | undefined;
   /** The `--evict-prefix` of each node. By default no key is evicted. */

@@ -41,6 +41,7 @@ export interface Profile {
   /** The number of nodes that are not founders. It takes precedence over `founders`. */
   readonly spares?: number;
   readonly isScattered?: boolean;
+  readonly hasOlderRelease?: boolean;
   readonly losesMajorities?: boolean;
   /** The memory limit of each node. The default is never reached. */
   readonly memoryBytesMax?: number;

@@ -14,6 +14,15 @@ const updating = {
 /** These weights turn clock faults off. Without clock faults, leases are judged too. */
 const soundClocks = { clock: 0, 'machine-sleep': 0 } as const;
 
+const calm = {
+  ...updating,
+  faults: {},
+  isAvailable: true,
+  waitsLong: true,
+  abandonShare: 0,
+  stagesLong: true,
+} as const;
+
 /** The profiles whose clients mix updates with plain operations (rules 26 to 34). */
 export const updateProfiles = {
   /** Each node has its clients, and owners lose sight of each other: two coordinators compete. */
@@ -67,14 +76,11 @@ export const updateProfiles = {
   },
   /** No update may fail on a key that only updates change. */
   'updates-calm': {
-    ...updating,
-    faults: {},
-    isAvailable: true,
-    waitsLong: true,
-    abandonShare: 0,
+    ...calm,
     staged: ['staged-restart-under-load', 'staged-restart-under-load', 'staged-stop-amid-ballot'],
-    stagesLong: true,
   },
+  /** The same holds while the fourth level rises and falls, which moves the queues of most keys. */
+  'updates-releases': { ...calm, hasOlderRelease: true, staged: ['staged-other-release'] },
   'updates-full': {
     ...updating,
     faults: {},

@@ -1,8 +1,8 @@
 /**
  * Races on one key that need exact timing of every message, and so hardly ever happen by chance. Each race
- * has a new key, and a client at each of its three owners. The first owner keeps the key's queue.
+ * has a new key, and a client at each of its three owners. The first of them is the key's home, and keeps its queue.
  */
-import { ownerLists } from '@kv/membership';
+import { homeOrders } from '@kv/membership';
 
 import { partitionOf } from '../../history/partition-of.js';
 import type { Probe } from '../../history/probes.js';
@@ -147,7 +147,7 @@ async function race(
   play: (race: Race) => Promise<void>,
 ): Promise<Undo | undefined> {
   const key = `${use}-${Math.round(stage.nowMs)}`;
-  const lists = ownerLists(stage.view.layout);
+  const lists = homeOrders({ ...stage.view, next: undefined });
   const [first, second, third, ...others] = lists[partitionOf(key, lists.length)]!.map((number) =>
     stage.members.find(({ member, isServing }) => member === number && isServing),
   );

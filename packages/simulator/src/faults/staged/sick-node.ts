@@ -48,7 +48,7 @@ export function sickenNodeBriefly(stage: Stage): Promise<Undo> {
 }
 
 export async function sickenNode(stage: Stage, sickMs = playMs): Promise<Undo> {
-  const [sick, ...peers] = stage.cast as [Machine, ...Machine[]];
+  const [sick, ...peers] = (stage.chance(0.5) ? stage.homesFirst : stage.cast) as [Machine, ...Machine[]];
   const sickness = stage.pick(Object.keys(sicknesses) as (keyof typeof sicknesses)[])!;
   const hosts = stage.machines.map(({ host }) => host);
   const [busy, idle, fresh] = [

@@ -1,4 +1,4 @@
-import { memberNamed, type View } from '@kv/membership';
+import { homeOrders, memberNamed, type View } from '@kv/membership';
 import type { Update } from '@kv/replication';
 import type { SerialOperation } from '@kv/testing/checkers';
 
@@ -57,6 +57,12 @@ export class Stage {
   /** The machines that are members in the newest view, in the order of `cast`. */
   get members(): readonly Machine[] {
     return this.cast.filter(({ id, isSpare }) => !isSpare && memberNamed(this.view, id) !== undefined);
+  }
+
+  /** The members, beginning with those that are the home of a replica set. The others take no ballots while all is well. */
+  get homesFirst(): readonly Machine[] {
+    const homes = new Set(homeOrders(this.view).map(([home]) => home));
+    return this.members.toSorted((a, b) => Number(homes.has(b.member)) - Number(homes.has(a.member)));
   }
 
   get operator(): Operator {

@@ -16,7 +16,13 @@ import { rebalance } from './rebalance.js';
 import { sickenNode, sickenNodeBriefly } from './sick-node.js';
 import { Stage } from './stage.js';
 import { loseCoordinator, loseDecisions, moveToken, slowSteps } from './transaction-faults.js';
-import { delayAccept, restartUnderLoad, splitCoordinators, strandTry } from './update-faults.js';
+import {
+  changeRelease,
+  delayAccept,
+  restartUnderLoad,
+  splitCoordinators,
+  strandTry,
+} from './update-faults.js';
 import { lowerAndRaiseFactor, moveMember, restartRemovedFirst } from './upkeep.js';
 import { raceWithWatch } from './watch-races.js';
 
@@ -84,6 +90,7 @@ export const stagedFaults: Record<StagedFault, Inflict> = {
   'staged-late-touch': alone(touchLate),
   'staged-lost-answer': alone(loseAnswer),
   'staged-restart-under-load': alone(restartUnderLoad),
+  'staged-other-release': alone(changeRelease),
   'staged-stop-amid-ballot': alone(stopAmidBallot),
   'staged-sick-node': alone(sickenNode),
   'staged-short-fault': alone(sickenNodeBriefly),

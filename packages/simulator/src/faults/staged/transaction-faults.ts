@@ -53,7 +53,7 @@ export async function moveToken(stage: Stage): Promise<Undo> {
 
 /** Rules 52 to 56: a coordinator dies or is cut off while its commits are half done. */
 export async function loseCoordinator(stage: Stage): Promise<Undo> {
-  const [lost, ...others] = stage.members;
+  const [lost, ...others] = stage.chance(0.5) ? stage.homesFirst : stage.members;
   stage.delaySteps(stage.pick(['confirm', 'decide', 'settle'] as const)!, 200);
   stage.burst(60, { paceMs: 20 });
   await stage.sleep(stage.between(20, 80));

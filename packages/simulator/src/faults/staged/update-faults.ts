@@ -8,7 +8,7 @@ const noticeMs = 1_500;
 
 /** Rule 26: two owners do not hear each other, so each runs a queue of the same keys, and the third has to promise to both. */
 export async function splitCoordinators(stage: Stage): Promise<Undo> {
-  const [first, second, third = second] = stage.members;
+  const [first, second, third = second] = stage.homesFirst;
   stage.cut([first!], [second!]);
   stage.burst(noticeMs, { paceMs: 1_000 });
   await stage.sleep(noticeMs);
@@ -22,7 +22,7 @@ export async function splitCoordinators(stage: Stage): Promise<Undo> {
 
 /** Rules 27, 29, 31: a coordinator is cut off amid its ballots, so tries lie on its own copy alone. They come to light later. */
 export async function strandTry(stage: Stage): Promise<Undo> {
-  const [stranded, ...others] = stage.members;
+  const [stranded, ...others] = stage.homesFirst;
   const slowed = others.map((other) => stage.slow(stranded!, other, 30));
   stage.burst(40);
   await stage.sleep(stage.between(40, 75));
@@ -41,7 +41,7 @@ export async function strandTry(stage: Stage): Promise<Undo> {
 
 /** Rules 27, 32: a ballot has its promises, and its record travels for so long that the others write, delete and purge meanwhile. */
 export async function delayAccept(stage: Stage): Promise<Undo> {
-  const [coordinator, ...others] = stage.members;
+  const [coordinator, ...others] = stage.homesFirst;
   const lateMs = stage.between(2_500, 4_000);
   for (const other of others) stage.slow(other, coordinator!, 40);
   stage.burst(20);
@@ -57,8 +57,8 @@ export async function delayAccept(stage: Stage): Promise<Undo> {
 }
 
 /** A rolling restart in which clients are busy whenever a key's queue moves: when a node stops, and when it is back. */
-export async function restartUnderLoad(stage: Stage): Promise<Undo> {
-  for (const machine of stage.cast) {
+export async function restartUnderLoad(stage: Stage, machines = stage.cast): Promise<Undo> {
+  for (const machine of machines) {
     stage.burst(40, { paceMs: 20 });
     await stage.sleep(stage.between(2, 20));
     machine.holdDown();
@@ -66,6 +66,16 @@ export async function restartUnderLoad(stage: Stage): Promise<Undo> {
     await comeBack(stage, machine);
     stage.burst(1_200, { paceMs: 500 });
     await stage.sleep(stage.between(0, 600));
+  }
+  return nothingToUndo;
+}
+
+/** Rule 36: the members of release 0.4 are upgraded in turn. If there are none, one or two members return to that release. */
+export async function changeRelease(stage: Stage): Promise<Undo> {
+  const older = stage.members.filter(({ hasOlderRelease }) => hasOlderRelease);
+  for (const machine of older.length > 0 ? older : stage.members.slice(0, stage.pick([1, 2]))) {
+    machine.hasOlderRelease = !machine.hasOlderRelease;
+    await restartUnderLoad(stage, [machine]);
   }
   return nothingToUndo;
 }

@@ -1,0 +1,28 @@
+import type { NodeTransport } from '@kv/node';
+import type { PingRequest, PingResponse } from '@kv/proto/internal';
+
+const rules = 3;
+
+/**
+ * Makes a node stand in for one of release 0.4. Its probes and their answers name the third level of rule 36 in both directions, so
+ * neither it nor the peers that hear it use homes or the next stamp.
+ */
+export function atThirdLevel(transport: NodeTransport): NodeTransport {
+  return {
+    listen: (endpoint, { replica, ...services }) =>
+      transport.listen(endpoint, { ...services, replica: { ...replica, ping: lowered(replica.ping) } }),
+    connect: (address, options) => {
+      const connection = transport.connect(address, options);
+      return { ...connection, ping: lowered(connection.ping) };
+    },
+  };
+}
+
+type Ping<Context> = (request: PingRequest, context: Context) => Promise<PingResponse>;
+
+function lowered<Context>(ping: Ping<Context>): Ping<Context> {
+  return async ({ header, ...request }, context) => {
+    const response = await ping({ ...request, header: header && { ...header, rules } }, context);
+    return { ...response, rules, isAtFourthLevel: undefined };
+  };
+}
