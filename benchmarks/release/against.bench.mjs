@@ -5,22 +5,29 @@
  *     node benchmarks/release/against.bench.mjs OTHER_CHECKOUT [--loads LIST] [--durability interval] [--nodes 3] [--turns 21]
  *
  * A load is `WORKLOAD[:zipf]@IN_FLIGHT[/CLIENTS]`, such as `get@10/10` or `mixed:zipf@256`. With `--ttl-ms` the values expire.
+ * `--loads atomic` stands for five loads of updates and transactions. On Linux these also compare the CPU time of the busiest node,
+ * which limits the rate once each node has a machine of its own.
  *
  * @quick --loads mixed@8 --turns 3 --run-in-ms 500
  */
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 
-import { importFrom, inTurns, printRatio, temporaryDirectory } from '../dist/harness/index.js';
+import { importFrom, inTurns, printRatio, temporaryDirectory, usageOf } from '../dist/harness/index.js';
 import { serveParent, startWorker } from '../dist/harness/worker-process.js';
 import { preload, runLoad } from '../dist/load/driver.js';
 import { defaultLoad, getShares } from '../dist/load/load.js';
+import { atomicWorkloads, runAtomicLoad } from './atomic-loads.mjs';
 
 const defaultLoads = [
   ...['get@1', 'get@10/10', 'put@1', 'put@10/10'],
   ...['read-heavy:zipf@256', 'mixed:zipf@256', 'write-heavy:zipf@256', 'mixed@256'],
   ...['get@64', 'put@64', 'get@1024', 'put@1024'],
 ];
+const atomicLoads = ['conditional-put@256', 'transfer@256', 'hot-transfer@16/16', 'transfer@1', 'mset@1'];
+/** With 256 in flight a transfer takes a few tenths of a second, so a shorter turn would mostly measure its own start and end. */
+const atomicTurnMs = 2_000;
+const workloads = Object.keys({ ...getShares, ...atomicWorkloads });
 const text = (byDefault) => ({ type: 'string', default: byDefault });
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -39,20 +46,32 @@ if (process.send === undefined) await compare();
 else serveLoads();
 
 async function compare() {
-  const loads = options.loads.split(',').map((name) => [name, loadOf(name)]);
+  const names = options.loads.split(',').flatMap((name) => (name === 'atomic' ? atomicLoads : name));
+  const loads = names.map((name) => [name, loadOf(name)]);
   if (positionals.length !== 1 || loads.some(([, load]) => load === undefined)) {
-    const workloads = Object.keys(getShares).join('|');
     console.error(
-      `usage: against.bench.mjs OTHER_CHECKOUT [--loads (${workloads})[:zipf]@IN_FLIGHT[/CLIENTS],...]`,
+      `usage: against.bench.mjs OTHER_CHECKOUT [--loads (${workloads.join('|')})[:zipf]@IN_FLIGHT[/CLIENTS],...]`,
     );
     process.exit(2);
   }
-  const sides = [await open(resolve(import.meta.dirname, '../..')), await open(resolve(positionals[0]))];
+  const redis = loads.some(([, { workload }]) => workload === 'mset') ? { port: 0 } : undefined;
+  const sides = [
+    await open(resolve(import.meta.dirname, '../..'), redis),
+    await open(resolve(positionals[0]), redis),
+  ];
   const runIn = { durationMs: Number(options['run-in-ms']) };
-  for (const [, load] of loads) for (const side of sides) await side.rateOf({ ...load, ...runIn });
+  for (const [, load] of loads) for (const side of sides) await side.measure({ ...load, ...runIn });
   for (const [name, load] of loads) {
-    const measurements = sides.map((side) => () => side.rateOf(load));
-    printRatio(name, await inTurns(measurements, Number(options.turns)));
+    const measurements = sides.map((side) => () => side.measure(load));
+    const results = await inTurns(measurements, Number(options.turns));
+    const figures = (figure) => results.map((turns) => turns.map((turn) => turn[figure]));
+    printRatio(name, figures('opsPerSecond'));
+    if (hasCpuTime(load))
+      printRatio(
+        '  CPU time of the busiest node',
+        figures('busiestUs'),
+        (us) => `${Math.round(us)} µs an operation`,
+      );
   }
   for (const side of sides) await side.close();
 }
@@ -60,17 +79,23 @@ async function compare() {
 function loadOf(name) {
   const [, workload, zipf, inFlight, clients = 1] =
     /^([a-z-]+)(:zipf)?@([1-9]\d*)(?:\/([1-9]\d*))?$/.exec(name) ?? [];
-  if (!Object.hasOwn(getShares, workload)) return undefined;
+  if (!workloads.includes(workload)) return undefined;
   const shape = {
     workload,
     keyOrder: zipf ? 'zipf' : 'uniform',
     inFlight: Number(inFlight),
     clients: Number(clients),
   };
+  if (Object.hasOwn(atomicWorkloads, workload)) return { ...shape, isAtomic: true, durationMs: atomicTurnMs };
   return { ...defaultLoad, ...shape, warmUpMs: 100, durationMs: 250 };
 }
 
-async function open(root) {
+/** The turns of plain loads are too short for the ticks in which Linux counts CPU time. */
+function hasCpuTime({ isAtomic }) {
+  return isAtomic && process.platform === 'linux';
+}
+
+async function open(root, redis) {
   const { startLocalCluster } = await importFrom(root, 'apps/local-cluster');
   const [durability, nodes] = [options.durability, Number(options.nodes)];
   const cluster = await startLocalCluster({
@@ -78,16 +103,25 @@ async function open(root) {
     basePort: 0,
     durability,
     nodes,
+    redis,
   });
   const worker = startWorker(new URL(import.meta.url));
   const target = {
     root,
     endpoints: cluster.endpoints,
+    redisUrl: cluster.redisUrl,
     ttlMs: options['ttl-ms'] && Number(options['ttl-ms']),
   };
   await worker.call('preload', { ...target, load: defaultLoad });
   return {
-    rateOf: async (load) => (await worker.call('measure', { ...target, load })).opsPerSecond,
+    async measure(load) {
+      const pids = hasCpuTime(load) ? cluster.nodes.map(({ pid }) => pid) : [];
+      const cpuSeconds = () => pids.map((pid) => usageOf([pid]).cpuSeconds);
+      const before = cpuSeconds();
+      const { opsPerSecond, operations } = await worker.call('measure', { ...target, load });
+      const busiestSeconds = Math.max(0, ...cpuSeconds().map((after, index) => after - before[index]));
+      return { opsPerSecond, busiestUs: (busiestSeconds * 1e6) / operations };
+    },
     close: () => worker.stop().then(() => cluster.stop()),
   };
 }
@@ -105,6 +139,7 @@ function serveLoads() {
   }
   serveParent({
     preload: async (request) => preload(request.load, (await connectionsFor(request))[0]),
-    measure: async (request) => runLoad(request.load, await connectionsFor(request)),
+    measure: async (request) =>
+      request.load.isAtomic ? runAtomicLoad(request) : runLoad(request.load, await connectionsFor(request)),
   });
 }

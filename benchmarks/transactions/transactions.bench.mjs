@@ -21,6 +21,7 @@ import {
 import { startEtcd } from '../dist/peers/etcd-servers.js';
 import { openEtcdTransactions } from '../dist/peers/etcd.js';
 import { versionOf } from '../dist/peers/program.js';
+import { transfer, twoAccounts } from './transfer.mjs';
 
 const [turns = 9, transfers = 1_000_000] = process.argv.slice(2).map(Number);
 const accounts = 10_000;
@@ -132,23 +133,4 @@ async function manyTransfers() {
   console.log(
     `${transfers} transfers, ${Math.round((transfers * 1_000) / (performance.now() - startMs))} a second`,
   );
-}
-
-/** Moves 1 between two of the first accounts. Returns how often the function has run. */
-async function transfer(store, count) {
-  const [from, to] = twoAccounts(count);
-  let attempts = 0;
-  await store.transaction(async (tx) => {
-    attempts += 1;
-    const balances = await Promise.all([tx.get(from), tx.get(to)]);
-    tx.put(from, balances[0] - 1);
-    tx.put(to, balances[1] + 1);
-  });
-  return attempts;
-}
-
-function twoAccounts(count) {
-  const from = Math.floor(Math.random() * count);
-  const to = (from + 1 + Math.floor(Math.random() * (count - 1))) % count;
-  return [`account:${from}`, `account:${to}`];
 }
