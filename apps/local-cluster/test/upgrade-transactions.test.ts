@@ -1,7 +1,10 @@
 import { beforeAll, describe, expect, it, jest } from '@jest/globals';
 
+import type { LocalNode } from '../src/index.js';
+import { eventually } from './eventually.js';
 import { fourthRelease, isInHistory, loadReleased, type Released } from './released.js';
 import {
+  jsonFileOf,
   type ReleasedCluster,
   startReleasedCluster,
   type UpgradedNode,
@@ -28,10 +31,22 @@ const features = { hasUpdates: true, hasTransactions: true };
   const stage = createMemoryStage();
   let cluster: ReleasedCluster;
   let upgraded: UpgradedNode;
+  const todaysNodes: LocalNode[] = [];
 
   beforeAll(async () => {
     cluster = await start(stage, await loadReleased(fourthRelease));
   });
+
+  /** At the fourth level a node lists one order of owners for all partitions, and below it several. */
+  const expectHomes = async (areUsed: boolean, nodes = cluster.nodes): Promise<void> => {
+    for (const { id, address } of nodes) {
+      const client = stage.client([address], { ...cluster.credentials, routing: false });
+      await eventually(`${id} ${areUsed ? 'uses' : 'does not use'} homes`, async () => {
+        const orders = new Set((await client.describe()).partitions.map(String));
+        return (orders.size === 1) === areUsed;
+      });
+    }
+  };
 
   it('clients of today use its nodes', () => useEverything(cluster.todaysClient, 'client of today'));
 
@@ -41,7 +56,11 @@ const features = { hasUpdates: true, hasTransactions: true };
       await transfers.progress();
       upgraded = await upgradeUnderLoad(stage, cluster, {
         grows: false,
-        afterEach: () => transfers.progress(),
+        afterEach: async (node, count) => {
+          todaysNodes.push(node);
+          await expectHomes(count === cluster.nodes.length);
+          await transfers.progress();
+        },
       });
     });
     expect([...unknown, ...notApplied]).toEqual([]);
@@ -49,15 +68,43 @@ const features = { hasUpdates: true, hasTransactions: true };
 
   it('its clients use the nodes of today', () => useEverything(cluster.releasedClient, 'released client'));
 
-  it('a node is rolled back even after all have been upgraded', async () => {
+  it('the fourth level outlasts a restart of the others while one member is down', async () => {
+    const others = todaysNodes.slice(0, -1);
+    for (const node of todaysNodes.toReversed()) await node.stop();
+    await startAgain(others);
+    await expectHomes(true, others);
+    await startAgain([upgraded.node]);
+  });
+
+  it('a node is rolled back even after all have been upgraded, and the fourth level falls', async () => {
     const { nodes, credentials, todaysClient } = cluster;
     const accounts = await entriesUnder(todaysClient, 'bank/');
     await upgraded.node.stop();
+    const { admitted } = await jsonFileOf(upgraded.node, 'members.json');
     await startAgain(nodes.slice(-1));
+    await expectHomes(false);
+    expect(await jsonFileOf(upgraded.node, 'members.json')).toMatchObject({ admitted });
     const client = stage.client([upgraded.node.address], credentials);
     expect(await client.getMany(Object.keys(accounts), { consistency: 'all' })).toEqual(
       Object.values(accounts),
     );
+  });
+
+  it('the fourth level rises and falls again under transactions, and none fails or ends unknown', async () => {
+    const [older, newer] = [cluster.nodes.at(-1)!, upgraded.node];
+    const clients = [cluster.releasedClient, cluster.todaysClient];
+    const { unknown, notApplied } = await transferDuring(clients, 'savings', async (transfers) => {
+      for (const [from, to] of [
+        [older, newer],
+        [newer, older],
+      ] as const) {
+        await from.stop();
+        await startAgain([to]);
+        await expectHomes(to === newer);
+        await transfers.progress();
+      }
+    });
+    expect([...unknown, ...notApplied]).toEqual([]);
   });
 });
 
