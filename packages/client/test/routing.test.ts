@@ -4,7 +4,13 @@ import { type DescribeResponse, MemberState } from '@kv/proto';
 import { xxh32 } from '@kv/ring/xxh32';
 
 import { KvClient, type KvClientOptions } from '../src/index.js';
-import { hotSampleOperations, quietPreferredTurns } from '../src/limits.js';
+import {
+  hotSampleOperations,
+  quietPreferredTurns,
+  ringAgeMsMax,
+  ringLookOperations,
+  ringRefreshMs,
+} from '../src/limits.js';
 import { createFakeCluster, type FakeCluster } from './fake-cluster.js';
 
 const members = ['a:1', 'b:1', 'c:1', 'd:1'];
@@ -169,8 +175,8 @@ describe('routing', () => {
     expect(first).toEqual(new Set(members));
   });
 
-  it("sends everything to the replica set's home while keys are hot, whichever client it is", async () => {
-    const homes = new Set<string>();
+  it("sends everything to the replica set's hub while keys are hot, whichever client it is", async () => {
+    const hubs = new Set<string>();
     for (const seed of [1, 2, 3]) {
       const { cluster, client } = await routed({ describe: everythingEverywhere, seed });
       const nodesOfBurst = async (keyOf: (index: number) => string): Promise<string[]> => {
@@ -181,11 +187,11 @@ describe('routing', () => {
       };
       const hotKeyOf = (index: number): string => `key${index % 4 === 0 ? 0 : index}`;
       await nodesOfBurst(hotKeyOf);
-      for (const node of await nodesOfBurst(hotKeyOf)) homes.add(node);
+      for (const node of await nodesOfBurst(hotKeyOf)) hubs.add(node);
       await nodesOfBurst(String);
       expect((await nodesOfBurst(String)).length).toBeGreaterThan(1);
     }
-    expect(homes.size).toBe(1);
+    expect(hubs.size).toBe(1);
   });
 
   it('gives a slow node no more than its part', async () => {
@@ -294,6 +300,21 @@ describe('routing', () => {
     const from = cluster.calls.length;
     for (let turn = 0; turn < 8; turn += 1) await cluster.settle(client.getMany(keys));
     expect(askedFor(cluster, 'get', from)).toEqual(new Set(['d:1']));
+  });
+
+  it('follows a new home within one epoch with its updates, and still spreads plain operations', async () => {
+    const { cluster, client } = await routed({ describe: everythingEverywhere });
+    const partitions = owners.map(() => ({ members: [3, 4, 1, 2], leaving: [], joining: [] }));
+    cluster.describeResponse = { ...everythingEverywhere, partitions };
+    await cluster.timers.advanceAsync(ringRefreshMs + ringAgeMsMax + 1);
+    const burst = Array.from({ length: 4 * ringLookOperations }, (_, index) => `key${index}`);
+    await cluster.settle(client.getMany(burst));
+
+    const from = cluster.calls.length;
+    await cluster.settle(client.getMany(burst));
+    await cluster.settle(Promise.all(keys.map((key) => client.increment(key))));
+    expect(askedFor(cluster, 'increment', from)).toEqual(new Set(['c:1']));
+    expect(askedFor(cluster, 'get', from).size).toBeGreaterThan(1);
   });
 
   it('can be turned off', async () => {

@@ -22,7 +22,7 @@ export class Commit extends BoundedWrite<CommitResult<string, Version>, CommitRe
   readonly #writes: readonly EncodedWrite[];
   readonly #isOnOneKey: boolean;
 
-  /** The commit goes to the first owner of its first written key. @throws KvError `invalid-argument` if it is too large */
+  /** The commit goes to the home of its first written key. @throws KvError `invalid-argument` if it is too large */
   constructor(commit: EncodedCommit, bounds: Bounds, timestamps: TimestampBounds) {
     const [writes, checks] = [[...commit.writes.values()], [...commit.checks.values()]];
     super((writes[0] ?? checks[0])!.key, checkedBytes([...writes, ...checks]), bounds);

@@ -1,6 +1,6 @@
 /**
  * Chooses the node for each operation. That is the owner which its replica set prefers in this turn, or the next one if that does
- * not answer. While keys are hot, it is the replica set's home. Routing only saves hops and messages and spreads the work, since any node serves any
+ * not answer. While keys are hot, it is the replica set's hub. Routing only saves hops and messages and spreads the work, since any node serves any
  * key. If the ring is unknown or no owner answers, the operation goes to the current endpoint.
  */
 import { xxh32 } from '@kv/ring/xxh32';
@@ -27,7 +27,7 @@ export interface RouterPorts extends SystemPorts {
 export interface Routed {
   readonly key: Buffer;
   readonly isWrite: boolean;
-  /** An update goes to the key's first owner, because any other node would forward it there (protocol rule 26). Default false. */
+  /** An update goes to the key's home, which nodes list first, because any other node would forward it there (protocol rule 26). Default false. */
   readonly isUpdate?: boolean;
   /** The key's slot in the table of hot keys. It is negative while the operation is not counted there. */
   slot: number;
@@ -82,8 +82,8 @@ export class Router {
     let contact: Contact | undefined;
     if (operation.isUpdate === true)
       contact = this.#ownerFrom(0, ring.preferenceListOf(hash), Infinity, failed);
-    else if (this.#hotKeys.goesHome(slot, operation.isWrite))
-      contact = this.#ownerFrom(homeOf(owners), owners, Infinity, failed);
+    else if (this.#hotKeys.goesToHub(slot, operation.isWrite))
+      contact = this.#ownerFrom(hubOf(owners), owners, Infinity, failed);
     else contact = this.#ownerFrom(preferred.next(owners, this.#underWay), owners, Infinity, failed);
     if (contact === undefined) return known;
     // The answers of other replica sets arrive in this turn too, and each brings a part of this batch.
@@ -215,8 +215,8 @@ export class Router {
   }
 }
 
-/** Returns a replica set's home. It is the same owner for all clients, and the homes of all sets spread over the members. */
-function homeOf(owners: readonly number[]): number {
+/** Returns a replica set's hub. It is the same owner for all clients, and the hubs of all sets spread over the members. */
+function hubOf(owners: readonly number[]): number {
   let sum = 0;
   for (const place of owners) sum += place;
   return owners[sum % owners.length] ?? 0;
