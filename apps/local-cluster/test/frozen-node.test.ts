@@ -17,15 +17,17 @@ it('increments leave a process that is stopped by SIGSTOP, locks survive it, and
   );
   const keys = range(8).map((index) => `counter/${index}`);
   const locks = await Promise.all(keys.map((key) => clients[0]!.lock(`lock/${key}`)));
+  const { partitions } = await clients[0]!.describe();
+  const home = nodes[partitions[0]![0]! - 1]!;
 
   await countDuring(clients, keys, async () => {
-    process.kill(nodes[0]!.pid!, 'SIGSTOP');
+    process.kill(home.pid!, 'SIGSTOP');
     for (const round of range(5))
       await Promise.all(
         clients.flatMap((client, index) => keys.map((key) => client.increment(`${key}/${index}/${round}`))),
       );
     await Promise.all(locks.map((lock) => lock.release()));
-    process.kill(nodes[0]!.pid!, 'SIGCONT');
+    process.kill(home.pid!, 'SIGCONT');
     await Promise.all(keys.map((key) => clients[0]!.get(key, { consistency: 'all' })));
   });
 

@@ -52,7 +52,6 @@ it('no commit fails or ends unknown while every node is restarted in turn by SIG
   expect([...transfers.unknown, ...transfers.notApplied]).toEqual([]);
 });
 
-/** Returns enough keys that every node is likely to be the first owner of one. */
 function keysOf(prefix: string): string[] {
   return range(8).map((index) => `${prefix}/${index}`);
 }

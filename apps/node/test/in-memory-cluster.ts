@@ -1,4 +1,4 @@
-import type { StatusResponse } from '@kv/proto';
+import type { DescribeResponse, StatusResponse } from '@kv/proto';
 import {
   createMemoryFileSystem,
   createRecordingLogger,
@@ -26,6 +26,7 @@ export interface InMemoryCluster {
   start(id: string, options?: Partial<NodeOptions>, composition?: NodeComposition): Promise<Node>;
   /** As clients are told. */
   status(id: string): Promise<StatusResponse>;
+  describe(id: string): Promise<DescribeResponse>;
   disk(id: string): MemoryFileSystem;
   /** What is on its disk now, as a copy of its own. The node must be stopped. */
   copyDisk(id: string): MemoryFileSystem;
@@ -51,6 +52,7 @@ export function createInMemoryCluster(count: number): InMemoryCluster {
   const nodes: Node[] = [];
 
   const aheadMs = new Map<string, number>();
+  const context = { signal: new AbortController().signal, metadata: new Map<string, string>() };
   let seed = 0;
 
   function portsOf(id: string): NodePorts {
@@ -81,8 +83,8 @@ export function createInMemoryCluster(count: number): InMemoryCluster {
       nodes.splice(old < 0 ? nodes.length : old, old < 0 ? 0 : 1, node);
       return node;
     },
-    status: (id) =>
-      services.get(id)!.cluster.status({}, { signal: new AbortController().signal, metadata: new Map() }),
+    status: (id) => services.get(id)!.cluster.status({}, context),
+    describe: (id) => services.get(id)!.cluster.describe({}, context),
     disk: (id) => fileSystems.get(id)!,
     copyDisk: (id) => fileSystems.get(id)!.crash(),
     putDisk: (id, disk = createMemoryFileSystem()) => void fileSystems.set(id, disk),
