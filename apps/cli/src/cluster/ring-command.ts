@@ -9,7 +9,9 @@ import { formatTable } from '../terminal/table.js';
 export function addRingCommand(program: Command, act: Act): void {
   program
     .command('ring')
-    .description('list the members, how many partitions each holds, and of how many it is the primary')
+    .description(
+      'list the members, how many partitions each holds, and of how many it is the primary (the home)',
+    )
     .action(
       act<object>(async ({ client, out, global, signal }) => {
         const cluster = await client.describe({ signal });

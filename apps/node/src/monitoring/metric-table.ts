@@ -159,7 +159,7 @@ export const metricTable: Readonly<Record<string, Plain | Labelled>> = {
   ],
   kv_ballots_failed_total: ['Counts the ballots that were not accepted.', (f) => f.coordinator.failedBallots],
   kv_updates_forwarded_total: [
-    'Counts the updates that were forwarded to the first owner of their key.',
+    'Counts the updates that were forwarded to the home of their key.',
     (f) => f.coordinator.forwardedUpdates,
   ],
   kv_queued_behind_updates_total: [

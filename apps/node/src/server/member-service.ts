@@ -114,7 +114,7 @@ export function createMemberService(
   };
 }
 
-/** An update is forwarded to the first owner of its key that answers (rule 26). */
+/** An update is forwarded to the home of its key, or to the next owner that answers (rule 26). */
 async function runForwarded(
   { header: options, peers, engine, coordinator }: NodeParts,
   message: ReplicaRequest<'update'>,
