@@ -71,9 +71,7 @@ export function createMemberService(
         heartbeat: fromHeartbeat(parts.heartbeat()),
         addresses: movedAddresses(views.view),
         openingId: membership.directory().openingId,
-        rivalAddress,
-        silent: peers.failing(),
-        ...report,
+        ...{ rivalAddress, silent: peers.failing(), ...report },
         ...fromFormatLevel(engine.formatLevel),
         isAtFourthLevel: membership.rules.isAtFourthLevel,
       };
