@@ -7,6 +7,7 @@ import {
   jsonFileOf,
   type ReleasedCluster,
   startReleasedCluster,
+  untilServing,
   type UpgradedNode,
   upgradeUnderLoad,
   withClients,
@@ -14,7 +15,6 @@ import {
 import { startSecuredCluster } from './secured-cluster.js';
 import { createMemoryStage } from './memory-stage.js';
 import type { Stage } from './stage.js';
-import { startAgain } from './start-again.js';
 import { transferDuring } from './transferring.js';
 import { useEverything } from './use-everything.js';
 import { entriesUnder } from './watching.js';
@@ -36,6 +36,11 @@ const features = { hasUpdates: true, hasTransactions: true };
   beforeAll(async () => {
     cluster = await start(stage, await loadReleased(fourthRelease));
   });
+
+  const serve = async (nodes: readonly LocalNode[]): Promise<void> => {
+    for (const node of nodes) node.start();
+    for (const node of nodes) await untilServing(cluster.todaysClient, node);
+  };
 
   /** At the fourth level a node lists one order of owners for all partitions, and below it several. */
   const expectHomes = async (areUsed: boolean, nodes = cluster.nodes): Promise<void> => {
@@ -71,9 +76,9 @@ const features = { hasUpdates: true, hasTransactions: true };
   it('the fourth level outlasts a restart of the others while one member is down', async () => {
     const others = todaysNodes.slice(0, -1);
     for (const node of todaysNodes.toReversed()) await node.stop();
-    await startAgain(others);
+    await serve(others);
     await expectHomes(true, others);
-    await startAgain([upgraded.node]);
+    await serve([upgraded.node]);
   });
 
   it('a node is rolled back even after all have been upgraded, and the fourth level falls', async () => {
@@ -81,7 +86,7 @@ const features = { hasUpdates: true, hasTransactions: true };
     const accounts = await entriesUnder(todaysClient, 'bank/');
     await upgraded.node.stop();
     const { admitted } = await jsonFileOf(upgraded.node, 'members.json');
-    await startAgain(nodes.slice(-1));
+    await serve(nodes.slice(-1));
     await expectHomes(false);
     expect(await jsonFileOf(upgraded.node, 'members.json')).toMatchObject({ admitted });
     const client = stage.client([upgraded.node.address], credentials);
@@ -99,7 +104,7 @@ const features = { hasUpdates: true, hasTransactions: true };
         [newer, older],
       ] as const) {
         await from.stop();
-        await startAgain([to]);
+        await serve([to]);
         await expectHomes(to === newer);
         await transfers.progress();
       }
