@@ -197,12 +197,14 @@ it('a deadline of thousands of years is as good as none', async () => {
 });
 
 const other = Buffer.from('other');
-const manyKeys = Array.from({ length: 129 }, (_, index) => ({ key: Buffer.from(`k${index}`) }));
+const manyKeys = Array.from({ length: 1_025 }, (_, index) => ({ key: Buffer.from(`k${index}`) }));
+const longKeys = Array.from({ length: 977 }, (_, index) => ({ key: Buffer.from(`${index}`.padEnd(1_024)) }));
 
 describe.each<readonly [string, Fields]>([
   ['needs a check or a write', {}],
-  ['at most 128 keys', { writes: manyKeys }],
-  ['at most 128 keys', { writes: manyKeys.slice(1), checks: [{ key, ifAbsent: true }] }],
+  ['at most 1024 keys', { writes: manyKeys }],
+  ['at most 1024 keys', { writes: manyKeys.slice(1), checks: [{ key, ifAbsent: true }] }],
+  ['at most 1000000 bytes in the keys', { writes: longKeys }],
   ['at most one write of each key', { writes: [{ key }, { key }] }],
   ['either if_absent or if_version', { checks: [{ key }] }],
   ['either if_absent or if_version', { checks: [{ key, ifAbsent: true, ifVersion: version }] }],

@@ -111,7 +111,7 @@ describe('kv commit', () => {
     ["'put' or 'delete'", writing({ key: 'other', value: 'new' })],
     ['ttlMs', writing({ ...put('other'), ttlMs: '5' })],
     ['at most one write of each key', writing(put('bad'))],
-    ['at most 128 keys', writing(...Array.from({ length: 128 }, (_, index) => put(`bad${index}`)))],
+    ['at most 1024 keys', writing(...Array.from({ length: 1_024 }, (_, index) => put(`bad${index}`)))],
   ])('exits with 2 for bad input, and says "%s"', async (message, input) => {
     expect(await kv('commit', input)).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
     expect(await client.has('bad')).toBe(false);

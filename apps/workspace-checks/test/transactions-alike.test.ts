@@ -1,6 +1,13 @@
 /** An application can move between the embedded store and a cluster: `transaction` and `commit` give the same results. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { commitBytesMax, commitKeysMax, type KvClient, type Transaction, type ValueEntry } from '@kv/client';
+import {
+  commitBytesMax,
+  commitKeysMax,
+  isCommitTooLarge,
+  type KvClient,
+  type Transaction,
+  type ValueEntry,
+} from '@kv/client';
 import { testCluster, type TestCluster } from '@kv/simulator';
 import { open } from '@kv/storage';
 
@@ -181,16 +188,16 @@ describe.each<[string, () => Store | Promise<Store>]>([
     expect(await store.commit({})).toEqual({ applied: true, versions: [] });
   });
 
-  it('takes 128 keys, and refuses 129', async () => {
+  it('takes 1,024 keys, and refuses one more', async () => {
     const keys = keysOf('many/', commitKeysMax + 1);
-    const tooMany = refusal('at most 128 keys');
+    const tooMany = refusal('at most 1024 keys');
     await expect(putAll(keys, 1)).rejects.toMatchObject(tooMany);
     const claim = (names: string[]) =>
       store.transaction((tx) => Promise.all(names.map(async (key) => tx.put(key, await tx.has(key)))));
     await expect(claim(keys)).rejects.toMatchObject(tooMany);
     expect(await keysUnder('many/')).toEqual([]);
     await claim(keys.slice(1));
-    expect(await keysUnder('many/')).toHaveLength(128);
+    expect(await keysUnder('many/')).toHaveLength(1_024);
   });
 
   const absent = { key: 'bad/a', ifAbsent: true };
@@ -236,7 +243,17 @@ it('a client refuses too many keys or bytes before it sends anything', async () 
   const client = stopped.client({ valueEncoding: 'json' });
   const many = keysOf('key', commitKeysMax + 1).map((key) => put(key));
   const large = keysOf('key', 4).map((key) => put(key, 'v'.repeat(commitBytesMax / 4)));
-  await expect(client.commit({ writes: many })).rejects.toMatchObject(refusal('at most 128 keys'));
-  await expect(client.commit({ writes: large })).rejects.toMatchObject(refusal('2000000 are allowed'));
+  const long = keysOf('key', 977).map((key) => put(key.padEnd(1_024)));
+  for (const [writes, message, isTooLarge] of [
+    [many, 'at most 1024 keys', true],
+    [large, 'at most 2000000 bytes of keys and values', true],
+    [long, 'at most 1000000 bytes in the keys', true],
+    [[put('a'), put('a')], 'at most one write', false],
+    [[put('a', 'v'.repeat(2 ** 20))], 'value', false],
+  ] as const) {
+    const error = await client.commit({ writes }).catch((thrown: unknown) => thrown);
+    expect(error).toMatchObject(refusal(message));
+    expect(isCommitTooLarge(error)).toBe(isTooLarge);
+  }
   await stopped.stop();
 });

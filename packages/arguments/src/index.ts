@@ -26,7 +26,7 @@ export { checkedSignal, listenToMany } from './signals.js';
 export { beforeWrite, notApplied, untraced } from './not-applied.js';
 export { lateError, type WaitBounds, Waits } from './waits.js';
 export { KeyQueues } from './key-queues.js';
-export { commitKeysMax } from './limits.js';
+export { commitKeyBytesMax, commitKeysMax, commitKeysMaxBeforeUpgrade } from './limits.js';
 export {
   type Commit,
   type CommitCheck,
@@ -36,6 +36,7 @@ export {
   type EncodedWrite,
   type WriteLifetime,
 } from './transactions/commit.js';
+export { checkWrittenKeys, commitTooLarge, isCommitTooLarge } from './transactions/too-large.js';
 export type { Transaction, TransactionEntry } from './transactions/transaction.js';
 export {
   overtimeMsOf,

@@ -2,4 +2,13 @@
  * @limit The different keys that one commit or transaction reads, checks and writes, in a cluster and in an embedded store.
  * @remarks All these keys are blocked while the commit is in flight.
  */
-export const commitKeysMax = 128;
+export const commitKeysMax = 1_024;
+
+/** @limit The keys of one commit or transaction while a member of the cluster runs release 0.4. */
+export const commitKeysMaxBeforeUpgrade = 128;
+
+/**
+ * @limit The total length of the keys that one commit or transaction writes in a cluster.
+ * @remarks The commit's status lists these keys with two more bytes each, and must fit into one value.
+ */
+export const commitKeyBytesMax = 1_000_000;

@@ -35,7 +35,15 @@ export { type Lock } from './locks/held-lock.js';
 export { type Mirror } from './watches/mirror.js';
 export type { Watch, WatchEvent, WatchOptions } from '@kv/watch';
 export type { Commit, CommitResult, Transaction } from './updates/transactions.js';
-export { type CommitCheck, commitKeysMax, type CommitWrite, type TransactionEntry } from '@kv/arguments';
+export {
+  type CommitCheck,
+  commitKeyBytesMax,
+  commitKeysMax,
+  commitKeysMaxBeforeUpgrade,
+  type CommitWrite,
+  isCommitTooLarge,
+  type TransactionEntry,
+} from '@kv/arguments';
 export { type Change } from './updates/updater.js';
 export { type AnyEncoding, type Decoded, type Encodable, type Encoding } from './arguments/encoding.js';
 export { type CustomEncoding, type DecodedTypes, type EncodableTypes } from '@kv/arguments';

@@ -209,7 +209,7 @@ export class KvClient<K extends AnyEncoding = 'utf8', V extends AnyEncoding = 'u
   }
 
   /**
-   * Runs a function that reads and writes up to 128 keys, and applies all its writes or none. The function runs again if another client
+   * Runs a function that reads and writes up to 1,024 keys, and applies all its writes or none. The function runs again if another client
    * has changed a key that it read, so it should have no other effects. Returns what the function returns. If it throws, nothing is written.
    *
    * @example

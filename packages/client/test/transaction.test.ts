@@ -2,7 +2,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { KvError } from '@kv/errors';
 
-import type { KvClient } from '../src/index.js';
+import { isCommitTooLarge, type KvClient } from '../src/index.js';
 import { answerLost, refused, requestLost, twoClients } from './two-clients.js';
 
 const countBoth = (client: KvClient, onRun = (): unknown => undefined) =>
@@ -74,6 +74,16 @@ describe('a transaction', () => {
       outcome: 'not-applied',
       message: expect.stringMatching(/other writes came in between \d+ times/),
     });
+  });
+
+  it.each([
+    ['a commit has at most 128 keys', true],
+    ['a commit has at most one write of each key', false],
+  ])('that a node refuses with "%s" counts as too large: %s', async (message, isTooLarge) => {
+    const { cluster, client, settle } = twoClients();
+    const fail = new KvError('invalid-argument', message, { outcome: 'not-applied' });
+    cluster.faults.commit.push(refused, { fail });
+    expect(await settle(countBoth(client).catch(isCommitTooLarge))).toBe(isTooLarge);
   });
 
   it('names the upgrade when an older node does not know commits', async () => {

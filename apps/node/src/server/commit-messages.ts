@@ -1,5 +1,5 @@
 /** Converts a client's commit and its result from and to the wire. */
-import { commitKeysMax } from '@kv/arguments';
+import { commitKeysMax, commitTooLarge } from '@kv/arguments';
 import {
   type CommitCheck,
   CommitRequest as CommitMessage,
@@ -19,8 +19,7 @@ import { decoded } from './single-call.js';
 export function toCommitRequest(bytes: Uint8Array, principal: Principal): CommitRequest {
   const type = { decode: (message: Buffer) => decodeDirectly(CommitMessage, message) };
   const { checks, writes, stampAbove, stampNotAfter } = decoded(type, asBuffer(bytes));
-  if (Math.max(checks.length, writes.length) > commitKeysMax)
-    throw refused(`a commit has at most ${commitKeysMax} keys`);
+  if (Math.max(checks.length, writes.length) > commitKeysMax) throw commitTooLarge(commitKeysMax, 'keys');
   const who = principal.identity();
   // A check needs the right to read, because its failure says something about the key (rule 57).
   for (const { key } of checks) authorize(who, 'get', key);

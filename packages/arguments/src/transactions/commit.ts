@@ -4,6 +4,7 @@ import { conditionOf, type VersionFields } from '../conditions.js';
 import { commitKeysMax } from '../limits.js';
 import { refused } from '../not-applied.js';
 import { checkNames, namesOf } from '../option-names.js';
+import { commitTooLarge } from './too-large.js';
 
 /** The key must have this version, or be absent, deleted or expired. */
 export type CommitCheck<Key> = { readonly key: Key } & (
@@ -23,7 +24,7 @@ export type CommitWrite<Key, Value> =
   | ({ readonly type: 'put'; readonly key: Key; readonly value: Value } & WriteLifetime)
   | { readonly type: 'delete'; readonly key: Key };
 
-/** A commit has up to 128 keys, each with at most one check and one write. */
+/** A commit has up to 1,024 keys, each with at most one check and one write. */
 export interface Commit<Key, Value> {
   readonly checks?: Iterable<CommitCheck<Key>> | undefined;
   readonly writes?: Iterable<CommitWrite<Key, Value>> | undefined;
@@ -124,7 +125,7 @@ export class CommitKeys {
   add(key: Buffer): KeyName {
     const name = key.toString('latin1');
     if (this.#names.size === commitKeysMax && !this.#names.has(name))
-      throw refused(`a transaction reads and writes at most ${commitKeysMax} keys`);
+      throw commitTooLarge(commitKeysMax, 'keys, including those that are only read or checked');
     this.#names.add(name);
     return name;
   }

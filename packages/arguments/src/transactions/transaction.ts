@@ -16,7 +16,7 @@ import {
 } from './commit.js';
 
 /**
- * Reads and writes up to 128 keys. Reads see the transaction's own writes, and a key that is read twice has the same entry. Writes reach
+ * Reads and writes up to 1,024 keys. Reads see the transaction's own writes, and a key that is read twice has the same entry. Writes reach
  * the store only when the function has returned. Every method throws once the function has ended.
  */
 export interface Transaction<Key, Value, Decoded, Version> {

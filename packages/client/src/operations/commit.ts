@@ -1,5 +1,11 @@
-import type { CommitResult, EncodedCommit, EncodedWrite } from '@kv/arguments';
-import { KvError } from '@kv/errors';
+import {
+  checkWrittenKeys,
+  type CommitResult,
+  commitTooLarge,
+  type EncodedCommit,
+  type EncodedWrite,
+} from '@kv/arguments';
+import type { KvError } from '@kv/errors';
 import type { Version } from '@kv/hlc';
 import type { CommitRequest, CommitResponse, CommitWrite, OperationResult } from '@kv/proto';
 
@@ -25,6 +31,7 @@ export class Commit extends BoundedWrite<CommitResult<string, Version>, CommitRe
   /** The commit goes to the home of its first written key. @throws KvError `invalid-argument` if it is too large */
   constructor(commit: EncodedCommit, bounds: Bounds, timestamps: TimestampBounds) {
     const [writes, checks] = [[...commit.writes.values()], [...commit.checks.values()]];
+    checkWrittenKeys(writes);
     super((writes[0] ?? checks[0])!.key, checkedBytes([...writes, ...checks]), bounds);
     this.timestamps = timestamps;
     this.#writes = writes;
@@ -89,8 +96,7 @@ function checkedBytes(
 ): number {
   const bytes = parts.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0);
   if (bytes <= commitBytesMax) return bytes;
-  const message = `the keys and values of the commit have ${bytes} bytes, ${commitBytesMax} are allowed`;
-  throw new KvError('invalid-argument', message, { outcome: 'not-applied' });
+  throw commitTooLarge(commitBytesMax, `bytes of keys and values, but this one has ${bytes}`);
 }
 
 function messageOf({ key, value, ttlMs = 0, keepTtl = false }: EncodedWrite): CommitWrite {

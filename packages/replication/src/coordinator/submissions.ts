@@ -31,7 +31,12 @@ import type {
   SetRequest,
   WriteResult,
 } from './requests.js';
-import { checkCommit, type CommitRequest, type CommitResult } from './transactions/commit-request.js';
+import {
+  checkAllMembersTake,
+  checkCommit,
+  type CommitRequest,
+  type CommitResult,
+} from './transactions/commit-request.js';
 import type { Transactions } from './transactions/transactions.js';
 import { queueWrite } from './updates/plain-operations.js';
 import type { UpdateRequest, UpdateResult } from './updates/update.js';
@@ -103,6 +108,7 @@ export function createSubmissions(current: () => Batcher, transactions: Transact
     commit: checked((request, options, caller) => {
       const checked = checkCommit(request);
       const context = offering(current().context, 'transactions');
+      checkAllMembersTake(checked, context);
       for (const { key } of checked.keys) checkCanWrite(context, 'quorum', key);
       return transactions.commit(checked, options, caller);
     }),

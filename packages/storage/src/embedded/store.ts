@@ -256,7 +256,7 @@ export interface KvStore<
     operations: Iterable<BatchOperation<EncodableBy<KeyEncoding>, EncodableBy<ValueEncoding>>>,
   ): Promise<void>;
   /**
-   * Runs a function that reads and writes up to 128 keys, and applies all its writes or none. The function runs again if another write
+   * Runs a function that reads and writes up to 1,024 keys, and applies all its writes or none. The function runs again if another write
    * has changed a key that it read. Returns what the function returns. If it throws, nothing is written.
    *
    * @example

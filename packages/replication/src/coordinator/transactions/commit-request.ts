@@ -1,9 +1,9 @@
-import { commitKeysMax } from '@kv/arguments';
+import { checkWrittenKeys, commitKeysMax, commitKeysMaxBeforeUpgrade, commitTooLarge } from '@kv/arguments';
 import type { Timestamp, Version } from '@kv/hlc';
 import { nameOf } from '@kv/watch';
 
 import { checkChange, checkedBounds, checkKey, checkVersion, refused } from '../check-request.js';
-import type { TimestampRange } from '../context.js';
+import type { Context, TimestampRange } from '../context.js';
 import type { Change, Condition } from '../updates/update.js';
 
 export interface CommitRequest {
@@ -46,7 +46,7 @@ export function checkCommit(request: CommitRequest): CheckedCommit {
     if (known[twice] !== undefined)
       throw refused(`a commit has at most one ${twice === 'write' ? 'write' : 'check'} of each key`);
     keys.set(name, { ...known, ...part });
-    if (keys.size > commitKeysMax) throw refused(`a commit has at most ${commitKeysMax} keys`);
+    if (keys.size > commitKeysMax) throw commitTooLarge(commitKeysMax, 'keys');
   };
   for (const { key, value, ttlMs } of request.writes) {
     checkChange({ value, ttlMs });
@@ -57,5 +57,15 @@ export function checkCommit(request: CommitRequest): CheckedCommit {
     add(key, { condition }, 'condition');
   }
   if (keys.size === 0) throw refused('a commit needs a check or a write');
+  checkWrittenKeys(request.writes);
   return { keys: [...keys.values()], ...checkedBounds(request) };
+}
+
+/** Members of release 0.4 refuse a large commit, so all others do too. Otherwise its success would depend on the node that gets it. */
+export function checkAllMembersTake({ keys }: CheckedCommit, { isAtFourthLevel }: Context): void {
+  if (keys.length <= commitKeysMaxBeforeUpgrade || isAtFourthLevel?.() === true) return;
+  throw commitTooLarge(
+    commitKeysMaxBeforeUpgrade,
+    `keys until every member is known to run release 0.5 or later; upgrade all nodes to commit up to ${commitKeysMax}`,
+  );
 }

@@ -1,0 +1,31 @@
+/**
+ * The refusal of a commit that is too large. Nodes of release 0.4 mark it by nothing but the first words of its message, so every such
+ * refusal begins with those words, and they must not change.
+ */
+import { isKvError, type KvError } from '@kv/errors';
+
+import { commitKeyBytesMax } from '../limits.js';
+import { refused } from '../not-applied.js';
+
+/**
+ * Returns whether a commit or a transaction was refused for the number of its keys or bytes. Nothing was written, and smaller commits can
+ * succeed. A single key or value that is too long does not count.
+ */
+export function isCommitTooLarge(error: unknown): boolean {
+  return isKvError(error) && error.code === 'invalid-argument' && firstWords.test(error.message);
+}
+
+/** A client puts the node's endpoint before the node's message. */
+const firstWords = /^(?:\S+: )?a commit has at most \d+ /;
+
+/** @param what says what the limit counts, as in `keys` */
+export function commitTooLarge(limit: number, what: string): KvError {
+  return refused(`a commit has at most ${limit} ${what}`);
+}
+
+/** @throws KvError `invalid-argument` if the status of a cluster's commit could not list these keys */
+export function checkWrittenKeys(writes: readonly { readonly key: Uint8Array }[]): void {
+  const bytes = writes.reduce((sum, { key }) => sum + key.length, 0);
+  if (bytes > commitKeyBytesMax)
+    throw commitTooLarge(commitKeyBytesMax, `bytes in the keys that it writes, but this one has ${bytes}`);
+}
