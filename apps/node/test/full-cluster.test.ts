@@ -43,6 +43,11 @@ const isTaken = (id: string, key: string) =>
       throw error;
     },
   );
+const commit = (keys: readonly string[], written?: Buffer) =>
+  new Promise((resolve, reject) => {
+    const writes = keys.map((key) => ({ key: Buffer.from(key), value: written, ttlMs: 0 }));
+    cluster.node('a').coordinator.submit.commit({ checks: [], writes }, {}, { resolve, reject });
+  });
 
 async function found(...options: Partial<NodeOptions>[]): Promise<void> {
   cluster = createInMemoryCluster(4);
@@ -88,6 +93,22 @@ describe('a cluster whose owners filled their memory with different writes', () 
     for (const key of keys) expect(await get('a', key)).toMatchObject({ found: true });
     for (const key of keys.slice(10)) await remove('b', key);
     await put('a', 'again');
+  });
+
+  it('sets expiries and commits deletes, and says why it refuses a commit that adds data', async () => {
+    await found(small, small, small);
+    const keys = Array.from({ length: 10 }, (_, index) => `shared${index}`);
+    for (const key of keys) await put('a', key);
+    await until(() => founders.every((id) => engineOf(id).stats().keys === keys.length));
+    fillApart();
+    await expect(commit([...keys, 'new'], value)).rejects.toMatchObject({
+      code: 'memory-full',
+      message: "a replica's memory is full; nothing was written",
+    });
+    const touch = { key: Buffer.from('shared0'), ttlMs: 60_000 };
+    expect(await cluster.node('a').coordinator.touch(touch)).toBe(true);
+    expect(await commit([...keys, 'absent'])).toMatchObject({ applied: true });
+    await until(() => isTaken('a', 'again'));
   });
 
   it('grows, also after a restart with a lower limit', async () => {
@@ -146,6 +167,10 @@ describe('a cluster whose disks are full', () => {
     await fillDisks();
     expect(await cluster.status('a')).toMatchObject({ diskFull: true });
     await expect(put('b', 'refused')).rejects.toMatchObject({ code: 'disk-full' });
+    await expect(commit(keys.slice(0, 2))).rejects.toMatchObject({
+      code: 'disk-full',
+      message: "a replica's disk is full; nothing was written",
+    });
     for (const key of keys) expect(await get('b', key)).toMatchObject({ found: true });
     for (const key of keys.slice(20)) await remove('c', key);
     await until(() => isTaken('a', 'again'));

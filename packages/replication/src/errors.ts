@@ -26,6 +26,9 @@ const fates: Record<Outcome, string> = {
 };
 
 function sentenceOf({ why, code, required, received, outcome }: Failure): string {
+  // A count of answers would suggest that replicas are down.
+  if (code === 'memory-full') return "a replica's memory is full";
+  if (code === 'disk-full' && why !== 'disk-full') return "a replica's disk is full";
   const did = outcome === undefined ? 'answered' : 'acknowledged';
   const tally = `${received} of the ${required} replicas needed ${did}`;
   switch (why) {

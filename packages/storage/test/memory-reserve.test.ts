@@ -3,6 +3,7 @@ import { createMemoryFileSystem } from '@kv/testing';
 
 import type { ApplyOptions, StorageEngine } from '../src/engine/engine.js';
 import { openOn, recordOf, store } from './engine-harness.js';
+import { entryOf, idOf, intentOf, statusOf } from './intent-harness.js';
 
 const asRepair = { isRepair: true };
 const limits = { memoryBytesMax: 1_000_000, reserves: { memoryBytes: 1_000_000 } };
@@ -74,6 +75,43 @@ describe('a replica with full memory', () => {
     expect(engine.headroom().missedBytes).toBe(0);
     for (const key of keys.slice(0, 5)) store(engine, { key, order: (order += 1) });
     expect(engine.headroom().missedBytes).toBeGreaterThan(100_000);
+    await engine.close();
+  });
+});
+
+describe('the memory reserve', () => {
+  const later = 4e12;
+  const intent = (before: string | undefined, after: string | undefined, expiresAtMs = 0) =>
+    intentOf('key', { before: entryOf(before, 1), after: entryOf(after, 3, expiresAtMs) });
+  const expiring = (value: string) => recordOf({ key: 'key', value, order: 3, expiresAtMs: later });
+
+  async function fullEngine(options?: ApplyOptions): Promise<StorageEngine> {
+    const { engine } = await openOn(createMemoryFileSystem(), limits);
+    await engine.allowTransactions();
+    store(engine, { key: 'key', value: 'old', order: 1 });
+    for (const valueBytes of [10_000, 1]) fill(engine, valueBytes, options);
+    return engine;
+  }
+
+  it.each([
+    ['stored', 'an intent that deletes', intent('old', undefined)],
+    ['stored', 'an intent that shortens a value', intent('old', 'o')],
+    ['stored', 'an intent that sets an expiry', intent('old', 'old', later)],
+    ['stored', 'a status', statusOf(idOf(2), 'committed')],
+    ['stored', 'a new expiry', expiring('old')],
+    ['refused', 'another value with an expiry', expiring('new')],
+    ['refused', 'an intent for another value', intent('old', 'new', later)],
+    ['refused', 'an intent that creates an empty value', intent(undefined, '', later)],
+  ])('has %s %s', async (kind, _, record) => {
+    const engine = await fullEngine();
+    expect(engine.apply(record, { growthGate: () => 'memory-full' }).kindAt(0)).toBe(kind);
+    await engine.close();
+  });
+
+  it('is the limit of a commit that deletes', async () => {
+    const engine = await fullEngine(asRepair);
+    for (const record of [intent('old', undefined), statusOf(idOf(2), 'committed')])
+      expect(engine.apply(record).at(0)).toEqual({ kind: 'refused', code: 'memory-full' });
     await engine.close();
   });
 });

@@ -19,6 +19,7 @@ import type { FormatLevel } from '../recovery/format-level.js';
 import { ResultColumns } from './apply-results.js';
 import type { CapacityCheck, Needs } from './capacity-check.js';
 import type { ApplyOptions, ApplyResults, RecordFacts } from './engine.js';
+import { makesRoom } from './makes-room.js';
 
 export interface ApplyParts {
   readonly memory: SegmentedMemory;
@@ -139,8 +140,10 @@ export class RecordApplier {
     const needs = this.#needsOf(group);
     if (needs.bytes === 0) return undefined;
     if (!capacity.hasDiskFor(options)) return 'disk-full';
-    if (!capacity.fits(needs, options)) return 'memory-full';
-    return needs.growth > 0 ? options.growthGate?.(group[0]!.keyHash) : undefined;
+    const isMakingRoom = group.every((record) => makesRoom(record, this.#presentOf(record)));
+    if (!capacity.fits(needs, { mayUseReserve: isMakingRoom || options.isRepair === true }))
+      return 'memory-full';
+    return needs.growth > 0 && !isMakingRoom ? options.growthGate?.(group[0]!.keyHash) : undefined;
   }
 
   /** Returns whether this many bytes can be accepted without checking what they replace. */
@@ -151,17 +154,21 @@ export class RecordApplier {
 
   /** A record that is already stored, or older than the stored one, needs no room. */
   #needsOf(group: readonly RecordView[]): Needs {
-    const { memory } = this.#parts;
     let bytes = 0;
     let growth = 0;
     for (const record of group) {
-      const location = memory.find(record.key);
-      const present = location === 0 ? undefined : memory.viewAt(location);
+      const present = this.#presentOf(record);
       if (present !== undefined && compareRecords(record, present) <= 0) continue;
       bytes += record.bytes.length;
       growth += record.bytes.length - (present?.bytes.length ?? 0);
     }
     return { bytes, growth };
+  }
+
+  #presentOf({ key }: RecordView): RecordView | undefined {
+    const { memory } = this.#parts;
+    const location = memory.find(key);
+    return location === 0 ? undefined : memory.viewAt(location);
   }
 }
 

@@ -33,7 +33,8 @@ export interface Needs {
  * Decides whether records may be taken in, before any of them is.
  *
  * A put that adds to the live records is taken while `usedBytes` is below the limit. The last one may end in the reserve, so
- * a replica that refuses puts always shows a full memory, however large the values are. Repairs may use the whole reserve.
+ * a replica that refuses puts always shows a full memory, however large the values are. Repairs may use the whole reserve,
+ * and so may records that make room (`makes-room.ts`).
  */
 export class CapacityCheck {
   readonly #parts: CapacityCheckParts;
@@ -127,11 +128,11 @@ export class CapacityCheck {
   }
 
   /** Returns whether the records fit, after cleaning the memory if necessary. */
-  fits(needs: Needs, { isRepair = false }: ApplyOptions = {}): boolean {
+  fits(needs: Needs, { mayUseReserve = false } = {}): boolean {
     if (this.isRoomyFor(needs.bytes)) return true;
     if (this.#parts.memory.space.segmentsLeft < segmentsLeftMin) return false;
     const endBytes = this.#reserveEndBytes();
-    const limitBytes = isRepair ? endBytes : this.#parts.memoryBytesMax;
+    const limitBytes = mayUseReserve ? endBytes : this.#parts.memoryBytesMax;
     const mayGrow = (): boolean => {
       const { usedBytes } = this;
       return usedBytes < limitBytes && usedBytes + needs.growth * usedPerLiveBytesMax <= endBytes;
@@ -139,7 +140,7 @@ export class CapacityCheck {
     if (needs.growth <= 0 || mayGrow() || (this.#dropExpired() && mayGrow())) {
       return this.#cleanDownTo(endBytes - needs.bytes);
     }
-    if (!isRepair) this.#noteMissed(needs.growth);
+    if (!mayUseReserve) this.#noteMissed(needs.growth);
     return false;
   }
 

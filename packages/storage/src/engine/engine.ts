@@ -146,7 +146,8 @@ export interface StorageEngine {
    *
    * Deletes and renewed records are exempt from the memory limit, a full disk and the `growthGate`. Before
    * `allowUpdates` a renewed record is refused with `unavailable`, and so is an intent before `allowTransactions`.
-   * A promise is refused with `invalid-argument`: it goes to `promises.keep`.
+   * A promise is refused with `invalid-argument`: it goes to `promises.keep`. A new expiry, and the intents
+   * and the status of a commit that deletes, may use the memory reserve and pass the `growthGate`.
    *
    * The bytes are copied. Views must come from `readRecord` and be unchanged since.
    *
