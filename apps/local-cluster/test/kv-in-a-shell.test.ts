@@ -1,6 +1,6 @@
 /** What `kv lock` and `kv export` do with signals, terminals and redirections, which only a real process has. */
 import { spawnSync } from 'node:child_process';
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 
@@ -67,6 +67,17 @@ describeOnLinux('kv lock', () => {
     const line = `setsid --wait nohup $KV lock nightly --no-wait --min-hold-ms 600000 -- sh -c '${job}'`;
     expect(await inShell(line).outcome).toMatchObject({ exitCode: 0, stdout: 'done\n' });
     expect(await inShell(line).outcome).toMatchObject({ exitCode: 4, stdout: '' });
+  });
+
+  it.each([
+    ['./missing', false],
+    ['./without-interpreter', false],
+    ['sh -c "exit 127"', true],
+  ])('applies --min-hold-ms only if its command has started: %s', async (command, isKept) => {
+    await writeFile(join(cwd, 'without-interpreter'), '#!/no/such/shell\n', { mode: 0o755 });
+    const script = inShell(`$KV lock '${command}' --min-hold-ms 600000 -- ${command}`);
+    expect(await script.outcome).toMatchObject({ exitCode: 127 });
+    expect(await client.has(command)).toBe(isKept);
   });
 
   it.each(['SIGINT', 'SIGTERM', 'SIGUSR1'] as const)('dies of %s while it waits', async (signal) => {

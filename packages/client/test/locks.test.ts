@@ -233,6 +233,13 @@ describe('a lock with minHoldMs', () => {
     expect(cluster.stored.size).toBe(0);
   });
 
+  it('is free at once if it is cancelled', async () => {
+    const { client, other, settle } = twoClients();
+    const lock = await settle(client.lock('l', { minHoldMs: 60_000 }));
+    await settle(lock.cancel());
+    expect(await settle(other.tryLock('l'))).toBeDefined();
+  });
+
   it('is freed if its caller gave up before getting it', async () => {
     const { cluster, client, pass } = twoClients();
     const controller = new AbortController();

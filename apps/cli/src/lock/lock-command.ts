@@ -6,7 +6,7 @@ import { type Command, Option } from 'commander';
 
 import { bytesOfArgument, printable } from '../bytes.js';
 import { type Act, type CommandContext, wholeNumber } from '../command.js';
-import { sentenceOf, UsageError } from '../errors.js';
+import { CannotRunError, sentenceOf, UsageError } from '../errors.js';
 import { type ExitCode, exitCodes } from '../exit-code.js';
 import { isInForeground } from './process-tree.js';
 import { runCommand } from './run-command.js';
@@ -114,16 +114,23 @@ async function acquire(name: Uint8Array, context: LockContext): Promise<Lock | u
 
 async function runHolding(lock: Lock, words: readonly string[], context: LockContext): Promise<ExitCode> {
   const { io, err, global, signal } = context;
+  let hasStarted = false;
   try {
     signal.throwIfAborted();
     lock.signal.throwIfAborted();
     const env = { ...io.env, KV_LOCK_TOKEN: String(lock.token) };
+    hasStarted = true;
     const exitCode = await (io.runCommand ?? runCommand)(words, { env, stop: lock.signal });
     lock.signal.throwIfAborted();
     return exitCode;
+  } catch (error) {
+    if (error instanceof CannotRunError) hasStarted = false;
+    throw error;
   } finally {
+    // After a command that never ran, --min-hold-ms must not keep other machines from running it.
+    const freed = hasStarted ? lock.release() : lock.cancel();
     // A failed release is only a warning. The command's work is done, and a script must not take it for failed.
-    await lock.release().catch(async (error: unknown) => {
+    await freed.catch(async (error: unknown) => {
       const warning = `the lock was not released, and will expire: ${sentenceOf(error)}`;
       await err.line(global.json ? JSON.stringify({ warning }) : `kv: ${warning}`);
     });

@@ -1,4 +1,4 @@
-import { accessSync, constants, statSync } from 'node:fs';
+import { accessSync, closeSync, constants, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { isatty } from 'node:tty';
 
@@ -25,11 +25,30 @@ export function ignoringHangups(words: readonly string[], searchPath = '/usr/bin
   const nohup = process.platform === 'linux' ? nohupPaths.find(isExecutable) : undefined;
   const paths = file.includes('/') ? [file] : searchPath.split(':').map((directory) => join(directory, file));
   // A command that cannot be run is started directly, so that kv reports the failure in its own words.
-  return nohup === undefined || file.startsWith('-') || !paths.some(isExecutable) ? words : [nohup, ...words];
+  return nohup === undefined || file.startsWith('-') || !paths.some(canStart) ? words : [nohup, ...words];
 }
 
 function hasTerminal(): boolean {
   return [0, 1, 2].some((fd) => isatty(fd));
+}
+
+/** A script also needs the interpreter that its first line names. */
+function canStart(path: string): boolean {
+  return isExecutable(path) && isExecutable(/^#![ \t]*([^ \t\n]+)/.exec(headOf(path))?.[1] ?? path);
+}
+
+/** Returns as much of a file as Linux reads to find its interpreter, or nothing if the file may only be executed. */
+function headOf(path: string): string {
+  const head = Buffer.alloc(256);
+  let descriptor: number | undefined;
+  try {
+    descriptor = openSync(path, 'r');
+    return head.toString('utf8', 0, readSync(descriptor, head));
+  } catch {
+    return '';
+  } finally {
+    if (descriptor !== undefined) closeSync(descriptor);
+  }
 }
 
 function isExecutable(path: string): boolean {

@@ -82,6 +82,11 @@ export class Claim {
     this.#grantedAtMs = this.#ports.clock.monotonicMs();
   }
 
+  /** Lets `minHoldMs` count as passed. */
+  waiveHold(): void {
+    this.#grantedAtMs = -Infinity;
+  }
+
   /** Acquires the lock, or extends it if this claim has it. */
   async put(bounds: Bounds): Promise<Holder> {
     const { entries } = this.#ports;

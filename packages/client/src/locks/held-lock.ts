@@ -20,6 +20,8 @@ export interface Lock extends AsyncDisposable {
   readonly signal: AbortSignal;
   /** Frees the lock, or lets it expire when `minHoldMs` has passed. It can be repeated. If it rejects, the lock expires by itself. */
   release(): Promise<void>;
+  /** Frees the lock at once, even within `minHoldMs`. Call it in place of `release` if the work could not begin. */
+  cancel(): Promise<void>;
 }
 
 export interface HeldLockPorts {
@@ -61,6 +63,11 @@ export class HeldLock implements Lock {
 
   /** This is an arrow function, so that callers can take it from the lock and pass it on. */
   readonly release = (): Promise<void> => (this.#released ??= this.#release());
+
+  readonly cancel = (): Promise<void> => {
+    this.#claim.waiveHold();
+    return this.release();
+  };
 
   /** A failed release is no reason to fail the work that was done under the lock: the lock expires by itself. */
   async [Symbol.asyncDispose](): Promise<void> {
