@@ -105,12 +105,14 @@ describe('kv commit', () => {
     ['writes: a list is needed', '{"writes":{}}'],
     ['did you mean writes', '{"write":[]}'],
     ['checks[0]: A version is needed', '{"checks":[{"key":"bad","ifVersion":"17"}]}'],
-    ['ifVersion or ifAbsent', '{"checks":[{"key":"bad"}]}'],
+    ['checks[0]: a check needs ifVersion or ifAbsent', '{"checks":[{"key":"bad"}]}'],
     ['writes[1]: a JSON object is needed', writing(null)],
     ['writes[1]: ', writing({ type: 'put', key: 'other', value: 5 })],
     ["'put' or 'delete'", writing({ key: 'other', value: 'new' })],
-    ['ttlMs', writing({ ...put('other'), ttlMs: '5' })],
-    ['at most one write of each key', writing(put('bad'))],
+    ['writes[1]: ttlMs', writing({ ...put('other'), ttlMs: '5' })],
+    ['writes[1]: ttlMs: a delete', writing({ type: 'delete', key: 'other', ttlMs: 5 })],
+    ['writes[1]: ifVersion', writing({ type: 'delete', key: 'other', ifVersion: '1-1' })],
+    ['writes[1]: a commit has at most one write of each key', writing(put('bad'))],
     ['at most 1024 keys', writing(...Array.from({ length: 1_024 }, (_, index) => put(`bad${index}`)))],
   ])('exits with 2 for bad input, and says "%s"', async (message, input) => {
     expect(await kv('commit', input)).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });

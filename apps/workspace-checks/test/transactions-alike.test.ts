@@ -14,6 +14,7 @@ import { open } from '@kv/storage';
 /** Both the embedded store and the client have to fit this type. */
 type Store = Pick<KvClient<'utf8', 'json'>, 'transaction' | 'commit' | 'watch' | 'close'> & {
   put(key: string, value: unknown, options?: object): Promise<unknown>;
+  update(key: string, change: () => Promise<number>): Promise<unknown>;
   get(key: string): unknown;
   getEntry(key: string): ValueEntry<unknown> | undefined | Promise<ValueEntry<unknown> | undefined>;
   keys(range: { prefix: string }): Iterable<string> | AsyncIterable<string>;
@@ -169,6 +170,86 @@ describe.each<[string, () => Store | Promise<Store>]>([
     expect(() => tx.delete('ended')).toThrow('the transaction has ended');
   });
 
+  it.each(['fresh', 'read', 'written'])(
+    'fails and writes nothing if a write follows an unawaited read of a %s key',
+    async (key) => {
+      const forgetful = store.transaction(async (tx) => {
+        tx.put('half/written', await tx.has('half/read'));
+        let read = tx.has(`half/${key}`);
+        for (let depth = 0; depth < 50; depth += 1) read = read.then(Boolean);
+        read.then((found) => tx.put('half/late', found)).catch(() => undefined);
+      });
+      await expect(forgetful).rejects.toMatchObject(refusal('an await is missing'));
+      expect(await keysUnder('half/')).toEqual([]);
+    },
+  );
+
+  it('writes all or nothing, however close to the end of an unawaited read the function returns', async () => {
+    for (let ticks = 0; ticks < 20; ticks += 1) {
+      const prefix = `close/${ticks}/`;
+      const racing = store.transaction(async (tx) => {
+        tx.put(`${prefix}a`, 1);
+        tx.has(prefix)
+          .then(Boolean)
+          .then((found) => tx.put(`${prefix}b`, found))
+          .catch(() => undefined);
+        for (let tick = 0; tick < ticks; tick += 1) await Promise.resolve();
+      });
+      const written = await racing.then(
+        () => 2,
+        () => 0,
+      );
+      expect(await keysUnder(prefix)).toHaveLength(written);
+    }
+  });
+
+  it('commits although a read is unused, or fails unused', async () => {
+    await store.transaction((tx) => {
+      void tx.get('unused');
+      tx.get('k'.repeat(2_000)).catch(() => undefined);
+      tx.put('beside unused', 1);
+    });
+    expect(await store.get('beside unused')).toBe(1);
+  });
+
+  it.each<['get' | 'getEntry' | 'has' | 'delete', object]>([
+    ['delete', { ifVersion: { timestamp: 1, node: 1 } }],
+    ['delete', { ifVersion: undefined }],
+    ['delete', { ttlMs: 1_000 }],
+    ['get', { expiresAtMs: 1 }],
+    ['getEntry', { ifVersion: { timestamp: 1, node: 1 } }],
+    ['has', { ifAbsent: true }],
+  ])('tx.%s refuses %p', async (method, options) => {
+    await store.put('kept', 1);
+    const run = store.transaction((tx): unknown => Reflect.apply(tx[method], tx, ['kept', options]));
+    await expect(run).rejects.toMatchObject(refusal(Object.keys(options)[0]!));
+    expect(await store.get('kept')).toBe(1);
+  });
+
+  it('the methods of tx can be passed to map and forEach', async () => {
+    await store.put('passed', 1);
+    const found = await store.transaction((tx) => {
+      ['passed'].forEach(tx.delete.bind(tx));
+      return Promise.all(['passed'].map(tx.has.bind(tx)));
+    });
+    expect(found).toEqual([false]);
+  });
+
+  it('lets timers fire while a transaction or an update keeps conflicting with its own function', async () => {
+    const signal = AbortSignal.timeout(20);
+    const nesting = async (tx: Transaction<'utf8', 'json'>) => {
+      tx.put('outer', await tx.has('inner'));
+      await store.transaction((inner) => inner.put('inner', 1));
+    };
+    await expect(store.transaction(nesting, { signal })).rejects.toMatchObject({ name: 'TimeoutError' });
+    const calm = AbortSignal.timeout(20);
+    const updated = store.update('restless', async () => {
+      if (!calm.aborted) await store.put('restless', 1);
+      return 2;
+    });
+    expect(await updated).toBe(2);
+  });
+
   it('a commit returns the versions of its writes, or the keys whose check failed', async () => {
     await store.put('checked', 'old');
     const checks = [
@@ -215,6 +296,7 @@ describe.each<[string, () => Store | Promise<Store>]>([
     ['key', { writes: [put('bad/a'), { type: 'delete' }] }],
     ['ttlMs', { writes: [{ ...put('bad/a'), ttlMs: -1 }] }],
     ['only one', { writes: [{ ...put('bad/a'), ttlMs: 1_000, keepTtl: true }] }],
+    ['writes[1]: ttlMs', { writes: [put('bad/a'), { type: 'delete', key: 'bad/b', ttlMs: 1_000 }] }],
     ['ifAbsent', { writes: [{ ...put('bad/a'), ifAbsent: true }] }],
   ])('refuses a bad commit, and names the cause: %s', async (message, commit) => {
     await expect(store.commit({ writes: [put('bad/c')], ...commit })).rejects.toThrow(message);

@@ -67,12 +67,13 @@ describe('a transaction', () => {
     const { client, other, pass, settle } = twoClients({ timeoutMs: 500 });
     const interfere = async () => {
       await pass(30);
-      await other.increment('a');
+      await other.increment('b');
+      if ((await other.increment('runs')) === 1) await other.increment('a');
     };
     await expect(settle(countBoth(client, interfere))).rejects.toMatchObject({
       code: 'timeout',
       outcome: 'not-applied',
-      message: expect.stringMatching(/other writes came in between \d+ times/),
+      message: expect.stringMatching(/other writes came in between \d+ times, most often on the key "b"/),
     });
   });
 

@@ -1,4 +1,6 @@
 /** The argument and the result of `commit`. The client and the embedded store read them alike. */
+import { isKvError, KvError } from '@kv/errors';
+
 import { nameOfType } from '../bytes.js';
 import { conditionOf, type VersionFields } from '../conditions.js';
 import { commitKeysMax } from '../limits.js';
@@ -65,7 +67,8 @@ export interface Encoders<Key, Value> {
 }
 
 const commitNames = namesOf<Commit<unknown, unknown>>({ checks: true, writes: true });
-const checkFields = new Set(['key', 'ifVersion', 'ifAbsent']);
+export const conditionNames = ['ifVersion', 'ifAbsent'];
+const checkFields = new Set(['key', ...conditionNames]);
 export const lifetimeNames = namesOf<WriteLifetime>({ ttlMs: true, expiresAtMs: true, keepTtl: true });
 const writeFields = new Set(['type', 'key', 'value', ...lifetimeNames]);
 
@@ -81,21 +84,23 @@ export function encodeCommit<Key, Value>(
     new Map<KeyName, EncodedWrite>(),
     new Map<KeyName, Key>(),
   ];
-  for (const check of itemsOf(commit.checks, 'checks')) {
+  forEachItem(commit.checks, 'checks', (check) => {
     const condition = conditionOf(checkNames(check, checkFields));
-    if (condition === undefined) throw refused('checks: each needs ifVersion or ifAbsent: true');
+    if (condition === undefined) throw refused('a check needs ifVersion or ifAbsent: true');
     const key = encoders.encodeKey(check.key);
     const name = keys.add(key);
-    if (checks.has(name)) throw refused('checks: a commit has at most one check of each key');
+    if (checks.has(name)) throw refused('a commit has at most one check of each key');
     checks.set(name, { key, ifVersion: condition.ifVersion });
     given.set(name, check.key);
-  }
-  for (const each of itemsOf(commit.writes, 'writes')) {
-    const write = encodeWrite(checkNames(each, writeFields), encoders);
+  });
+  forEachItem(commit.writes, 'writes', (item) => {
+    refuseOptions(item, conditionNames, 'a write takes no condition; add it to the checks');
+    if (item.type === 'delete') refuseOptions(item, lifetimeNames, 'a delete takes no expiry');
+    const write = encodeWrite(checkNames(item, writeFields), encoders);
     const name = keys.add(write.key);
-    if (writes.has(name)) throw refused('writes: a commit has at most one write of each key');
+    if (writes.has(name)) throw refused('a commit has at most one write of each key');
     writes.set(name, write);
-  }
+  });
   return { checks, writes, given };
 }
 
@@ -131,13 +136,39 @@ export class CommitKeys {
   }
 }
 
-function* itemsOf<Item>(items: Iterable<Item> | undefined = [], name: string): Iterable<Item> {
+/** Refuses options that would otherwise be ignored. An undefined `ifVersion` counts too, as it does for `conditionOf`. */
+export function refuseOptions(options: unknown, names: Iterable<string>, reason: string): void {
+  if (!isObject(options)) return;
+  const given = options as Record<string, unknown>;
+  for (const name of names) {
+    const isSet = name === 'ifVersion' ? name in given : (given[name] ?? false) !== false;
+    if (isSet) throw refused(`${name}: ${reason}`);
+  }
+}
+
+/** An error names the place of its item, as in `writes[3]`. */
+function forEachItem<Item>(
+  items: Iterable<Item> | undefined = [],
+  name: string,
+  take: (item: Item) => void,
+): void {
   if (!isObject(items) || !(Symbol.iterator in items))
     throw new TypeError(`${name}: an array is needed, not ${nameOfType(items)}`);
+  let index = 0;
   for (const item of items) {
     if (!isObject(item)) throw new TypeError(`${name}: each must be an object, not ${nameOfType(item)}`);
-    yield item;
+    try {
+      take(item);
+    } catch (error) {
+      throw errorAt(`${name}[${index}]`, error);
+    }
+    index += 1;
   }
+}
+
+function errorAt(place: string, error: unknown): unknown {
+  if (isKvError(error)) return new KvError(error.code, `${place}: ${error.message}`, error);
+  return error instanceof TypeError ? new TypeError(`${place}: ${error.message}`, { cause: error }) : error;
 }
 
 function isObject(value: unknown): boolean {

@@ -15,7 +15,7 @@ export function isCommitTooLarge(error: unknown): boolean {
   return isKvError(error) && error.code === 'invalid-argument' && firstWords.test(error.message);
 }
 
-/** A client puts the node's endpoint before the node's message. */
+/** The node's endpoint or the place of an item may stand before the words. */
 const firstWords = /^(?:\S+: )?a commit has at most \d+ /;
 
 /** @param what says what the limit counts, as in `keys` */

@@ -1,10 +1,13 @@
 /** What the function of a transaction is given. It notes what the function reads and writes, which makes up one commit. */
+import type { KvError } from '@kv/errors';
+
 import type { VersionFields } from '../conditions.js';
 import { refused } from '../not-applied.js';
 import { checkNames } from '../option-names.js';
 import {
   CommitKeys,
   type CommitWrite,
+  conditionNames,
   type EncodedCheck,
   type EncodedCommit,
   type EncodedWrite,
@@ -12,6 +15,7 @@ import {
   encodeWrite,
   type KeyName,
   lifetimeNames,
+  refuseOptions,
   type WriteLifetime,
 } from './commit.js';
 
@@ -56,27 +60,32 @@ export class Attempt<Key, Value, Decoded, Version extends VersionFields> {
   readonly #reads = new Map<KeyName, Promise<StoredEntry<Version> | undefined>>();
   readonly #checks = new Map<KeyName, EncodedCheck>();
   readonly #writes = new Map<KeyName, EncodedWrite>();
+  /** The calls of `get`, `getEntry` and `has` that have not ended. */
+  #readsInFlight = 0;
   #isOver = false;
+  #lateUse: KvError | undefined;
 
   /** The methods need no `this`, so that the function may take them apart. */
   readonly transaction: Transaction<Key, Value, Decoded, Version> = {
-    get: async (key) => (await this.transaction.getEntry(key))?.value,
-    getEntry: async (key) => {
-      const entry = await this.#find(key);
-      if (entry === undefined) return undefined;
-      const { value, version, expiresAtMs } = entry;
-      return {
-        value: this.#codecs.decodeValue(value),
-        version,
-        expiresAtMs: expiresAtMs === 0 ? undefined : expiresAtMs,
-      };
-    },
-    has: async (key) => (await this.#find(key)) !== undefined,
+    get: this.#reader((entry) => entry && this.#codecs.decodeValue(entry.value)),
+    getEntry: this.#reader(
+      (entry) =>
+        entry && {
+          value: this.#codecs.decodeValue(entry.value),
+          version: entry.version,
+          expiresAtMs: entry.expiresAtMs === 0 ? undefined : entry.expiresAtMs,
+        },
+    ),
+    has: this.#reader((entry) => entry !== undefined),
     put: (key, value, options = {}) => {
+      this.#checkCall(options, { takesExpiry: true });
       const { ttlMs, expiresAtMs, keepTtl } = checkNames(options, lifetimeNames);
       this.#write({ type: 'put', key, value, ttlMs, expiresAtMs, keepTtl });
     },
-    delete: (key) => this.#write({ type: 'delete', key }),
+    delete: (key, options?: unknown) => {
+      this.#checkCall(options);
+      this.#write({ type: 'delete', key });
+    },
   };
 
   constructor(
@@ -93,17 +102,38 @@ export class Attempt<Key, Value, Decoded, Version extends VersionFields> {
     return { checks: this.#checks, writes: this.#writes };
   }
 
+  /** Returns a promise for the end of the reads in flight, if there are any. It never rejects. */
+  pendingReads(): Promise<unknown> | undefined {
+    return this.#readsInFlight === 0 ? undefined : Promise.allSettled(this.#reads.values());
+  }
+
+  /** @throws KvError `invalid-argument` if `transaction` was used after the end, so that some writes may be missing */
+  checkComplete(): void {
+    if (this.#lateUse !== undefined) throw this.#lateUse;
+  }
+
+  #reader<Result>(resultOf: (entry: StoredEntry<Version | undefined> | undefined) => Result) {
+    return async (key: Key, options?: unknown): Promise<Result> => {
+      this.#checkCall(options);
+      this.#readsInFlight += 1;
+      try {
+        return resultOf(await this.#find(key));
+      } finally {
+        this.#readsInFlight -= 1;
+      }
+    };
+  }
+
   async #find(given: Key): Promise<StoredEntry<Version | undefined> | undefined> {
-    this.#checkOpen();
     const key = this.#codecs.encodeKey(given);
     const name = this.#keys.add(key);
     const write = this.#writes.get(name);
-    if (write === undefined) return this.#read(name, key);
+    const needsStored = write === undefined || write.keepTtl === true;
+    // This await also delays a read of an own write, so that it is still in flight if the function returns without awaiting it.
+    const stored = await (needsStored ? this.#read(name, key) : undefined);
+    if (write === undefined) return stored;
     if (write.value === undefined) return undefined;
-    const expiresAtMs =
-      write.keepTtl === true
-        ? ((await this.#read(name, key))?.expiresAtMs ?? 0)
-        : this.#codecs.expiryOf(write);
+    const expiresAtMs = needsStored ? (stored?.expiresAtMs ?? 0) : this.#codecs.expiryOf(write);
     return expiresAtMs === undefined ? undefined : { value: write.value, version: undefined, expiresAtMs };
   }
 
@@ -119,7 +149,6 @@ export class Attempt<Key, Value, Decoded, Version extends VersionFields> {
   }
 
   #write(given: CommitWrite<Key, Value>): void {
-    this.#checkOpen();
     const write = encodeWrite(given, this.#codecs);
     const name = this.#keys.add(write.key);
     const earlier = this.#writes.get(name);
@@ -128,10 +157,15 @@ export class Attempt<Key, Value, Decoded, Version extends VersionFields> {
     this.#writes.set(name, keepsOwn ? { ...earlier, value: write.value } : write);
   }
 
-  #checkOpen(): void {
-    if (!this.#isOver) return;
-    throw refused(
-      'the transaction has ended: use it only inside its function, and await every read before that returns',
-    );
+  /** Refuses a call after the end, and options that it would ignore. Other arguments pass, because `keys.map(tx.get)` hands in an index. */
+  #checkCall(options: unknown, { takesExpiry = false } = {}): void {
+    if (this.#isOver) {
+      this.#lateUse = refused(
+        'the transaction has ended, but tx is still in use: an await is missing in its function, as with forEach(async ...)',
+      );
+      throw this.#lateUse;
+    }
+    refuseOptions(options, conditionNames, 'tx takes no conditions; test the result of tx.getEntry instead');
+    if (!takesExpiry) refuseOptions(options, lifetimeNames, 'only tx.put takes an expiry');
   }
 }

@@ -1,4 +1,6 @@
 /** `commit` and `transaction`, for any store that can read a key and apply checks and writes atomically (protocol rule 57). */
+import { Buffer } from 'node:buffer';
+
 import { isKvError } from '@kv/errors';
 
 import { nameOfType } from '../bytes.js';
@@ -46,6 +48,8 @@ interface Call extends WaitBounds {
   readonly timeoutMs: number;
   readonly overtimeMs: number;
   conflicts: number;
+  /** How often the check of each key has failed. */
+  failures: Map<KeyName, number> | undefined;
   stage: 'first' | 'later';
   /** The key on which the call has its turn, or waits for it. */
   turn: KeyName | undefined;
@@ -124,7 +128,12 @@ export class Transactions<Key, Value, Decoded, Version extends VersionFields> {
     const attempt = new Attempt(this.#ports, (key) => this.#read(key, call));
     const run = async (): Promise<{ readonly result: Result } | { readonly error: unknown }> => {
       try {
-        return { result: await act(attempt.transaction) };
+        const result = await act(attempt.transaction);
+        attempt.end();
+        // Code that waits for a read may still want to write. The pause lets that code run, however many promises lie in between.
+        const reads = attempt.pendingReads();
+        if (reads !== undefined) await reads.then(() => waits.pause(0, call));
+        return { result };
       } catch (error) {
         return { error };
       } finally {
@@ -132,12 +141,17 @@ export class Transactions<Key, Value, Decoded, Version extends VersionFields> {
       }
     };
     const ended = await waits.forResult(run(), call).finally(() => attempt.end());
+    if ('result' in ended) attempt.checkComplete();
     // An error may come from reads that never held together, so it counts only once its checks have passed.
     const { checks, writes } = 'error' in ended ? { ...attempt.end(), writes: new Map() } : attempt.end();
     // A single strong read needs no check.
     if (writes.size > 0 || checks.size > 1) {
       const committed = await this.#commit({ checks, writes }, call);
-      if (!committed.applied) return { failedKey: committed.failedKeys.toSorted()[0]! };
+      if (!committed.applied) {
+        const failures = (call.failures ??= new Map<KeyName, number>());
+        for (const name of committed.failedKeys) failures.set(name, (failures.get(name) ?? 0) + 1);
+        return { failedKey: committed.failedKeys.toSorted()[0]! };
+      }
     }
     if ('error' in ended) throw ended.error;
     return ended;
@@ -174,17 +188,15 @@ export class Transactions<Key, Value, Decoded, Version extends VersionFields> {
     const timeoutMs = ownMs ?? timeoutMsDefault;
     let fromMs = clock.monotonicMs();
     const call: Call = {
-      ...{ timeoutMs, signal, conflicts: 0, stage: 'first', turn: undefined },
+      ...{ timeoutMs, signal, conflicts: 0, failures: undefined, stage: 'first', turn: undefined },
       overtimeMs: ownMs === undefined ? overtimeMsOf(timeoutMs) : 0,
       endsAtMs: () => {
         if (ownMs === undefined && call.turn !== undefined)
           fromMs = Math.max(fromMs, this.#queues.advancedAtMs(call.turn));
         return fromMs + timeoutMs;
       },
-      lateness: () => {
-        const cause = call.conflicts === 0 ? '' : `: other writes came in between ${call.conflicts} times`;
-        return `the transaction did not succeed within ${timeoutMs} ms${cause}${this.#ports.loadRemark?.() ?? ''}`;
-      },
+      lateness: () =>
+        `the transaction did not succeed within ${timeoutMs} ms${conflictsOf(call)}${this.#ports.loadRemark?.() ?? ''}`,
     };
     return call;
   }
@@ -194,4 +206,13 @@ export class Transactions<Key, Value, Decoded, Version extends VersionFields> {
     if (leftMs > timeoutMs * reserveShare) return { timeoutMs: Math.ceil(leftMs), signal, stage, overtimeMs };
     throw lateError(lateness());
   }
+}
+
+/** Describes the conflicts of a call for the message of its time-out. */
+function conflictsOf({ conflicts, failures }: Call): string {
+  if (conflicts === 0) return '';
+  const count = `: other writes came in between ${conflicts} times`;
+  if (failures === undefined) return count;
+  const [name] = [...failures].reduce((most, each) => (each[1] > most[1] ? each : most));
+  return `${count}, most often on the key "${Buffer.from(name, 'latin1').toString()}"`;
 }

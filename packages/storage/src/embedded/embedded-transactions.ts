@@ -60,7 +60,7 @@ export class EmbeddedTransactions<K extends AnyEncoding, V extends AnyEncoding> 
 
   constructor(parts: Parts<K, V>, ports: { readonly clock: Clock; readonly timers: Timers }) {
     const { codecs, updates } = parts;
-    const { clock } = ports;
+    const { clock, timers } = ports;
     const waits = new Waits({ closedError: () => refusalOf('closed') }, ports);
     const keys = new KeyList();
     super({
@@ -79,7 +79,12 @@ export class EmbeddedTransactions<K extends AnyEncoding, V extends AnyEncoding> 
         return { timeoutMs, signal: checkedSignal(signal) };
       },
       read: (key) => Promise.resolve(updates.readStored(key)),
-      commit: (commit) => apply(commit, { ...parts, clock, keys }),
+      commit: async (commit) => {
+        const result = await apply(commit, { ...parts, clock, keys });
+        // A store in memory waits for no I/O, so a loop of retries would keep all timers from firing.
+        if (!result.applied) await new Promise<void>((resolve) => timers.nextTurn(resolve));
+        return result;
+      },
     });
     this.close = () => waits.close();
   }

@@ -41,7 +41,7 @@ export class Updater<ValueEncoding extends AnyEncoding> {
     if (typeof change !== 'function') {
       throw new TypeError(`update: a function of the current value is needed, not ${nameOfType(change)}`);
     }
-    const { clock } = this.#ports;
+    const { clock, timers } = this.#ports;
     const options = checkedUpdateOptions(given, clock);
     const name = key.toString('latin1');
     if (this.#changing.has(name)) throw writesOwnKey();
@@ -68,6 +68,8 @@ export class Updater<ValueEncoding extends AnyEncoding> {
         // During a synchronous function, only expiry or the function itself can change the key. In the latter
         // case a retry would loop forever.
         if (!isPending && !this.#updates.has(key, undefined)) throw writesOwnKey();
+        // A store in memory waits for no I/O, so this loop would keep all timers from firing.
+        if (isPending) await new Promise<void>((resolve) => timers.nextTurn(resolve));
       } while (clock.monotonicMs() < endsAtMs);
     } finally {
       // The turn ends before the write is durable, so that the calls which wait share a sync with it.
