@@ -241,7 +241,10 @@ export interface SetRequest {
   operationId: Buffer;
 }
 
-/** A commit has 1 to 128 keys. Each has at most one check and one write. */
+/**
+ * A commit has 1 to 1,024 keys, or up to 128 while a member runs release 0.4.
+ * Each has at most one check and one write.
+ */
 export interface CommitRequest {
   checks: CommitCheck[];
   writes: CommitWrite[];
