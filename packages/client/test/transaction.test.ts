@@ -40,6 +40,17 @@ describe('a transaction', () => {
     expect([sent('get').length, sent('commit').length]).toEqual([2, 2]);
   });
 
+  it('that reads many keys sends the rest together once its first read is answered', async () => {
+    const { cluster, client, sent, pass, settle } = twoClients();
+    const keys = Array.from({ length: 200 }, (_, index) => `k${index}`);
+    await settle(client.put('a', '1'));
+    cluster.faults.get.push(...keys.map(() => ({ slowMs: 40 })));
+    const reading = client.transaction((tx) => Promise.all(keys.map((key) => tx.get(key))));
+    await pass(70);
+    expect(sent('get').length).toBeGreaterThanOrEqual(keys.length);
+    await settle(reading);
+  });
+
   it('that only reads is sent again after a lost answer', async () => {
     const { cluster, client, settle } = twoClients();
     cluster.faults.commit.push(answerLost);

@@ -51,6 +51,7 @@ interface Call extends WaitBounds {
   /** How often the check of each key has failed. */
   failures: Map<KeyName, number> | undefined;
   stage: 'first' | 'later';
+  readonly firstReads: Promise<unknown>[];
   /** The key on which the call has its turn, or waits for it. */
   turn: KeyName | undefined;
 }
@@ -60,6 +61,12 @@ const reserveShare = 0.1;
 
 /** The longest pause after a commit that was disturbed, as a multiple of the time that this commit took. */
 const pauseFactorMax = 3;
+
+/**
+ * Further reads of a call wait for its first one, and then count as `later`. A client sends `first` reads sparingly, so a thousand of them
+ * would take thirty round trips.
+ */
+const firstReadsMax = 32;
 
 /** Returns the overtime of a call that has the default time-out. A time-out that is given with the call allows none. */
 export function overtimeMsOf(timeoutMs: number): number {
@@ -159,7 +166,12 @@ export class Transactions<Key, Value, Decoded, Version extends VersionFields> {
 
   async #read(key: Buffer, call: Call): Promise<StoredEntry<Version> | undefined> {
     try {
-      const entry = await this.#ports.read(key, this.#boundsOf(call));
+      const { firstReads } = call;
+      if (call.stage === 'first' && firstReads.length >= firstReadsMax)
+        await firstReads[0]!.catch(() => undefined);
+      const read = this.#ports.read(key, this.#boundsOf(call));
+      if (call.stage === 'first') firstReads.push(read);
+      const entry = await read;
       call.stage = 'later';
       return entry;
     } catch (error) {
@@ -188,7 +200,15 @@ export class Transactions<Key, Value, Decoded, Version extends VersionFields> {
     const timeoutMs = ownMs ?? timeoutMsDefault;
     let fromMs = clock.monotonicMs();
     const call: Call = {
-      ...{ timeoutMs, signal, conflicts: 0, failures: undefined, stage: 'first', turn: undefined },
+      ...{
+        timeoutMs,
+        signal,
+        conflicts: 0,
+        failures: undefined,
+        stage: 'first',
+        firstReads: [],
+        turn: undefined,
+      },
       overtimeMs: ownMs === undefined ? overtimeMsOf(timeoutMs) : 0,
       endsAtMs: () => {
         if (ownMs === undefined && call.turn !== undefined)
