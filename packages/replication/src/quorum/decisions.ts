@@ -102,6 +102,8 @@ export interface Decisions {
   readonly writesState: (facts: { readonly isChanged: boolean }) => boolean;
   /** Rules 29 and 58: whether a read may answer a batch. */
   readonly readsFirst: (facts: { readonly hasTried: boolean; readonly hasFence: boolean }) => boolean;
+  /** Rules 31 and 61: whether a batch remembers the change that it sends under this stamp as a try. */
+  readonly remembersTry: (stamp: Version) => boolean;
   /** Rule 31: whether the functions run on a base that comes from none of the batch's tries. */
   readonly runsAgain: (facts: { readonly isInDoubt: boolean }) => boolean;
   /** Rule 31: whether an update that failed at one owner may be forwarded to the next. */
@@ -185,6 +187,7 @@ export const soundDecisions: Decisions = {
   expiryTime: ({ ballot, replied }) => (replied > ballot ? replied : ballot),
   writesState: () => true,
   readsFirst: ({ hasTried, hasFence }) => !hasTried && !hasFence,
+  remembersTry: () => true,
   runsAgain: ({ isInDoubt }) => !isInDoubt,
   forwardsAgain: ({ isTraceless }) => isTraceless,
 

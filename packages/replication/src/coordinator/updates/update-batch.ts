@@ -255,7 +255,7 @@ export class UpdateBatch {
     );
     assertChanges(run, { base, ballot }, decisions);
     if (run.changes.length === 0) return run;
-    this.#tries.add(run);
+    if (decisions.remembersTry(ballot)) this.#tries.add(run);
     observer?.trying?.({
       ...{ key: this.#key, ballot, base },
       changes: run.changes.map(({ caller, after }) => ({ request: caller.request, after })),
