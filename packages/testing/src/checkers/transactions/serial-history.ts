@@ -16,6 +16,8 @@ export interface SerialOperation {
   /** The entries that the operation returned, or that its checks demanded. */
   readonly reads: readonly SerialRead[];
   readonly writes: readonly SerialWrite[];
+  /** The keys whose checks a refused commit has named as failed. */
+  readonly failedKeys?: readonly string[] | undefined;
   /** The value that a plain write says it has replaced. */
   readonly previous?: string | undefined;
   /** The operation may show an entry for this much longer after its expiry, as a watch does. Default 0. */

@@ -39,6 +39,16 @@ describe('one serial order', () => {
     expect(judge(commit, operation([30, 40], { reads: { a: value, b: value } }))).toEqual([]);
   });
 
+  it('explains a failed check only if its entry may have been replaced by then', () => {
+    const refused = {
+      ...operation([10, 20], { reads: { a: 1 }, outcome: 'not-applied' }),
+      failedKeys: ['a'],
+    };
+    const write = operation([5, 50], { writes: { a: 2 } });
+    expect(judge(refused, write, operation([15, 40], { reads: { a: 1 } }))).toEqual([]);
+    expect(judge(refused, write, operation([30, 40], { reads: { a: 1 } }))).toHaveLength(1);
+  });
+
   it.each([
     [
       'half of a commit',

@@ -88,6 +88,7 @@ class SerialOrder {
     this.#orderVersions();
     this.#orderByTime();
     for (const operation of this.#nodes.keys()) this.#judgePrevious(operation);
+    for (const operation of this.#history) this.#judgeRefusal(operation);
     this.#place([...this.#nodes.keys()].flatMap((operation) => this.#unplacedOf(operation)));
     return this.#violations;
   }
@@ -198,6 +199,27 @@ class SerialOrder {
       this.#violations.push(
         `${name} reports a previous value that is stale or was not written: ${previous.slice(0, 40)}`,
       );
+  }
+
+  /** A version never returns. So a check of a lasting entry held if that entry was there both before the commit and after it. */
+  #judgeRefusal({ name, reads, failedKeys = [], beganMs, endedMs }: SerialOperation): void {
+    for (const { key, entry } of reads) {
+      if (entry === undefined || !failedKeys.includes(key)) continue;
+      const known = this.#known
+        .get(key)
+        ?.find(({ version }) => compareVersions(version, entry.version) === 0);
+      if (known?.write.ttlMs !== 0) continue;
+      const witnesses = [...this.#nodes]
+        .filter(
+          ([{ outcome }, node]) => outcome === 'ok' && (node === known.node || known.readers.includes(node)),
+        )
+        .map(([operation]) => operation);
+      if (
+        witnesses.some((each) => each.endedMs <= beganMs) &&
+        witnesses.some((each) => each.beganMs > endedMs)
+      )
+        this.#violations.push(`${name} is refused because of its check of ${key}, which held`);
+    }
   }
 
   #unplacedOf(operation: SerialOperation): Unplaced[] {
