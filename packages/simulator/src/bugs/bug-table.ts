@@ -1,5 +1,6 @@
 import { availabilityBugs } from './availability-bugs.js';
 import { clockBugs } from './clock-bugs.js';
+import { commitBugs } from './commit-bugs.js';
 import type { DeliberateBug } from './deliberate-bug.js';
 import { durabilityBugs } from './durability-bugs.js';
 import { evictionBugs } from './eviction-bugs.js';
@@ -33,6 +34,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...promiseBugs,
   ...watchBugs,
   ...transactionBugs,
+  ...commitBugs,
   ...evictionBugs,
 ];
 

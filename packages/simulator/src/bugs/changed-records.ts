@@ -23,7 +23,7 @@ export function rewritten(
 
 type Records = Parameters<StorageEngine['apply']>[0];
 
-const viewsOf = (records: Records): readonly RecordView[] =>
+export const viewsOf = (records: Records): readonly RecordView[] =>
   records instanceof Uint8Array ? readRecords(records) : records;
 
 /** Makes an engine store a changed copy of each record that arrives. */

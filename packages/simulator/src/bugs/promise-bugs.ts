@@ -1,21 +1,28 @@
 import { compareVersions, type Version } from '@kv/hlc';
-import type { ApplyResults, StorageEngine } from '@kv/storage';
+import type { ApplyResults, RecordView, StorageEngine } from '@kv/storage';
 
-import { keepingInstead, rewritten } from './changed-records.js';
+import { keepingInstead, rewritten, viewsOf } from './changed-records.js';
 import type { DeliberateBug } from './deliberate-bug.js';
 import { answering, changed, deciding, keeping, replicaOver, storing } from './seams.js';
 
 /** Makes an engine hide that some of the records that it takes are below a promise. */
-function hidingPromise(
-  isHidden: (met: { promise: Version; kind: ReturnType<ApplyResults['kindAt']> }) => boolean,
+export function hidingPromise(
+  isHidden: (met: {
+    promise: Version;
+    kind: ReturnType<ApplyResults['kindAt']>;
+    record: RecordView;
+  }) => boolean,
 ) {
   return (engine: StorageEngine): Pick<StorageEngine, 'apply'> => ({
     apply: (records, options) => {
       const results = engine.apply(records, options);
+      const views = viewsOf(records);
       return changed(results, {
         promiseAt: (index) => {
           const promise = results.promiseAt(index);
-          return promise && !isHidden({ promise, kind: results.kindAt(index) }) ? promise : undefined;
+          return promise && !isHidden({ promise, kind: results.kindAt(index), record: views[index]! })
+            ? promise
+            : undefined;
         },
       });
     },

@@ -13,7 +13,7 @@ type Of<Kind extends Update['kind']> = Update & { readonly kind: Kind };
 type State = UpdateResult['before'];
 
 /** Replaces the function of one kind of step. */
-function applying<Kind extends Update['kind']>(
+export function applying<Kind extends Update['kind']>(
   kind: Kind,
   apply: (update: Of<Kind>, state: State, version: State['version']) => State | undefined,
 ): DeliberateBug['composition'] {
@@ -31,7 +31,7 @@ function passing(kind: Update['kind']): DeliberateBug['composition'] {
 }
 
 /** Changes how a coordinator runs one kind of step. */
-function running(kind: Update['kind'], run: Decisions['runStep']): DeliberateBug['composition'] {
+export function running(kind: Update['kind'], run: Decisions['runStep']): DeliberateBug['composition'] {
   return deciding({
     runStep: (step, submit) => (step.update.kind === kind ? run(step, submit) : submit(step)),
   });
@@ -65,6 +65,12 @@ function rememberingFirst(second: Update['kind']): DeliberateBug['composition'] 
 }
 
 const never: State['version'] = { timestamp: 0 as State['version']['timestamp'], node: 0 };
+
+/** The result of a step that a bug has skipped. */
+export const unchanged: UpdateResult = {
+  before: { value: undefined, version: never, expiresAtMs: 0 },
+  after: undefined,
+};
 
 const races = { checker: 'serial-order', profile: 'transactions-races' } as const;
 
@@ -180,10 +186,7 @@ export const transactionBugs: readonly DeliberateBug[] = [
     ...races,
     composition: running('settle', (step, submit) => {
       submit(step).catch(() => undefined);
-      return Promise.resolve({
-        before: { value: undefined, version: never, expiresAtMs: 0 },
-        after: undefined,
-      });
+      return Promise.resolve(unchanged);
     }),
   },
   {

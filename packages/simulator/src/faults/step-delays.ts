@@ -3,8 +3,24 @@ import type { NodeComposition } from '@kv/node';
 import { soundDecisions, type Update } from '@kv/replication';
 import type { SeededRandom } from '@kv/testing';
 
+import { latin1 } from '../disk/record-scan.js';
 import type { Machine } from '../machines/machine.js';
 import { labels, type World } from '../world/world.js';
+
+export interface HeldSteps {
+  /** Resolves when the first step stands still. */
+  readonly reached: Promise<void>;
+  release(): void;
+  /** Makes the held steps fail without any effect. */
+  fail(): void;
+}
+
+interface Hold {
+  readonly kind: Update['kind'];
+  readonly key: string | undefined;
+  /** Resolves with whether the step goes on. */
+  wait(): Promise<boolean>;
+}
 
 /** Lets coordinators stand still before the steps of their transactions, as a busy process or a slow message would. */
 export class StepDelays {
@@ -12,6 +28,7 @@ export class StepDelays {
   readonly delaysMs = new Map<Update['kind'], number>();
   /** The answers to these kinds of steps never come, as when a step was forwarded over a connection that breaks. */
   readonly unanswered = new Set<Update['kind']>();
+  readonly #holds = new Set<Hold>();
   readonly #world: World;
   readonly #random: SeededRandom;
 
@@ -20,12 +37,37 @@ export class StepDelays {
     this.#random = random;
   }
 
+  hold(kind: Update['kind'], key: string | undefined): HeldSteps {
+    let reach: () => void;
+    const waiting: ((goesOn: boolean) => void)[] = [];
+    const wait: Hold['wait'] = () => {
+      reach();
+      return new Promise((resolve) => waiting.push(resolve));
+    };
+    const hold = { kind, key, wait };
+    const end = (goesOn: boolean): void => {
+      this.#holds.delete(hold);
+      for (const resolve of waiting) resolve(goesOn);
+    };
+    this.#holds.add(hold);
+    return {
+      reached: new Promise((resolve) => (reach = resolve)),
+      release: () => end(true),
+      fail: () => end(false),
+    };
+  }
+
   /** Adds the delays to the composition of a node on this machine. */
   delaying(composition: NodeComposition, machine: Machine): NodeComposition {
     const { runStep = soundDecisions.runStep } = composition.decisions ?? {};
     const { process } = machine;
     const delayed: typeof runStep = (request, submit) =>
       runStep(request, async (step) => {
+        const hold = [...this.#holds].find(
+          ({ kind, key }) => kind === step.update.kind && (key === undefined || key === latin1(step.key)),
+        );
+        if (hold !== undefined && !(await hold.wait()))
+          throw new KvError('unavailable', 'the step was lost', { outcome: 'not-applied' });
         const delayMs = this.delaysMs.get(step.update.kind);
         if (delayMs !== undefined && this.#random.float() < 0.5) {
           const event = { process, label: labels.timer };

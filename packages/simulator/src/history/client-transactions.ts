@@ -21,6 +21,7 @@ interface Facts {
   reads: readonly SerialRead[];
   writes: readonly SerialWrite[];
   isRefused?: boolean;
+  failedKeys?: readonly string[];
   previous?: string | undefined;
 }
 
@@ -100,19 +101,21 @@ export class ClientTransactions {
 
   /** Most commits first read the keys that they check, or nearly all checks would fail. */
   async #commit(operation: PlannedOperation, limits: Limits): Promise<void> {
-    const { id, kind } = operation;
+    const { id, kind, commit } = operation;
     const { checked, writes } = shapeOf(operation);
-    if (kind !== 'check-absent' && id % 4 !== 0) {
+    if (commit === undefined && kind !== 'check-absent' && id % 4 !== 0) {
       const read = (key: string) =>
         this.#record(`the read of ${key} for ${id}`, (own) =>
           this.#get({ key, level: 'quorum' }, limits, own),
         );
       await Promise.all(checked.map(read));
     }
-    const reads = checked.map((key) => ({
-      key,
-      entry: kind === 'check-absent' ? undefined : this.#seen.get(key),
-    }));
+    const reads =
+      commit?.checks ??
+      checked.map((key) => ({
+        key,
+        entry: kind === 'check-absent' ? undefined : this.#seen.get(key),
+      }));
     await this.#record(
       `${kind} ${id} on ${[...checked, '>', ...writes.map(({ key }) => key)].join(' ')}`,
       async (own) => {
@@ -125,6 +128,7 @@ export class ClientTransactions {
         const result = await this.#ports.client.commit({ checks, writes: writes.map(commitWriteOf) }, limits);
         if (result.applied)
           own.writes = writes.map((write, index) => ({ ...write, version: result.versions[index] }));
+        else own.failedKeys = result.failedKeys;
         own.isRefused = !result.applied;
       },
     );
@@ -155,7 +159,14 @@ export class ClientTransactions {
 }
 
 /** Returns the keys that a commit checks, and its writes. A commit now and then writes a key that nobody reads, so only a sweep can settle it. */
-function shapeOf({ id, kind, key, ttlMs }: PlannedOperation): { checked: string[]; writes: SerialWrite[] } {
+function shapeOf({ id, kind, key, ttlMs, commit }: PlannedOperation): {
+  checked: string[];
+  writes: SerialWrite[];
+} {
+  if (commit !== undefined) {
+    const writes = commit.written.map((written) => ({ key: written, value: `v${id}`, ttlMs }));
+    return { checked: commit.checks.map((check) => check.key), writes };
+  }
   const random = createSeededRandom(id);
   const writeOf = (written: string): SerialWrite => ({
     key: written,

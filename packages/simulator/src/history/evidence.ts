@@ -17,6 +17,7 @@ import { EvictionMonitor } from './eviction-monitor.js';
 import { LossMonitor } from './loss-monitor.js';
 import { MarkTimes } from './mark-times.js';
 import { PurgeMonitor } from './purge-monitor.js';
+import { StampMonitor } from './stamp-monitor.js';
 import { markOnWire, standsForNothing, UpdateMonitor } from './update-monitor.js';
 import { ViewMonitor } from './view-monitor.js';
 
@@ -87,6 +88,7 @@ export class EvidenceCollector {
   readonly evictions: EvictionMonitor;
   readonly views: ViewMonitor;
   readonly marks: MarkTimes;
+  readonly stamps: StampMonitor = new StampMonitor(this);
   /** The history of the keys that transactions use. */
   readonly serial: SerialOperation[] = [];
   readonly updates = new UpdateMonitor((operationId, version) =>

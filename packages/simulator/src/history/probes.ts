@@ -4,7 +4,9 @@ import type { World } from '../world/world.js';
 import type { Failure, SimulatedClient } from './simulated-client.js';
 
 export type Probe = Pick<PlannedOperation, 'kind' | 'key'> &
-  Partial<Pick<PlannedOperation, 'level' | 'valueBytes' | 'ttlMs' | 'timeoutMs' | 'abandonMs' | 'hold'>>;
+  Partial<
+    Pick<PlannedOperation, 'level' | 'valueBytes' | 'ttlMs' | 'timeoutMs' | 'abandonMs' | 'hold' | 'commit'>
+  >;
 
 /** A put's id makes its value unique, so probes start above the ids of any plan. */
 const firstId = 1_000_000;
@@ -20,10 +22,14 @@ export class Probes {
     this.#world = world;
   }
 
+  /** A plan without clients runs a user's scenario, which must find no keys but its own. */
+  get areOff(): boolean {
+    return this.#clients.length === 0;
+  }
+
   /** Runs the probes concurrently, spread over the clients, with default settings. Returns the failures. */
   async run(probes: readonly Probe[], clients = this.#clients): Promise<Failure[]> {
-    // A plan without clients runs a user's scenario, which must find no keys but its own.
-    if (this.#clients.length === 0) return this.#world.sleep(1).then(() => []);
+    if (this.areOff) return this.#world.sleep(1).then(() => []);
     const failures = await Promise.all(
       probes.map((probe, index) => {
         this.#id += 1;

@@ -162,7 +162,10 @@ function createMachines(
               adopted: (view) => evidence.views.adopted(machine, view),
               defect: (error) => world.caught(error),
               sending: (event) => evidence.sending(event),
-              trying: (event) => evidence.updates.trying(event),
+              trying: (event) => {
+                evidence.updates.trying(event);
+                evidence.stamps.trying(event);
+              },
             },
           }),
           disksLie: bug?.disksLie === true,

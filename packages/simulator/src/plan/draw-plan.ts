@@ -16,7 +16,7 @@ export interface DrawOptions {
   readonly profile?: ProfileName | undefined;
 }
 
-const safetyMs = 64_000;
+const safetyMsDefault = 64_000;
 const operationsPerRun = 1_300;
 /** A commit takes as many messages as ten other operations. */
 const operationsWithTransactions = 800;
@@ -31,12 +31,15 @@ export function drawPlan(seed: number, options: DrawOptions = {}): Plan {
   if (profile.overload !== undefined)
     return drawOverload(random, { seed, profile: profileName, cluster }, profile.overload.nodesDown);
   const clients = drawClients(random, profile, cluster);
-  const count = profile.hasTransactions === true ? operationsWithTransactions : operationsPerRun;
+  const { safetyMs = safetyMsDefault } = profile;
+  const count =
+    profile.operations ?? (profile.hasTransactions === true ? operationsWithTransactions : operationsPerRun);
   const operations = drawOperations(random, { clients, safetyMs, count, profile });
   const faults = drawFaults(random, { safetyMs, profile });
-  const watchers = hasWatchers(profileName, seed)
-    ? drawWatchers(random, { profile: profileName, clients, operations })
-    : [];
+  const watchers =
+    count > 0 && hasWatchers(profileName, seed)
+      ? drawWatchers(random, { profile: profileName, clients, operations })
+      : [];
   return { seed, profile: profileName, cluster, clients, operations, watchers, faults, safetyMs };
 }
 

@@ -1,4 +1,4 @@
-import type { Level, WatchedKeys } from '@kv/testing/checkers';
+import type { Level, SerialRead, WatchedKeys } from '@kv/testing/checkers';
 import type { Durability } from '@kv/storage';
 
 import type { FaultKind } from '../faults/fault-kinds.js';
@@ -96,6 +96,8 @@ export interface PlannedOperation {
   readonly wantPrevious: boolean;
   /** How a lock is held. By default it has the shortest time to live, and is held briefly. */
   readonly hold?: { readonly ttlMs: number; readonly forMs: number };
+  /** The entries that a commit expects, and the keys that it puts. By default they follow from its id. */
+  readonly commit?: { readonly checks: readonly SerialRead[]; readonly written: readonly string[] };
 }
 
 /** A watch of one of the clients. It lasts from its beginning to the end of the run. */

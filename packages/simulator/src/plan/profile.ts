@@ -12,6 +12,10 @@ export interface Profile {
    * Multiplies the weights in `faultKinds`. A key is a kind of fault, or its first word. The default is 1.
    */
   readonly faults: Readonly<Record<string, number>>;
+  /** The number of operations that are drawn, besides those of staged faults. By default it is about a thousand. */
+  readonly operations?: number;
+  /** The length of the safety phase. By default it is about a minute. */
+  readonly safetyMs?: number;
   /** The share of puts that have a time to live. */
   readonly ttlShare?: number;
   readonly deleteShare?: number;

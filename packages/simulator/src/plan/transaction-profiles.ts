@@ -43,6 +43,17 @@ export const transactionProfiles = {
     scanShare: 0,
     staged: ['staged-lost-coordinator', 'staged-lost-decisions'],
   },
+  /** Only scripted commits run. Nothing is purged, because a purge floor would make their late steps take ballots. */
+  'transactions-rivals': {
+    ...available,
+    operations: 0,
+    safetyMs: 18_000,
+    nodes: [3],
+    purging: 'never',
+    hasWideSkews: false,
+    lacksDiskReserve: true,
+    staged: ['staged-commit-races'],
+  },
   'transactions-crashes': {
     ...committing,
     faults: { process: 2, power: 3, disk: 2 },

@@ -24,10 +24,10 @@ interface Race {
 const skewMs = 300;
 
 /** After a cut of this length, two members have each missed a probe of the other. */
-const missedProbeMs = 2_100;
+export const missedProbeMs = 2_100;
 
 /** This is longer than any operation waits. */
-const neverMs = 6_000;
+export const neverMs = 6_000;
 
 /**
  * Rules 26 to 29, 32: a put lies on the third owner when the first two promise a higher ballot. The put, or a read of it, must not count
@@ -141,26 +141,32 @@ function hasPromised({ engine }: Machine, key: string): boolean {
   return engine?.promises.get(Buffer.from(key)) !== undefined;
 }
 
-async function race(
-  stage: Stage,
-  use: KeyUse,
-  play: (race: Race) => Promise<void>,
-): Promise<Undo | undefined> {
-  const key = `${use}-${Math.round(stage.nowMs)}`;
+/** Returns the key's owners, beginning with its home. Returns undefined unless they are three, and all serve. */
+export function threeOwnersOf(stage: Stage, key: string): Race['owners'] | undefined {
   const lists = homeOrders({ ...stage.view, next: undefined });
   const [first, second, third, ...others] = lists[partitionOf(key, lists.length)]!.map((number) =>
     stage.members.find(({ member, isServing }) => member === number && isServing),
   );
   if (first === undefined || second === undefined || third === undefined || others.length > 0)
     return undefined;
-  const owners = [first, second, third] as const;
+  return [first, second, third];
+}
+
+async function race(
+  stage: Stage,
+  use: KeyUse,
+  play: (race: Race) => Promise<void>,
+): Promise<Undo | undefined> {
+  const key = `${use}-${Math.round(stage.nowMs)}`;
+  const owners = threeOwnersOf(stage, key);
+  if (owners === undefined) return undefined;
   const clients = new Map(owners.map((owner) => [owner, stage.createClient([owner.host])]));
   const via: Race['via'] = (owner, probe) => stage.probes.run([{ ...probe, key }], [clients.get(owner)!]);
   // These reads connect each client before the race begins.
   await Promise.all(owners.map((owner) => via(owner, { kind: 'get' })));
   await play({ key, owners, via });
   await stage.end();
-  await via(second, { kind: 'get' });
+  await via(owners[1], { kind: 'get' });
   for (const client of clients.values()) await client.close();
   return stage.end;
 }

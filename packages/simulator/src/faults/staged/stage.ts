@@ -10,6 +10,7 @@ import type { PlannedFault } from '../../plan/plan.js';
 import type { BurstCall } from '../../runner/bursts.js';
 import type { RunCheckerName } from '../../runner/run-violation.js';
 import type { FaultSurroundings, Undo } from '../fault.js';
+import type { HeldSteps } from '../step-delays.js';
 
 /** Cuts of staged faults are numbered apart from those of plain ones, whose numbers are their ids. */
 const cutsFrom = 1_000_000;
@@ -173,6 +174,11 @@ export class Stage {
     const { delaysMs } = this.#surroundings.stepDelays;
     delaysMs.set(kind, delayMs);
     return this.#lasts(() => void delaysMs.delete(kind));
+  }
+
+  /** Makes all coordinators stand still before such steps, on this key or on any. The play must let them go on. */
+  holdSteps(kind: Update['kind'], key?: string): HeldSteps {
+    return this.#surroundings.stepDelays.hold(kind, key);
   }
 
   /** Makes such steps of transactions end `unknown` after they have taken effect. */
