@@ -113,8 +113,8 @@ export const promiseBugs: readonly DeliberateBug[] = [
     breaks:
       'an owner answers "newer" below its promise, and so acknowledges a write that the ballot has passed over',
     rule: '32',
-    checker: 'compare-and-set',
-    profile: 'updates-rivals',
+    checker: 'serial-order',
+    profile: 'transactions-rivals',
     composition: keeping(hidingPromise(({ kind }) => kind === 'newer')),
   },
 ];

@@ -73,6 +73,7 @@ export const unchanged: UpdateResult = {
 };
 
 const races = { checker: 'serial-order', profile: 'transactions-races' } as const;
+const rivals = { ...races, profile: 'transactions-rivals' } as const;
 
 /** Bugs in transactions. Each removes one clause of rules 49 to 56. */
 export const transactionBugs: readonly DeliberateBug[] = [
@@ -80,7 +81,7 @@ export const transactionBugs: readonly DeliberateBug[] = [
     name: 'renewal-drops-intent',
     breaks: 'a ballot that changes nothing writes the old entry alone, so half of a transaction is lost',
     rule: '49',
-    ...races,
+    ...rivals,
     composition: keeping(
       keepingInstead((record) =>
         record.hasIntent && record.isRenewed ? resolveIntent(record, 'before') : record,
@@ -118,7 +119,7 @@ export const transactionBugs: readonly DeliberateBug[] = [
     name: 'no-confirmation',
     breaks: 'a transaction is decided although its intents never stood at one moment',
     rule: '51',
-    ...races,
+    ...rivals,
     composition: rememberingFirst('confirm'),
   },
   {
@@ -156,7 +157,7 @@ export const transactionBugs: readonly DeliberateBug[] = [
     name: 'closed-status-is-open',
     breaks: 'a transaction commits after one of its intents was dropped',
     rule: '52',
-    ...races,
+    ...rivals,
     composition: applying('decide', (update, state, version) =>
       applyUpdate(update, { ...state, version: never }, version),
     ),
@@ -183,7 +184,7 @@ export const transactionBugs: readonly DeliberateBug[] = [
     name: 'status-deleted-early',
     breaks: 'a committed status is deleted before its keys are settled, so a waiting read drops an intent',
     rule: '53',
-    ...races,
+    ...rivals,
     composition: running('settle', (step, submit) => {
       submit(step).catch(() => undefined);
       return Promise.resolve(unchanged);
@@ -193,7 +194,7 @@ export const transactionBugs: readonly DeliberateBug[] = [
     name: 'status-expires',
     breaks: 'a committed status expires while an intent is left',
     rule: '53',
-    ...races,
+    ...rivals,
     composition: applying('decide', (update, state, version) => {
       const after = applyUpdate(update, state, version);
       return after && { ...after, expiresAtMs: physicalMs(version.timestamp) + 200 };
@@ -203,7 +204,7 @@ export const transactionBugs: readonly DeliberateBug[] = [
     name: 'read-passes-intent',
     breaks: 'a strong read misses a committed write',
     rule: '54',
-    ...races,
+    ...rivals,
     composition: passing('read'),
   },
   {
@@ -217,7 +218,7 @@ export const transactionBugs: readonly DeliberateBug[] = [
     name: 'update-passes-intent',
     breaks: 'a conditional write destroys a committed write',
     rule: '54',
-    ...races,
+    ...rivals,
     composition: passing('write'),
   },
   {
@@ -231,7 +232,7 @@ export const transactionBugs: readonly DeliberateBug[] = [
     name: 'open-status-not-closed',
     breaks: 'an intent is dropped while its transaction can still commit',
     rule: '54',
-    ...races,
+    ...rivals,
     composition: applying('close', () => undefined),
   },
   {

@@ -128,7 +128,7 @@ export class ClientTransactions {
         const result = await this.#ports.client.commit({ checks, writes: writes.map(commitWriteOf) }, limits);
         if (result.applied)
           own.writes = writes.map((write, index) => ({ ...write, version: result.versions[index] }));
-        else own.failedKeys = result.failedKeys;
+        else own.failedKeys = result.failedKeys.map(String);
         own.isRefused = !result.applied;
       },
     );

@@ -43,8 +43,7 @@ export async function raceCommits(stage: Stage): Promise<Undo | undefined> {
     await stage.sleep(stepsMs);
     for (const key of keys) await via(third, { kind: 'get', key });
   };
-  await run(loseSettle);
-  await run(settleOnStaleCopy);
+  for (const play of [prepareLate, loseSettle, settleOnStaleCopy]) await run(play);
   stage.cut([home], [rival]);
   await stage.sleep(missedProbeMs);
   for (const play of [checkOnStaleCopy, closeBeforeDecision, replaceIntents, renewIntent]) await run(play);
@@ -52,6 +51,19 @@ export async function raceCommits(stage: Stage): Promise<Undo | undefined> {
   await run(loseAcceptedDecision);
   for (const client of clients.values()) await client.close();
   return stage.end;
+}
+
+/** Rule 51: a put replaces the first intent, and the second key is read before it is prepared. */
+async function prepareLate(race: Race): Promise<void> {
+  const { stage, home, keys, via } = race;
+  const prepare = stage.holdSteps('prepare', keys[1]);
+  const commit = commitBoth(race);
+  await stage.sleep(stepsMs);
+  await via(home, { kind: 'put' });
+  await stage.sleep(stepsMs);
+  await via(home, { kind: 'get', key: keys[1] });
+  prepare.release();
+  await commit;
 }
 
 /** Rule 53: one settle fails, so the status must stay for the next reader of that key. */
