@@ -248,7 +248,7 @@ export const transactionBugs: readonly DeliberateBug[] = [
     breaks: 'the status of a transaction whose coordinator died stays for ever',
     rule: '56',
     checker: 'liveness',
-    profile: 'transactions-crashes',
+    profile: 'transactions-leftovers',
     composition: sweeping((key) => !isStatusKey(key)),
   },
 ];
