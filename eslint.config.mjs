@@ -100,7 +100,8 @@ export default tseslint.config(
         {
           patterns: [
             {
-              regex: '^\\.\\./(?!(messages/replies|coordinator/updates/update|limits|ports)\\.js$)',
+              regex:
+                '^\\.\\./(?!(messages/replies|coordinator/updates/(update|next-stamp)|limits|ports)\\.js$)',
               message: 'A decision knows what replicas reply, and nothing of how they are reached.',
             },
           ],

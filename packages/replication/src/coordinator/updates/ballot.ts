@@ -1,5 +1,5 @@
 /** The messages of one ballot (rules 26 and 27). */
-import { compareVersions, type Timestamp, zeroTimestamp } from '@kv/hlc';
+import { compareVersions, type Timestamp, type Version, zeroTimestamp } from '@kv/hlc';
 import { encodeIntent, recordBytesOf, type RecordFields } from '@kv/storage';
 
 import { ballotLeaseMs, batchBytesMax, recordsReturnedMax } from '../../limits.js';
@@ -86,6 +86,11 @@ export function withdraw(context: Context, ballot: Ballot): void {
     const channel = context.replica(member);
     if (channel !== undefined) message.send(channel, { onAnswers: () => undefined });
   }
+}
+
+/** Returns whether this member's own replica would object to the stamp, so that a write without promises would only make a try in vain. */
+export function isOvertaken({ peekPromise, purgeFloor }: Context, key: Uint8Array, stamp: Version): boolean {
+  return compareVersions(peekPromise?.(key) ?? stamp, stamp) > 0 || (purgeFloor?.() ?? 0) > stamp.timestamp;
 }
 
 export function isPromised({ stamp }: Ballot, answer: ReadAnswer): boolean {

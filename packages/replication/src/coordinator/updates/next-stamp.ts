@@ -2,10 +2,9 @@
  * The updates that need no promises (rule 61). A ballot asks for promises to learn what lies below its stamp. Members issue stamps only in
  * odd incarnations, so nothing can lie between an issued stamp and its *next stamp*, which has the following incarnation.
  */
-import { compareVersions, incarnationOf, type Version } from '@kv/hlc';
+import { incarnationOf, type Version } from '@kv/hlc';
 import type { RecordView } from '@kv/storage';
 
-import type { Context } from '../context.js';
 import { hasIntentOf, type KeyState, nothingKnown, stateOfIntent, type UpdateRequest } from './update.js';
 
 /**
@@ -27,11 +26,6 @@ export function withoutPromises(
   // Nothing has expired at the time 0, so all members that settle this intent write the same bytes.
   const base = stateOfIntent(own, 0);
   return hasIntentOf(update.id, base) ? { stamp: nextStamp(own.stamp), base } : undefined;
-}
-
-/** Returns whether this member's own replica would object to the stamp, so that the write would only make a try in vain. */
-export function isOvertaken({ peekPromise, purgeFloor }: Context, key: Uint8Array, stamp: Version): boolean {
-  return compareVersions(peekPromise?.(key) ?? stamp, stamp) > 0 || (purgeFloor?.() ?? 0) > stamp.timestamp;
 }
 
 function nextStamp({ timestamp, node }: Version): Version {

@@ -28,6 +28,7 @@ import type { GetResult } from '../requests.js';
 import {
   accepting,
   highestTold,
+  isOvertaken,
   isPromised,
   promising,
   promisingWithValues,
@@ -36,7 +37,6 @@ import {
   withdraw,
 } from './ballot.js';
 import { chooseBase } from './base.js';
-import { isOvertaken } from './next-stamp.js';
 import type { QueuedUpdate } from './queued-update.js';
 import { type AskedFirst, type Ballot, Round } from './round.js';
 import { assertChanges, runUpdates, runUpdatesUpTo } from './run-updates.js';
