@@ -28,7 +28,7 @@ import { createRemoteReplica } from './remote-replica.js';
 
 export interface PeersPorts extends ExchangePorts, ChannelPorts {
   readonly transport: NodeTransport;
-  readonly workLimit: Pick<WorkLimit, 'heard'>;
+  readonly workLimit: Pick<WorkLimit, 'heard' | 'forwarding'>;
 }
 
 export interface VoteReply extends Vote {
@@ -147,14 +147,15 @@ export class Peers {
       throw new ReplicaUnreachable('the transport forwards no updates', { sent: false });
     // A member that shares no data with this one is otherwise probed too seldom to notice that it is sick.
     this.#ports.peerStates.of(member).isInDoubt = true;
-    const { health } = this.#ports;
+    const { health, workLimit } = this.#ports;
+    workLimit.forwarding();
     const response = await health.unlessSick(member, call).catch((error: unknown) => {
       // A fence means that a client has given up on some node. Its update comes next, and must not wait for the same one.
       if (isFence(update) && error instanceof ReplicaUnreachable) health.suspect(member);
       throw error;
     });
     openReplyHeader(response.header, member, this.#options);
-    this.#ports.workLimit.heard(response.loopDelayMs ?? 0);
+    workLimit.heard(response.loopDelayMs ?? 0);
     return toUpdateResult(response);
   }
 

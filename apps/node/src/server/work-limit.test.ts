@@ -129,6 +129,19 @@ describe('the work limit', () => {
     },
   );
 
+  it('does not grow while it forwards updates and no answer tells the delay of their home', () => {
+    const { limit, send, timers, loop, running } = openLimit();
+    loop.delayMs = 0;
+    send(1_000);
+    for (let interval = 0; interval < 7; interval += 1) {
+      limit.forwarding();
+      timers.advance(100);
+    }
+    expect(running).toHaveLength(8);
+    timers.advance(100);
+    expect(running).toHaveLength(12);
+  });
+
   it('begins low again after a quiet time', async () => {
     const { send, timers, loop, running, finish } = openLimit();
     loop.delayMs = 0;

@@ -103,6 +103,7 @@ export class WorkLimit {
   #peak = 0;
   /** The longest delay that was heard of since the last adjustment. */
   #heardDelayMs = 0;
+  #heardAtMs = -Infinity;
   #delayMs = 0;
   #isServingDue = false;
   #isSweepDue = false;
@@ -167,7 +168,14 @@ export class WorkLimit {
 
   /** Notes a delay outside this event loop: in that of a member which runs updates for this node, or in the queue of a key. */
   heard(delayMs: number): void {
+    this.#heardAtMs = this.nowMs();
     if (delayMs > this.#heardDelayMs) this.#heardDelayMs = delayMs;
+  }
+
+  /** Notes that an update goes to another member. Until answers tell that member's delay, an idle loop here is no reason to send it more. */
+  forwarding(): void {
+    if (this.nowMs() - this.#heardAtMs > workLimitIntervalMs)
+      this.#heardDelayMs = Math.max(this.#heardDelayMs, loopDelayMsTarget);
   }
 
   #fits(operation: LimitedOperation): boolean {
