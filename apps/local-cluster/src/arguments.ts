@@ -53,7 +53,7 @@ export function parseArguments(words: readonly string[], invocation: Invocation)
     .option('--key-prefix <text>', "store that gateway's databases under this prefix, such as redis:")
     .option(
       '--allow-non-atomic',
-      'let that gateway run large MSETs and MULTIs key by key, and flush all keys',
+      'let that gateway store large MSETs, MULTIs and scripts in parts, and flush all keys',
     )
     .argument('[words...]')
     .usage('[options]')

@@ -79,7 +79,7 @@ function programOf(): Command {
     )
     .option(
       '--allow-non-atomic',
-      "run MSET and MULTI key by key where one commit cannot; permit FLUSHDB of the cluster's keys",
+      "store MSET, MULTI and scripts in parts if one commit cannot; permit FLUSHDB of the cluster's keys",
     )
     .option('--listen-tls-cert <file>', 'serve TLS with this certificate')
     .option('--listen-tls-key <file>', 'its private key')

@@ -2,7 +2,7 @@ import { Connection } from './connection/connection.js';
 import { listen, type Listener } from './connection/listener.js';
 import { MemoryGuard } from './connection/memory-guard.js';
 import { Database } from './database.js';
-import { answerWithinMs, lingerMs, sweepIntervalMs } from './limits.js';
+import { answerWithinMs, lingerMs, sweepIntervalMs, warningIntervalMs } from './limits.js';
 import { type GatewayOptions, resolveOptions } from './options.js';
 import type { GatewayPorts } from './ports.js';
 import { Cursors } from './session/cursors.js';
@@ -35,7 +35,7 @@ export async function startGateway(
   given: Partial<GatewayPorts> = {},
 ): Promise<Gateway> {
   const resolved = resolveOptions(options);
-  const ports = { ...systemPorts(options.endpoints), ...given };
+  const ports = withRareWarnings({ ...systemPorts(options.endpoints), ...given });
   const databases = Database.all(options.keyPrefix);
   const stores = new Stores({ tls: options.tls, token: options.token }, databases, ports);
   const connections = new Set<Connection>();
@@ -85,4 +85,14 @@ export async function startGateway(
       await stores.close();
     },
   };
+}
+
+function withRareWarnings(ports: GatewayPorts): GatewayPorts {
+  let warnedAtMs = -Infinity;
+  const warn = (message: string): void => {
+    if (ports.clock.monotonicMs() - warnedAtMs < warningIntervalMs) return;
+    warnedAtMs = ports.clock.monotonicMs();
+    ports.warn?.(message);
+  };
+  return { ...ports, warn };
 }

@@ -15,6 +15,9 @@ export const operationMsMin = 500;
 /** Work on one key or one connection yields to the others after this time. */
 export const sliceMs = 10;
 
+/** The commands of one commit get a longer slice, because those that are left over need another commit. */
+export const commitSliceMs = 50;
+
 /** The gateway checks for overdue commands and excess memory at this interval. */
 export const sweepIntervalMs = 100;
 
@@ -64,6 +67,27 @@ export const manyKeysMsMin = 2_000;
 
 /** A command with more than `pipelinedKeysMax` keys works on this many at a time, so that none of them waits long at a busy node. */
 export const largeCommandWindow = 256;
+
+/** Commands share a commit up to this many keys. Nodes of release 0.4 take no more, and a larger commit would delay all its commands. */
+export const joinedKeysMax = 128;
+
+/** @limit The size of the values that one transaction, script or command that combines keys reads. */
+export const viewBytesMax = 256 * mib;
+
+/**
+ * After its first guess of an undeclared key, a script may double its number of calls and make this many more. Then it starts again with
+ * the stored entries, because a wrong guess could make it loop for ever.
+ */
+export const guessingCalls = 2_048;
+
+/** @limit An EXEC waits this long at most for a connection that watches one of its keys and has lost more rounds in a row. */
+export const rivalWaitMs = 50;
+
+/** The gateway logs at most one warning in this time. */
+export const warningIntervalMs = 60_000;
+
+/** An error that is repeated for each command of a transaction is cut to this length. */
+export const repeatedErrorBytesMax = 512;
 
 /**
  * @limit The replies that a client has not read yet. The gateway reads no further command until it does.
@@ -165,6 +189,9 @@ export const listedBytesMax = 8 * mib;
 
 /** @limit The members that SRANDMEMBER, HRANDFIELD or ZRANDMEMBER picks with a negative count. */
 export const randomMembersMax = 100_000;
+
+/** @limit The size of the members in a reply that may repeat them: that of HMGET, or of a random pick with a negative count. */
+export const repeatedMembersBytesMax = 64 * mib;
 
 /** The number of databases that SELECT can choose, as in Redis. */
 export const databaseCount = 16;

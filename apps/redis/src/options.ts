@@ -16,7 +16,7 @@ export interface GatewayOptions extends SecurityOptions {
   readonly listenTls?: ListenTls | undefined;
   /** Stores the keys of each database under this prefix, its number and a colon, such as `redis:1:`. By default database 0 is the cluster's keys. */
   readonly keyPrefix?: string | undefined;
-  /** Lets MSET and MULTI run key by key where one commit is not possible, and permits FLUSHDB and FLUSHALL on the cluster's keys. */
+  /** Stores MSET, MULTI and scripts in parts where one commit is not possible, and permits FLUSHDB and FLUSHALL on the cluster's keys. */
   readonly allowNonAtomic?: boolean | undefined;
   /** Lets every client that reaches the port use the gateway's own token or certificate, also beyond loopback. */
   readonly shareCredentials?: boolean | undefined;

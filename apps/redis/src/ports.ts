@@ -28,10 +28,12 @@ export interface Clock {
 export interface GatewayPorts {
   readonly connect: (security: SecurityOptions) => Client;
   readonly clock: Clock;
-  /** Resolves after `ms` milliseconds. INFO and DBSIZE use it to limit their wait for a count of keys. */
+  /** Resolves after `ms` milliseconds. It limits the wait of INFO and DBSIZE for a count of keys, and that of EXEC for a rival. */
   readonly sleep?: (ms: number) => Promise<void>;
   /** Returns an unpredictable integer from 1 to 2^53 − 1. */
   readonly randomInteger: () => number;
   /** Reports an unexpected error, which is a bug in the gateway. The client whose command caused it gets an error reply. */
   readonly report: (error: unknown) => void;
+  /** Logs a refusal that the operator can remedy. It is called at most once a minute. */
+  readonly warn?: (message: string) => void;
 }

@@ -12,5 +12,6 @@ export function systemPorts(endpoints: string | readonly string[]): GatewayPorts
     clock: { nowMs: () => Date.now(), monotonicMs: () => performance.now() },
     randomInteger: () => Number(randomBytes(8).readBigUInt64BE() >> 11n) || 1,
     report: (error) => process.stderr.write(`kv-redis: ${inspect(error)}\n`),
+    warn: (message) => process.stderr.write(`kv-redis: ${message}\n`),
   };
 }

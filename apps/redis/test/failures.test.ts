@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 
 import { answerWithinMs, checkIntervalMs, outageMs } from '../src/limits.js';
-import { codeOf, createStage, holdBack, refuse, refusing, until } from './stage.js';
+import { codeOf, createStage, errorOfExec, holdBack, refuse, refusing, until } from './stage.js';
 
 const stage = createStage();
 
@@ -154,6 +154,6 @@ test.each([
   Object.defineProperty(scene, 'skippedMs', { get: () => (skippedMs += 20) });
   await client.pipeline('MULTI', 'INCR n', ...Array<typeof script>(55).fill(script));
 
-  expect(codeOf(await client.send('EXEC'))).toBe('-TRYAGAIN');
+  expect(codeOf(errorOfExec(await client.send('EXEC')))).toBe('-TRYAGAIN');
   expect(await stage.kv().get('n')).toBeUndefined();
 });

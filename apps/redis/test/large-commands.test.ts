@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { KvError } from '@kv/client';
 
 import { answerWithinMs, largeCommandWindow, pipelinedKeysMax } from '../src/limits.js';
-import { codeOf, createStage, holdBack, type Scene, until } from './stage.js';
+import { codeOf, createStage, errorOfExec, holdBack, type Scene, until } from './stage.js';
 
 const stage = createStage();
 const keysOf = (count: number): string[] => Array.from({ length: count }, (_, index) => `page:${index}`);
@@ -58,7 +58,7 @@ test('a long chain of deletes that runs out of time is answered', async () => {
 
   const replies = await (await scene.connect()).pipeline('MULTI', ...commands, 'EXEC');
 
-  expect(codeOf(replies.at(-1)!)).toBe('-TRYAGAIN');
+  expect(codeOf(errorOfExec(replies.at(-1)))).toBe('-TRYAGAIN');
 });
 
 test('a command does not overtake a key of a large command that is not in flight yet', async () => {

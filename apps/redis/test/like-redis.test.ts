@@ -11,6 +11,7 @@ import { createSeededRandom, type SeededRandom } from '@kv/testing';
 import { keyCommands } from '../src/commands/key-commands.js';
 import { RandomCommands } from './random-commands.js';
 import { encode, RawClient, type Word } from './raw-client.js';
+import { overlappingCommand, serialOrder, stateScript } from './serial-order.js';
 import { createStage, until } from './stage.js';
 
 const stage = createStage();
@@ -120,6 +121,38 @@ function wholeDatabaseCommands(random: SeededRandom): string[] {
       }
     }
     expect([...marks]).toEqual(expect.arrayContaining(['+', '-', ':', '$', '*']));
+  });
+
+  test('one serial order explains the replies to several connections on overlapping keys', async () => {
+    const [near, far, redis] = await Promise.all([stage.scene(), stage.scene(), connectToRedis()]);
+    const clients = await Promise.all([near, near, near, near, far].map((scene) => scene.connect()));
+    const random = createSeededRandom(Number(process.env['KV_TEST_SEED'] ?? 0));
+    for (let round = 0; round < Number(process.env['KV_TEST_ROUNDS'] ?? 300) / 10; round += 1) {
+      let time = 0;
+      const sessions = clients.map(async (client, index) => {
+        const calls = [];
+        for (const commands of [0, 1].map((at) => overlappingCommand(random, `${round}${index}${at}`))) {
+          const beganAt = time++;
+          calls.push({ commands, beganAt, replies: await client.pipeline(...commands), endedAt: time++ });
+        }
+        return calls;
+      });
+      const calls = (await Promise.all(sessions)).flat();
+      const replies = await clients[0]!.pipeline(stateScript);
+      calls.push({ commands: [stateScript], beganAt: time, replies, endedAt: time });
+
+      expect((await serialOrder(calls, redis)) ?? []).toEqual(expect.arrayContaining(calls));
+    }
+  });
+
+  test('no serial order explains a lost update or a stale read', async () => {
+    const redis = await connectToRedis();
+    const increment = { commands: ['INCR a'], replies: [':1'], beganAt: 0, endedAt: 1 };
+    const read = { commands: ['GET a'], replies: ['$-1'], beganAt: 0, endedAt: 3 };
+
+    expect(await serialOrder([increment, { ...increment }], redis)).toBeUndefined();
+    expect(await serialOrder([increment, { ...read, beganAt: 2 }], redis)).toBeUndefined();
+    expect(await serialOrder([increment, read], redis)).toEqual([read, increment]);
   });
 
   test('struct and cmsgpack pack and unpack random values alike', async () => {

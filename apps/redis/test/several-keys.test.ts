@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { commitKeysMax } from '@kv/client';
 
 import { checkIntervalMs } from '../src/limits.js';
-import { codeOf, createStage, holdBack, refuse, until } from './stage.js';
+import { codeOf, createStage, errorOfExec, holdBack, refuse, until } from './stage.js';
 
 const stage = createStage();
 const namesTheFlag = expect.stringMatching(/^-CROSSSLOT .*--allow-non-atomic/) as unknown;
@@ -30,8 +30,12 @@ test('beyond the limits of a commit the error names the flag, and nothing is wri
     (await client.pipeline(...commands)).at(-1);
 
   expect(await last(['MSET', ...tooMany.flatMap((key) => [key, 1])])).toEqual(namesTheFlag);
-  expect(await last('MULTI', ...tooMany.map((key) => `INCR ${key}`), 'EXEC')).toEqual(namesTheFlag);
-  expect(await last(['WATCH', ...tooMany.slice(1)], 'MULTI', 'INCR k0', 'EXEC')).toEqual(namesTheFlag);
+  expect(errorOfExec(await last('MULTI', ...tooMany.map((key) => `INCR ${key}`), 'EXEC'))).toEqual(
+    namesTheFlag,
+  );
+  expect(errorOfExec(await last(['WATCH', ...tooMany.slice(1)], 'MULTI', 'INCR k0', 'EXEC'))).toEqual(
+    namesTheFlag,
+  );
   expect(await last(['EVAL', 'return 1', tooMany.length, ...tooMany])).toEqual(namesTheFlag);
   expect(await last(['MSET', ...keysOf(3).flatMap((key) => [key, halfValue])])).toEqual(namesTheFlag);
   expect(await last('DBSIZE')).toBe(':0');
@@ -43,9 +47,11 @@ test('with --allow-non-atomic, an MSET or a transaction beyond these limits runs
   const last = async (...commands: Parameters<typeof client.pipeline>) =>
     (await client.pipeline(...commands)).at(-1);
 
-  expect(await last(['MSET', ...tooMany.flatMap((key) => [key, 1])], ['EXISTS', ...tooMany])).toBe(':129');
+  expect(await last(['MSET', ...tooMany.flatMap((key) => [key, 1])], ['EXISTS', ...tooMany])).toBe(
+    `:${tooMany.length}`,
+  );
   expect(await last('MULTI', ['DEL', ...tooMany.slice(1)], 'RENAME k0 a', 'GET a', 'EXEC')).toBe(
-    '*3 :128 +OK $1 1',
+    `*3 :${commitKeysMax} +OK $1 1`,
   );
   expect(await last(['WATCH', ...tooMany], 'SET k7 1', 'MULTI', 'SET a 2', 'EXEC')).toBe('*-1');
   expect(await last(['MSET', ...keysOf(3).flatMap((key) => [key, halfValue])], 'STRLEN k2')).toBe(':700000');
@@ -143,7 +149,7 @@ test('a script may use keys that it has not declared, and sees the earlier comma
     (await client.pipeline('MULTI', 'SET name n', ['EVAL', follow, 1, 'name'], 'SET n 0', 'EXEC')).at(-1),
   ).toBe('*3 +OK :13 +OK');
   const endless =
-    "for i = 1, 1000, 50 do local keys = {} for j = i, i + 49 do keys[#keys + 1] = j end redis.call('del', 'n', unpack(keys)) end";
+    "for i = 1, 10000, 50 do local keys = {} for j = i, i + 49 do keys[#keys + 1] = j end redis.call('del', 'n', unpack(keys)) end";
   expect(await client.pipeline(['EVAL', endless, 1, 'n'], 'EXISTS n')).toEqual([namesTheFlag, ':1']);
 });
 

@@ -20,10 +20,11 @@ export interface Scene {
   readonly gateway: Gateway;
   /** Records the gateway's calls to the cluster, except for `ready`. */
   readonly calls: Call[];
+  readonly warnings: string[];
   intercept: Interceptor;
   /** The time on the gateway's monotonic clock, which advances only when a test changes this field. */
   skippedMs: number;
-  /** The gateway waits for a count of keys however long it takes. With this set, that wait runs out at once. */
+  /** The gateway waits for a count of keys or a rival however long it takes. With this set, that wait runs out at once. */
   isImpatient?: boolean;
   connect(): Promise<RawClient>;
 }
@@ -60,9 +61,10 @@ export function createStage(clusterOptions: Parameters<typeof testCluster>[0] = 
     };
     // The clock stands still, so that no command is overdue on a slow machine.
     const clock = { nowMs: () => Date.now(), monotonicMs: () => made.skippedMs };
-    const made = { calls: [], skippedMs: 0, intercept } as Omit<Scene, 'gateway' | 'connect'>;
+    const made = { calls: [], warnings: [], skippedMs: 0, intercept } as Omit<Scene, 'gateway' | 'connect'>;
     const sleep = () => (made.isImpatient === true ? Promise.resolve() : new Promise<void>(() => undefined));
-    const ports = { connect, clock, sleep, report: (error: unknown) => defects.push(error) };
+    const warn = (message: string) => made.warnings.push(message);
+    const ports = { connect, clock, sleep, warn, report: (error: unknown) => defects.push(error) };
     const gateway = await startGateway({ endpoints: cluster.endpoints, port: 0, ...options }, ports);
     acts.push(() => gateway.stop());
     await firstCheck;
@@ -147,4 +149,11 @@ export function refuse(scene: Scene, ...how: Parameters<typeof refusing>): void 
 
 export function codeOf(reply: string): string {
   return reply.split(' ')[0]!;
+}
+
+/** Returns the error of an EXEC that has failed as a whole, which the reply has once for each command. */
+export function errorOfExec(reply: string | undefined): string {
+  const [head, ...errors] = reply!.split(/ (?=-[A-Z]+ )/);
+  expect([head, new Set(errors).size]).toEqual([`*${errors.length}`, 1]);
+  return errors[0]!;
 }

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 
 import { checkIntervalMs, loginsAtOnceMax, tokensMax, unauthenticatedBytesMax } from '../src/limits.js';
-import { codeOf, createStage, type Interceptor, refuse, refusing, until } from './stage.js';
+import { codeOf, createStage, errorOfExec, type Interceptor, refuse, refusing, until } from './stage.js';
 
 const stage = createStage();
 const onlyUsers = (...tokens: string[]): Interceptor =>
@@ -149,7 +149,14 @@ test('before AUTH, a command of several keys is refused without an operation for
     ...keys,
   ]);
 
-  expect(replies.map(codeOf)).toEqual(['-NOAUTH', '+OK', '+QUEUED', '+QUEUED', '-NOAUTH', '-NOAUTH']);
+  expect(replies.with(4, errorOfExec(replies[4])).map(codeOf)).toEqual([
+    '-NOAUTH',
+    '+OK',
+    '+QUEUED',
+    '+QUEUED',
+    '-NOAUTH',
+    '-NOAUTH',
+  ]);
   expect(scene.calls.filter(({ method }) => method !== 'ready')).toEqual([]);
   expect((await client.pipeline('AUTH ada', ['MGET', ...keys])).map(codeOf)).toEqual(['+OK', '*200']);
 });

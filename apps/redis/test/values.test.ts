@@ -63,23 +63,30 @@ test('a command that would make a collection too large changes nothing of it', a
   const half = 'x'.repeat(valueBytesMax / 2);
 
   const replies = await client.pipeline(
-    'MULTI',
+    'SCARD k',
     ['SADD', 'k', half],
     ['SADD', 'k', 'small', `${half}y`],
     'SCARD k',
-    'EXEC',
   );
 
-  expect(replies.at(-1)).toMatch(/^\*3 :1 -REFUSED .* may have 1048576 bytes :1$/);
+  expect(replies.join(' ')).toMatch(/^:0 :1 -REFUSED .* may have 1048576 bytes :1$/);
 });
 
 test('an aborted script leaves a collection as the commands before it left it', async () => {
   const client = await (await stage.scene()).connect();
   const script = ['EVAL', "redis.call('lpop', KEYS[1]) while true do end", 1, 'k'];
 
-  const replies = await client.pipeline('MULTI', 'RPUSH k a b', 'LPUSH k c', script, 'LRANGE k 0 -1', 'EXEC');
+  // The commands after LLEN wait for it, and so share one decoded list.
+  const replies = await client.pipeline(
+    ['EVAL', 'return 1', 0],
+    'LLEN k',
+    'RPUSH k a b',
+    'LPUSH k c',
+    script,
+    'LRANGE k 0 -1',
+  );
 
-  expect(replies.at(-1)).toMatch(/aborted.* \*3 \$1 c \$1 a \$1 b$/);
+  expect(replies.join(' ')).toMatch(/aborted.* \*3 \$1 c \$1 a \$1 b$/);
 });
 
 test('a thousand commands on one collection decode and encode it once', async () => {

@@ -27,6 +27,8 @@ export interface KeyCommand {
   readonly writes: boolean;
   /** COMMAND reports them. They are all 0 if a word gives the number of keys. */
   readonly keys: KeyPlaces;
+  /** The command has a step for each key, and they must take effect together. */
+  readonly isAtomic?: boolean;
   readonly plan: Planner;
 }
 

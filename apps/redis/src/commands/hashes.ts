@@ -5,7 +5,7 @@ import { integerOf, keywordOf, parseInteger, type Words, wrongArity } from './ar
 import { type CollectionCommand, commandsOn, type KeyCommands } from './command.js';
 import { sumOf } from './counters.js';
 import { addLongDoubles, notAFloat, parseLongDouble } from './floats.js';
-import { countWhere, sampling, scanning } from './members.js';
+import { countWhere, sampling, scanning, withinReplyLimit } from './members.js';
 import { nameOf } from './step.js';
 
 const { reading, changing } = commandsOn(Hash);
@@ -14,7 +14,8 @@ export const hashCommands: KeyCommands = {
   hget: reading(3, (words) => (hash) => hash.fields.get(nameOf(words[2])) ?? null),
   hmget: reading(
     -3,
-    (words) => (hash) => words.slice(2).map((field) => hash.fields.get(nameOf(field)) ?? null),
+    (words) => (hash) =>
+      withinReplyLimit(words.slice(2).map((field) => hash.fields.get(nameOf(field)) ?? null)),
   ),
   hexists: reading(3, (words) => (hash) => Number(hash.fields.has(nameOf(words[2])))),
   hstrlen: reading(3, (words) => (hash) => hash.fields.get(nameOf(words[2]))?.length ?? 0),

@@ -2,23 +2,8 @@
 import { replyTo } from '../resp/errors.js';
 import type { Reply } from '../resp/reply.js';
 import type { Entry } from '../values/value.js';
-import {
-  type Entries,
-  hints,
-  type JointStep,
-  nameOf,
-  type Outcome,
-  type Plan,
-  type Step,
-  type Use,
-} from './step.js';
-
-/** Thrown by a script that uses keys which it has not declared. The store then runs it again with their entries. */
-export class MissingKeys extends Error {
-  constructor(readonly keys: readonly Buffer[]) {
-    super('the step needs more keys');
-  }
-}
+import { Entries } from './entries.js';
+import { hints, type JointStep, nameOf, type Outcome, type Plan, type Step, type Use } from './step.js';
 
 /** @param all the uses of keys in the order in which `run` makes them */
 export function jointStep(all: readonly Use[], run: JointStep['run']): JointStep {
@@ -43,20 +28,23 @@ export function runStepOn(entries: Entries, step: Step, nowMs: number): Reply {
   try {
     if ('run' in step) return step.run(entries, nowMs);
     const name = nameOf(step.key);
-    const { reply, entry } = step.apply(entries.get(name), nowMs);
-    entries.set(name, entry);
+    const isBlind = step.hint === hints.overwrites;
+    const before = isBlind ? undefined : entries.get(name);
+    const { reply, entry } = step.apply(before, nowMs);
+    if (isBlind || entry !== before) entries.set(name, entry);
     return reply;
   } catch (error) {
     return replyTo(error);
   }
 }
 
-/** Applies a step that has one key. */
-export function outcomeOf(step: Step, entry: Entry | undefined, nowMs: number): Outcome {
+/** Applies a step that has one key. Returns `undefined` if its script uses another. */
+export function outcomeOf(step: Step, entry: Entry | undefined, nowMs: number): Outcome | undefined {
   if ('run' in step) {
     const name = nameOf(step.uses[0]!.key);
-    const entries: Entries = new Map([[name, entry]]);
-    return { reply: runStepOn(entries, step, nowMs), entry: entries.get(name) };
+    const entries = new Entries(new Map([[name, entry]]));
+    const reply = runStepOn(entries, step, nowMs);
+    return entries.usedNames.every((used) => used === name) ? { reply, entry: entries.get(name) } : undefined;
   }
   try {
     return step.apply(entry, nowMs);

@@ -1,5 +1,5 @@
 /** What the commands of hashes, sets and sorted sets have in common: scanning the members, and picking some at random. */
-import { randomMembersMax } from '../limits.js';
+import { randomMembersMax, repeatedMembersBytesMax } from '../limits.js';
 import { refusal } from '../resp/errors.js';
 import type { Reply } from '../resp/reply.js';
 import type { Collection } from '../values/collections.js';
@@ -39,9 +39,20 @@ export function sampling<C>(
     return (collection) => {
       const rows = sample(rowsOf(collection), count ?? 1, seed);
       if (count === undefined) return rows[0]?.[0] ?? null;
-      return words.length === 4 ? { pairs: rows } : rows.map(([member]) => member);
+      if (words.length < 4) return withinReplyLimit(rows.map(([member]) => member));
+      withinReplyLimit(rows.flat());
+      return { pairs: rows };
     };
   };
+}
+
+/** Checks a reply that may repeat members, while it still consists of references to them. @throws CommandError */
+export function withinReplyLimit(items: readonly Reply[]): readonly Reply[] {
+  const bytes = items.reduce<number>((sum, item) => sum + (typeof item === 'string' ? item.length : 0), 0);
+  if (bytes <= repeatedMembersBytesMax) return items;
+  throw refusal(
+    `a reply that repeats members may have ${repeatedMembersBytesMax} bytes, and this one would have ${bytes}`,
+  );
 }
 
 /** Picks `count` different items, or `-count` items that may repeat. The same seed picks the same items, which keeps a step pure. */

@@ -14,9 +14,10 @@ import {
   type Scope,
   writer,
 } from './command.js';
+import type { Entries } from './entries.js';
 import { parseDouble } from './floats.js';
 import { membersReply } from './sorted-sets.js';
-import { type Entries, hints, nameOf, type Plan } from './step.js';
+import { hints, nameOf, type Plan } from './step.js';
 
 type Operation = 'union' | 'inter' | 'diff';
 type Output = 'reply' | 'store' | 'card';

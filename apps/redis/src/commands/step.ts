@@ -1,6 +1,7 @@
 import type { Reply } from '../resp/reply.js';
 import type { Turn } from '../store/job.js';
 import type { Entry } from '../values/value.js';
+import type { Entries } from './entries.js';
 
 /**
  * A command whose arguments have been validated. A connection runs its steps concurrently. A transaction or a script runs them in
@@ -48,12 +49,11 @@ export interface JointStep {
   readonly run: (entries: Entries, nowMs: number) => Reply;
   /** A script may also use keys that it has not declared. */
   readonly isScript?: true;
+  /** With `--allow-non-atomic`, the writes of a script may take several commits. */
+  readonly mayStoreInParts?: boolean;
   /** Returns a plan that does the same without a commit. Only MSET and transactions have one, and only with `--allow-non-atomic`. */
   readonly keyByKey?: ((turn: Turn) => Promise<Plan>) | undefined;
 }
-
-/** The entries of a joint step's keys, by the names of the keys. An absent key maps to `undefined`. */
-export type Entries = Map<string, Entry | undefined>;
 
 /** Says in advance what a step will do, which can save the store a read. */
 export type Hint =

@@ -19,7 +19,7 @@ export const stringWriteCommands: KeyCommands = {
   setex: writer(4, setex('ex')),
   psetex: writer(4, setex('px')),
   getset: writer(3, getset),
-  mset: writer(-3, mset, keyPlaces.pairs),
+  mset: { ...writer(-3, mset, keyPlaces.pairs), isAtomic: true },
   msetnx: writer(-3, msetnx, keyPlaces.pairs),
 };
 

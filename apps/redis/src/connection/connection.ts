@@ -23,7 +23,7 @@ import { crowdedOut, failureReply } from '../store/failures.js';
 import { isRequestLine, isTlsHandshake } from './foreign-protocols.js';
 import type { MemoryGuard } from './memory-guard.js';
 import { Output } from './output.js';
-import { Pipeline } from './pipeline.js';
+import { Pipeline, type Slot } from './pipeline.js';
 import { keyCountOf, runPlan } from './run-plan.js';
 
 /** Serves one client: reads its commands as far as the limits allow, starts them in order, and sends their replies in batches. */
@@ -216,9 +216,15 @@ export class Connection {
       this.#aloneBytes = bytes;
       return;
     }
+    runPlan(action, this.#slotOf(bytes), store.queues, this.#shared.statistics);
+  }
+
+  #slotOf(bytes: number): Slot {
     const slot = this.#pipeline.begin(this.#arrivedAtMs);
     this.#pipeline.hold(slot, bytes);
-    runPlan(action, slot, store.queues, this.#shared.statistics);
+    slot.errorCopies = this.#session.errorCopies;
+    this.#session.errorCopies = 0;
+    return slot;
   }
 
   /** Each key in flight holds memory, so the cluster is asked about an unauthenticated client once, instead of refusing every key. */
@@ -240,8 +246,7 @@ export class Connection {
 
   async #runAlone(action: Alone): Promise<void> {
     this.#alone = 'running';
-    const slot = this.#pipeline.begin(this.#arrivedAtMs);
-    this.#pipeline.hold(slot, this.#aloneBytes);
+    const slot = this.#slotOf(this.#aloneBytes);
     this.#aloneBytes = 0;
     let plan: Plan;
     try {

@@ -1,4 +1,4 @@
-import { answerWithinMs, pipelinedBytesMax, pipelinedKeysMax } from '../limits.js';
+import { answerWithinMs, pipelinedBytesMax, pipelinedKeysMax, repeatedErrorBytesMax } from '../limits.js';
 import type { Clock } from '../ports.js';
 import { isError, type Reply } from '../resp/reply.js';
 import type { Sleeper, Turn } from '../store/job.js';
@@ -68,6 +68,10 @@ export class Pipeline {
   end(ended: Slot, reply: Reply): void {
     ended.reply = reply;
     if (!isError(reply)) ended.succeededAtMs = this.#clock.monotonicMs();
+    else if (ended.errorCopies > 0)
+      ended.reply = Array<Reply>(ended.errorCopies).fill({
+        error: reply.error.slice(0, repeatedErrorBytesMax),
+      });
     if (ended !== this.first) return;
     for (let slot = this.first as Slot | undefined; slot?.reply !== undefined; slot = this.first) {
       this.first = slot.next;
@@ -89,6 +93,11 @@ export class Slot implements Turn {
   succeededAtMs = -Infinity;
   keys = 0;
   bytes = 0;
+  /**
+   * If this is not 0, an error is sent as an array of so many copies. phpredis takes any reply to EXEC for the head of an array, and waits
+   * for one reply to each queued command.
+   */
+  errorCopies = 0;
   #sleepers: Set<Sleeper> | undefined;
 
   constructor(

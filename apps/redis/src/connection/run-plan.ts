@@ -106,7 +106,8 @@ class StepJob implements Job {
   isHeld = false;
   seen: Entry | undefined = undefined;
   hasFoundKey: boolean | undefined = undefined;
-  uses: readonly Use[];
+  needsCommit: boolean;
+  readonly uses: readonly Use[];
   readonly turn: Turn;
 
   constructor(
@@ -115,7 +116,15 @@ class StepJob implements Job {
     readonly index: number,
   ) {
     this.uses = usesOf(step);
+    this.needsCommit = this.uses.length > 1;
     this.turn = run.turnOf(index);
+  }
+
+  get nextTurn(): Turn | undefined {
+    if (this.run.plan.steps.length > 1) return undefined;
+    let { next } = this.run.slot;
+    while (next?.reply !== undefined) ({ next } = next);
+    return next;
   }
 
   runKeyByKey(sink: JobSink): Promise<Reply> | undefined {

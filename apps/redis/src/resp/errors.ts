@@ -9,8 +9,13 @@ export class CommandError extends Error {
   }
 
   get reply(): ErrorReply {
-    return { error: this.message };
+    return errorReply(this.message);
   }
+}
+
+/** Returns the reply for an error that stems from the gateway, and marks it if it is a refusal. */
+export function errorReply(error: string): ErrorReply {
+  return /^(?:REFUSED|CORRUPT) /.test(error) ? { error, isRefusal: true } : { error };
 }
 
 /**

@@ -30,6 +30,8 @@ export interface StatusReply {
 export interface ErrorReply {
   /** The message begins with an error code in capitals, such as `ERR`. */
   readonly error: string;
+  /** Marks the gateway's own REFUSED or CORRUPT, after which a transaction or a script writes nothing. A script cannot forge it. */
+  readonly isRefusal?: true;
 }
 
 /** An absent array, such as the answer of an EXEC whose watched key has changed. RESP2 writes it differently from `null`. */
@@ -46,6 +48,10 @@ export function isArray(reply: Reply): reply is readonly Reply[] {
 
 export function isError(reply: Reply): reply is ErrorReply {
   return typeof reply === 'object' && reply !== null && 'error' in reply;
+}
+
+export function isRefusal(reply: Reply): reply is ErrorReply & { readonly isRefusal: true } {
+  return isError(reply) && reply.isRefusal === true;
 }
 
 export function inResp2(reply: Resp3Reply): Reply {

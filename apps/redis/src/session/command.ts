@@ -1,4 +1,5 @@
 import type { Words } from '../commands/arguments.js';
+import type { Scope } from '../commands/command.js';
 import type { Plan } from '../commands/step.js';
 import type { Turn } from '../store/job.js';
 import type { Session } from './session.js';
@@ -18,6 +19,10 @@ interface Common {
   readonly arity: number;
   /** The command reads or writes keys, so it is refused after a failed SELECT. */
   readonly usesKeys?: boolean;
+  /** The command's steps take effect together, as those of a transaction do. */
+  readonly isAtomic?: boolean | undefined;
+  /** Returns false if the command is refused after MULTI with these words. */
+  readonly mayQueue?: (words: Words, scope: Scope) => boolean;
   /** Returns what must be done before the command is run or queued, if anything. The command then runs alone. */
   readonly prepare?: (words: Words, session: Session) => Preparation | undefined;
 }

@@ -6,6 +6,7 @@ import {
   type Words,
   wrongArity,
 } from '../commands/arguments.js';
+import type { Scope } from '../commands/command.js';
 import { checkArity } from '../commands/key-commands.js';
 import { answer, type Plan } from '../commands/step.js';
 import { nameBytesMax } from '../limits.js';
@@ -50,6 +51,11 @@ export function select(words: Words, session: Session): Plan {
   return answer(ok);
 }
 
+/** Returns whether a SELECT names the current database. StackExchange.Redis queues such a SELECT after each script. */
+export function namesDatabase(words: Words, { database }: Scope): boolean {
+  return Number(parseInteger(words[1]!)) === database.index;
+}
+
 export function time(_: Words, { shared }: Session): Plan {
   return answer(shared.time.next());
 }
@@ -71,6 +77,7 @@ export function client(words: Words, session: Session): Plan {
       return answer(ok);
     case 'setinfo':
       checkArity('client|setinfo', 4, words);
+      if (keywordOf(words[2]) === 'lib-name') session.mayBePhpRedis = /php/i.test(quoted(words[3]!));
       if (['lib-name', 'lib-ver'].includes(keywordOf(words[2]))) return answer(ok);
       throw new CommandError(`ERR Unrecognized option '${quoted(words[2]!)}'`);
     default:

@@ -4,7 +4,17 @@ import { answer } from '../commands/step.js';
 import { refusal } from '../resp/errors.js';
 import { atomically, withinCommit } from './atomic.js';
 import type { Action, Command, Preparation } from './command.js';
-import { auth, client, echo, hello, pingCluster, quit, select, time } from './connection-commands.js';
+import {
+  auth,
+  client,
+  echo,
+  hello,
+  namesDatabase,
+  pingCluster,
+  quit,
+  select,
+  time,
+} from './connection-commands.js';
 import { dbsize, flushall, flushdb } from './database-commands.js';
 import { info, prepareInfo } from './info.js';
 import { config, describeCommands, prepareConfig } from './introspection.js';
@@ -15,9 +25,9 @@ import type { Session } from './session.js';
 import { discard, exec, multi, unwatch, watch } from './transaction-commands.js';
 
 const commands: ReadonlyMap<string, Command> = new Map<string, Command>([
-  ...[...keyCommands].map(([name, { arity, plan }]): [string, Command] => [
+  ...[...keyCommands].map(([name, { arity, isAtomic, plan }]): [string, Command] => [
     name,
-    { arity, afterMulti: 'queued', usesKeys: true, run: (words, { scope }) => plan(words, scope) },
+    { arity, isAtomic, afterMulti: 'queued', usesKeys: true, run: (words, { scope }) => plan(words, scope) },
   ]),
   ['scan', { arity: -2, afterMulti: 'refused', usesKeys: true, run: scan }],
   ['keys', { arity: 2, afterMulti: 'refused', usesKeys: true, run: keys }],
@@ -37,7 +47,7 @@ const commands: ReadonlyMap<string, Command> = new Map<string, Command>([
 
   ['hello', { arity: -1, afterMulti: 'refused', run: hello }],
   ['auth', { arity: -2, afterMulti: 'refused', run: auth }],
-  ['select', { arity: 2, afterMulti: 'refused', run: select }],
+  ['select', { arity: 2, afterMulti: 'queued', mayQueue: namesDatabase, run: select }],
   ['quit', { arity: -1, afterMulti: 'at-once', run: quit }],
   ['ping', { arity: -1, afterMulti: 'queued', prepare: checkHealth, run: pingCluster }],
   ['echo', { arity: 2, afterMulti: 'queued', run: echo }],
@@ -89,12 +99,10 @@ function commandOf(words: Words, session: Session): Command {
   checkArity(name, command.arity, words);
   if (command.usesKeys === true && session.hasWrongDatabase)
     throw refusal('the last SELECT of this connection has failed; select one of the databases 0 to 15');
-  if (command.afterMulti === 'refused' && session.transaction.isOpen)
-    throw refusal(`'${name}' is not allowed inside a transaction`);
+  const mayQueue = command.mayQueue?.(words, session.scope) ?? command.afterMulti !== 'refused';
+  if (!mayQueue && session.transaction.isOpen) throw refusal(`'${name}' is not allowed inside a transaction`);
   return command;
 }
-
-const mset = commands.get('mset');
 
 function runOrQueue(command: Command, words: Words, session: Session): Action {
   if (command.afterMulti !== 'queued') return command.run(words, session);
@@ -103,7 +111,7 @@ function runOrQueue(command: Command, words: Words, session: Session): Action {
     return queued;
   }
   const plan = command.run(words, session);
-  return command === mset ? atomically(plan, [], session) : withinCommit(plan);
+  return command.isAtomic === true ? atomically(plan, [], session) : withinCommit(plan, session);
 }
 
 /** Checks the credentials for a command that does not reach the cluster, where nothing else would check them. */

@@ -1,12 +1,14 @@
 import { integerOf, keywordOf, type Words } from '../commands/arguments.js';
-import { jointStep, MissingKeys, runPlanOn } from '../commands/joint.js';
+import { Entries } from '../commands/entries.js';
+import { jointStep, runPlanOn } from '../commands/joint.js';
 import { checkArity, fitsArity, keyCommands } from '../commands/key-commands.js';
 import type { Scope } from '../commands/command.js';
-import { answer, hints, type JointStep, nameOf, type Plan, planOf, usesOf } from '../commands/step.js';
+import { answer, hints, type JointStep, type Plan, planOf } from '../commands/step.js';
+import { guessingCalls } from '../limits.js';
 import type { Script } from '../lua/script.js';
-import { CommandError, quoted, replyTo } from '../resp/errors.js';
-import { bulk, isError, type Reply } from '../resp/reply.js';
-import { echo, ping, time } from './connection-commands.js';
+import { CommandError, errorReply, quoted, refusal, replyTo } from '../resp/errors.js';
+import { bulk, isError, isRefusal, ok, type Reply } from '../resp/reply.js';
+import { echo, namesDatabase, ping } from './connection-commands.js';
 import { leftOut, unknownSubcommand } from './left-out.js';
 import type { Scripts } from './scripts.js';
 import type { Session } from './session.js';
@@ -64,64 +66,79 @@ const startsAgain = { error: 'TRYAGAIN the script starts again with the keys tha
 function scriptPlan(script: Script, { keys, args }: Call, session: Session): Plan {
   const { scope, shared } = session;
   const seed = scope.randomInteger();
+  // Every run sees the same times and random numbers. Otherwise a script that names a key after them would need a new key in each run.
+  const randomIntegers = replayed(scope.randomInteger);
+  const times = replayed(() => shared.time.next());
   const run: JointStep['run'] = (entries, nowMs) => {
-    const before = [...entries];
-    let missing: Buffer[] = [];
+    const own = entries.fork();
+    const inner = { ...scope, randomInteger: randomIntegers(), time: times() };
+    let callsLeft = guessingCalls;
     let hasMetRefusal = false as boolean;
-    // An error reply ends the script. An exception would do that too, but would cost a new interpreter.
     const call = (words: Words): Reply => {
-      if (missing.length > 0) return startsAgain;
-      const plan = planInScript(words, scope, session);
-      missing = plan.steps.flatMap(usesOf).flatMap(({ key }) => (entries.has(nameOf(key)) ? [] : [key]));
-      if (missing.length > 0) return startsAgain;
-      const result = runPlanOn(entries, plan, nowMs);
+      callsLeft += own.hasGuessed ? -1 : 1;
+      // An error reply ends the script. An exception would do that too, but would cost a new interpreter.
+      if (callsLeft < 0) return startsAgain;
+      const result = runPlanOn(own, planInScript(words, inner), nowMs);
       hasMetRefusal ||= isRefusal(result);
       return result;
     };
-    const { reply, isAborted } = shared.scripts.run(script, { keys, args, seed, call });
-    if (missing.length > 0) throw new MissingKeys(missing);
-    if (isAborted || (hasMetRefusal && isRefusal(reply)))
-      for (const [name, entry] of before) entries.set(name, entry);
+    const ended = shared.scripts.run(script, { keys, args, seed, call });
+    const mayBeRefused = ended.isAborted || hasMetRefusal;
+    const reply = mayBeRefused && isError(ended.reply) ? errorReply(ended.reply.error) : ended.reply;
+    entries.merge(own, { keepsWrites: !isRefusal(reply) });
     return reply;
   };
   const planOn = (stored: readonly Buffer[]): Plan => {
     const uses = stored.map((key) => ({ key, hint: hints.changes }));
-    return planOf({ ...jointStep(uses, run), isScript: true });
+    return planOf({ ...jointStep(uses, run), isScript: true, mayStoreInParts: shared.allowsNonAtomic });
   };
   if (keys.length > 0) return planOn(keys.map((word) => scope.database.keyOf(word)));
-  try {
-    // A script without a key runs now, so that a BusyError fails its transaction before anything has been written.
-    return answer(run(new Map(), shared.ports.clock.nowMs()));
-  } catch (error) {
-    if (error instanceof MissingKeys) return planOn(error.keys);
-    throw error;
-  }
+  // A script without a key runs now, so that a BusyError fails its transaction before anything has been written.
+  const entries = new Entries(new Map());
+  const reply = run(entries, shared.ports.clock.nowMs());
+  const [first] = entries.usedNames;
+  return first === undefined ? answer(reply) : planOn([bulk(first)]);
 }
 
-function isRefusal(reply: Reply): boolean {
-  return isError(reply) && /^(?:REFUSED|CORRUPT) /.test(reply.error);
+/** Returns a factory of generators that all give the same sequence. Each value is drawn when it is first needed. */
+function replayed<Value>(draw: () => Value): () => () => Value {
+  const drawn: Value[] = [];
+  return () => {
+    let index = 0;
+    return () => (drawn[index++] ??= draw());
+  };
+}
+
+interface ScriptScope extends Scope {
+  readonly time: () => Reply;
 }
 
 const scriptCommands = new Map<
   string,
-  { readonly arity: number; plan(words: Words, scope: Scope, session: Session): Plan }
+  { readonly arity: number; plan(words: Words, scope: ScriptScope): Plan }
 >([
   ...keyCommands,
   ['ping', { arity: -1, plan: ping }],
   ['echo', { arity: 2, plan: echo }],
-  ['time', { arity: 1, plan: (words, _, session) => time(words, session) }],
+  ['time', { arity: 1, plan: (_, { time }) => answer(time()) }],
+  ['select', { arity: 2, plan: selectInScript }],
 ]);
 
-function planInScript(words: Words, scope: Scope, session: Session): Plan {
+function selectInScript(words: Words, scope: Scope): Plan {
+  if (!namesDatabase(words, scope)) throw refusal('a script may select only the current database');
+  return answer(ok);
+}
+
+function planInScript(words: Words, scope: ScriptScope): Plan {
   const command = scriptCommands.get(keywordOf(words[0]));
   if (command === undefined) {
-    const unknown = `REFUSED Unknown Redis command called from script: kv-redis does not offer '${quoted(words[0]!)}' there`;
-    return answer(leftOut(words[0]!)?.reply ?? { error: unknown });
+    const unknown = `Unknown Redis command called from script: kv-redis does not offer '${quoted(words[0]!)}' there`;
+    return answer((leftOut(words[0]!) ?? refusal(unknown)).reply);
   }
   if (!fitsArity(command.arity, words))
     return answer({ error: 'ERR Wrong number of args calling Redis command from script' });
   try {
-    return command.plan(words, scope, session);
+    return command.plan(words, scope);
   } catch (error) {
     return answer(replyTo(error));
   }

@@ -47,6 +47,10 @@ export class Session {
   hasGivenWrongPassword = false;
   hasQuit = false;
   hasAskedForInfo = false;
+  /** It is true until the client names another library with CLIENT SETINFO. */
+  mayBePhpRedis = true;
+  /** EXEC sets this for its own slot in the pipeline. See `Slot.errorCopies`. */
+  errorCopies = 0;
   /** SELECT replaces the object, so a command that has been planned stays in its database. */
   scope: Scope;
   #lease: Lease;
@@ -98,6 +102,7 @@ export class Session {
   }
 
   close(): void {
+    this.transaction.take();
     this.use(this.shared.stores.own);
   }
 }

@@ -1,11 +1,11 @@
 import type { Words } from '../commands/arguments.js';
-import { answer, hints, type Plan } from '../commands/step.js';
+import { answer, hints, nameOf, type Plan } from '../commands/step.js';
 import { CommandError, replyTo } from '../resp/errors.js';
-import { nullArray, ok, type Reply } from '../resp/reply.js';
+import { isRefusal, nullArray, ok, type Reply } from '../resp/reply.js';
 import { atomically } from './atomic.js';
 import type { Action, Alone } from './command.js';
 import type { Session } from './session.js';
-import { versionsOf } from './watches.js';
+import { versionsOf, type Watched } from './watches.js';
 
 export function multi(_: Words, { transaction }: Session): Plan {
   if (transaction.isOpen) throw new CommandError('ERR MULTI calls can not be nested');
@@ -25,6 +25,9 @@ export function watch(words: Words, session: Session): Alone {
   return async (turn) => {
     try {
       const keys = words.slice(1).map((word) => session.scope.database.keyOf(word));
+      const names = keys.map(nameOf).filter((name) => !transaction.isWatching(name));
+      if (transaction.losses > 0 && names.length > 0)
+        transaction.atEnd(session.store.rivals.enter(names, transaction.losses));
       const versions = await versionsOf(keys, session, turn);
       keys.forEach((key, index) => transaction.watch({ key, version: versions[index] }));
       return answer(ok);
@@ -46,7 +49,29 @@ export function exec(_: Words, session: Session): Action {
   const { commands, watched, isSpoilt, hasLostWatch } = session.transaction.take();
   if (isSpoilt) throw new CommandError('EXECABORT Transaction discarded because of previous errors.');
   if (hasLostWatch) return answer(nullArray);
-  return atomically(joinPlans(commands.map(planOrError)), watched, session);
+  if (session.mayBePhpRedis && session.protocol === 2) session.errorCopies = commands.length;
+  const plans = commands.map(planOrError);
+  const refused = plans
+    .map(({ steps, combine }) => (steps.length === 0 ? combine([]) : null))
+    .find(isRefusal);
+  if (refused !== undefined) return answer(refused);
+  const action = atomically(joinPlans(plans), watched, session);
+  return watched.length === 0 || typeof action === 'function' ? action : inTurn(action, watched, session);
+}
+
+/** Lets a rival that has lost more rounds go first, and counts the result of this round. */
+function inTurn(plan: Plan, watched: readonly Watched[], { transaction, store }: Session): Action {
+  const combine: Plan['combine'] = (replies) => {
+    const reply = plan.combine(replies);
+    transaction.losses = reply === nullArray ? transaction.losses + 1 : 0;
+    return reply;
+  };
+  const counted = { ...plan, combine };
+  const waiting = store.rivals.giveWay(
+    watched.map(({ key }) => nameOf(key)),
+    transaction.losses,
+  );
+  return waiting === undefined ? counted : () => waiting.then(() => counted);
 }
 
 /** As in Redis, a command with wrong arguments gets its error while the others run. TRYAGAIN fails the whole transaction. */

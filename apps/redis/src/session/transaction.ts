@@ -22,6 +22,9 @@ export interface Queued {
  * a word is a view that would keep its whole input buffer in memory.
  */
 export class Transaction {
+  /** The number of EXECs in a row that have failed because a watched key had changed. */
+  losses = 0;
+  readonly #onEnd: (() => void)[] = [];
   #commands: (() => Plan)[] | undefined;
   #watched = new Map<string, Version | undefined>();
   #isSpoilt = false;
@@ -72,8 +75,18 @@ export class Transaction {
     this.#bytes += name.length + 2 * wordOverheadBytes;
   }
 
+  isWatching(name: string): boolean {
+    return this.#watched.has(name);
+  }
+
+  /** Calls the function when the watches end. */
+  atEnd(act: () => void): void {
+    this.#onEnd.push(act);
+  }
+
   loseWatch(): void {
     this.#hasLostWatch = true;
+    this.#endWatches();
   }
 
   /** Ends the transaction and the watches. */
@@ -88,6 +101,11 @@ export class Transaction {
     this.#watched = new Map();
     this.#isSpoilt = this.#hasLostWatch = false;
     this.#bytes = 0;
+    this.#endWatches();
     return queued;
+  }
+
+  #endWatches(): void {
+    for (const act of this.#onEnd.splice(0)) act();
   }
 }

@@ -1,8 +1,8 @@
-import { compareVersions, type Version } from '@kv/client';
+import type { Version } from '@kv/client';
 
 import { pipelinedKeysMax } from '../limits.js';
 import type { Turn } from '../store/job.js';
-import type { Entry } from '../values/value.js';
+import { type Entry, isSameVersion } from '../values/value.js';
 import type { Session } from './session.js';
 
 /** A watched key with the version that WATCH read. The version is `undefined` if the key was absent. */
@@ -21,18 +21,14 @@ export async function haveChanged(
     session,
     turn,
   );
-  return watched.some(({ version }, index) => !isSame(version, versions[index]));
+  return watched.some(({ version }, index) => !isSameVersion(version, versions[index]));
 }
 
 /** An entry without a version has just been written by another command of the same batch. */
 export function isUnchanged({ version }: Watched, entry: Entry | undefined): boolean {
   return entry === undefined
     ? version === undefined
-    : version !== undefined && isSame(version, entry.version);
-}
-
-function isSame(one: Version | undefined, other: Version | undefined): boolean {
-  return one === undefined || other === undefined ? one === other : compareVersions(one, other) === 0;
+    : version !== undefined && isSameVersion(version, entry.version);
 }
 
 /** Reads the versions in batches and drops the values, because thousands of values might not fit into memory. */

@@ -27,9 +27,9 @@ export class Backlog {
     return this.#work >= this.#limit * crowdedBacklogShare;
   }
 
-  /** Counts a batch by its first job, roughly as the nodes do. Returns the function to call when the batch has ended. */
-  add({ uses, step }: Job): () => void {
-    const work = uses.length > 1 ? 15 * uses.length : step.hint.kind === 'reads' ? 1 : 4;
+  /** Counts a batch by its first job and its keys, roughly as the nodes do. Returns the function to call when the batch has ended. */
+  add({ step }: Job, keyCount: number): () => void {
+    const work = keyCount > 1 ? 15 * keyCount : step.hint.kind === 'reads' ? 1 : 4;
     const beganAtMs = this.#clock.monotonicMs();
     if (beganAtMs - this.#fullAtMs > answerWithinMs) this.#limit = backlogMin;
     this.#work += work;

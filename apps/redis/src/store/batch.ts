@@ -2,9 +2,10 @@ import { type ConditionalResult, isKvError } from '@kv/client';
 
 import { isInt64 } from '../commands/arguments.js';
 import { outcomeOf } from '../commands/joint.js';
+import { sliceMs } from '../limits.js';
 import type { Client, Clock } from '../ports.js';
 import { bytesOf, type Entry } from '../values/value.js';
-import { type Answers, type Apply, type Draft, draftOf } from './draft.js';
+import { type Answers, draftOf, noAnswers } from './draft.js';
 import { isOverdue, type Job, timeoutMsOfAll } from './job.js';
 
 /**
@@ -76,7 +77,7 @@ export class Batch {
       const draft = this.#draft(stored);
       const writes = draft.state !== stored;
       if (!writes && !isGuess) return draft;
-      if (this.#hasOverdueJob()) return { jobs: [], replies: [] };
+      if (this.#hasOverdueJob()) return noAnswers;
       if (!writes) stored = await this.#read();
       else {
         const result = await this.#replace(stored, draft.state);
@@ -86,11 +87,26 @@ export class Batch {
     }
   }
 
-  #draft(stored: Entry | undefined): Draft<Entry | undefined> {
-    const draft = draftOf(this.#jobs, stored, apply, this.#clock);
+  #draft(stored: Entry | undefined): Answers & { readonly state: Entry | undefined } {
+    let state = stored;
+    let needsCommit = false;
+    const draft = draftOf(this.#jobs, this.#clock, sliceMs, (job, nowMs) => {
+      // The later jobs will share the commit that an earlier one needs.
+      if (needsCommit) return undefined;
+      const outcome = outcomeOf(job.step, state, nowMs);
+      if (outcome === undefined) {
+        job.needsCommit = needsCommit = true;
+        return undefined;
+      }
+      job.hasFoundKey = state !== undefined;
+      job.isHeld = job.hasFoundKey && outcome.entry === undefined && !job.turn.isFirst;
+      if (job.isHeld) return undefined;
+      state = outcome.entry;
+      return outcome.reply;
+    });
     if (draft.jobs.length < this.#jobs.length)
       for (const job of this.#jobs) if (job.isHeld) job.seen = stored;
-    return draft;
+    return { jobs: draft.jobs, replies: draft.replies, state };
   }
 
   #read(): Promise<Entry | undefined> {
@@ -124,12 +140,6 @@ export class Batch {
     return timeoutMsOfAll(this.#jobs, this.#clock.monotonicMs());
   }
 }
-
-const apply: Apply<Entry | undefined> = (job, before, nowMs) => {
-  const { reply, entry } = outcomeOf(job.step, before, nowMs);
-  job.hasFoundKey = before !== undefined;
-  return { reply, state: entry, deletes: before !== undefined && entry === undefined };
-};
 
 function incrementOf({ step: { hint } }: Job): bigint | undefined {
   return hint.kind === 'adds' ? hint.by : undefined;

@@ -1,65 +1,184 @@
 import { setImmediate } from 'node:timers/promises';
 
-import type { Transaction } from '@kv/client';
+import { commitBytesMax, commitKeysMax, isKvError, KvError, type Transaction } from '@kv/client';
 
+import { Entries } from '../commands/entries.js';
 import { runStepOn } from '../commands/joint.js';
-import { type Entries, hints, nameOf } from '../commands/step.js';
+import { hints, nameOf, type Use } from '../commands/step.js';
+import { answerWithinMs, commitSliceMs, joinedKeysMax } from '../limits.js';
 import type { Client, Clock } from '../ports.js';
 import { bulk } from '../resp/reply.js';
 import { bytesOf, type Entry } from '../values/value.js';
-import { type Answers, type Apply, draftOf } from './draft.js';
-import { type Job, timeoutMsOfAll } from './job.js';
+import { type Answers, draftOf, noAnswers } from './draft.js';
+import { failureReply, partlyApplied, TooManyKeys } from './failures.js';
+import { type Job, timeoutMsOfAll, type Turn } from './job.js';
+import { View } from './view.js';
+
+/** Reserves the undeclared keys of a job for its batch. If another batch has one of them, it returns false, and the job queues for them. */
+export type Claim = (job: Job, names: readonly string[]) => boolean;
 
 type Tx = Transaction<'binary', 'binary'>;
+type Write = readonly [name: string, entry: Entry | undefined];
 
-/**
- * Runs jobs on several keys as one transaction of the store, which runs them again after a conflict. A job that is missing from the result
- * has had no effect, and must go into a later batch.
- *
- * @throws KvError
- */
-export function commit(jobs: readonly Job[], client: Client, clock: Clock): Promise<Answers> {
-  const act = async (tx: Tx): Promise<Answers> => {
-    const before = await read(jobs, tx);
-    const draft = draftOf(jobs, before, apply, clock);
-    // A script has asked for more keys. The transaction remembers those that it has read.
-    const needsMore = ({ isHeld, uses }: Job): boolean =>
-      !isHeld && uses.some(({ key }) => !before.has(nameOf(key)));
-    if (draft.jobs.length === 0 && jobs.some(needsMore)) return act(tx);
+interface Draft extends Answers {
+  readonly entries: Entries;
+  readonly undeclared: ReadonlyMap<Job, readonly string[]>;
+}
+
+/** Jobs on several keys that take effect atomically. They run in sequence on one view, and again if a key changes before the commit. */
+export class Commit {
+  readonly #jobs: readonly Job[];
+  readonly #declared: ReadonlySet<string>;
+  readonly #view = new View();
+  readonly #client: Client;
+  readonly #clock: Clock;
+  readonly #claim: Claim;
+
+  constructor(jobs: readonly Job[], client: Client, clock: Clock, claim: Claim) {
+    this.#jobs = jobs;
+    this.#declared = namesOf(jobs.flatMap(({ uses }) => uses));
+    this.#client = client;
+    this.#clock = clock;
+    this.#claim = claim;
+  }
+
+  /** @throws KvError */
+  async carryOut(): Promise<Answers> {
+    if (this.#declared.size > commitKeysMax) throw new TooManyKeys();
+    return this.#client.transaction((tx) => this.#attempt(tx), this.#options());
+  }
+
+  /**
+   * Runs a single job that is too large for one commit. Its writes are stored in their order, by several commits that check nothing.
+   *
+   * @throws KvError if nothing has been written
+   */
+  async carryOutInParts(): Promise<Answers> {
+    const draft = await this.#draftWithoutGuesses(Infinity);
+    if (!this.#claimKeys(draft)) return noAnswers;
+    for (const [index, part] of partsOf(draft.entries.changes).entries()) {
+      try {
+        const store = (tx: Tx): void => part.forEach((each) => write(tx, each, undefined));
+        await this.#client.transaction(store, { timeoutMs: answerWithinMs });
+      } catch (error) {
+        if (index === 0 || !isKvError(error)) throw error;
+        return { jobs: draft.jobs, replies: [partlyApplied(failureReply(error, { mayWrite: true }))] };
+      }
+    }
+    return draft;
+  }
+
+  async #attempt(tx: Tx): Promise<Answers> {
+    const checked = new Set<string>();
+    // A key that is only overwritten is not read, so it causes no conflict and needs no right to read.
+    const uses = this.#jobs.flatMap((job) => job.uses).filter(({ hint }) => hint !== hints.overwrites);
+    let unchecked = [...namesOf(uses)];
+    let draft: Draft | undefined;
+    do {
+      const hasChanged = await this.#view.fetch(unchecked, (key) => tx.getEntry(key));
+      for (const name of unchecked) checked.add(name);
+      if (draft !== undefined && !hasChanged) break;
+      draft = await this.#draftWithoutGuesses(commitKeysMax);
+      if (!this.#claimKeys(draft)) return noAnswers;
+      unchecked = [...draft.entries.reads].filter((name) => !checked.has(name));
+    } while (unchecked.length > 0);
+    for (const each of draft.entries.changes)
+      write(tx, each, checked.has(each[0]) ? this.#view.get(each[0]) : undefined);
+    return draft;
+  }
+
+  /**
+   * Runs the jobs until the view has every key that they read. After a wrong guess a script may name keys that it does not need. So these
+   * reads stay outside the transaction, and only the first missing key must be readable.
+   */
+  async #draftWithoutGuesses(keysMax: number): Promise<Draft> {
+    let draft = this.#draft(this.#jobs);
+    for (; draft.entries.hasGuessed; draft = this.#draft(draft.jobs)) {
+      const { reads } = draft.entries;
+      const missing = [...reads].filter((name) => !this.#view.has(name));
+      if (reads.size - missing.length > keysMax) throw new TooManyKeys();
+      await this.#view.fetch(missing, (key, name) =>
+        this.#client.getEntry(key, this.#options()).catch((error: unknown) => {
+          if (name === missing[0] || !isKvError(error) || error.code !== 'permission-denied') throw error;
+          return 'unreadable' as const;
+        }),
+      );
+    }
+    if (draft.entries.usedNames.length > keysMax) throw new TooManyKeys();
     // A job that found no time must wait for the next turn of the event loop, also if it has read nothing.
     if (draft.jobs.length === 0) await setImmediate();
-    for (const [name, entry] of draft.state) write(tx, bulk(name), before.get(name), entry);
     return draft;
-  };
-  return client.transaction(act, { timeoutMs: timeoutMsOfAll(jobs, clock.monotonicMs()) });
+  }
+
+  #draft(jobs: readonly Job[]): Draft {
+    const entries = new Entries(this.#view);
+    const undeclared = new Map<Job, string[]>();
+    const names = new Set(this.#declared);
+    // All earlier commands of these turns' connections are answered, or are part of this draft.
+    const dueTurns = new Set<Turn | undefined>();
+    const answers = draftOf(jobs, this.#clock, commitSliceMs, (job, nowMs) => {
+      if (names.size > this.#declared.size && names.size >= joinedKeysMax) return undefined;
+      const own = entries.fork();
+      const reply = runStepOn(own, job.step, nowMs);
+      const declared = namesOf(job.uses);
+      const others = own.usedNames.filter((name) => !declared.has(name));
+      job.needsCommit ||= others.length > 0;
+      const isDue = job.turn.isFirst || dueTurns.has(job.turn);
+      job.isHeld = !isDue && (others.length > 0 || own.deletes);
+      if (job.isHeld) return undefined;
+      if (isDue) dueTurns.add(job.nextTurn);
+      if (others.length > 0) undeclared.set(job, others);
+      for (const name of others) names.add(name);
+      if (job.uses.length === 1 && job.step.hint === hints.reads)
+        job.hasFoundKey = own.get(nameOf(job.uses[0]!.key)) !== undefined;
+      entries.merge(own, { keepsWrites: true });
+      return reply;
+    });
+    return { ...answers, entries, undeclared };
+  }
+
+  #claimKeys({ undeclared }: Draft): boolean {
+    return [...undeclared].map(([job, names]) => this.#claim(job, names)).every(Boolean);
+  }
+
+  /** @throws KvError if the time is up, which ends a script that finds new keys for ever */
+  #options(): { readonly timeoutMs: number } {
+    const timeoutMs = timeoutMsOfAll(this.#jobs, this.#clock.monotonicMs());
+    if (timeoutMs > 1) return { timeoutMs };
+    throw new KvError('timeout', 'the keys of the command could not be read in time', {
+      outcome: 'not-applied',
+    });
+  }
 }
 
-/** Stands for the entry of a key that is only overwritten. Such a key is not read, so it causes no conflict and needs no right to read. */
-const unread: Entry = { value: new Uint8Array(0), expiresAtMs: -1 };
-
-async function read(jobs: readonly Job[], tx: Tx): Promise<Entries> {
-  const uses = jobs.flatMap((job) => job.uses);
-  const entries: Entries = new Map(uses.map(({ key }) => [nameOf(key), unread]));
-  const needed = new Set(uses.filter(({ hint }) => hint !== hints.overwrites).map(({ key }) => nameOf(key)));
-  await Promise.all([...needed].map(async (name) => entries.set(name, await tx.getEntry(bulk(name)))));
-  return entries;
+function namesOf(uses: readonly Use[]): Set<string> {
+  return new Set(uses.map(({ key }) => nameOf(key)));
 }
 
-/** A job sees only its own keys, so a script cannot use an undeclared key without waiting for its turn. */
-const apply: Apply<Entries> = ({ step, uses }, before, nowMs) => {
-  const own: Entries = new Map(uses.map(({ key }) => [nameOf(key), before.get(nameOf(key))]));
-  const reply = runStepOn(own, step, nowMs);
-  const deletes = [...own].some(([name, entry]) => entry === undefined && before.get(name) !== undefined);
-  return { reply, state: new Map([...before, ...own]), deletes };
-};
-
-function write(tx: Tx, key: Buffer, before: Entry | undefined, after: Entry | undefined): void {
-  if (after === before) return;
-  if (after === undefined) {
-    tx.delete(key);
+/** @param checked the stored entry, if the commit checks it */
+function write(tx: Tx, [name, entry]: Write, checked: Entry | undefined): void {
+  if (entry === undefined) {
+    tx.delete(bulk(name));
     return;
   }
-  const { value, expiresAtMs } = after;
-  const keepsExpiry = before !== undefined && expiresAtMs === before.expiresAtMs;
-  tx.put(key, bytesOf(value), keepsExpiry ? { keepTtl: true } : { expiresAtMs });
+  const { value, expiresAtMs } = entry;
+  const keepsExpiry = checked !== undefined && expiresAtMs === checked.expiresAtMs;
+  tx.put(bulk(name), bytesOf(value), keepsExpiry ? { keepTtl: true } : { expiresAtMs });
+}
+
+/** Cuts writes into consecutive parts that each fit into a commit. */
+function partsOf(writes: readonly Write[]): Write[][] {
+  const parts: Write[][] = [];
+  let partBytes = Infinity;
+  for (const [name, entry] of writes) {
+    const encoded = entry && { ...entry, value: bytesOf(entry.value) };
+    const bytes = name.length + (encoded?.value.length ?? 0);
+    if (partBytes + bytes > commitBytesMax || parts.at(-1)!.length === joinedKeysMax) {
+      parts.push([]);
+      partBytes = 0;
+    }
+    parts.at(-1)!.push([name, encoded]);
+    partBytes += bytes;
+  }
+  return parts;
 }

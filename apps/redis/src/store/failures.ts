@@ -1,5 +1,6 @@
-import type { ErrorCode, KvError } from '@kv/client';
+import { commitKeysMax, type ErrorCode, isCommitTooLarge, KvError } from '@kv/client';
 
+import type { GatewayPorts } from '../ports.js';
 import { CommandError } from '../resp/errors.js';
 import type { ErrorReply } from '../resp/reply.js';
 
@@ -29,10 +30,22 @@ export const crowdedOut: ErrorReply = {
   error: 'TRYAGAIN the command was not carried out, because the cluster is overloaded',
 };
 
-export function beyondCommit(cause: string): CommandError {
-  return new CommandError(
-    `CROSSSLOT this is too large for one commit: ${cause}. With --allow-non-atomic, kv-redis runs such an MSET or MULTI key by key, but no other command`,
-  );
+/** Thrown when the gateway sees for itself that no commit could take all keys. */
+export class TooManyKeys extends KvError {
+  constructor() {
+    super('invalid-argument', `it has more than ${commitKeysMax} keys`, { outcome: 'not-applied' });
+  }
+}
+
+export function isTooLarge(error: KvError): boolean {
+  return error instanceof TooManyKeys || isCommitTooLarge(error);
+}
+
+/** Returns the refusal of a command that is too large. It also logs it, because cache libraries swallow the error and keep stale entries. */
+export function beyondCommit(cause: KvError, { warn }: Pick<GatewayPorts, 'warn'>): CommandError {
+  const text = `too large for one commit: ${cause.message}. With --allow-non-atomic, kv-redis stores such an MSET, MULTI or script in parts, but no other command`;
+  warn?.(`refused a command that is ${text}`);
+  return new CommandError(`CROSSSLOT this is ${text}`);
 }
 
 /** Converts a KvError to an error reply. Every code except UNKNOWN promises that the command has changed nothing. */

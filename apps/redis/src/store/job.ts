@@ -27,9 +27,15 @@ export interface JobSink {
 export interface Job {
   readonly step: Step;
   readonly turn: Turn;
-  /** The step's keys, and those that its script has turned out to need. */
-  uses: readonly Use[];
-  /** True if the job would delete a key or use an undeclared one, and therefore waits until `turn.isFirst`. */
+  /** The turn that becomes first when this job is answered, if the job is its whole command and is first itself. */
+  readonly nextTurn: Turn | undefined;
+  readonly uses: readonly Use[];
+  /** True if the job has several keys, or its script has turned out to use an undeclared one. */
+  needsCommit: boolean;
+  /**
+   * True if the job waits until `turn.isFirst`. A delete does that, so that an unlock cannot overtake the write that it protects. So does a
+   * script that uses an undeclared key, since it had no place in that key's queue.
+   */
   isHeld: boolean;
   /** The entry that was stored when the job was held back. Remembering it saves a second read. */
   seen: Entry | undefined;

@@ -1,140 +1,112 @@
-import { isKvError, KvError } from '@kv/client';
-
-import type { GatewayPorts } from '../ports.js';
-import type { Backlog } from './backlog.js';
-import type { Answers } from './draft.js';
-import { failureReply, isPassing, overdue } from './failures.js';
-import { isOverdue, type Job } from './job.js';
-
-export interface KeyQueuePorts extends Pick<GatewayPorts, 'clock' | 'report'> {
-  /** A job that is missing from the result has had no effect. @throws KvError */
-  readonly carryOut: (jobs: readonly Job[]) => Promise<Answers>;
-  readonly backlog: Backlog;
-  readonly onEnd: (queue: KeyQueue) => void;
-  readonly onSuccess: () => void;
-  readonly onFailure: (error: KvError) => void;
-}
-
 /**
- * Queues the jobs on one key, or on one set of keys, from all connections of one user. One batch is in flight at a time, and the jobs that
- * arrive meanwhile form the next. So the commands of a connection take effect in order, and commands on a hot key do not compete.
+ * Decides which jobs run together. Each key has a queue, and a job waits in the queues of all its keys. Only one batch at a time works on
+ * a key. The waiting jobs that are connected by free keys form the next batch, in the order of their arrival. So the commands of a
+ * connection on one key keep their order, and commands on hot keys do not compete. A job waits only for running batches and earlier jobs,
+ * so none starves.
  */
-export class KeyQueue {
-  readonly names: readonly string[];
-  readonly #ports: KeyQueuePorts;
-  #waiting: Job[] = [];
-  #state: 'idle' | 'running' | 'ended' = 'idle';
-  #predecessorCount = 0;
-  #successors: KeyQueue[] | undefined;
-  /**
-   * The number of jobs that must still run one at a time. After a batch fails with a permanent error, such as full memory, its jobs are
-   * retried singly to find those that cause the error.
-   */
-  #aloneCount = 0;
+import { joinedKeysMax } from '../limits.js';
+import type { Job, Sleeper } from './job.js';
 
-  constructor(names: readonly string[], ports: KeyQueuePorts) {
-    this.names = names;
-    this.#ports = ports;
-  }
-
-  get hasSuccessors(): boolean {
-    return this.#successors !== undefined;
-  }
-
-  add(job: Job): void {
-    this.#waiting.push(job);
-    this.start();
-  }
-
-  /** Makes another queue wait until this one has ended. */
-  precede(successor: KeyQueue): void {
-    (this.#successors ??= []).push(successor);
-    successor.#predecessorCount += 1;
-  }
-
-  /** Runs the jobs that are ready, and fails those that are overdue. */
-  start(): void {
-    if (this.#state === 'idle' && this.#predecessorCount === 0) void this.#run();
-  }
-
-  /** Starts the queue in a microtask. Each job that ends wakes the next, so direct calls could overflow the stack on many overdue jobs. */
-  wake(): void {
-    queueMicrotask(() => this.start());
-  }
-
-  failOverdue(monotonicMs: number): void {
-    const isLate = ({ turn }: Job): boolean => isOverdue(turn, monotonicMs);
-    if (this.#waiting.some(isLate)) for (const job of this.#take(isLate)) job.fail(overdue);
-  }
-
-  async #run(): Promise<void> {
-    this.#state = 'running';
-    for (let jobs = this.#nextBatch(); jobs !== undefined; jobs = this.#nextBatch()) {
-      let answers;
-      const leaveBacklog = this.#ports.backlog.add(jobs[0]!);
-      try {
-        answers = await this.#ports.carryOut(jobs);
-      } catch (error) {
-        this.#fail(jobs, error);
-        continue;
-      } finally {
-        leaveBacklog();
-      }
-      if (answers.jobs.length > 0) this.#ports.onSuccess();
-      if (answers.jobs.length < jobs.length) {
-        const answered = new Set(answers.jobs);
-        this.#putBack(jobs.filter((job) => !answered.has(job)));
-      }
-      for (const [index, job] of answers.jobs.entries()) job.succeed(answers.replies[index] ?? null);
-    }
-    this.#state = 'idle';
-    if (this.#waiting.length === 0) this.#end();
-    for (const { isHeld, turn } of this.#waiting) if (isHeld) turn.wakeWhenFirst(this);
-  }
-
-  #end(): void {
-    this.#state = 'ended';
-    this.#ports.onEnd(this);
-    for (const successor of this.#successors ?? []) if (--successor.#predecessorCount === 0) successor.wake();
-  }
-
-  /** Takes the jobs for the next batch. Held deletes stay in the queue, and so do the later jobs of their connections. */
-  #nextBatch(): readonly Job[] | undefined {
-    if (this.#waiting.length === 0) return undefined;
-    this.failOverdue(this.#ports.clock.monotonicMs());
-    let room = this.#aloneCount > 0 ? 1 : Infinity;
-    let heldPipelines: Set<object> | undefined;
-    const jobs = this.#take(({ isHeld, turn }) => {
-      if (isHeld && !turn.isFirst) (heldPipelines ??= new Set()).add(turn.pipeline);
-      return heldPipelines?.has(turn.pipeline) !== true && room-- > 0;
-    });
-    if (this.#aloneCount > 0) this.#aloneCount -= 1;
-    return jobs.length > 0 ? jobs : undefined;
-  }
-
-  #take(isTaken: (job: Job) => boolean): Job[] {
-    const taken: Job[] = [];
-    const left: Job[] = [];
-    for (const job of this.#waiting) (isTaken(job) ? taken : left).push(job);
-    this.#waiting = left;
-    return taken;
-  }
-
-  #putBack(jobs: readonly Job[]): void {
-    this.#waiting = jobs.concat(this.#waiting);
-  }
-
-  #fail(jobs: readonly Job[], cause: unknown): void {
-    if (!isKvError(cause)) this.#ports.report(cause);
-    const error = isKvError(cause) ? cause : defect;
-    this.#ports.onFailure(error);
-    if (jobs.length > 1 && error.outcome !== 'unknown' && !isPassing(error)) {
-      this.#aloneCount = jobs.length;
-      this.#putBack(jobs);
-      return;
-    }
-    for (const job of jobs) job.fail(failureReply(error, { mayWrite: job.step.hint.kind !== 'reads' }));
-  }
+export interface KeyQueue extends Sleeper {
+  readonly name: string;
+  /** The tickets are in the order of their numbers. */
+  waiting: Ticket[];
+  /** True while a batch works on the key. */
+  isBusy: boolean;
 }
 
-const defect = new KvError('internal', 'the gateway has failed; see its log', { outcome: 'unknown' });
+/** The place of a job in the queues of its keys. */
+export interface Ticket {
+  readonly job: Job;
+  readonly number: number;
+  /** The job's declared keys, followed by the undeclared ones that it has found busy. */
+  names: readonly string[];
+  queues: readonly KeyQueue[];
+  /** The most jobs that its batch may have. It falls when a batch is refused, until the job that causes the refusal is alone. */
+  jobsMax: number;
+}
+
+/** The jobs of one batch, and the queues of their keys. */
+export interface Group {
+  readonly tickets: Ticket[];
+  readonly queues: KeyQueue[];
+  jobsMax: number;
+}
+
+export function byNumber(one: Ticket, other: Ticket): number {
+  return one.number - other.number;
+}
+
+/** Returns the groups that can start after these queues have changed. No two of them share a key. */
+export function readyGroups(changed: Iterable<KeyQueue>): Set<Group> {
+  const groups = new Map<KeyQueue, Group>();
+  const blocked = new Set<KeyQueue>();
+  // A held job blocks its keys only for the later jobs of its own connection.
+  const heldByPipeline = new Map<object, Set<KeyQueue>>();
+  for (const ticket of ticketsAround(changed)) {
+    const { queues, job } = ticket;
+    const held = heldByPipeline.get(job.turn.pipeline);
+    const isFree = !queues.some((queue) => queue.isBusy || blocked.has(queue));
+    const isHeld = job.isHeld && !job.turn.isFirst;
+    if (isHeld) job.turn.wakeWhenFirst(queues[0]!);
+    if (isFree && (isHeld || queues.some((queue) => held?.has(queue))))
+      heldByPipeline.set(job.turn.pipeline, addAll(held ?? new Set(), queues));
+    else if (!isFree || !join(ticket, groups)) addAll(blocked, queues);
+  }
+  return new Set(groups.values());
+}
+
+/** Returns the tickets that are connected with these queues, in their order. In each queue it stops at the first that has a busy key. */
+function ticketsAround(changed: Iterable<KeyQueue>): Ticket[] {
+  const reached = new Set(changed);
+  const isStuck = new Map<Ticket, boolean>();
+  for (const { waiting } of reached) {
+    for (const ticket of waiting) {
+      if (!isStuck.has(ticket)) {
+        isStuck.set(
+          ticket,
+          ticket.queues.some(({ isBusy }) => isBusy),
+        );
+        if (isStuck.get(ticket) === false) addAll(reached, ticket.queues);
+      }
+      if (isStuck.get(ticket) === true) break;
+    }
+  }
+  return [...isStuck.keys()].sort(byNumber);
+}
+
+/** Unites a ticket with the groups that have its keys, unless the result would be too large. Returns whether it did. */
+function join(ticket: Ticket, groups: Map<KeyQueue, Group>): boolean {
+  const own: Group = { tickets: [ticket], queues: [], jobsMax: ticket.jobsMax };
+  const parts = [own];
+  for (const queue of ticket.queues) {
+    const group = groups.get(queue);
+    if (group === undefined) own.queues.push(queue);
+    else if (!parts.includes(group)) parts.push(group);
+  }
+  let [largest, keys, jobs, jobsMax] = [own, 0, 0, Infinity];
+  for (const part of parts) {
+    if (part.queues.length > largest.queues.length) largest = part;
+    keys += part.queues.length;
+    jobs += part.tickets.length;
+    jobsMax = Math.min(jobsMax, part.jobsMax);
+  }
+  if (jobs > jobsMax || keys > Math.max(joinedKeysMax, largest.queues.length, ticket.queues.length))
+    return false;
+  largest.jobsMax = jobsMax;
+  for (const queue of own.queues) groups.set(queue, largest);
+  for (const part of parts) {
+    if (part === largest) continue;
+    for (const each of part.tickets) largest.tickets.push(each);
+    for (const queue of part.queues) {
+      largest.queues.push(queue);
+      groups.set(queue, largest);
+    }
+  }
+  return true;
+}
+
+function addAll(set: Set<KeyQueue>, queues: readonly KeyQueue[]): Set<KeyQueue> {
+  for (const queue of queues) set.add(queue);
+  return set;
+}

@@ -1,111 +1,169 @@
-import { type ErrorCode, isKvError } from '@kv/client';
+import { isKvError, KvError } from '@kv/client';
 
 import { nameOf } from '../commands/step.js';
-import { checkIntervalMs } from '../limits.js';
-import type { Client } from '../ports.js';
-import { Batch } from './batch.js';
-import { commit } from './commit.js';
-import type { Answers } from './draft.js';
-import { beyondCommit } from './failures.js';
-import type { Job, JobSink } from './job.js';
-import { KeyQueue, type KeyQueuePorts } from './key-queue.js';
+import type { GatewayPorts } from '../ports.js';
+import type { Backlog } from './backlog.js';
+import type { Claim } from './commit.js';
+import { type Answers, noAnswers } from './draft.js';
+import { failureReply, isPassing, isTooLarge, overdue } from './failures.js';
+import { isOverdue, type Job, type JobSink } from './job.js';
+import { byNumber, type Group, type KeyQueue, readyGroups, type Ticket } from './key-queue.js';
 
-export interface QueuesPorts extends Omit<KeyQueuePorts, 'carryOut' | 'onEnd'> {
-  readonly client: Client;
+export interface QueuesPorts extends Pick<GatewayPorts, 'clock' | 'report'> {
+  /** @throws KvError */
+  readonly carryOut: (jobs: readonly Job[], claim: Claim) => Promise<Answers>;
+  readonly backlog: Backlog;
+  readonly onSuccess: () => void;
+  readonly onFailure: (error: KvError) => void;
 }
 
-/** Single operations may succeed although a commit has failed with one of these: it is too large, a node is older, or the cluster is full. */
-const commitRefusals: readonly ErrorCode[] = [
-  'invalid-argument',
-  'unimplemented',
-  'memory-full',
-  'disk-full',
-];
-
-/**
- * Orders the jobs of one user. A job joins the queue that is the last on all of its keys, unless another waits for that queue. If there is none, a new queue starts when the last
- * ones have ended. So a job waits only for earlier jobs, no two can wait for each other, and the commits of one gateway do not conflict.
- */
+/** Keeps the waiting jobs of one user, starts the batches that `readyGroups` forms, and hands out their replies. */
 export class Queues implements JobSink {
-  readonly #last = new Map<string, KeyQueue>();
-  readonly #all: Set<KeyQueue>;
+  /** A key has a queue only while a job waits for it or works on it. */
+  readonly #byName = new Map<string, KeyQueue>();
   readonly #ports: QueuesPorts;
-  readonly #queuePorts: KeyQueuePorts;
-  /** During an upgrade a commit is refused only after several attempts. Until this time, a job that may run key by key does not wait for that. */
-  #hasOlderNodeUntilMs = -Infinity;
+  #changed = new Set<KeyQueue>();
+  #ticketCount = 0;
 
-  constructor(ports: QueuesPorts, all = new Set<KeyQueue>()) {
+  constructor(ports: QueuesPorts) {
     this.#ports = ports;
-    this.#all = all;
-    this.#queuePorts = {
-      ...ports,
-      carryOut: (jobs) => this.#carryOut(jobs),
-      onEnd: (queue) => this.#forget(queue),
-    };
   }
 
   submit(job: Job): void {
     const names = job.uses.map(({ key }) => nameOf(key));
-    const last = this.#last.get(names[0]!);
-    // A job on one key never joins a queue on several, because it would pay for a commit.
-    const fits =
-      names.length === 1 ? last?.names.length === 1 : names.every((name) => this.#last.get(name) === last);
-    if (fits && last?.hasSuccessors === false) {
-      last.add(job);
+    const queues = names.map((name) => this.#queueOf(name));
+    const ticket = { job, names, queues, number: this.#ticketCount++, jobsMax: Infinity };
+    if (queues.every(isUnused) && !isOverdue(job.turn, this.#ports.clock.monotonicMs())) {
+      void this.#run({ tickets: [ticket], queues, jobsMax: Infinity });
       return;
     }
-    const queue = new KeyQueue(names, this.#queuePorts);
-    for (const name of names) {
-      this.#last.get(name)?.precede(queue);
-      this.#last.set(name, queue);
-    }
-    this.#all.add(queue);
-    queue.add(job);
+    for (const queue of queues) queue.waiting.push(ticket);
+    if (!queues.some(({ isBusy }) => isBusy)) this.#wake(queues[0]!);
   }
 
-  /** A queue notices overdue jobs by itself only between two batches. */
+  /** Fails the overdue jobs. Without this call they are noticed only when their keys become free. */
   sweep(monotonicMs: number): void {
-    for (const queue of this.#all) {
-      queue.failOverdue(monotonicMs);
-      queue.start();
+    this.#failOverdue(
+      [...this.#byName.values()].flatMap(({ waiting }) => waiting),
+      monotonicMs,
+    );
+  }
+
+  #queueOf(name: string): KeyQueue {
+    const found = this.#byName.get(name);
+    if (found !== undefined) return found;
+    const queue: KeyQueue = { name, waiting: [], isBusy: false, wake: () => this.#wake(queue) };
+    this.#byName.set(name, queue);
+    return queue;
+  }
+
+  /** Looks at the queue in a microtask. Each job that ends wakes the next, so direct calls could overflow the stack on many overdue jobs. */
+  #wake(queue: KeyQueue): void {
+    if (isUnused(queue)) {
+      if (this.#byName.get(queue.name) === queue) this.#byName.delete(queue.name);
+      return;
+    }
+    if (this.#changed.size === 0) queueMicrotask(() => this.#startReady());
+    this.#changed.add(queue);
+  }
+
+  #startReady(): void {
+    const groups = readyGroups(this.#changed);
+    this.#changed = new Set();
+    const monotonicMs = this.#ports.clock.monotonicMs();
+    for (const group of groups) {
+      if (this.#failOverdue(group.tickets, monotonicMs)) {
+        for (const queue of group.queues) this.#wake(queue);
+        continue;
+      }
+      remove(new Set(group.tickets.sort(byNumber)), group.queues);
+      void this.#run(group);
     }
   }
 
-  #forget(queue: KeyQueue): void {
-    this.#all.delete(queue);
-    for (const name of queue.names) if (this.#last.get(name) === queue) this.#last.delete(name);
+  /** Returns whether any of the waiting tickets was overdue. */
+  #failOverdue(tickets: readonly Ticket[], monotonicMs: number): boolean {
+    const late = new Set(tickets.filter(({ job }) => isOverdue(job.turn, monotonicMs)));
+    if (late.size === 0) return false;
+    const queues = new Set([...late].flatMap((ticket) => ticket.queues));
+    remove(late, queues);
+    for (const queue of queues) this.#wake(queue);
+    for (const { job } of late) job.fail(overdue);
+    return true;
   }
 
-  #carryOut(jobs: readonly Job[]): Promise<Answers> {
-    const { client, clock } = this.#ports;
-    return jobs.every(({ uses }) => uses.length === 1)
-      ? new Batch(jobs, client, clock).carryOut()
-      : this.#commit(jobs);
-  }
-
-  async #commit(jobs: readonly Job[]): Promise<Answers> {
-    const { client, clock } = this.#ports;
-    const early = clock.monotonicMs() < this.#hasOlderNodeUntilMs ? this.#runKeyByKey(jobs[0]!) : undefined;
-    if (early !== undefined) return early;
+  async #run(group: Group): Promise<void> {
+    const { tickets, queues } = group;
+    for (const queue of queues) queue.isBusy = true;
+    const jobs = tickets.map(({ job }) => job);
+    const leaveBacklog = this.#ports.backlog.add(jobs[0]!, queues.length);
+    let answers = noAnswers;
+    let hasEnded = false;
     try {
-      return await commit(jobs, client, clock);
+      // The function of a transaction that has timed out may still be running, and must not take keys that nobody would release.
+      answers = await this.#ports.carryOut(jobs, (job, names) => !hasEnded && this.#claim(group, job, names));
+      if (answers.jobs.length > 0) this.#ports.onSuccess();
+      if (answers.jobs.length < jobs.length) {
+        const answered = new Set(answers.jobs);
+        this.#putBack(tickets.filter(({ job }) => !answered.has(job)));
+      }
     } catch (error) {
-      if (!isKvError(error) || error.outcome !== 'not-applied' || !commitRefusals.includes(error.code))
-        throw error;
-      if (error.code === 'unimplemented') this.#hasOlderNodeUntilMs = clock.monotonicMs() + checkIntervalMs;
-      // The queue tries the jobs of a refused batch again one by one.
-      if (jobs.length > 1) throw error;
-      const answers = this.#runKeyByKey(jobs[0]!);
-      if (answers !== undefined) return answers;
-      if (error.code !== 'invalid-argument') throw error;
-      return { jobs, replies: [beyondCommit(error.message).reply] };
+      this.#fail(tickets, error);
+    }
+    hasEnded = true;
+    leaveBacklog();
+    for (const [index, job] of answers.jobs.entries()) job.succeed(answers.replies[index] ?? null);
+    for (const queue of queues) {
+      queue.isBusy = false;
+      this.#wake(queue);
     }
   }
 
-  /** The job keeps its place meanwhile, and its steps use queues of their own. So no later job overtakes it. */
-  #runKeyByKey(job: Job): Promise<Answers> | undefined {
-    return job
-      .runKeyByKey(new Queues(this.#ports, this.#all))
-      ?.then((reply) => ({ jobs: [job], replies: [reply] }));
+  #claim(group: Group, job: Job, names: readonly string[]): boolean {
+    const own = new Set(group.queues.map(({ name }) => name));
+    const others = names.filter((name) => !own.has(name));
+    if (others.some((name) => this.#byName.get(name)?.isBusy)) {
+      const ticket = group.tickets.find((each) => each.job === job)!;
+      ticket.names = ticket.names.slice(0, job.uses.length).concat(names);
+      return false;
+    }
+    for (const queue of others.map((name) => this.#queueOf(name))) {
+      queue.isBusy = true;
+      group.queues.push(queue);
+    }
+    return true;
+  }
+
+  #putBack(tickets: readonly Ticket[]): void {
+    for (const ticket of tickets) {
+      ticket.queues = ticket.names.map((name) => this.#queueOf(name));
+      for (const { waiting } of ticket.queues) waiting.push(ticket);
+    }
+    for (const { waiting } of new Set(tickets.flatMap(({ queues }) => queues))) waiting.sort(byNumber);
+  }
+
+  /** After a permanent error, such as full memory, the jobs are retried singly. A batch that is too large is halved. */
+  #fail(tickets: readonly Ticket[], cause: unknown): void {
+    if (!isKvError(cause)) this.#ports.report(cause);
+    const error = isKvError(cause) ? cause : defect;
+    this.#ports.onFailure(error);
+    if (tickets.length > 1 && error.outcome !== 'unknown' && !isPassing(error)) {
+      const jobsMax = isTooLarge(error) ? Math.ceil(tickets.length / 2) : 1;
+      for (const ticket of tickets) ticket.jobsMax = jobsMax;
+      this.#putBack(tickets);
+      return;
+    }
+    for (const { job } of tickets)
+      job.fail(failureReply(error, { mayWrite: job.step.hint.kind !== 'reads' }));
   }
 }
+
+function isUnused({ isBusy, waiting }: KeyQueue): boolean {
+  return !isBusy && waiting.length === 0;
+}
+
+function remove(tickets: ReadonlySet<Ticket>, queues: Iterable<KeyQueue>): void {
+  for (const queue of queues) queue.waiting = queue.waiting.filter((ticket) => !tickets.has(ticket));
+}
+
+const defect = new KvError('internal', 'the gateway has failed; see its log', { outcome: 'unknown' });

@@ -4,8 +4,10 @@ import type { Database } from '../database.js';
 import { checkIntervalMs, checkTimeoutMs, outageMs } from '../limits.js';
 import type { Client, Clock, GatewayPorts } from '../ports.js';
 import { Backlog } from './backlog.js';
+import { Executor } from './executor.js';
 import { isPassing } from './failures.js';
-import { Queues } from './queues.js';
+import type { Queues } from './queues.js';
+import { Rivals } from './rivals.js';
 import { Usage } from './usage.js';
 
 /** The cluster as one user sees it. All connections with the same token share it. */
@@ -13,7 +15,9 @@ export class Store {
   readonly client: Client;
   readonly queues: Queues;
   readonly backlog: Backlog;
+  readonly rivals: Rivals;
   readonly usage: Usage;
+  readonly #executor: Executor;
   readonly #clock: Clock;
   #isAccepted = false;
   /** Why the last check failed. */
@@ -23,21 +27,22 @@ export class Store {
   #check: Promise<void> | undefined;
 
   constructor(client: Client, databases: readonly Database[], ports: GatewayPorts) {
-    const { clock, report } = ports;
+    const { clock } = ports;
     this.client = client;
     this.usage = new Usage(client, databases, ports);
+    this.rivals = new Rivals(ports);
     this.#clock = clock;
     this.backlog = new Backlog(clock);
-    this.queues = new Queues({
+    this.#executor = new Executor({
+      ...ports,
       backlog: this.backlog,
       client,
-      clock,
-      report,
       onSuccess: () => (this.#answeredAtMs = clock.monotonicMs()),
       onFailure: (error) => {
         if (error.code === 'unauthenticated') this.#note(error);
       },
     });
+    this.queues = this.#executor.queues;
   }
 
   /** Returns whether the cluster accepted this store's credentials when it last answered. */
@@ -82,7 +87,7 @@ export class Store {
   sweep(monotonicMs: number): void {
     // Refused credentials are checked only on demand, because every refusal shows in the nodes' metrics.
     if (this.#isCheckDue && !this.#isRefused) void this.check();
-    this.queues.sweep(monotonicMs);
+    this.#executor.sweep(monotonicMs);
   }
 
   get #isRefused(): boolean {

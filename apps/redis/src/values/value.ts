@@ -1,5 +1,5 @@
 /** Reads and changes an entry's value as one of Redis's types. Each function throws a CommandError for another type or a damaged value. */
-import { valueBytesMax, type Version } from '@kv/client';
+import { compareVersions, valueBytesMax, type Version } from '@kv/client';
 
 import { CommandError, refusal } from '../resp/errors.js';
 import { bulk } from '../resp/reply.js';
@@ -16,6 +16,10 @@ export interface Entry {
   readonly expiresAtMs: number | undefined;
   /** Only an entry that was read from the cluster has a version. */
   readonly version?: Version | undefined;
+}
+
+export function isSameVersion(one: Version | undefined, other: Version | undefined): boolean {
+  return one === undefined || other === undefined ? one === other : compareVersions(one, other) === 0;
 }
 
 export function bytesOf(value: Value): Uint8Array {

@@ -1,0 +1,77 @@
+import { type ErrorCode, isKvError } from '@kv/client';
+
+import { checkIntervalMs } from '../limits.js';
+import type { Client, GatewayPorts } from '../ports.js';
+import { Batch } from './batch.js';
+import { type Claim, Commit } from './commit.js';
+import type { Answers } from './draft.js';
+import { beyondCommit, isTooLarge } from './failures.js';
+import type { Job } from './job.js';
+import { Queues, type QueuesPorts } from './queues.js';
+
+export interface ExecutorPorts extends Omit<QueuesPorts, 'carryOut'>, Pick<GatewayPorts, 'warn'> {
+  readonly client: Client;
+}
+
+/** Single operations may succeed although a commit has failed with one of these, because a node is older or the cluster is full. */
+const commitRefusals: readonly ErrorCode[] = ['unimplemented', 'memory-full', 'disk-full'];
+
+/** Stores each batch of one user: by an operation on its only key, by a commit, or without atomicity where that is allowed and needed. */
+export class Executor {
+  readonly queues: Queues;
+  readonly #ports: ExecutorPorts;
+  /** A job that runs key by key keeps its keys busy, so that no later job overtakes it. Its steps therefore need queues of their own. */
+  readonly #innerQueues = new Set<Queues>();
+  /** During an upgrade a commit is refused only after several attempts. Until this time, a job that needs none does not wait for that. */
+  #hasOlderNodeUntilMs = -Infinity;
+
+  constructor(ports: ExecutorPorts) {
+    this.#ports = ports;
+    this.queues = this.#createQueues();
+  }
+
+  sweep(monotonicMs: number): void {
+    for (const queues of [this.queues, ...this.#innerQueues]) queues.sweep(monotonicMs);
+  }
+
+  #createQueues(): Queues {
+    return new Queues({ ...this.#ports, carryOut: (jobs, claim) => this.#carryOut(jobs, claim) });
+  }
+
+  #carryOut(jobs: readonly Job[], claim: Claim): Promise<Answers> {
+    const { client, clock } = this.#ports;
+    if (!jobs.some(({ needsCommit }) => needsCommit)) return new Batch(jobs, client, clock).carryOut();
+    if (clock.monotonicMs() >= this.#hasOlderNodeUntilMs) return this.#commit(jobs, claim);
+    if (jobs.length > 1) return this.#carryOut(jobs.slice(0, 1), claim);
+    return this.#runKeyByKey(jobs[0]!) ?? this.#commit(jobs, claim);
+  }
+
+  async #commit(jobs: readonly Job[], claim: Claim): Promise<Answers> {
+    const { client, clock } = this.#ports;
+    const commit = new Commit(jobs, client, clock, claim);
+    try {
+      return await commit.carryOut();
+    } catch (error) {
+      if (!isKvError(error) || error.outcome !== 'not-applied') throw error;
+      if (error.code === 'unimplemented') this.#hasOlderNodeUntilMs = clock.monotonicMs() + checkIntervalMs;
+      // The queues try the jobs of a refused batch again in smaller batches.
+      if (jobs.length > 1 || !(isTooLarge(error) || commitRefusals.includes(error.code))) throw error;
+      const job = jobs[0]!;
+      const answers = this.#runKeyByKey(job);
+      if (answers !== undefined) return answers;
+      if (!isTooLarge(error)) throw error;
+      if ('run' in job.step && job.step.mayStoreInParts === true) return commit.carryOutInParts();
+      return { jobs, replies: [beyondCommit(error, this.#ports).reply] };
+    }
+  }
+
+  #runKeyByKey(job: Job): Promise<Answers> | undefined {
+    const queues = this.#createQueues();
+    const running = job.runKeyByKey(queues);
+    if (running === undefined) return undefined;
+    this.#innerQueues.add(queues);
+    return running
+      .then((reply) => ({ jobs: [job], replies: [reply] }))
+      .finally(() => this.#innerQueues.delete(queues));
+  }
+}
