@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { KvError, valueBytesMax } from '@kv/client';
+import { Redis } from 'ioredis';
 
 import { warningIntervalMs } from '../src/limits.js';
 import { encode } from '../src/values/encoding.js';
@@ -49,6 +50,20 @@ test.each([
   ).pipeline(greeting, 'MULTI', 'INCR a', 'INCR b', 'EXEC', 'INCR a');
 
   expect(replies.slice(-2)).toEqual([reply, '-OOM the cause']);
+});
+
+test('ioredis rejects a refused transaction, also if it has not named itself', async () => {
+  const scene = await stage.scene();
+  refuse(scene, ({ method }) => method === 'transaction', 'memory-full', 'not-applied');
+  const redis = new Redis({
+    host: '127.0.0.1',
+    port: scene.gateway.port,
+    protocol: 2,
+    disableClientInfo: true,
+  });
+  stage.atEnd(() => redis.disconnect());
+
+  await expect(redis.multi().incr('a').incr('b').exec()).rejects.toThrow('OOM');
 });
 
 test.each([

@@ -44,12 +44,14 @@ export function unwatch(_: Words, { transaction }: Session): Plan {
   return answer(ok);
 }
 
-export function exec(_: Words, session: Session): Action {
+export function exec(words: Words, session: Session): Action {
   if (!session.transaction.isOpen) throw new CommandError('ERR EXEC without MULTI');
   const { commands, watched, isSpoilt, hasLostWatch } = session.transaction.take();
   if (isSpoilt) throw new CommandError('EXECABORT Transaction discarded because of previous errors.');
   if (hasLostWatch) return answer(nullArray);
-  if (session.mayBePhpRedis && session.protocol === 2) session.errorCopies = commands.length;
+  // Other clients get a single error, because ioredis resolves with an array of errors. It writes `exec` in lower case.
+  if (session.mayBePhpRedis && session.protocol === 2 && nameOf(words[0]) === 'EXEC')
+    session.errorCopies = commands.length;
   const plans = commands.map(planOrError);
   const refused = plans
     .map(({ steps, combine }) => (steps.length === 0 ? combine([]) : null))
