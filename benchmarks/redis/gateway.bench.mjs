@@ -1,9 +1,10 @@
 /**
  * The cost of the Redis gateway, on three nodes at durability `interval`. The first part compares ioredis through the gateway with
  * @kv/client at the same level. The second compares the gateway with Redis under redis-benchmark, if both programs are installed. The third
- * measures collections of three sizes, and commits. With another built checkout, it only compares the two gateways.
+ * measures collections of three sizes, and commits. The fourth has 50 connections contend for keys, and the word `contention` runs only
+ * that part. With another built checkout, it only compares the two gateways.
  *
- *     node benchmarks/redis/gateway.bench.mjs [turns, 9] [other checkout]
+ *     node benchmarks/redis/gateway.bench.mjs [turns, 9] [contention | other checkout]
  *
  * @quick 1
  */
@@ -21,9 +22,11 @@ import { Redis } from 'ioredis';
 import { inTurns, rateOf, printRatio, temporaryDirectory } from '../dist/harness/index.js';
 import { startProgram, versionOf } from '../dist/peers/program.js';
 import { startRedis } from '../dist/peers/redis-servers.js';
+import { contention } from './contention.mjs';
 
 const turns = Number(process.argv[2] ?? 9);
-const otherCheckout = process.argv[3];
+const isOnlyContention = process.argv[3] === 'contention';
+const otherCheckout = isOnlyContention ? undefined : process.argv[3];
 const inFlight = 256;
 const turnMs = 500;
 /** On two cores V8 needs this long to compile the code of each operation. */
@@ -39,10 +42,12 @@ const cluster = await startLocalCluster({
 });
 const { port, stop: stopGateway } = await startGateway(fileURLToPath(new URL('../..', import.meta.url)));
 try {
-  if (otherCheckout === undefined) {
+  if (isOnlyContention) await contention(port, turns);
+  else if (otherCheckout === undefined) {
     await besideClient();
     await besideRedis();
     await collectionsAndCommits();
+    await contention(port, turns);
   } else await besideOtherGateway();
 } finally {
   await stopGateway();
