@@ -19,8 +19,8 @@ export interface KeyQueue extends Sleeper {
 export interface Ticket {
   readonly job: Job;
   readonly number: number;
-  /** The job's declared keys, followed by the undeclared ones that it has found busy. */
-  names: readonly string[];
+  /** The job queues for its undeclared keys too, once it has found one of them busy. */
+  undeclared?: readonly string[];
   queues: readonly KeyQueue[];
   /** The most jobs that its batch may have. It falls when a batch is refused, until the job that causes the refusal is alone. */
   jobsMax: number;

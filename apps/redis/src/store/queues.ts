@@ -30,9 +30,8 @@ export class Queues implements JobSink {
   }
 
   submit(job: Job): void {
-    const names = job.uses.map(({ key }) => nameOf(key));
-    const queues = names.map((name) => this.#queueOf(name));
-    const ticket = { job, names, queues, number: this.#ticketCount++, jobsMax: Infinity };
+    const queues = job.uses.map(({ key }) => this.#queueOf(nameOf(key)));
+    const ticket = { job, queues, number: this.#ticketCount++, jobsMax: Infinity };
     if (queues.every(isUnused) && !isOverdue(job.turn, this.#ports.clock.monotonicMs())) {
       void this.#run({ tickets: [ticket], queues, jobsMax: Infinity });
       return;
@@ -68,10 +67,17 @@ export class Queues implements JobSink {
   }
 
   #startReady(): void {
-    const groups = readyGroups(this.#changed);
+    const changed = this.#changed;
     this.#changed = new Set();
     const monotonicMs = this.#ports.clock.monotonicMs();
-    for (const group of groups) {
+    const isPlain = ({ queues, jobsMax, job }: Ticket): boolean =>
+      queues.length === 1 && jobsMax === Infinity && !job.isHeld && !isOverdue(job.turn, monotonicMs);
+    // Usually the whole queue of a hot key is its next batch, which saves the search for groups.
+    for (const queue of changed) {
+      if (!queue.isBusy && queue.waiting.length > 0 && queue.waiting.every(isPlain))
+        void this.#run({ tickets: queue.waiting.splice(0), queues: [queue], jobsMax: Infinity });
+    }
+    for (const group of readyGroups(changed)) {
       if (this.#failOverdue(group.tickets, monotonicMs)) {
         for (const queue of group.queues) this.#wake(queue);
         continue;
@@ -123,8 +129,7 @@ export class Queues implements JobSink {
     const own = new Set(group.queues.map(({ name }) => name));
     const others = names.filter((name) => !own.has(name));
     if (others.some((name) => this.#byName.get(name)?.isBusy)) {
-      const ticket = group.tickets.find((each) => each.job === job)!;
-      ticket.names = ticket.names.slice(0, job.uses.length).concat(names);
+      group.tickets.find((each) => each.job === job)!.undeclared = names;
       return false;
     }
     for (const queue of others.map((name) => this.#queueOf(name))) {
@@ -136,7 +141,8 @@ export class Queues implements JobSink {
 
   #putBack(tickets: readonly Ticket[]): void {
     for (const ticket of tickets) {
-      ticket.queues = ticket.names.map((name) => this.#queueOf(name));
+      const names = ticket.job.uses.map(({ key }) => nameOf(key)).concat(ticket.undeclared ?? []);
+      ticket.queues = names.map((name) => this.#queueOf(name));
       for (const { waiting } of ticket.queues) waiting.push(ticket);
     }
     for (const { waiting } of new Set(tickets.flatMap(({ queues }) => queues))) waiting.sort(byNumber);
