@@ -57,7 +57,7 @@ export class RoundBatch implements Waiting, AnswersReceiver<Answers<AnyAnswer>> 
     for (const member of asked) {
       const channel = this.#context.replica(member);
       if (channel === undefined) this.onAnswers(member, sameAnswer(notSent), 0);
-      else this.#message.send(channel, this);
+      else this.#message.send(channel, this, member);
     }
   }
 

@@ -91,7 +91,13 @@ function ofStatus(update: TransactionStep): UpdateRequest {
 
 /** Each key follows its length, which has two bytes in little-endian order. */
 export function listOf(keys: readonly Uint8Array[]): Uint8Array {
-  return Buffer.concat(keys.flatMap((key) => [Uint8Array.of(key.length & 0xff, key.length >>> 8), key]));
+  const list = Buffer.allocUnsafe(keys.reduce((bytes, { length }) => bytes + 2 + length, 0));
+  let end = 0;
+  for (const key of keys) {
+    list.set(key, list.writeUInt16LE(key.length, end));
+    end += 2 + key.length;
+  }
+  return list;
 }
 
 export function keysIn(list: Uint8Array): Uint8Array[] {

@@ -15,7 +15,7 @@ import { type Context, latestTime, partitionOfKey } from '../context.js';
 import type { Ballot, Question } from './round.js';
 import type { KeyState } from './update.js';
 
-/** Asks the owners to promise ballots, and to show the heads of their records. */
+/** Asks the owners to promise ballots, and to show the heads of their records. The local replica shows whole records, which costs nothing. */
 export const promising = askingForPromises({ wantValues: false });
 export const promisingWithValues = askingForPromises({ wantValues: true });
 
@@ -30,7 +30,11 @@ function askingForPromises({ wantValues }: { readonly wantValues: boolean }): Qu
         deadlineAtMs: latestDeadline(ballots),
         isAlone: false,
       };
-      return { send: (channel, receiver) => channel.read(request, receiver) };
+      const local = { ...request, wantValues: true };
+      const { self } = context.placement;
+      return {
+        send: (channel, receiver, member) => channel.read(member === self ? local : request, receiver),
+      };
     },
     bytesOf: ({ key }) => (wantValues ? batchBytesMax / recordsReturnedMax : key.length),
     agrees: (answer, ballot) => isPromised(ballot, answer),
@@ -84,7 +88,7 @@ export function withdraw(context: Context, ballot: Ballot): void {
   const message = promising.message(context, [{ ...ballot, stamp }]);
   for (const member of context.placement.owners(partitionOfKey(context, ballot.key))) {
     const channel = context.replica(member);
-    if (channel !== undefined) message.send(channel, { onAnswers: () => undefined });
+    if (channel !== undefined) message.send(channel, { onAnswers: () => undefined }, member);
   }
 }
 
@@ -93,7 +97,7 @@ export function isOvertaken({ peekPromise, purgeFloor }: Context, key: Uint8Arra
   return compareVersions(peekPromise?.(key) ?? stamp, stamp) > 0 || (purgeFloor?.() ?? 0) > stamp.timestamp;
 }
 
-export function isPromised({ stamp }: Ballot, answer: ReadAnswer): boolean {
+function isPromised({ stamp }: Ballot, answer: ReadAnswer): boolean {
   const promise = promiseOf(answer);
   return promise !== undefined && compareVersions(promise, stamp) === 0;
 }

@@ -15,7 +15,9 @@ export function queueOwnersOf(context: Context, key: Uint8Array): readonly numbe
   const { placement, forwarder, health } = context;
   const partition = partitionOfKey(context, key);
   const homeOrder = context.isAtFourthLevel?.() === true ? placement.homeOrder?.(partition) : undefined;
-  const owners = (homeOrder ?? placement.owners(partition))
+  const order = homeOrder ?? placement.owners(partition);
+  if (order[0] === placement.self && health?.avoided.has(placement.self) !== true) return order;
+  const owners = order
     .filter((member) => member === placement.self || forwarder?.answers(member) === true)
     .filter((member) => health?.avoided.has(member) !== true);
   return owners.includes(placement.self) ? owners : [...owners, placement.self];

@@ -33,11 +33,12 @@ export class KeyQueue {
   readonly #key: Uint8Array;
   readonly #ports: QueuePorts;
   readonly #onEmpty: () => void;
-  readonly #settles = new Set<QueuedUpdate>();
-  readonly #arrived = new Set<QueuedUpdate>();
+  #settles: QueuedUpdate[] = [];
+  /** The updates that came while the queue was busy. Most queues never have any. */
+  #arrived: Set<QueuedUpdate> | undefined = undefined;
   #waiting: QueuedUpdate[] = [];
-  /** The updates that have waited, and may run again. */
-  #woken: QueuedUpdate[] = [];
+  /** The updates that run next: those that have waited for an intent, and one that found the queue idle. */
+  #ready: QueuedUpdate[] = [];
   #awaited: Awaited | undefined = undefined;
   #isServing = false;
 
@@ -48,9 +49,12 @@ export class KeyQueue {
   }
 
   add(request: UpdateRequest, options: CallOptions, caller: Caller<UpdateResult>): RunningOperation {
-    const queue = traitsOf(request).atIntent === 'ends' ? this.#settles : this.#arrived;
+    const isSettle = traitsOf(request).atIntent === 'ends';
+    const queue = this.#isServing && !isSettle ? (this.#arrived ??= new Set()) : undefined;
+    const update = new QueuedUpdate(this.#ports.newest(), { request, queue }, options, caller);
+    if (queue === undefined) (isSettle ? this.#settles : this.#ready).push(update);
     void this.#serve();
-    return new QueuedUpdate(this.#ports.newest(), { request, queue }, options, caller);
+    return update;
   }
 
   async #serve(): Promise<void> {
@@ -68,18 +72,21 @@ export class KeyQueue {
   }
 
   #takeBatch(): QueuedUpdate[] {
-    const batch: QueuedUpdate[] = [];
-    if (this.#settles.size > 0) this.#wake();
-    take(this.#settles, batch);
-    if (this.#woken.length > 0) batch.push(...this.#woken.splice(0, batchOperationsMax - batch.length));
-    take(this.#arrived, batch);
+    if (this.#settles.length > 0) {
+      this.#wake();
+      this.#ready = [...this.#settles, ...this.#ready];
+      this.#settles = [];
+    }
+    const batch = this.#ready;
+    this.#ready = batch.length > batchOperationsMax ? batch.splice(batchOperationsMax) : [];
+    if (this.#arrived !== undefined) take(this.#arrived, batch);
     return batch;
   }
 
   #wake(): void {
     this.#awaited?.cancelTimer();
     this.#awaited = undefined;
-    this.#woken = [...this.#waiting, ...this.#woken];
+    this.#ready = [...this.#waiting, ...this.#ready];
     this.#waiting = [];
   }
 

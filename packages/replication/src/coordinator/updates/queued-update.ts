@@ -16,18 +16,19 @@ export class QueuedUpdate extends Operation<never, never, UpdateResult> {
    * The error that keeps the update from running again. It still gets its result if one of its tries turns out to have taken effect.
    */
   obstacle: KvError | undefined = undefined;
-  readonly #queue: Set<QueuedUpdate>;
+  /** The line in which it waits, and which it leaves when it fails. */
+  readonly #queue: Set<QueuedUpdate> | undefined;
 
   constructor(
     context: Context,
-    { request, queue }: { readonly request: UpdateRequest; readonly queue: Set<QueuedUpdate> },
+    { request, queue }: { readonly request: UpdateRequest; readonly queue: Set<QueuedUpdate> | undefined },
     options: CallOptions,
     caller: Caller<UpdateResult>,
   ) {
     super(context, options, caller);
     this.request = request;
     this.#queue = queue;
-    queue.add(this);
+    queue?.add(this);
     this.startTimeout();
   }
 
@@ -44,7 +45,7 @@ export class QueuedUpdate extends Operation<never, never, UpdateResult> {
   }
 
   fail(error: unknown): void {
-    this.#queue.delete(this);
+    this.#queue?.delete(this);
     this.reject(updateError(error, this.request, this.tries === 0 ? 'not-applied' : 'unknown'));
   }
 

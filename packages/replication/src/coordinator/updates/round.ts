@@ -40,7 +40,7 @@ export interface Question<Answer, Asked extends Ballot = Ballot> {
 }
 
 export interface Message<Answer> {
-  send(channel: ReplicaChannel, receiver: AnswersReceiver<Answers<Answer>>): void;
+  send(channel: ReplicaChannel, receiver: AnswersReceiver<Answers<Answer>>, member: number): void;
   /** Sends the request a moment later to the owners that the quorum did not need. */
   defer?(members: readonly number[]): void;
 }
@@ -66,6 +66,9 @@ export class Round<
   /** The answers in the order of the owners, with undefined for an owner that has not answered. */
   #answers!: (Answer | Unreachable | undefined)[];
   readonly #incarnations: Incarnations;
+  /** The owners whose answers count towards the quorum. */
+  #agreeing: number[] = [];
+  #heard = 0;
   #message: Message<Answer> | undefined;
   #decide: ((isAgreed: boolean) => void) | undefined;
   #cancelTimer: (() => void) | undefined;
@@ -103,7 +106,17 @@ export class Round<
   }
 
   get isComplete(): boolean {
-    return !this.#answers.includes(undefined);
+    return this.#heard === this.#answers.length;
+  }
+
+  /** Whether a quorum agrees now. An owner may turn out to be outdated after `isAgreed` has resolved (rule 15). */
+  get hasQuorum(): boolean {
+    return countOwners(this.#agreeing, this.#owners.joint) >= this.#required;
+  }
+
+  /** The answers that count towards the quorum. */
+  get agreements(): Answer[] {
+    return this.#agreeing.map((member) => this.#answers[this.#owners.members.indexOf(member)] as Answer);
   }
 
   get isContended(): boolean {
@@ -131,7 +144,7 @@ export class Round<
 
   onAnswers(from: number, answers: Answers<Answer>, first: number): void {
     const answer = answers.answerAt(first);
-    this.#answers[this.#owners.members.indexOf(from)] ??= answer;
+    this.#note(from, answer);
     if (answers.isNone) this.#context.ownerOrder.wasLate(from);
     if (this.#incarnations.hear(answer)) this.#sift();
     if (this.#decide !== undefined) this.#judge();
@@ -173,9 +186,17 @@ export class Round<
     this.#message ??= this.question.message(this.#context, [this.ballot]);
     for (const member of members) {
       const channel = this.#context.replica(member);
-      if (channel !== undefined) this.#message.send(channel, this);
-      else this.#answers[this.#owners.members.indexOf(member)] = notSent;
+      if (channel !== undefined) this.#message.send(channel, this, member);
+      else this.#note(member, notSent);
     }
+  }
+
+  #note(member: number, answer: Answer | Unreachable): void {
+    const place = this.#owners.members.indexOf(member);
+    if (this.#answers[place] !== undefined) return;
+    this.#answers[place] = answer;
+    this.#heard += 1;
+    if (this.#agrees(answer)) this.#agreeing.push(member);
   }
 
   /** Rule 15: the answer of an older incarnation counts for nothing. */
@@ -188,14 +209,15 @@ export class Round<
       )
         this.#answers[place] = perhapsSent;
     }
+    this.#agreeing = this.#owners.members.filter((_, place) => this.#agrees(this.#answers[place]));
   }
 
   #judge(): void {
-    if (this.#count((answer) => this.#agrees(answer)) >= this.#required) this.#end(true);
+    if (this.hasQuorum) this.#end(true);
     else if (this.isComplete) this.#end(false);
-    else if (this.spared.length > 0) {
-      if (this.#answers.some((answer) => answer !== undefined && !this.#agrees(answer))) this.#askSpared();
-    } else if (this.#isInDoubt()) {
+    else if (this.#agreeing.length === this.#heard) return;
+    else if (this.spared.length > 0) this.#askSpared();
+    else if (this.#isInDoubt()) {
       const patienceMs = this.question.patienceMs(this.#context, this.ballot);
       this.#cancelTimer ??= this.#context.timers.after(patienceMs, () => this.#end(false));
     }

@@ -3,7 +3,7 @@ import { type KvError, toKvError } from '@kv/errors';
 import { compareVersions, type Version } from '@kv/hlc';
 
 import type { Decisions } from '../../quorum/decisions.js';
-import { type KeyState, traitsOf, type UpdateRequest, type UpdateResult } from './update.js';
+import { type KeyState, traitsOf, type Update, type UpdateRequest, type UpdateResult } from './update.js';
 
 export interface Step<Caller> {
   readonly caller: Caller;
@@ -47,6 +47,18 @@ export function runUpdates<Caller extends { readonly request: UpdateRequest }>(
     }
   }
   return { state, results, changes };
+}
+
+/** Returns whether the update, run by itself, would change this state. */
+export function wouldChange(update: Update, state: KeyState, functions: Functions): boolean {
+  try {
+    return (
+      !functions.waitsForIntent(update, state) &&
+      functions.applyUpdate(update, state, state.version) !== undefined
+    );
+  } catch {
+    return false;
+  }
 }
 
 /**

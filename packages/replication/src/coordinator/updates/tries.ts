@@ -16,15 +16,13 @@ export class Tries {
   }
 
   add(sent: Try): void {
-    const callers = callersOf(sent);
-    if (callers.length > 0) this.#tries.push(sent);
-    for (const caller of callers) caller.tries += 1;
+    if (countTry(sent, 1)) this.#tries.push(sent);
   }
 
   /** Forgets a try that every owner refused, as if it had never been sent. */
   remove(refused: Try): void {
     this.#tries = this.#tries.filter((each) => each !== refused);
-    for (const caller of callersOf(refused)) caller.tries -= 1;
+    countTry(refused, -1);
   }
 
   /** Forgets all tries, once no update waits to learn what became of them. */
@@ -37,12 +35,19 @@ export class Tries {
    * of a try.
    */
   fateBy(base: Version): Try | 'none' | 'in-doubt' {
-    const [first] = this.#tries;
+    const first = this.#tries[0];
     if (first === undefined || compareVersions(base, first.state.version) < 0) return 'none';
     return this.#tries.find(({ state }) => compareVersions(base, state.version) === 0) ?? 'in-doubt';
   }
 }
 
-function callersOf({ changes }: Try): QueuedUpdate[] {
-  return changes.map(({ caller }) => caller).filter(({ request }) => traitsOf(request).makesTry);
+/** Changes the count of each update for which this record is a try, and returns whether there is any. */
+function countTry({ changes }: Try, by: 1 | -1): boolean {
+  let isTry = false;
+  for (const { caller } of changes) {
+    if (!traitsOf(caller.request).makesTry) continue;
+    caller.tries += by;
+    isTry = true;
+  }
+  return isTry;
 }

@@ -21,7 +21,7 @@ import type { RecordView, TransactionId } from '@kv/storage';
 
 import { quorumError } from '../../errors.js';
 import { ballotLeaseMs, ballotPauseMsMax, roundResendMs } from '../../limits.js';
-import { isShown, type ReadAnswer, tellsVersion, type WriteAnswer } from '../../messages/replies.js';
+import { type ReadAnswer, type ShownKey, tellsVersion, type WriteAnswer } from '../../messages/replies.js';
 import { type Context, ownCopy, reportDefect, serverTime } from '../context.js';
 import { checkCanRead } from '../health.js';
 import type { GetResult } from '../requests.js';
@@ -29,7 +29,6 @@ import {
   accepting,
   highestTold,
   isOvertaken,
-  isPromised,
   promising,
   promisingWithValues,
   type Proposal,
@@ -39,7 +38,7 @@ import {
 import { chooseBase } from './base.js';
 import type { QueuedUpdate } from './queued-update.js';
 import { type AskedFirst, type Ballot, Round } from './round.js';
-import { assertChanges, runUpdates, runUpdatesUpTo } from './run-updates.js';
+import { assertChanges, runUpdates, runUpdatesUpTo, wouldChange } from './run-updates.js';
 import { type Timestamps, timestampUpdates } from './timestamps.js';
 import { Tries, type Try } from './tries.js';
 import {
@@ -88,7 +87,7 @@ export class UpdateBatch {
     this.#ports = ports;
     this.#updates = updates;
     this.#beganAtMs = nowMs;
-    this.#deadlineAtMs = Math.max(...updates.map((update) => update.deadlineAtMs(nowMs)));
+    this.#deadlineAtMs = updates.reduce((latestMs, each) => Math.max(latestMs, each.deadlineAtMs(nowMs)), 0);
   }
 
   /** Resolves once the key is free for the next batch. Never rejects. */
@@ -137,7 +136,7 @@ export class UpdateBatch {
     const hasFence = this.#updates.some(({ request }) => isFence(request));
     if (!context.decisions.readsFirst({ hasTried: !this.#tries.isEmpty, hasFence })) return false;
     const guess = own === undefined ? nothingKnown : stateOf(own, physicalMs(serverTime(context)));
-    return this.#dryRun(guess).changes.length === 0;
+    return !this.#updates.some(({ request }) => wouldChange(request.update, guess, context.decisions));
   }
 
   async #answerByRead(): Promise<boolean> {
@@ -171,7 +170,8 @@ export class UpdateBatch {
   /** @returns false if another ballot is needed */
   async #tryBallot({ isFirst }: { readonly isFirst: boolean }): Promise<boolean> {
     if (!this.#isAwaited()) return true;
-    const timestamps = await timestampUpdates(this.#ports.newest(), this.#updates, this.#above);
+    const issuing = timestampUpdates(this.#ports.newest(), this.#updates, this.#above);
+    const timestamps = 'ballot' in issuing ? issuing : await issuing;
     if (timestamps === undefined) return true;
     const context = this.#ports.newest();
     const ballot = { key: this.#key, stamp: timestamps.ballot, deadlineAtMs: this.#deadlineAtMs };
@@ -192,19 +192,17 @@ export class UpdateBatch {
       (await this.#accept(proposalOf(ballot, run.state, { hasLeases: true }), run, promisers))
     )
       return true;
-    const mayHaveLeases = !round.isComplete || round.answers.some((answer) => isPromised(ballot, answer));
-    if (run === undefined && mayHaveLeases) withdraw(context, ballot);
-    for (const answer of round.answers) this.#meet(highestTold(answer));
+    if (run === undefined && (!round.isComplete || round.agreements.length > 0)) withdraw(context, ballot);
+    this.#meetAll(round.answers);
     context.counters.failedBallots += 1;
     if (base === undefined && context === this.#ports.newest()) this.#giveUpIfInVain(round);
     return false;
   }
 
   #baseOf(round: Round<ReadAnswer>, ballot: Ballot, { first }: Timestamps): KeyState | undefined {
-    // An owner may have turned out to be outdated since the quorum was counted (rule 15).
-    if (round.failure() !== undefined) return undefined;
+    if (!round.hasQuorum) return undefined;
     const context = this.#ports.newest();
-    const promises = round.answers.filter(isShown).filter((answer) => isPromised(ballot, answer));
+    const promises = round.agreements as ShownKey[];
     const evidence = { promises, ballot: ballot.stamp, first, own: () => ownCopy(context, this.#key) };
     const base = chooseBase(evidence, context.decisions);
     if (base === 'unseen') this.#wantsValues = true;
@@ -245,14 +243,10 @@ export class UpdateBatch {
       this.#giveUpTries();
       return undefined;
     }
-    const run = runUpdatesUpTo(
-      ballot,
-      base,
-      steps
-        .filter(({ caller }) => caller.isAwaited())
-        .map(({ caller, version }) => ({ caller, version: decisions.updateVersion({ version, ballot }) })),
-      decisions,
-    );
+    const awaited = (
+      this.#updates.every(isAwaited) ? steps : steps.filter(({ caller }) => caller.isAwaited())
+    ).map(({ caller, version }) => ({ caller, version: decisions.updateVersion({ version, ballot }) }));
+    const run = runUpdatesUpTo(ballot, base, awaited, decisions);
     assertChanges(run, { base, ballot }, decisions);
     if (run.changes.length === 0) return run;
     if (decisions.remembersTry(ballot)) this.#tries.add(run);
@@ -293,7 +287,7 @@ export class UpdateBatch {
         this.#release(run, round, context);
         return true;
       }
-      for (const answer of round.answers) this.#meet(highestTold(answer));
+      this.#meetAll(round.answers);
       isTraceless &&=
         round.isComplete && !round.wasResent && round.answers.every(context.decisions.leftNoTrace);
       if (context === this.#ports.newest()) {
@@ -355,6 +349,10 @@ export class UpdateBatch {
 
   #meet(timestamp: Timestamp): void {
     if (timestamp > this.#above) this.#above = timestamp;
+  }
+
+  #meetAll(answers: readonly (ReadAnswer | WriteAnswer)[]): void {
+    for (const answer of answers) this.#meet(highestTold(answer));
   }
 
   /** The pause is random, so that two coordinators do not keep spoiling each other's ballots. */
