@@ -269,18 +269,17 @@ export class UpdateBatch {
 
   // Accept
 
-  /**
-   * Returns whether the updates are answered. A busy node asks all owners at once, because its next read may go to any of them, and one
-   * that lacks the record would cost a second round.
-   */
-  async #accept(proposal: Proposal, run: Try, ifQuiet: AskedFirst): Promise<boolean> {
+  /** Returns whether the updates are answered. */
+  async #accept(proposal: Proposal, run: Try, asked: AskedFirst): Promise<boolean> {
     let context = this.#ports.newest();
     if (!context.decisions.writesState({ isChanged: run.changes.length > 0 })) {
       for (const update of this.#updates) this.#answer(update, run);
       return true;
     }
     let isTraceless = true;
-    for (let first = this.#ports.isQuiet() ? ifQuiet : 'all'; ; first = 'all') {
+    // On a busy node an intent's confirmation may go to any owner, and one that lacks the record would cost a second round.
+    const isForAll = run.state.intent !== undefined && !this.#ports.isQuiet();
+    for (let first = isForAll ? 'all' : asked; ; first = 'all') {
       const round = new Round(context, accepting, proposal, first);
       this.#ports.send(round);
       if (await round.isAgreed) {
