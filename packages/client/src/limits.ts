@@ -303,6 +303,9 @@ export const backoffMsMax = 1_000;
  */
 export const timestampWindowMs = 400;
 
+/** A commit gets one such window for this many keys, because a cold or busy node needs longer to prepare more of them. */
+export const commitKeysPerWindow = 128;
+
 /** The lower bound of an update follows the fastest clock that a node has told within this time. */
 export const fastestClockKeptMs = 10_000;
 

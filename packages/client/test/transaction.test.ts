@@ -40,6 +40,19 @@ describe('a transaction', () => {
     expect([sent('get').length, sent('commit').length]).toEqual([2, 2]);
   });
 
+  it('gives the nodes more time for the timestamps of more than 128 keys', async () => {
+    const { client, sent, settle } = twoClients();
+    for (const count of [128, 1_024])
+      await settle(
+        client.transaction((tx) => {
+          for (let index = 0; index < count; index += 1) tx.put(`k${index}`, 'v');
+        }),
+      );
+    const bounds = sent('commit') as { stampAbove: number; stampNotAfter: number }[];
+    const widthsMs = bounds.map(({ stampAbove, stampNotAfter }) => (stampNotAfter - stampAbove) / 4_096);
+    expect(widthsMs).toEqual([expect.closeTo(400, -1), expect.closeTo(3_200, -1)]);
+  });
+
   it('that reads many keys sends the rest together once its first read is answered', async () => {
     const { cluster, client, sent, pass, settle } = twoClients();
     const keys = Array.from({ length: 200 }, (_, index) => `k${index}`);

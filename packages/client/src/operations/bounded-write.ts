@@ -42,6 +42,11 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> implements Divi
     return undefined;
   }
 
+  /** How many times `timestampWindowMs` the nodes get for the timestamps of an attempt. */
+  protected get windows(): number {
+    return 1;
+  }
+
   override get isWrite(): boolean {
     return true;
   }
@@ -126,8 +131,8 @@ export abstract class BoundedWrite<T, R> extends Operation<T, R> implements Divi
     const known = request.ifVersion?.timestamp ?? 0;
     this.#above = this.isRepeatable ? lower : Math.max(lower, timestamps.present({ upper, known }, nowMs));
     request.stampAbove = this.#above;
-    request.stampNotAfter = upper;
-    this.upper = upper;
+    this.upper = this.windows > 1 ? timestamps.upper(this.endsAtMs - nowMs, nowMs, this.windows) : upper;
+    request.stampNotAfter = this.upper;
     this.fillTtl(request);
     return 0;
   }

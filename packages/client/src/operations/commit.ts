@@ -9,7 +9,7 @@ import type { KvError } from '@kv/errors';
 import type { Version } from '@kv/hlc';
 import type { CommitRequest, CommitResponse, CommitWrite, OperationResult } from '@kv/proto';
 
-import { commitBytesMax } from '../limits.js';
+import { commitBytesMax, commitKeysPerWindow } from '../limits.js';
 import type { TimestampBounds } from '../retries/timestamp-bounds.js';
 import type { Bounds } from './base-operation.js';
 import { BoundedWrite } from './bounded-write.js';
@@ -58,6 +58,10 @@ export class Commit extends BoundedWrite<CommitResult<string, Version>, CommitRe
 
   protected override get writtenKeys(): readonly Buffer[] {
     return this.#writes.map(({ key }) => key);
+  }
+
+  protected override get windows(): number {
+    return Math.ceil(Math.max(this.commit.checks.length, this.#writes.length) / commitKeysPerWindow);
   }
 
   protected prepare(nowMs: number): number {

@@ -111,8 +111,11 @@ export class TimestampBounds {
   }
 
   /** Returns the upper bound of an attempt that is sent now. */
-  upper(leftMs: number, nowMs: number): Timestamp {
-    return plusMs(this.serverTime(nowMs), Math.max(1, Math.min(timestampWindowMs, Math.floor(leftMs))));
+  upper(leftMs: number, nowMs: number, windows = 1): Timestamp {
+    return plusMs(
+      this.serverTime(nowMs),
+      Math.max(1, Math.min(windows * timestampWindowMs, Math.floor(leftMs))),
+    );
   }
 
   /** Records that an attempt with this upper bound has an unknown outcome. */
