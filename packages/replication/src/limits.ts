@@ -174,6 +174,9 @@ export const ballotLeaseMs = 500;
  */
 export const roundResendMs = 500;
 
+/** The steps that one commit has in flight. All 1,024 at once could block an event loop until clients take its node for sick. */
+export const commitStepsAtOnce = 256;
+
 /** The longest random pause between two ballots of a batch. The bound begins at a millisecond, and doubles with each failure. */
 export const ballotPauseMsMax = 64;
 

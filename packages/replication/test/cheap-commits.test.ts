@@ -2,6 +2,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { versionNode } from '@kv/hlc';
 
+import { commitStepsAtOnce } from '../src/limits.js';
 import { bytes, inTime, textOf } from './model/cluster.js';
 import { type CommittingCluster, createCommittingCluster } from './model/committing-cluster.js';
 
@@ -133,4 +134,13 @@ it('rule 59: a member that is cut off begins no ballot for the steps of a commit
   health.sickness = 'cut-off';
   await expect(resume()).rejects.toMatchObject({ code: 'unavailable', outcome: 'not-applied' });
   expect(cluster.b.coordinator.counters().ballots).toBe(0);
+});
+
+it('a large commit has only some of its steps in flight at a time', async () => {
+  const cluster = await createCommittingCluster();
+  const writes = Object.fromEntries(Array.from({ length: 600 }, (_, index) => [`k${index}`, 'new']));
+  const { resume } = await cluster.stopBefore('prepare', { writes });
+  expect(cluster.steps).toHaveLength(commitStepsAtOnce);
+  expect((await resume()).versions).toHaveLength(600);
+  expect(await cluster.get('k599', 'one')).toBe('new');
 });

@@ -35,7 +35,7 @@ import type { CallOptions } from '../requests.js';
 import { queueOwnersOf } from '../updates/forwarding.js';
 import { hasIntentOf, holds, type KeyState, stateOf, type Update } from '../updates/update.js';
 import type { CheckedCommit, CommitKey, CommitResult } from './commit-request.js';
-import { decide, finish, runStep, settle } from './status.js';
+import { decide, finish, paced, runStep, settle } from './status.js';
 
 /** What a step has shown of one key. A key that is `disturbed` passes its check, but another operation has come in between. */
 type Finding = Version | 'check-failed' | 'disturbed' | KvError;
@@ -97,18 +97,18 @@ export class Commit extends Operation<never, never, CommitResult> {
     this.progressedAtMs = context.clock.monotonicMs();
     if (this.#written.length > 0 && keys.some((key) => isDoubtful(context, key))) {
       // Looking at the other checks too costs no further round, and lets a refusal name every key that fails.
-      const looks = keys.map(async (key) => (key.condition === undefined ? id : this.#look(id, key)));
+      const looks = paced(keys, async (key) => (key.condition === undefined ? id : this.#look(id, key)));
       if ((await this.#unlessRefused(looks)) === undefined) return;
     }
-    const prepares = keys.map((key) => this.#prepare(id, key));
+    const prepares = paced(keys, (key) => this.#prepare(id, key));
     const prepared = await this.#unlessRefused(prepares);
     const confirmed =
       prepared &&
-      (await this.#unlessRefused(keys.map((key, index) => this.#confirm(id, key, prepared[index]!))));
+      (await this.#unlessRefused(paced(keys, (key, index) => this.#confirm(id, key, prepared[index]!))));
     if (confirmed !== undefined && this.#written.length === 0) this.#answer([]);
     else if (confirmed !== undefined && (await this.#decide(id, confirmed))) return;
     await Promise.all(
-      keys.map(async ({ key, write }, index) => {
+      paced(keys, async ({ key, write }, index) => {
         if (write !== undefined && (await prepares[index]) !== 'check-failed')
           await settle(context, key, { kind: 'settle', id, isCommitted: false });
       }),

@@ -1,6 +1,7 @@
 /** The status of a transaction, and the steps that end a transaction once its status is known (rules 52, 53 and 56). */
 import { statusKeyOf, type TransactionId, transactionOfStatus } from '@kv/storage';
 
+import { commitStepsAtOnce } from '../../limits.js';
 import { promised } from '../caller.js';
 import { type Context, issueTimestamp, partitionOfKey, unbound, versionOf } from '../context.js';
 import type { CallOptions } from '../requests.js';
@@ -15,6 +16,19 @@ export function runStep(
   return context.decisions.runStep({ omitPrevious: true, ...request }, (step) =>
     promised((caller) => context.updates.submit(step, options, caller), undefined),
   );
+}
+
+/** Works like `map`, but keeps at most `commitStepsAtOnce` steps in flight. */
+export function paced<Key, Result>(
+  keys: readonly Key[],
+  step: (key: Key, index: number) => Promise<Result>,
+): Promise<Result>[] {
+  const steps: Promise<Result>[] = [];
+  keys.forEach((key, index) => {
+    const run = (): Promise<Result> => step(key, index);
+    steps.push(index < commitStepsAtOnce ? run() : steps[index - commitStepsAtOnce]!.then(run));
+  });
+  return steps;
 }
 
 /** Commits the transaction unless it has been closed. Returns the status if it is committed. It must not be repeated. */
@@ -81,7 +95,7 @@ export async function finishFound(context: Context, key: Uint8Array): Promise<vo
 
 async function settleAll(context: Context, id: TransactionId, keys: readonly Uint8Array[]): Promise<boolean> {
   const update = { kind: 'settle', id, isCommitted: true } as const;
-  return !(await Promise.all(keys.map((key) => settle(context, key, update)))).includes(false);
+  return !(await Promise.all(paced(keys, (key) => settle(context, key, update)))).includes(false);
 }
 
 /** Every update of a status lies above the id. Otherwise a slow clock would leave it open. */
