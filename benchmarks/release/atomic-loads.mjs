@@ -15,9 +15,9 @@ export const atomicWorkloads = {
   'conditional-put': async ({ client, worker, inFlight }) => {
     const key = `checked:${worker + inFlight * below(keys / inFlight)}`;
     const condition = versions.has(key) ? { ifVersion: versions.get(key) } : { ifAbsent: true };
-    const { applied, version } = await client.put(key, value, { ...condition, previous: false });
+    const { applied, version, current } = await client.put(key, value, { ...condition, previous: false });
+    versions.set(key, version ?? current?.version);
     if (!applied) throw new Error(`the condition on ${key} was refused`);
-    versions.set(key, version);
   },
   transfer: ({ client }) => transfer(client, keys),
   'hot-transfer': ({ client }) => transfer(client, 10),
@@ -35,10 +35,17 @@ export async function runAtomicLoad({ root, endpoints, redisUrl, load }) {
   const { workload, inFlight, durationMs } = load;
   const startMs = performance.now();
   let operations = 0;
+  const errors = [];
   await inParallel(inFlight, async (worker) => {
     const caller = { client: clients[worker % load.clients], worker, inFlight, redisUrl };
-    for (; performance.now() < startMs + durationMs; operations += 1) await atomicWorkloads[workload](caller);
+    while (performance.now() < startMs + durationMs)
+      await atomicWorkloads[workload](caller).then(
+        () => (operations += 1),
+        (error) => errors.push(error),
+      );
   });
+  if (errors.length > 0)
+    console.error(`${root}: ${errors.length} of ${workload} failed: ${errors[0].message}`);
   return { operations, opsPerSecond: (operations * 1_000) / (performance.now() - startMs) };
 }
 
