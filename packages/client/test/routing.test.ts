@@ -302,7 +302,7 @@ describe('routing', () => {
     expect(askedFor(cluster, 'get', from)).toEqual(new Set(['d:1']));
   });
 
-  it('follows a new home within one epoch with its updates, and still spreads plain operations', async () => {
+  it('follows a new home within one epoch with its updates and transactions, and still spreads plain operations', async () => {
     const { cluster, client } = await routed({ describe: everythingEverywhere });
     const partitions = owners.map(() => ({ members: [3, 4, 1, 2], leaving: [], joining: [] }));
     cluster.describeResponse = { ...everythingEverywhere, partitions };
@@ -315,6 +315,10 @@ describe('routing', () => {
     await cluster.settle(Promise.all(keys.map((key) => client.increment(key))));
     expect(askedFor(cluster, 'increment', from)).toEqual(new Set(['c:1']));
     expect(askedFor(cluster, 'get', from).size).toBeGreaterThan(1);
+
+    const later = cluster.calls.length;
+    await cluster.settle(client.transaction((tx) => Promise.all(keys.map((key) => tx.get(key)))));
+    expect(askedFor(cluster, 'get', later)).toEqual(new Set(['c:1']));
   });
 
   it('can be turned off', async () => {

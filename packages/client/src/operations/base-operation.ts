@@ -123,6 +123,11 @@ export abstract class Operation<T = unknown, R = unknown>
     return false;
   }
 
+  /** Any other node would forward an update to the key's home, and also a read of `transaction` or `update` that meets a rival's write. */
+  get goesHome(): boolean {
+    return this.isUpdate || this.bounds.stage !== undefined;
+  }
+
   /** Whether it may be sent again, without a fence, after an attempt whose outcome is unknown (protocol rule 31). */
   get isRepeatable(): boolean {
     return true;

@@ -32,6 +32,7 @@ export class Read<T> extends Operation<T, GetResponse> implements Divided {
 
   /** A read at LINEARIZABLE is the same as one at QUORUM. */
   protected override get isForTwo(): boolean {
+    if (this.goesHome) return false;
     const { consistency } = this.get!;
     return consistency === ConsistencyLevel.QUORUM || consistency === ConsistencyLevel.LINEARIZABLE;
   }

@@ -27,8 +27,8 @@ export interface RouterPorts extends SystemPorts {
 export interface Routed {
   readonly key: Buffer;
   readonly isWrite: boolean;
-  /** An update goes to the key's home, which nodes list first, because any other node would forward it there (protocol rule 26). Default false. */
-  readonly isUpdate?: boolean;
+  /** Whether the operation goes to the key's home, which nodes list first (protocol rule 26). Default false. */
+  readonly goesHome?: boolean;
   /** The key's slot in the table of hot keys. It is negative while the operation is not counted there. */
   slot: number;
 }
@@ -80,7 +80,7 @@ export class Router {
     const slot = slotOf(hash);
     const owners = ring.ownersOf(hash);
     let contact: Contact | undefined;
-    if (operation.isUpdate === true)
+    if (operation.goesHome === true)
       contact = this.#ownerFrom(0, ring.preferenceListOf(hash), Infinity, failed);
     else if (this.#hotKeys.goesToHub(slot, operation.isWrite))
       contact = this.#ownerFrom(hubOf(owners), owners, Infinity, failed);
