@@ -73,6 +73,15 @@ describe('rule 61: the next stamp', () => {
     },
   );
 
+  it('serves a settle also if a read waits for it', async () => {
+    const cluster = await createCommittingCluster();
+    const { resume } = await cluster.stopBefore('settle', both);
+    const read = cluster.c.coordinator.get({ key: bytes('x'), consistency: 'quorum' });
+    await cluster.pass(30);
+    await resume();
+    expect([await read, ballotsOf(cluster)]).toMatchObject([{ found: true }, 2]);
+  });
+
   it('holds the new entry as it stands in the intent, even if it has expired', async () => {
     const cluster = await createCommittingCluster();
     const { resume } = await cluster.stopBefore('settle', { ...both, ttlMs: 10 });

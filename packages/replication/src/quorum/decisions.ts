@@ -5,7 +5,7 @@
 import type { Timestamp, Version } from '@kv/hlc';
 import { headOf, type RecordView } from '@kv/storage';
 
-import { withoutPromises } from '../coordinator/updates/next-stamp.js';
+import { settlesAlone, withoutPromises } from '../coordinator/updates/next-stamp.js';
 import {
   applyUpdate,
   type UpdateRequest,
@@ -115,6 +115,8 @@ export interface Decisions {
   readonly waitsForIntent: typeof waitsForIntent;
   /** Rule 61: whether a batch writes without promises, and under which stamp. */
   readonly withoutPromises: typeof withoutPromises;
+  /** Rule 61: whether the other updates of a queue wait for the next batch. */
+  readonly settlesAlone: typeof settlesAlone;
   /** Rules 50 to 53: each step of a transaction is submitted as it is, once. */
   readonly runStep: (
     step: UpdateRequest,
@@ -194,5 +196,6 @@ export const soundDecisions: Decisions = {
   applyUpdate,
   waitsForIntent,
   withoutPromises,
+  settlesAlone,
   runStep: (step, submit) => submit(step),
 };

@@ -120,7 +120,10 @@ export const commitBugs: readonly DeliberateBug[] = [
     name: 'whole-batch-skips-promises',
     breaks: 'an update in the batch of a settle runs on a copy that no quorum has confirmed',
     ...rivals,
-    composition: deciding({ withoutPromises: (batch, own) => withoutPromises(batch.slice(0, 1), own) }),
+    composition: deciding({
+      settlesAlone: () => false,
+      withoutPromises: (batch, own) => withoutPromises(batch.slice(0, 1), own),
+    }),
   },
   {
     name: 'decision-counts-promised',

@@ -74,6 +74,9 @@ export class KeyQueue {
   #takeBatch(): QueuedUpdate[] {
     if (this.#settles.length > 0) {
       this.#wake();
+      const { decisions, isAtFourthLevel } = this.#ports.newest();
+      if (isAtFourthLevel?.() === true && decisions.settlesAlone(this.#settles))
+        return this.#settles.splice(0);
       this.#ready = [...this.#settles, ...this.#ready];
       this.#settles = [];
     }

@@ -28,6 +28,12 @@ export function withoutPromises(
   return hasIntentOf(update.id, base) ? { stamp: nextStamp(own.stamp), base } : undefined;
 }
 
+/** Returns whether a queue's settles get a batch to themselves. One write and then a read for the waiting readers cost less than a ballot. */
+export function settlesAlone(settles: readonly { readonly request: UpdateRequest }[]): boolean {
+  const { update } = settles[0]!.request;
+  return settles.length === 1 && update.kind === 'settle' && update.isCommitted;
+}
+
 function nextStamp({ timestamp, node }: Version): Version {
   return { timestamp, node: node + 1 };
 }
