@@ -33,7 +33,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'fence-always-clears': ['updates-races', 7],
   'filling-up-not-noticed': ['full', 49],
   'id-is-the-version': ['transactions-races', 1],
-  'intents-not-swept': ['transactions-leftovers', 3],
+  'intents-not-swept': ['transactions-leftovers', 1],
   'joint-view-not-durable': ['members', 9],
   'known-id-is-ack': ['partial', 2],
   'last-write-by-arrival': ['updates-rivals', 5],
