@@ -214,7 +214,9 @@ describe('rule 54: a coordinator that vanishes', () => {
     const cluster = await createCommittingCluster();
     await cluster.stopBefore(kind, both);
     const { engine, coordinator } = cluster.c;
-    const { leftovers } = await inTime(cluster, engine.purging.enter(timestampOf(cluster.clock.nowMs())));
+    const floor = timestampOf(cluster.clock.nowMs());
+    for (const other of [cluster.a, cluster.b]) await inTime(cluster, other.engine.purging.enter(floor));
+    const { leftovers } = await inTime(cluster, engine.purging.enter(floor));
     await inTime(cluster, coordinator.transactions.sweep(leftovers));
     await cluster.pass(30);
     expect(cluster.unsettled()).toEqual([0, 0, 0]);
