@@ -59,6 +59,7 @@ export { digestBuckets } from './memory/digests.js';
 export { hashesOfPartition, type HashRange } from './memory/index/hash-range.js';
 export { DiskReserve, type DiskReserveOptions } from './reserve/disk-reserve.js';
 export { drawingOnReserve } from './reserve/drawing-on-reserve.js';
+export type { Image, StatusCopy } from './memory/image.js';
 export type { Promises, StoredPromise } from './promises/promises.js';
 export type { Purging, RoundDigests, RoundLeftovers } from './purge/purging.js';
 export { formatLevels } from './recovery/format-level.js';

@@ -37,6 +37,8 @@ export interface Needs {
  * and so may records that make room (`makes-room.ts`).
  */
 export class CapacityCheck {
+  /** The memory of all images. It is no part of `usedBytes`, because an image gives way to writes. */
+  imageBytes = 0;
   readonly #parts: CapacityCheckParts;
   #credit = 0;
   /** The time is on the monotonic clock. */
@@ -64,6 +66,10 @@ export class CapacityCheck {
     const bytes = Math.ceil(memory.liveBytes * usedPerLiveBytesMax) + other;
     // A limit beyond what the segments can hold is reached when they run out.
     return memory.space.segmentsLeft < segmentsLeftForPutsMin ? Math.max(bytes, memoryBytesMax) : bytes;
+  }
+
+  get freeBytes(): number {
+    return this.#parts.memoryBytesMax - this.usedBytes;
   }
 
   /** Works like `usedBytes`, but leaves out what purging frees. Tombstones count with their share of the index. */

@@ -3,6 +3,7 @@ import type { Timestamp, Version } from '@kv/hlc';
 import type { KeySelector } from '@kv/watch';
 
 import type { LogPosition, StoredRecord } from '../log/log-position.js';
+import type { Image } from '../memory/image.js';
 import type { HashRange } from '../memory/index/hash-range.js';
 import type { KeyListener } from '../memory/key-changes.js';
 import type { Promises } from '../promises/promises.js';
@@ -212,6 +213,8 @@ export interface StorageEngine {
    * @returns a function that removes the listener
    */
   listen(selector: KeySelector, listener: KeyListener): () => void;
+  /** Makes an image of the keys with this prefix, without copying anything. The caller has to close it. */
+  image(prefix: Uint8Array): Image;
   readonly purging: Purging;
   readonly promises: Promises;
   /** One of `formatLevels`, which decides the kinds of records that are accepted. Restarts and backups keep it. */

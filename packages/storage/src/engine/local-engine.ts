@@ -6,6 +6,7 @@ import { idleDeadBytesMax, idleDeadShare } from '../limits.js';
 import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import { Cleaner } from '../memory/cleaner.js';
 import { ExpirySweep } from '../memory/expiry-sweep.js';
+import { type Image, MemoryImage } from '../memory/image.js';
 import { fetchedAhead } from '../memory/index/fetch-ahead.js';
 import type { HashRange } from '../memory/index/hash-range.js';
 import { locationsIn } from '../memory/index/locations-in.js';
@@ -285,6 +286,11 @@ export class LocalEngine implements StorageEngine {
   frozenState(): FrozenState {
     this.throwIfClosed();
     return this.#frozenStates.now();
+  }
+
+  image(prefix: Uint8Array): Image {
+    this.throwUnlessAllServed();
+    return new MemoryImage(prefix, { memory: this.memory, orders: this.#orders, capacity: this.#capacity });
   }
 
   scanPartition(partition: number, options: ScanOptions = {}): Iterable<StoredRecord> {

@@ -1,10 +1,11 @@
 import { zeroTimestamp } from '@kv/hlc';
 
 import { tombstoneFlag } from '../record/record-layout.js';
+import { partitionOfHash } from '../record/record.js';
 import { Cleaner } from './cleaner.js';
 import { OrderedKeys } from './key-order/ordered-keys.js';
 import type { ReadableMemory } from './readable-memory.js';
-import { flagsAt, keyAt, lengthAt } from './records/record-words.js';
+import { flagsAt, keyAt, keyHashWord, lengthAt, timestampAt } from './records/record-words.js';
 import { wordOf } from './records/segment.js';
 import { SegmentedMemory } from './segmented-memory.js';
 
@@ -15,10 +16,10 @@ export interface Found {
 }
 
 /**
- * All records as they were at one moment, while writes go on. Only for a memory that keeps no tombstones.
+ * All records as they were at one moment, while writes go on.
  *
  * Nothing is copied when it is made. From then on, whenever a key changes for the first time, the record that it had is
- * copied to a separate memory, or a tombstone put there if it had none. A key that is there reads as noted, every
+ * copied to a separate memory, or a tombstone of time 0 put there if it had none. A key that is there reads as noted, every
  * other one as it is now. A copy, and not a reference: references to a few records of each segment would keep all of
  * them. So what a frozen state takes is bounded by what there was and what there is, however much is written: a key that came
  * and went again is forgotten.
@@ -26,11 +27,16 @@ export interface Found {
 export class FrozenState {
   readonly #memory: SegmentedMemory;
   readonly #onEnd: () => void;
+  readonly #partitions: number;
   #uses = 0;
   #past: Past | undefined;
 
-  /** @param onEnd is called when the last reader has released the frozen state */
-  constructor(memory: SegmentedMemory, onEnd: () => void) {
+  /**
+   * @param onEnd is called when the last reader has released the frozen state
+   * @param partitions the number of partitions that are read one by one, or 1 if all keys are read in one order
+   */
+  constructor(memory: SegmentedMemory, onEnd: () => void, partitions = 1) {
+    this.#partitions = partitions;
     this.#memory = memory;
     this.#onEnd = onEnd;
   }
@@ -41,12 +47,12 @@ export class FrozenState {
   }
 
   get bytes(): number {
-    return this.#past === undefined ? 0 : this.#past.records.bytes + this.#past.gone.bytes;
+    return this.#past === undefined ? 0 : this.#past.records.bytes + this.#past.goneBytes;
   }
 
-  /** The keys that were removed since the state was frozen, in order. They may have been added again. */
-  get gone(): OrderedKeys {
-    return this.#past?.gone ?? none;
+  /** Returns the partition's keys that were removed since the state was frozen, in order. They may have been added again. */
+  goneFrom(partition: number): OrderedKeys {
+    return this.#past?.gone.get(partition) ?? none;
   }
 
   /** A reader calls this before it reads, and `release` afterwards. */
@@ -72,7 +78,7 @@ export class FrozenState {
     if (this.#past !== undefined) {
       const { records } = this.#past;
       const location = records.findKey(this.#memory.key);
-      if (location !== 0) return isTombstone(records, location) ? undefined : { memory: records, location };
+      if (location !== 0) return marksAbsence(records, location) ? undefined : { memory: records, location };
     }
     const location = this.#memory.findLoaded();
     return location === 0 ? undefined : { memory: this.#memory, location };
@@ -80,7 +86,7 @@ export class FrozenState {
 
   /** A key changed: see `KeyObserver`. */
   changed(previous: number, next: number): void {
-    const past = (this.#past ??= new Past());
+    const past = (this.#past ??= new Past(this.#partitions));
     const location = previous === 0 ? next : previous;
     past.note(this.#memory.wordsAt(location), wordOf(location), {
       cameNow: previous === 0,
@@ -92,8 +98,15 @@ export class FrozenState {
 /** Holds the old records of the keys that have changed. */
 class Past {
   readonly records = new SegmentedMemory({ partitions: 1, retainTombstones: true, logged: false });
-  readonly gone = new OrderedKeys();
+  /** The removed keys, by partition. */
+  readonly gone = new Map<number, OrderedKeys>();
+  goneBytes = 0;
+  readonly #partitions: number;
   readonly #cleaner = new Cleaner(this.records);
+
+  constructor(partitions: number) {
+    this.#partitions = partitions;
+  }
 
   /** @param record the first word of the key's old record, or of its new one if it had none */
   note(
@@ -106,12 +119,21 @@ class Past {
     if (noted === 0) {
       if (cameNow) records.put(keyAt(words, record), nothing, zeroTimestamp, 0, tombstoneFlag);
       else this.#copy(words, record);
-    } else if (goes && isTombstone(records, noted)) {
+    } else if (goes && marksAbsence(records, noted)) {
       records.forget(noted);
       if (this.#cleaner.due) this.#cleaner.clean({ durableUpTo: records.appended, nowMs: 0 });
       return;
     }
-    if (goes) this.gone.insert(keyAt(words, record));
+    if (goes) this.#noteGone(words, record);
+  }
+
+  #noteGone(words: Int32Array, record: number): void {
+    const partition = partitionOfHash(words[record + keyHashWord]! >>> 0, this.#partitions);
+    this.goneBytes -= this.gone.get(partition)?.bytes ?? 0;
+    const keys = this.gone.get(partition) ?? new OrderedKeys();
+    this.gone.set(partition, keys);
+    keys.insert(keyAt(words, record));
+    this.goneBytes += keys.bytes;
   }
 
   #copy(words: Int32Array, record: number): void {
@@ -125,8 +147,9 @@ class Past {
   }
 }
 
-function isTombstone(memory: ReadableMemory, location: number): boolean {
-  return (flagsAt(memory.wordsAt(location), wordOf(location)) & tombstoneFlag) !== 0;
+function marksAbsence(memory: ReadableMemory, location: number): boolean {
+  const [words, record] = [memory.wordsAt(location), wordOf(location)];
+  return (flagsAt(words, record) & tombstoneFlag) !== 0 && timestampAt(words, record) === zeroTimestamp;
 }
 
 const nothing = new Uint8Array(0);

@@ -12,14 +12,16 @@ export class KeyView {
   readonly #state: FrozenState;
   readonly #orderOf: () => KeyOrder;
   readonly #range: KeyRange;
+  readonly #partition: number;
   #last: Uint8Array | undefined;
   #done = false;
 
-  /** @param orderOf the order of all keys, which may be made anew at any time */
-  constructor(state: FrozenState, orderOf: () => KeyOrder, range: KeyRange) {
+  /** @param orderOf the order of all keys, or of those in the partition, which may be made anew at any time */
+  constructor(state: FrozenState, orderOf: () => KeyOrder, range: KeyRange, partition = 0) {
     this.#state = state;
     this.#orderOf = orderOf;
     this.#range = range;
+    this.#partition = partition;
     state.retain();
   }
 
@@ -59,7 +61,7 @@ export class KeyView {
   /** Yields, in order, the keys that exist now and those that were removed since the state was frozen. */
   *#keys(): Generator<Uint8Array, void> {
     const present = this.#range.in(this.#orderOf().keys(), this.#last);
-    const gone = this.#range.in(this.#state.gone, this.#last);
+    const gone = this.#range.in(this.#state.goneFrom(this.#partition), this.#last);
     const sign = this.#range.reverse ? -1 : 1;
     let a = present.next().value;
     let b = gone.next().value;
