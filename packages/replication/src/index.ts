@@ -125,6 +125,19 @@ export { KeyUsage, type UsageQuestion } from './eviction/key-usage.js';
 export { createDigestBatcher } from './repair/digest-batcher.js';
 export { createPacer } from './repair/pacer.js';
 
+// Exports of one moment.
+export { type ExportPage, type ExportPorts, runExport } from './exports/export.js';
+export type {
+  AskForImage,
+  ImageCall,
+  ImageHandlers,
+  ImageReplies,
+  ImageRequests,
+} from './exports/image-calls.js';
+export { Images, type ImagesPorts } from './exports/images.js';
+export type { ExportRequest } from './exports/moment.js';
+export { Pause, pausingReplica } from './exports/pause.js';
+
 // The decisions themselves, for simulators, checkers and benchmarks.
 export { type Decisions, soundDecisions } from './quorum/decisions.js';
 export { createWriteCore } from './quorum/write-core.js';

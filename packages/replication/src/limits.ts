@@ -311,3 +311,48 @@ export const usageBytesMin = 2 ** 16;
 
 /** With this size, the table of used keys has a bit for each hash. */
 export const usageBytesMax = 2 ** 29;
+
+/**
+ * @limit The longest pause of a member for an export.
+ * @remarks Members whose round trip takes longer cannot export one moment.
+ */
+export const pauseMsMax = 250;
+
+/** Once every partition has a quorum of paused owners, the other members have this long to pause too. */
+export const pauseGraceMs = 20;
+
+/** A member has this long to say that it was still paused. The others have gone on meanwhile. */
+export const resumeTimeoutMs = 1_000;
+
+/** An export that got no moment tries again this many times. */
+export const momentRetriesMax = 3;
+
+/** The time between two tries for a moment. */
+export const momentRetryMs = 1_000;
+
+/**
+ * @limit The least time between the pauses of a member for two exports.
+ * @remarks `kv export --consistent` waits for it.
+ */
+export const exportIntervalMs = 5_000;
+
+/** @limit The exports of one moment for which a member keeps an image at once. */
+export const imagesMax = 2;
+
+/** @limit An export that is not read for this long loses its moment. */
+export const imageIdleMs = 60_000;
+
+/** An export that is being read tells its members this often to keep their images. */
+export const imageRenewalMs = 1_000;
+
+/** The pages that an export fetches at once. */
+export const exportAheadPages = 8;
+
+/** A member has this long to answer one read of its image. */
+export const imageReadTimeoutMs = 5_000;
+
+/** A read of an image that got no answer is repeated this many times. */
+export const imageReadRetriesMax = 2;
+
+/** The time before a read of an image is repeated, in which a lost connection can come back. */
+export const imageReadRetryMs = 500;

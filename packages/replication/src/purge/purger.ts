@@ -18,6 +18,7 @@
 import { KvError } from '@kv/errors';
 import { physicalMs, type Timestamp, timestampOf } from '@kv/hlc';
 
+import type { Pause } from '../exports/pause.js';
 import { purgeFloorAgeMsMin, purgeLooksPerInterval, purgeRestMsPerRecord } from '../limits.js';
 import type { Incarnation } from '../messages/replies.js';
 import { type Background, knowledgeOf, partitionsWhere } from '../repair/background.js';
@@ -47,6 +48,8 @@ export interface PurgerPorts extends Background, Pick<AttendancePorts, 'peerStat
     leaveOut(member: number): Promise<void>;
     isLeftOut(member: number): boolean;
   };
+  /** Holds back this member's reports while it pauses for an export (rule 62). */
+  readonly pause?: Pick<Pause, 'hold'>;
   /** Is told the keys of the intents and committed statuses that lie below a round's floor (rule 56). */
   onLeftovers?(keys: readonly Uint8Array[]): void;
   /** Calls `report` of another member. */
@@ -192,7 +195,8 @@ export class Purger {
     observer?.entering?.(floor);
     const { leftovers, ...digests } = await engine.purging.enter(floor);
     if (counts && !this.#isStopped) this.#ports.onLeftovers?.(leftovers);
-    return counts ? { floor, incarnations, suspects, absent, ...digests } : undefined;
+    const report = counts ? { floor, incarnations, suspects, absent, ...digests } : undefined;
+    return this.#ports.pause?.hold(report) ?? report;
   }
 
   // Report

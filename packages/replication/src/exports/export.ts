@@ -1,0 +1,171 @@
+/** Reads the images of one moment (rule 63). Unlike a scan, an export repairs nothing, and never turns to another owner. */
+import { isKvError, KvError } from '@kv/errors';
+import {
+  hashKey,
+  isExpired,
+  partitionOfHash,
+  readIntent,
+  type RecordView,
+  resolveIntent,
+  statusKeyOf,
+} from '@kv/storage';
+
+import type { ScanEntry } from '../coordinator/requests.js';
+import { entryOf } from '../coordinator/scans/page.js';
+import {
+  exportAheadPages,
+  imageIdleMs,
+  imageReadRetriesMax,
+  imageReadRetryMs,
+  imageReadTimeoutMs,
+  imageRenewalMs,
+} from '../limits.js';
+import { PageOfBytes } from '../messages/page-of-bytes.js';
+import type { Clock } from '../ports.js';
+import { mergePages } from '../quorum/merge-pages.js';
+import type { ImageRequests } from './image-calls.js';
+import { dropImage, type ExportRequest, type Moment, type MomentPorts, takeMoment } from './moment.js';
+
+export interface ExportPage {
+  readonly momentMs: number;
+  readonly entries: readonly ScanEntry[];
+  readonly isLast: boolean;
+}
+
+export interface ExportPorts extends MomentPorts {
+  readonly clock: Clock;
+}
+
+/** Yields the entries of one moment in the order of a scan. So a scan can continue an export that fails. */
+export async function* runExport(
+  request: ExportRequest,
+  ports: ExportPorts,
+  signal: AbortSignal,
+): AsyncGenerator<ExportPage, void, undefined> {
+  const moment = await takeMoment(request, ports, signal);
+  const reader = new ImageReader(moment, ports);
+  const end = (): void => reader.end('the caller gave up');
+  // A caller that is gone or has stopped reading may never resume this generator, so `finally` is not enough.
+  signal.addEventListener('abort', end);
+  try {
+    signal.throwIfAborted();
+    for await (const entries of reader.pages()) yield { momentMs: moment.atMs, entries, isLast: false };
+  } finally {
+    signal.removeEventListener('abort', end);
+    end();
+  }
+  yield { momentMs: moment.atMs, entries: [], isLast: true };
+}
+
+interface Page {
+  readonly partition: number;
+  readonly entries: readonly ScanEntry[];
+  /** The key after which the partition goes on, or undefined at its end. */
+  readonly next: Uint8Array | undefined;
+}
+
+class ImageReader {
+  readonly #moment: Moment;
+  readonly #ports: ExportPorts;
+  /** The pages that were fetched ahead, in order. */
+  readonly #ahead: Promise<Page>[] = [];
+  #renewedAtMs = -Infinity;
+  #cancelIdleTimer: (() => void) | undefined;
+  #ended: KvError | undefined;
+
+  constructor(moment: Moment, ports: ExportPorts) {
+    this.#moment = moment;
+    this.#ports = ports;
+  }
+
+  /** Yields an empty page now and then while no key matches, so that the caller does not time out. */
+  async *pages(): AsyncGenerator<readonly ScanEntry[], void, undefined> {
+    const ahead = this.#ahead;
+    const partitions = this.#moment.quorums.length;
+    for (let begun = 0; begun < partitions || ahead.length > 0; this.#throwIfEnded()) {
+      for (; ahead.length < exportAheadPages && begun < partitions; begun += 1)
+        ahead.push(this.#fetch(begun));
+      const isRenewed = this.#renewIfDue();
+      const { partition, entries, next } = await ahead.shift()!;
+      if (next !== undefined) ahead.unshift(this.#fetch(partition, Buffer.from(next)));
+      if (entries.length > 0 || isRenewed) yield entries;
+    }
+  }
+
+  end(reason: string): void {
+    if (this.#ended !== undefined) return;
+    this.#ended = new KvError('timeout', reason);
+    this.#ahead.length = 0;
+    this.#cancelIdleTimer?.();
+    for (const [member, image] of this.#moment.images) dropImage(this.#ports, member, image);
+  }
+
+  /** Tells all members that the export goes on, because the next partition of some member may be minutes away. */
+  #renewIfDue(): boolean {
+    const { clock, timers } = this.#ports;
+    if (clock.monotonicMs() - this.#renewedAtMs < imageRenewalMs) return false;
+    this.#renewedAtMs = clock.monotonicMs();
+    this.#cancelIdleTimer?.();
+    this.#cancelIdleTimer = timers.after(imageIdleMs, () =>
+      this.end(`the export was not read for ${imageIdleMs / 1_000} s`),
+    );
+    for (const member of this.#moment.images.keys()) this.#read(member, {}).catch(() => undefined);
+    return true;
+  }
+
+  #fetch(partition: number, after?: Buffer): Promise<Page> {
+    const page = this.#readPage(partition, after);
+    // A page that was fetched ahead may fail while nobody waits for it.
+    page.catch(() => undefined);
+    return page;
+  }
+
+  async #readPage(partition: number, after: Buffer | undefined): Promise<Page> {
+    const { quorums, atMs } = this.#moment;
+    const pages = await Promise.all(
+      quorums[partition]!.map(async (member) => {
+        const reply = await this.#read(member, { partition, after });
+        return [member, new PageOfBytes(reply.records, { more: reply.more, suspects: [] }, reply)] as const;
+      }),
+    );
+    const { records, next } = mergePages(new Map(pages), { isReverse: false, ownership: undefined });
+    const entries: ScanEntry[] = [];
+    for (const stored of records) {
+      const record = stored.hasIntent ? await this.#resolve(stored) : stored;
+      if (!record.tombstone && !isExpired(record, atMs)) entries.push(entryOf(record));
+    }
+    return { partition, entries, next };
+  }
+
+  /** Returns the entry that an intent shows, which the newest copy of its status decides. */
+  async #resolve(intent: RecordView): Promise<RecordView> {
+    const { quorums } = this.#moment;
+    const { id: transaction } = readIntent(intent);
+    const quorum = quorums[partitionOfHash(hashKey(statusKeyOf(transaction)), quorums.length)]!;
+    const replies = await Promise.all(quorum.map((member) => this.#read(member, { transaction })));
+    const copies = replies.flatMap(({ status }) => status ?? []);
+    const [newest] = copies.sort((a, b) => b.timestamp - a.timestamp || b.node - a.node);
+    return resolveIntent(intent, newest?.isCommitted === true ? 'after' : 'before');
+  }
+
+  /** A lost connection is tried again, because no other image can take the place of this one. */
+  async #read(member: number, request: Omit<ImageRequests['readImage'], 'image'>) {
+    const { ask, timers, nameOf } = this.#ports;
+    const image = this.#moment.images.get(member)!;
+    for (let retries = 0; ; retries += 1) {
+      this.#throwIfEnded();
+      try {
+        return await ask(member, 'readImage', { ...request, image }, imageReadTimeoutMs);
+      } catch (cause) {
+        const message = `${nameOf(member)}: ${(cause as Error).message}`;
+        if (isKvError(cause)) throw new KvError(cause.code, message, { cause });
+        if (retries === imageReadRetriesMax) throw new KvError('unavailable', message, { cause });
+      }
+      await new Promise<void>((resolve) => timers.after(imageReadRetryMs, resolve));
+    }
+  }
+
+  #throwIfEnded(): void {
+    if (this.#ended !== undefined) throw this.#ended;
+  }
+}

@@ -1,0 +1,229 @@
+/**
+ * Takes the moment of an export (rule 62).
+ *
+ * 1. check: every partition has a quorum, so that no pause is in vain
+ * 2. pause: each member makes an image, and holds back its answers
+ * 3. resume: a member that was still paused keeps its image. So all pauses that count have overlapped, and whatever was acknowledged or
+ *    read before then is in a quorum of images
+ * 4. choose: each partition gets one fixed quorum of images
+ */
+import { isKvError, KvError } from '@kv/errors';
+import { type HybridLogicalClock, physicalMs } from '@kv/hlc';
+
+import { momentRetriesMax, momentRetryMs, pauseGraceMs, pauseMsMax, resumeTimeoutMs } from '../limits.js';
+import type { ReplyFacts } from '../messages/replies.js';
+import type { Placement, Random, Timers } from '../ports.js';
+import { type ConsistencyLevel, replicasRequired } from '../quorum/consistency-level.js';
+import type { Decisions } from '../quorum/decisions.js';
+import { incarnationOf, Incarnations } from '../quorum/incarnations.js';
+import { Ownership } from '../quorum/ownership.js';
+import type { AskForImage, ImageReplies, ImageRequests } from './image-calls.js';
+import { type Images, randomId } from './images.js';
+
+export interface ExportRequest {
+  readonly prefix: Buffer;
+  readonly consistency: ConsistencyLevel;
+}
+
+export interface Moment {
+  /** The time by which expiry is judged, in Unix milliseconds. */
+  readonly atMs: number;
+  /** The members whose images are read, for each partition. */
+  readonly quorums: readonly (readonly number[])[];
+  /** The id of the image of each member in those quorums. */
+  readonly images: ReadonlyMap<number, number>;
+}
+
+export interface MomentPorts {
+  readonly ask: AskForImage;
+  readonly images: Pick<Images, 'refusalOf'>;
+  readonly view: () => ExportView;
+  readonly nameOf: (member: number) => string;
+  readonly hlc: Pick<HybridLogicalClock, 'admits'>;
+  readonly decisions: Decisions;
+  readonly timers: Timers;
+  readonly random: Random;
+}
+
+export interface ExportView {
+  readonly placement: Placement;
+  readonly partitions: number;
+  readonly replicationFactor: number;
+  readonly isChanging: boolean;
+  /** The admitted members that answer probes, each with its suspect partitions (rule 47). */
+  readonly present: ReadonlyMap<number, ReadonlySet<number>>;
+  /** The members whose release cannot pause. */
+  readonly older: readonly number[];
+}
+
+/** The caller has to drop the images. @throws KvError that says why no moment can be had */
+export async function takeMoment(
+  { prefix, consistency }: ExportRequest,
+  ports: MomentPorts,
+  signal: AbortSignal,
+): Promise<Moment> {
+  if (consistency !== 'quorum' && consistency !== 'all')
+    throw new KvError('invalid-argument', `a moment needs the level quorum or all, not ${consistency}`);
+  const request = { exportId: randomId(ports.random), prefix };
+  for (let retries = 0; ; retries += 1) {
+    signal.throwIfAborted();
+    const result = await new MomentTry(consistency, ports).run(request);
+    if (!isKvError(result)) return result;
+    if (retries === momentRetriesMax) throw result;
+    await new Promise<void>((resolve) => ports.timers.after(momentRetryMs, resolve));
+  }
+}
+
+/** Nobody waits for the answer, because a member that misses the message drops its image by itself. */
+export function dropImage({ ask }: Pick<MomentPorts, 'ask'>, member: number, image: number): void {
+  ask(member, 'resume', { image, dropsImage: true }, resumeTimeoutMs).catch(() => undefined);
+}
+
+type Paused = Omit<ImageReplies['pause'], 'suspects'> &
+  ReplyFacts & { readonly suspects: ReadonlySet<number> };
+
+class MomentTry {
+  readonly #ports: MomentPorts;
+  readonly #view: ExportView;
+  readonly #required: number;
+  /** All members that own a partition, beginning with this one. */
+  readonly #members: readonly number[];
+  readonly #incarnations: Incarnations;
+  /** The members whose image may still count. */
+  readonly #paused = new Map<number, Paused>();
+  /** Why the images of the other members do not count. */
+  readonly #failures = new Map<number, Error>();
+
+  constructor(level: ConsistencyLevel, ports: MomentPorts) {
+    this.#ports = ports;
+    this.#view = ports.view();
+    this.#required = replicasRequired(level, this.#view.replicationFactor);
+    this.#members = new Ownership(this.#view.placement, this.#view.partitions).members;
+    this.#incarnations = new Incarnations(ports.decisions);
+  }
+
+  /** Returns an error if another try may succeed, and throws one otherwise. */
+  async run(request: ImageRequests['pause']): Promise<Moment | KvError> {
+    const obstacle = this.#check(request);
+    if (obstacle !== undefined) return obstacle;
+    await this.#pause(request);
+    await this.#resume();
+    const moment = this.#choose();
+    for (const [member, { image }] of this.#paused)
+      if (moment?.images.has(member) !== true) dropImage(this.#ports, member, image);
+    return moment ?? this.#failure();
+  }
+
+  #check({ exportId }: ImageRequests['pause']): KvError | undefined {
+    const { isChanging, present, older } = this.#view;
+    const { images, nameOf } = this.#ports;
+    if (isChanging) throw new KvError('unavailable', 'the members of the cluster are changing');
+    const refusal = images.refusalOf(exportId);
+    if (refusal !== undefined) throw refusal;
+    if (!this.#hasQuorums((member) => present.get(member)))
+      return new KvError('unavailable', 'too many owners of some partition are down or being rebuilt');
+    if (this.#hasQuorums((member) => (older.includes(member) ? undefined : present.get(member))))
+      return undefined;
+    throw new KvError('unimplemented', `a release before 0.5 runs on ${older.map(nameOf).join(', ')}`);
+  }
+
+  #pause(request: ImageRequests['pause']): Promise<void> {
+    const { ask, timers } = this.#ports;
+    let isOver = false;
+    let cancelGrace: (() => void) | undefined;
+    return new Promise((resolve) => {
+      const end = (): void => {
+        isOver = true;
+        cancelGrace?.();
+        resolve();
+      };
+      void this.#forEach(this.#members, async (member) => {
+        const reply = await ask(member, 'pause', request, pauseMsMax);
+        // This pause may have begun after others had ended.
+        if (isOver) return dropImage(this.#ports, member, reply.image);
+        this.#paused.set(member, { ...reply, suspects: new Set(reply.suspects) });
+        this.#hear(reply);
+        if (cancelGrace === undefined && this.#hasQuorums(this.#suspectsOfPaused))
+          cancelGrace = timers.after(pauseGraceMs, end);
+      }).then(end);
+    });
+  }
+
+  async #resume(): Promise<void> {
+    await this.#forEach([...this.#paused.keys()], async (member) => {
+      const request = { image: this.#paused.get(member)!.image, dropsImage: false };
+      this.#hear(await this.#ports.ask(member, 'resume', request, resumeTimeoutMs));
+    });
+    for (const [member, paused] of this.#paused) {
+      if (this.#incarnations.isOutdated(member, incarnationOf(member, paused)))
+        this.#reject(member, new Error('it has lost data'));
+    }
+  }
+
+  #choose(): Moment | undefined {
+    if (!this.#hasQuorums(this.#suspectsOfPaused)) return undefined;
+    const { partitions: length } = this.#view;
+    const rankOf = (member: number): number => this.#members.indexOf(member);
+    const quorums = Array.from({ length }, (_, partition) =>
+      this.#counting(partition, this.#suspectsOfPaused)
+        .sort((a, b) => rankOf(a) - rankOf(b))
+        .slice(0, this.#required),
+    );
+    const images = new Map(quorums.flat().map((member) => [member, this.#paused.get(member)!.image]));
+    const atMs = Math.max(...[...this.#paused.values()].map(({ hlcTime }) => physicalMs(hlcTime)));
+    return { atMs, quorums, images };
+  }
+
+  #failure(): KvError {
+    for (const error of this.#failures.values()) {
+      const isBusy = isKvError(error) && error.code === 'overloaded';
+      if (isBusy && (error.retryAfterMs ?? Infinity) > momentRetryMs) throw error;
+    }
+    const reasons = [...this.#failures].map(
+      ([member, { message }]) => `${this.#ports.nameOf(member)}: ${message}`,
+    );
+    return new KvError(
+      'unavailable',
+      ['too few owners of some partition paused together', ...reasons].join('; '),
+    );
+  }
+
+  /** Runs a step for all these members at once, and rejects the image of each member whose step fails. */
+  async #forEach(members: readonly number[], step: (member: number) => Promise<void>): Promise<void> {
+    await Promise.all(
+      members.map((member) => step(member).catch((error: unknown) => this.#reject(member, error as Error))),
+    );
+  }
+
+  /** @throws if the reply shows that its member's image must not count */
+  #hear(reply: ReplyFacts): void {
+    this.#incarnations.hear(reply);
+    if (reply.epoch !== (this.#view.placement.epoch ?? 1))
+      throw new Error('it has another view of the members');
+    if (!this.#ports.hlc.admits(reply.hlcTime)) throw new Error('its clock is too far ahead');
+  }
+
+  #reject(member: number, error: Error): void {
+    const paused = this.#paused.get(member);
+    if (paused !== undefined) dropImage(this.#ports, member, paused.image);
+    this.#paused.delete(member);
+    this.#failures.set(member, error);
+  }
+
+  #hasQuorums(suspectsOf: SuspectsOf): boolean {
+    for (let partition = 0; partition < this.#view.partitions; partition += 1)
+      if (this.#counting(partition, suspectsOf).length < this.#required) return false;
+    return true;
+  }
+
+  #counting(partition: number, suspectsOf: SuspectsOf): number[] {
+    return this.#view.placement
+      .owners(partition)
+      .filter((owner) => suspectsOf(owner)?.has(partition) === false);
+  }
+
+  readonly #suspectsOfPaused: SuspectsOf = (member) => this.#paused.get(member)?.suspects;
+}
+
+/** Returns the partitions in which a member does not count, or undefined if it counts in none. */
+type SuspectsOf = (member: number) => ReadonlySet<number> | undefined;
